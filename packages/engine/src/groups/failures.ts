@@ -17,6 +17,8 @@ export class Failures {
   readonly #recent = new Map<number, WaitingMessage>()
   /** Messages whose member was lost, with the attempt that counts as failed only for this reason. */
   readonly #presumed = new Map<number, number>()
+  /** Messages that a member still processes, although another member has already failed in the same attempt. */
+  readonly #overtaken = new Set<number>()
 
   constructor({ waiting }: Group) {
     this.#waiting = waiting
@@ -58,9 +60,10 @@ export class Failures {
     this.#recent.set(offset, { failures, dueMs })
   }
 
-  /** The last failure of the message counts only because its member was lost. */
-  presume(offset: number): void {
-    this.#presumed.set(offset, this.of(offset))
+  /** Notes whether the last failure of the message counts only because its member was lost. */
+  setPresumed(offset: number, isPresumed: boolean): void {
+    if (isPresumed) this.#presumed.set(offset, this.of(offset))
+    else this.#presumed.delete(offset)
   }
 
   /** Whether this attempt counts as failed only because its member was lost. */
@@ -68,14 +71,26 @@ export class Failures {
     return this.#presumed.get(offset) === attempt
   }
 
-  /** The messages in [from, to) are done or dead. */
+  /** Notes whether the count of the message already includes the attempt that its member processes. */
+  setOvertaken(offset: number, isOvertaken: boolean): void {
+    if (isOvertaken) this.#overtaken.add(offset)
+    else this.#overtaken.delete(offset)
+  }
+
+  /** The attempt that the member with this message processes. */
+  attemptOf(offset: number): number {
+    return this.of(offset) + (this.#overtaken.has(offset) ? 0 : 1)
+  }
+
+  /** Forgets the messages in [from, to), because they are done or dead. */
   finish(from: number, to: number): void {
     deleteOffsets(this.#recent, from, to)
     deleteOffsets(this.#presumed, from, to)
+    deleteOffsets(this.#overtaken, from, to)
   }
 
   /**
-   * A record has committed.
+   * Called when a record has committed.
    * @param retries  as in `groupProgress`
    * @param leased   messages for which a record, committed or pending, counts one failure more than they have had
    */

@@ -265,6 +265,7 @@ export class GroupMessages {
       const endsInLetter = this.#leased.get(offset)
       if (endsInLetter === undefined) continue
       this.#leased.delete(offset)
+      this.#failures.setOvertaken(offset, false)
       const [failures, dueMs] = [this.#failures.of(offset), endsInLetter ? nowMs : GIVEN_BACK_DUE]
       this.#failures.set(offset, failures, dueMs)
       this.#notes.retry(offset, failures, dueMs)
@@ -281,10 +282,10 @@ export class GroupMessages {
   lease(ranges: readonly number[], untilMs: number): void {
     for (const offset of offsetsOf(ranges)) {
       if (this.#notes.retryCount >= this.#perTurn) break
-      const failures = this.#failures.of(offset)
       this.#leased.set(offset, this.#leased.get(offset) ?? this.#failures.endsInLetter(offset))
-      this.#notes.retry(offset, failures + 1, untilMs)
-      this.#failures.set(offset, failures)
+      // With a higher count than the member's attempt, the next leader would refuse its claim.
+      this.#notes.retry(offset, this.#failures.attemptOf(offset), untilMs)
+      this.#failures.set(offset, this.#failures.of(offset))
     }
     this.#port.handleProgress()
   }
@@ -308,7 +309,9 @@ export class GroupMessages {
     if (isFree) {
       redeliveries.remove(offset, offset + 1)
       this.#givenBack.delete(offset)
-      if (failures !== attempt - 1 && !this.hasRecordedFailure(offset, attempt)) this.#failures.set(offset, attempt - 1)
+      const isOvertaken = failures === attempt && this.hasRecordedFailure(offset, attempt)
+      this.#failures.setOvertaken(offset, isOvertaken)
+      if (failures !== attempt - 1 && !isOvertaken) this.#failures.set(offset, attempt - 1)
       this.#leased.set(offset, true)
       return 'held'
     }
@@ -461,8 +464,9 @@ export class GroupMessages {
     const { maxAttempts, retry } = this.#port.settings()
     const failures = this.#failures.of(offset) + (isPostponed ? 0 : 1)
     this.#failures.set(offset, failures)
+    this.#failures.setOvertaken(offset, false)
     this.#leased.delete(offset)
-    if (failure.isPresumed) this.#failures.presume(offset)
+    if (!isPostponed) this.#failures.setPresumed(offset, failure.isPresumed === true)
     if (!isPostponed) {
       const isWithheld = letterCause !== undefined
       const error = cause.slice(0, ERROR_LENGTH_MAX)

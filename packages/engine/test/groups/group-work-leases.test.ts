@@ -28,9 +28,15 @@ function live(bench: GroupBench, ms: number): void {
   }
 }
 
-function settled(bench: GroupBench, connectionId: number, messages: readonly Handed[], outcome?: SettleOutcome) {
-  bench.settle(connectionId, messages, outcome)
-  return bench.takeSettled(connectionId).map(({ late }) => late)
+function settled(
+  bench: GroupBench,
+  id: number,
+  messages: readonly Handed[],
+  outcome?: SettleOutcome,
+  delayMs?: number,
+) {
+  bench.settle(id, messages, outcome, delayMs === undefined ? {} : { delayMs })
+  return bench.takeSettled(id).map(({ late }) => late)
 }
 
 describe('a member whose connection is lost', () => {
@@ -107,23 +113,51 @@ describe('a member whose connection is lost', () => {
     },
   )
 
-  test('gets a message back that another one has failed on meanwhile, and both failures count', () => {
+  /** The member gets a message back that another one has failed on in the same attempt. */
+  function afterFailureOfOther(hasOtherReturned: boolean) {
     const { bench, handed } = withLostMember()
     bench.publishFrom('jobs/a', ['b'])
-    handed.push(...bench.takeHanded(1))
+    const late = bench.takeHanded(1)
     bench.lose(1)
     bench.join(2, 'g', { member: 2 })
     live(bench, 8_100)
-    // The first member may not have begun with it.
-    const second = bench.takeHanded(2).filter(({ text }) => text === 'b')
-    expect(second).toMatchObject([{ attempt: 1 }])
-    bench.settle(2, second, 'retry', { delayMs: 60_000 })
-    bench.commitAll()
-    bench.join(3, 'g', { ...options, claims: handed })
-    expect(settled(bench, 3, handed.slice(1), 'retry')).toEqual([null])
-    live(bench, 60_000)
-    const again = [...bench.takeHanded(2), ...bench.takeHanded(3)]
-    expect(again.filter(({ text }) => text === 'b')).toMatchObject([{ attempt: 3 }])
+    // The first member may not have begun with it, so it has not failed.
+    const [first, second] = bench.takeHanded(2) as [Handed, Handed]
+    expect(second).toMatchObject({ text: 'b', attempt: 1 })
+    if (hasOtherReturned) {
+      bench.publishFrom('jobs/a', ['c'])
+      // An answer for a later message shows that it has begun with this one.
+      expect(settled(bench, 2, bench.takeHanded(2))).toEqual([null])
+      bench.lose(2)
+      bench.join(4, 'g', { member: 4, messages: 1 })
+      live(bench, 8_100)
+      expect(texts(bench.takeHanded(4))).toEqual(['a'])
+      bench.join(5, 'g', { member: 2, claims: [first, second] })
+    }
+    expect(settled(bench, hasOtherReturned ? 5 : 2, [second], 'retry', 60_000)).toEqual([null])
+    bench.join(3, 'g', { ...options, claims: [...handed, ...late] })
+    expect(joined(bench, 3)).toMatchObject([{ lost: [first.offset, first.offset + 1] }])
+    return { bench, late }
+  }
+
+  test.each([false, true])(
+    'gets a message back that another one has failed on, and both failures count (the other had been lost, too: %s)',
+    (hasOtherReturned) => {
+      const { bench, late } = afterFailureOfOther(hasOtherReturned)
+      expect(settled(bench, 3, late, 'retry', 0)).toEqual([null])
+      live(bench, 1_000)
+      const again = [2, 3, 4, 5].flatMap((connectionId) => bench.takeHanded(connectionId))
+      expect(again.filter(({ text }) => text === 'b')).toMatchObject([{ attempt: 3 }])
+    },
+  )
+
+  test('keeps a message that another one has failed on over a crash of the broker', () => {
+    const { bench, late } = afterFailureOfOther(false)
+    live(bench, 500)
+    bench.crash()
+    bench.join(4, 'g', { ...options, claims: late })
+    expect(joined(bench, 4)).toMatchObject([{ lost: null }])
+    expect(settled(bench, 4, late)).toEqual([null])
   })
 
   test('gets a message back that no other one has taken meanwhile, and its absence does not count as a failure', () => {
