@@ -161,7 +161,7 @@ function storedShareOf(
   { messageBytes }: Case,
   { messages, warmed = 0 }: Found,
 ): number | undefined {
-  if (compression === undefined || server.storedBytes === undefined) return undefined
+  if (compression === undefined || server.storedBytes === undefined || messages === 0) return undefined
   return server.storedBytes / ((warmed + messages) * messageBytes)
 }
 

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Log } from '../../src/log.js'
 import { SimDisk } from '../../src/testing/sim-disk.js'
-import { appendBatches, storeBatches } from '../support/log-contents.js'
+import { appendBatches } from '../support/log-contents.js'
 import { openSimLog, settle } from '../support/open-sim-log.js'
 
 const level = fc.constantFrom('a', 'b', 'c')
@@ -79,7 +79,8 @@ test('a few batches among many are found in a few reads, and a search for a rare
   })
   const count = 20_000
   for (let i = 0; i < count; i++)
-    await storeBatches(log, 1, { topic: i === 15_000 ? 'rare/one' : `busy/${i % 100}`, records: 1 })
+    appendBatches(log, 1, { topic: i === 15_000 ? 'rare/one' : `busy/${i % 100}`, records: 1 })
+  await settle()
   log.setHighWatermark(log.syncedOffset)
   for (const filter of ['rare/#', '+/one', '+/one/#'])
     expect(await read(log, 0, [filter], 1000), filter).toEqual({ bases: [15_000], reads: 1 })

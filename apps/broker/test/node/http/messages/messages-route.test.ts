@@ -15,6 +15,7 @@ test('GET /messages shows the messages of compressed batches like others, page b
   const client = await TcpClient.connect(broker.tcp.port, null, [DEFLATE_FEATURE])
   client.send(publishPacket(5, compressedBatchOf('a', ['1', '2', '3', '4', '5'])))
   await client.queue.take(PacketType.PUBACK)
+  await publish(broker, { topic: 'b', body: 'of another topic' })
   await publish(broker, { topic: 'a', body: '6' })
   client.send(publishPacket(6, compressedBatchOf('a', ['7', '8'])))
   await client.queue.take(PacketType.PUBACK)
