@@ -2,16 +2,16 @@ import { defineConfig } from 'rolldown'
 import { licences } from '../../tools/licences.mjs'
 
 export default defineConfig([
-  // msgpackr comes in our own package: installed as a dependency it brings a native add-on and an install script, which
-  // we use neither of.
+  // msgpackr is bundled into this package. As a dependency it would bring a native add-on and an install script, and
+  // GoMQ needs neither.
   {
     input: { msgpackr: 'msgpackr/pack' },
     platform: 'node',
     plugins: [licences()],
     output: { dir: 'dist/msgpackr', format: 'esm', cleanDir: true },
   },
-  // Node.js takes longer to find and load 70 modules than to run them, so each entry point is one file. `tsc` only makes
-  // the types.
+  // Node.js takes longer to find and load 70 modules than to run them, so each entry point is one file. `tsc` only
+  // generates the types.
   {
     input: { index: 'src/index.ts', 'node/index': 'src/node/index.ts', 'testing/index': 'src/testing/index.ts' },
     external: ['#msgpackr'],

@@ -1,6 +1,6 @@
 /**
  * Computes the CRC-32 (ISO-HDLC, as in zlib) of `bytes`. `seed` is the result for the preceding bytes, 0 at the start.
- * It is passed in, because the fast implementation is native; `@gomq/protocol/node` exports it.
+ * Callers pass this function in, because the fast implementation is native (see `@gomq/protocol/node`).
  */
 export type Crc32 = (bytes: Uint8Array, seed?: number) => number
 

@@ -2,7 +2,7 @@ import { GomqError } from './errors.js'
 import { DEDUPE_MS_DEFAULT, DEDUPE_MS_MAX } from './limits.js'
 import type { PubidPacket } from './packets/dedupe.js'
 
-/** What a publisher says about a message that may be published several times. */
+/** A publisher's options for deduplicating a message that may be published several times. */
 export interface DedupeOptions {
   readonly dedupeId?: string | null | undefined
   readonly dedupeMs?: number | null | undefined
@@ -11,8 +11,8 @@ export interface DedupeOptions {
 }
 
 /**
- * Returns the options in the form that PUBID has them; undefined: the message has no id.
- * @throws GomqError INVALID_ARGUMENT  the options do not fit each other
+ * Converts the options to the fields of PUBID. Returns undefined if the message has no `dedupeId`.
+ * @throws GomqError INVALID_ARGUMENT  this combination of options is not allowed
  */
 export function dedupeFrom(
   options: DedupeOptions,

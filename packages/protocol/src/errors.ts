@@ -179,8 +179,8 @@ export const ERROR_TABLE: Readonly<Record<ErrorCode, ErrorEntry>> = {
 }
 
 /**
- * Errors of a broker that is not the leader yet, or not any more. They say nothing about the request or the client; the
- * next connection may accept both.
+ * Errors of a broker that is not the leader yet, or not any more. Neither the request nor the client is at fault, so
+ * the request may succeed on the next connection.
  */
 export const PASSING_REFUSALS: ReadonlySet<ErrorCode> = new Set(['SHUTTING_DOWN', 'NOT_LEADER', 'NO_LEADER'])
 

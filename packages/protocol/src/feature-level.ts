@@ -2,8 +2,9 @@
 export const FEATURE_LEVEL_MIN = 1
 
 /**
- * For each feature level from 1 on: the first release that can read such logs. A release that adds a new kind of
- * control record, batch attribute or packet between brokers gets one new level for all of them (docs/decisions/0031).
+ * For each feature level from 1 on: the first release that can read such logs. A release that adds new kinds of control
+ * records, batch attributes or packets between brokers raises the level by one, however many it adds
+ * (docs/decisions/0031).
  */
 const RELEASES: readonly string[] = ['0.1.0', '0.2.0', '0.3.0']
 
@@ -11,7 +12,7 @@ const RELEASES: readonly string[] = ['0.1.0', '0.2.0', '0.3.0']
 export const FEATURE_LEVEL_MAX: number = RELEASES.length
 
 /**
- * The lowest feature level at which a log may have atomic units of several batches. An earlier version could keep only
+ * The lowest feature level at which a log may have atomic units of several batches. An earlier version might keep only
  * a part of a unit.
  */
 export const ATOMIC_UNIT_LEVEL = 2

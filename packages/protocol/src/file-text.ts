@@ -1,15 +1,15 @@
 import { GomqError } from './errors.js'
 import { decodeUtf8, isUtf8 } from './utf8.js'
 
-/** UTF-16 units that are converted at once: the number of arguments of a call is limited. */
+/** Number of UTF-16 units that are converted in one call, because a call takes only a limited number of arguments. */
 const UNITS_AT_ONCE = 4096
 
 /**
  * Decodes a text file that was saved by any editor: UTF-8 with or without a byte order mark, or UTF-16 with one. The
  * mark is left out.
  *
- * @throws GomqError INVALID_ARGUMENT  it is none of these; the message is the rest of a sentence that begins with the
- *   file's name
+ * @throws GomqError INVALID_ARGUMENT  the file has another encoding; the message is the rest of a sentence that begins
+ *   with the file's name
  */
 export function decodeFileText(bytes: Uint8Array): string {
   const [first, second, third, fourth] = bytes
@@ -38,8 +38,8 @@ function decodeUtf16(bytes: Uint8Array, low: 0 | 1): string {
 }
 
 /**
- * Number of the first line that is not valid UTF-8, from 1. Lines can be checked separately, because no longer
- * character contains a line feed byte.
+ * Number of the first line that is not valid UTF-8, from 1. Lines can be checked separately, because a multi-byte
+ * character never contains the line feed byte.
  */
 function lineOfDamage(bytes: Uint8Array): number {
   let line = 1
@@ -53,7 +53,7 @@ function lineOfDamage(bytes: Uint8Array): number {
 /**
  * Reads a password from a file. It must be the only line; blank lines and spaces around the password are ignored.
  *
- * @throws GomqError INVALID_ARGUMENT  an error of {@link decodeFileText}, or there is not exactly one line
+ * @throws GomqError INVALID_ARGUMENT  {@link decodeFileText} fails, or there is not exactly one line
  */
 export function decodePasswordFile(bytes: Uint8Array): string {
   const lines = decodeFileText(bytes)

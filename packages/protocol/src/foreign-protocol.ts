@@ -2,8 +2,8 @@
 const HTTP = /^(HTTP|GET |HEAD|POST|PUT |PATC|DELE|OPTI|CONN|TRAC|PRI )/
 
 /**
- * Guesses from its first bytes which other protocol a peer uses, for error messages. Returns undefined if it is
- * unknown.
+ * Guesses which other protocol a peer uses, from the first bytes that it sent. Used for error messages. Returns
+ * undefined for an unknown protocol.
  */
 export function foreignProtocol(start: Uint8Array): 'HTTP' | 'TLS' | 'MQTT' | undefined {
   const text = String.fromCharCode(...start.subarray(0, 8))

@@ -3,8 +3,8 @@ import { GomqError } from './errors.js'
 import { FRAME_GROWTH_BYTES_MIN } from './limits.js'
 
 /**
- * A smaller chunk is copied behind the previous one. So a peer that sends single bytes does not cause an object for
- * each.
+ * Chunks below this size are copied into a shared buffer while a frame is incomplete. So a peer that sends single bytes
+ * does not cost one object for each byte.
  */
 const SMALL_CHUNK_BYTES = 1024
 
@@ -12,8 +12,8 @@ const SMALL_CHUNK_BYTES = 1024
 const JOINED_CHUNK_BYTES = 4 * SMALL_CHUNK_BYTES
 
 /**
- * A frame is a view of its chunk only if it is at least this fraction (a quarter) of it; smaller frames are copied. So
- * a frame that is kept occupies at most four times its size.
+ * A frame is returned as a view only if the chunk's underlying buffer is at most this many times as large as the frame.
+ * Smaller frames are copied. So a frame that is kept occupies at most four times its size.
  */
 const VIEW_SHARE_MIN = 4
 
@@ -21,9 +21,9 @@ const VIEW_SHARE_MIN = 4
 export const FRAME_LENGTH_BYTES = 4
 
 /**
- * Splits a byte stream into frames. A frame that is a large part of one chunk is a view of it; a small one is copied. A
- * frame that spans several chunks is joined once, when its last byte has arrived. So no memory is reserved for bytes
- * that were only announced. Small waiting chunks are joined.
+ * Splits a byte stream into frames. A frame that fills a large part of one chunk's buffer is returned as a view; a
+ * small frame is copied. A frame that spans several chunks is joined once, when its last byte has arrived. So no memory
+ * is reserved for bytes that were only announced. Small chunks are merged while they wait.
  */
 export class FrameSplitter {
   readonly #join: (parts: readonly Uint8Array[]) => Uint8Array
@@ -31,11 +31,11 @@ export class FrameSplitter {
   #chunks: Uint8Array[] = []
   /** Read position in the first chunk. */
   #at = 0
-  /** Bytes from there to the end of the last chunk. */
+  /** Number of bytes from `#at` to the end of the last chunk. */
   #buffered = 0
   /**
-   * The splitter's own buffer if it contains the last chunk, in its first `#joinedBytes` bytes. Null if the last chunk
-   * was received as it is.
+   * The buffer into which small chunks are copied; its first `#joinedBytes` bytes are the last chunk. Null if the last
+   * chunk was not copied.
    */
   #joined: Uint8Array | null = null
   #joinedBytes = 0
@@ -62,8 +62,8 @@ export class FrameSplitter {
   }
 
   /**
-   * Whether the incomplete frame has grown by at least {@link FRAME_GROWTH_BYTES_MIN} since this was last true. It
-   * shows that the peer is alive before the frame is complete. Call it when {@link next} returns undefined.
+   * Whether the incomplete frame has grown by at least {@link FRAME_GROWTH_BYTES_MIN} since this last returned true.
+   * Growth shows that the peer is alive before the frame is complete. Call it when {@link next} returns undefined.
    */
   takeGrowth(): boolean {
     // Fewer bytes than before mean that this is another frame.
@@ -108,7 +108,7 @@ export class FrameSplitter {
       this.#joined = new Uint8Array(JOINED_CHUNK_BYTES)
       this.#joinedBytes = 0
     }
-    // Frames that were already returned are views of the bytes before these, which do not change.
+    // Frames that were already returned may be views of this buffer. Appending does not change their bytes.
     this.#joined.set(chunk, this.#joinedBytes)
     this.#joinedBytes += chunk.byteLength
     this.#chunks.push(this.#joined.subarray(0, this.#joinedBytes))

@@ -52,7 +52,7 @@ export interface GroupSettings {
 /** Some settings of a group. A missing, null or undefined setting is not specified. */
 export type GroupSettingsPart = { readonly [K in keyof GroupSettings]?: GroupSettings[K] | null | undefined }
 
-/** Default settings of a group. Its dead letters go to `dead/` and its name. */
+/** Default settings of a group. Its dead letters go to `dead/<name>`. */
 export const GROUP_DEFAULTS: Omit<GroupSettings, 'filters' | 'priorities' | 'deadLetterTopic'> = {
   ackTimeoutMs: 30_000,
   maxAttempts: 10,
@@ -70,7 +70,7 @@ export function deadLetterTopicOf(name: string): string {
 
 /**
  * The settings in their order on the wire and on disk. Add new ones at the end. On disk, the position after
- * `idleExpirySec` contains the history of the group, so leave that position out.
+ * `idleExpirySec` contains the history of the group, so a new setting must skip that position.
  */
 const FIELDS = [
   'filters',
@@ -104,7 +104,7 @@ export function validateGroupName(name: string): void {
 }
 
 /**
- * Completes the settings in `part` with those in `known`, or else with the defaults.
+ * Completes `part`: each missing setting is taken from `known`, or else from the defaults.
  * @throws GomqError INVALID_ARGUMENT, INVALID_FILTER, INVALID_TOPIC  a setting is wrong; the message says what is
  *   allowed
  * @throws GomqError NO_SUCH_GROUP  `known` is missing, and `part` has no filters
@@ -151,7 +151,7 @@ function isSame(one: unknown, other: unknown): boolean {
 }
 
 /**
- * A sorted list, so that lists with the same elements are equal. The elements come from a member and were not checked,
+ * Sorts a list, so that lists with the same elements are equal. The elements come from a member and were not checked,
  * so they may have any type.
  */
 function unordered(values: unknown): unknown {

@@ -11,7 +11,7 @@ const CLOSED_BY: Readonly<Record<string, string>> = { '{': '}', '[': ']' }
 /**
  * Parses a JSON file that a person wrote.
  *
- * @throws GomqError INVALID_ARGUMENT  an error of {@link parseJsonText}, or an object has two fields of the same name;
+ * @throws GomqError INVALID_ARGUMENT  {@link parseJsonText} fails, or an object has two fields of the same name;
  *   JSON.parse would silently drop the first one
  */
 export function parseJsonFile(text: string): unknown {
@@ -109,7 +109,7 @@ function missingBefore(last: string, isName: boolean, inside: string | undefined
   return inside === undefined ? 'nothing may follow the end' : 'a comma is missing before this'
 }
 
-/** Explains text at which no JSON token begins. */
+/** Returns the error message for a position at which no JSON token begins. */
 function reasonFor(rest: string, open: readonly string[], last: string): string {
   if (rest === '') return last === '' ? 'it is empty' : `it ends before the last "${CLOSED_BY[open.at(-1) ?? '{']}"`
   if (/^(\/[/*]|#)/.test(rest)) return 'JSON has no comments; remove this one'

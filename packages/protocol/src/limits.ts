@@ -17,9 +17,9 @@ export const TOPIC_LEVELS_MAX = 200
 export const BATCH_RECORDS_MAX = 65_536
 
 /**
- * Total size of the data batches of one atomic unit: 16 MiB. A unit of a single batch may be larger. A unit is written,
- * and sent to other brokers, in one piece. The limit prevents one unit from delaying all others for long, and from
- * filling the memory of each broker.
+ * Total size of the data batches of one atomic unit: 16 MiB. A unit of a single batch may be larger. A unit is written
+ * to disk and sent to other brokers in one piece. The limit prevents one unit from delaying all others for long, and
+ * from filling the memory of each broker.
  */
 export const ATOMIC_UNIT_BYTES_MAX: number = 16 * 1024 * 1024
 
@@ -39,15 +39,15 @@ export const RECORD_OVERHEAD_BYTES_MAX: number = 64 * 1024
 export const RECORD_HEADERS_MAX = 64
 
 /**
- * Size of a compressed batch when it is uncompressed, including header, topic and table: 1 MiB. Prevents a small batch
- * from growing without limit when it is decompressed (a "zip bomb"). Also bounds how long decompressing it blocks other
+ * Size of a compressed batch after decompression, including header, topic and table: 1 MiB. Prevents a small batch from
+ * growing without limit when it is decompressed (a "zip bomb"). Also bounds how long decompressing it blocks other
  * work: about 3 ms.
  */
 export const INFLATED_BATCH_BYTES_MAX: number = 1024 * 1024
 
 /**
- * Most bytes that one byte of a DEFLATE stream can represent: the longest copy has 258 bytes and takes two bits [RFC
- * 1951].
+ * Largest number of bytes that one byte of a DEFLATE stream can represent: the longest match has 258 bytes and takes
+ * two bits [RFC 1951].
  */
 export const DEFLATE_RATIO_MAX = 1032
 
@@ -75,12 +75,12 @@ export function frameBytesMaxFor(messageBytesMax: number): number {
 }
 
 /**
- * Bytes by which an incomplete frame must grow to count as a sign of life. Less than a network packet, so every real
- * transfer counts. More than a peer sends that only wants to keep a connection occupied, with a byte now and then.
+ * Bytes by which an incomplete frame must grow to count as a sign of life. It is less than a network packet, so every
+ * real transfer counts. A peer cannot keep a connection open by sending a byte now and then.
  */
 export const FRAME_GROWTH_BYTES_MIN = 1024
 
-/** Bytes that the frame of a PUBLISH has besides its batch, at most. */
+/** Largest number of bytes in a PUBLISH frame besides its batch. */
 export const PUBLISH_HEAD_BYTES_MAX = 16
 
 /** Nesting of msgpack arrays and maps in a frame. Prevents stack overflow in decoders. */
@@ -98,8 +98,8 @@ export const MSGPACK_ELEMENTS_MAX = 100_000
 export const VALUE_DEPTH_MAX = 512
 
 /**
- * Number of array elements, object names and object values in a message's value. Each object counts as {@link
- * VALUE_OBJECT_WEIGHT} more. Prevents a small message from needing a large heap when it is decoded.
+ * Number of array elements, object names and object values in a message's value. Each object adds
+ * {@link VALUE_OBJECT_WEIGHT} to the count. Prevents a small message from needing a large heap when it is decoded.
  */
 export const VALUE_ELEMENTS_MAX = 10_000_000
 
@@ -116,8 +116,8 @@ export const CLIENT_ID_BYTES_MAX = 256
 export const SUBSCRIPTION_NAME_BYTES_MAX = 1024
 
 /**
- * Number of runs of a log that a checkpoint and CONNACK list, the newest ones. If the broker was started more often
- * while a client was away, the client cannot recognise that the log was rolled back.
+ * Number of log runs (see `LogRun`) that a checkpoint and CONNACK list; they list the newest. If the broker was started
+ * more often than this while a client was away, the client cannot detect that the log was rolled back.
  */
 export const LOG_RUNS_MAX = 32
 
@@ -129,8 +129,8 @@ export const FILTERS_PER_SUBSCRIBE_UNTOLD = 64
 
 /**
  * Ranges of offsets that one durable subscription may have delivered but not acknowledged. Beyond this, deliveries wait
- * for acknowledgements. Prevents a consumer that acknowledges only scattered messages from filling the heap, and the
- * control records with its cursor.
+ * for acknowledgements. Prevents a consumer that acknowledges only scattered messages from filling the heap and from
+ * bloating the control records that store its cursor.
  */
 export const OUTSTANDING_RANGES_MAX = 10_000
 
@@ -140,16 +140,13 @@ export const ACK_RANGES_MAX = 4096
 /** Bytes of the name of a group in UTF-8. */
 export const GROUP_NAME_BYTES_MAX = 256
 
-/**
- * Shortest time that a group can give a member to report about a message. Keeps busy members from losing their
- * messages.
- */
+/** Shortest ack timeout of a group, in ms. Keeps busy members from losing their messages. */
 export const GROUP_ACK_TIMEOUT_MS_MIN = 100
 
-/** Longest time that a group can give a member to report about a message: a day. */
+/** Longest ack timeout of a group, in ms: a day. */
 export const GROUP_ACK_TIMEOUT_MS_MAX: number = 24 * 60 * 60 * 1000
 
-/** Largest number of deliveries that a group can set before a message is given up. */
+/** Largest `maxAttempts` of a group: the number of deliveries before a message is given up. */
 export const GROUP_ATTEMPTS_MAX = 1000
 
 /**
@@ -167,21 +164,19 @@ export const GROUP_DELAYS_MAX = 100
  */
 export const GROUP_PRIORITY_MAX = 9
 
-/**
- * Largest limits that a group can set for the messages that its members work on at a time, and for messages a second.
- */
+/** Largest `inWorkMax` (messages in progress at a time) and `ratePerSec` (messages a second) of a group. */
 export const GROUP_IN_WORK_MAX = 1_000_000
 
 /** Characters of the reason that a member gives for a failed message; a longer one is cut. */
 export const GROUP_REASON_LENGTH_MAX = 1024
 
-/** Largest number of characters of a message id. */
+/** Largest number of characters of a `dedupeId`. */
 export const DEDUPE_ID_LENGTH_MAX = 256
 
-/** Longest window of a message id in milliseconds: 366 days. */
+/** Longest deduplication window in milliseconds: 366 days. */
 export const DEDUPE_MS_MAX: number = 366 * 24 * 60 * 60 * 1000
 
-/** Default window of a message id in milliseconds: an hour. */
+/** Default deduplication window in milliseconds: an hour. */
 export const DEDUPE_MS_DEFAULT: number = 60 * 60 * 1000
 
 /** Largest size of the name of a schedule in UTF-8. */
@@ -193,5 +188,7 @@ export const SCHEDULE_EVERY_MS_MIN = 1_000
 /** Longest time in milliseconds between two runs of a schedule: 366 days. */
 export const SCHEDULE_EVERY_MS_MAX: number = 366 * 24 * 60 * 60 * 1000
 
-/** Batches, and subscriptions with acknowledgements, in one transaction. */
+/**
+ * Batches in one transaction. The same limit applies to the subscriptions whose messages a transaction acknowledges.
+ */
 export const TRANSACTION_BATCHES_MAX = 1000

@@ -1,9 +1,9 @@
 import type { Offset } from './numbers.js'
 
 /**
- * A part of a log during which its disk cannot have been rolled back unnoticed: from one start of the broker to the
- * next. In a cluster a run has no end. Each run has a unique id, even if a copy of the log continues beside the
- * original.
+ * The part of a log that was written between one start of the broker and the next. Within a run, the disk cannot have
+ * been rolled back unnoticed. In a cluster a run has no end. Each run has a unique id, even if a copy of the log
+ * continues beside the original.
  */
 export interface LogRun {
   readonly id: string
@@ -12,8 +12,8 @@ export interface LogRun {
 }
 
 /**
- * Compares two lists of a log's runs, and returns the offset up to which both have the same messages. Infinity if
- * nothing indicates a difference, so that the newer log may simply continue the older one.
+ * Compares two lists of a log's runs, and returns the offset up to which both have the same messages. Returns infinity
+ * if nothing indicates a difference: the newer log may simply continue the older one.
  *
  *     seen    x from 0, y from 40                  the disk was rolled back to a copy that ends at 70, and the broker started on it
  *     now     x from 0, y from 40, z from 70       -> 70

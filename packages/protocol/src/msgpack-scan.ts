@@ -10,8 +10,8 @@ const remaining = new Uint32Array(MSGPACK_DEPTH_MAX + 1)
 
 /**
  * Checks that `bytes` are exactly one msgpack value that is safe to decode: each length fits into the remaining bytes,
- * there are at most 8 levels and `elementsMax` elements, text is valid UTF-8, and there are no extension types, for
- * some of which decoders run code. Allocates nothing, and skips binary parts.
+ * there are at most 8 levels and `elementsMax` elements, text is valid UTF-8, and there are no extension types
+ * (decoders run code for some of them). Allocates nothing, and skips binary parts.
  *
  * @throws GomqError MALFORMED_FRAME
  */

@@ -4,8 +4,8 @@ import { GomqError } from './errors.js'
 import { scanMsgpack } from './msgpack-scan.js'
 
 // This is the only file that imports msgpackr. Its main entry point would load a native add-on if npm has installed
-// one; these two do not. The types are declared here, because msgpackr's own mention Node's Buffer, which pure code
-// must not use.
+// one; the entry points used here do not. The types are declared here, because msgpackr's own types mention Node's
+// Buffer, which pure code must not use.
 const packer: { pack(value: unknown): Uint8Array } = new Packr({ useRecords: false, encodeUndefinedAsNil: true })
 const unpacker: { unpack(bytes: Uint8Array): unknown } = new Unpackr({
   useRecords: false,

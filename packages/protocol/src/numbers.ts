@@ -11,7 +11,9 @@ export type Epoch = number & { readonly [brand]: 'Epoch' }
 /** Identity of a producer: a random integer from 1 to 2^53 - 1. 0 means that it is not idempotent. */
 export type ProducerId = number & { readonly [brand]: 'ProducerId' }
 
-/** Offset of a message that is not in a log (QoS 0 without retain), and of an answer without a known offset. */
+/**
+ * Offset of a message that is not in a log (QoS 0 without retain), and the value in an answer if the offset is unknown.
+ */
 export const NO_OFFSET: Offset = -1 as Offset
 
 /** Marks `value` as an offset. Anything but an integer from -1 to 2^53 - 1 is a bug. */

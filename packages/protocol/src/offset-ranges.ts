@@ -58,7 +58,7 @@ export class OffsetRanges {
     this.#bounds.splice(begin, end - begin, mergedFrom, mergedTo)
   }
 
-  /** Removes [from, to) and returns how many offsets of it were in the set. */
+  /** Removes [from, to) and returns how many of these offsets were in the set. */
   remove(from: number, to: number): number {
     if (this.isEmpty || from >= to) return 0
     const bounds = this.#bounds
@@ -71,8 +71,8 @@ export class OffsetRanges {
     if (from <= bounds[this.#first]! && (this.count === 1 || to <= bounds[this.#first + 2]!)) {
       const removed = bounds[this.#first + 1]! - bounds[this.#first]!
       this.#first += 2
-      // At least half of the array must be unused. So even if a million ranges are removed one by one, each is copied
-      // only a few times.
+      // Compacts only when at least half of the array is unused. So even if a million ranges are removed one by one,
+      // each is copied only a few times.
       if (this.isEmpty || (this.#first > 1024 && 2 * this.#first > bounds.length)) this.#compact()
       return removed
     }

@@ -111,7 +111,9 @@ export function filtersOverlap(a: string, b: string): boolean {
   }
 }
 
-/** Number of topics in a table's cache, and the longest one in characters: together at most about 1 MiB. */
+/**
+ * Limits of a table's cache: the number of topics, and a topic's length in characters. Together about 1 MiB at most.
+ */
 const REMEMBERED_TOPICS_MAX = 4096
 const REMEMBERED_LENGTH_MAX = 128
 
@@ -156,7 +158,7 @@ export class PolicyTable<T extends { readonly filter: string }> {
 class Node<T> {
   /** The entry whose filter ends here. */
   entry: T | undefined = undefined
-  /** By level, including `+` and `#`, which cannot be levels of a topic name. */
+  /** The children by level, including `+` and `#`, which cannot be levels of a topic name. */
   readonly levels: Map<string, Node<T>> = new Map<string, Node<T>>()
 }
 
@@ -175,7 +177,7 @@ function find<T>(node: Node<T>, topic: readonly string[], at: number): T | undef
   return (plus && find(plus, topic, at + 1)) ?? levels.get('#')?.entry
 }
 
-/** 0 where the filter has ended, then literal, `+`, `#`. */
+/** Sort rank of a level: 0 if the filter has ended, 1 for a literal, 2 for `+`, 3 for `#`. */
 function wildness(level: string | undefined): number {
   return level === undefined ? 0 : level === '#' ? 3 : level === '+' ? 2 : 1
 }

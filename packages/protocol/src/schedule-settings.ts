@@ -17,8 +17,8 @@ export interface ScheduleSettings {
   /** Milliseconds between two runs, from 1 s to 366 days. Null if `cron` is set. */
   readonly everyMs: number | null
   /**
-   * `last`: one late run stands for all missed ones. `all`: each missed run is made up for, up to 1,000. `skip`: none
-   * is.
+   * `last`: one late run replaces all missed runs. `all`: every missed run is published late, up to 1,000. `skip`:
+   * missed runs are dropped.
    */
   readonly missed: MissedRuns
   /** A run is skipped while this group has not finished the message of the previous run. Null: no run is skipped. */
@@ -27,7 +27,7 @@ export interface ScheduleSettings {
   readonly version: number
 }
 
-/** Some settings of a schedule. One that is missing, null or undefined is not set. */
+/** Some settings of a schedule. A missing, null or undefined setting is not specified. */
 export type ScheduleSettingsPart = { readonly [K in keyof ScheduleSettings]?: ScheduleSettings[K] | null | undefined }
 
 /** The fields in their order on the wire and on disk. */
@@ -91,14 +91,14 @@ export function completeScheduleSettings(part: ScheduleSettingsPart): ScheduleSe
   }
 }
 
-/** The settings in the form of the wire and the disk; null for those that are not set. */
+/** Encodes settings for the wire and the disk. Settings that are not specified become null. */
 export function toScheduleFields(part: ScheduleSettingsPart): unknown[] {
   return FIELDS.map((field) => part[field] ?? null)
 }
 
 /**
- * Reads {@link toScheduleFields} without checking them, which {@link completeScheduleSettings} does. Ignores additional
- * fields of later versions.
+ * Decodes the output of {@link toScheduleFields} without checking it; {@link completeScheduleSettings} does that.
+ * Additional fields come from later versions and are ignored.
  */
 export function fromScheduleFields(values: readonly unknown[]): ScheduleSettingsPart {
   return Object.fromEntries(FIELDS.map((field, i) => [field, values[i] ?? null]))

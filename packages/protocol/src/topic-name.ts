@@ -54,13 +54,13 @@ export function validateTopicFilter(filter: string): void {
  */
 export function topicMatches(filter: string, topic: string): boolean {
   if (topic.startsWith('$') && (filter.startsWith('+') || filter.startsWith('#'))) return false
-  // A lag is counted by asking for each of 100,000 topics, so this allocates nothing.
+  // This allocates nothing, because computing a lag may call it for each of 100,000 topics.
   let at = 0
   for (let i = 0; i < filter.length; i++) {
     const char = filter[i]
     if (char === '#') return true
     if (char === '+') while (at < topic.length && topic[at] !== '/') at++
-    // Of the rest, `/#` also matches the level before it.
+    // The topic has ended. It still matches if only `/#` is left of the filter.
     else if (at === topic.length) return i === filter.length - 2 && filter.endsWith('/#')
     else if (topic[at++] !== char) return false
   }
@@ -68,7 +68,7 @@ export function topicMatches(filter: string, topic: string): boolean {
 }
 
 /**
- * The filter of all topics that match both of two valid filters; undefined if there are none.
+ * Returns the intersection of two valid filters: a filter for the topics that match both. Undefined if no topic does.
  *
  *     a/+/c  and  +/b/#   a/b/c
  *     #      and  a/#     a/#
@@ -91,8 +91,8 @@ export function commonFilter(one: string, other: string): string | undefined {
 }
 
 /**
- * Prefix of shared subscriptions, whose messages are distributed among the clients [MQTT-4.8.2-1]. A topic name cannot
- * begin with it.
+ * Prefix of shared subscriptions, whose messages are distributed among the clients [MQTT-4.8.2-1]. Clients cannot
+ * publish to such topics.
  */
 const SHARED_START = '$share/'
 

@@ -16,8 +16,8 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 const WRITE_LOOP_MAX = 48
 
 /**
- * The same limit for reading. It is lower, because building a string from characters is slow, and the result is slow as
- * a property name.
+ * Up to this many bytes, reading ASCII in a loop is faster. The limit is lower, because building a string from
+ * characters is slow, and the result is slow as a property name.
  */
 const READ_LOOP_MAX = 4
 

@@ -81,7 +81,7 @@ describe('FrameSplitter', () => {
     expect(grows(stream.subarray(1023, 1024))).toBe(true)
     expect(splitter.takeGrowth(), 'asked again, with nothing new').toBe(false)
     expect([grows(stream.subarray(1024, 4000)), grows(stream.subarray(4000, 5000))]).toEqual([true, false])
-    // These are the rest of this frame and the start of the next one, which is shorter than this frame was.
+    // These chunks hold the rest of this frame and the start of the next. Fewer bytes are buffered than before.
     expect([grows(stream.subarray(5000, 5100)), grows(stream.subarray(5100, 6100))]).toEqual([false, true])
   })
 

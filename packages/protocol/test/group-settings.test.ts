@@ -90,7 +90,7 @@ describe('the settings of a group', () => {
     expect(differingSetting(mail, { filters: ['bills', 'news'], priorities: [0, 5] })).toBe('priorities')
     expect(differingSetting(mail, { priorities: [5, 0] })).toBe('priorities')
     expect(differingSetting(mail, { filters: ['bills', 'bills'] })).toBe('filters')
-    // Values of clients were not checked before, so they can be anything.
+    // Values from clients are not checked before this call, so they may have any type.
     for (const odd of [7, 'news', {}, [Object.create(null), null], [[]]])
       expect(differingSetting(mail, { filters: odd as never, priorities: odd as never })).toBe('filters')
   })

@@ -24,7 +24,7 @@ const noSettings = {
   ratePerSec: null,
   idleExpirySec: null,
 }
-/** The packets below say only how they differ from these. */
+/** Base packets. The samples below list only the fields that differ from them. */
 const minimalConnect: ConnectPacket = {
   type: PacketType.CONNECT,
   requestId: 1,

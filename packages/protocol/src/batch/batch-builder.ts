@@ -17,8 +17,8 @@ const END_BYTES = 4
 const KEPT_BYTES_MAX = 1024 * 1024
 
 /**
- * Packs records of one topic into a batch. After {@link finish} the builder can be used again; it keeps its buffer if
- * that has at most 1 MiB.
+ * Packs records of one topic into a batch. After {@link finish} the builder can be used again; it keeps its buffer
+ * unless the buffer is larger than 1 MiB.
  *
  * Records fill the buffer from its start; their end positions fill it from its end, last one first. With thousands of
  * builders, a builder's memory is usually not in the CPU's cache, and a second buffer would cost a second cache miss.
@@ -42,8 +42,8 @@ export class BatchBuilder {
 
   /**
    * @param topic       a valid topic name; empty for a control batch
-   * @param attributes  bits of {@link Attribute}, for all records; `ttlMs` sets EXPIRING, and `delay` DELAYED
-   * @param ttlMs       how long after the append the records are delivered, in ms; 0: for ever
+   * @param attributes  bits of {@link Attribute}, for all records; `ttlMs` sets EXPIRING, and `delay` sets DELAYED
+   * @param ttlMs       time to live of the records in ms, counted from the append; 0: they never expire
    * @param delay       when the records of a delayed batch are due, see `delayOf`; 0: the batch is not delayed
    */
   constructor(topic: string, attributes: number, ttlMs: number = 0, delay: number = 0) {
@@ -79,7 +79,7 @@ export class BatchBuilder {
     return this.#attributes
   }
 
-  /** How long after the append the records are delivered, in ms; 0: for ever. */
+  /** Time to live of the records in ms, counted from the append; 0: they never expire. */
   get ttlMs(): number {
     return this.#ttlMs
   }

@@ -4,7 +4,7 @@ import { Compression, compressionOf } from './compression.js'
 import { clearSparse, recordCountOf, recordsStartOf, tableStartOf } from './header.js'
 
 /**
- * Some records of a batch. DELIVER carries this if a subscription gets only a part of the batch.
+ * Some records of a batch. DELIVER carries a part if a subscription gets only some records of the batch.
  *
  * `header` is the batch's header and topic with unchanged fields (base offset, epoch, times, QoS), but never marked as
  * sparse, because removed records are left out of the part. Its checksums are not valid for the part. `ranges` are
@@ -63,7 +63,7 @@ export function partOfBatch(batch: Uint8Array, ranges: number[]): BatchPart {
   return { header, ranges, payload }
 }
 
-/** Size of record `index` as credit counts it; 0 if the record was removed. */
+/** Size of record `index` as counted against credit; 0 if the record was removed. */
 export function recordBytesOf(batch: Uint8Array, index: number): number {
   const table = tableStartOf(batch)
   return readU32(batch, table + 4 * index) - startOf(batch, table, index)

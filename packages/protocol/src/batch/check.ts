@@ -107,7 +107,7 @@ export function isHeaderIntact(bytes: Uint8Array, crc32: Crc32): boolean {
   )
 }
 
-/** Whether a stored batch is unchanged: both checksums are valid, and its length is that of the bytes. */
+/** Whether a stored batch is unchanged: both checksums are valid, and its header states its actual length. */
 export function isBatchIntact(batch: Uint8Array, crc32: Crc32): boolean {
   return (
     isHeaderIntact(batch, crc32) &&
@@ -162,7 +162,7 @@ function checkTtl(batch: Uint8Array, attributes: number): void {
 
 /**
  * Checks that the batch also fits into a frame when it is uncompressed, because the broker decompresses it for clients
- * that cannot.
+ * that do not support compression.
  */
 function checkCompressed(batch: Uint8Array, messageBytesMax: number): void {
   const refusal = whyNotInflated(batch)

@@ -6,8 +6,8 @@ import { Attribute, attributesOf, recordCountOf, recordsStartOf, rewriteBody, ta
 import { RECORD_BYTES_MIN } from './record.js'
 
 /**
- * Compresses bytes into a raw DEFLATE stream [RFC 1951]. It is passed in, because the fast implementation is native;
- * `@gomq/protocol/node` exports it. The output for the same input may differ between versions of zlib.
+ * Compresses bytes into a raw DEFLATE stream [RFC 1951]. Callers pass this function in, because the fast implementation
+ * is native (see `@gomq/protocol/node`). The output for the same input may differ between versions of zlib.
  */
 export type Deflate = (bytes: Uint8Array) => Uint8Array
 
@@ -66,8 +66,8 @@ export function deflatedBatch(batch: Uint8Array, deflate: Deflate, crc32: Crc32)
 }
 
 /**
- * Decompresses the records of a compressed batch. The batch's table has the end of each.
- * @throws GomqError BAD_RECORD  they are not a valid stream of the size that the batch states
+ * Decompresses the records of a compressed batch. The batch's table has the end position of each record.
+ * @throws GomqError BAD_RECORD  the records are not a valid stream of the size that the batch states
  */
 export function inflatedRecords(batch: Uint8Array, inflate: Inflate): Uint8Array {
   const length = inflatedRecordsBytesOf(batch)
@@ -97,7 +97,7 @@ export function inflatedBatch(batch: Uint8Array, inflate: Inflate, crc32: Crc32)
 
 /**
  * Like {@link inflatedBatch}, for passing a batch on to a client. If the records cannot be decompressed, the result has
- * the same number of records, but none of them can be decoded. So the consumer gets each as a bad record.
+ * the same number of records, but none of them can be decoded. The consumer then sees each one as a bad record.
  */
 export function readableBatch(batch: Uint8Array, inflate: Inflate, crc32: Crc32): Uint8Array {
   try {

@@ -3,27 +3,28 @@ import { DELAY_MS_MAX, DELIVER_AT_MIN } from './delay.js'
 
 /** When a message is to be delivered. Only one of the two may be set. */
 export interface DelayOptions {
-  /** Milliseconds from now, at most ten years. The broker's clock counts. */
+  /** Milliseconds from now, at most ten years. Measured by the broker's clock. */
   readonly delayMs?: number | null | undefined
   /**
-   * The moment itself: a Date, milliseconds since 1970, or text as in ISO 8601 with a time zone,
-   * `2027-03-01T09:00:00+01:00`. A moment that has passed means now.
+   * The time of delivery: a Date, milliseconds since 1970, or ISO 8601 text with a time zone, such as
+   * `2027-03-01T09:00:00+01:00`. A time in the past means now.
    */
   readonly deliverAt?: Date | number | string | null | undefined
 }
 
 /**
- * Day, time of day and time zone. Many programs print a time with a space instead of the T and before the time zone, so
- * both are allowed.
+ * Matches date, time of day and time zone. A space may replace the T and may precede the time zone, because many
+ * programs print times that way.
  */
 const ISO_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:[.,]\d+)?)?) ?(Z|UTC|GMT|[+-]\d\d(?::?\d\d)?)?$/i
 
-/** Numbers from here on are probably seconds since 1970, and not milliseconds: September 2001. */
+/** Timestamps from this value on (September 2001) are probably in seconds since 1970, not in milliseconds. */
 const SECONDS_MIN = 1e9
 
 /**
- * The delay of a message as a batch has it, see `delayOf`; undefined: it is not delayed.
- * @throws GomqError INVALID_ARGUMENT  what is wrong, and what to write
+ * Converts the options to the delay that a batch stores, see `delayOf`. Returns undefined if the message is not
+ * delayed.
+ * @throws GomqError INVALID_ARGUMENT  an option is not valid; the message says how to fix it
  */
 export function delayFrom({ delayMs, deliverAt }: DelayOptions): number | undefined {
   if ((delayMs ?? null) !== null && (deliverAt ?? null) !== null)
@@ -54,7 +55,7 @@ function timeOf(deliverAt: Date | number | string): number {
     if (ms > Number.MAX_SAFE_INTEGER) refuse(`deliverAt is ${ms}; it counts milliseconds since 1970`)
     return Math.ceil(ms)
   }
-  // If it is a Date, its unit cannot be wrong.
+  // A Date cannot have the wrong unit, so this is a time in the past.
   if (deliverAt instanceof Date) return DELIVER_AT_MIN
   if (ms >= SECONDS_MIN)
     refuse(`deliverAt is ${ms}, which seems to be in seconds; it counts milliseconds since 1970: ${ms * 1000}`)

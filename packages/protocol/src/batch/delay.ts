@@ -5,15 +5,16 @@ import { Attribute, attributesOf, delayOf } from './header.js'
 /** The feature that a client asks for in CONNECT to publish delayed messages. */
 export const DELAY_FEATURE = 'delay'
 
-/** Prefix of the topics in which delayed messages wait. Nobody can subscribe to them. */
+/** Prefix of the topics in which delayed messages wait. Clients cannot subscribe to them. */
 export const DELAYED_PREFIX = '$delayed/'
 
 /** The longest delay, in ms: ten years. Detects numbers with a wrong unit. */
 export const DELAY_MS_MAX: number = 3653 * 24 * 60 * 60 * 1000
 
 /**
- * Delays from this number on are times in milliseconds since 1970, and not delays after the append. The number stands
- * for September 2001, which has passed, and is above {@link DELAY_MS_MAX}. So the two cannot be confused.
+ * A delay value from this number on is a time in ms since 1970; a smaller one counts from the append. As a time, this
+ * number is September 2001, which has passed. It is also above {@link DELAY_MS_MAX}, so the two kinds cannot be
+ * confused.
  */
 export const DELIVER_AT_MIN = 1e12
 
@@ -34,7 +35,7 @@ export function topicOfDelayed(delayedTopic: string): string {
 
 /**
  * When the messages of a delayed batch are due, ms since 1970.
- * @param nowMs  when the leader takes the batch in
+ * @param nowMs  when the leader accepts the batch
  */
 export function dueMsOf(batch: Uint8Array, nowMs: number): number {
   const delay = delayOf(batch)

@@ -30,7 +30,7 @@ import {
 import type { DecodedRecord } from './record.js'
 import { decodeRecord } from './record-reader.js'
 
-/** All attributes except sparse offsets and unknown compression, which change where the records are. */
+/** The attributes that delivered records may have: all known ones except SPARSE. Compression is checked separately. */
 const READABLE_ATTRIBUTES = KNOWN_ATTRIBUTES & ~Attribute.SPARSE
 
 /** Options of {@link DeliveredRecords.ofBatch}. */
@@ -77,12 +77,12 @@ export class DeliveredRecords {
   /** Whether the table has all records of the batch although only those in {@link #ranges} are selected. */
   readonly #isTableWhole: boolean
   /**
-   * Position in the ranges at the last call of {@link offsetAt}, and the index of its first record. Reading in order
-   * needs no search.
+   * The range that was read last: its position in `#ranges`, and the index of its first record. They save a search when
+   * records are read in order.
    */
   #rangeAt = 0
   #rangeStart = 0
-  /** Decompresses the records. Null if this is done, or not necessary. */
+  /** Decompresses the records. Null once they are decompressed, or if they were never compressed. */
   #inflate: Inflate | null
   /** Contains the records from {@link #recordsStart} on; null while they are compressed. */
   #records: Uint8Array | null
@@ -182,13 +182,13 @@ export class DeliveredRecords {
     return (this.#baseOffset + this.#positionInBatch(index)) as Offset
   }
 
-  /** Uncompressed size of the record at `index`, as credit counts it. */
+  /** Uncompressed size of the record at `index`, as counted against credit. */
   bytesAt(index: number): number {
     const at = this.#positionInTable(index)
     return this.#endAt(at) - this.#startAt(at)
   }
 
-  /** Uncompressed size of all records, as credit counts it. */
+  /** Uncompressed size of all records, as counted against credit. */
   get bytes(): number {
     if (!this.#isTableWhole) return this.count === 0 ? 0 : this.#endAt(this.count - 1)
     const ranges = this.#ranges!
@@ -207,7 +207,7 @@ export class DeliveredRecords {
     return decodeRecord(records, this.#recordsStart + this.#startAt(at), this.#recordsStart + this.#endAt(at))
   }
 
-  /** @throws GomqError BAD_RECORD  at every call, because no record can be read */
+  /** @throws GomqError BAD_RECORD  decompression failed; later calls throw the same error */
   #decompress(): Uint8Array {
     if (this.#failure !== null) throw this.#failure
     try {
@@ -254,7 +254,7 @@ export class DeliveredRecords {
 
 /**
  * Checks that the record ends ascend, and that the last one is at the end of the records.
- * @param available  size of the records; null if only the last entry of the table tells it
+ * @param available  size of the records; null: take it from the last entry of the table
  */
 function checkTable(bytes: Uint8Array, tableStart: number, count: number, available: number | null): void {
   const end = available ?? readU32(bytes, tableStart + 4 * (count - 1))
@@ -268,7 +268,8 @@ function checkTable(bytes: Uint8Array, tableStart: number, count: number, availa
 }
 
 /**
- * Number of records in the ranges. @throws GomqError MALFORMED_BATCH  the ranges do not fit a batch of `total` records
+ * Counts the records in the ranges.
+ * @throws GomqError MALFORMED_BATCH  the ranges do not fit a batch of `total` records
  */
 function recordsIn(ranges: readonly number[], total: number): number {
   if (ranges.length === 0 || ranges.length % 2 !== 0) malformed('its ranges are no pairs')

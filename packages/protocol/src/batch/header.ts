@@ -60,7 +60,7 @@ export const Attribute = {
   QOS_MASK: 0x3,
   RETAIN: 0x4,
   CONTROL: 0x8,
-  /** The records wait in a topic below `$delayed/` for their time, {@link delayOf}. */
+  /** The records wait in a topic below `$delayed/` until they are due, see {@link delayOf}. */
   DELAYED: 0x10,
   /** The records have a time to live, see {@link ttlMsOf}. */
   EXPIRING: 0x20,
@@ -114,7 +114,8 @@ export function appendTimeMsOf(batch: Uint8Array): number {
   return readU64(batch, APPEND_TIME_AT)
 }
 /**
- * The synced end of the log on this disk when the batch was written. Recovery uses it to tell a torn tail from damage.
+ * The synced offset of this broker's log when the batch was written. Recovery uses it to distinguish a torn tail from
+ * damage.
  */
 export function syncedOffsetOf(batch: Uint8Array): Offset {
   return readU64(batch, SYNCED_OFFSET_AT) as Offset
@@ -189,8 +190,8 @@ export function ttlMsOf(batch: Uint8Array): number {
   return readU64(batch, TTL_AT)
 }
 /**
- * When the records of a delayed batch are due: milliseconds after the append or, from `DELIVER_AT_MIN` on, since 1970.
- * 0 without {@link Attribute.DELAYED}.
+ * When the records of a delayed batch are due. A value below `DELIVER_AT_MIN` is in ms after the append; any other is
+ * in ms since 1970. 0 without {@link Attribute.DELAYED}.
  */
 export function delayOf(batch: Uint8Array): number {
   return readU64(batch, DELAY_AT)
@@ -291,8 +292,8 @@ export function stampUnlogged(batch: Uint8Array, appendTimeMs: number, crc32: Cr
 }
 
 /**
- * Writes the synced end of this disk's log and the header checksum into a batch. This is the last step before the batch
- * is written.
+ * Writes the synced offset of this broker's log and the header checksum into a batch. This is the last step before the
+ * batch is written.
  */
 export function sealHeader(batch: Uint8Array, syncedOffset: Offset, crc32: Crc32): void {
   writeU64(batch, SYNCED_OFFSET_AT, syncedOffset)
@@ -311,7 +312,8 @@ export function sealWithHoles(batch: Uint8Array, crc32: Crc32): void {
 }
 
 /**
- * Clears the sparse attribute in the header of a part of a batch, because removed records are left out of it. @internal
+ * Clears the sparse attribute in the header of a `BatchPart`, because a part contains no removed records.
+ * @internal
  */
 export function clearSparse(header: Uint8Array): void {
   writeU32(header, ATTRIBUTES_AT, attributesOf(header) & ~Attribute.SPARSE)
@@ -327,7 +329,7 @@ export function bodyCrc(batch: Uint8Array, crc32: Crc32): number {
   return crc32(batch.subarray(BODY_AT, batchBytesOf(batch)))
 }
 
-/** Writes the fields of a new header that never change. @internal */
+/** Writes the header fields of a new batch that describe its format and content. @internal */
 export function writeHeaderStart(
   batch: Uint8Array,
   fields: {

@@ -1,18 +1,19 @@
 import { encodeUtf8 } from '../utf8.js'
 
-/** Start and factor of the FNV-1a hash of 32 bits. */
+/** Offset basis and prime of the 32-bit FNV-1a hash. */
 const FNV_START = 0x811c9dc5
 const FNV_FACTOR = 0x01000193
 
-/** Fields of a batch that have room for a tag. */
+/** The header fields of a batch that store a publisher tag. */
 export interface PublisherTagFields {
   readonly firstSequence: number
   readonly producerEpoch: number
 }
 
 /**
- * A tag by which batches show their publisher. It uses the fields for sequence and epoch of a producer, which batches
- * without a producer id do not need. Two names have the same tag once in 2^48.
+ * Hashes a name into a tag that identifies the publisher of a batch. The tag is stored in the producer's sequence and
+ * epoch fields, which batches without a producer id do not need. The chance that two names have the same tag is 1 in
+ * 2^48.
  */
 export function publisherTagOf(name: string): PublisherTagFields {
   const bytes = encodeUtf8(name)

@@ -44,7 +44,10 @@ function decodePlainRecord(bytes: Uint8Array, start: number, end: number): Decod
   return { timestampDeltaMs: bytes[start + 1]!, key: null, value: bytes.subarray(from, end - 1), isText, headers: null }
 }
 
-/** Position of the value in such a record; undefined for other records. The value ends one byte before the record. */
+/**
+ * Position of the value in a record that {@link decodePlainRecord} can decode; undefined for other records. The value
+ * ends one byte before the end of the record.
+ */
 function plainValueStart(bytes: Uint8Array, start: number, end: number): number | undefined {
   if (bytes[start] !== 0x94 || bytes[start + 1]! >= 0x80 || bytes[start + 2] !== 0xc0) return undefined
   const tag = bytes[start + 3]!
@@ -52,7 +55,7 @@ function plainValueStart(bytes: Uint8Array, start: number, end: number): number 
   if (!isShort && tag !== 0xc4 && tag !== 0xd9) return undefined
   const from = isShort ? start + 4 : start + 5
   const to = from + (isShort ? tag & 0x1f : bytes[start + 4]!)
-  // Only now it is certain that all bytes that were read belong to the record.
+  // The reads above did not check `end`. This check proves that they were all inside the record.
   return to + 1 === end && bytes[to] === 0xc0 ? from : undefined
 }
 

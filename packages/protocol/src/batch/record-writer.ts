@@ -8,11 +8,11 @@ import { type Headers, MSGPACK_HEADERS, type RecordInput } from './record.js'
  * headers.
  */
 const FRAMING_BYTES_MAX = 1 + 9 + 5 + 5 + 3
-/** The same for one header: name and value. */
+/** Largest number of bytes that the tags and lengths of one header need: name and value. */
 const HEADER_FRAMING_BYTES_MAX = 5 + 5
 
 /**
- * An upper limit of the bytes that {@link writeRecord} writes. Cheap to compute, and precise enough to size a buffer.
+ * An upper bound on the bytes that {@link writeRecord} writes. Cheap to compute, and precise enough to size a buffer.
  */
 export function recordBytesBound(record: RecordInput): number {
   let bytes = FRAMING_BYTES_MAX + bound(record.value)
@@ -35,7 +35,7 @@ export function recordOverheadBytes(key: string | Uint8Array | null, headers: He
 
 /**
  * Writes a record at `at` and returns the position after it. In msgpack it is an array of timestamp delta, key, value
- * and headers. This is written by hand, because a general encoder takes three times as long.
+ * and headers. The encoding is written by hand, because a general encoder takes three times as long.
  *
  * @param target  must have room for {@link recordBytesBound} bytes
  * @throws GomqError LIMIT_EXCEEDED  more than 64 headers
@@ -98,8 +98,8 @@ function writeBin(target: Uint8Array, at: number, value: Uint8Array): number {
 }
 
 function writeText(target: Uint8Array, at: number, value: string): number {
-  // The size of the tag depends on the number of UTF-8 bytes. The text's length is a good guess, exact for ASCII. If it
-  // is wrong, the text is moved.
+  // The size of the tag depends on the number of UTF-8 bytes. The text's length is a good guess, exact for ASCII. If
+  // the guess is wrong, the text is moved.
   const guess = textTagBytes(value.length)
   const written = writeUtf8(target, at + guess, value)
   const tag = textTagBytes(written)
@@ -158,7 +158,7 @@ function writeU32BigEndian(target: Uint8Array, at: number, value: number): numbe
   return at
 }
 
-/** Shorter texts are not measured: reserving three bytes for each unit is cheaper. */
+/** Texts up to this length are not measured, because reserving three bytes for each UTF-16 unit is cheaper. */
 const MEASURED_LENGTH = 1024
 
 function byteLengthOf(value: string | Uint8Array): number {

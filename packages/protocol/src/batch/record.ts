@@ -37,8 +37,8 @@ export const CONTENT_TYPE_HEADER = 'content-type'
 export const MSGPACK_CONTENT_TYPE = 'application/msgpack'
 
 /**
- * The headers of an object that is published without other headers. All such records share this object, which the
- * writer of records recognises and does not encode again.
+ * The headers of a message whose value is an object and that has no other headers. All such records share this
+ * constant, so that `writeRecord` can recognise it and copy its encoded form.
  */
 export const MSGPACK_HEADERS: Headers = Object.freeze({ [CONTENT_TYPE_HEADER]: MSGPACK_CONTENT_TYPE })
 

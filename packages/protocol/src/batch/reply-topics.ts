@@ -5,15 +5,15 @@ import { recordCountOf, recordsStartOf, tableStartOf } from './header.js'
 import { REPLY_TO_HEADER } from './record.js'
 import { recordHeaders } from './record-reader.js'
 
-/** Whether clients use the topic to receive answers: `reply/` and a name that cannot be guessed. */
+/** Whether the topic has the form that clients use to receive replies: `reply/` and a name that cannot be guessed. */
 export function isReplyTopic(topic: string): boolean {
   return /^reply\/[^/+#]+$/.test(topic)
 }
 
 /**
- * Topics, other than `reply/<name>`, in which messages of a batch ask for answers. The service that answers publishes
- * there with its own rights, so the sender must have rights to these topics, too. Records that cannot be decoded are
- * ignored.
+ * Returns the `reply-to` topics of a batch's messages, except those of the form `reply/<name>`. The service that
+ * replies publishes to these topics with its own rights, so the sender must have rights to them, too. Records that
+ * cannot be decoded are ignored.
  */
 export function replyTopicsIn(batch: Uint8Array, inflate: Inflate | undefined): ReadonlySet<string> {
   const topics = new Set<string>()

@@ -28,6 +28,6 @@ export const inflate: Inflate = (bytes, length) => {
   if (buffer.byteLength !== length) throw new Error(`the stream holds ${buffer.byteLength} bytes instead of ${length}`)
   if (engine.bytesWritten !== bytes.byteLength)
     throw new Error(`the stream ends ${bytes.byteLength - engine.bytesWritten} bytes too early`)
-  // A plain array, not a Buffer, because the values are views of it.
+  // A plain array, not a Buffer, because the values of the records are views of it.
   return new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.byteLength)
 }

@@ -1,9 +1,9 @@
 /**
  * Hides secrets in the system's list of processes: the values of the given options, unless they name a file, and
- * passwords in addresses. If there are none, the process keeps its title.
+ * passwords in addresses. If there are no secrets, the process keeps its title.
  *
  * Until this is called, other users of the machine can see the secrets, and a diagnostic report of Node.js always
- * contains them. `@` and the name of a file avoids both.
+ * contains them. Passing a secret as `@<file>` avoids both leaks.
  *
  * @param program  the new title of the process, followed by its arguments
  * @param flags    options with secret values, such as `--password`

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { optionText } from '../option-text.js'
 
 /**
- * Reads a path that a user has given: applies {@link optionText}, and replaces `~` by the home directory. Shells do not
- * replace it in `--ca=~/ca.pem` and in quoted paths, and Windows never does. But if a file or directory with exactly
- * the given name exists, that one is meant.
+ * Resolves a path that a user has given: applies {@link optionText}, and replaces `~` by the home directory. Shells do
+ * not expand `~` in `--ca=~/ca.pem` or in quoted paths, and Windows never does. If a file or directory with exactly the
+ * given name exists, the path is returned unchanged.
  */
 export function homePath(given: string): string {
   if (existsSync(given)) return given

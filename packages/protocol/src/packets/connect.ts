@@ -20,14 +20,15 @@ export interface ConnectPacket {
   readonly versionMax: number
   /** Names of optional features that the client wants to use; the broker ignores unknown ones. */
   readonly features: string[]
-  /** Null: the broker chooses one, and keeps no state for the client. */
+  /** Null: the broker chooses a client id, and keeps no state for the client. */
   readonly clientId: string | null
   /** Reserved for tenants: null today. */
   readonly namespace: string | null
   readonly authMethod: string | null
   readonly authData: Uint8Array | null
   /**
-   * Seconds between signs of life; the broker closes after 1.5 times as long. 0: the longest that the broker allows.
+   * Longest time in seconds between two packets of the client. The broker closes the connection after 1.5 times as
+   * long. 0: the longest that the broker allows.
    */
   readonly keepAliveSec: number
   /** Name of the client software, for logs. */
@@ -38,16 +39,19 @@ export interface ConnectPacket {
   readonly sessionExpirySec: number
   /** A batch of one record that is published when the connection ends without DISCONNECT; null: none. */
   readonly will: Uint8Array | null
-  /** Seconds between that end and the will. If the client reconnects in this time, there is no will. */
+  /**
+   * Seconds from the end of the connection until the will is published. If the client reconnects in this time, the will
+   * is discarded.
+   */
   readonly willDelaySec: number
   /**
-   * A random number that names the client's process over all its connections. It distinguishes the process from others
-   * with the same client id. Missing is null.
+   * A random number that identifies the client's process across all its connections. It distinguishes the process from
+   * others with the same client id. Missing means null.
    */
   readonly instance?: number | null | undefined
   /**
-   * Counts the CONNECTs of the instance, from 1. If a CONNECT arrives after a later one, the network has delayed it,
-   * and the broker refuses it.
+   * Counts the CONNECTs of the instance, from 1. The broker refuses a CONNECT that arrives after one with a higher
+   * number, because the network has delayed it.
    */
   readonly attempt?: number | null | undefined
 }
@@ -80,7 +84,7 @@ export function connectPacketWith({
   }
 }
 
-/** The broker's answer to CONNECT, with the limits that hold on this connection. */
+/** The broker's answer to CONNECT, with the limits that apply to this connection. */
 export interface ConnackPacket {
   readonly type: typeof PacketType.CONNACK
   readonly requestId: number
@@ -94,24 +98,24 @@ export interface ConnackPacket {
   readonly epoch: Epoch
   readonly brokerVersion: string
   /**
-   * Greatest frame that the broker sends, without its length field: stored messages stay readable if their limit is
-   * lowered.
+   * Largest frame that the broker sends, without its length field. It may exceed the limit for publishing, so that
+   * stored messages stay readable if that limit is lowered.
    */
   readonly frameBytesMax: number
-  /** Greatest value of one published message. The broker accepts frames that are 256 KiB larger. */
+  /** Largest value of a published message, in bytes. The broker accepts frames that are 256 KiB larger. */
   readonly messageBytesMax: number
   /** The keep-alive that applies. */
   readonly keepAliveSec: number
-  /** Batches that a producer may have sent without their PUBACK. */
+  /** Maximum number of batches that a producer may have in flight, waiting for PUBACK. */
   readonly inflightBatchesMax: number
   /** Seconds that the session outlives this connection. */
   readonly sessionExpirySec: number
   /**
-   * The newest runs of the log, oldest first. A client that reconnects compares them with the earlier list, and sees
-   * whether the log has gone back.
+   * The newest runs of the log, oldest first. A client that reconnects compares them with its earlier list to detect
+   * whether the log was rolled back.
    */
   readonly logRuns?: readonly LogRun[] | null | undefined
-  /** Topic filters in one SUBSCRIBE; missing: 64. */
+  /** Maximum number of topic filters in one SUBSCRIBE; missing: 64. */
   readonly filtersMax?: number | null | undefined
 }
 

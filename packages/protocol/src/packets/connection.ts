@@ -3,7 +3,7 @@ import { addedLater, errorCode, message, nullable, text, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
-/** A sign of life that wants an answer. */
+/** A keep-alive request. The answer is PINGRESP. */
 export interface PingreqPacket {
   readonly type: typeof PacketType.PINGREQ
   readonly requestId: number
@@ -25,7 +25,7 @@ export interface DisconnectPacket {
   readonly message: string
   /**
    * With NOT_LEADER: `host:port` address of the leader for native clients; null if the broker knows no leader. Missing
-   * is null.
+   * means null.
    */
   readonly leader?: string | null | undefined
 }
@@ -33,7 +33,7 @@ export interface DisconnectPacket {
 /** The broker refuses a request; the connection stays open. */
 export interface ErrorPacket {
   readonly type: typeof PacketType.ERROR
-  /** The refused request. 0: messages of QoS 0 are refused, which is told once in 10 seconds. */
+  /** The refused request. 0: QoS 0 messages were refused; the broker reports this at most once in 10 seconds. */
   readonly requestId: number
   readonly code: ErrorCode
   readonly message: string

@@ -8,23 +8,24 @@ import { type Durability, durability } from './publish.js'
 /** The feature that a client asks for in CONNECT to use the packets below. */
 export const DEDUPE_FEATURE = 'dedupe'
 
-/** Publishes a message, unless another one with its id was published to the same topic within the window. */
+/**
+ * Publishes a message, unless a message with the same id was published to the same topic within the deduplication
+ * window.
+ */
 export interface PubidPacket {
   readonly type: typeof PacketType.PUBID
   readonly requestId: number
   readonly dedupeId: string
   /**
-   * The window that begins if the message is stored, ms. With {@link isReplacing}: how long the last message may wait
-   * after the first one came.
+   * Length of the deduplication window in ms; it begins when the message is stored. With {@link isReplacing}: how long
+   * the last message may wait after the first one arrived.
    */
   readonly dedupeMs: number
-  /** Whether the message, which is delayed, takes the place of one with its id that still waits. */
+  /** Whether this delayed message replaces a waiting message with the same id. */
   readonly isReplacing: boolean
   /** A random number that stays the same when the client sends the packet again. */
   readonly callId: number
-  /**
-   * Milliseconds since the client has first sent the packet. The broker checks whether the id was known at that time.
-   */
+  /** Milliseconds since the client first sent the packet. The broker checks whether the id was known at that time. */
   readonly heldMs: number
   /** A batch of one record without a producer. */
   readonly batch: Uint8Array
@@ -38,7 +39,7 @@ export interface PubidackPacket {
   readonly offset: Offset
   readonly epoch: Epoch
   readonly durability: Durability
-  /** Whether the offset is that of another message, because this one was not stored. */
+  /** Whether this message was a duplicate and was not stored. Then `offset` belongs to the earlier message. */
   readonly isDuplicate: boolean
 }
 

@@ -13,12 +13,15 @@ export interface DeliverPacket {
   readonly subscriptionId: number
   /** Null if the payload is a whole batch. */
   readonly header: Uint8Array | null
-  /** Half-open pairs of record positions; null for all of a whole batch. */
+  /** Half-open pairs of record positions; null: all records of the batch. */
   readonly ranges: number[] | null
   readonly payload: Uint8Array
 }
 
-/** Messages that were processed. The broker ignores offsets that were never delivered or are already acknowledged. */
+/**
+ * Acknowledges messages that were processed. The broker ignores offsets that were never delivered or are already
+ * acknowledged.
+ */
 export interface AckPacket {
   readonly type: typeof PacketType.ACK
   /** 0: no answer wanted. */
@@ -71,9 +74,9 @@ export interface LagrespPacket {
 }
 
 /**
- * Records were removed before the broker delivered them, by retention, or in a restore of a log that had lost its end.
- * The records from `from` up to, not including, `to` are gone, and may have held messages for the subscription. It
- * continues at `to`. Sent once for each range, before later messages.
+ * Records were removed before the broker delivered them: by retention, or because the log lost its end and was
+ * restored. The records from `from` up to, not including, `to` are gone, and may have held messages for the
+ * subscription. The subscription continues at `to`. Sent once for each range, before later messages.
  */
 export interface MissedPacket {
   readonly type: typeof PacketType.MISSED

@@ -6,13 +6,19 @@ export interface Field<T> {
   readonly description: string
   /** Returns the msgpack value to send. */
   encode(value: T): unknown
-  /** Checks a received value and returns it. @throws GomqError MALFORMED_FRAME */
+  /**
+   * Checks a received value and returns it.
+   * @throws GomqError MALFORMED_FRAME
+   */
   decode(value: unknown, where: string): T
   /** Set for a field at the end of a packet that peers may leave out, see {@link addedLater}. */
   readonly isAddedLater?: boolean
 }
 
-/** Rejects the value of a field. @throws GomqError MALFORMED_FRAME */
+/**
+ * Rejects the value of a field.
+ * @throws GomqError MALFORMED_FRAME
+ */
 export function refuseField(where: string, expected: string, value: unknown): never {
   throw new GomqError('MALFORMED_FRAME', `${where} is ${describe(value)}; expected ${expected}`)
 }

@@ -11,8 +11,8 @@ export const GROUP_MESSAGES_FEATURE = 'group-messages'
 export const LISTED_MESSAGES_MAX = 1000
 
 /**
- * Asks for messages of a group: those that its members have, or those that failed and wait for a retry. With the name
- * `$delayed/orders`, asks for the messages that wait to be published to `orders`.
+ * Lists the messages of a group that its members work on, or those that failed and wait for a retry. If `group` is
+ * `$delayed/orders`, it lists the delayed messages for the topic `orders`.
  */
 export interface ListreqPacket {
   readonly type: typeof PacketType.LISTREQ
@@ -29,7 +29,7 @@ export interface ListedMessage {
   readonly offset: Offset
   /** How often it was handed out. */
   readonly attempts: number
-  /** Milliseconds since 1970: since when its member has it, or when it is handed out again. */
+  /** In ms since 1970: when its member received it or, for a waiting message, when it will be handed out again. */
   readonly atMs: number
   /**
    * Client id and address of the member; null: no member has the message. Empty if the client may not administer the
@@ -37,11 +37,11 @@ export interface ListedMessage {
    */
   readonly clientId: string | null
   readonly remote: string | null
-  /** Why it failed last; null: it has not failed, or the broker no longer knows. */
+  /** The reason for its last failure; null: it has not failed, or the broker no longer knows. */
   readonly error: string | null
 }
 
-/** The answer to LISTREQ, by offset. */
+/** The answer to LISTREQ, sorted by offset. */
 export interface ListrespPacket {
   readonly type: typeof PacketType.LISTRESP
   readonly requestId: number
@@ -49,8 +49,9 @@ export interface ListrespPacket {
 }
 
 /**
- * Hands out messages of a group at once although they wait for a retry, or cancels them. Other messages are ignored.
- * With the name `$delayed/orders`, publishes messages to `orders` at once, or cancels them.
+ * Retries or cancels messages of a group that wait for a retry. Retried messages are handed out at once. Offsets of
+ * other messages are ignored. If `group` is `$delayed/orders`, it publishes or cancels delayed messages for the topic
+ * `orders`.
  */
 export interface RetryreqPacket {
   readonly type: typeof PacketType.RETRYREQ

@@ -35,7 +35,7 @@ import { type StartPosition, startPosition } from './subscribe.js'
 export const GROUPS_FEATURE = 'groups'
 
 /**
- * What a member reports about a message: it is done; it failed and should be tried again; it failed for good; or the
+ * What a member reports about a message: it is done; it failed and should be tried again; it failed permanently; or the
  * member returns it without having worked on it.
  */
 export type SettleOutcome = 'done' | 'retry' | 'dead' | 'returned'
@@ -44,7 +44,7 @@ export type SettleOutcome = 'done' | 'retry' | 'dead' | 'returned'
 export interface JoinPacket {
   readonly type: typeof PacketType.JOIN
   readonly requestId: number
-  /** Chosen by the client; names the membership on this connection. */
+  /** Chosen by the client; identifies the membership on this connection. */
   readonly subscriptionId: number
   readonly group: string
   /** If the group exists, it gets the given settings and keeps its others. */
@@ -54,18 +54,18 @@ export interface JoinPacket {
   readonly creditMessages: number
   readonly creditBytes: number
   /**
-   * A random number that names the membership over all its connections. With it the member keeps its messages when a
-   * connection ends, for as long as the group allows. Missing or null: they go to others at once.
+   * A random number that identifies the membership across connections. With it, the member keeps its messages when a
+   * connection ends, for as long as the group allows. Missing or null: the messages go to other members at once.
    */
   readonly member?: number | null | undefined
   /**
-   * The messages that the member still works on when it joins again: handout, attempt, first offset and end of each.
-   * The member returns all that it does not name here or below.
+   * The messages that the member still works on when it joins again. Four numbers for each range: handout, attempt,
+   * first offset and end offset. Messages that are not in `claims`, `givenUp` or `done` return to the group.
    */
   readonly claims?: number[] | null | undefined
   /**
-   * The topics of the group that the client wants, if it joins again and therefore leaves them out of the settings.
-   * Missing or null: those of the settings, or else all topics of the group.
+   * The topic filters that the client wants when it joins again; it then leaves them out of `settings`. Missing or
+   * null: the filters in `settings`, or else all topics of the group.
    */
   readonly filters?: string[] | null | undefined
   /**
@@ -81,8 +81,8 @@ export interface JoinPacket {
 }
 
 /**
- * The client is a member, and deliveries follow. The broker sends this again, with request 0, if the settings of the
- * group have changed, or if it has taken messages from the member.
+ * The client is a member, and deliveries follow. The broker sends this again, with `requestId` 0, if the settings of
+ * the group have changed, or if it has taken messages from the member.
  */
 export interface JoinedPacket {
   readonly type: typeof PacketType.JOINED
@@ -100,8 +100,8 @@ export interface JoinedPacket {
    */
   readonly lost?: number[] | null | undefined
   /**
-   * Set if the client has created the group: the last message that was stored before, which the group does not get.
-   * Missing or null: there is none, or the client said where the group begins.
+   * Set if this JOIN created the group: the offset of the first message that was already stored and that the group does
+   * not get. Missing or null: the broker found none, or the client said where the group begins.
    */
   readonly passedOver?: Offset | null | undefined
 }
@@ -110,11 +110,11 @@ export interface JoinedPacket {
 export interface HandoutPacket {
   readonly type: typeof PacketType.HANDOUT
   readonly subscriptionId: number
-  /** Numbers the handouts of a membership; the member repeats it in SETTLE. */
+  /** The number of this handout within the membership; the member repeats it in SETTLE. */
   readonly handout: number
   /**
-   * How often these messages were handed out, this time included: 1 for new ones. A lower bound after a crash of the
-   * broker.
+   * How often these messages were handed out, this time included: 1 for new ones. After a crash of the broker the
+   * number may be too low.
    */
   readonly attempt: number
   readonly header: Uint8Array | null
@@ -122,14 +122,14 @@ export interface HandoutPacket {
   readonly payload: Uint8Array
 }
 
-/** A member reports what became of messages that it was handed. */
+/** A member reports the outcome of messages that were handed out to it. */
 export interface SettlePacket {
   readonly type: typeof PacketType.SETTLE
   /** 0: no answer wanted. */
   readonly requestId: number
   readonly subscriptionId: number
   readonly outcome: SettleOutcome
-  /** handout, from, to, handout, from, to, ...: offsets of each, half-open. */
+  /** Three numbers for each half-open range of offsets: handout, first offset and end offset. */
   readonly messages: number[]
   /**
    * For `retry`: milliseconds until the next attempt; null: the group's setting. For `returned`: milliseconds for which
@@ -165,7 +165,7 @@ export interface WindowPacket {
 /** Messages of one subscription that a transaction acknowledges. */
 export interface TransactionAck {
   readonly subscriptionId: number
-  /** For a group as in SETTLE; for a durable subscription as in ACK. */
+  /** For a group: triples as in SETTLE. For a durable subscription: ranges as in ACK. */
   readonly messages: number[]
 }
 
@@ -176,7 +176,7 @@ export interface TransactPacket {
   readonly acks: TransactionAck[]
   readonly batches: Uint8Array[]
   /**
-   * Whether it was sent before, on a connection that ended before the answer. If the transaction was stored then, the
+   * Whether the transaction was already sent on a connection that ended before the answer. If it was stored then, the
    * answer is the same, but the offsets are -1.
    */
   readonly isRepeated?: boolean | null | undefined

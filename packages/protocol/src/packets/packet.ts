@@ -168,7 +168,7 @@ export const PACKET_TABLES: { readonly [P in Packet as P['type']]: PacketTable<P
 interface Layout {
   readonly name: string
   readonly names: readonly string[]
-  /** Packet and field, such as `PUBACK.epoch`, for messages. */
+  /** Packet and field, such as `PUBACK.epoch`, for error messages. */
   readonly places: readonly string[]
   readonly fields: readonly Field<unknown>[]
   /** Number of fields that a packet must have. The others were added later. */

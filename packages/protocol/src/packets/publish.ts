@@ -18,7 +18,7 @@ export interface PublishPacket {
 export interface PubackPacket {
   readonly type: typeof PacketType.PUBACK
   readonly requestId: number
-  /** Offset of the batch's first record; -1 if it was stored so long ago that the broker cannot tell. */
+  /** Offset of the batch's first record; -1 if it was stored so long ago that the broker no longer knows its offset. */
   readonly baseOffset: Offset
   readonly epoch: Epoch
   readonly durability: Durability

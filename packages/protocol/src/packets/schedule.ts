@@ -26,7 +26,7 @@ export interface SchedreqPacket {
   readonly type: typeof PacketType.SCHEDREQ
   readonly requestId: number
   readonly action: 'list' | 'pause' | 'resume' | 'run' | 'remove'
-  /** Name of the schedule. For `list`: only schedules with greater names are returned. */
+  /** Name of the schedule. For `list`: only schedules whose names sort after it are returned. */
   readonly name: string
 }
 
@@ -38,15 +38,15 @@ export interface ListedSchedule {
   readonly isPaused: boolean
   /** When the next run is due, ms since 1970. */
   readonly nextMs: number
-  /** When the run of the last message was due, ms since 1970; null: there was none. */
+  /** When the last run that published a message was due, ms since 1970; null: there was none. */
   readonly publishedMs: number | null
   /** Offset of the last message; null: there was none. */
   readonly offset: Offset | null
 }
 
 /**
- * The answer to SCHEDULE and SCHEDREQ, sent when the change has committed. Contains the current schedule, after
- * `remove` the removed one, and for `list` the schedules that the client may see, by name.
+ * The answer to SCHEDULE and SCHEDREQ, sent when the change has committed. It contains the current schedule or, after
+ * `remove`, the removed one. For `list` it contains the schedules that the client may see, sorted by name.
  */
 export interface SchedrespPacket {
   readonly type: typeof PacketType.SCHEDRESP

@@ -16,21 +16,21 @@ export const SessionPacketType = {
   SET_EXPIRY: 1005,
 } as const
 
-/** Keeps the session of the connection, and asks for its content. It is the first request after CONNACK. */
+/** Makes the engine store the connection's session, and asks for its state. It is the first request after CONNACK. */
 export interface ResumePacket {
   readonly type: typeof SessionPacketType.RESUME
   readonly requestId: number
 }
 
-/** A message of QoS 2 that was sent to the client and is not confirmed completely. */
+/** A QoS 2 message that was sent to the client and whose handshake is not complete. */
 export interface SentPacketId {
   readonly packetId: number
   readonly offset: Offset
-  /** Whether the client has confirmed the message. It still keeps the packet id. */
+  /** Whether the client has confirmed the message (PUBREC). The packet id is still in use. */
   readonly isReceived: boolean
 }
 
-/** The answer to RESUME. The session is kept. */
+/** The answer to RESUME, with the stored state of the session. */
 export interface ResumedPacket {
   readonly type: typeof SessionPacketType.RESUMED
   readonly requestId: number
@@ -63,18 +63,18 @@ export interface PublishOncePacket {
 
 /**
  * Changes of the packet ids that a session keeps for QoS 2. Each list sets the state of its ids. A free id may be
- * reused at once; then it is in two lists.
+ * reused at once; then it appears in two lists.
  */
 export interface PacketIdChanges {
-  /** From the client: the messages with these ids are stored. */
+  /** Ids of messages from the client that are stored. */
   readonly received: readonly number[]
-  /** From the client: it has released these ids. */
+  /** Ids of messages from the client that it has released (PUBREL). */
   readonly released: readonly number[]
-  /** To the client: packet id, offset, packet id, offset, ... */
+  /** Messages that are about to be sent to the client. Two numbers each: packet id and offset. */
   readonly sending: readonly number[]
-  /** To the client: it has confirmed the messages with these ids. */
+  /** Ids of messages to the client that it has confirmed (PUBREC). */
   readonly delivered: readonly number[]
-  /** To the client: it has forgotten these ids, so they are free. */
+  /** Ids of messages to the client that it has completed (PUBCOMP). These ids are free. */
   readonly done: readonly number[]
 }
 
@@ -93,8 +93,8 @@ export interface SessionSubscribePacket extends SubscribePacket {
   /** 0 to 2^30 - 1; 0 if missing. */
   readonly options?: number
   /**
-   * Whether the client accepts a subscription to the part of the filters that the user may read. Missing: the
-   * subscription is refused if the user may not read everything.
+   * If true, the subscription covers only those topics of its filters that the user may read. Otherwise it is refused
+   * unless the user may read all of them.
    */
   readonly isPartial?: boolean
 }
@@ -102,8 +102,8 @@ export interface SessionSubscribePacket extends SubscribePacket {
 /** JOIN from a protocol whose clients cannot report that they are still working on a message. */
 export interface SessionJoinPacket extends JoinPacket {
   /**
-   * The member keeps its messages until its connection ends, even if it reports nothing for a long time. It also gets
-   * messages that are not stored. These have the handout 0, and the member must not settle them.
+   * If true, the member keeps its messages until its connection ends, even if it reports nothing for a long time. It
+   * also gets messages that are not stored. These have the handout 0, and the member must not settle them.
    */
   readonly isSubscriber?: boolean
 }

@@ -19,19 +19,21 @@ export type StartPosition =
 export interface SubscribePacket {
   readonly type: typeof PacketType.SUBSCRIBE
   readonly requestId: number
-  /** Chosen by the client; names the subscription on this connection. */
+  /** Chosen by the client; identifies the subscription on this connection. */
   readonly subscriptionId: number
   readonly filters: string[]
-  /** Greatest QoS of deliveries: 0 keeps no acknowledgements. */
+  /** Highest QoS of deliveries. With 0 the broker tracks no acknowledgements. */
   readonly qos: number
   /** Name of a durable subscription of this client id; null for one that ends with the connection. */
   readonly name: string | null
-  /** Counts only when the subscription is created. */
+  /** Used only when the subscription is created. */
   readonly from: StartPosition
-  /** Messages and bytes that may be delivered before more credit. */
+  /** The initial credit: how many messages and bytes the broker may deliver before it gets a CREDIT. */
   readonly creditMessages: number
   readonly creditBytes: number
-  /** Whether the retained messages from below the start come first. Counts only when the subscription is created. */
+  /**
+   * Whether retained messages below the start position are delivered first. Used only when the subscription is created.
+   */
   readonly retained: boolean
 }
 
@@ -41,7 +43,7 @@ export interface SubackPacket {
   readonly requestId: number
   readonly subscriptionId: number
   /**
-   * The broker will deliver all stored messages from here on. Below this offset it delivers only retained and
+   * The broker will deliver all stored messages from this offset on. Below it, the broker delivers only retained and
    * unacknowledged messages.
    */
   readonly startOffset: Offset

@@ -105,7 +105,7 @@ class JsonReader {
     const number = Number(digits)
     if (!Number.isFinite(number)) this.#refuse('is beyond the range of a double; send it as text')
     if (Number.isSafeInteger(number) || !/^-?\d+$/.test(digits)) return number
-    // JavaScript writes some exact numbers, such as 2^60, with other last digits.
+    // JavaScript prints some exact doubles, such as 2^60, with rounded last digits.
     if (this.#areExactNumbers && (BigInt(number) === BigInt(digits) || String(number) === digits)) return number
     if (digits.length <= PLAIN_DIGITS_MAX + 1) {
       const integer = BigInt(digits)

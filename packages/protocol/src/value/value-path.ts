@@ -1,7 +1,7 @@
 /** Longest name that a path shows, in characters. The rest is cut. */
 const NAME_LENGTH_MAX = 60
 
-/** Maximum number of steps in a path. Of a longer one, the first and the last half of this number are shown. */
+/** Maximum number of steps in a path. A longer path shows only its first and last 10 steps. */
 const STEPS_MAX = 20
 
 /**

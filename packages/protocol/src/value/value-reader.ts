@@ -26,7 +26,7 @@ export function unpackValue(bytes: Uint8Array): unknown {
   return value
 }
 
-/** A DataView is created for the whole value only if the value has at least this size. */
+/** Doubles are read through a DataView of the whole value only if the value has at least this many bytes. */
 const VIEWED_BYTES_MIN = 1024
 
 /** Buffer for a single number. For a small value this is ten times as fast as creating a DataView. */
@@ -242,7 +242,7 @@ class ValueReader {
   }
 }
 
-/** Returns a number if it represents the value exactly. */
+/** Converts a bigint to a number if it is a safe integer. */
 function exact(value: bigint): number | bigint {
   const number = Number(value)
   return Number.isSafeInteger(number) ? number : value

@@ -28,13 +28,16 @@ const hasOwn = Object.prototype.hasOwnProperty
 const INT64_MIN = -(2n ** 63n)
 const UINT64_MAX = 2n ** 64n - 1n
 
-/** The writer that is not in use. While one is in use, a getter or `toJSON` of the value may encode another value. */
+/**
+ * A writer for reuse; null while it is busy. A getter or `toJSON` of the value may call {@link packValue} again, and
+ * that call needs its own writer.
+ */
 let idle: ValueWriter | null = null
 
 /**
  * Encodes a value as msgpack; the client guide has a table of the types. Fields that `JSON.stringify` leaves out are
- * left out here, too. A value that the reader would not get back correctly is refused, with its path. The limits are
- * those of `unpackValue`.
+ * left out here, too. A value that would not be decoded correctly is refused, and the error names its path. The limits
+ * are those of `unpackValue`.
  *
  *     packValue({ id: 7n, at: new Date(), save() {} })   // as { id: 7, at: the date }
  *     packValue({ items: [{ at: 'x\ud800' }] })           // INVALID_ARGUMENT: value.items[0].at holds half a ...
@@ -164,8 +167,8 @@ class ValueWriter {
   }
 
   /**
-   * Writes the header of a map with at least 16 entries, `before` bytes after the start. One byte was reserved for it,
-   * so the entries must be moved.
+   * Writes the header of a map with at least 16 entries, `before` bytes after `#start`. Only one byte was reserved for
+   * it, so the entries must be moved.
    */
   #writeLongHead(before: number, count: number): void {
     const bytes = count < 0x1_0000 ? 3 : 5
@@ -342,7 +345,7 @@ class ValueWriter {
     if (length > IN_PLACE_LENGTH_MAX) return this.#writeLongText(text)
     this.#reserve(3 * length + HEAD_BYTES_MAX)
     // The size of the tag depends on the number of UTF-8 bytes. The text's length is a good guess, exact for ASCII. If
-    // it is wrong, the text is moved.
+    // the guess is wrong, the text is moved.
     const guess = textHeadBytes(length)
     const written = writeUtf8(this.#bytes, this.#at + guess, text)
     if (written !== length) {

@@ -37,8 +37,7 @@ import { describe, expect, test } from 'vitest'
 import { anyRecord, anyTopic, batchOf, isDecodedFrom, LONG_FACTOR, plainBatch } from '../arbitraries.js'
 
 /**
- * Records, and for each the number of the cleaning that removes it, 0 or 1. 2 means that it is never removed, which
- * holds for at least one record.
+ * Records, each with the cleaning round that removes it: 0, 1, or 2 for never. At least one record is never removed.
  */
 const anyChoice = fc
   .array(fc.tuple(anyRecord, fc.constantFrom(0, 1, 2, 2)), { minLength: 1, maxLength: 12 })

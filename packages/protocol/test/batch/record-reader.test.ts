@@ -6,7 +6,7 @@ import { anyRecord, isDecodedFrom, LONG_FACTOR } from '../arbitraries.js'
 
 const decode = (bytes: Uint8Array) => decodeRecord(bytes, 0, bytes.byteLength)
 
-/** A number above 32 bits as an integer for the packer, which would encode a plain number as a float. */
+/** Converts a number beyond 32 bits to a bigint, because the packer would encode a plain number as a float. */
 function asInt64(value: number): number | bigint {
   return Math.abs(value) > 0x7fff_ffff ? BigInt(value) : value
 }
@@ -39,7 +39,7 @@ describe('decodeRecord', () => {
     for (const length of [0, 1, 31, 32, 127, 255, 256])
       for (const value of ['x'.repeat(length), new Uint8Array(length).fill(0xc0)])
         for (const timestampDeltaMs of [0, 127, 128]) {
-          // The bytes around the record are values that would end it.
+          // The record is surrounded by nil (0xc0), which is also a valid last byte of a record.
           const bytes = new Uint8Array(1024).fill(0xc0)
           const record = { timestampDeltaMs, key: null, value, headers: null }
           const end = writeRecord(bytes, 50, record)

@@ -72,7 +72,7 @@ describe('mutated frames', () => {
   })
 })
 
-/** An accepted packet can be encoded again, with the same content. */
+/** Checks that an accepted packet can be encoded again, with the same content. */
 function encodeAgain(packet: Packet): void {
   try {
     expect(decodePacket(encodeFrame(packet).subarray(4))).toEqual(packet)

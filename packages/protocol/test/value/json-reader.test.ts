@@ -57,10 +57,7 @@ test('values without a type in JSON become text without loss', () => {
   })
 })
 
-/**
- * Large numbers as text, because a large integer is read as a bigint although JavaScript prints the double with the
- * same digits.
- */
+/** Converts large integers to text, so that a bigint equals the double that JavaScript prints with the same digits. */
 function digits(_: string, value: unknown): unknown {
   if (typeof value === 'bigint') return String(value)
   return Number.isInteger(value) && !Number.isSafeInteger(value) ? JSON.stringify(value) : value

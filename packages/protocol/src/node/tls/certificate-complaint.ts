@@ -1,20 +1,20 @@
 import type { DetailedPeerCertificate, PeerCertificate, TLSSocket } from 'node:tls'
 import { parseCertificates } from './tls-credentials.js'
 
-/** Maximum number of authorities that a message lists. */
+/** Maximum number of CAs that an error message lists. */
 const NAMES_MAX = 3
 
 /** What this end of the connection expects. */
 export interface CertificateExpectation {
   /** The host to which this end has connected. Left out if the peer is a client. */
   readonly host?: string
-  /** The trusted authorities, in PEM; by default those of Node.js. */
+  /** The trusted CA certificates, in PEM; by default those of Node.js. */
   readonly ca?: string | undefined
 }
 
 /**
  * Checks the peer's certificate and returns what is wrong with it: what was expected, what the peer sent, and how long
- * that is valid. Returns undefined if the certificate is accepted.
+ * the certificate is valid. Returns undefined if the certificate is accepted.
  *
  * Call this once after the handshake, on a connection that was opened with `rejectUnauthorized: false`, and send
  * nothing if it returns a complaint. The complaint is the rest of a sentence that begins with the name of the peer,
@@ -60,7 +60,7 @@ function chainOf(certificate: DetailedPeerCertificate): DetailedPeerCertificate[
 }
 
 /**
- * A hint for the case that the peer sends only its own certificate, signed by another authority: an intermediate
+ * A hint for the case that the peer sends only its own certificate, and it is not self-signed: an intermediate
  * certificate may be missing.
  */
 function missingLinkOf(certificate: DetailedPeerCertificate): string {
@@ -93,7 +93,7 @@ function trustedBy(ca: string | undefined): string {
   return `${names.slice(0, NAMES_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}, and none that has signed it`
 }
 
-/** Quoted, because the peer controls the content of its certificate. */
+/** Quotes and shortens a name, because the peer controls the content of its certificate. */
 function quoted(name: unknown): string {
   return JSON.stringify(String(name ?? 'no name').slice(0, 100))
 }

@@ -19,7 +19,7 @@ export function startTls(host: string, port: number, credentials: TlsCredentials
     // certificate is checked against the address anyway.
     ...(isIP(host) === 0 && { servername: host }),
     minVersion: TLS_VERSION_MIN,
-    // An intermediate authority is trusted, too, if it is given.
+    // An intermediate CA in `ca` is trusted even without its root.
     allowPartialTrustChain: true,
     rejectUnauthorized: false,
   })
@@ -29,8 +29,9 @@ export function startTls(host: string, port: number, credentials: TlsCredentials
 /**
  * Opens a TLS connection to a server and checks its certificate.
  *
- * @throws Error from the system or the handshake; CertificateError for the certificate, whose message is the rest of a
- *   sentence that begins with the name of the server
+ * @throws Error  the connection or the handshake failed
+ * @throws CertificateError  the certificate is not accepted; the message is the rest of a sentence that begins with the
+ *   name of the server
  */
 export function openTls(
   { host, port }: { readonly host: string; readonly port: number },

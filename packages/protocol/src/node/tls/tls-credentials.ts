@@ -5,7 +5,7 @@ import type { TlsCredentials } from '../../tls-credentials.js'
 
 /** A file with certificates or a key. */
 export interface PemSource {
-  /** Its name in messages, such as `--tls-cert broker.pem`. */
+  /** Its name in error messages, such as `--tls-cert broker.pem`. */
   readonly name: string
   /** Text or bytes in PEM, as saved by any editor. */
   readonly content: string | Uint8Array
@@ -13,11 +13,11 @@ export interface PemSource {
 
 /** Certificates and key of one end of a TLS connection. */
 export interface TlsSources {
-  /** The authorities that may have signed the peer's certificate; by default those of Node.js. */
+  /** The CA certificates against which the peer's certificate is checked; by default those of Node.js. */
   readonly ca?: PemSource | undefined
-  /** This end's certificate and the ones between it and its authority, in any order. */
+  /** This end's certificate and its intermediate certificates, in any order. */
   readonly cert?: PemSource | undefined
-  /** The key of that certificate; by default it is read from the file of `cert`. */
+  /** The private key of this end's certificate; by default it is read from the file of `cert`. */
   readonly key?: PemSource | undefined
 }
 
@@ -42,7 +42,10 @@ export function tlsCredentials({ ca, cert, key }: TlsSources): TlsCredentials {
   }
 }
 
-/** Parses the certificates in a PEM text, in order. @throws Error  one of them is damaged */
+/**
+ * Parses the certificates in a PEM text, in order.
+ * @throws Error  a certificate is damaged
+ */
 export function parseCertificates(text: string): X509Certificate[] {
   return blocksOf(text)
     .filter(isCertificate)
