@@ -31,7 +31,7 @@ const ReturnCode = {
 const RETURN_CODES: { readonly [C in ErrorCode]?: number } = {
   UNSUPPORTED_VERSION: ReturnCode.UNACCEPTABLE_VERSION,
   INVALID_ARGUMENT: ReturnCode.IDENTIFIER_REJECTED,
-  // The code 4 is for malformed credentials.
+  // Return code 4 is only for malformed credentials.
   AUTH_FAILED: ReturnCode.NOT_AUTHORIZED,
   NOT_AUTHORIZED: ReturnCode.NOT_AUTHORIZED,
   // For a will that is too large. MQTT 3.1.1 has no better code.
@@ -39,8 +39,8 @@ const RETURN_CODES: { readonly [C in ErrorCode]?: number } = {
 }
 
 /**
- * Errors that stay until the client changes something: CONNACK says so. After any other error, such as too many
- * connections, the client may get in a moment later.
+ * Errors that persist until the client changes something. Only these are reported in CONNACK. After any other error,
+ * such as too many connections, the client's next attempt may succeed.
  */
 export const LASTING_REFUSALS: ReadonlySet<ErrorCode> = new Set([
   'UNSUPPORTED_VERSION',
@@ -62,12 +62,12 @@ export function returnCodeOf(code: ErrorCode): number | undefined {
 const LETTERS = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'
 
 /**
- * Number of letters in a client id that the broker chooses. This gives 10^16 ids, and few bytes for clients that accept
- * only small packets.
+ * Number of letters in a client id that the broker chooses. This allows 10^16 ids, and is short enough for clients that
+ * accept only small packets.
  */
 const CHOSEN_ID_LETTERS = 9
 
-/** The client id of the session. The broker chooses one for a client of MQTT 5 that gives none [MQTT-3.1.3-6]. */
+/** The client id of the session. The broker chooses one for an MQTT 5 client that sends none [MQTT-3.1.3-6]. */
 export function clientIdOf({ clientId, protocolVersion }: MqttConnect, random: Random): string {
   if (clientId !== '' || protocolVersion < 5) return clientId
   return Array.from({ length: CHOSEN_ID_LETTERS }, () => LETTERS[randomInteger(random, 0, LETTERS.length)]).join('')
@@ -77,12 +77,12 @@ export function clientIdOf({ clientId, protocolVersion }: MqttConnect, random: R
 const AGENTS: { readonly [version: number]: string } = { 3: 'MQTT 3.1', 4: 'MQTT 3.1.1', 5: 'MQTT 5.0' }
 
 /**
- * Turns the CONNECT of an MQTT client into the engine's.
- * @param clientId  what {@link clientIdOf} says
- * @throws GomqError INVALID_ARGUMENT  before MQTT 5 a session that outlives the connection needs a client id
- *   [MQTT-3.1.3-8], and MQTT 3.1 always does
- * @throws GomqError INVALID_TOPIC     of the will, or of where its answers are to go
- * @throws MqttError  a method of authentication [MQTT-4.12.0-1]
+ * Converts the CONNECT of an MQTT client to a CONNECT request for the engine.
+ * @param clientId  the result of {@link clientIdOf}
+ * @throws GomqError INVALID_ARGUMENT  the client id is empty. MQTT 3.1 always needs one; MQTT 3.1.1 needs one for a
+ *   session that outlives the connection [MQTT-3.1.3-8]
+ * @throws GomqError INVALID_TOPIC     the will's topic or response topic is not valid
+ * @throws MqttError  the client asks for an authentication method; the broker supports none [MQTT-4.12.0-1]
  */
 export function connectRequestOf(
   packet: MqttConnect,
@@ -119,7 +119,7 @@ function credentialsOf({ username, password }: MqttConnect): Pick<ConnectPacket,
     const credentials = { username, password: password === undefined ? '' : decodeUtf8(password) }
     return { authMethod: PLAIN_METHOD, authData: encodePlainCredentials(credentials) }
   } catch {
-    // The user name is empty or the password is no valid UTF-8. No user has such credentials, and a broker without
+    // The user name is empty or the password is not valid UTF-8. No user has such credentials, and a broker without
     // users ignores them.
     return { authMethod: PLAIN_METHOD, authData: null }
   }

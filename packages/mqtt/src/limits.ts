@@ -1,6 +1,9 @@
 /** Limits of MQTT connections. Each comment names the unit, and the attack or stall that the limit stops. */
 
-/** Bytes that a client may send after CONNECT and before CONNACK. Keeps strangers from filling the broker's memory. */
+/**
+ * Bytes that a client may send after CONNECT and before CONNACK. Keeps unauthenticated clients from filling the
+ * broker's memory.
+ */
 export const EARLY_BYTES_MAX: number = 1024 * 1024
 
 /**
@@ -10,20 +13,20 @@ export const EARLY_BYTES_MAX: number = 1024 * 1024
 export const CREDIT_MESSAGES = 1000
 
 /**
- * The same for a subscription with QoS 0, which needs no acknowledgements. One read of a publisher's socket seldom
- * brings more messages, and those beyond the credit are lost.
+ * The message credit of a QoS 0 subscription, which needs no acknowledgements. Messages beyond the credit are lost, but
+ * one read of a publisher's socket rarely has more than this.
  */
 export const UNACKNOWLEDGED_CREDIT_MESSAGES = 4_096
 
-/** Credit in bytes, for all subscriptions of a client together. Later subscriptions get smaller shares. */
+/** Credit in bytes of a client's first subscription. The nth subscription gets an nth of it. */
 export const CREDIT_BYTES: number = 1024 * 1024
 
 /** The smallest share of {@link CREDIT_BYTES} that a subscription gets. */
 export const CREDIT_BYTES_MIN: number = 64 * 1024
 
 /**
- * Part of the credit that a subscription uses before it gets new credit. A larger part would interrupt deliveries, a
- * smaller one would cost more requests.
+ * Fraction of the credit that a subscription uses before it gets new credit. A larger fraction would interrupt
+ * deliveries, a smaller one would cost more requests.
  */
 export const CREDIT_RENEWED_SHARE: number = 1 / 4
 
@@ -34,8 +37,8 @@ export const CREDIT_RENEWED_SHARE: number = 1 / 4
 export const SHARED_CREDIT_MESSAGES = 100
 
 /**
- * Seconds after which a group without members is removed, if a shared subscription has made it: as long as a session is
- * kept. Keeps names that are used once from filling the log.
+ * Seconds after which a group without members is removed, if a shared subscription created it. Sessions are kept for
+ * the same time. Keeps group names that are used only once from filling the log.
  */
 export const SHARED_IDLE_SEC: number = 7 * 24 * 60 * 60
 
@@ -43,7 +46,7 @@ export const SHARED_IDLE_SEC: number = 7 * 24 * 60 * 60
 export const TOPIC_ALIASES_MAX = 32
 
 /**
- * Receive maximum of the broker for clients of MQTT 5: as many as there are packet ids, because many clients ignore
- * this limit. The broker's memory is safe, because it stops reading from publishers while the disk is behind.
+ * The broker's receive maximum for MQTT 5 clients. It equals the number of packet ids, because many clients ignore this
+ * limit. The broker's memory is safe, because it stops reading from publishers while the disk is behind.
  */
 export const RECEIVE_MAXIMUM = 0xffff

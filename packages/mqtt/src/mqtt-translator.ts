@@ -34,24 +34,24 @@ import { PublisherTag } from './publishing/publisher-tag.js'
 import { Publishing } from './publishing/publishing.js'
 import { expectNoError, type Refusal, Requests } from './requests.js'
 
-/** Longest reason that a client is told, in UTF-16 code units. The log has the whole reason. */
+/** Longest reason string in CONNACK and DISCONNECT, in UTF-16 code units. The broker logs the whole reason. */
 const REASON_LENGTH_MAX = 256
 
-/** Sessions whose packet ids the broker remembers after their connection has ended. */
+/** Number of sessions whose packet ids the broker remembers after their connection has ended. */
 const CLIENTS_REMEMBERED_MAX = 10_000
 
 function offsetOf({ header, payload }: DeliverPacket): number {
   return baseOffsetOf(header ?? payload)
 }
 
-/** The clients of one broker that speak MQTT. */
+/** The state that all MQTT clients of one broker share. */
 export class MqttClients {
   readonly parts: MqttParts
   /** The newest batch, decoded once for all clients. */
   readonly batches: DeliveredBatches
   /**
-   * Packet ids in flight by session key, the oldest connection first. A returning client gets its messages again under
-   * the same packet ids.
+   * Packet ids in flight by session key, the oldest connection first. A client that reconnects gets its messages again
+   * with the same packet ids.
    */
   readonly #packetIds = new Map<string, { readonly epoch: number; readonly packetIds: PacketIdsByOffset }>()
 
@@ -60,15 +60,16 @@ export class MqttClients {
     this.batches = new DeliveredBatches(parts.crc32, parts.inflate)
   }
 
-  /** Makes the translator of a client that has just connected. */
+  /** Creates the translator for a client that has just connected. */
   open(): MqttTranslator {
     return new MqttTranslator(this)
   }
 
   /**
-   * Remembers the packet ids of a client's session.
-   * @param epoch  of the leader: the client may have been with another one since an earlier reign of this broker
-   * @returns those of its last connection, if they are known
+   * Remembers the packet ids of a session's new connection.
+   * @param epoch  the leader's epoch. Ids from an earlier epoch are ignored, because the client may have been connected
+   *   to another leader since then
+   * @returns the packet ids of the session's previous connection, if they are known
    */
   exchangePacketIds(sessionKey: string, epoch: number, packetIds: PacketIdsByOffset): PacketIdsByOffset | undefined {
     const last = this.#packetIds.get(sessionKey)
@@ -83,7 +84,7 @@ export class MqttClients {
  * Translates between one client that speaks MQTT 3.1, 3.1.1 or 5.0 and the engine. It is synchronous and reads no
  * clock: the caller passes the time together with the bytes.
  *
- *     bytes arrive:       push, then next until there is no request more
+ *     bytes arrive:       push, then next until it returns undefined
  *     the engine answers: add for each packet, then take; then next again if hasRequests
  */
 export class MqttTranslator {
@@ -99,25 +100,25 @@ export class MqttTranslator {
   /** `connecting`: CONNECT was read, and later packets wait for CONNACK. `over`: no more packets are read. */
   #state: 'new' | 'connecting' | 'connected' | 'over' = 'new'
   #protocolVersion = 4
-  /** What MQTT 5 adds; undefined before CONNECT, and for older versions. */
+  /** The MQTT 5 state of the connection; undefined before CONNECT, and for older versions. */
   #link: Mqtt5Link | undefined
   /** Whether the client wants the session to outlive the connection. */
   #isKept = false
   #nowMs = 0
-  /** Sorts messages while the subscriptions of a returning session catch up; undefined afterwards. */
+  /** Sorts messages while the subscriptions of a resumed session catch up; undefined afterwards. */
   #logOrder: LogOrder | undefined
   /** Why the connection is to be closed. The requests before the error are carried out first. */
   #failure: GomqError | undefined
-  /** The reason code for MQTT 5, if it is more exact than the error code. */
+  /** The reason code for MQTT 5, if it is more specific than the error code. */
   #reasonCode: ReasonCode | undefined
   readonly #output = new PacketWriter()
-  /** Whether packets that came after CONNECT wait to be read. */
+  /** Whether packets that arrived after CONNECT wait to be read. */
   #isHeldBack = false
   /** The first request that was refused since {@link takeRefusal}. */
   #refusal: Refusal | undefined
   /**
-   * Whether a packet came since the last {@link takeGrowth}. Also a packet that needs no request to the engine shows
-   * that the client is alive.
+   * Whether a packet arrived since the last {@link takeGrowth}. Any packet shows that the client is alive, even if it
+   * causes no request to the engine.
    */
   #isHeard = false
 
@@ -130,36 +131,39 @@ export class MqttTranslator {
     }
     this.#packetIds = new PacketIdLog(this.#requests)
     this.#publishing = new Publishing(parts.crc32, this.#requests, this.#packetIds, send, onRefused)
-    // The client may still acknowledge a message that another member of the group has by now, also in a new session.
+    // Even in a new session, the client may still acknowledge a message that another member of the group now has.
     this.#groups = new GroupJoining(parts.crc32, this.#subscriptions, this.#requests, () => this.#skipPacketIds())
     this.#subscribing = new Subscribing(this.#subscriptions, this.#groups, this.#requests, send, onRefused)
     this.#deliveries = new Deliveries(batches, this.#subscriptions, this.#packetIds, send)
   }
 
-  /** Bytes that wait for the rest of their packet, or until the client is let in. */
+  /** Bytes that wait for the rest of their packet, or for CONNACK. */
   get bufferedBytes(): number {
     return this.#splitter.bufferedBytes
   }
 
-  /** Whether {@link next} returns a request although no new bytes came. */
+  /** Whether {@link next} returns a request although no new bytes have arrived. */
   get hasRequests(): boolean {
     return !this.#requests.isEmpty || this.#failure !== undefined || (this.#isHeldBack && this.#state === 'connected')
   }
 
-  /** Whether there is an answer for the client that needed no answer of the engine. */
+  /** Whether output waits for {@link take}. Some packets are answered without a request to the engine. */
   get hasOutput(): boolean {
     return !this.#output.isEmpty
   }
 
-  /** Takes bytes from the client; the chunk belongs to the translator. @param nowMs  when they came, ms since 1970 */
+  /**
+   * Adds bytes from the client. The chunk must not be changed afterwards.
+   * @param nowMs  when the bytes arrived, ms since 1970
+   */
   push(chunk: Uint8Array, nowMs: number): void {
     this.#nowMs = nowMs
     if (this.#state !== 'over') this.#splitter.push(chunk)
   }
 
   /**
-   * The next request, or undefined until more bytes or answers come.
-   * @throws GomqError  why the client is refused
+   * Returns the next request for the engine, or undefined until more bytes or answers arrive.
+   * @throws GomqError  the client must be refused; the error says why
    */
   next(): EngineRequest | undefined {
     if (this.#requests.isEmpty) this.#read()
@@ -172,14 +176,20 @@ export class MqttTranslator {
     throw failure
   }
 
-  /** Whether the client has sent something that {@link next} did not return. */
+  /**
+   * Whether the client has shown since the last call that it is alive: by a packet, or by 1 KiB more of an incomplete
+   * packet.
+   */
   takeGrowth(): boolean {
     const isHeard = this.#isHeard
     this.#isHeard = false
     return this.#splitter.takeGrowth() || isHeard
   }
 
-  /** Why a message or subscription was refused, for the log. Some clients are not told, and others ignore it. */
+  /**
+   * Returns the first refusal of a message or subscription since the last call. The broker logs it, because some
+   * clients are not told the reason and others ignore it.
+   */
   takeRefusal(): Refusal | undefined {
     const refusal = this.#refusal
     this.#refusal = undefined
@@ -196,13 +206,13 @@ export class MqttTranslator {
     }
   }
 
-  /** MQTT has no packet for this. */
+  /** Does nothing: MQTT has no packet that says that the broker is still receiving a large request. */
   addReceiving(): void {}
 
   /**
-   * Tells the client why the broker closes the connection, unless the client has closed it. A connected client of MQTT
-   * 3.1.1 is told nothing, because that version has no packet for it. Neither is a client whose first packet is not
-   * CONNECT.
+   * Tells the client why the broker closes the connection, unless the client has closed it. Sends nothing to a
+   * connected MQTT 3.1.1 client, because that version has no packet for the reason. Also sends nothing if the client's
+   * first packet is not CONNECT.
    */
   refuse(code: ErrorCode, message: string): void {
     const state = this.#state
@@ -223,13 +233,13 @@ export class MqttTranslator {
     if (returnCode !== undefined && !isLetIn) this.#send({ cmd: 'connack', sessionPresent: false, returnCode })
   }
 
-  /** The output since the last call, in order. */
+  /** Returns the output since the last call, in order. */
   take(): Uint8Array[] {
     this.#tellEngine()
     return this.#output.take()
   }
 
-  /** Decodes the packets that have come, and turns them into requests. */
+  /** Decodes the packets that have arrived, and turns them into requests. */
   #read(): void {
     this.#isHeldBack = false
     try {
@@ -311,7 +321,7 @@ export class MqttTranslator {
     this.#requests.push(request)
   }
 
-  /** DISCONNECT. The broker discards the will if the reason code is 0 [MQTT-3.14.4-3]. */
+  /** Handles DISCONNECT. The broker discards the will if the reason code is 0 [MQTT-3.14.4-3]. */
   #disconnect({ reasonCode, properties }: MqttDisconnect): void {
     const { sessionExpirySec } = properties
     if (sessionExpirySec !== undefined) {
@@ -341,12 +351,12 @@ export class MqttTranslator {
         return
       default:
         this.#requests.handleAnswer(packet)
-        // Messages of other subscriptions may have waited for one that has closed now.
+        // Messages of other subscriptions may be waiting for a subscription that has just closed.
         this.#logOrder?.drain()
     }
   }
 
-  /** Puts what the subscriptions of a returning session deliver into the order of the log, until all have caught up. */
+  /** Calls `run` in log order while the subscriptions of a resumed session catch up, and at once afterwards. */
   #inOrder(subscriptionId: number, offset: number, run: () => void): void {
     const subscription = this.#logOrder && this.#subscriptions.get(subscriptionId)
     // A message that is not stored has no place in that order.
@@ -355,7 +365,7 @@ export class MqttTranslator {
     if (this.#logOrder!.isOver) this.#logOrder = undefined
   }
 
-  /** The engine accepts the client. If there is a session to resume, that happens before anything is delivered. */
+  /** Called when the engine accepts the client. An existing session is resumed before anything is delivered. */
   #handleConnack(connack: ConnackPacket): void {
     const { sessionPresent } = connack
     this.#publishing.messageBytesMax = connack.messageBytesMax
@@ -373,7 +383,7 @@ export class MqttTranslator {
         const last = this.#clients.exchangePacketIds(answer.sessionKey, connack.epoch, this.#deliveries.packetIds)
         this.#deliveries.restore(answer.sent, sessionPresent ? last : undefined)
         // The client may still acknowledge messages that it got before the broker crashed, or that another member of
-        // its group has by now. Such an acknowledgement must not count for another message.
+        // its group now has. Such an acknowledgement must not count for another message.
         if (sessionPresent && (last === undefined || isShared(answer.subscriptions))) this.#skipPacketIds()
         this.#logOrder = this.#subscribing.restore(answer.subscriptions, () => this.#deliveries.handleRestored())
       },
@@ -381,8 +391,8 @@ export class MqttTranslator {
   }
 
   /**
-   * Continues with packet ids that the last connection did not use: a late acknowledgement from that connection must
-   * not count for a new message.
+   * Continues at a random packet id, so that a late acknowledgement for the last connection is unlikely to match a new
+   * message.
    */
   #skipPacketIds(): void {
     this.#deliveries.skipTo(randomInteger(this.#clients.parts.random, 0, PACKET_ID_MAX))
@@ -397,7 +407,9 @@ export class MqttTranslator {
     this.#isHeldBack = this.#splitter.bufferedBytes > 0
   }
 
-  /** Passes on acknowledgements and credit, and the packet ids that must be stored before the client gets an answer. */
+  /**
+   * Sends the engine acknowledgements, credit, and the packet ids that must be stored before the client gets an answer.
+   */
   #tellEngine(): void {
     this.#subscriptions.addRequests(this.#requests)
     this.#packetIds.flush()
@@ -412,7 +424,7 @@ export class MqttTranslator {
       )
   }
 
-  /** @throws MqttError  an answer is larger than the client takes, so the connection cannot go on */
+  /** @throws MqttError  an answer is larger than the client's maximum packet size, so the connection must close */
   #send(packet: MqttAnswer): void {
     const prepared = this.#link === undefined ? packet : this.#link.prepare(packet)
     if (prepared !== undefined) this.#output.add(prepared, this.#protocolVersion)

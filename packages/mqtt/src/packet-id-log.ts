@@ -9,9 +9,9 @@ interface Lists extends PacketIdChanges {
 }
 
 /**
- * Stores the packet ids of QoS 2 before the other side relies on them, so that no message is doubled after a crash of
- * the broker or a lost connection. All changes of one read are one record. A session that ends with its connection
- * stores nothing.
+ * Stores each step of the QoS 2 handshakes in the log before the client is answered. So a broker crash or a lost
+ * connection cannot duplicate a message. All changes between two calls of {@link flush} become one record. If the
+ * session ends with its connection, nothing is stored and the callbacks run at once.
  */
 export class PacketIdLog {
   /** Whether the session outlives its connection. */
@@ -20,8 +20,8 @@ export class PacketIdLog {
   #changes = emptyLists()
   #then: (() => void)[] = []
   /**
-   * The callbacks of the newest changes, if one of these is a message that waits to be sent; undefined: no message
-   * waits.
+   * The newest callback list (`#then`, now or earlier) that will send a PUBLISH. Later messages are appended to it, so
+   * that they stay in order. Undefined if no message waits.
    */
   #thenSend: (() => void)[] | undefined
   #isDirty = false
@@ -30,12 +30,12 @@ export class PacketIdLog {
     this.#requests = requests
   }
 
-  /** The client has released the packet id of a message that it has published. @param then  called when that is safe */
+  /** Records the client's PUBREL. `then` is called when the change is stored. */
   release(packetId: number, then: () => void): void {
     this.#add((changes) => changes.released.push(packetId), then)
   }
 
-  /** A message is about to be sent to the client. @param then  called when that is safe */
+  /** Records the packet id of a message before it is sent to the client. `then` is called when the change is stored. */
   send(packetId: number, offset: Offset, then: () => void): void {
     this.#add((changes) => changes.sending.push(packetId, offset), then)
     if (this.isKept) this.#thenSend = this.#then
@@ -46,22 +46,22 @@ export class PacketIdLog {
     return this.#thenSend !== undefined
   }
 
-  /** Sends a message after those that wait. Call it only while {@link isHoldingMessages}. */
+  /** Calls `send` after the waiting messages are sent. Call it only while {@link isHoldingMessages} is true. */
   sendInOrder(send: () => void): void {
     this.#thenSend!.push(send)
   }
 
-  /** The client has a message. @param then  called when that is safe */
+  /** Records the client's PUBREC. `then` is called when the change is stored. */
   deliver(packetId: number, then: () => void): void {
     this.#add((changes) => changes.delivered.push(packetId), then)
   }
 
-  /** The client has forgotten the packet id of a message that it got. */
+  /** Records the client's PUBCOMP, which frees the packet id. */
   finish(packetId: number): void {
     this.#add((changes) => changes.done.push(packetId))
   }
 
-  /** Asks the engine to keep what has changed since the last call. */
+  /** Asks the engine to store the changes since the last call. */
   flush(): void {
     if (!this.#isDirty) return
     const changes = this.#changes

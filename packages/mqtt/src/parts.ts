@@ -1,12 +1,11 @@
 import type { Crc32, Inflate, Random } from '@gomq/protocol'
 
-/** What the clients of one broker share, injected so that the package stays pure. */
+/** Dependencies that all clients of one broker share. They are injected, so that the package stays pure. */
 export interface MqttParts {
   readonly crc32: Crc32
-  /** Inflates compressed batches. */
   readonly inflate: Inflate
-  /** Makes the producer ids of wills, and the client ids of clients that give none. */
+  /** Used for the producer ids of wills, for client ids that the broker assigns, and for skipping packet ids. */
   readonly random: Random
-  /** The time, ms since 1970. Used only for messages to MQTT 5 clients that expire. */
+  /** The time, ms since 1970. Used only for the expiry of messages to MQTT 5 clients. */
   nowMs(): number
 }

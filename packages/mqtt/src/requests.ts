@@ -13,7 +13,7 @@ export class Requests {
   #lastId = 0
   readonly #waiting = new Map<number, (answer: EngineAnswer) => void>()
 
-  /** Whether no request waits. */
+  /** Whether {@link next} has returned all requests. Some may still wait for their answers. */
   get isEmpty(): boolean {
     return this.#first === this.#queue.length
   }
@@ -23,14 +23,13 @@ export class Requests {
     this.#queue.push(request)
   }
 
-  /** Adds a request. @param onAnswer  gets the engine's answer, which may be ERROR */
+  /** Adds a request. `onAnswer` is called with the engine's answer, which may be ERROR. */
   ask(make: (requestId: number) => EngineRequest, onAnswer: (answer: EngineAnswer) => void): void {
     this.#lastId = this.#lastId === REQUEST_ID_MAX ? 1 : this.#lastId + 1
     this.#waiting.set(this.#lastId, onAnswer)
     this.#queue.push(make(this.#lastId))
   }
 
-  /** The next request, or undefined. */
   next(): EngineRequest | undefined {
     if (this.#first < this.#queue.length) return this.#queue[this.#first++]
     if (this.#first > 0) {
@@ -50,8 +49,8 @@ export class Requests {
 }
 
 /**
- * Call it with an answer that must not be ERROR: the connection cannot go on after one.
- * @throws GomqError  if this one is
+ * Checks an answer for which ERROR must close the connection.
+ * @throws GomqError  the answer is ERROR
  */
 export function expectNoError(answer: EngineAnswer): void {
   if (answer.type === PacketType.ERROR) throw new GomqError(answer.code, answer.message)

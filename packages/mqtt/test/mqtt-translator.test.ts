@@ -50,7 +50,7 @@ function delivery(offset: number): DeliverPacket {
   return { type: PacketType.DELIVER, subscriptionId: 1, header: null, ranges: null, payload }
 }
 
-/** A client of the engine, where the test plays the engine. */
+/** An MQTT client's translator, with the test in the role of the engine. */
 class Bench {
   readonly client: MqttTranslator
 

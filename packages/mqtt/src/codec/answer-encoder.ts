@@ -2,7 +2,7 @@ import { FieldWriter } from './field-writer.js'
 import type { MqttAnswer, MqttConfirmation, MqttMessage } from './mqtt-packet.js'
 import { encodeProperties } from './properties.js'
 
-/** First byte of each answer to a message: type and flags. */
+/** First byte of each acknowledgement packet: type and flags. */
 export const CONFIRMATION_HEAD: Readonly<Record<MqttConfirmation['cmd'], number>> = {
   puback: 0x40,
   pubrec: 0x50,
@@ -20,7 +20,7 @@ const HEAD: Readonly<Record<Exclude<MqttAnswer['cmd'], 'publish'>, number>> = {
   disconnect: 0xe0,
 }
 
-/** The bytes of an answer that is no message. */
+/** Encodes any packet that the broker sends, except PUBLISH. */
 export function encodeAnswer(packet: Exclude<MqttAnswer, MqttMessage>, protocolVersion: number): Uint8Array {
   const fields = new FieldWriter()
   writeFields(fields, packet, protocolVersion)

@@ -2,8 +2,8 @@ import { decodeUtf8 } from '@gomq/protocol'
 import { malformed } from './mqtt-error.js'
 
 /**
- * Reads the fields of one MQTT packet, one after the other. Each is checked against the end of the packet.
- * Every method throws GomqError MALFORMED_FRAME where its field is not whole; `what` names it in the message.
+ * Reads the fields of one MQTT packet in order. A method throws GomqError MALFORMED_FRAME if its field is not valid or
+ * extends past the end of the packet. The parameter `what` names the field in the error message.
  */
 export class FieldReader {
   readonly #bytes: Uint8Array
@@ -39,7 +39,7 @@ export class FieldReader {
     return this.u16(what) * 0x1_0000 + this.u16(what)
   }
 
-  /** An integer of one to four bytes [MQTT-1.5.5-1]. */
+  /** Reads a variable byte integer of one to four bytes [MQTT-1.5.5-1]. */
   variable(what: string): number {
     let value = 0
     for (let i = 0; i < 4; i++) {
@@ -51,14 +51,17 @@ export class FieldReader {
     return malformed(`${what} has more than 4 bytes`)
   }
 
-  /** Bytes behind their length; a view. */
+  /** Reads a two-byte length, then that many bytes. Returns a view, not a copy. */
   bytes(what: string): Uint8Array {
     const length = this.u16(what)
     const at = this.#skip(length, what)
     return this.#bytes.subarray(at, at + length)
   }
 
-  /** Text behind its length [MQTT-1.5.4-1, MQTT-1.5.4-2]; in MQTT 3.1.1 [MQTT-1.5.3-1, MQTT-1.5.3-2]. */
+  /**
+   * Reads a two-byte length, then that many bytes of UTF-8 without NUL [MQTT-1.5.4-1, MQTT-1.5.4-2]; in MQTT 3.1.1
+   * [MQTT-1.5.3-1, MQTT-1.5.3-2].
+   */
   text(what: string): string {
     const bytes = this.bytes(what)
     if (bytes.includes(0)) return malformed(`${what} holds a NUL character`)
@@ -69,18 +72,18 @@ export class FieldReader {
     }
   }
 
-  /** The next `length` bytes as fields of their own. */
+  /** Skips the next `length` bytes and returns a separate reader for them. */
   part(length: number, what: string): FieldReader {
     const at = this.#skip(length, what)
     return new FieldReader(this.#bytes, at, at + length)
   }
 
-  /** @throws GomqError MALFORMED_FRAME  something follows */
+  /** @throws GomqError MALFORMED_FRAME  unread bytes remain */
   expectEnd(): void {
     if (!this.isAtEnd) malformed(`${this.#end - this.#at} bytes follow its last field`)
   }
 
-  /** @returns the position before */
+  /** Skips `length` bytes and returns the position of the first one. */
   #skip(length: number, what: string): number {
     const at = this.#at
     if (at + length > this.#end) malformed(`${what} is not whole`)

@@ -2,7 +2,10 @@ import { encodeUtf8 } from '@gomq/protocol'
 
 const BYTES_MIN = 64
 
-/** Writes the fields of an MQTT packet. For rare packets only: {@link PacketWriter} writes messages itself. */
+/**
+ * Writes the fields of an MQTT packet, or MQTT 5 properties. For speed, {@link PacketWriter} writes plain
+ * acknowledgements and the other fields of PUBLISH without this class.
+ */
 export class FieldWriter {
   #buffer: Uint8Array = new Uint8Array(BYTES_MIN)
   #bytes = 0
@@ -22,32 +25,32 @@ export class FieldWriter {
     this.u16(value)
   }
 
-  /** An integer in as few bytes as it takes [MQTT-1.5.5-1]. */
+  /** Writes a variable byte integer in its shortest form [MQTT-1.5.5-1]. */
   variable(value: number): void {
     let rest = value
     for (; rest > 0x7f; rest >>>= 7) this.u8((rest & 0x7f) | 0x80)
     this.u8(rest)
   }
 
-  /** Bytes behind their length; 65,535 at most. */
+  /** Writes a two-byte length, then the bytes (at most 65,535). */
   bytes(value: Uint8Array): void {
     this.u16(value.byteLength)
     this.raw(value)
   }
 
-  /** Text behind its length; 65,535 bytes at most. */
+  /** Writes a two-byte length, then the text in UTF-8 (at most 65,535 bytes). */
   text(value: string): void {
     this.bytes(encodeUtf8(value))
   }
 
-  /** Bytes as they are. */
+  /** Writes the bytes without a length. */
   raw(value: Uint8Array): void {
     this.#reserve(value.byteLength)
     this.#buffer.set(value, this.#bytes)
     this.#bytes += value.byteLength
   }
 
-  /** The packet so far, in memory of its own. Call it last. */
+  /** Returns the written bytes as a view of the writer's buffer. Call it last. */
   take(): Uint8Array {
     return this.#buffer.subarray(0, this.#bytes)
   }

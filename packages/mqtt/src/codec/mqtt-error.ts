@@ -11,12 +11,12 @@ export class MqttError extends GomqError {
   }
 }
 
-/** The packet is malformed. @throws GomqError MALFORMED_FRAME */
+/** Throws GomqError MALFORMED_FRAME for a packet that cannot be decoded. `what` describes the fault. */
 export function malformed(what: string): never {
   throw new GomqError('MALFORMED_FRAME', `an MQTT packet is malformed: ${what}`)
 }
 
-/** The packet breaks a rule of the protocol. @throws GomqError PROTOCOL_ERROR */
+/** Throws GomqError PROTOCOL_ERROR for a packet that breaks a rule of MQTT. `what` describes the fault. */
 export function forbidden(what: string): never {
   throw new GomqError('PROTOCOL_ERROR', `an MQTT packet breaks the protocol: ${what}`)
 }

@@ -1,9 +1,9 @@
 import type { Properties } from './properties.js'
 
-/** A QoS of MQTT. */
+/** Quality of service: 0 at most once, 1 at least once, 2 exactly once. */
 export type Qos = 0 | 1 | 2
 
-/** A message that the broker publishes when the client is lost. */
+/** A message that the broker publishes when the client's connection ends abnormally. */
 export interface Will {
   readonly topic: string
   readonly payload: Uint8Array
@@ -13,20 +13,20 @@ export interface Will {
   readonly properties?: Properties
 }
 
-/** CONNECT. */
+/** CONNECT, the first packet of a client. */
 export interface MqttConnect {
   readonly cmd: 'connect'
   /** 3 for MQTT 3.1, 4 for 3.1.1, 5 for 5.0. */
   readonly protocolVersion: number
   /**
-   * Whether the client is a bridge of Mosquitto, which sets the highest bit of the version. A bridge does not get its
-   * own messages back, and messages to it keep their retain flag.
+   * Whether the client is a Mosquitto bridge, which sets the highest bit of the version. A bridge does not get its own
+   * messages back, and messages to it keep their retain flag.
    */
   readonly isBridge: boolean
   readonly clientId: string
-  /** Whether an earlier session is discarded. Before MQTT 5 also whether this one ends with the connection. */
+  /** Whether an earlier session is discarded. Before MQTT 5 it also ends the new session with the connection. */
   readonly clean: boolean
-  /** Seconds; 0: none. */
+  /** In seconds; 0: no keep-alive. */
   readonly keepalive: number
   readonly will?: Will
   readonly username?: string
@@ -52,7 +52,7 @@ export interface MqttPublish {
 
 /** PUBLISH to a client. */
 export interface MqttMessage extends Omit<MqttPublish, 'properties'> {
-  /** MQTT 5 only: its properties, encoded, with their length before them. */
+  /** MQTT 5 only: the encoded properties, with their length prefix. */
   readonly encodedProperties?: Uint8Array
 }
 
@@ -66,28 +66,28 @@ export interface MqttConfirmation {
   readonly properties?: Properties
 }
 
-/** One topic filter of SUBSCRIBE, with its options. Before MQTT 5 all but the QoS are false or 0. */
+/** One topic filter of SUBSCRIBE, with its options. Before MQTT 5 all options except the QoS are false or 0. */
 export interface MqttFilter {
   readonly topic: string
   readonly qos: Qos
-  /** Whether the client does not get its own messages. */
+  /** If true, the client does not get its own messages. */
   readonly noLocal: boolean
   /** Whether messages keep their retain flag. */
   readonly retainAsPublished: boolean
-  /** Retained messages come 0: always, 1: if the subscription is new, 2: never. */
+  /** When retained messages are sent. 0: always; 1: only if the subscription is new; 2: never. */
   readonly retainHandling: number
 }
 
-/** SUBSCRIBE. */
+/** SUBSCRIBE, with at least one topic filter. */
 export interface MqttSubscribe {
   readonly cmd: 'subscribe'
   readonly messageId: number
   readonly subscriptions: readonly MqttFilter[]
-  /** Subscription identifier, which comes with each message of these filters; 0: none. */
+  /** Subscription identifier, which is sent with each message that matches these filters; 0: none. */
   readonly subscriptionId: number
 }
 
-/** UNSUBSCRIBE. */
+/** UNSUBSCRIBE, with at least one topic filter. */
 export interface MqttUnsubscribe {
   readonly cmd: 'unsubscribe'
   readonly messageId: number
@@ -107,7 +107,7 @@ export interface MqttSign {
   readonly cmd: 'pingreq' | 'auth'
 }
 
-/** What a client sends. */
+/** Any packet that a client sends. */
 export type MqttRequest =
   | MqttConnect
   | MqttPublish
@@ -117,7 +117,7 @@ export type MqttRequest =
   | MqttDisconnect
   | MqttSign
 
-/** What the broker answers. Properties are for MQTT 5 only. */
+/** Any packet that the broker sends. Properties are for MQTT 5 only. */
 export type MqttAnswer =
   | {
       readonly cmd: 'connack'
@@ -129,7 +129,7 @@ export type MqttAnswer =
   | {
       readonly cmd: 'suback' | 'unsuback'
       readonly messageId: number
-      /** For each filter its QoS or reason code. UNSUBACK has them in MQTT 5 only. */
+      /** For each filter, the granted QoS or a reason code. UNSUBACK has them in MQTT 5 only. */
       readonly granted: readonly number[]
       readonly properties?: Properties
     }

@@ -6,28 +6,31 @@ const BUFFER_BYTES_MIN = 1024
 /** Type of PUBLISH, in the upper half of its first byte. */
 const PUBLISH = 3
 
-/** Bytes that the remaining length takes at most [MQTT-2.2.3]. */
+/** Largest size of the Remaining Length field, in bytes [MQTT-2.2.3]. */
 const LENGTH_BYTES_MAX = 4
 
 /**
- * The buffer of a client without data. A new buffer for each client would cost time, mostly in the garbage collector.
+ * The empty buffer that all idle clients share. A new one for each client would cost time, mostly in the garbage
+ * collector.
  */
 const NO_BYTES: Uint8Array = new Uint8Array(0)
 
 /**
- * Cuts a byte stream into MQTT packets. An announced length reserves no memory: the buffer is at most twice as large as
- * the bytes that came.
+ * Splits a byte stream into MQTT packets. No memory is reserved for bytes that were only announced: a new buffer is
+ * twice as large as the buffered bytes, and at least 1 KiB.
  */
 export class PacketSplitter {
-  /** Whether a message that is too large is cut off after its topic and packet id, so that the broker can answer it. */
+  /**
+   * If true, a PUBLISH that is too large is truncated after its topic and packet id, so that the broker can answer it.
+   */
   cutsMessages = false
   #packetBytesMax: number
   #cutBytes = 0
-  /** Bytes of a message that was cut off and that have not come yet. */
+  /** Bytes of a truncated PUBLISH that have not arrived yet. They are discarded on arrival. */
   #skipBytes = 0
-  /** Such bytes that came since {@link takeGrowth} last returned true. */
+  /** Bytes that were discarded since {@link takeGrowth} last returned true. */
   #skippedBytes = 0
-  /** The bytes in `[#at, #end)` have come and were not returned yet. */
+  /** The bytes in `[#at, #end)` have arrived and were not returned yet. */
   #bytes: Uint8Array = NO_BYTES
   #at = 0
   #end = 0
@@ -36,17 +39,17 @@ export class PacketSplitter {
   /** Buffered bytes when {@link takeGrowth} last returned true. */
   #grownTo = 0
 
-  /** @param packetBytesMax  greatest packet, with its fixed header */
+  /** @param packetBytesMax  size of the largest packet, including its fixed header */
   constructor(packetBytesMax: number) {
     this.#packetBytesMax = packetBytesMax
   }
 
-  /** Changes the bound for packets to come. */
+  /** Sets the limit for the next packets. */
   set packetBytesMax(bytes: number) {
     this.#packetBytesMax = bytes
   }
 
-  /** Bytes that were cut off the last packet of {@link next}; 0: it is whole. */
+  /** Number of bytes that were cut off the packet that {@link next} returned last; 0: the packet is complete. */
   get cutBytes(): number {
     return this.#cutBytes
   }
@@ -73,7 +76,7 @@ export class PacketSplitter {
     return true
   }
 
-  /** Takes in bytes as they arrived; the chunk belongs to the splitter. */
+  /** Adds received bytes. The chunk must not be changed afterwards. */
   push(chunk: Uint8Array): void {
     if (this.#skipBytes > 0) {
       const skipped = Math.min(this.#skipBytes, chunk.byteLength)
@@ -103,10 +106,10 @@ export class PacketSplitter {
   }
 
   /**
-   * The next whole packet with its fixed header, or undefined until more bytes come. The result is a view whose bytes
-   * do not change.
-   * @throws GomqError MALFORMED_FRAME  its length is not valid [MQTT-2.2.3]
-   * @throws GomqError FRAME_TOO_LARGE  as soon as its length is known
+   * Returns the next complete packet with its fixed header, or undefined if more bytes are needed. The result is a view
+   * whose bytes do not change.
+   * @throws GomqError MALFORMED_FRAME  the packet's length is not valid [MQTT-2.2.3]
+   * @throws GomqError FRAME_TOO_LARGE  thrown as soon as the length is known
    */
   next(): Uint8Array | undefined {
     const bytes = this.#bytes
@@ -137,8 +140,9 @@ export class PacketSplitter {
   }
 
   /**
-   * The current message without its payload, as soon as its packet id has come. The payload is skipped when it comes.
-   * @param fixedBytes  of its fixed header
+   * Returns the current PUBLISH without its payload, or undefined until its topic and packet id have arrived. The
+   * payload is discarded.
+   * @param fixedBytes  size of the fixed header
    */
   #cut(fixedBytes: number, packetBytes: number): Uint8Array | undefined {
     const bytes = this.#bytes
@@ -156,7 +160,7 @@ export class PacketSplitter {
     return bytes.subarray(start, start + headBytes)
   }
 
-  /** An idle connection keeps no memory. */
+  /** Releases the buffer, so that an idle connection holds no memory. */
   #release(): void {
     this.#bytes = NO_BYTES
     this.#at = 0

@@ -2,36 +2,36 @@ import { encodeUtf8 } from '@gomq/protocol'
 import { CONFIRMATION_HEAD, encodeAnswer } from './answer-encoder.js'
 import type { MqttAnswer, MqttConfirmation, MqttMessage } from './mqtt-packet.js'
 
-/** Payloads up to this size are copied next to the other bytes; larger ones are passed by reference. */
+/** Payloads up to this size are copied into the buffer; larger ones are passed by reference. */
 const JOINED_PAYLOAD_BYTES_MAX: number = 8 * 1024
 
 const BUFFER_BYTES_MIN = 64
 const BUFFER_BYTES_MAX: number = 64 * 1024
 
 /**
- * The buffer of a client without data. A new buffer for each client would cost time, mostly in the garbage collector.
+ * The empty buffer that all idle clients share. A new one for each client would cost time, mostly in the garbage
+ * collector.
  */
 const NO_BYTES: Uint8Array = new Uint8Array(0)
 
-/** The topic of the last message, encoded: the next message often has the same. */
+/** Caches the encoded topic of the last message, because the next message often has the same topic. */
 const lastTopic = { text: '', utf8: NO_BYTES }
 
 /**
- * Collects the packets for one client in few chunks. It writes PUBLISH and its answers directly into the buffer,
- * because nearly all packets are of these types and a buffer for each would take several times as long.
+ * Collects the packets for one client in few chunks. It writes PUBLISH and its acknowledgements directly into the
+ * buffer, because nearly all packets are of these types and a buffer for each would take several times as long.
  */
 export class PacketWriter {
   #chunks: Uint8Array[] = []
   #buffer: Uint8Array = NO_BYTES
   #bytes = 0
-  /** Size of the last output. The next one is often as large. */
+  /** Size of the last finished buffer. The next one is often as large. */
   #lastBytes = 0
 
   get isEmpty(): boolean {
     return this.#bytes === 0 && this.#chunks.length === 0
   }
 
-  /** Adds a packet. */
   add(packet: MqttAnswer, protocolVersion: number): void {
     if (packet.cmd === 'publish') return this.#addPublish(packet)
     if (packet.cmd in CONFIRMATION_HEAD && (packet as MqttConfirmation).reasonCode === undefined)
@@ -41,7 +41,7 @@ export class PacketWriter {
     this.#addBytes(bytes)
   }
 
-  /** What was added since the last call, in order. */
+  /** Returns the bytes that were added since the last call, in order. */
   take(): Uint8Array[] {
     this.#finishBuffer()
     const chunks = this.#chunks
@@ -94,7 +94,7 @@ export class PacketWriter {
     this.#bytes += bytes.byteLength
   }
 
-  /** Makes room for this many bytes more. */
+  /** Makes room for `bytes` more bytes. */
   #reserve(bytes: number): void {
     if (this.#bytes + bytes <= this.#buffer.byteLength) return
     const wanted = Math.max(BUFFER_BYTES_MIN, Math.min(this.#lastBytes, BUFFER_BYTES_MAX), 2 * this.#buffer.byteLength)
@@ -108,7 +108,7 @@ export class PacketWriter {
     this.#buffer = new Uint8Array(Math.max(BUFFER_BYTES_MAX, bytes))
   }
 
-  /** Finishes the chunk. It does not change any more, so the next one gets new memory. */
+  /** Moves the buffer to the output. It must not change afterwards, so the next chunk gets new memory. */
   #finishBuffer(): void {
     if (this.#bytes === 0) return
     this.#chunks.push(this.#buffer.subarray(0, this.#bytes))

@@ -3,10 +3,10 @@ import type { FieldReader } from './field-reader.js'
 import { FieldWriter } from './field-writer.js'
 import { forbidden, malformed } from './mqtt-error.js'
 
-/** A user property. */
+/** A user property of MQTT 5. A name may occur several times in a packet. */
 export type UserProperty = readonly [name: string, value: string]
 
-/** Properties of an MQTT 5 packet; those that it does not have are missing. */
+/** Properties of an MQTT 5 packet; all are optional. */
 export interface Properties {
   /** 1: the payload is text; 0 and missing: bytes. */
   readonly payloadFormat?: number
@@ -27,7 +27,7 @@ export interface Properties {
   readonly receiveMaximum?: number
   readonly topicAliasMaximum?: number
   readonly topicAlias?: number
-  /** In their order. */
+  /** In the order in which they were sent. */
   readonly userProperties?: readonly UserProperty[]
   readonly packetBytesMax?: number
 }
@@ -67,7 +67,7 @@ const BY_ID = new Map<number, PropertyName>(
 /** Properties that only a server may send. */
 const OF_SERVERS: readonly number[] = [26, 28, 36, 37, 40, 41, 42]
 
-/** Packets in which a client may give properties; `confirmation` stands for all answers to PUBLISH. */
+/** Where a client may send properties. `confirmation` means PUBACK, PUBREC, PUBREL and PUBCOMP. */
 type PropertyPlace =
   | 'connect'
   | 'will'
@@ -115,13 +115,13 @@ const ALLOWED: Readonly<Record<PropertyPlace, readonly PropertyName[]>> = {
   auth: ['authMethod', 'authData', 'reasonString', 'userProperties'],
 }
 
-/** No properties. Always the same object. */
+/** The properties of a packet that has none. Always the same object, so callers can compare it with `===`. */
 export const NO_PROPERTIES: Properties = {}
 
 /**
  * Reads the properties of a client's packet.
  * @throws GomqError MALFORMED_FRAME  the bytes are not valid properties [MQTT-2.2.2-1]
- * @throws GomqError PROTOCOL_ERROR   one does not belong there, comes twice or has a forbidden value
+ * @throws GomqError PROTOCOL_ERROR   a property is not allowed in this packet, occurs twice or has a forbidden value
  */
 export function readProperties(reader: FieldReader, place: PropertyPlace): Properties {
   const length = reader.variable('the length of its properties')
@@ -162,14 +162,14 @@ function readValue(fields: FieldReader, name: PropertyName): unknown {
   }
 }
 
-/** Properties with their length before them, as a packet has them. */
+/** Encodes properties with their length prefix. */
 export function encodeProperties(properties: Properties): Uint8Array {
   const fields = new FieldWriter()
   writeProperties(fields, properties)
   return withLength(fields.take())
 }
 
-/** Properties of a packet, encoded one after the other, with their length before them. */
+/** Adds the length prefix to encoded properties. */
 export function withLength(encoded: Uint8Array): Uint8Array {
   const writer = new FieldWriter()
   writer.variable(encoded.byteLength)

@@ -30,7 +30,7 @@ export const ReasonCode = {
 } as const
 export type ReasonCode = (typeof ReasonCode)[keyof typeof ReasonCode]
 
-/** Reason codes for each error, the most exact one first: not every packet allows each of them. */
+/** Reason codes for each error, the most specific first. The first one that the packet allows is used. */
 const WORDS: { readonly [C in ErrorCode]?: readonly ReasonCode[] } = {
   INVALID_ARGUMENT: [ReasonCode.CLIENT_ID_NOT_VALID, ReasonCode.IMPLEMENTATION_SPECIFIC],
   MALFORMED_FRAME: [ReasonCode.MALFORMED_PACKET],
@@ -62,7 +62,7 @@ const ALLOWED = {
   subscribe: [0x80, 0x83, 0x87, 0x8f, 0x97],
 } as const
 
-/** The reason code for an error in a packet; `publish` and `subscribe` stand for the answers to these. */
+/** The reason code for an error in a packet; `publish` and `subscribe` mean the answers to PUBLISH and SUBSCRIBE. */
 export function reasonCodeOf(code: ErrorCode, packet: keyof typeof ALLOWED): ReasonCode {
   const allowed: readonly number[] = ALLOWED[packet]
   return WORDS[code]?.find((word) => allowed.includes(word)) ?? ReasonCode.UNSPECIFIED

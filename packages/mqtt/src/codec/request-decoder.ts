@@ -15,7 +15,7 @@ import type {
 } from './mqtt-packet.js'
 import { NO_PROPERTIES, readProperties } from './properties.js'
 
-/** Types of the packets that a client sends, except for most answers to PUBLISH. */
+/** Types of the packets that a client sends, except PUBACK, PUBREC and PUBCOMP. */
 const PacketType = {
   CONNECT: 1,
   PUBLISH: 3,
@@ -27,7 +27,7 @@ const PacketType = {
   AUTH: 15,
 }
 
-/** First bytes of the answers to PUBLISH: type and flags [MQTT-2.2.2-1, MQTT-3.6.1-1]. */
+/** First byte of each acknowledgement packet: type and flags [MQTT-2.2.2-1, MQTT-3.6.1-1]. */
 const CONFIRMATIONS: { readonly [head: number]: MqttConfirmation['cmd'] } = {
   64: 'puback',
   80: 'pubrec',
@@ -35,7 +35,7 @@ const CONFIRMATIONS: { readonly [head: number]: MqttConfirmation['cmd'] } = {
   112: 'pubcomp',
 }
 
-/** Bits in the second part of CONNECT. */
+/** Bits of the Connect Flags byte in CONNECT. */
 const ConnectFlag = {
   RESERVED: 1,
   CLEAN: 2,
@@ -46,13 +46,13 @@ const ConnectFlag = {
   USERNAME: 0x80,
 }
 
-/** Bytes of CONNACK in MQTT 5 without properties. */
+/** Size of an MQTT 5 CONNACK without properties. */
 const CONNACK_BYTES_MIN = 5
 
-/** A bridge of Mosquitto sets it in the version. */
+/** A Mosquitto bridge sets this bit in the protocol version. */
 const BRIDGE_BIT = 0x80
 
-/** Cache of decoded topics: clients publish to the same few. */
+/** Cache of decoded topics, because clients usually publish to the same few topics. */
 const topics = new TextCache()
 
 /** Whether a client's first packet is CONNECT, as its first byte says [MQTT-3.1.0-1]. */
@@ -60,7 +60,9 @@ export function isConnect(packet: Uint8Array): boolean {
   return packet[0]! >>> 4 === PacketType.CONNECT
 }
 
-/** The MQTT version of a CONNECT, 3 to 5; 4 if it is none of these. An error is answered in this version. */
+/**
+ * The MQTT version of a CONNECT, 3 to 5; 4 if it is none of these. The broker uses this version to refuse the client.
+ */
 export function versionOf(connect: Uint8Array): number {
   const at = fieldsStart(connect)
   const level = connect[at + 2 + ((connect[at]! << 8) | connect[at + 1]!)]! & ~BRIDGE_BIT
@@ -98,14 +100,14 @@ export function decodeRequest(bytes: Uint8Array, protocolVersion: number): MqttR
   }
 }
 
-/** In MQTT 3.1 these packets may have the DUP flag, too. */
+/** Clears the DUP flag, which MQTT 3.1 also allows on PUBREL, SUBSCRIBE and UNSUBSCRIBE. */
 function withoutDup(head: number): number {
   const type = head >>> 4
   const mayRepeat = type === PacketType.PUBREL || type === PacketType.SUBSCRIBE || type === PacketType.UNSUBSCRIBE
   return mayRepeat ? head & ~8 : head
 }
 
-/** Position behind the fixed header. */
+/** Position after the fixed header. */
 function fieldsStart(bytes: Uint8Array): number {
   let at = 1
   while (bytes[at]! >= 0x80) at++
@@ -113,8 +115,8 @@ function fieldsStart(bytes: Uint8Array): number {
 }
 
 /**
- * PUBLISH. Its fields up to the properties are read without {@link FieldReader}, because nearly all packets are of this
- * type.
+ * Decodes PUBLISH. The fields before the properties are read without {@link FieldReader}, because nearly all packets
+ * are of this type.
  * @throws GomqError MALFORMED_FRAME, PROTOCOL_ERROR
  */
 function decodePublish(bytes: Uint8Array, protocolVersion: number): MqttPublish {
@@ -125,7 +127,7 @@ function decodePublish(bytes: Uint8Array, protocolVersion: number): MqttPublish 
   const topicStart = at + 2
   const topicEnd = topicStart + (bytes[at]! << 8) + bytes[at + 1]!
   const start = qos > 0 ? topicEnd + 2 : topicEnd
-  // If the length is missing, the position is NaN.
+  // If the topic's length is cut off, `start` is NaN.
   if (!(start <= bytes.byteLength)) return malformed('its topic or packet id is not whole')
   if (qos > 2) return malformed('it has QoS 3 [MQTT-3.3.1-4]')
   if (qos === 0 && dup) return malformed('it has QoS 0 and is marked as sent again [MQTT-3.3.1-2]')
@@ -144,7 +146,10 @@ function decodePublish(bytes: Uint8Array, protocolVersion: number): MqttPublish 
   return { cmd: 'publish', topic, payload, qos, dup, retain, messageId }
 }
 
-/** An answer to PUBLISH. @throws GomqError MALFORMED_FRAME, PROTOCOL_ERROR */
+/**
+ * Decodes PUBACK, PUBREC, PUBREL or PUBCOMP.
+ * @throws GomqError MALFORMED_FRAME, PROTOCOL_ERROR
+ */
 function decodeConfirmation(
   cmd: MqttConfirmation['cmd'],
   bytes: Uint8Array,
@@ -189,7 +194,7 @@ function decodeConnect(reader: FieldReader): MqttConnect {
   const properties = protocolVersion === 5 ? readProperties(reader, 'connect') : NO_PROPERTIES
   const { packetBytesMax = CONNACK_BYTES_MIN } = properties
   if (packetBytesMax === 0) forbidden('its maximum packet size is 0')
-  // The maximum is too small even for a refusal [MQTT-3.1.2-24].
+  // The client's maximum packet size is too small even for a CONNACK that refuses it [MQTT-3.1.2-24].
   if (packetBytesMax < CONNACK_BYTES_MIN)
     throw new GomqError('LIMIT_EXCEEDED', `the client takes packets of ${packetBytesMax} bytes only; CONNACK has more`)
   if (properties.authData !== undefined && properties.authMethod === undefined)

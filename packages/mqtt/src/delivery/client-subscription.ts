@@ -6,11 +6,11 @@ import { topicFilterOf } from './replay.js'
 
 /** Subscription options of MQTT 5. The session stores them as one number, 0 for none. */
 export interface SubscriptionOptions {
-  /** Whether the client does not get its own messages. */
+  /** If true, the client does not get its own messages. */
   readonly noLocal: boolean
   /** Whether messages keep their retain flag. */
   readonly retainAsPublished: boolean
-  /** Subscription identifier, which comes with each message; 0: none. */
+  /** Subscription identifier, which is sent with each message; 0: none. */
   readonly subscriptionId: number
 }
 
@@ -44,32 +44,34 @@ export class ClientSubscription {
   /** Name of the durable subscription; null: it ends with the connection. */
   readonly name: string | null
   readonly creditBytes: number
-  /** Offset where it begins. Messages below it are retained ones, or were delivered before. */
+  /** Start offset. Messages below it are retained messages or redeliveries. */
   startOffset: Offset = 0 as Offset
-  /** Called when the engine has answered SUBSCRIBE; undefined: it has. */
+  /** Callbacks that wait for the engine's answer to SUBSCRIBE; undefined once it has answered. */
   onSettled: (() => void)[] | undefined = []
-  /** Called when everything that is stored was delivered; undefined: it was, or the subscription has ended. */
+  /** Callbacks that wait until the subscription has caught up; undefined once it has caught up or ended. */
   onTail: (() => void)[] | undefined = []
   /**
-   * The subscription that replaced this one, with another QoS or other options. It delivers again what was not
-   * acknowledged before.
+   * The subscription that replaced this one, with another QoS or other options. It redelivers the unacknowledged
+   * messages.
    */
   successor: ClientSubscription | undefined
-  /** Whether an earlier connection of the session made it. */
+  /** Whether an earlier connection of the session created it. */
   isResumed = false
   /** Whether it is the client's membership in a group. */
   readonly isShared: boolean = false
-  /** Whether it only delivers retained messages. Another subscription delivers those from {@link startOffset} on. */
+  /**
+   * Whether it only delivers retained messages. Another subscription delivers the messages from {@link startOffset} on.
+   */
   isRetainedOnly = false
-  /** The client has asked for all messages below this offset, also for those that it has got before. */
+  /** The client has asked for a replay: messages below this offset are sent even if it has received them before. */
   replaysTo = 0
   /** Everything from {@link startOffset} up to this offset was delivered. */
   passedTo = 0
   #doneMessages = 0
   #doneBytes = 0
-  /** Half-open ranges of offsets that the client is done with, and that the engine does not know of yet. */
+  /** Half-open ranges of offsets that the client is done with, and that were not yet reported to the engine. */
   #acks: number[] = []
-  /** Called when the engine has stored these acknowledgements. */
+  /** Callbacks that wait until the engine has stored the acknowledgements in `#acks`. */
   #onSafe: (() => void)[] = []
 
   constructor(
@@ -87,27 +89,28 @@ export class ClientSubscription {
     this.creditBytes = Math.max(CREDIT_BYTES_MIN, Math.floor(CREDIT_BYTES / isOneOf))
   }
 
-  /** Whether its filter matches. */
   matches(topic: string): boolean {
     return topicMatches(this.topicFilter, topic)
   }
 
   /**
    * Whether the client gets the message because it was retained before the subscription. The broker's own `$SYS`
-   * messages are not stored: the retained ones come before the subscription has caught up.
+   * messages have no offset; they count as retained if they arrive before the subscription has caught up.
    */
   isRetained(offset: Offset): boolean {
     return offset === NO_OFFSET ? this.onTail !== undefined : offset < this.startOffset
   }
 
-  /** The engine has accepted the subscription. */
+  /** Called when the engine has accepted the subscription. */
   handleStarted(startOffset: Offset, isResumed: boolean): void {
     this.startOffset = startOffset
     this.isResumed = isResumed
     this.passedTo = startOffset
   }
 
-  /** Calls `run` when neither this subscription nor its successor will deliver a message again. */
+  /**
+   * Calls `run` when this subscription, or its successor, has caught up or ended. No redeliveries follow after that.
+   */
   whenTail(run: () => void): void {
     if (this.successor !== undefined) this.successor.whenTail(run)
     else if (this.onTail === undefined) run()
@@ -115,8 +118,8 @@ export class ClientSubscription {
   }
 
   /**
-   * The client is done with a message, or will never get it.
-   * @param onSafe  called when it is not delivered again, whatever happens
+   * Records that the client is done with a message, or will never get it.
+   * @param onSafe  called when the message can no longer be redelivered, even after a crash
    */
   finish(offset: Offset, bytes: number, onSafe?: () => void): void {
     this.#doneMessages++
@@ -128,7 +131,7 @@ export class ClientSubscription {
     else acks.push(offset, offset + 1)
   }
 
-  /** Adds requests for the acknowledgements and the credit since the last call. */
+  /** Adds the requests for pending acknowledgements and, if it is due, for new credit. */
   addRequests(requests: Requests): void {
     if (this.#acks.length > 0) this.#acknowledge(requests)
     const isDue =
@@ -158,7 +161,7 @@ export class ClientSubscription {
     })
     if (onSafe.length === 0) return requests.push(ack(0))
     requests.ask(ack, (answer) => {
-      // Some of these messages will be delivered again.
+      // The engine could not store all acknowledgements, so some of these messages will be redelivered.
       if (answer.type === PacketType.ERROR && answer.code === 'LIMIT_EXCEEDED') return
       for (const run of onSafe) run()
     })

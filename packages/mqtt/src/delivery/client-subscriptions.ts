@@ -3,7 +3,7 @@ import type { Qos } from '../codec/mqtt-packet.js'
 import type { Requests } from '../requests.js'
 import type { ClientSubscription } from './client-subscription.js'
 
-/** Topics for which the matching subscriptions are cached. */
+/** Number of topics for which the matching subscriptions are cached. */
 const TOPICS_REMEMBERED_MAX = 1000
 
 const NONE: readonly ClientSubscription[] = []
@@ -16,9 +16,9 @@ export class ClientSubscriptions {
   readonly #byName = new Map<string, readonly ClientSubscription[]>()
   /** Subscriptions whose filter has wildcards. */
   readonly #withWildcards = new Set<ClientSubscription>()
-  /** Matching subscriptions of the last topics. */
+  /** Cache of the matching subscriptions for recent topics. */
   readonly #byTopic = new Map<string, readonly ClientSubscription[]>()
-  /** Subscriptions with acknowledgements or credit that the engine may need. */
+  /** Subscriptions with acknowledgements or credit that may have to be sent to the engine. */
   readonly #touched = new Set<ClientSubscription>()
 
   get count(): number {
@@ -42,12 +42,12 @@ export class ClientSubscriptions {
     this.#byTopic.clear()
   }
 
-  /** Adds the client's membership in a group. It is found by its id only. */
+  /** Adds the client's membership in a group. Only {@link get} finds it, not the lookups by filter or topic. */
   addMember(subscription: ClientSubscription): void {
     this.#byId.set(subscription.id, subscription)
   }
 
-  /** The end of what any subscription has delivered to the client. */
+  /** The offset after the last message that any subscription has delivered to the client. */
   get passedTo(): number {
     let passedTo = 0
     for (const subscription of this.#byId.values()) passedTo = Math.max(passedTo, subscription.passedTo)
@@ -68,8 +68,8 @@ export class ClientSubscriptions {
   }
 
   /**
-   * The client is done with a message of the subscription.
-   * @param onSafe  called when the subscription does not bring the message again, whatever happens
+   * Records that the client is done with a message of the subscription.
+   * @param onSafe  called when the subscription can no longer redeliver the message, even after a crash
    */
   finish(subscription: ClientSubscription, offset: Offset, bytes: number, onSafe?: () => void): void {
     if (this.#byId.get(subscription.id) !== subscription) {
@@ -81,7 +81,7 @@ export class ClientSubscriptions {
     this.#touched.add(subscription)
   }
 
-  /** Adds requests for acknowledgements and credit since the last call. */
+  /** Adds the requests for pending acknowledgements and credit. */
   addRequests(requests: Requests): void {
     if (this.#touched.size === 0) return
     for (const subscription of this.#touched) subscription.addRequests(requests)
@@ -90,8 +90,7 @@ export class ClientSubscriptions {
 
   /**
    * Whether another subscription has delivered the message at `offset` before.
-   * @param isOwn  whether the client has published it itself: then subscriptions that do not want such messages do not
-   *   count
+   * @param isOwn  whether this client published the message; if so, subscriptions with `noLocal` are ignored
    */
   hasPassed(subscription: ClientSubscription, topic: string, offset: number, isOwn: boolean): boolean {
     if (this.#byId.size < 2) return false
@@ -106,7 +105,7 @@ export class ClientSubscriptions {
 
   /**
    * The highest QoS of the subscriptions that match the message [MQTT-3.3.5-1].
-   * @param offset  -1 for a message that is in no log
+   * @param offset  -1 for a message that is not stored
    */
   qosFor(subscription: ClientSubscription, topic: string, offset: number, isOwn: boolean): Qos {
     let { qos } = subscription
@@ -118,8 +117,8 @@ export class ClientSubscriptions {
 
   /**
    * Identifiers of the subscriptions that match the message [MQTT-3.3.4-3, MQTT-3.3.4-4, MQTT-3.3.4-5]. A retained
-   * message at the start of a subscription has only the identifier of that one.
-   * @param offset  -1 for a message that is in no log
+   * message at the start of a subscription carries only that subscription's identifier.
+   * @param offset  -1 for a message that is not stored
    */
   identifiersFor(subscription: ClientSubscription, topic: string, offset: number, isOwn: boolean): number[] {
     const isForAll = !subscription.isShared && (offset < 0 || offset >= subscription.startOffset)

@@ -36,7 +36,7 @@ export class DeliveredBatch {
     if (known !== undefined) return known
     const record = this.records.record(index)
     const isPlain = record.key === null && record.headers === null
-    // A value that was converted to JSON has memory of its own.
+    // A value that was converted to JSON is in a different buffer than the record.
     const isJson = !isPlain && this.payload(index)!.buffer !== record.value.buffer
     const properties = isPlain ? NO_PROPERTIES : propertiesOf(record, isJson)
     this.#properties[index] = properties
@@ -44,7 +44,7 @@ export class DeliveredBatch {
   }
 }
 
-/** Remembers the newest batch: the engine delivers a batch to one subscription after the other. */
+/** Caches the newest batch, because the engine delivers the same batch to each matching subscription in turn. */
 export class DeliveredBatches {
   readonly #crc32: Crc32
   readonly #inflate: Inflate
@@ -56,7 +56,10 @@ export class DeliveredBatches {
     this.#inflate = inflate
   }
 
-  /** The messages of a packet. @throws GomqError  what is wrong with the batch */
+  /**
+   * Returns the messages of a DELIVER or HANDOUT packet.
+   * @throws GomqError  the batch is damaged, or uses an unknown feature
+   */
   of({ header, ranges, payload }: Pick<DeliverPacket, 'header' | 'ranges' | 'payload'>): DeliveredBatch {
     if (header !== null) return new DeliveredBatch(DeliveredRecords.ofPart(header, ranges!, payload))
     if (ranges !== null)

@@ -18,7 +18,7 @@ import type { ClientSubscriptions } from './client-subscriptions.js'
 import type { DeliveredBatch, DeliveredBatches } from './delivered-batch.js'
 import { SharedSubscription } from './shared-subscription.js'
 
-/** Greatest packet id [MQTT-2.3.1-1]. */
+/** Highest packet id [MQTT-2.3.1-1]. */
 export const PACKET_ID_MAX = 0xffff
 
 const PUBREC_FOR_QOS_1 = 'PUBREC answers a message of QoS 1'
@@ -34,20 +34,20 @@ interface Copy {
 interface Inflight {
   readonly offset: Offset
   readonly qos: Qos
-  /** Subscriptions that are told when the client has acknowledged it. */
+  /** One copy for each subscription that must be notified when the client acknowledges the message. */
   copies: Copy[]
   /** QoS 2: the client has the message, and PUBREL was sent or is about to be. */
   isReceived: boolean
   /** QoS 2: the client has answered PUBREL. */
   isCompleted: boolean
   /**
-   * QoS 2: subscriptions that may deliver the message again, because their acknowledgement is not stored yet. Until it
-   * is, the packet id stays taken and shows that the client has the message.
+   * QoS 2: the number of subscriptions that may redeliver the message, because their acknowledgement is not stored yet.
+   * While it is above 0, the packet id stays reserved and shows that the client has the message.
    */
   repeaters: number
 }
 
-/** A message that waits for a packet id, with what {@link Inflight} has of it. */
+/** A message that waits for a free packet id, or for room within the client's receive maximum. */
 interface Waiting extends Pick<Inflight, 'offset' | 'copies'> {
   readonly message: MqttMessage
 }
@@ -56,15 +56,15 @@ interface Waiting extends Pick<Inflight, 'offset' | 'copies'> {
 interface Mqtt5Batch {
   readonly link: Mqtt5Link
   readonly batch: DeliveredBatch
-  /** When they expire, in ms since 1970; infinity: never. */
+  /** When the messages expire, in ms since 1970; infinity: never. */
   readonly expiresMs: number
 }
 
-/** Offsets of messages with their packet ids. */
+/** Pairs of a message's offset and its packet id. */
 export type PacketIdsByOffset = Iterable<readonly [Offset, number]>
 
 /**
- * Sends the client what the engine delivers. A message goes out once, however many subscriptions match, and is tracked
+ * Sends the engine's deliveries to the client. A message is sent once, however many subscriptions match, and is tracked
  * until the client has acknowledged it.
  */
 export class Deliveries {
@@ -73,27 +73,27 @@ export class Deliveries {
   readonly #log: PacketIdLog
   readonly #send: (packet: MqttAnswer) => void
   readonly #inflight = new Map<number, Inflight>()
-  /** How many of these the client has acknowledged. They do not count for its receive maximum. */
+  /** Number of `#inflight` messages that the client has completed. They do not count towards its receive maximum. */
   #completed = 0
   readonly #packetIds = new Map<Offset, number>()
   /** Packet ids of the last connection, for messages that are delivered again [MQTT-4.4.0-1]. */
   readonly #recalled = new Map<Offset, number>()
   readonly #recalledIds = new Set<number>()
-  /** Those of them that the log has. */
+  /** The ids in `#recalledIds` that are stored in the log (QoS 2). */
   readonly #loggedIds = new Set<number>()
   #waiting: Waiting[] = []
-  /** Those of them that are stored, by offset. */
+  /** The messages in `#waiting` that have an offset, by offset. */
   readonly #waitingByOffset = new Map<Offset, Waiting>()
   /** Packet ids of messages that the client has, but that the subscriptions of its session may deliver again. */
   #restored: number[] = []
   #lastPacketId = 0
   /** The newest batch that is not stored. The engine delivers it once for each matching subscription. */
   #lastUnlogged: Uint8Array | undefined
-  /** Marks the client's own messages; undefined: the client gets them, too. */
+  /** The tag that identifies the client's own messages; undefined if the client cannot exclude them (`noLocal`). */
   ownTag: PublisherTag | undefined
   /** MQTT 5 only. */
   #link: Mqtt5Link | undefined
-  /** Messages of QoS 1 and 2 that may be unacknowledged at a time. */
+  /** Maximum number of unacknowledged QoS 1 and 2 messages. */
   #inflightMax = PACKET_ID_MAX
 
   constructor(
@@ -108,15 +108,15 @@ export class Deliveries {
     this.#send = send
   }
 
-  /** Call it before anything is delivered, if the client speaks MQTT 5. */
+  /** For an MQTT 5 client, set this before anything is delivered. */
   set link(link: Mqtt5Link) {
     this.#link = link
     this.#inflightMax = link.receiveMaximum
   }
 
   /**
-   * Packet ids of messages in flight, and of those from the last connection that were not delivered again yet. A live
-   * view.
+   * A live view of the packet ids in flight, including those from the last connection whose messages were not
+   * redelivered yet.
    */
   get packetIds(): PacketIdsByOffset {
     const parts = [this.#packetIds, this.#recalled]
@@ -127,15 +127,15 @@ export class Deliveries {
     }
   }
 
-  /** New packet ids continue after this one. */
+  /** Makes new packet ids continue after `packetId`. */
   skipTo(packetId: number): void {
     this.#lastPacketId = packetId
   }
 
   /**
-   * Restores the messages that the session had in flight. The client gets PUBREL again for those that it has. The
-   * others follow when the engine delivers them again.
-   * @param last  of the last connection, if this broker still knows it
+   * Restores the messages that the session had in flight. Sends PUBREL again for messages that the client has
+   * confirmed. The other messages are sent when the engine redelivers them.
+   * @param last  the packet ids of the last connection, if this broker still knows them
    */
   restore(sent: readonly SentPacketId[], last: PacketIdsByOffset | undefined): void {
     for (const { packetId, offset, isReceived } of sent) {
@@ -153,7 +153,7 @@ export class Deliveries {
       if (!this.#inflight.has(packetId) && !this.#recalledIds.has(packetId)) this.#recall(offset, packetId)
   }
 
-  /** The subscriptions of the session have delivered everything again that was not acknowledged. */
+  /** Called when the session's subscriptions have redelivered all unacknowledged messages. */
   handleRestored(): void {
     for (const packetId of this.#restored) this.#handleSafe(packetId, this.#inflight.get(packetId)!)
     this.#restored = []
@@ -167,8 +167,8 @@ export class Deliveries {
   }
 
   /**
-   * A message of QoS 2 was removed from the log before the client confirmed it. The client may have it, and would take
-   * the next message with the same packet id for a duplicate.
+   * Sends PUBREL for a QoS 2 message that was removed from the log before the client confirmed it. The client may have
+   * the message, and would otherwise treat the next one with the same packet id as a duplicate.
    */
   #giveUp(packetId: number): void {
     const offset = NO_OFFSET
@@ -177,7 +177,10 @@ export class Deliveries {
     this.#log.deliver(packetId, () => this.#send({ cmd: 'pubrel', messageId: packetId }))
   }
 
-  /** DELIVER. @throws GomqError  the batch is damaged */
+  /**
+   * Sends the messages of a DELIVER packet to the client.
+   * @throws GomqError  the batch is damaged
+   */
   deliver(packet: DeliverPacket): void {
     const subscription = this.#subscriptions.get(packet.subscriptionId)
     if (subscription === undefined) return
@@ -202,7 +205,10 @@ export class Deliveries {
     }
   }
 
-  /** HANDOUT: messages of a shared subscription. @throws GomqError  the batch is damaged */
+  /**
+   * Sends the messages of a HANDOUT packet (shared subscription) to the client.
+   * @throws GomqError  the batch is damaged
+   */
   handOut(packet: HandoutPacket): void {
     const subscription = this.#subscriptions.get(packet.subscriptionId)
     if (!(subscription instanceof SharedSubscription)) return
@@ -229,7 +235,7 @@ export class Deliveries {
   }
 
   /**
-   * PUBACK: the client has a message of QoS 1. An unknown packet id is ignored.
+   * Called when the client acknowledges a QoS 1 message. An unknown packet id is ignored.
    * @throws GomqError PROTOCOL_ERROR  the message has QoS 2
    */
   handlePuback(packetId: number): void {
@@ -242,7 +248,7 @@ export class Deliveries {
   }
 
   /**
-   * PUBREC with an error: the client refuses a message of QoS 2, and its packet id is free.
+   * Called when the client refuses a QoS 2 message by a PUBREC with an error. Frees the packet id.
    * @throws GomqError PROTOCOL_ERROR  the message has QoS 1
    */
   handleRefusal(packetId: number): void {
@@ -258,14 +264,14 @@ export class Deliveries {
   }
 
   /**
-   * PUBREC: the client has a message of QoS 2. The answer is PUBREL.
+   * Called when the client confirms a QoS 2 message. Answers with PUBREL.
    * @throws GomqError PROTOCOL_ERROR  the message has QoS 1
    */
   handlePubrec(packetId: number): void {
     const inflight = this.#inflight.get(packetId)
     if (inflight?.qos === 1) forbidden(PUBREC_FOR_QOS_1)
     const release = () => this.#send({ cmd: 'pubrel', messageId: packetId })
-    // Also for an unknown packet id, because the client waits for the answer.
+    // An unknown packet id also gets PUBREL, because the client waits for it.
     if (inflight === undefined || inflight.isReceived) return release()
     inflight.isReceived = true
     this.#log.deliver(packetId, () => {
@@ -276,7 +282,8 @@ export class Deliveries {
   }
 
   /**
-   * PUBCOMP: the packet id is free again. It is ignored if it comes before PUBREL was sent.
+   * Called when the client completes a QoS 2 message. Frees the packet id. A PUBCOMP that arrives before PUBREL was
+   * sent is ignored.
    * @throws GomqError PROTOCOL_ERROR  the client has not sent PUBREC
    */
   handlePubcomp(packetId: number): void {
@@ -291,7 +298,7 @@ export class Deliveries {
     const { isResumed, options } = subscription
     const isBefore = subscription.isRetained(offset)
     const granted = this.#subscriptions.qosFor(subscription, topic, offset, isOwn)
-    // The client may already have this message with QoS 2. With a lower QoS it would take the message for a new one.
+    // The client may already have this message with QoS 2. With a lower QoS it would treat the message as new.
     const qos = this.#wasSentOnce(offset) ? 2 : (Math.min(attributes & Attribute.QOS_MASK, granted) as Qos)
     if (!isBefore && offset !== NO_OFFSET) subscription.passedTo = offset + 1
     return {
@@ -300,8 +307,8 @@ export class Deliveries {
       payload,
       qos,
       dup: qos > 0 && ((isBefore && isResumed) || this.#recalled.has(offset)),
-      // The retain flag tells a new subscription that the message is old [MQTT-3.3.1-8, MQTT-3.3.1-9]. Others get it if
-      // they have asked for it.
+      // The retain flag tells a new subscription that the message is old [MQTT-3.3.1-8, MQTT-3.3.1-9]. Other messages
+      // keep the flag only with `retainAsPublished`.
       retain: (options.retainAsPublished || (isBefore && !isResumed)) && (attributes & Attribute.RETAIN) !== 0,
     }
   }
@@ -355,14 +362,14 @@ export class Deliveries {
     const { subscription, offset } = copy
     const subscriptionIds = this.#subscriptions.identifiersFor(subscription, message.topic, offset, isOwn)
     const whole: Mqtt5Message = { ...message, common: batch.properties(index), expiresMs, subscriptionIds }
-    // It counts as delivered [MQTT-3.1.2-25].
+    // A message that is too large for the client is dropped and counts as delivered [MQTT-3.1.2-25].
     if (link.fits(whole)) this.#publish(copy, whole)
     else this.#finishCopy(copy)
   }
 
   /**
-   * Passes over messages that the client has published itself, because the subscription leaves them out [MQTT-3.8.3-3].
-   * Other subscriptions may deliver them.
+   * Skips the client's own messages for a subscription with `noLocal` [MQTT-3.8.3-3]. Other subscriptions may deliver
+   * them.
    */
   #passOver(subscription: ClientSubscription, { records }: DeliveredBatch): void {
     for (let i = 0; i < records.count; i++) {
@@ -398,7 +405,7 @@ export class Deliveries {
     this.#sendInOrder(numbered)
   }
 
-  /** Sends a message. If one of QoS 2 waits until its packet id is stored, later messages wait, too. */
+  /** Sends a message. If an earlier QoS 2 message waits for its packet id to be stored, this message waits, too. */
   #sendInOrder(message: MqttMessage): void {
     if (this.#log.isHoldingMessages) this.#log.sendInOrder(() => this.#send(message))
     else this.#send(message)
@@ -406,14 +413,17 @@ export class Deliveries {
 
   /** Whether another subscription has delivered the message, or is about to. */
   #isRepeated({ subscription, offset }: Copy, topic: string, isOwn: boolean): boolean {
-    // A client that subscribes again gets the retained messages again, whatever is in flight.
+    // A client that subscribes again gets the retained messages again, even if they are in flight.
     if (offset === NO_OFFSET || subscription.isRetainedOnly) return false
     if (this.#packetIds.has(offset) || this.#waitingByOffset.has(offset)) return true
     if (offset < subscription.replaysTo) return false
     return offset >= subscription.startOffset && this.#subscriptions.hasPassed(subscription, topic, offset, isOwn)
   }
 
-  /** A copy that is not sent counts as done when the client has acknowledged the one that was. */
+  /**
+   * Finishes a copy that is not sent. If another copy of the message is in flight or waiting, this one is finished when
+   * the client acknowledges the other.
+   */
   #finishCopy(copy: Copy): void {
     const { subscription, offset, bytes } = copy
     if (offset !== NO_OFFSET && offset >= subscription.startOffset) subscription.passedTo = offset + 1
@@ -425,7 +435,9 @@ export class Deliveries {
     else underWay.copies.push(copy)
   }
 
-  /** The client has a message of QoS 2, so its subscription need not deliver it again. */
+  /**
+   * Finishes a copy of a QoS 2 message that the client has received, so that its subscription does not redeliver it.
+   */
   #finishReceived(packetId: number, inflight: Inflight, { subscription, offset, bytes }: Copy): void {
     inflight.repeaters++
     this.#subscriptions.finish(subscription, offset, bytes, () => this.#handleSafe(packetId, inflight))
@@ -436,7 +448,7 @@ export class Deliveries {
     this.#freeReceived(packetId, inflight)
   }
 
-  /** The client has answered PUBREL. */
+  /** Marks a QoS 2 message as completed: the client has sent PUBCOMP, or has refused the message. */
   #complete(packetId: number, inflight: Inflight): void {
     if (!inflight.isCompleted) this.#completed++
     inflight.isCompleted = true
@@ -457,7 +469,7 @@ export class Deliveries {
     this.#startWaiting()
   }
 
-  /** A message that has expired while it waited is not sent [MQTT-3.3.2-5]. */
+  /** Sends waiting messages while there is room. Messages that expired while they waited are dropped [MQTT-3.3.2-5]. */
   #startWaiting(): void {
     while (this.#waiting.length > 0 && this.#mayStart(this.#waiting[0]!.offset)) {
       const next = this.#waiting.shift()!
@@ -475,7 +487,7 @@ export class Deliveries {
     this.#recalledIds.add(packetId)
   }
 
-  /** A packet id that is not in use [MQTT-2.3.1-4]. */
+  /** Returns a packet id that is not in use [MQTT-2.3.1-4]. */
   #freePacketId(): number {
     do this.#lastPacketId = this.#lastPacketId === PACKET_ID_MAX ? 1 : this.#lastPacketId + 1
     while (this.#inflight.has(this.#lastPacketId) || this.#recalledIds.has(this.#lastPacketId))

@@ -16,8 +16,8 @@ import type { ClientSubscriptions } from './client-subscriptions.js'
 import { SharedSubscription } from './shared-subscription.js'
 
 /**
- * Error codes which show that a group is not the one for this filter: it does not exist, it has other topics, or the
- * client may not read its topics.
+ * Error codes which mean that the next group must be tried, because this group does not fit the filter: it does not
+ * exist, it has other topics, or the client may not read its topics.
  */
 const IS_OTHER: ReadonlySet<string> = new Set(['NO_SUCH_GROUP', 'INVALID_ARGUMENT', 'NOT_AUTHORIZED'])
 
@@ -28,18 +28,18 @@ interface Attempt {
 }
 
 /**
- * Makes clients with a filter `$share/<name>/<filter>` members of a group. The group has this name, unless a group of
- * that name has other topics. In MQTT a group is identified by name and filter together [MQTT-4.8.2-1], so the second
- * group gets a name made of both.
+ * Makes a client with a filter `$share/<name>/<filter>` a member of a group. The group is called `<name>`. But MQTT
+ * identifies a group by name and filter together [MQTT-4.8.2-1]. So if the group `<name>` has other topics, the client
+ * joins a group called `<name>~<checksum of the filter>`.
  */
 export class GroupJoining {
-  /** Messages that a member may have at a time. */
+  /** Maximum number of unacknowledged messages for each membership. */
   creditMessages: number = SHARED_CREDIT_MESSAGES
   readonly #crc32: Crc32
   readonly #subscriptions: ClientSubscriptions
   readonly #requests: Requests
   readonly #onJoining: () => void
-  /** Memberships by the whole filter of the client. */
+  /** Memberships by the client's full filter, including `$share/<name>/`. */
   readonly #members = new Map<string, SharedSubscription>()
 
   /** @param onJoining  called before the client gets messages of a group */
@@ -51,9 +51,9 @@ export class GroupJoining {
   }
 
   /**
-   * Joins the group of a shared subscription, if the client is no member yet. Does nothing for other subscriptions.
-   * @param newId     makes the number of a subscription
-   * @param onJoined  called with the reason if that is not possible
+   * Joins the group of a shared subscription, if the client is not a member yet. Does nothing for other subscriptions.
+   * @param newId     returns a new subscription id
+   * @param onJoined  called with undefined on success, or with the reason for the refusal
    */
   join(
     subscription: ClientSubscription,
@@ -78,9 +78,7 @@ export class GroupJoining {
     })
   }
 
-  /**
-   * Leaves the group of a filter, if the client is a member. Messages that it has not acknowledged go to other members.
-   */
+  /** Leaves the group of a filter, if the client is a member. Its unacknowledged messages go to other members. */
   leave(filter: string): void {
     const member = this.#members.get(filter)
     if (member === undefined) return
@@ -98,8 +96,9 @@ export class GroupJoining {
   }
 
   /**
-   * The groups to try, in order, so that all clients with this filter join the same group: first the group whose name
-   * is made of the name and the filter, then the group with the plain name, if it has the topics of this filter.
+   * The groups to try, in an order that makes all clients with this filter join the same group. First comes the group
+   * with the combined name, if it exists. Then the group with the plain name, if it is new or has this filter. Last,
+   * the group with the combined name is created.
    */
   #attempts({ name, filter }: { readonly name: string; readonly filter: string }): Attempt[] {
     const filters = [filter]

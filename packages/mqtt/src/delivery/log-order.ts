@@ -12,12 +12,12 @@ interface Source {
 }
 
 /**
- * Sorts what the subscriptions of a returning session deliver into the order of the log, since each of them reads the
- * log by itself. A message waits until every other subscription has delivered something later, or has nothing more.
+ * Merges the deliveries of a resumed session's subscriptions into log order, because each subscription reads the log
+ * separately. A message waits until every other subscription has delivered a later message or has caught up.
  */
 export class LogOrder {
   readonly #sources = new Map<ClientSubscription, Source>()
-  /** The subscription that deliveries waited for last. Usually they still wait for it. */
+  /** The subscription that last blocked the deliveries. It is checked first, because it usually still blocks them. */
   #awaited: Source | undefined
 
   /** @param subscriptions  the subscriptions that continue at their old positions */
@@ -25,14 +25,14 @@ export class LogOrder {
     for (const subscription of subscriptions) this.#sources.set(subscription, { subscription, items: [] })
   }
 
-  /** Whether all subscriptions have caught up. From then on everything comes in order. */
+  /** Whether all subscriptions have caught up. From then on all messages arrive in order. */
   get isOver(): boolean {
     for (const { subscription, items } of this.#sources.values())
       if (items.length > 0 || isBehind(subscription)) return false
     return true
   }
 
-  /** Calls `deliver` when its turn comes, perhaps at once. */
+  /** Calls `deliver` when no earlier message can arrive any more, perhaps at once. */
   add(subscription: ClientSubscription, offset: number, deliver: () => void): void {
     const source = this.#sources.get(subscription)
     if (source === undefined) return deliver()
@@ -40,7 +40,7 @@ export class LogOrder {
     this.drain()
   }
 
-  /** Delivers what no longer waits. Call it also when a subscription has closed. */
+  /** Delivers all messages that need not wait any longer. Also call it when a subscription has closed. */
   drain(): void {
     for (;;) {
       if (this.#awaited !== undefined && isSilent(this.#awaited)) return
@@ -59,7 +59,7 @@ export class LogOrder {
   }
 }
 
-/** Whether its next delivery may be older than all that wait. */
+/** Whether the subscription may still deliver a message that is older than all waiting ones. */
 function isSilent({ subscription, items }: Source): boolean {
   return items.length === 0 && isBehind(subscription)
 }

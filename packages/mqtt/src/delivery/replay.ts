@@ -1,11 +1,11 @@
 import { GomqError, type Offset, type StartPosition, validateTopicFilter } from '@gomq/protocol'
 
-/** Prefix of subscriptions that begin with stored messages. A topic name cannot begin with it. */
+/** Prefix of subscriptions that begin with stored messages. Clients cannot publish to such topics. */
 const REPLAY_START = '$replay/'
 
 const UNIT_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }
 
-/** The topic filter behind `$replay/<from>/`, or the filter itself. */
+/** Removes the prefix `$replay/<from>/` from a filter, if it has one. */
 export function topicFilterOf(filter: string): string {
   if (!filter.startsWith(REPLAY_START)) return filter
   return filter.slice(filter.indexOf('/', REPLAY_START.length) + 1)
@@ -14,7 +14,7 @@ export function topicFilterOf(filter: string): string {
 /**
  * Where a new subscription begins. `$replay/` is followed by `earliest`, an offset, an age (`90s`, `10m`, `1h`, `7d`),
  * or a time (`2026-01-31T12:00:00Z`).
- * @throws GomqError INVALID_FILTER  it is none of these, or no filter follows
+ * @throws GomqError INVALID_FILTER  the start has another form, or no filter follows it
  */
 export function startOf(filter: string, nowMs: number): StartPosition {
   if (!filter.startsWith(REPLAY_START)) return { kind: 'new' }
@@ -33,7 +33,7 @@ export function startOf(filter: string, nowMs: number): StartPosition {
   )
 }
 
-/** Milliseconds since 1970; NaN if the text is no time with a time zone. */
+/** Parses an ISO 8601 time in UTC (ending in `Z`) to ms since 1970. Returns NaN for any other text. */
 function timeOf(text: string): number {
   return /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d{1,3})?)?Z$/.test(text) ? Date.parse(text) : Number.NaN
 }

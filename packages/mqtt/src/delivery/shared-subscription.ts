@@ -4,41 +4,42 @@ import type { Requests } from '../requests.js'
 import { ClientSubscription } from './client-subscription.js'
 
 /**
- * First number for messages; later ones are lower. Neither offsets nor messages that are not stored have such numbers.
+ * Messages are numbered downwards from here. So a number never equals an offset, or the -1 of a message that is not
+ * stored.
  */
 const FIRST_NUMBER = -2
 
 /**
- * The client's membership in a group. Other subscriptions do not share its messages, so they have numbers of their own
- * in place of offsets.
+ * The client's membership in a group. Its messages are tracked by negative numbers instead of offsets, so that they are
+ * never merged with the same message from another subscription.
  */
 export class SharedSubscription extends ClientSubscription {
   override readonly isShared = true
-  /** Messages that it may have at a time. */
+  /** Maximum number of unacknowledged messages. */
   readonly creditMessages: number
-  /** Handout and offset by number. */
+  /** Handout and offset of each unacknowledged message, by its number. */
   readonly #held = new Map<number, readonly [handout: number, offset: number]>()
   #nextNumber = FIRST_NUMBER
   /**
-   * Triples of handout, first offset and end offset that the client is done with, and that the engine does not know of
-   * yet.
+   * Messages that the client is done with, and that were not yet reported to the engine. Three numbers for each range:
+   * handout, first offset and end offset.
    */
   #done: number[] = []
   #usedMessages = 0
   #usedBytes = 0
 
-  /** @param subscription  of the client, whose filter begins with `$share/` */
+  /** @param subscription  the client's subscription, whose filter begins with `$share/` */
   constructor(id: number, subscription: ClientSubscription, creditMessages: number) {
     super(id, subscription, null, 1)
     this.creditMessages = creditMessages
   }
 
-  /** Its messages come in HANDOUT only. */
+  /** Always false, because a group's messages arrive only in HANDOUT packets. */
   override matches(): boolean {
     return false
   }
 
-  /** Registers a message that is sent to the client. @returns its number, for {@link finish} */
+  /** Registers a message that is sent to the client. Returns its number, for {@link finish}. */
   hold({ handout }: HandoutPacket, offset: Offset): Offset {
     const number = this.#nextNumber--
     if (handout > 0) this.#held.set(number, [handout, offset])

@@ -21,21 +21,22 @@ import { startOf } from './replay.js'
 /** Prefix in the names of durable subscriptions of MQTT sessions. It keeps them apart from those of native clients. */
 const NAME_START = 'mqtt:'
 
-/** The specification has no such limit, so the broker refuses the filter and keeps the connection. */
+/** The refusal of a filter with too many levels. MQTT has no such limit, so the connection stays open. */
 const TOO_DEEP: Refusal = {
   code: 'INVALID_FILTER',
   message: `a topic filter has more than ${TOPIC_LEVELS_MAX} levels`,
 }
 
 /**
- * Other brokers share the messages of such a filter. Here no topic would match it, and the client would wait for ever.
+ * Other brokers treat `$queue/` as a shared subscription. Here no topic would match such a filter, and the client would
+ * wait for ever.
  */
 const NO_QUEUES: Refusal = {
   code: 'INVALID_FILTER',
   message: "there are no filters that begin with $queue/; share a subscription with '$share/NAME/FILTER'",
 }
 
-/** Whether a session has shared subscriptions. Messages that it has not acknowledged go to other clients. */
+/** Whether a session has shared subscriptions. Their unacknowledged messages go to other clients. */
 export function isShared(subscriptions: ResumedPacket['subscriptions']): boolean {
   return subscriptions.some(({ name }) => name.startsWith(`${NAME_START}$share/`))
 }
@@ -58,7 +59,7 @@ export class Subscribing {
   readonly #onRefused: (refusal: Refusal) => void
   #nextId = 1
 
-  /** @param onRefused  told of each subscription that there is not, for the log */
+  /** @param onRefused  called for each refused subscription, for logging */
   constructor(
     subscriptions: ClientSubscriptions,
     groups: GroupJoining,
@@ -74,13 +75,13 @@ export class Subscribing {
   }
 
   /**
-   * Resumes the subscriptions of a session where they were.
-   * @param onRestored  called when they have brought everything again that was not acknowledged
-   * @returns what puts that into the order of the log
+   * Resumes the subscriptions of a session at their cursors.
+   * @param onRestored  called when they have redelivered all unacknowledged messages
+   * @returns the {@link LogOrder} that sorts their deliveries
    */
   restore(subscriptions: ResumedPacket['subscriptions'], onRestored: () => void): LogOrder {
     const ours = subscriptions.filter(({ name }) => name.startsWith(NAME_START))
-    // One more, so that a session without subscriptions settles, too.
+    // Counts one extra step, so that `onRestored` is also called for a session without subscriptions.
     const settle = countdown(ours.length + 1, onRestored)
     const restored: ClientSubscription[] = []
     for (const { name, qos, options } of ours) {
@@ -93,7 +94,10 @@ export class Subscribing {
     return new LogOrder(restored)
   }
 
-  /** SUBSCRIBE. @throws GomqError MALFORMED_FRAME  the connection closes [MQTT-4.7.1-2, MQTT-4.8.0-1] */
+  /**
+   * Handles SUBSCRIBE.
+   * @throws GomqError MALFORMED_FRAME  a filter is not valid; the connection closes [MQTT-4.7.1-2, MQTT-4.8.0-1]
+   */
   subscribe({ messageId, subscriptions, subscriptionId }: MqttSubscribe, nowMs: number): void {
     for (const { topic, noLocal } of subscriptions) {
       if (!isTooDeep(topic)) validateFilter(topic)
@@ -133,7 +137,7 @@ export class Subscribing {
   }
 
   /**
-   * UNSUBSCRIBE. The broker also acknowledges filters that the client does not have [MQTT-3.10.4-5].
+   * Handles UNSUBSCRIBE. The broker also acknowledges filters that the client does not have [MQTT-3.10.4-5].
    * @throws GomqError MALFORMED_FRAME
    */
   unsubscribe({ messageId, unsubscriptions }: MqttUnsubscribe): void {
@@ -152,8 +156,8 @@ export class Subscribing {
   }
 
   /**
-   * TAIL of the engine: it has delivered everything that is stored. A subscription that was only opened for retained
-   * messages is closed.
+   * Called when the engine has delivered all stored messages (TAIL). Closes a subscription that was opened only for
+   * retained messages.
    */
   handleTail(subscriptionId: number): void {
     const subscription = this.#subscriptions.get(subscriptionId)
@@ -162,7 +166,7 @@ export class Subscribing {
     else this.#tail(subscription)
   }
 
-  /** The client subscribes to a new filter. */
+  /** Opens a subscription for a filter that the client does not have yet. */
   #begin(
     filter: string,
     qos: Qos,
@@ -186,8 +190,8 @@ export class Subscribing {
   }
 
   /**
-   * The client subscribes again to a filter that it has. Its subscription continues without a gap, perhaps with another
-   * QoS and other options [MQTT-3.8.4-3].
+   * Handles a SUBSCRIBE for a filter that the client already has. The subscription continues without a gap, perhaps
+   * with another QoS and other options [MQTT-3.8.4-3].
    */
   #change(
     known: ClientSubscription,
@@ -213,7 +217,7 @@ export class Subscribing {
     }
   }
 
-  /** A further subscription that only delivers the retained messages again. */
+  /** Creates an extra subscription that only delivers the retained messages again. */
   #repeat(filter: string): ClientSubscription {
     const known = this.#subscriptions.ofFilter(filter)!
     const again = new ClientSubscription(this.#nextId++, known, null, this.#subscriptions.count + 1)
@@ -230,7 +234,7 @@ export class Subscribing {
     return subscription
   }
 
-  /** @param onSettled  called with the reason if there is no such subscription */
+  /** @param onSettled  called with undefined on success, or with the reason for the refusal */
   #open(
     subscription: ClientSubscription,
     from: StartPosition,
@@ -266,7 +270,10 @@ export class Subscribing {
     )
   }
 
-  /** A shared subscription delivers nothing itself. It is stored with the session, and the client joins its group. */
+  /**
+   * Joins the group of a shared subscription. The subscription itself delivers nothing; it is only stored with the
+   * session.
+   */
   #joinGroup(subscription: ClientSubscription, onJoined: (refusal: Refusal | undefined) => void): void {
     this.#groups.join(
       subscription,
@@ -289,7 +296,7 @@ export class Subscribing {
     for (const run of waiting) run()
   }
 
-  /** No message of the subscription will be delivered again. */
+  /** Marks the subscription as caught up or ended, and runs the callbacks that wait for this. */
   #tail(subscription: ClientSubscription): void {
     const { onTail = [] } = subscription
     subscription.onTail = undefined
@@ -306,7 +313,7 @@ export class Subscribing {
     else subscription.onSettled.push(() => this.#whenSettled(filter, run))
   }
 
-  /** @param forget  whether a durable one is gone for good */
+  /** @param forget  whether a durable subscription is deleted permanently */
   #close(subscription: ClientSubscription, forget: boolean, onClosed: () => void): void {
     this.#subscriptions.remove(subscription)
     this.#tail(subscription)
@@ -326,7 +333,7 @@ function isTooDeep(filter: string): boolean {
   return filter.length >= TOPIC_LEVELS_MAX && filter.split('/').length > TOPIC_LEVELS_MAX
 }
 
-/** A function that calls `run` when it is called for the `count`th time. */
+/** Returns a function that calls `run` when it is called for the `count`th time. */
 function countdown(count: number, run: () => void): () => void {
   let missing = count
   return () => {

@@ -21,18 +21,18 @@ import { fitsField, type Properties, type UserProperty, writeProperties } from '
 // Messages have the same keys and headers in every protocol. `docs/guides/mqtt.md` has a table of the MQTT 5 properties
 // that correspond to them.
 
-/** The user property that is the key of the message. */
+/** The user property that holds the key of the message. */
 export const KEY_PROPERTY = 'gomq-key'
 
 /**
- * Header of messages from MQTT. `text`: the publisher says that the payload is text. `bytes`: the payload must not be
- * read as one of GoMQ's own values.
+ * Header of messages that MQTT clients publish. `text`: the publisher has marked the payload as text. `bytes`: the
+ * payload must not be decoded as a GoMQ value, although its content type is msgpack.
  */
 export const PAYLOAD_FORMAT_HEADER = 'payload-format'
 
 /**
- * Header with all user properties as JSON. It is there if the headers cannot hold them, because a name comes twice or
- * their order would be lost.
+ * Header with all user properties as JSON. It is added if plain headers cannot represent them exactly: there are too
+ * many, a name occurs twice or is reserved, or their order would be lost.
  */
 const USER_PROPERTIES_HEADER = 'mqtt-user-properties'
 
@@ -47,7 +47,7 @@ const RESERVED: ReadonlySet<string> = new Set([
   USER_PROPERTIES_HEADER,
 ])
 
-/** Names that JavaScript lists before all others, whatever their order was. */
+/** Matches integer names, which a JavaScript object lists first, regardless of insertion order. */
 const INDEX = /^\d+$/
 
 /** Converts binary fields of MQTT to header values: valid UTF-8 becomes text. */
@@ -56,8 +56,8 @@ function textOrBytes(bytes: Uint8Array): string | Uint8Array {
 }
 
 /**
- * Key and headers of a message with these properties.
- * @throws GomqError LIMIT_EXCEEDED  they are too long
+ * Converts MQTT 5 properties to the key and headers of a record.
+ * @throws GomqError LIMIT_EXCEEDED  key and headers are too large
  */
 export function headersOf(properties: Properties): Pick<RecordInput, 'key' | 'headers'> {
   const { contentType, responseTopic, correlationData, payloadFormat, userProperties = [] } = properties
@@ -91,14 +91,14 @@ function addUserProperties(
   const isOdd = (name: string) => RESERVED.has(name) || name === KEY_PROPERTY || INDEX.test(name)
   const isExact = fits && names.size === rest.length && !rest.some(([name]) => isOdd(name))
   if (!isExact) headers[USER_PROPERTIES_HEADER] = JSON.stringify(userProperties)
-  // The headers hold what fits, and this list is complete.
+  // If there is room, the properties also become plain headers. The JSON header, if set, has the complete list.
   if (fits) for (const [name, value] of rest) if (!RESERVED.has(name)) headers[name] = value
   return key
 }
 
 /**
- * Encoded properties that are the same for every client that gets the message, without their length.
- * @param isJson  whether its value is given to MQTT clients as JSON
+ * Encodes the properties that are the same for every client that gets the message, without their length prefix.
+ * @param isJson  whether MQTT clients get the record's value as JSON
  */
 export function propertiesOf(record: DecodedRecord, isJson: boolean): Uint8Array {
   const fields = new FieldWriter()
@@ -128,7 +128,7 @@ function toProperties({ key, headers }: DecodedRecord, isJson: boolean): Propert
   }
 }
 
-/** Whether the value is one of GoMQ's own, which MQTT clients get as JSON. */
+/** Whether the value is a msgpack-encoded GoMQ value, which MQTT clients get as JSON. */
 export function isPacked(headers: Headers): boolean {
   return headers[CONTENT_TYPE_HEADER] === MSGPACK_CONTENT_TYPE && headers[PAYLOAD_FORMAT_HEADER] === undefined
 }
@@ -138,7 +138,10 @@ function correlationData(value: string | Uint8Array): Pick<Properties, 'correlat
   return bytes.byteLength > 0xffff ? {} : { correlationData: bytes }
 }
 
-/** Adds a header as a user property. Bytes are encoded in base64, as over HTTP. What MQTT cannot carry is left out. */
+/**
+ * Adds a header as a user property. Bytes are encoded in base64, as over HTTP. A header that does not fit into MQTT
+ * fields is left out.
+ */
 function addProperty(userProperties: UserProperty[], name: string, value: string | Uint8Array): void {
   const text = jsonOf(value) as string
   if (fitsField(name) && fitsField(text)) userProperties.push([name, text])

@@ -8,31 +8,31 @@ import { ReasonCode } from '../codec/reason-code.js'
 import { RECEIVE_MAXIMUM, TOPIC_ALIASES_MAX } from '../limits.js'
 import { ReceivedAliases, SentAliases } from './topic-aliases.js'
 
-/** Bytes of a topic alias among the properties. */
+/** Encoded size of the topic alias property. */
 const TOPIC_ALIAS_BYTES = 3
 
-/** A message to a client of MQTT 5, with its properties. */
+/** A message to an MQTT 5 client, with its properties. */
 export interface Mqtt5Message extends MqttMessage {
   /** Properties that every client gets, encoded, without their length. */
   readonly common: Uint8Array
   /** When the message expires, in ms since 1970; infinity: never. */
   readonly expiresMs: number
-  /** Identifiers of the subscriptions that it is for. */
+  /** Identifiers of the subscriptions that match the message. */
   readonly subscriptionIds: readonly number[]
 }
 
-/** What MQTT 5 adds to a connection: the limits of both sides, and topic aliases. */
+/** The MQTT 5 state of a connection: the limits of both sides, and topic aliases. */
 export class Mqtt5Link {
-  /** Messages of QoS 1 and 2 that may be unacknowledged by the client at a time [MQTT-3.3.4-9]. */
+  /** Maximum number of QoS 1 and 2 messages that the client has not acknowledged [MQTT-3.3.4-9]. */
   readonly receiveMaximum: number
   readonly #connect: MqttConnect
   readonly #nowMs: () => number
   readonly #packetBytesMax: number
   readonly #received = new ReceivedAliases()
   readonly #sent: SentAliases
-  /** Packet ids of QoS 2 from the client for which PUBCOMP was not sent yet. */
+  /** Packet ids of QoS 2 messages from the client for which PUBCOMP was not sent yet. */
   readonly #unfinished = new Set<number>()
-  /** Messages of QoS 1 from the client that have no answer yet. */
+  /** Number of QoS 1 messages from the client that have no answer yet. */
   #unanswered = 0
 
   constructor(connect: MqttConnect, nowMs: () => number) {
@@ -48,7 +48,9 @@ export class Mqtt5Link {
     this.#sent = new SentAliases(topicAliasMaximum)
   }
 
-  /** Properties of CONNACK: the broker's limits, and where they differ from what the client asked for. */
+  /**
+   * Returns the properties of CONNACK: the broker's limits, and the values that differ from what the client asked for.
+   */
   welcome({ clientId, keepAliveSec, messageBytesMax, sessionExpirySec }: ConnackPacket): Properties {
     const { properties, keepalive } = this.#connect
     return {
@@ -61,8 +63,8 @@ export class Mqtt5Link {
   }
 
   /**
-   * Resolves the topic alias of a message from the client, and checks its limits.
-   * @throws MqttError, GomqError  why the connection closes
+   * Resolves the topic alias of a message from the client, and checks the receive maximum and the response topic.
+   * @throws MqttError, GomqError  the message breaks the protocol; the connection closes
    */
   receive(packet: MqttPublish): MqttPublish {
     const { topic, qos, messageId, properties } = packet
@@ -80,13 +82,13 @@ export class Mqtt5Link {
     return packet
   }
 
-  /** @throws MqttError  why a message cannot be published, although the connection may go on */
+  /** @throws MqttError  the payload is marked as text but is not UTF-8; the connection may stay open */
   check({ payload, properties }: MqttPublish): void {
     if (properties!.payloadFormat === 1 && !isUtf8(payload, 0, payload.byteLength))
       throw new MqttError(ReasonCode.PAYLOAD_FORMAT_INVALID, 'the payload is no valid UTF-8, although it is said to be')
   }
 
-  /** Whether the client takes a message of this size [MQTT-3.1.2-24, MQTT-3.1.2-25]. */
+  /** Whether the message fits into the client's maximum packet size [MQTT-3.1.2-24, MQTT-3.1.2-25]. */
   fits(message: Mqtt5Message): boolean {
     if (this.#packetBytesMax === Number.POSITIVE_INFINITY) return true
     return packetBytes(message, this.#propertiesOf(message).byteLength) <= this.#packetBytesMax
@@ -98,8 +100,8 @@ export class Mqtt5Link {
   }
 
   /**
-   * The packet as it is sent: with a topic alias, and without properties that do not fit. Undefined: it is still larger
-   * than the client takes [MQTT-3.1.2-24].
+   * Prepares a packet for sending: adds a topic alias to PUBLISH, and removes optional properties that do not fit from
+   * other packets. Returns undefined if the packet still exceeds the client's maximum packet size [MQTT-3.1.2-24].
    */
   prepare(packet: MqttAnswer): MqttAnswer | undefined {
     if (packet.cmd === 'publish') return this.#prepareMessage(packet as Mqtt5Message)
@@ -121,7 +123,7 @@ export class Mqtt5Link {
     if (isWanted && this.#takes(packet)) return packet
     const short = { ...packet, properties: rest }
     if (packet.cmd !== 'connack' || this.#takes(short)) return short
-    // The client can do without these.
+    // CONNACK is still too large, so the broker's optional limits are left out, too.
     const { topicAliasMaximum: _, packetBytesMax: __, ...needed } = rest
     return { ...packet, properties: needed }
   }
@@ -135,7 +137,7 @@ export class Mqtt5Link {
   #prepareMessage(message: Mqtt5Message): MqttMessage {
     const { topic, payload, qos, dup, retain, messageId } = message
     const properties = this.#propertiesOf(message)
-    // Also for a known topic: its alias may take more bytes than the topic.
+    // Checked for a known topic too, because its alias may need more bytes than the topic itself.
     const hasRoom = packetBytes(message, properties.byteLength + TOPIC_ALIAS_BYTES) <= this.#packetBytesMax
     const known = hasRoom ? this.#sent.use(topic) : undefined
     const alias = known ?? (hasRoom ? this.#sent.assign(topic) : undefined)
@@ -144,7 +146,7 @@ export class Mqtt5Link {
     return qos === 0 ? { ...base, encodedProperties } : { ...base, messageId: messageId!, encodedProperties }
   }
 
-  /** All properties but the alias, without their length. */
+  /** Encodes all properties except the topic alias, without their length prefix. */
   #propertiesOf({ common, expiresMs, subscriptionIds }: Mqtt5Message): Uint8Array {
     if (expiresMs === Number.POSITIVE_INFINITY && subscriptionIds.length === 0) return common
     const fields = new FieldWriter()
@@ -156,7 +158,7 @@ export class Mqtt5Link {
   }
 }
 
-/** Encoded properties with a topic alias before them. */
+/** Prepends a topic alias to encoded properties. */
 function withAlias(topicAlias: number, properties: Uint8Array): Uint8Array {
   const fields = new FieldWriter()
   writeProperties(fields, { topicAlias })
@@ -171,7 +173,7 @@ function packetBytes({ topic, payload, qos }: MqttMessage, propertiesBytes: numb
   return 1 + variableBytes(remaining) + remaining
 }
 
-/** Bytes of an integer of variable length. */
+/** Encoded size of a variable byte integer. */
 function variableBytes(value: number): number {
   return value < 0x80 ? 1 : value < 0x4000 ? 2 : value < 0x20_0000 ? 3 : 4
 }

@@ -7,7 +7,7 @@ export class ReceivedAliases {
   readonly #topics = new Map<number, string>()
 
   /**
-   * The topic of a message with an alias. A message with both a topic and an alias sets the alias.
+   * Returns the topic of a message with an alias. A message with both a topic and an alias sets the alias.
    * @throws MqttError  the alias is out of range, or has no topic
    */
   resolve(topic: string, alias: number): string {
@@ -26,20 +26,18 @@ export class ReceivedAliases {
   }
 }
 
-/**
- * Topic aliases for messages to a client. When all are taken, the topic that was unused for longest loses its alias.
- */
+/** Topic aliases for messages to a client. When all are taken, the least recently used topic loses its alias. */
 export class SentAliases {
   readonly #max: number
-  /** By topic, the one that was unused for longest first. */
+  /** Aliases by topic, least recently used first. */
   readonly #aliases = new Map<string, number>()
 
-  /** @param allowed  how many the client takes */
+  /** @param allowed  the client's topic alias maximum */
   constructor(allowed: number) {
     this.#max = Math.min(allowed, TOPIC_ALIASES_MAX)
   }
 
-  /** The alias that the client knows for a topic; undefined: none. */
+  /** Returns the alias that the client knows for a topic, and marks it as recently used. Undefined if there is none. */
   use(topic: string): number | undefined {
     const alias = this.#aliases.get(topic)
     if (alias === undefined) return undefined
@@ -48,7 +46,9 @@ export class SentAliases {
     return alias
   }
 
-  /** A new alias for a topic, to be sent together with it; undefined: the client accepts none. */
+  /**
+   * Assigns an alias, which must be sent together with the topic. Returns undefined if the client accepts no aliases.
+   */
   assign(topic: string): number | undefined {
     if (this.#max === 0) return undefined
     let alias = this.#aliases.size + 1

@@ -17,21 +17,21 @@ import { delayedTopic } from './delayed-topic.js'
 import type { PublisherTag } from './publisher-tag.js'
 
 /**
- * A batch of this size, in bytes, gets no further message. Frames have a limit, and compaction rewrites small batches
- * cheaply.
+ * A batch is closed when it reaches this many bytes, because frames have a size limit and compaction rewrites small
+ * batches cheaply.
  */
 const BATCH_BYTES = 256 * 1024
 
-/** Before the client has connected. */
+/** The tag that is used before the client has connected. */
 const UNTAGGED = { firstSequence: 0, producerEpoch: 0 }
 
-/** A batch for the engine, and the messages that its commit acknowledges. */
+/** A batch for the engine, and the packet ids to acknowledge when it commits. */
 export interface GatheredBatch {
   readonly batch: Uint8Array
   readonly qos: number
   /** Packet ids of its messages, in order; empty with QoS 0. */
   readonly packetIds: readonly number[]
-  /** The id of the only message in the batch; undefined: it has none. */
+  /** The deduplication options of the batch's only message; undefined if the batch is not deduplicated. */
   readonly dedupe: DedupeOptions | undefined
 }
 
@@ -42,13 +42,13 @@ interface OpenBatch {
   readonly dedupe: DedupeOptions | undefined
 }
 
-/** Reused for each batch, because one read of a socket may make many. */
+/** Reused for each batch, because one read of a socket may produce many batches. */
 let spare: BatchBuilder | undefined
 
 /**
- * Gathers the messages of one read of a socket into batches. A batch holds messages of one topic that follow each
- * other, so the order of all messages stays. The specification only demands the order within a topic [MQTT-4.6.0-6],
- * but other brokers keep the whole order and machines rely on it.
+ * Gathers the messages from one read of a socket into batches. A batch holds only consecutive messages of one topic, so
+ * the order of all messages is kept. MQTT requires only the order within a topic [MQTT-4.6.0-6], but other brokers keep
+ * the total order and devices rely on it.
  */
 export class BatchGatherer {
   readonly #crc32: Crc32
@@ -85,12 +85,12 @@ export class BatchGatherer {
     const open = (this.#open ??= { builder: builder(), attributes, packetIds: [], dedupe })
     open.builder.append(record)
     if (messageId !== undefined) open.packetIds.push(messageId)
-    // A retained message needs a batch of its own, because it is found by the offset of its batch. So does a message
-    // that may turn out to be stored already.
+    // A retained message needs a batch of its own, because it is found by the offset of its batch. A message with a
+    // dedupe id needs one too, because it may be a duplicate.
     if (retain || dedupe !== undefined) this.#finish(nowMs)
   }
 
-  /** The batches since the last call, in order. */
+  /** Returns the batches gathered since the last call, in order. */
   take(nowMs: number): GatheredBatch[] {
     this.#finish(nowMs)
     const done = this.#done
@@ -110,7 +110,7 @@ export class BatchGatherer {
   }
 }
 
-/** The will of a client as a batch. Its producer publishes nothing else. */
+/** Builds the batch for a client's will. Its producer id is used for no other batch. */
 export function batchOfWill(
   { topic, payload, qos, retain, properties = NO_PROPERTIES }: Will,
   producerId: number,
@@ -140,7 +140,7 @@ function attributesOf(qos: number, retain: boolean, { key }: RecordInput): numbe
   return qos | (retain ? Attribute.RETAIN : 0) | (key === null ? 0 : Attribute.KEYED)
 }
 
-/** What is valid UTF-8 is text, as HTTP has it; anything else is bytes. */
+/** Builds a record without key and headers. As over HTTP, valid UTF-8 is stored as text and anything else as bytes. */
 function plainRecordOf(payload: Uint8Array): RecordInput {
   const isText = isUtf8(payload, 0, payload.byteLength)
   return { timestampDeltaMs: 0, key: null, value: payload, isText, headers: null }
@@ -150,12 +150,12 @@ function plainRecordOf(payload: Uint8Array): RecordInput {
 function recordOf(payload: Uint8Array, properties: Properties): RecordInput {
   const record = plainRecordOf(payload)
   if (properties === NO_PROPERTIES) return record
-  // Native clients unpack bytes only.
+  // A msgpack payload must be stored as bytes, because native clients do not decode text as msgpack.
   const isText = record.isText === true && properties.contentType !== MSGPACK_CONTENT_TYPE
   return { ...record, isText, ...headersOf(properties) }
 }
 
-/** A message that expires at once is there for a second: MQTT counts in whole ones. */
+/** The time to live in ms; 0: none. An expiry interval of 0 becomes one second, the smallest unit of MQTT. */
 function ttlMsOf({ messageExpirySec }: Properties): number {
   return messageExpirySec === undefined ? 0 : 1000 * Math.max(messageExpirySec, 1)
 }

@@ -1,6 +1,6 @@
 import { DELAYED_PREFIX, DELIVER_AT_MIN, GomqError, validateTopicName } from '@gomq/protocol'
 
-/** A larger number of seconds is a time since 1970, and not a delay. Clients of other brokers know this limit. */
+/** A larger number of seconds is a time since 1970, and not a delay. Other brokers use the same limit. */
 const DELAY_SEC_MAX = 42_949_669
 
 /** The parts of a topic name below `$delayed/`. */
@@ -11,9 +11,9 @@ export interface DelayedTopic {
 }
 
 /**
- * The topic of a PUBLISH: `$delayed/600/orders` delivers to `orders` in ten minutes. A number above 42,949,669 is a
- * time in seconds since 1970.
- * @throws GomqError INVALID_TOPIC  there is no such number, or no topic after it
+ * Splits the topic of a PUBLISH into target topic and delay: `$delayed/600/orders` delivers to `orders` in ten minutes.
+ * A number above 42,949,669 is a time in seconds since 1970.
+ * @throws GomqError INVALID_TOPIC  `$delayed/` is not followed by whole seconds and a topic
  */
 export function delayedTopic(name: string): DelayedTopic {
   if (!name.startsWith(DELAYED_PREFIX)) return { topic: name, delay: 0 }
@@ -32,7 +32,7 @@ export function delayedTopic(name: string): DelayedTopic {
     )
   const topic = name.slice(end + 1)
   validateTopicName(topic)
-  // A batch stores times only from 2001 on, because smaller numbers are delays. An earlier time has passed as well, so
-  // it is replaced by the first one that can be stored.
+  // A batch stores times only from 2001 on, because smaller numbers are delays. An earlier time is replaced by the
+  // first time that can be stored; both are in the past.
   return { topic, delay: seconds <= DELAY_SEC_MAX ? 1000 * seconds : Math.max(1000 * seconds, DELIVER_AT_MIN) }
 }

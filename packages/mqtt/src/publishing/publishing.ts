@@ -37,7 +37,7 @@ export class Publishing {
   readonly #requests: Requests
   readonly #packetIds: PacketIdLog
   readonly #send: (packet: MqttAnswer) => void
-  /** Packet ids of QoS 2 that the client has not released, and whether their messages are stored [MQTT-4.3.3-2]. */
+  /** Packet ids of QoS 2 messages that the client has not released; true once the message is stored [MQTT-4.3.3-2]. */
   readonly #received = new Map<number, boolean>()
 
   readonly #onRefused: (refusal: Refusal) => void
@@ -46,7 +46,7 @@ export class Publishing {
   /** MQTT 5 only. */
   #link: Mqtt5Link | undefined
 
-  /** @param onRefused  told of each message that is not published, for the log */
+  /** @param onRefused  called for each refused message or batch, for logging */
   constructor(
     crc32: Crc32,
     requests: Requests,
@@ -62,7 +62,7 @@ export class Publishing {
   }
 
   /**
-   * Must be called when the client is known.
+   * Called when the client's CONNECT has been read, before any message.
    * @param link  only for MQTT 5
    */
   handleConnect(tag: PublisherTag, link: Mqtt5Link | undefined): void {
@@ -70,15 +70,15 @@ export class Publishing {
     this.#link = link
   }
 
-  /** Restores the packet ids of QoS 2 that the session has remembered. Their messages are stored. */
+  /** Restores the session's unreleased QoS 2 packet ids. Their messages are already stored. */
   restore(received: readonly number[]): void {
     for (const packetId of received) this.#received.set(packetId, true)
   }
 
   /**
    * Handles PUBLISH. A message that the broker would never accept is acknowledged and dropped, so that the client does
-   * not send it for ever. Clients of MQTT 5 are told the reason.
-   * @throws GomqError  why the connection must be closed
+   * not send it for ever. MQTT 5 clients are told the reason.
+   * @throws GomqError  the connection must close; the error says why
    */
   publish(packet: MqttPublish, nowMs: number): void {
     const whole = this.#link === undefined ? packet : this.#link.receive(packet)
@@ -115,7 +115,7 @@ export class Publishing {
     this.#gatherer.add(packet, nowMs)
   }
 
-  /** PUBREL: the client has forgotten the message. After PUBCOMP it may use the packet id again. */
+  /** Handles PUBREL and answers with PUBCOMP. After that the client may use the packet id again. */
   release(messageId: number): void {
     const complete = () => this.#send({ cmd: 'pubcomp', messageId })
     if (this.#received.delete(messageId)) this.#packetIds.release(messageId, complete)
@@ -143,10 +143,11 @@ export class Publishing {
   }
 
   /**
-   * The engine has stored or refused the batch. Clients of MQTT 5 are told the reason. MQTT 3.1.1 has no answer for a
-   * refusal: if the broker would never accept the message, it is acknowledged and dropped [MQTT-3.3.5-2]. After any
-   * other error the connection closes, so that the client does not take the message for stored.
-   * @throws GomqError  why the connection closes
+   * Answers the client after the engine has stored or refused a batch. MQTT 5 clients are told the reason for a
+   * refusal. MQTT 3.1.1 cannot report one: if the broker would never accept the message, it is acknowledged and dropped
+   * [MQTT-3.3.5-2]. After any other error the connection closes, so that the client does not assume that the message is
+   * stored.
+   * @throws GomqError  the connection must close; the error says why
    */
   #answer(answer: EngineAnswer, { qos, packetIds }: GatheredBatch): void {
     if (answer.type === PacketType.ERROR) {
@@ -171,7 +172,7 @@ export class Publishing {
     else this.#refuse(qos, messageId!, reasonCode, message)
   }
 
-  /** Tells a client of MQTT 5 why a message was not published. The client may use the packet id again. */
+  /** Tells an MQTT 5 client why a message was not published. The client may use the packet id again. */
   #refuse(qos: number, messageId: number, reasonCode: number, reasonString: string): void {
     if (qos === 2) this.#received.delete(messageId)
     this.#send({ cmd: qos === 2 ? 'pubrec' : 'puback', messageId, reasonCode, properties: { reasonString } })

@@ -23,7 +23,7 @@ const will = (version: number) => [...(version === 5 ? [0] : []), ...text('w'), 
 
 const BAD_TEXT = [0, 1, 0xff]
 
-/** What each statement of MQTT 3.1.1 and 5.0 forbids. */
+/** Packets that break a normative statement of MQTT 3.1.1 or 5.0. */
 const REFUSED: readonly [statements: string, packet: (version: number) => Uint8Array][] = [
   ['3.1.2-9 in both: a will without a message', (version) => connect(version, 6, ...will(version).slice(0, -6))],
   ['3.1.2-13 in 3.1.1, 3.1.2-11 in 5: a QoS of no will', (version) => connect(version, 2 | 8)],
