@@ -19,11 +19,11 @@ type Elements = [
 ]
 
 /**
- * What a data directory records about its own log. The values are lower bounds that were true when the checkpoint was
- * written. A log that ends below `syncedOffset`, or begins above `logStartOffset`, has lost records.
+ * What a data directory records about its own log. The values were true when the checkpoint was written. A log that
+ * ends below `syncedOffset`, or begins above `logStartOffset`, has lost records.
  */
 export interface Checkpoint {
-  /** Identity of this copy of the log. It is made with the directory and never copied to another one. */
+  /** Identity of this copy of the log. Chosen when the directory is created; never copied to another directory. */
   readonly storeId: string
   /** Everything below this offset was synced. */
   readonly syncedOffset: Offset
@@ -33,8 +33,8 @@ export interface Checkpoint {
   readonly logStartOffset: Offset
   /**
    * Control records below this offset may have been cleaned away, so the state needs a snapshot that begins here or
-   * later. Left out while no segment was cleaned. 0 if offsets are missing although nothing was cleaned: a repair
-   * replaced damage by a gap, and all remaining records can be replayed.
+   * later. Left out while no segment was cleaned. 0 if the only gaps come from a repair or a restore, which remove no
+   * intact records: then the whole log can be replayed.
    */
   readonly snapshotNeededFrom?: Offset
   /**
@@ -59,8 +59,7 @@ export interface Checkpoint {
  * Reads the checkpoint of a data directory. Returns undefined if there is none: the first start has not ended yet, or
  * an operator removed the checkpoint to accept a loss.
  *
- * @throws GomqError CORRUPT_LOG         it is damaged; a crash cannot cause this, because the file is replaced as a
- *   whole
+ * @throws GomqError CORRUPT_LOG         the file is damaged; a crash cannot cause this, because it is replaced whole
  * @throws GomqError UNSUPPORTED_FORMAT  another version wrote it
  */
 export async function readCheckpoint(fs: FileSystem, directory: string, crc32: Crc32): Promise<Checkpoint | undefined> {
@@ -88,7 +87,7 @@ export async function readCheckpoint(fs: FileSystem, directory: string, crc32: C
   }
 }
 
-/** Replaces the checkpoint. When the promise settles, the new one survives a crash. */
+/** Replaces the checkpoint. When the promise resolves, the new one survives a crash. */
 export function writeCheckpoint(
   fs: FileSystem,
   directory: string,

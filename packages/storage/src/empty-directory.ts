@@ -4,8 +4,8 @@ import type { FileSystem } from './file-system.js'
 const OF_THE_LOG = /\.(log|index|snapshot|rejected|tmp)$/
 
 /**
- * Removes all segments and snapshots of a data directory for good. The caller has written `isEmptying` to the
- * checkpoint before, so that a start after a crash finishes the removal. Calling it again does nothing.
+ * Permanently removes all segments and snapshots of a data directory. The caller must first write `isEmptying` to the
+ * checkpoint, so that a start after a crash finishes the removal. Calling it again does nothing.
  */
 export async function emptyDirectory(fs: FileSystem, directory: string): Promise<void> {
   // The new checkpoint is visible, but it may not survive a crash before its directory is synced.

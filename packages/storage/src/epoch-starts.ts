@@ -9,7 +9,7 @@ export interface EpochEnd {
 }
 
 /**
- * Knows at which offset each epoch begins. Two copies of a log compare these lists to find where they diverge (KIP-101,
+ * The offset at which each epoch begins. Two copies of a log compare these lists to find where they diverge (KIP-101,
  * KIP-279). Epochs and offsets both rise strictly.
  *
  *     epoch 1 from 0, epoch 2 from 40, epoch 5 from 70, log end 90
@@ -29,7 +29,7 @@ export class EpochStarts {
   }
 
   /**
-   * Notes a batch of `epoch` at `startOffset`, the end of the log so far. Only the first batch of an epoch changes
+   * Records a batch of `epoch` at `startOffset`, the end of the log so far. Only the first batch of an epoch changes
    * anything.
    */
   add(epoch: Epoch, startOffset: Offset): void {
@@ -41,7 +41,7 @@ export class EpochStarts {
 
   /**
    * Finds the greatest epoch at or below `epoch`, and its end in a log that ends at `logEndOffset`. Returns undefined
-   * if every epoch in the log is above.
+   * if every epoch in the log is greater.
    */
   endOf(epoch: Epoch, logEndOffset: Offset): EpochEnd | undefined {
     const i = this.#starts.findLastIndex((start) => start.epoch <= epoch)

@@ -2,7 +2,7 @@ import { GomqError } from '@gomq/protocol'
 import { type Fence, type FileHandle, type FileSystem, isSystemError } from './file-system.js'
 import { putSyncMarker } from './writing/sync-marker.js'
 
-/** Files for which changes by earlier owners can be prevented. */
+/** A file system that supports fencing: it can remove directories. */
 type FencedFiles = FileSystem & Required<Pick<FileSystem, 'removeDirectory'>>
 
 /** Prefix of the name of each owner's staging directory; the owner's name follows. */
@@ -12,21 +12,22 @@ const HELD = 'held'
 
 /**
  * A file system whose locks also stop an earlier owner that only seemed dead: its machine was suspended, its process
- * was stopped, or its volume did not answer. When such an owner wakes up, it continues a call that it had already
- * begun, so a check before the call cannot stop it.
+ * was stopped, or its volume did not answer. Such an owner may resume in the middle of a call, so a check before the
+ * call cannot stop it.
  *
  * Therefore each owner creates, renames and removes files in its data directory only through a staging directory of its
- * own. It creates a new file there and renames it to its place. It removes a file by renaming it into the staging
+ * own. It creates a new file there and renames it to its final path. It removes a file by renaming it into the staging
  * directory first. The next owner removes that staging directory before it reads anything. From then on all such calls
- * of the old owner fail, also those that it had already begun.
+ * of the old owner fail, including calls in progress.
  *
  *     data/staging.4711.5e0c/log+00000000000000000000.index.tmp   rename ->   data/log/00000000000000000000.index
  *
- * The old owner can still write to files that it has open. If it is not proven to be gone, the lock's `isAlone` is
- * false and the marker of a failed sync is set, so that recovery copies the active segment into a new file.
+ * The old owner can still write to files that it has open. If the old owner is not proven to be gone, the lock's
+ * `isAlone` is false and the `sync-failed` marker is created, so that recovery copies the active segment into a new
+ * file.
  *
- * Calls outside a locked directory are passed on unchanged, and so are calls in a folder of it that is on another
- * volume. A file system without `removeDirectory` is returned unchanged, too.
+ * Calls outside a locked directory are passed on unchanged, and so are calls in a subfolder that is on another volume.
+ * A file system without `removeDirectory` is returned unchanged, too.
  *
  * @param inner  the file system to fence
  * @param held   directories that another thread of this process has already locked
@@ -78,7 +79,8 @@ export function fencedFileSystem(inner: FileSystem, held: readonly Fence[] = [])
           },
           confirm: (isForAck) => lock.confirm(isForAck),
           release: async () => {
-            // If the lock was lost, the staging stays in the map, so that later calls of this process continue to fail.
+            // If the lock was lost, the entry stays in `stagings`, so that later calls of this process continue to
+            // fail.
             if (!isReleased && (await staging.end())) stagings.delete(directory)
             isReleased = true
             await lock.release()
@@ -163,8 +165,8 @@ class Staging {
     // that an earlier owner may write to the old one.
     if (others.length > 0 && !isAlone) await putSyncMarker(this.#inner, directory)
     for (const name of others) {
-      // The marker file is moved through this owner's staging directory. If this owner has slept too, the other
-      // directory may belong to a broker that took over since; then the rename fails, because this owner's own
+      // The `held` file is first moved into this owner's staging directory. If this owner was paused too, the other
+      // directory may belong to a broker that has taken over since. Then the rename fails, because this owner's staging
       // directory is gone.
       await this.#held(this.#inner.rename(`${directory}/${name}/${HELD}`, `${staging}/dropped`)).catch((error) => {
         if (!isSystemError(error, 'ENOENT')) throw error
@@ -175,8 +177,8 @@ class Staging {
   }
 
   /**
-   * Removes the staging directory of this owner. @returns whether it was still there, which means that no other broker
-   * has taken over
+   * Removes the staging directory of this owner.
+   * @returns whether it was still there, which means that no other broker has taken over
    */
   async end(): Promise<boolean> {
     try {
@@ -192,7 +194,7 @@ class Staging {
     return `${this.fence.staging}/${path.slice(this.fence.directory.length + 1).replaceAll('/', '+')}`
   }
 
-  /** Waits for a call. If it fails with ENOENT, the staging directory may be gone, and with it the lock. */
+  /** Awaits a call. After ENOENT, checks whether the staging directory is gone, which means that the lock is lost. */
   async #held<T>(call: Promise<T>): Promise<T> {
     try {
       return await call

@@ -25,19 +25,19 @@ export interface FileSystem {
    */
   remove(path: string): Promise<void>
   /**
-   * Gives a file a second name. Survives a crash once the directory is synced. Left out if the file system has no
-   * second names.
-   * @throws EPERM, ENOTSUP, EMLINK, EXDEV  a second name is not possible, or not for this file
+   * Creates a hard link. It survives a crash once the directory is synced. Left out if the file system has no hard
+   * links.
+   * @throws EPERM, ENOTSUP, EMLINK, EXDEV hard links are not possible, in general or for this file
    */
   link?(from: string, to: string): Promise<void>
-  /** Names in a directory, in no order; empty if there is none. */
+  /** Names in a directory, in any order; empty if the directory does not exist. */
   list(directory: string): Promise<string[]>
   /** Creates a directory and its parents, so that they survive a crash. Does nothing if the directory exists. */
   makeDirectory(directory: string): Promise<void>
   /**
    * Removes a directory and the files in it; does nothing if it does not exist. From then on no file can be created in
-   * it or moved into or out of it: such calls fail with ENOENT, also those that another process has already begun. Left
-   * out on systems that cannot remove a directory in this way; changes are not fenced there.
+   * it or moved into or out of it: such calls fail with ENOENT, including calls that another process has already begun.
+   * Left out on systems that cannot remove a directory in this way; changes are not fenced there.
    */
   removeDirectory?(directory: string): Promise<void>
   /** Makes files created, renamed and removed in the directory so far survive a crash. */
@@ -79,7 +79,10 @@ export interface FileHandle {
    * @throws EPERM  the file was opened for reading, on Windows
    */
   sync(): Promise<void>
-  /** Cuts or extends (with zeros) the file to `bytes`. @throws EBADF or EINVAL  the file was opened for reading */
+  /**
+   * Cuts or extends (with zeros) the file to `bytes`.
+   * @throws EBADF or EINVAL the file was opened for reading
+   */
   truncate(bytes: number): Promise<void>
   /** Current size of the file in bytes, including what was not synced. */
   sizeBytes(): Promise<number>
@@ -88,7 +91,7 @@ export interface FileHandle {
    * so that it can be called after each sync. Left out if no other program can replace a file.
    */
   sizeAt?(path: string): number | undefined
-  /** Closes the file after the calls that are under way. The handle cannot be used afterwards. */
+  /** Closes the file when the running calls have ended. The handle cannot be used afterwards. */
   close(): Promise<void>
 }
 
@@ -106,8 +109,8 @@ export interface Fence {
 /** The lock of a directory. */
 export interface DirectoryLock {
   /**
-   * Unique name of this owner: no other owner ever has the same one. Left out if the file system does not tell owners
-   * apart.
+   * Unique name of this owner: no other owner ever has the same one. Left out if the file system does not distinguish
+   * owners.
    */
   readonly owner?: string
   /** Names of earlier owners whose process is proven to be gone, so that they cannot write any more. */
@@ -120,19 +123,20 @@ export interface DirectoryLock {
   /** Left out where changes are not fenced. */
   readonly fence?: Fence
   /**
-   * Checks that this process still holds the lock. Returns undefined, at little cost, as long as no other process can
-   * have taken it. If this process was paused for so long that another one may have taken the lock, it returns a
-   * promise that settles when the answer is known; if the lock is lost, `onLost` is called before the promise settles.
+   * Checks that this process still holds the lock. Returns undefined at once if no other process can have taken it. If
+   * this process was paused for so long that another one may have taken the lock, it returns a promise that settles
+   * when the answer is known; if the lock is lost, `onLost` is called before the promise settles.
    *
-   * @param isForAck  an acknowledgement follows: if clocks or caches may hide a lost lock, the volume itself is asked
+   * @param isForAck  true before an acknowledgement. Then the lock is checked on the volume if clocks or caches could
+   *   hide its loss
    */
   confirm(isForAck?: boolean): Promise<void> | undefined
   /**
-   * Whether this process was paused for so long that another one may have taken the lock. Then the volume is being
-   * asked, and this stays true until it has answered. Costs little. Left out if the lock cannot be taken away.
+   * Whether this process was paused for so long that another one may have taken the lock. Stays true until a check of
+   * the lock on the volume has finished. Cheap to read. Left out if the lock cannot be taken away.
    */
   readonly mayBeTaken?: boolean
-  /** Asks the volume whether this process still holds the lock. Left out if the lock cannot be taken away. */
+  /** Checks on the volume whether this process still holds the lock. Left out if the lock cannot be taken away. */
   isHeld?(): Promise<boolean>
   /** Releases the lock. Calling it again does nothing. */
   release(): Promise<void>
@@ -167,8 +171,8 @@ export async function readFile(
 
 /**
  * Replaces a file as a whole: writes `<name>.tmp` beside it, syncs it, renames it, and syncs the directory. After a
- * crash either the old or the new file is there, and perhaps the temporary one. After a rejection the old file is
- * there, unless only the sync of the directory failed.
+ * crash either the old or the new file is there, and perhaps the temporary one. If the call fails, the old file is
+ * still there, unless only the sync of the directory failed.
  */
 export async function replaceFile(
   fs: FileSystem,

@@ -1,6 +1,6 @@
 /**
- * Bounds of the log. Each comment names the unit, and the stall or growth that the bound prevents. Operators can change
- * what is in {@link LogOptions}; for these this file has the defaults and the allowed range.
+ * Bounds of the log. Each comment names the unit, and the stall or growth that the bound prevents. For the values in
+ * {@link LogOptions}, which operators can change, this file has the defaults and the allowed ranges.
  */
 
 /** Bytes of a segment by default: 128 MiB. Bounds how much a recovery must read and verify. */
@@ -20,32 +20,32 @@ export const INDEX_CACHE_BYTES_DEFAULT: number = 64 * 1024 * 1024
 
 /**
  * Bytes of an index file that are read or written at once: 256 KiB. The checksum is computed in pieces of this size,
- * too, with turns for other work in between.
+ * too, so that other work can run in between.
  */
 export const INDEX_PIECE_BYTES: number = 256 * 1024
 
 /** Segment files open for readers by default. Stops a long log from using up the process's file descriptors. */
 export const OPEN_FILES_MAX = 64
 
-/** Reads from disk at the same time. libuv has four threads, and a sync must never wait behind reads. */
+/** Reads from disk at the same time. libuv has four threads, and a sync must never have to wait for reads. */
 export const COLD_READS_MAX = 2
 
 /**
- * Bytes that a round always takes if they are waiting: 512 KiB. If more than twice as much waits, the round takes half
- * of it. For a round of this size, a third of the time is the sync. With this rule, a producer that sent 100-byte
- * messages without a pause reached 3.2 million messages a second; without it 2.6 million.
+ * Bytes that a round of the group commit takes at least, if that many are waiting: 512 KiB. If more than 1 MiB is
+ * waiting, the round takes half of it. For a round of this size, a third of the time is the sync. With this rule, a
+ * producer that sent 100-byte messages without a pause reached 3.2 million messages a second; without it 2.6 million.
  */
 export const WHOLE_ROUND_BYTES_MAX: number = 512 * 1024
 
 /**
- * Bytes of one round of the group commit, not counting its first batch: 8 MiB. Bounds how long the batches for the next
- * round wait.
+ * Bytes of one round of the group commit, not counting its last atomic unit: 8 MiB. Bounds how long the batches for the
+ * next round wait.
  */
 export const ROUND_BYTES_MAX: number = 8 * 1024 * 1024
 
 /**
  * Synced batches that are reported in one turn of the event loop, not counting the rest of the last atomic unit. One
- * client can send ten thousand subscriptions in one go, and what is reported together commits together.
+ * client can send ten thousand subscriptions at once, and batches that are reported together commit together.
  */
 export const SYNCED_BATCHES_PER_TURN = 1_000
 
@@ -56,14 +56,14 @@ export const SYNCED_BATCHES_PER_TURN = 1_000
 export const CHECKPOINT_INTERVAL_BYTES: number = 16 * 1024 * 1024
 
 /**
- * Batches of unwanted topics that one read may pass over: a fraction of a millisecond. Keeps a reader that finds
- * nothing from blocking all others.
+ * Batches of unwanted topics that one read may skip: a fraction of a millisecond. Keeps a reader that finds nothing
+ * from blocking all others.
  */
 export const BATCHES_PASSED_MAX = 4_000
 
 /**
- * Batches that a read may find through their topics, and topic names that it may check for this: half a millisecond. If
- * there are more, checking every batch in order costs little more for each result.
+ * Maximum number of batches, and of topic names, that one lookup by topic returns: half a millisecond of work. With
+ * more results, a linear scan of the batches costs little more for each result.
  */
 export const ENTRIES_FOUND_MAX = 4_000
 
@@ -75,13 +75,10 @@ export const NAMES_LOOKED_AT_MAX: number = 4 * ENTRIES_FOUND_MAX
 
 /** Names that one read adds to the lookup table for topics: a millisecond or less. */
 export const NAMES_TAKEN_AT_ONCE = 2_000
-/**
- * Levels of a topic name that can be used to find it. Keeps names of many levels from using many times their own
- * memory.
- */
+/** Number of levels of a topic name that are indexed. Keeps the lookup table small for names with many levels. */
 export const PREFIX_LEVELS_MAX = 8
 /**
- * Places in one hash table for these levels; a power of two. Growing a table of this size takes a millisecond at most.
+ * Entries in one hash table of topic levels; a power of two. Growing a table of this size takes a millisecond at most.
  */
 export const PREFIX_TABLE_PLACES: number = 64 * 1024
 /** Batches that one read adds to the lookup table for topics: a millisecond or less. */
@@ -93,7 +90,7 @@ export const NAMES_LEARNED_AT_ONCE = 1_000
 /** Batches that are checked without a pause when the records of some topics are counted: half a millisecond. */
 export const STEPS_COUNTED_AT_ONCE = 1_000
 
-/** Bytes of one `read` from disk, not counting its first batch: 1 MiB. Bounds how long one reader occupies a thread. */
+/** Bytes of one `read` from disk: 1 MiB. A larger batch is read alone. Bounds how long one reader occupies a thread. */
 export const READ_RUN_BYTES_MAX: number = 1024 * 1024
 
 /**
@@ -144,8 +141,8 @@ export const SNAPSHOTS_KEPT = 2
 export const SNAPSHOT_SLICE_MS = 1
 
 /**
- * Bytes of a snapshot that are gathered for one write while the state is encoded: 128 KiB. More would survive the next
- * garbage collection of the young generation, and make it slower.
+ * Bytes of a snapshot that are gathered for one write while the state is encoded: 128 KiB. Larger buffers would survive
+ * the next garbage collection of the young generation, and slow it down.
  */
 export const SNAPSHOT_WALK_FLUSH_BYTES: number = 128 * 1024
 
@@ -153,37 +150,37 @@ export const SNAPSHOT_WALK_FLUSH_BYTES: number = 128 * 1024
 export const SNAPSHOT_FLUSH_BYTES: number = 1024 * 1024
 
 /**
- * Bytes of zeros written at once behind the log's end, by default: 128 KiB. Bounds how long a batch that arrives
+ * Bytes of zeros written at once after the log's end, by default: 128 KiB. Bounds how long a batch that arrives
  * meanwhile waits (0.3 ms).
  */
 export const ZERO_AHEAD_BYTES_DEFAULT: number = 128 * 1024
 
 /**
- * Largest small round: 16 KiB. After a larger round no zeros are written ahead, because its bytes would be written
- * twice. A larger round is not synced on the event loop either, because it would block the loop.
+ * Largest round that counts as small: 16 KiB. After a larger round no zeros are written ahead, because its bytes would
+ * be written twice. A larger round is not synced on the event loop either, because it would block the loop.
  */
 export const SMALL_ROUND_BYTES_MAX: number = 16 * 1024
 
 /** Longest time of a small sync that is still worth doing on the event loop: 0.5 ms. */
 export const QUICK_SYNC_MS_MAX = 0.5
 
-/** Small syncs in the thread pool that are measured. The shortest one tells how fast the disk is. */
+/** Number of small syncs in the thread pool that are timed. The shortest one shows how fast the disk is. */
 export const QUICK_SYNC_SAMPLES = 8
 
 /**
- * Share of time that the event loop may be busy when syncs move to it from the thread pool: three quarters. Above it,
- * the thread pool syncs while the loop does other work.
+ * Syncs move from the thread pool to the event loop only if the loop is busy at most this share of the time. A busier
+ * loop does other work while the thread pool syncs.
  */
 export const BUSY_SHARE_MAX = 0.75
 
 /**
- * Share of time that the event loop may be busy with other work than syncs, for syncs of few batches to stay on it: a
- * half. HTTP with a new connection for each request reaches 0.6 to 0.7, with one batch for each sync; two clients that
- * await each publish reach 0.3.
+ * Syncs of few batches stay on the event loop only if other work keeps the loop busy at most this share of the time.
+ * HTTP with a new connection for each request reaches 0.6 to 0.7, with one batch for each sync; two clients that await
+ * each publish reach 0.3.
  */
 export const LONELY_BUSY_SHARE_MAX = 0.5
 
-/** Average number of batches in a sync from which it stays on the event loop, however busy the loop is. */
+/** Syncs that average at least this many batches stay on the event loop, however busy the loop is. */
 export const FULL_ROUND_BATCHES = 3
 
 /** Small syncs on the event loop between two measurements of how busy it is. */
@@ -236,7 +233,7 @@ export const SKIPPED_OFFSETS_MIN = 10_000_000_000
 /** Memory for the cached columns of surveyed segments, in bytes: 32 MiB, about 800,000 batches. */
 export const DIGEST_CACHE_BYTES: number = 32 * 1024 * 1024
 
-/** Bytes of segments that one survey reads again because it is no longer known what in them is live: 256 MiB. */
+/** Bytes of segments that one cleaning turn reads again to compute their live size: 256 MiB. */
 export const RESURVEYED_BYTES_MAX: number = 256 * 1024 * 1024
 
 /** Memory for the keys of one compaction pass by default, in bytes: 64 MiB, about 500,000 keys. */
@@ -255,8 +252,8 @@ export const COMPACTION_KEY_BYTES_LIMIT: number = 1024 * 1024 * 1024
 export const CLEANING_PAUSE_MS = 2
 
 /**
- * First pause between two attempts to write to a full disk, in milliseconds. The file that filled the disk may have
- * been removed at once.
+ * First pause between two attempts to write to a full disk, in milliseconds. The file that filled the disk may be
+ * removed very soon.
  */
 export const FULL_DISK_PAUSE_MS_MIN = 50
 
@@ -273,7 +270,7 @@ export const FULL_DISK_PAUSE_MS_MAX = 1_000
 export const FULL_DISK_GRACE_MS = 2_000
 
 /**
- * Number of bytes at the end of two files that are compared to find out whether they have the same batches. Contains
- * complete headers of batches: 64 KiB.
+ * Bytes at the end of two files that are compared to find out whether they have the same batches: 64 KiB, so that the
+ * range includes complete batch headers.
  */
 export const BACKUP_END_BYTES: number = 64 * 1024

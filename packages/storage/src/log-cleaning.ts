@@ -24,7 +24,7 @@ export async function replaceSegments(parts: LogParts, cleaned: CleanedSegment):
     await writer.checkpoint()
     state.handleStartWritten()
   }
-  // The index of a segment that was just sealed may still be being written. It must not appear after its segment was
+  // The index of a segment that was just sealed may not be on disk yet. Its file must not appear after its segment was
   // removed.
   await writer.indexWrites
   const segment = new Segment(cleaned.path, { summary: cleaned.summary }, cleaned.generation)
@@ -78,7 +78,7 @@ export async function requireSnapshotFrom({ state, writer }: LogParts, offset: O
   await writer.checkpoint()
 }
 
-/** Checks the claims about a cleaned file. Another thread may have written it. */
+/** Checks that a cleaned file matches its description. Another thread may have written the file. */
 async function check(
   { context, state }: LogParts,
   cleaned: CleanedSegment,

@@ -18,7 +18,8 @@ export interface LogOptions {
   /** Used to choose the identity of a new store. */
   readonly random: Random
   /**
-   * Bytes after which a segment is sealed, 1 to 2 GiB; 128 MiB by default. A larger batch gets a segment of its own.
+   * Bytes after which a segment is sealed, from 1 byte to 2 GiB; 128 MiB by default. A larger batch gets a segment of
+   * its own.
    */
   readonly segmentBytes?: number
   /** Bytes of the newest batches kept in memory, 0 or more; 32 MiB by default. */
@@ -28,29 +29,29 @@ export interface LogOptions {
   /** Segment files kept open for readers, 0 or more; 64 by default. */
   readonly openFilesMax?: number
   /**
-   * Bytes of zeros written behind the log's end when there is little to do, so that small rounds sync faster. 0 for
-   * none; 128 KiB by default. The active segment's file is longer than the log by up to this number.
+   * Bytes of zeros written after the log's end when the load is low, so that small rounds sync faster. 0 for none; 128
+   * KiB by default. The active segment's file is longer than the log by up to this number.
    */
   readonly zeroAheadBytes?: number
   /**
-   * Settles when the batches that have already arrived are appended, so that one round takes them all: at the end of a
-   * turn of the event loop. By default, as soon as the current synchronous code has ended.
+   * Awaited before a round, so that the round takes all batches that have already arrived. Should settle at the end of
+   * the event loop's turn. By default it settles as soon as the current synchronous code has ended.
    */
   readonly gather?: (() => Promise<void>) | undefined
   /**
-   * A part of recovery has ended: first the sealed segments are open, then the active segment is verified and synced.
-   * For measurements.
+   * Called twice during recovery: when the sealed segments are open, and when the active segment is verified and
+   * synced. For measurements.
    */
   onRecovered?(part: 'sealed' | 'active'): void
   /**
-   * Everything below `writtenOffset` is in the file. A full disk cannot take it back, but a crash still can. The sync
-   * begins when the returned promise has settled. Called before the `onSynced` of the same round. Must not throw; a
-   * returned promise must not reject or take long.
+   * Called when everything below `writtenOffset` is in the file. A full disk can no longer lose these batches, but a
+   * crash can. The sync begins when the returned promise has settled. Called before the `onSynced` of the same round.
+   * Must not throw; a returned promise must not reject or take long.
    */
   onWritten?(writtenOffset: Offset): Promise<void> | void
   /**
-   * Everything below `syncedOffset` is on disk. Called after each round of the group commit. The offset always rises,
-   * except after a truncation. Must not throw.
+   * Called after each round of the group commit, when everything below `syncedOffset` is on disk. The offset always
+   * rises, except after a truncation. Must not throw.
    */
   onSynced(syncedOffset: Offset): void
   /**
@@ -64,14 +65,15 @@ export interface LogOptions {
    */
   onFull?(error: GomqError | undefined): void
   /**
-   * Another program had removed or replaced the file of the active segment. The log has written the file again, and
-   * nothing is lost. Must not throw.
+   * Called when the log has rewritten the file of the active segment, because another program had removed or replaced
+   * it. Nothing is lost. Must not throw.
    */
   onFileRestored?(path: string): void
   /**
-   * A write or sync failed, or the lock was lost. The log will sync nothing more, and every call throws this error.
-   * Called at most once. The code is DISK_FULL if the disk was full and the log has stopped waiting for room (the log
-   * is intact), DATA_DIR_LOCKED if the lock was lost, and STORAGE_FAILED for all other causes.
+   * Called when a write or sync has failed, or the lock was lost. The log will sync nothing more, and later appends,
+   * reads and changes throw this error. Called at most once. The code is DISK_FULL if the disk was full and the log has
+   * stopped waiting for room (the log is intact), DATA_DIR_LOCKED if the lock was lost, and STORAGE_FAILED for all
+   * other causes.
    */
   onFailure(error: GomqError): void
 }

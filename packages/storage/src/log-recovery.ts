@@ -36,7 +36,7 @@ export interface RecoveredLog {
  *
  * Sealed segments are not read: their indexes are trusted, because each batch is verified when it is read. The active
  * segment is read and verified as a whole, its torn tail is cut off, and the rest is synced before anything relies on
- * it. Only after an orderly close there is an index of the active segment, which is then trusted, too.
+ * it. After an orderly close the active segment has an index, which is trusted in the same way.
  *
  * @param isAlone   whether every process that ever wrote to this directory is proven to be gone
  * @param onSealed  called when the sealed segments are open, before the active one
@@ -232,8 +232,8 @@ async function openActive(
     }
     if (known === undefined) await cutUnfinishedUnit(fs, directory, file, index, checkpoint, crc32)
     const tornBytes = writtenBytes - index.bytes
-    // The next append makes this index wrong. It is from the last close, or from before a truncation if the segment was
-    // sealed then.
+    // The next append would make this index wrong. It was written at the last close, or when the segment was sealed
+    // before a truncation.
     await fs.remove(`${folder}/${indexName(base)}`)
     // If the sync below fails, the next start must not trust the page cache. After the failure it may be too late to
     // write this marker.
@@ -263,8 +263,8 @@ async function cutUnfinishedUnit(
   crc32: Crc32,
 ): Promise<void> {
   const end = index.offsetAt(await unitStartBefore(file, index, index.count))
-  // A version that does not know atomic units may have been started on this log. It keeps an incomplete unit and writes
-  // its end to the checkpoint, before it finds that it cannot read the log.
+  // An older version without atomic units may have been started on this log. Such a version keeps an incomplete unit
+  // and writes its end to the checkpoint, before it finds that it cannot read the log.
   if (checkpoint !== undefined && end < checkpoint.syncedOffset)
     await writeCheckpoint(fs, directory, { ...checkpoint, syncedOffset: end }, crc32)
   index.truncate(end)
@@ -275,9 +275,8 @@ async function cutUnfinishedUnit(
  * file open can then no longer change the log. Also, if a sync has failed, bytes that were only in the page cache get
  * to the disk.
  *
- * @param isInPlace  the old file has this name. It is closed before it is replaced, because Windows cannot replace an
- *   open file. If false, the old file may be the only one with these bytes, so it stays open until the new file has the
- *   name
+ * @param isInPlace  whether the old file still has this name. If so, it is closed first, because Windows cannot replace
+ *   an open file. If not, it may hold the only copy of its bytes, so it stays open until the new file has the name
  * @returns the new file, open for writing
  */
 export async function movedToNewFile(
@@ -314,19 +313,19 @@ export async function writtenBytesOf(file: FileHandle): Promise<number> {
 
 /**
  * Cuts the file to `goodBytes` and writes the last round again over itself, so that the next sync writes it to disk.
- * This is needed if the last process was killed right after a failed sync, before it could leave the marker: the system
- * then considers these pages written, although they may not be on disk.
+ * This is needed if the last process was killed right after a failed sync, before it could create the `sync-failed`
+ * marker: the system then considers these pages written, although they may not be on disk.
  */
 async function writeAgain(file: FileHandle, from: number, goodBytes: number, fileBytes: number): Promise<void> {
   await copyBytes(file, file, from, goodBytes)
-  // The file's size is written again only if it changes.
+  // The system writes the file's size to disk only if it changes.
   if (goodBytes === fileBytes) await file.truncate(goodBytes + 1)
   await file.truncate(goodBytes)
 }
 
 /**
- * Copies a part of a file to the same position in another file, or in the same one: bytes that are read from the page
- * cache may never have reached the disk.
+ * Copies a part of a file to the same position in another file, or in the same file. The latter is useful because bytes
+ * that are read from the page cache may never have reached the disk.
  */
 async function copyBytes(from: FileHandle, to: FileHandle, start: number, end: number): Promise<void> {
   for (let at = start; at < end; at += SCAN_CHUNK_BYTES) {

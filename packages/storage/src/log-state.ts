@@ -42,8 +42,9 @@ export class LogState {
   ) {
     this.#segments = segments
     this.#promisedStartOffset = this.logStartOffset
-    // If the checkpoint does not say it, assume the worst: control records may be missing below the end of the last
-    // cleaned segment. A repair also makes such segments, but removes no control records; then the checkpoint says so.
+    // If the checkpoint has no `snapshotNeededFrom`, assume the worst: control records may be missing below the end of
+    // the last cleaned segment. A repair also makes such segments, but removes no control records; then the checkpoint
+    // says so.
     const cleanedTo = segments.findLast((segment) => segment.generation > 0)?.endOffset ?? 0
     this.#snapshotNeededFrom = (checkpoint?.snapshotNeededFrom ?? cleanedTo) as Offset
     // This segment was received just before a crash.
@@ -59,7 +60,7 @@ export class LogState {
       this.#lastAppendTimeMs = Math.max(this.#lastAppendTimeMs, segment.summary.lastTimeMs)
       for (const { epoch, startOffset } of segment.summary.epochStarts) this.epochs.add(epoch, startOffset)
     }
-    // The log has no batch that shows the last epoch, and the next epoch must be greater.
+    // No batch is left, so take the last epoch from the checkpoint: the next epoch must be greater.
     if (this.epochs.last === 0 && checkpoint !== undefined && checkpoint.epoch > 0 && this.logStartOffset > 0)
       this.epochs.add(checkpoint.epoch, this.logStartOffset)
   }
@@ -84,7 +85,7 @@ export class LogState {
   get promisedStartOffset(): Offset {
     return this.#promisedStartOffset
   }
-  /** Whether the checkpoint on disk may still have a start that was given up. */
+  /** Whether the checkpoint on disk may still have the start from a failed move, see {@link handleStartTakenBack}. */
   get isStartInDoubt(): boolean {
     return this.#isStartInDoubt
   }
@@ -92,7 +93,7 @@ export class LogState {
   get snapshotNeededFrom(): Offset {
     return this.#snapshotNeededFrom
   }
-  /** The value for the checkpoint; undefined as long as no segment has gaps. */
+  /** `snapshotNeededFrom` as the checkpoint stores it; undefined as long as no segment has gaps. */
   get promisedSnapshotNeed(): Offset | undefined {
     const hasGaps = this.#snapshotNeededFrom > 0 || this.#segments.some((segment) => segment.generation > 0)
     return hasGaps ? this.#snapshotNeededFrom : undefined
@@ -114,7 +115,7 @@ export class LogState {
   }
 
   /**
-   * The segment that holds `offset`, or the last one if `offset` is behind the log's end. `offset` must not be below
+   * The segment that holds `offset`, or the last one if `offset` is beyond the log's end. `offset` must not be below
    * the log's start.
    */
   segmentFor(offset: Offset): Segment {
@@ -129,7 +130,7 @@ export class LogState {
     return this.segments[low - 1]!
   }
 
-  /** A new active segment begins at the end of the last one. */
+  /** Adds a new active segment, which must begin at the end of the current one. */
   handleRolled(segment: Segment): void {
     invariant(
       segment.baseOffset === this.active.endOffset,
@@ -138,13 +139,13 @@ export class LogState {
     this.#segments = [...this.#segments, segment]
   }
 
-  /** The active segment was removed; the one before it is active again. */
+  /** Drops the active segment. The segment before it becomes active again. */
   handleLastDropped(): void {
     invariant(this.#segments.length > 1, 'the only segment was dropped')
     this.#segments = this.#segments.slice(0, -1)
   }
 
-  /** `cleaned` has replaced the sealed segments that it covers exactly. Returns the replaced ones. */
+  /** Puts `cleaned` in place of the sealed segments that it covers exactly. Returns the replaced ones. */
   handleReplaced(cleaned: Segment): readonly Segment[] {
     const replaced = this.coveredBy(cleaned)
     const first = this.#segments.indexOf(replaced[0]!)
@@ -172,7 +173,7 @@ export class LogState {
     return this.#segments.slice(first, next)
   }
 
-  /** From now on checkpoints say that the log begins at `to`, where a segment begins. */
+  /** Sets the log start that the next checkpoints record. A segment must begin at `to`. */
   handleStartPromised(to: Offset): void {
     invariant(
       to <= this.highWatermark && this.#segments.some((segment) => segment.baseOffset === to),
@@ -182,20 +183,20 @@ export class LogState {
   }
 
   /**
-   * The checkpoint with the new start could not be written. Further checkpoints have the old start, but the one on disk
-   * may have the new one.
+   * Called when the checkpoint with the new start could not be written. Later checkpoints have the old start, but the
+   * one on disk may have the new one.
    */
   handleStartTakenBack(): void {
     this.#promisedStartOffset = this.logStartOffset
     this.#isStartInDoubt = true
   }
 
-  /** The checkpoint on disk now has {@link promisedStartOffset}. */
+  /** Called when the checkpoint on disk has {@link promisedStartOffset}. */
   handleStartWritten(): void {
     this.#isStartInDoubt = false
   }
 
-  /** The log now begins at {@link promisedStartOffset}. Returns the segments below it. */
+  /** Moves the log's start to {@link promisedStartOffset}. Returns the segments below it. */
   handleStartAdvanced(): readonly Segment[] {
     const kept = this.#segments.findIndex((segment) => segment.baseOffset === this.#promisedStartOffset)
     invariant(kept !== -1, `no segment begins at ${this.#promisedStartOffset}`)
@@ -206,7 +207,7 @@ export class LogState {
     return dropped
   }
 
-  /** Control records below `offset` may be cleaned away. */
+  /** Records that control records below `offset` may be cleaned away. */
   handleSnapshotNeeded(offset: Offset): void {
     invariant(
       offset <= this.syncedOffset,
@@ -215,32 +216,31 @@ export class LogState {
     this.#snapshotNeededFrom = Math.max(this.#snapshotNeededFrom, offset) as Offset
   }
 
-  /** A batch was appended. */
   handleAppended(batch: Uint8Array): void {
     this.#set({ logEndOffset: nextOffsetOf(batch) })
     this.#lastAppendTimeMs = appendTimeMsOf(batch)
     this.epochs.add(epochOf(batch), baseOffsetOf(batch))
   }
 
-  /** Everything below `offset` is in the file, and its sync is under way. */
+  /** Called when everything below `offset` is in the file and its sync has begun. */
   handleWritten(offset: Offset): void {
     invariant(offset >= this.writtenOffset, `the written offset goes back from ${this.writtenOffset} to ${offset}`)
     this.#set({ writtenOffset: offset })
   }
 
-  /** Everything below `offset` is on disk. */
+  /** Called when everything below `offset` is on disk. */
   handleSynced(offset: Offset): void {
     invariant(offset >= this.syncedOffset, `the synced offset goes back from ${this.syncedOffset} to ${offset}`)
     this.#set({ syncedOffset: offset })
   }
 
-  /** Everything below `offset` has committed. */
+  /** Called when everything below `offset` has committed. */
   handleCommitted(offset: Offset): void {
     invariant(offset >= this.highWatermark, `the high watermark goes back from ${this.highWatermark} to ${offset}`)
     this.#set({ highWatermark: offset })
   }
 
-  /** The log now ends at `to`, and all of it is on disk. The caller has cut the segments before. */
+  /** Moves the log's end to `to`. The caller has already truncated and synced the segments. */
   handleTruncated(to: Offset): void {
     invariant(this.active.endOffset === to, `the last segment ends at ${this.active.endOffset} and not at ${to}`)
     this.#set({ syncedOffset: to, writtenOffset: to, logEndOffset: to })
@@ -251,8 +251,8 @@ export class LogState {
   }
 
   /**
-   * A cleaned segment was received from the leader and now follows the log's end, with `active` after it. If the old
-   * active segment is empty, it has been replaced.
+   * Adds a cleaned segment from the leader at the log's end, followed by `active`. If the old active segment is empty,
+   * it is dropped.
    */
   handleReceived(cleaned: Segment, active: Segment): void {
     const end = this.active.endOffset
@@ -269,7 +269,7 @@ export class LogState {
     this.#snapshotNeededFrom = Math.max(this.#snapshotNeededFrom, cleaned.endOffset) as Offset
   }
 
-  /** The whole log was removed. It now begins in `active`, which is empty. */
+  /** Replaces all segments by `active`, which is empty, and moves all offsets to its base offset. */
   handleReset(active: Segment): void {
     const at = active.baseOffset
     this.#segments = [active]
@@ -280,10 +280,7 @@ export class LogState {
     this.#set({ highWatermark: at, syncedOffset: at, writtenOffset: at, logEndOffset: at })
   }
 
-  /**
-   * Parameters are destructured with defaults and no object with all four offsets is created, because this runs for
-   * each batch.
-   */
+  /** Runs for each batch, so it uses parameter defaults and does not build an object with all four offsets. */
   #set({
     highWatermark = this.#highWatermark,
     syncedOffset = this.#syncedOffset,

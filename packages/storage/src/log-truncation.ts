@@ -7,9 +7,9 @@ import { unitStartBefore } from './segment/unit-ends.js'
  * Truncates the synced part of the log to `to`, where an atomic unit begins. No reads or writes may run meanwhile, and
  * only one change of the log's segments at a time.
  *
- * After a crash between any two steps the log can still be opened. For this, the checkpoint is lowered first, the
- * segments are removed from the last one on and each removal is synced before the next, and an index is removed before
- * its segment changes.
+ * After a crash between any two steps the log can still be opened. Three rules ensure this. The checkpoint is lowered
+ * first. Segments are removed newest first, and each removal is synced before the next. An index is removed before its
+ * segment changes.
  */
 export async function truncateLog(parts: LogParts, to: Offset): Promise<void> {
   const { context, state, tail, indexes, writer } = parts

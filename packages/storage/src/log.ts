@@ -47,7 +47,8 @@ export type CountRequest = Omit<WantedOffsets, 'to'>
  *
  *     logStartOffset <= highWatermark <= syncedOffset <= writtenOffset <= logEndOffset
  *
- * There is one appender and any number of readers. The log reads only the headers of batches.
+ * There is one appender and any number of readers. The log interprets only header and topic of a batch, never its
+ * records.
  */
 export class Log {
   readonly #lock: DirectoryLock
@@ -58,7 +59,7 @@ export class Log {
   readonly #tornTail: TornTail | undefined
   /** Set while a truncation or a similar change runs. Nothing may be appended then. */
   #rebuilding: Promise<void> | undefined
-  /** Changes of the segments run one after the other. */
+  /** Runs changes to the segments one at a time. */
   readonly #changes: Turns = new Turns()
   #isHurried = false
   #closing: Promise<void> | undefined
@@ -91,10 +92,7 @@ export class Log {
   get storeId(): string {
     return this.#parts.context.storeId
   }
-  /**
-   * The newest runs of the log, oldest first. The last one began when the log was opened, or earlier if the disk was
-   * full then.
-   */
+  /** The newest runs of the log, oldest first. Opening the log begins a new run, unless the disk is full. */
   get runs(): readonly LogRun[] {
     return this.#parts.context.runs
   }
@@ -107,7 +105,7 @@ export class Log {
   }
   /**
    * Whether this process was paused for so long that another broker may have taken over the directory. Stays true until
-   * that is known.
+   * this process knows whether it still owns the directory.
    */
   get mayBeTaken(): boolean {
     return this.#lock.mayBeTaken === true
@@ -117,16 +115,17 @@ export class Log {
     return this.#state.logStartOffset
   }
   /**
-   * Everything below is committed. Readers see nothing above it by default. Only {@link setHighWatermark} changes it.
+   * The offset after the last committed record. By default, reads stop here. Only {@link setHighWatermark} and a reset
+   * of the whole log change it.
    */
   get highWatermark(): Offset {
     return this.#state.highWatermark
   }
-  /** Everything below survives a crash. */
+  /** Everything below this offset survives a crash. */
   get syncedOffset(): Offset {
     return this.#state.syncedOffset
   }
-  /** Everything below is in the file, and its sync has begun. The other brokers of a cluster may get it. */
+  /** Everything below this offset is in the file and its sync has begun. It may be sent to other brokers. */
   get writtenOffset(): Offset {
     return this.#state.writtenOffset
   }
@@ -134,9 +133,7 @@ export class Log {
   get logEndOffset(): Offset {
     return this.#state.logEndOffset
   }
-  /**
-   * Append time of the last batch, ms since 1970; 0 if the log is empty. The next batch may not have an earlier one.
-   */
+  /** Append time of the last batch, ms since 1970; 0 if the log is empty. Append times never decrease. */
   get lastAppendTimeMs(): number {
     return this.#state.lastAppendTimeMs
   }
@@ -145,8 +142,8 @@ export class Log {
     return this.#state.epochs.all
   }
   /**
-   * The end of the log that recovery cut off because it had never been acknowledged. Undefined if there was none, as
-   * after an orderly stop.
+   * The unacknowledged bytes that recovery cut off the end of the log. Undefined if there were none, as after an
+   * orderly stop.
    */
   get tornTail(): TornTail | undefined {
     return this.#tornTail
@@ -167,16 +164,14 @@ export class Log {
     return this.#state.snapshotNeededFrom
   }
 
-  /**
-   * Offsets inside the log that it never used, because an earlier copy of this log may have used them; oldest first.
-   */
+  /** Offset ranges that the log skipped, because an earlier copy of this log may have used them; oldest first. */
   get skippedOffsets(): readonly SkippedOffsets[] {
     return skippedOffsetsOf(this.#state.segments)
   }
 
   /**
-   * Learns the names of topics in old segments, whose indexes are on disk, for {@link knownTopics}.
-   * @param isOver  called after each segment; true: the next call goes on there
+   * Reads the topic names of old segments from their indexes on disk, for {@link knownTopics}.
+   * @param isOver  called after each segment; if it returns true, this call ends and the next call continues there
    * @param pause   called after every thousand names, to let other work run
    */
   learnTopics(isOver: () => boolean, pause: () => Promise<void>): Promise<void> {
@@ -184,8 +179,8 @@ export class Log {
   }
 
   /**
-   * Iterates over the topic names in the loaded indexes, and over those from {@link learnTopics}, in no particular
-   * order. A name may come several times, and its batches may all have been removed. The log may change during the
+   * Iterates over the topic names in the loaded indexes, and over the names from {@link learnTopics}, in no particular
+   * order. A name may occur several times, and its batches may all have been removed. The log may change during the
    * iteration.
    */
   *knownTopics(): Generator<string> {
@@ -200,9 +195,9 @@ export class Log {
   }
 
   /**
-   * Counts the committed records of some topics, and finds when the oldest of them was appended. The count is a lower
-   * bound if it needs more steps than allowed or an index from disk, or if cleaning has removed records from their
-   * batches. Yields now and then, so that the caller can let other work run.
+   * Counts the committed records of some topics, and finds when the oldest of them was appended. The count is only a
+   * lower bound if it reaches `countMax` or `stepsMax`, if an index is not loaded, or if cleaning may have removed
+   * records from a batch. Yields regularly, so that the caller can let other work run.
    */
   *countFrom(request: CountRequest): Generator<void, CountedOffsets> {
     const to = this.highWatermark
@@ -215,7 +210,7 @@ export class Log {
       if (isExact) oldestMs ??= counted?.oldestMs
       isExact &&= counted?.isExact ?? false
       count += counted?.count ?? 0
-      // A segment without wanted batches costs something, too.
+      // Each segment costs one step, even if it has no wanted batches.
       steps += 1 + (counted?.steps ?? 0)
       if (count < request.countMax) continue
       isExact = false
@@ -225,8 +220,8 @@ export class Log {
   }
 
   /**
-   * A lower bound of the append times from `offset` on, ms since 1970. It is the time of the batch at `offset`, or that
-   * of the first batch in the segment if the index is not loaded.
+   * A lower bound of the append times from `offset` on, ms since 1970. It is the time of the batch at `offset`, or the
+   * time of the segment's first batch if the index is not loaded.
    */
   timeBefore(offset: Offset): number {
     const segment = this.#state.segments.find(({ endOffset }) => endOffset > offset)
@@ -237,37 +232,37 @@ export class Log {
   }
 
   /**
-   * Writes the checkpoint after recovery. On a full disk the old checkpoint may stay, unless a new one is needed.
+   * Writes the checkpoint after recovery. On a full disk the old one stays, or the call fails if `isNeeded`.
    * @internal
    */
   async start(isNeeded: boolean): Promise<void> {
     if (isNeeded) return this.#writer.checkpoint()
     if (await this.#writer.checkpointIfRoom()) return
-    // The new run is not on disk, so the next start would not know it. A client that had seen it would then conclude
-    // that the log was rolled back.
+    // The new run is not on disk, so the next start would not know it. A client that had seen this run would then
+    // conclude that the log was rolled back.
     const { context } = this.#parts
     context.runs = context.runs.slice(0, -1)
   }
 
-  /** Another process has taken over the directory. Nothing is acknowledged from now on. @internal */
+  /** Called when another process has taken over the directory. Nothing is acknowledged from now on. @internal */
   handleLockLost(error: GomqError): void {
     void this.#writer.fail(error)
   }
 
   /**
    * Appends a batch and returns at once. `onSynced` reports when the batch is on disk, in the order of appends. A
-   * leader calls `stampLeader` on the batch before; a member appends the leader's batches unchanged.
+   * leader calls `stampLeader` on the batch first; a member appends the leader's batches unchanged.
    *
-   * From now on the bytes belong to the log. It writes synced offset and header checksum, which differ on each disk,
-   * into the header, and shares the bytes with readers. If the batch is a small part of a much larger buffer, the log
-   * copies it; pass `sharesBuffer` if the neighbouring batches use the same buffer. The log does not limit how much
-   * waits for the disk. The caller can watch `logEndOffset - syncedOffset`, or count bytes.
+   * From now on the bytes belong to the log. The log writes two header fields that differ on each broker, the synced
+   * offset and the header checksum, and shares the bytes with readers. If the batch is a small part of a much larger
+   * buffer, the log copies it; pass `sharesBuffer` if the neighbouring batches use the same buffer. The log does not
+   * limit how many bytes wait for the disk. The caller can watch `logEndOffset - syncedOffset`, or count bytes.
    *
    * All batches of an atomic unit (`continuesUnit`) must be appended synchronously, without a pause in between. They
    * are written and synced in one round, so that a crash keeps all of them or none.
    *
    * A batch that breaks the order of the log is a bug and throws InvariantError: its base offset must be
-   * `logEndOffset`, and append time and epoch may not go back.
+   * `logEndOffset`, and append time and epoch must not decrease.
    *
    * @throws GomqError CLOSED  the log is closed, or is closing
    * @throws GomqError         the error of `onFailure`, if the log has failed
@@ -291,8 +286,8 @@ export class Log {
       epochOf(batch) >= this.#state.epochs.last,
       `the epoch goes back from ${this.#state.epochs.last} to ${epochOf(batch)}`,
     )
-    // Recovery relies on this to tell a torn tail from damage: it limits how many records fit into the bytes of the
-    // tail (segment-scan.ts).
+    // Recovery needs one record for each offset. To distinguish a torn tail from damage, it computes how many offsets
+    // fit into the bytes of the tail (segment-scan.ts).
     invariant(lastOffsetDeltaOf(batch) === recordCountOf(batch) - 1, 'a sparse batch cannot be appended')
     this.#writer.append(batch, sharesBuffer)
   }
@@ -306,8 +301,8 @@ export class Log {
    * Commits everything below `offset`. The high watermark can only rise, up to `syncedOffset`; anything else throws
    * InvariantError.
    *
-   * @param offset  where an atomic unit begins, or the end of the log; synced offsets of this and all other copies
-   *   always are
+   * @param offset  must be the start of an atomic unit or the end of the log. The synced offset of any broker is always
+   *   such an offset
    */
   setHighWatermark(offset: Offset): void {
     this.#state.handleCommitted(offset)
@@ -317,8 +312,9 @@ export class Log {
    * Reads whole batches from `from` up to, not including, `to` (the high watermark by default).
    *
    * The first batch may begin before `from`; the caller then skips its first records. At least one wanted batch is
-   * returned even if it alone exceeds `bytesMax`, so that a reader always advances (KIP-74). One call reads from at
-   * most one segment. It may return nothing although more follows, so continue at `nextOffset` until that is `to`.
+   * returned even if it alone exceeds `bytesMax`, so that a reader always advances (KIP-74). A read from disk covers at
+   * most one segment. A call may return no batches although more follow, so continue at `nextOffset` until it equals
+   * `to`.
    *
    *     log: [0..9][10..19][20..24]   high watermark 20
    *     read({ from: 12, bytesMax: 1 }) -> [10..19], nextOffset 20
@@ -337,20 +333,20 @@ export class Log {
 
   /**
    * Calls `visit` with every batch from `from` up to `to`, including control batches and batches that have not
-   * committed. Recovery rebuilds the state with it. The memory of a batch is reused after the visit, so copy what you
-   * keep.
+   * committed. Recovery uses this to rebuild the state. The memory of a batch is reused after the visit, so copy what
+   * you keep.
    *
    * @param from  `logStartOffset <= from <= to`; if it is inside a batch, that batch is visited first
-   * @param to    where a batch begins, or the synced end of the log, which is the default; not above `syncedOffset`
-   * @throws the errors of {@link read}, after the batches before were visited
+   * @param to    the start of a batch, or `syncedOffset` (the default); never above `syncedOffset`
+   * @throws the errors of {@link read}, after all earlier batches were visited
    */
   replay(from: Offset, visit: (batch: Uint8Array) => void, to: Offset = this.syncedOffset): Promise<void> {
     return replayLog(this, from, to, visit)
   }
 
   /**
-   * Offset of the first batch that was appended at `timeMs` (ms since 1970) or later. The high watermark if there is no
-   * such batch, or if it has not committed.
+   * Returns the offset of the first batch that was appended at `timeMs` (ms since 1970) or later. Returns the high
+   * watermark if there is no such batch, or if it has not committed.
    *
    * @throws GomqError CORRUPT_LOG  an index is damaged, and so is its segment
    */
@@ -360,9 +356,9 @@ export class Log {
   }
 
   /**
-   * The greatest epoch at or below `epoch` that has records in this log, and the offset where they end. A member
-   * answers with this when a leader asks where their logs diverge (R13 of docs/internals/replication.md, KIP-279).
-   * Undefined if all epochs here are greater, or the log is empty.
+   * The greatest epoch at or below `epoch` that has records in this log, and the offset where they end. A member sends
+   * this to the leader, to find where their logs diverge (R13 of docs/internals/replication.md, KIP-279). Undefined if
+   * all epochs here are greater, or the log is empty.
    *
    *     epochs: 1 from 0, 2 from 40, 5 from 70; log end 90
    *     epochEnd(4) -> { epoch: 2, endOffset: 70 }
@@ -372,10 +368,10 @@ export class Log {
   }
 
   /**
-   * Removes everything from `to` on for good. When the promise settles, the log ends at `to` and all of it is synced; a
-   * crash cannot bring back what was removed. Batches below `to` that still wait for the disk are written first; if the
-   * disk is full for more than 2 s, the log fails. Until the promise settles nothing may be appended, and `onSynced` is
-   * not called. Reads below `to` wait or continue.
+   * Permanently removes everything from `to` on. When the promise resolves, the log ends at `to` and all of it is
+   * synced; a crash cannot bring back what was removed. Batches below `to` that still wait for the disk are written
+   * first; if the disk is full for more than 2 s, the log fails. Until the promise settles nothing may be appended, and
+   * `onSynced` is not called. Reads below `to` wait or continue.
    *
    * `to` must be between high watermark and log end, and must be the end of the log or the start of an atomic unit.
    * Anything else, and a second call before the first has settled, is a bug and throws InvariantError.
@@ -395,9 +391,9 @@ export class Log {
   }
 
   /**
-   * Runs `work` while nothing else changes the log or reads it from disk. Before that, waiting batches below
-   * `endOffset` are written and the others dropped. Nothing may be appended until the promise settles. If `work` fails
-   * with anything but an InvariantError, the log has failed. Only one call at a time.
+   * Runs `work` while nothing else changes the log or reads it from disk. First, queued batches below `endOffset` are
+   * written and the other queued batches are dropped. Nothing may be appended until the promise settles. If `work`
+   * fails with anything but an InvariantError, the log has failed. Only one call at a time.
    * @internal
    */
   rebuild(endOffset: Offset, work: (parts: LogParts) => Promise<void>): Promise<void> {
@@ -415,16 +411,17 @@ export class Log {
 
   /**
    * Replaces sealed segments by a cleaned one that covers exactly their range, and removes their files. Readers can
-   * continue meanwhile; each gets either the old batches or the new ones. When the promise settles, a crash cannot
-   * bring back the old ones.
+   * continue meanwhile; each gets either the old batches or the new ones. When the promise resolves, a crash cannot
+   * bring back the old segments.
    *
    * It is a bug, and throws InvariantError, if the range does not consist of whole sealed segments below the high
-   * watermark, if the generation is not above theirs, or if the epoch starts differ. The log continues then.
+   * watermark, if the new generation is not above the old ones, or if the epoch starts differ. The log stays usable
+   * then.
    *
-   * @throws GomqError CORRUPT_LOG  the head of the file is damaged; the log continues
+   * @throws GomqError CORRUPT_LOG  the head of the file is damaged; the log stays usable
    * @throws GomqError DISK_FULL    an earlier move of the log's start failed, and there is no room for the checkpoint
    *   that must be written first
-   * @throws GomqError CLOSED       also if the log was closed before this change had its turn; the next start uses the
+   * @throws GomqError CLOSED       also if the log was closed while this change was waiting; the next start uses the
    *   cleaned segment anyway
    * @throws GomqError              the error of `onFailure`, if a file could not be removed; the log has failed then
    */
@@ -446,9 +443,9 @@ export class Log {
   }
 
   /**
-   * When the promise settles, control records below `offset` may be cleaned away: later starts refuse to run without a
-   * snapshot that begins there or later. The offset only rises; a lower one changes nothing. An offset above
-   * `syncedOffset` is a bug.
+   * Allows cleaning to remove control records below `offset`, once the promise resolves. Later starts then refuse to
+   * run without a snapshot that begins there or later. The offset only rises; a lower one changes nothing. An offset
+   * above `syncedOffset` is a bug.
    *
    * @throws the errors of {@link advanceStart}
    */
@@ -458,8 +455,8 @@ export class Log {
 
   /**
    * Checks that the file of the active segment is still where the next start will look for it. If another program has
-   * removed it, the log writes it again. Every write checks this too, so this call is for times without writes. Returns
-   * at once.
+   * removed it, the log writes it again. Every write checks this too, so this call is needed only while the log is
+   * idle. Returns at once.
    */
   lookAfterFiles(): void {
     if (this.#rebuilding === undefined && this.#closing === undefined) this.#writer.look()
@@ -467,8 +464,8 @@ export class Log {
 
   /**
    * Limits how long the log waits for room on a full disk from now on: 2 s in total. After that the log fails with
-   * DISK_FULL, and what was not reported as synced is not stored. Used when the broker stops. Calling it again does
-   * nothing.
+   * DISK_FULL, and batches that were not reported as synced are not stored. Used when the broker stops. Calling it
+   * again does nothing.
    */
   hurry(): void {
     this.#isHurried = true
@@ -476,9 +473,9 @@ export class Log {
   }
 
   /**
-   * Closes the log: appended batches are written and reported, running reads end, and the lock is released. Later calls
-   * of other methods throw CLOSED; calling `close` again returns the same promise. If the log has failed, or the disk
-   * is full for more than 2 s, only files and lock are released.
+   * Closes the log: appended batches are written and reported, running reads end, and the lock is released. Later
+   * appends, reads and changes throw CLOSED; calling `close` again returns the same promise. If the log has failed, or
+   * the disk is full for more than 2 s, only files and lock are released.
    *
    * @throws Error  the last checkpoint could not be written; the log is closed anyway, and nothing synced is lost
    */

@@ -6,9 +6,9 @@ import { type RecoveredLog, recoverLog } from './log-recovery.js'
 import { isNoRoom } from './writing/full-disk.js'
 
 /**
- * Opens the log in a data directory and recovers it after a crash. Everything that was reported as synced is there. Of
- * the batches that were appended after that, some or all may be there too, in order and now synced. The high watermark
- * is at the log's start; the caller knows what has committed.
+ * Opens the log in a data directory and recovers it after a crash. Everything that was reported as synced is there.
+ * Some or all of the later batches may be there too, in order and now synced. The high watermark is at the log's start;
+ * the caller knows what has committed.
  *
  * @throws GomqError DATA_DIR_LOCKED     another process, or this one, has the directory open
  * @throws GomqError CORRUPT_LOG         something that was once synced is damaged or missing; the message names file,

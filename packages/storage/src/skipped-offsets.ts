@@ -25,13 +25,14 @@ const FIRST_LOG_MS = 1_767_225_600_000
 const OFFSETS_PER_MS_MAX = 5_000
 
 /**
- * The offset at which a log continues after it has lost its end, or may have. It is above all offsets that the log can
- * have used before. So an offset that a client remembers still names the same message, or none.
+ * The offset at which a log continues if its end is or may be lost. It is above all offsets that the log may have used.
+ * So an offset that a client remembers still names the same message, or none.
  *
  * It is unknown how much was lost, and the same backup may be restored more than once, so the result depends on the
  * time. A log that began in 2026 and uses at most 5,000 offsets a millisecond cannot have reached the result yet. The
- * result is at least the log's end plus {@link SKIPPED_OFFSETS_MIN}. This covers a clock that is before 2026 or was set
- * back between two losses, and one that is decades ahead, whose result would leave no offsets for the log.
+ * result is at least the log's end plus {@link SKIPPED_OFFSETS_MIN}. This minimum covers a clock that shows a time
+ * before 2026 or was set back between two losses. It also replaces the result of a clock that is decades ahead, which
+ * would leave no offsets for the log.
  */
 export function offsetAfterLoss(logEndOffset: Offset, nowMs: number): Offset {
   const byTime = Math.floor(nowMs - FIRST_LOG_MS) * OFFSETS_PER_MS_MAX

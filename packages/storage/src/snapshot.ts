@@ -17,7 +17,7 @@ export const SNAPSHOT_ENTRY_HEAD_BYTES = 8
 /** Entries in a slice if there is no clock. */
 const SLICE_ENTRIES = 1000
 
-/** The place of snapshots: the folder `snapshots` in the data directory. */
+/** Where snapshots are stored: the folder `snapshots` in the data directory. */
 export interface SnapshotLocation {
   readonly fs: FileSystem
   /** The data directory. The caller has locked it by opening the log. */
@@ -65,7 +65,7 @@ export interface LoadedSnapshot {
 /**
  * Writes a snapshot. Only one call may run at a time. The state is encoded in slices of 1 ms and may change in between,
  * so an entry may contain changes from after `beginOffset`. That is correct, because recovery replays the log from
- * `beginOffset`, and applying a record twice changes nothing. Two snapshots are kept. A crash or a rejection leaves the
+ * `beginOffset`, and applying a record twice changes nothing. Two snapshots are kept. A crash or an error leaves the
  * older ones intact.
  *
  *     log:      ....begin.....................end......
@@ -88,9 +88,11 @@ export async function writeSnapshot(options: SnapshotLocation & SnapshotSource):
  * 0, because then a replay of the whole log gives the state.
  *
  * If a snapshot is damaged or does not fit, it is renamed to `<name>.rejected`, and the next older one is tried. A
- * snapshot does not fit in three cases. The log ends before the snapshot's end: the log was cut after damage, so the
- * snapshot contains changes that no longer exist. The log begins after the snapshot's begin, so records in between are
- * missing. Or control records after the snapshot's begin were cleaned away.
+ * snapshot does not fit if:
+ * - the log ends before the snapshot's end offset: the log was cut after damage, so the snapshot contains changes that
+ *   no longer exist
+ * - the log begins after the snapshot's begin offset, so the records in between are missing
+ * - control records after the snapshot's begin offset were cleaned away
  *
  * @param options.log         the range of the log; it has all control records from `snapshotNeededFrom` on
  * @param options.onRejected  called for each snapshot that was renamed
@@ -211,7 +213,7 @@ function decodeSnapshot(bytes: Uint8Array, crc32: Crc32): LoadedSnapshot | undef
   const [beginOffset] = valueOfVersion(head, SNAPSHOT_VERSION, 'a snapshot') as [Offset]
   const entries: Uint8Array[] = []
   for (let at = head.bytes; at + SNAPSHOT_ENTRY_HEAD_BYTES <= bytes.byteLength; ) {
-    // Tried first: no entry is as long as the end's magic number.
+    // The end record is tried first: its magic number is never the length of an entry.
     const end = readSealed(bytes.subarray(at), SNAPSHOT_END_MAGIC, crc32)
     if (end !== undefined) {
       const [count, endOffset] = valueOfVersion(end, SNAPSHOT_VERSION, 'a snapshot') as [number, Offset]
@@ -250,7 +252,7 @@ export function snapshotName(beginOffset: Offset): string {
   return `${String(beginOffset).padStart(20, '0')}.snapshot`
 }
 
-/** Whether a file in that folder is a snapshot. */
+/** Whether a file name in the snapshots folder is the name of a snapshot. */
 export function isSnapshotName(name: string): boolean {
   return /^\d{20}\.snapshot$/.test(name)
 }

@@ -44,7 +44,7 @@ describe('an owner whose lock another one has taken', () => {
       await write(next, 'data/checkpoint', 3)
       for (let i = 0; i < 2; i++) {
         await expect(change(old)).rejects.toMatchObject({ code: 'DATA_DIR_LOCKED' })
-        // This also holds after it has released its lock.
+        // The old owner stays fenced after it has released its lock.
         await lock.release()
       }
       expect([await read('data/log/x'), await read('data/checkpoint')]).toEqual([2, 3])

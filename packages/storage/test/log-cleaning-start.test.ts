@@ -79,7 +79,7 @@ describe('moving the start of a log', () => {
     })
     const emptied = await coldLog(own, { fs })
     isFull = true
-    // The next batch begins a new segment, but does not get into it.
+    // The next batch begins a new segment, but its write fails, so the segment stays empty.
     await storeBatches(emptied, 1, { valueBytes: 900, epoch: 7 })
     await emptied.close()
     const { log: next } = await openSimLog(own, COLD)
@@ -132,7 +132,7 @@ describe('moving the start of a log', () => {
       const own = faultyFiles(disk.mount(), (call, path) => {
         if (isFull && !isRenamed && call === 'writev' && path.includes('checkpoint')) throw systemError('ENOSPC')
       })
-      // The file was replaced, but there was an error. The next one must undo it.
+      // The checkpoint is replaced, but the directory sync fails. The next checkpoint must restore the old start.
       const syncDirectory = async (path: string) => {
         if (isFull) throw systemError('ENOSPC')
         await own.syncDirectory(path)

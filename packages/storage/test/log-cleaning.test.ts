@@ -11,7 +11,7 @@ import { stoppingFiles } from './support/stopping-files.js'
 const offset = (value: number) => value as Offset
 const COLD = { segmentBytes: 1000, tailCacheBytes: 0 }
 
-/** Two faults are tested at one of this many pairs of moments. */
+/** Tests with two faults try only every nth combination of their moments. */
 const STRIDE = process.env['GOMQ_LONG'] ? 1 : 7
 
 let disk: SimDisk

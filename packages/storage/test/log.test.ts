@@ -275,7 +275,7 @@ describe('the directory', () => {
   })
 
   describe('after its process was suspended and the lock may have been taken away', () => {
-    /** @param confirm  answers the log's questions for the lock, by their number. It may call `lose`. */
+    /** @param confirm  handles the log's nth call of `lock.confirm`; it may call `lose` */
     async function opened(confirm: (question: number, lose: () => void) => Promise<void> | undefined) {
       const fs = disk.mount()
       let questions = 0
@@ -411,7 +411,7 @@ describe('counting', () => {
 
 const WANTED = { filters: ['#'], floorOf: () => 0, countMax: Number.POSITIVE_INFINITY, stepsMax: 1000, nowMs: 2000 }
 
-/** Counts the records in one go. */
+/** Runs `countFrom` to its end without pausing. */
 function countIn(log: Log, request: { from?: number; floor?: number } & Partial<typeof WANTED>): CountedOffsets {
   const { from = 0, floor = 0, ...others } = request
   const count = log.countFrom({ ...WANTED, ...others, from: offset(from), floorOf: () => floor })

@@ -17,7 +17,7 @@ import { FileWindow } from '../segment/file-window.js'
 import type { SegmentView } from '../segment/segment.js'
 import { DamagedSegmentError } from './damaged-segments.js'
 
-/** What reading and writing segments needs. */
+/** The dependencies of code that reads and writes segments for the cleaner. */
 export interface WalkContext {
   readonly fs: FileSystem
   readonly crc32: Crc32
@@ -63,9 +63,9 @@ export class BatchReader {
   }
 
   /**
-   * Header and topic of the current batch, with the header verified. Undefined at the end of the segment. Valid until
-   * {@link advance}.
-   * @throws GomqError CORRUPT_LOG  there is no intact header, or it does not belong here
+   * Returns header and topic of the current batch, with the header verified; undefined at the end of the segment. Valid
+   * until {@link advance}.
+   * @throws GomqError CORRUPT_LOG  there is no intact header, or its size or offsets do not fit this position
    */
   async head(): Promise<Uint8Array | undefined> {
     if (this.#head !== undefined) return this.#head
@@ -87,7 +87,7 @@ export class BatchReader {
   }
 
   /**
-   * The whole current batch, verified. Call {@link head} before. Valid until {@link advance}.
+   * Returns the whole current batch, verified. Call {@link head} first. Valid until {@link advance}.
    * @throws GomqError CORRUPT_LOG  its checksum is wrong
    */
   async batch(): Promise<Uint8Array> {
@@ -97,7 +97,7 @@ export class BatchReader {
     return batch
   }
 
-  /** Moves to the next batch. Call {@link head} before. */
+  /** Moves to the next batch. Call {@link head} first. */
   advance(): void {
     this.#nextOffset = nextOffsetOf(this.#head!)
     this.#at += batchBytesOf(this.#head!)

@@ -39,11 +39,11 @@ export interface CleaningResult {
  * Removes dead batches and records from a log. Only one call at a time; each may take minutes. Appends and reads can
  * continue meanwhile.
  *
- *     survey -> the floors that policies ask for -> (the caller logs them, they commit) -> clean by the committed rules
+ *     survey -> new floors -> (the caller appends them to the log, they commit) -> clean by the committed rules
  */
 export interface Cleaner {
   /**
-   * Finds the floors that the policies' limits for age, bytes and count ask for, and how much each policy keeps.
+   * Computes the floors that result from the policies' limits for age, bytes and count, and how much each policy keeps.
    * Changes nothing, so it can also preview rules that are not in force.
    *
    * Damaged sealed segments are listed in the result and not counted.
@@ -54,14 +54,14 @@ export interface Cleaner {
    */
   survey(log: CleanableLog, rules: SurveyRules): Promise<SurveyResult>
   /**
-   * Removes what is dead by the rules from segments that end at or below `cleanableTo`. It drops leading segments,
+   * Removes dead batches and records from segments that end at or below `cleanableTo`. It drops leading segments,
    * rewrites segments with little live data, and compacts by key. Offsets stay the same. Damaged segments stay as they
    * are, and so do the tombstones after them. After a crash or an error at any moment the log still has all live
    * messages; the next turn does the rest.
    *
    * @param budgetBytes  how many bytes may be written. Segments with almost no live data are rewritten anyway, and a
-   *   compaction pass always runs to its end. So `rewrittenBytes` may be more; the caller keeps the account and waits
-   *   while it is below 0
+   *   compaction pass always runs to its end. So `rewrittenBytes` may be more; the caller subtracts it from its budget
+   *   and waits while the budget is negative
    * @throws the errors of {@link survey} and of `Log.replaceSegments`
    */
   clean(log: CleanableLog, rules: CleaningRules, budgetBytes: number): Promise<CleaningResult>
@@ -74,8 +74,8 @@ export interface CleanerOptions {
   /** Segment size of the log in bytes; 128 MiB by default. Merged segments are not larger. */
   readonly segmentBytes?: number
   /**
-   * Memory for keys in a compaction pass, in bytes, 1 to 1 GiB; 64 MiB by default. With less memory, compaction takes
-   * more passes.
+   * Memory for keys in a compaction pass, in bytes, from 1 byte to 1 GiB; 64 MiB by default. With less memory,
+   * compaction takes more passes.
    */
   readonly keyBytesMax?: number
   /**
@@ -99,7 +99,7 @@ export function createCleaner(options: CleanerOptions): Cleaner {
 export class LogCleaner implements Cleaner {
   readonly #work: CleaningWork
   readonly #segmentBytes: number
-  /** How far the work has read the open part of the log, and by which filters. Undefined if that must begin again. */
+  /** How far `#work` has read the open part of the log, and with which filters. Undefined if it must start again. */
   #open: { readonly baseOffset: Offset; readonly nextOffset: Offset; readonly filters: string } | undefined
 
   /** @param segmentBytes  largest size of a merged segment */
@@ -114,7 +114,7 @@ export class LogCleaner implements Cleaner {
     const baseOffset = segments.at(-1)?.endOffset ?? log.logStartOffset
     const { filters } = new RuleBook(rules)
     const known = this.#open
-    // If the survey fails, it is unknown how much of the open part the work has read.
+    // If the survey fails, it is unknown how much of the open part `#work` has read.
     this.#open = undefined
     const isKnown = known?.baseOffset === baseOffset && known.filters === filters
     const to = log.highWatermark
@@ -140,7 +140,7 @@ export class LogCleaner implements Cleaner {
     return { ...turn.result, damages: await this.#work.damages() }
   }
 
-  /** Sends header and topic of each batch in [from, to) to the work. */
+  /** Sends header and topic of each batch in [from, to) to `#work`. */
   async #addOpen(log: CleanableLog, baseOffset: Offset, from: Offset, to: Offset): Promise<void> {
     for (let at = from; at < to; ) {
       const { batches, nextOffset } = await log.read({ from: at, to, bytesMax: WALK_CHUNK_BYTES })
@@ -201,7 +201,7 @@ class Turn {
     }
   }
 
-  /** Before control records are removed, the checkpoint must say from where on a snapshot is needed. */
+  /** Writes `snapshotNeededFrom` to the checkpoint. This must happen before control records are removed. */
   async prepare(): Promise<void> {
     if (this.#isPrepared) return
     await this.#log.requireSnapshotFrom(this.#cleanableTo)

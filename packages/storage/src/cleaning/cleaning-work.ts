@@ -13,8 +13,8 @@ import { SegmentDigest } from './segment-digest.js'
 import { SegmentLedger } from './segment-ledger.js'
 
 /**
- * The batches behind the last sealed and committed segment. The work cannot read them from files, so the log provides
- * them.
+ * The batches after the last sealed and committed segment. {@link CleaningWork} cannot read them from files, so the log
+ * provides them.
  */
 export interface OpenPart {
   readonly baseOffset: Offset
@@ -59,7 +59,10 @@ export interface CleaningWork {
   /** Adds new batches of the open part. May be called several times. */
   addOpen(open: OpenPart): Promise<void>
   survey(): Promise<SurveyResult>
-  /** @param request.segments  the segments that may be cleaned, from the log's start on */
+  /**
+   * Plans which segments to drop and which to rewrite.
+   * @param request.segments  the segments that may be cleaned, from the log's start on
+   */
   plan(request: {
     readonly segments: readonly SegmentView[]
     readonly budgetBytes: number
@@ -79,7 +82,10 @@ export interface CleaningWork {
    * Compacts a segment. Returns undefined, and writes nothing, if there is nothing to remove or the segment is damaged.
    */
   compact(request: { readonly segment: SegmentView }): Promise<CleanedSegment | undefined>
-  /** Ends the pass. @param request.isWhole  whether all segments were compacted */
+  /**
+   * Ends the pass.
+   * @param request.isWhole  whether all segments were compacted
+   */
   endCompaction(request: { readonly isWhole: boolean }): Promise<void>
   /** The damaged segments that any call has found so far, as long as they are still in the log. */
   damages(): Promise<readonly SegmentDamage[]>
@@ -98,12 +104,12 @@ export class LocalCleaningWork implements CleaningWork {
   #open: SegmentDigest = new SegmentDigest()
   #openOffset = 0 as Offset
   #pass: CompactionPass | undefined
-  /** Everything below is compacted by the filters in {@link #compactedFilters}. */
+  /** Everything below this offset was compacted with the filters in {@link #compactedFilters}. */
   #compactedTo = 0 as Offset
   #compactedFilters = ''
   #hasLooked = false
 
-  /** @param keyBytesMax  memory for keys in a compaction pass, 1 to 1 GiB */
+  /** @param keyBytesMax  memory for keys in a compaction pass, from 1 byte to 1 GiB */
   constructor(context: WalkContext, keyBytesMax: number) {
     invariant(
       keyBytesMax >= 1 && keyBytesMax <= COMPACTION_KEY_BYTES_LIMIT,
@@ -206,8 +212,8 @@ export class LocalCleaningWork implements CleaningWork {
   }
 
   /**
-   * A damaged segment stays unchanged until nothing in it is live. This can only be known if all its headers are
-   * intact.
+   * A damaged segment stays unchanged until nothing in it is live. The cleaner can know this only if all batch headers
+   * in the segment are intact.
    */
   async #weigh(segment: SegmentView): Promise<WeighedSegment> {
     const weighed = await this.#damaged.until(() => this.#ledger.weigh(segment, this.#book))
@@ -219,8 +225,8 @@ export class LocalCleaningWork implements CleaningWork {
    * Removes cleaned segments that the log does not know. They were written by a thread that ended before it could
    * report them, and the next start would use them. Done once, before anything is written.
    *
-   * Only segments that begin below the end of the committed sealed ones are removed. A cleaned segment above that was
-   * received from another broker, and the log has it or is about to get it.
+   * Only segments that begin below the end of the committed sealed ones are removed. A later cleaned segment was
+   * received from another broker, and is in the log or about to be added.
    */
   async #removeStrays(): Promise<void> {
     const last = this.#segments.at(-1)

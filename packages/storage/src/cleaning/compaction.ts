@@ -28,7 +28,7 @@ import type { RuleBook } from './rules.js'
  * `to` is below `cleanableTo` if the keys do not fit into memory. A record below `to` is dead if there is a later
  * record with the same key.
  *
- * Keys that only occur below `from` need not be learnt, except those of tombstones that are old enough to be removed. A
+ * The pass skips keys that occur only below `from`, except the keys of tombstones that are old enough to be removed. A
  * tombstone is removed only in a pass that finds no older record of its key: a reader that has just read the old value
  * must still get the tombstone.
  */
@@ -53,7 +53,7 @@ export class CompactionPass {
    * Learns the last offset of each key.
    *
    * @param segments     all segments that may be cleaned, oldest first
-   * @param from         earlier passes have compacted everything below, by the same rules
+   * @param from         earlier passes have compacted everything below this offset, with the same rules
    * @param keyBytesMax  memory for keys, in bytes
    */
   static async learn(
@@ -76,7 +76,7 @@ export class CompactionPass {
     return this.#to
   }
 
-  /** Marks a segment that stays unchanged, even if {@link livingIn} found dead records in it. */
+  /** Records that a damaged segment stays unchanged, even if {@link livingIn} found dead records in it. */
   handleDamaged({ baseOffset }: SegmentView): void {
     this.#damagedFrom = Math.min(this.#damagedFrom, baseOffset)
   }
@@ -125,7 +125,7 @@ export class CompactionPass {
   }
 }
 
-/** @returns undefined, or, if the memory for keys is full, the end offset of the last batch whose keys were learnt */
+/** @returns the end offset of the last batch that was read if the memory for keys is full; otherwise undefined */
 async function learnSegment(
   reader: BatchReader,
   book: RuleBook,
@@ -153,7 +153,7 @@ async function learnSegment(
   return undefined
 }
 
-/** Calls `visit` for each remaining record of a batch; with undefined if it cannot be decoded. */
+/** Calls `visit` for each remaining record of a batch. `record` is undefined if it cannot be decoded. */
 function visitRecords(batch: Uint8Array, visit: (index: number, record: DecodedRecord | undefined) => void): void {
   const ranges = presentRanges(batch)
   let at = recordsStartOf(batch)

@@ -30,7 +30,7 @@ export class DamagedSegmentError extends GomqError {
 
 /**
  * Remembers the segments in which damage was found. They stay unchanged for a repair or a backup while all others are
- * cleaned. Their content is unknown, so the cleaner may not draw conclusions from what they seem to lack.
+ * cleaned. Their content is unknown, so the cleaner must assume that they can contain any record.
  */
 export class DamagedSegments {
   readonly #byPath = new Map<string, DamagedSegmentError>()

@@ -3,16 +3,16 @@ import type { RetentionRule, RuleBook } from './rules.js'
 import type { RuleTotals, SegmentDigest } from './segment-digest.js'
 
 /**
- * What a survey finds out about one policy. Bytes and messages are those that are on disk now, below the high
+ * The result of a survey for one policy. Bytes and counts cover the messages that are on disk now, below the high
  * watermark.
  */
 export interface PolicySurvey {
   readonly filter: string
   /** The current floor; the lowest one if some topics have a floor of their own. */
   readonly before: Offset
-  /** The floor that the limits for age, bytes and count ask for; at least {@link before}. */
+  /** The floor that results from the limits for age, bytes and count; at least {@link before}. */
   readonly wanted: Offset
-  /** Batches above the current floor of their topic, and those of them that the wanted floor would remove. */
+  /** `kept*`: the batches above the current floor of their topic. `going*`: the part that `wanted` would remove. */
   readonly keptBytes: number
   readonly keptCount: number
   readonly goingBytes: number
@@ -22,11 +22,11 @@ export interface PolicySurvey {
 }
 
 /**
- * Finds the floor that one policy asks for. It is given the policy's batches from the newest to the oldest: all batches
- * of a part of the log at once, or one by one.
+ * Computes the floor of one policy. The caller adds the policy's batches from the newest to the oldest, either one by
+ * one or a whole part of the log at once.
  *
  * A batch is removed if it is too old, or if the batches after it already reach the limit. So the newest `maxCount`
- * messages are always kept, and beyond them at most the rest of one batch.
+ * messages are always kept, plus the other messages in the oldest of their batches.
  *
  *     maxCount 5     batches of 2 3 2 1 2, oldest first
  *     after them:               8 5 3 2 0   -> the floor is the end of the second batch
@@ -62,7 +62,7 @@ export class FloorSearch {
 
   /**
    * Adds all batches of the policy in a part of the log at once. Returns false if the batches must be added one by one,
-   * because a floor is among them.
+   * because a floor may lie between them.
    */
   takeAll(totals: RuleTotals, firstOffset: Offset): boolean {
     const { before, wanted } = this.#survey
@@ -84,7 +84,10 @@ export class FloorSearch {
     return true
   }
 
-  /** Adds the next older batch. @param before  the current floor of its topic */
+  /**
+   * Adds the next older batch.
+   * @param before  the current floor of its topic
+   */
   take(endOffset: Offset, bytes: number, count: number, timeMs: number, before: Offset): void {
     const survey = this.#survey
     if (endOffset <= before) {
@@ -123,14 +126,17 @@ export class FloorSearch {
   }
 }
 
-/** A part of the log: the totals for each rule, and the single batches if they are needed. */
+/** A part of the log: the totals for each rule, and a function that loads the facts of each batch. */
 export interface SurveyedPart {
   readonly baseOffset: Offset
   readonly totals: ReadonlyMap<number, RuleTotals>
   readonly digest: () => Promise<SegmentDigest>
 }
 
-/** Surveys all policies. @param parts  the parts of the log, newest first */
+/**
+ * Surveys all policies.
+ * @param parts  the parts of the log, newest first
+ */
 export async function surveyFloors(book: RuleBook, parts: readonly SurveyedPart[]): Promise<PolicySurvey[]> {
   const searches = book.rules.map((rule) => new FloorSearch(rule, book.nowMs))
   for (const { baseOffset, totals, digest } of parts) {

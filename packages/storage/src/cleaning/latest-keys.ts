@@ -15,7 +15,7 @@ export class LatestKeys {
   readonly #topics = new Map<string, Map<string, number>>()
   #bytes = 0
 
-  /** @param bytesMax  approximate memory limit. {@link add} works beyond it, so that the caller can finish a batch */
+  /** @param bytesMax  approximate memory limit. {@link add} may exceed it, so that the caller can finish a batch */
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax
   }
@@ -30,7 +30,7 @@ export class LatestKeys {
     return 2 * this.#bytes >= this.#bytesMax
   }
 
-  /** Adds a record of the key at `offset`, which must be above all earlier ones of this key. */
+  /** Adds a record of the key. `offset` must be above the key's earlier offsets. */
   add(topic: string, key: string | Uint8Array, offset: Offset): void {
     let keys = this.#topics.get(topic)
     if (keys === undefined) {
@@ -65,8 +65,8 @@ export class LatestKeys {
 }
 
 /**
- * The key as a string. The first character tells strings from byte arrays; each byte becomes the character with its
- * value.
+ * The key as a string. The first character distinguishes strings from byte arrays; each byte becomes the character with
+ * its value.
  */
 function textOf(key: string | Uint8Array): string {
   if (typeof key === 'string') return `t${key}`

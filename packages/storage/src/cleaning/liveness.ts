@@ -60,7 +60,7 @@ function expiresAtMsOf(head: Uint8Array): number {
  * - it ends above `cleanableTo`: live
  * - it is a control batch: dead, because the snapshot contains its effect
  * - its topic was deleted after it: dead
- * - it has a pinned message: live, perhaps only for this message, see {@link livesForPins}
+ * - it has a pinned message: live, though perhaps only this message is, see {@link livesForPins}
  * - it was delayed and is not pinned any more: dead
  * - it expired at least {@link EXPIRY_MARGIN_MS} ago: dead
  * - it ends at or below the floor of its rule for its topic: dead

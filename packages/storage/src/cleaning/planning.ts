@@ -37,8 +37,7 @@ export interface CleaningPlan {
  * Plans a cleaning turn.
  *
  * - Leading segments without live data are dropped. Nothing is written for this.
- * - A segment of which less than half is live is rewritten as long as the budget lasts; if less than 5 % is live,
- *   always.
+ * - A segment that is less than half live is rewritten if the budget allows it. Below 5 %, it is always rewritten.
  * - Neighbours are merged into one segment as long as it has room: segments that are rewritten anyway, and segments
  *   that are small compared to the rewritten ones. So a log with little live data has few files, and each byte is
  *   merged only a few times.

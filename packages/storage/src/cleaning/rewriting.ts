@@ -12,10 +12,10 @@ type Living = ReadonlyMap<Offset, ReadonlySet<number>>
 
 /**
  * Writes the live data of neighbouring segments into one cleaned segment. Its file has its final name afterwards, but
- * the log does not use it yet. After a rejection the file is removed.
+ * the log does not use it yet. If the call fails, the file is removed.
  *
  * @param segments  complete segments below `cleanableTo`, without gaps between them, oldest first
- * @throws GomqError CORRUPT_LOG  a batch is damaged; it may neither be left out nor copied as if it were intact
+ * @throws GomqError CORRUPT_LOG  a batch is damaged; it must not be dropped silently or copied as if it were intact
  * @throws Error                  from the operating system
  */
 export function rewriteSegments(

@@ -1,9 +1,9 @@
 import { invariant, type Offset, PolicyTable, type RetentionPolicy, topicMatches } from '@gomq/protocol'
 
-/** Topics of a policy whose messages are removed later than those of its other topics. */
+/** Topics that keep their messages longer than the other topics of their policy. */
 export interface KeptTopics {
   readonly filter: string
-  /** The floor of these topics, below that of the policy. */
+  /** The floor of these topics, below the policy's floor. */
   readonly before: Offset
 }
 
@@ -35,25 +35,25 @@ export interface SurveyRules {
   /** In any order. The most specific filter that matches a topic decides. */
   readonly rules: readonly RetentionRule[]
   /**
-   * Batches that end above this offset are not cleaned. It is the high watermark, or the begin of the older snapshot if
-   * that is lower. Control batches below it are dead, because the snapshot contains their effect.
+   * Batches that end above this offset are not cleaned. It is the high watermark, or the begin offset of the older
+   * snapshot if that is lower. Control batches below it are dead, because the snapshot contains their effect.
    */
   readonly cleanableTo: Offset
   /** The current time, ms since 1970, from the clock that sets append times. */
   readonly nowMs: number
 }
 
-/** The rules for cleaning. Plain values, too. */
+/** The rules for cleaning. Plain values, so that they can be sent to a worker. */
 export interface CleaningRules extends SurveyRules {
   /**
    * Offsets of messages that stay live below the floor: retained messages, and messages that consumer groups may read
-   * again. In any order. Extra or repeated offsets do no harm, but none below `cleanableTo` may be missing. In a
-   * SharedArrayBuffer, which must not change during the call, a million offsets can be sent to a worker quickly.
+   * again. In any order. Extra or repeated offsets do no harm, but none below `cleanableTo` may be missing. With a
+   * SharedArrayBuffer, a million offsets can be sent to a worker quickly; the buffer must not change during the call.
    */
   readonly pinned: Float64Array
 }
 
-/** In place of a rule's index: there is no rule for the topic. */
+/** The rule index of a topic that has no rule. */
 export const NO_RULE = -1
 
 /** The rules in a form that is quick to query. */
@@ -61,10 +61,7 @@ export class RuleBook {
   readonly rules: readonly RetentionRule[]
   readonly cleanableTo: Offset
   readonly nowMs: number
-  /**
-   * Changes only if the filters or their order change. Rule indexes that were stored remain valid as long as this is
-   * the same.
-   */
+  /** All filters as one string. Stored rule indexes stay valid as long as this string does not change. */
   readonly filters: string
   readonly #sorted: Float64Array | undefined
   readonly #table: PolicyTable<{ readonly filter: string; readonly index: number }>
@@ -73,7 +70,7 @@ export class RuleBook {
   constructor(from: SurveyRules | CleaningRules) {
     const { rules, cleanableTo, nowMs } = from
     this.rules = rules
-    // Copied, because others may use the array, too.
+    // Copied before sorting, because the array may be shared.
     this.#sorted = 'pinned' in from ? from.pinned.slice().sort() : undefined
     this.cleanableTo = cleanableTo
     this.nowMs = nowMs
@@ -97,7 +94,7 @@ export class RuleBook {
   /**
    * Floor of a rule for its topics with these {@link keptFor} bits; 0 for {@link NO_RULE}.
    *
-   * @param kept  by default, for topics that match no entry
+   * @param kept  0, the default, for topics that match no entry of the rule's `kept`
    */
   beforeOf(rule: number, kept = 0): Offset {
     const found = this.rules[rule]

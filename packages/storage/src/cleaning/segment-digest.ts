@@ -62,7 +62,7 @@ export class SegmentDigest {
   static async of(reader: BatchReader, book: RuleBook): Promise<SegmentDigest> {
     const digest = new SegmentDigest()
     for (let head = await reader.head(); head !== undefined; head = await reader.head()) {
-      // For a batch with removed records, only the table says how many are left.
+      // For a batch with holes, only its record table says how many are left.
       digest.add(hasHoles(head) ? await reader.batch() : head, book)
       reader.advance()
     }
@@ -134,7 +134,7 @@ export class SegmentDigest {
   }
 
   /**
-   * Size of the live data by the rules, and the earliest expiry of a live batch (ms since 1970; infinity if none
+   * Returns the size of the live data, and the earliest expiry of a live batch (ms since 1970; infinity if none
    * expires). If only the pinned messages of a batch are live, their size is estimated from their share of the
    * messages.
    */
@@ -171,5 +171,5 @@ export class SegmentDigest {
   }
 }
 
-/** In place of a rule's index: a control batch. */
+/** The rule index of a control batch. */
 const CONTROL = -2

@@ -58,8 +58,8 @@ export class SegmentLedger {
   }
 
   /**
-   * Computes how much of the segment is live. If this has changed, but too many segments were read again in this turn,
-   * returns the previous value.
+   * Computes how much of the segment is live. Returns the previous value if the segment would have to be read again and
+   * this turn has reached {@link RESURVEYED_BYTES_MAX}.
    */
   async weigh(segment: SegmentView, book: RuleBook): Promise<WeighedSegment> {
     const entry = await this.#entry(segment, book)
@@ -94,7 +94,7 @@ export class SegmentLedger {
     return BatchReader.over(this.#context, segment, (reader) => SegmentDigest.of(reader, book))
   }
 
-  /** Keeps a digest and drops the least recently used ones above the limit. The last used one always stays. */
+  /** Caches a digest and evicts the least recently used ones above the memory limit. The newest always stays. */
   #keep(entry: Entry, digest: SegmentDigest): void {
     entry.digest = digest
     this.#loaded.delete(entry)

@@ -34,7 +34,7 @@ export interface CleanedHead {
   readonly headBytes: number
 }
 
-/** Bytes to reserve for a head with this number of epochs. Enough for any values of its numbers. */
+/** Bytes to reserve for a head with this number of epochs, whatever the values of its fields are. */
 export function cleanedHeadBytes(epochs: number, crc32: Crc32): number {
   const number = Number.MAX_SAFE_INTEGER
   const start = { epoch: number as Epoch, startOffset: number as Offset }
@@ -54,7 +54,7 @@ export function cleanedHeadBytes(epochs: number, crc32: Crc32): number {
   ).byteLength
 }
 
-/** The head as stored at the start of the file: `head.headBytes` long, filled up with zeros. */
+/** Encodes the head for the start of the file, padded with zeros to `head.headBytes`. */
 export function encodeCleanedHead(head: CleanedHead, crc32: Crc32): Uint8Array {
   const bytes = new Uint8Array(head.headBytes)
   bytes.set(encode(head, crc32))

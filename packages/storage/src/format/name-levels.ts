@@ -2,8 +2,8 @@ import { PREFIX_LEVELS_MAX } from '../limits.js'
 import { FNV_FACTOR, FNV_START, NamesByHash, type SearchBudget } from './names-by-hash.js'
 
 /**
- * Finds topic names by a level behind the first one: `a/b/c` by `b` at level 1, and by `c` at level 2. So it finds what
- * a filter such as `+/b/#` matches. Levels from {@link PREFIX_LEVELS_MAX} on are not stored.
+ * Finds topic names by any level after the first: `a/b/c` by `b` at level 1, and by `c` at level 2. This serves filters
+ * such as `+/b/#`. Levels from {@link PREFIX_LEVELS_MAX} on are not stored.
  */
 export class NameLevels {
   readonly #names = new NamesByHash()
@@ -17,8 +17,10 @@ export class NameLevels {
   }
 
   /**
-   * Numbers of the names that may match a filter, by the level that the fewest names have. Some of them may not match.
-   * @returns undefined if more than `countMax` names have each of its levels, or if there is none without a wildcard
+   * Returns the numbers of the names that may match a filter; some may not match. Uses the level of the filter that the
+   * fewest names have.
+   * @returns undefined if each level of the filter occurs in more than `countMax` names, or if all levels after the
+   *   first are wildcards
    */
   candidatesFor(filter: string, countMax: number, budget: SearchBudget): readonly number[] | undefined {
     let fewest: readonly number[] | undefined

@@ -26,8 +26,8 @@ export class NamePrefixes {
   }
 
   /**
-   * Numbers of the names that may match a filter. Some of them may not match, and a number may come twice.
-   * @param filter  does not begin with a wildcard
+   * Returns the numbers of the names that may match a filter. Some may not match, and a number may occur twice.
+   * @param filter  must not begin with a wildcard
    */
   candidatesFor(filter: string): Iterable<number> {
     const wildcard = filter.search(/[+#]/)

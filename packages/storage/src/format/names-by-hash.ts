@@ -2,7 +2,7 @@ import { NAMES_LOOKED_AT_MAX, PREFIX_TABLE_PLACES } from '../limits.js'
 
 /** Initial value of the 32-bit FNV-1a hash. */
 export const FNV_START = 0x811c9dc5
-/** Factor of that hash. */
+/** Prime of the 32-bit FNV-1a hash. */
 export const FNV_FACTOR = 0x01000193
 
 /** Limits the number of names that one search checks, whatever its filters are. */
@@ -15,7 +15,7 @@ export class SearchBudget {
     this.#isWanted = isWanted
   }
 
-  /** All wanted numbers; undefined if there are more than `countMax`, or too many to check. */
+  /** Returns the wanted numbers; undefined if there are more than `countMax`, or if the budget runs out. */
   take(numbers: Iterable<number>, countMax: number): readonly number[] | undefined {
     const found: number[] = []
     for (const number of numbers) {
@@ -48,14 +48,14 @@ export class NamesByHash {
   }
 }
 
-/** Its size is bounded, because growing a table with a million places would block the event loop. */
+/** A chained hash table of bounded size, because growing a table with a million entries would block the event loop. */
 class HashTable {
   /**
-   * By the hash's low bits: 1 + the newest place in this chain; 0 if there is none. At least as long as the number of
-   * places.
+   * Indexed by the hash's low bits: 1 + the newest entry in this chain; 0 if there is none. At least as long as the
+   * number of entries.
    */
   #heads = new Uint32Array(256)
-  /** Three numbers for each place: 1 + the previous place in the chain, the hash, and the number of the name. */
+  /** Three numbers for each entry: 1 + the previous entry in the chain, the hash, and the number of the name. */
   #places = new Uint32Array(3 * 256)
   #count = 0
 

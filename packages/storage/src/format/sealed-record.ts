@@ -1,8 +1,8 @@
 import { type Crc32, concatBytes, decodeMsgpack, encodeMsgpack, GomqError, readU32, writeU32 } from '@gomq/protocol'
 
 /**
- * A sealed record is one msgpack value with its length and checksum. The checkpoint is one, and other files begin or
- * end with one.
+ * A sealed record is one msgpack value with its length and checksum. The checkpoint file is a sealed record, and other
+ * files begin or end with one.
  *
  *      0 u32 magic      4 u32 crc, over [8, 16 + length)
  *      8 u32 version   12 u32 length

@@ -42,7 +42,7 @@ export interface SegmentSummary {
   readonly epochStarts: readonly EpochStart[]
 }
 
-/** What is known of a cleaned segment before its batches are read. Its offsets have gaps. */
+/** What is known about a cleaned segment before its batches are read. */
 export interface CleanedShape {
   /** Offset after the range that the segment covers. The last batch may end before it. */
   readonly endOffset: Offset
@@ -79,15 +79,15 @@ export interface WantedOffsets {
   /** The offsets in [from, to) count. */
   readonly from: Offset
   readonly to: Offset
-  /** No other topics count. They help to find the batches. */
+  /** Filters that match every wanted topic. Used to find the batches quickly. */
   readonly filters: readonly string[]
-  /** Only batches of a topic that end above the returned offset count, and none for infinity. */
+  /** A batch counts only if it ends above the floor of its topic. Return infinity to exclude a topic. */
   readonly floorOf: (topic: string) => number
-  /** Stops when it has counted this many. */
+  /** Counting stops when it reaches this number. */
   readonly countMax: number
   /** How many batches and topics may be checked. */
   readonly stepsMax: number
-  /** Batches that have expired by then do not count if the index knows their expiry. Ms since 1970. */
+  /** The current time, ms since 1970. Expired batches do not count if the index knows their expiry. */
   readonly nowMs: number
 }
 
@@ -102,7 +102,7 @@ export interface CountedOffsets {
   readonly steps: number
 }
 
-/** Size of the body's checksum, which stands between summary and body of an index file. */
+/** Size of the body's checksum, which is stored between summary and body of an index file. */
 export const INDEX_CRC_BYTES = 4
 
 const MAGIC = 0x58514d47 // "GMQX"
@@ -297,7 +297,7 @@ export class SegmentIndex {
 
   /**
    * Counts the offsets that belong to batches of wanted topics, and finds the append time of the first such batch. In a
-   * cleaned segment, only one record is certain to be left in each batch, so a batch with more offsets counts as one.
+   * cleaned segment a batch may have only one record left, so each batch counts as one.
    *
    * Yields after each {@link STEPS_COUNTED_AT_ONCE} steps, so that the caller can let other work run. Batches may be
    * added meanwhile.
@@ -341,8 +341,8 @@ export class SegmentIndex {
   /**
    * Finds the entries from `from` on whose topic matches one of the filters, in ascending order. The cost depends on
    * the number of results, not on the number of entries in between.
-   * @returns undefined if there are too many results, or if the lookup table is not complete yet; each call adds a
-   *   portion to it
+   * @returns undefined if there are too many results, or if the lookup table is not complete yet; each call fills a
+   *   part of the table
    */
   find(filters: readonly string[], from: number): number[] | undefined {
     this.#byTopic ??= new TopicEntries()
@@ -367,7 +367,7 @@ export class SegmentIndex {
     return this.#firstTimeMs + this.#times[entry]!
   }
 
-  /** Base offset of an entry. Behind the last entry, the end offset. */
+  /** Base offset of an entry. After the last entry, the end offset. */
   offsetAt(entry: number): Offset {
     return (entry < this.#count ? this.baseOffset + this.#offsets[entry]! : this.endOffset) as Offset
   }
@@ -376,7 +376,7 @@ export class SegmentIndex {
     if (this.#deltas === undefined) return this.offsetAt(entry + 1)
     return (this.baseOffset + this.#offsets[entry]! + this.#deltas[entry]! + 1) as Offset
   }
-  /** Position of an entry's first byte in the file. Behind the last entry, the end of the file. */
+  /** Position of an entry's first byte in the file. After the last entry, the end of the file. */
   positionAt(entry: number): number {
     return entry < this.#count ? this.#positions[entry]! : this.#bytes
   }
@@ -403,8 +403,8 @@ export class SegmentIndex {
   }
 
   /**
-   * Encodes the index file of a sealed segment: its head, and its body from `bodyPosition` on. The body comes in small
-   * pieces, so that the event loop is never blocked for long. No batch may be added before all pieces are taken.
+   * Encodes the index file of a sealed segment: its head, and its body from `bodyPosition` on. The body is produced in
+   * small pieces, so that the event loop is never blocked for long. No batch may be added before all pieces are taken.
    */
   encode(crc32: Crc32): EncodedIndex {
     const { baseOffset, endOffset, bytes, firstTimeMs, lastTimeMs, epochStarts } = this.summary

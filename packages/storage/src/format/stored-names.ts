@@ -1,7 +1,7 @@
 import { decodeUtf8, readU32 } from '@gomq/protocol'
 import type { TopicNames } from './topic-names.js'
 
-/** Some neighbouring names. */
+/** A run of consecutive names, stored as one msgpack array. */
 interface Piece {
   /** Number of the first name in this piece. */
   readonly first: number

@@ -6,8 +6,8 @@ import { SearchBudget } from './names-by-hash.js'
 import type { TopicNames } from './topic-names.js'
 
 /**
- * Finds the entries of an index by topic filters, without looking at entries of other topics. It is filled from the
- * index in portions, one at each search.
+ * Finds the entries of an index by topic filters, without looking at entries of other topics. Each search first copies
+ * a limited number of new entries from the index.
  *
  *     entry     0  1  2  3  4
  *     topic     1  2  1  1  2      last of 1: 3, last of 2: 4
@@ -33,7 +33,7 @@ export class TopicEntries {
   }
 
   /**
-   * Adds what is new in the index since the last call, up to a limit.
+   * Adds the names and entries that the index has gained since the last call, up to a limit.
    * @param topics  topic number of each entry
    * @param count   number of entries in the index
    * @returns whether everything was added
@@ -55,7 +55,7 @@ export class TopicEntries {
 
   /**
    * Finds the entries from `from` on whose topic matches one of the filters, in ascending order.
-   * @returns undefined if there are so many entries or names that checking one entry after the other costs no more
+   * @returns undefined if so many entries or names match that a linear scan is as fast
    */
   find(filters: readonly string[], names: TopicNames, from: number): number[] | undefined {
     const topics = new Set<number>()
@@ -66,7 +66,7 @@ export class TopicEntries {
       for (const number of candidates) if (topicMatches(filter, names.at(number))) topics.add(number)
     }
     const entries: number[] = []
-    // Entries of one topic come newest first, so a single topic needs no sorting.
+    // Entries of one topic are found newest first, so a single topic needs no sorting.
     for (const topic of topics)
       for (let at = this.#last[topic]!; at > from; at = this.#previous[at - 1]!) {
         if (entries.length === ENTRIES_FOUND_MAX) return undefined
@@ -75,12 +75,12 @@ export class TopicEntries {
     return topics.size === 1 ? entries.reverse() : entries.sort((a, b) => a - b)
   }
 
-  /** Numbers of the names that may match a filter; undefined: there are too many, or the table is not complete yet. */
+  /** Numbers of the names that may match a filter; undefined if there are too many, or the table is incomplete. */
   #candidatesFor(filter: string, names: TopicNames, budget: SearchBudget): readonly number[] | undefined {
     const byPrefix = /^[+#]/.test(filter)
       ? undefined
       : budget.take(this.#prefixes.candidatesFor(filter), ENTRIES_FOUND_MAX)
-    // Only a level after a wildcard excludes more names than the beginning does.
+    // The table of levels narrows the search only if the filter has a literal level after a wildcard.
     if (byPrefix !== undefined || !/\+\/.*[^+#/]/.test(filter)) return byPrefix
     this.#levels ??= new NameLevels()
     const end = Math.min(names.count, this.#levelNameCount + NAMES_TAKEN_AT_ONCE)

@@ -15,8 +15,8 @@ export interface TopicNames extends Iterable<string> {
 }
 
 /**
- * Most names in a piece, and the characters after which a piece ends. A small piece is quick to encode and to open.
- * Earlier versions wrote 50,000 names in a piece.
+ * A piece ends when it reaches this number of names or of characters. A small piece is quick to encode and to open.
+ * Files of earlier versions have up to 50,000 names in a piece.
  */
 const PIECE_NAMES = 5_000
 const PIECE_CHARACTERS = 128 * 1024
@@ -27,15 +27,15 @@ const NAME_OVERHEAD_BYTES = 96
 const FOUND_MIN = 64
 const FOUND_MAX = 64 * 1024
 
-/** Topic names to which more can be added. The first one is empty. */
+/** A list of topic names that can grow. Name 0 is the empty name. */
 export class GrowingNames implements TopicNames {
   readonly #names: string[] = []
   readonly #numbers = new Map<string, number>()
   #bytes = 0
   /**
-   * By a hash of a name's UTF-8 bytes: the number of the last name with this hash; 0 if there is none. A name found
-   * here need not be decoded. A name is decoded and looked up in the map only if it is new, not ASCII, or shares its
-   * slot with another name. So even badly chosen names cost no more than one decoding each.
+   * Indexed by a hash of a name's UTF-8 bytes: the number of the last name with this hash; 0 if there is none. A name
+   * found here need not be decoded. A name is decoded and looked up in the map only if it is new, not ASCII, or shares
+   * its slot with another name. So even badly chosen names cost no more than one decoding each.
    */
   #found = new Uint32Array(FOUND_MIN)
 
@@ -55,7 +55,7 @@ export class GrowingNames implements TopicNames {
     return this.#names[number]!
   }
 
-  /** Number of the name that is stored in UTF-8 in [start, end). The name is added if it is new. */
+  /** Returns the number of the UTF-8 name in [start, end). Adds the name if it is new. */
   numberIn(bytes: Uint8Array, start: number, end: number): number {
     const place = hashOf(bytes, start, end) & (this.#found.length - 1)
     const found = this.#found[place]!
@@ -103,7 +103,7 @@ function hashOf(bytes: Uint8Array, start: number, end: number): number {
   return hash ^ (hash >>> 15)
 }
 
-/** Whether the bytes are equal to `text`, which must be ASCII. */
+/** Whether `text` is ASCII and equal to the bytes. */
 function isText(text: string, bytes: Uint8Array, start: number, end: number): boolean {
   if (text.length !== end - start) return false
   for (let i = 0; i < text.length; i++) {

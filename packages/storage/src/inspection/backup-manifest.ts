@@ -42,7 +42,7 @@ export function writeManifest(
 /**
  * Reads the manifest of a backup.
  *
- * @throws GomqError INVALID_ARGUMENT    there is none: the directory is not a backup, or the backup was interrupted
+ * @throws GomqError INVALID_ARGUMENT    no manifest: the directory is not a backup, or the backup was interrupted
  * @throws GomqError CORRUPT_LOG         it is damaged
  * @throws GomqError UNSUPPORTED_FORMAT  another version wrote it
  */
@@ -61,7 +61,7 @@ export async function readManifest(fs: FileSystem, directory: string, crc32: Crc
       'UNSUPPORTED_FORMAT',
       `the backup ${directory} has format version ${record.version} and this program reads version ${VERSION}; use the program that wrote it`,
     )
-  // The list is as long as the log has segments, so the size limit for network frames does not apply.
+  // The list grows with the number of segments, so the size limit for network frames does not apply.
   const [storeId, createdAtMs, logStartOffset, logEndOffset, flat] = decodeMsgpack(
     record.body,
     Number.POSITIVE_INFINITY,

@@ -19,8 +19,8 @@ export interface CopiedSegment {
 }
 
 /**
- * Copies a segment and verifies each batch. Of the active segment it copies the complete atomic units within the file's
- * current size.
+ * Copies a segment and verifies each batch. From the active segment it copies the complete atomic units within the
+ * file's current size.
  *
  * @param syncedOffset  synced offset of the checkpoint before the backup; the copy must reach at least this offset
  * @throws GomqError CORRUPT_LOG  a batch is damaged

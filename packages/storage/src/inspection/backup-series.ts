@@ -14,9 +14,9 @@ const IN_SERIES = /^\d{4}-\d\d-\d\dT\d{6}Z$/
 export interface ListedBackup {
   /** Name of its folder. */
   readonly name: string
-  /** Undefined: it is unusable. */
+  /** Undefined if the manifest is missing or cannot be read. */
   readonly manifest: BackupManifest | undefined
-  /** Why it cannot be restored; undefined: all files exist with their original size. */
+  /** Why the backup cannot be restored; undefined if all files exist with their original size. */
   readonly problem: string | undefined
 }
 
@@ -39,23 +39,23 @@ export interface SeriesOptions extends Omit<BackupOptions, 'target' | 'previous'
 
 /** The result of {@link backUpNext}. */
 export interface SeriesBackup {
-  /** Its directory. */
+  /** Directory of the new backup. */
   readonly directory: string
   readonly manifest: BackupManifest
-  /** Bytes that it shares with the previous backup. */
+  /** Bytes that the new backup shares with the previous backup. */
   readonly sharedBytes: number
   /** Segments that were damaged in the previous backup. */
   readonly damaged: readonly string[]
-  /** Name of the previous backup; undefined: there was none of this log. */
+  /** Name of the previous backup; undefined if this log had none. */
   readonly previous: string | undefined
   /** Names of the old backups that were removed. */
   readonly removed: readonly string[]
 }
 
 /**
- * Makes the next backup of a series, in a folder that is named after the time. Segments that the previous backup
- * already has are shared with it by hard links, so only new ones are copied. Each backup is complete: any other one can
- * be removed. Finally removes the oldest backups.
+ * Makes the next backup of a series, in a folder that is named after the time. Only new segments are copied; the others
+ * are hard links to the previous backup. Each backup is complete on its own, so any backup can be removed. Finally
+ * removes the oldest backups.
  *
  * @throws GomqError DATA_DIR_LOCKED   another backup is being made there
  * @throws GomqError INVALID_ARGUMENT  the directory is itself a backup
@@ -69,7 +69,8 @@ export async function backUpNext(options: SeriesOptions): Promise<SeriesBackup> 
     if (names.includes(MANIFEST_NAME))
       throw new GomqError('INVALID_ARGUMENT', `${series} is itself a backup; name the directory above it`)
     const listed = await listBackups(fs, series, crc32)
-    // A crash has interrupted their creation or removal. No other process works on them, because the series is locked.
+    // A crash interrupted the creation or removal of these backups. No other process works on them, because the series
+    // is locked.
     for (const { name, problem } of listed) if (problem === INTERRUPTED) await remove(fs, `${series}/${name}`)
     const last = listed.findLast(({ name, manifest }) => IN_SERIES.test(name) && manifest?.storeId === storeId)
     const previous = last && new PreviousBackup(options, `${series}/${last.name}`, last.manifest!, isVerified)
@@ -95,8 +96,8 @@ export async function backUpNext(options: SeriesOptions): Promise<SeriesBackup> 
 }
 
 /**
- * Removes the oldest backups of a series. Keeps `keep` backups of each log, so the backups of a broker that began again
- * with an empty disk do not replace those of its old log.
+ * Removes the oldest backups of a series. Keeps `keep` backups of each log, so if a broker starts again with an empty
+ * disk, its new backups do not replace the backups of its old log.
  * @returns the names of the removed backups
  * @throws GomqError DATA_DIR_LOCKED  a backup is being made there
  */
@@ -106,7 +107,7 @@ export async function removeOldBackups(fs: FileSystem, series: string, keep: num
   return locked(fs, series, () => removeBeyond(fs, series, keep, crc32))
 }
 
-/** The backups in the folders of a directory, the oldest first. Those without a manifest come last. */
+/** Lists the backups in the folders of a directory, oldest first. Backups without a manifest come last. */
 export async function listBackups(fs: FileSystem, directory: string, crc32: Crc32): Promise<ListedBackup[]> {
   const found: ListedBackup[] = []
   for (const name of (await fs.list(directory)).sort()) {
@@ -116,7 +117,7 @@ export async function listBackups(fs: FileSystem, directory: string, crc32: Crc3
       const problem = await problemOf(fs, path, manifest)
       found.push({ name, manifest, problem })
     } catch (error) {
-      // It is a file and not a folder.
+      // The entry is a file, not a folder.
       if (isSystemError(error, 'ENOTDIR')) continue
       if (!(error instanceof GomqError)) throw error
       const isNone = error.code === 'INVALID_ARGUMENT'
@@ -137,7 +138,10 @@ async function problemOf(fs: FileSystem, directory: string, { files }: BackupMan
   return undefined
 }
 
-/** Removes the oldest backups, and keeps `keep` complete ones of each log. @returns the names of the removed backups */
+/**
+ * Removes the oldest backups, and keeps `keep` complete ones of each log.
+ * @returns the names of the removed backups
+ */
 async function removeBeyond(fs: FileSystem, series: string, keep: number, crc32: Crc32): Promise<string[]> {
   const kept = new Map<string, number>()
   const removed: string[] = []
@@ -152,14 +156,14 @@ async function removeBeyond(fs: FileSystem, series: string, keep: number, crc32:
   return removed.reverse()
 }
 
-/** Removes the manifest first. If a crash interrupts this, the rest does not count as a backup. */
+/** Removes the manifest first. If a crash interrupts this, the remaining files do not count as a backup. */
 async function remove(fs: FileSystem, backup: string): Promise<void> {
   await fs.remove(`${backup}/${MANIFEST_NAME}`)
   await fs.syncDirectory(backup)
   await fs.removeDirectory?.(backup)
 }
 
-/** The current time, to the second. If a backup has this name already, a later time. */
+/** Names a backup after the current time, to the second. If that name is taken, uses the next free second. */
 function nextName(nowMs: number, taken: ReadonlySet<string>): string {
   const name = new Date(nowMs)
     .toISOString()

@@ -13,9 +13,7 @@ import type { PreviousBackup } from './previous-backup.js'
 import { placeSegments, type SegmentPlace } from './segment-places.js'
 import { checkIsDataDirectory } from './verification.js'
 
-/**
- * How often a backup may begin again because the log has changed meanwhile. Each time a segment must have been cleaned.
- */
+/** Maximum attempts of a backup. A new attempt is needed only if a segment was cleaned during the previous one. */
 const ATTEMPTS = 20
 
 /** Options of a backup. */
@@ -38,7 +36,7 @@ export interface BackupOptions {
  * perhaps more. Every batch is verified. The copy is a data directory with its own identity, plus a manifest, which is
  * written last.
  *
- *     snapshots first      then segments, the oldest first          then the checkpoint, at last the manifest
+ *     snapshots first      then segments, the oldest first          then the checkpoint, the manifest last
  *     [70,000) [140,000)   [0..) [81,920..) ... active, up to its last complete batch
  *
  * Snapshots are copied first, so that the log reaches at least as far as they do. Meanwhile the cleaner may replace
@@ -167,8 +165,8 @@ class Copy {
   }
 
   /**
-   * Copies a segment. Returns undefined if the segment, or another one, was removed or replaced meanwhile: then
-   * apparent damage may be no damage.
+   * Copies a segment. Returns undefined if this or another segment was removed or replaced meanwhile, because then a
+   * read error does not prove damage.
    */
   async #copySegment(listed: DataFiles, place: SegmentPlace, totalBytes: number): Promise<CopiedSegment | undefined> {
     const { fs, directory, target, previous, onProgress } = this.#options
@@ -177,7 +175,7 @@ class Copy {
       onProgress?.(Math.min(this.#doneBytes, totalBytes), totalBytes)
     }
     if (previous !== undefined) {
-      // The file may be shared with the previous backup since an earlier attempt. Writing to it would change that
+      // An earlier attempt may have hard-linked this file to the previous backup. Writing to it would change that
       // backup, too.
       await fs.remove(`${target}/${place.file.name}`)
       const shared = await unlessGone(() => previous.share(place, target))

@@ -11,7 +11,7 @@ export interface SegmentFile {
   readonly baseOffset: Offset
   /**
    * 0 if the segment was never cleaned. Of two segments that cover the same offsets, the one with the higher generation
-   * counts.
+   * is valid.
    */
   readonly generation: number
   /** Path of its index file, which may not exist. */
@@ -36,7 +36,7 @@ export interface DataFiles {
   readonly snapshots: readonly SnapshotFile[]
   readonly hasCheckpoint: boolean
   readonly hasSyncMarker: boolean
-  /** Whether there is the record of a broker in a cluster. */
+  /** Whether the directory has a replica record, as the brokers of a cluster do. */
   readonly hasReplicaRecord: boolean
   /** Temporary files of interrupted writes, rejected snapshots, and folders of earlier repairs. */
   readonly leftovers: readonly string[]
@@ -102,7 +102,7 @@ export async function listDataFiles(fs: FileSystem, directory: string): Promise<
   }
 }
 
-/** The result of `work`; undefined if a file did not exist. */
+/** Runs `work`. Returns undefined if it fails because a file does not exist. */
 export async function unlessGone<T>(work: () => Promise<T>): Promise<T | undefined> {
   try {
     return await work()

@@ -62,7 +62,7 @@ export async function createFile(
   }
 }
 
-/** Reads a file in chunks, up to the size that it has at the beginning. */
+/** Reads a file in chunks, up to the size that it had when it was opened. */
 export async function* chunksOf(fs: FileSystem, path: string): AsyncGenerator<Uint8Array, void> {
   const file = await fs.open(path, 'read')
   try {

@@ -1,9 +1,10 @@
 import type { Offset } from '@gomq/protocol'
 
 /**
- * How serious a finding is. `damage`: a start is refused, or reading some batches will fail. `repairable`: a file is
- * damaged that the next start rebuilds or does not need. `harmless`: something that a crash leaves and the next start
- * cleans up.
+ * How serious a finding is.
+ * - `damage`: the broker refuses to start, or reading some batches will fail
+ * - `repairable`: a file is damaged, but the next start rebuilds it or does not need it
+ * - `harmless`: for example a leftover of a crash, which the next start cleans up
  */
 export type Severity = 'damage' | 'repairable' | 'harmless'
 

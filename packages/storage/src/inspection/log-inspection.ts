@@ -18,10 +18,10 @@ export interface LogInspection {
   readonly overlaps: readonly SegmentFile[]
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
-  /** Whether the checkpoint has offsets at the log's start, or at its end, that no segment covers. */
+  /** Whether segments are missing at the start, or at the end, of the range that the checkpoint records. */
   readonly isStartLost: boolean
   readonly isEndLost: boolean
-  /** Whether the last segment is a cleaned one. It is always followed by another segment, so that one is lost. */
+  /** Whether the last segment is a cleaned one. A cleaned segment always has a successor, so the successor is lost. */
   readonly isActiveLost: boolean
 }
 
@@ -74,7 +74,7 @@ export async function inspectSegments(options: {
     find('damage', 'log', 'segments at the start of the log are missing', {
       offsets: [newest.logStartOffset, logStartOffset],
     })
-  // If the damage reaches the end of the log, that finding already says it.
+  // If the damage reaches the end of the log, the finding for that damage already reports the loss.
   const last = segments.at(-1)?.damages.at(-1)
   if (isEndLost && (last === undefined || last.toOffset !== undefined))
     find(
@@ -91,8 +91,8 @@ export async function inspectSegments(options: {
 }
 
 /**
- * @param live  the checkpoint if a broker may be using the log. Then batches above its synced offset may still be being
- *   written and are not reported
+ * @param live  the checkpoint if a broker may be using the log. Damage above its synced offset is not reported, because
+ *   the broker may still be writing there
  */
 function report(
   {

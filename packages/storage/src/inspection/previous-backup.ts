@@ -8,12 +8,12 @@ import { type SegmentFile, unlessGone } from './data-files.js'
 import { sumFile } from './file-copy.js'
 import type { SegmentPlace } from './segment-places.js'
 
-/** Error codes of a file system that has no second names for files, or no more for this file. */
+/** Error codes of a file system that has no hard links, or allows no more for this file. */
 const WITHOUT_LINKS = ['EPERM', 'EACCES', 'EINVAL', 'ENOSYS', 'ENOTSUP', 'EOPNOTSUPP', 'EMLINK', 'EXDEV']
 
-/** An earlier backup of the same log. The next one shares its segments that have not changed. */
+/** An earlier backup of the same log. The next backup shares the unchanged segments with it. */
 export class PreviousBackup {
-  /** Its segments that are missing or changed. The next backup copies them again. */
+  /** Segments of this backup that are missing or changed. The next backup copies them again. */
   readonly damaged: string[] = []
   readonly #fs: FileSystem
   readonly #crc32: Crc32
@@ -45,7 +45,7 @@ export class PreviousBackup {
   }
 
   /**
-   * Gives the file of a sealed segment a second name in the next backup.
+   * Hard-links the file of a sealed segment into the next backup.
    * @returns undefined if the segment is missing here or differs, so that it must be copied
    */
   async share({ file, baseOffset, endOffset }: SegmentPlace, target: string): Promise<CopiedSegment | undefined> {
@@ -83,8 +83,8 @@ export class PreviousBackup {
   }
 
   /**
-   * Whether two files end with the same batches, and so have the same content. They may differ: a member of a cluster
-   * can truncate its log and continue it with the batches of another leader, which have another epoch.
+   * Whether two files end with the same batches, and so have the same content. Equal names are not enough: a member of
+   * a cluster can truncate its log and continue it with the batches of another leader, which have another epoch.
    */
   async #endAlike(one: string, other: string, bytes: number): Promise<boolean> {
     const [end, otherEnd] = await Promise.all([one, other].map((path) => endOf(this.#fs, path, bytes)))

@@ -53,8 +53,8 @@ export interface DecidedRepair extends RepairPlan {
 }
 
 /**
- * Decides how to repair a data directory. Every intact batch keeps its offset, and lost offsets become a gap. A log
- * that has lost its end, or may have, continues above every offset that it can have used before.
+ * Decides how to repair a data directory. Every intact batch keeps its offset, and lost offsets become a gap. If the
+ * end of the log is or may be lost, the log continues above every offset that it may have used.
  *
  *     before:  0.log [0..99] xx [140..199]    200.log (active) [200..249] xx
  *     after:   0.1.log [0..99] gap [140..199]    200.1.log [200..249]    250.1.log [250..9000, nothing]    9000.log (active)
@@ -137,8 +137,8 @@ function stepsFor(segment: SegmentInspection, gapTo: Offset | undefined, newActi
 }
 
 /**
- * If the checkpoint is damaged, it is unknown up to where control records were cleaned away. At most, it is the end of
- * the last cleaned segment.
+ * If the checkpoint is damaged, `snapshotNeededFrom` is unknown. Returns its upper bound: the end of the last cleaned
+ * segment.
  */
 function lostSnapshotNeed({ isCheckpointDamaged, log }: Inspection): number {
   if (!isCheckpointDamaged) return 0

@@ -20,8 +20,8 @@ import { checkIsDataDirectory, inspectDirectory, type VerifyOptions } from './ve
 /** Options of a repair. No broker may have the directory open. */
 type RepairOptions = Omit<VerifyOptions, 'isLive'> & {
   /**
-   * Current time, ms since 1970. If the log has lost its end, the offset at which it continues depends on it. Without
-   * it, a plan shows the lowest possible offset.
+   * Current time, ms since 1970. It determines the offset at which a log with a lost end continues. If it is left out,
+   * a plan shows the lowest possible offset.
    */
   readonly nowMs?: number
 }
@@ -87,7 +87,7 @@ class Repair {
     // The checkpoint keeps the old offsets until the segments are complete again, so that a start on a partly repaired
     // log is refused.
     if (checkpoint !== undefined) {
-      // The record has promises of this broker to its cluster. They do not hold for a log that now has gaps.
+      // The replica record holds this broker's promises to its cluster. They are not true for a log that now has gaps.
       await fs.remove(`${directory}/${REPLICA_RECORD}`)
       await writeCheckpoint(fs, directory, { ...checkpoint, storeId: randomIdentity(random).toString(36) }, crc32)
     }
@@ -155,7 +155,7 @@ class Repair {
     await writeSkipped(fs, folder, { from, to }, crc32)
   }
 
-  /** The epochs of the segment: those of its intact batches, and those that its head or index still has. */
+  /** Collects the epochs of the segment from its intact batches and from its head or index. */
   async #epochStarts(segment: SegmentInspection): Promise<readonly EpochStart[]> {
     const found = [...segment.epochStarts]
     await this.#eachBatch(segment, async (batch) => {

@@ -26,13 +26,13 @@ export interface RestoreOptions {
 /** The result of a restore, with the fields of the backup's manifest. */
 export interface Restored extends BackupManifest {
   readonly manifest: BackupManifest
-  /** Offset of the next message. It is above all offsets that the log can have used since the backup. */
+  /** Offset of the next message. It is above all offsets that the log may have used since the backup. */
   readonly nextOffset: Offset
 }
 
 /**
  * Creates a data directory from a backup, with a new identity, and verifies every file against the manifest. The log
- * continues above every offset that it can have used since the backup was made. A broker refuses to start on the
+ * continues above every offset that it may have used since the backup was made. A broker refuses to start on the
  * directory of an interrupted restore.
  *
  * @throws GomqError INVALID_ARGUMENT  the backup has no manifest, or the directory is not empty
@@ -46,14 +46,14 @@ export async function restore(options: RestoreOptions): Promise<Restored> {
   if (checkpoint === undefined) throw damaged(backup, 'checkpoint')
   const lock = await fs.lock(directory)
   try {
-    // Written first: it says how far the log must reach, so that no broker starts before all of it is there.
+    // The checkpoint is written first. It says how far the log must reach, so no broker starts on a partial restore.
     const storeId = randomIdentity(random).toString(36)
     const { logEndOffset } = manifest
     const nextOffset = offsetAfterLoss(logEndOffset, nowMs)
     // The skipped offsets never had control records, so no snapshot is needed for them.
     const { runs: _, snapshotNeededFrom = 0 as Offset, ...known } = checkpoint
-    // Without the runs of the backup. In a cluster, clients were never told the runs of a single member, so they would
-    // take this for another log. Offsets are never used twice anyway.
+    // The runs of the backup are dropped. Clients of a cluster never see the runs of a single member, so they would
+    // mistake this log for a different one. Offsets are never used twice anyway.
     await writeCheckpoint(fs, directory, { ...known, storeId, syncedOffset: nextOffset, snapshotNeededFrom }, crc32)
     for (const folder of ['log', 'snapshots']) await fs.makeDirectory(`${directory}/${folder}`)
     const onBytes = progressOf(manifest, options.onProgress)

@@ -23,7 +23,7 @@ import { openWalk, type StoredIndex } from './open-walk.js'
 import type { SegmentPlace } from './segment-places.js'
 import { type SegmentPiece, walkSegment } from './segment-walk.js'
 
-/** Most topics that are listed for one damaged range. */
+/** Maximum number of topics listed for one damaged range. */
 const TOPICS_MAX = 100
 
 /** Batches that are damaged or missing. */
@@ -72,7 +72,7 @@ export interface SegmentInspection {
   readonly index: IndexState
 }
 
-/** What {@link inspectSegment} uses. */
+/** The dependencies of {@link inspectSegment}. */
 export interface InspectionContext {
   readonly fs: FileSystem
   readonly crc32: Crc32

@@ -12,7 +12,7 @@ export interface SegmentPlace {
   readonly isActive: boolean
   /** Only for a cleaned segment; undefined if the head is damaged. */
   readonly head: CleanedHead | undefined
-  /** Position of the first batch; 0 if a damaged head does not say it. */
+  /** Position of the first batch; 0 if the segment was never cleaned, or if its head is damaged. */
   readonly headBytes: number
   readonly baseOffset: Offset
   /** End of its range; undefined for the active segment. */

@@ -22,7 +22,8 @@ export type SegmentPiece =
   | { readonly kind: 'batch'; readonly position: number; readonly batch: Uint8Array }
   | {
       /**
-       * Bytes without an intact batch where batches were. `toOffset` is undefined if it is unknown where they ended.
+       * Bytes that once held batches and are now damaged. `toOffset` is undefined if it is unknown where the batches
+       * ended.
        */
       readonly kind: 'damage'
       readonly position: number
@@ -61,16 +62,16 @@ export interface SegmentWalk {
 }
 
 /**
- * Goes through a segment from its first batch to its end, even if batches are damaged. After a damaged batch it
- * continues at the next one of which the position is certain. It takes the position from the index, or from the length
- * in the damaged header. Otherwise it searches for the first intact batch whose numbers fit.
+ * Reads a segment from its first batch to its end, even if batches are damaged. After a damaged batch it continues at
+ * the next batch whose position is certain. It takes the position from the index, or from the length in the damaged
+ * header. Otherwise it searches for the first intact batch whose offsets are plausible.
  *
  *     | batch 0..9 | batch 10..19 | xxxx damaged xxxx | batch 31..40 | torn
  *                                 fromOffset 20         toOffset 31    tail
  *
- * A message may contain the bytes of a batch. These are not mistaken for a batch of the log: if the index or the
- * damaged header gives the end of the damaged batch, nothing inside it is checked. Otherwise the numbers of the batch
- * must fit, and the log must continue directly after it.
+ * A message may contain the bytes of a batch. Such bytes are not mistaken for a batch of the log. If the index or the
+ * damaged header gives the end of the damaged batch, the walk does not look inside it. Otherwise a batch found by
+ * searching must have plausible offsets, and the log must continue directly after it.
  */
 export function walkSegment(walk: SegmentWalk): AsyncGenerator<SegmentPiece, void> {
   const pieces = walkPieces(walk)
@@ -157,8 +158,8 @@ function disorderOf(batch: Uint8Array, { epoch, timeMs }: { epoch: number; timeM
 }
 
 /**
- * Whether the bytes at `at` of the active segment were once a complete batch. The checkpoint proves it, or a later
- * batch.
+ * Whether the bytes at `at` of the active segment were once a complete batch. Either the checkpoint or a later batch
+ * can prove this.
  */
 async function isDamage({ window, syncedOffset, crc32 }: SegmentWalk, at: number, expected: Offset): Promise<boolean> {
   return expected < syncedOffset || (await wasSyncedBehind(window.file, at, expected, crc32))
@@ -222,8 +223,8 @@ async function nextBySearch(walk: SegmentWalk, start: number, expected: Offset):
 }
 
 /**
- * Whether another batch follows, or the end of the data. A single intact batch between two damaged ranges, found only
- * by searching, may be the content of a message. It is better to lose one batch than to invent a message.
+ * Whether another batch or the end of the data follows. A single intact batch between two damaged ranges, found only by
+ * searching, may be the content of a message. It is better to lose one batch than to invent a message.
  */
 async function isFollowed(walk: SegmentWalk, at: number, nextOffset: Offset): Promise<boolean> {
   const { window, crc32 } = walk
@@ -235,8 +236,8 @@ async function isFollowed(walk: SegmentWalk, at: number, nextOffset: Offset): Pr
 }
 
 /**
- * Whether the batch can belong to the log: the records in between would fit into the `bytes` since the damage began,
- * and the numbers of the batch are consistent.
+ * Whether the batch can belong to the log: the missing records would fit into the `bytes` of damage before it, and its
+ * offsets are consistent.
  */
 function fits(walk: SegmentWalk, batch: Uint8Array, bytes: number, expected: Offset): boolean {
   const base = baseOffsetOf(batch)

@@ -14,7 +14,7 @@ export interface VerifyOptions {
   readonly crc32: Crc32
   /**
    * Reads without locking the directory, while a broker may be using it. Batches at or above the checkpoint's synced
-   * offset are not checked, because they may still be being written.
+   * offset are not checked, because the broker may still be writing them.
    */
   readonly isLive?: boolean
   readonly onProgress?: OnProgress
@@ -57,8 +57,8 @@ export interface Inspection extends Verification {
 
 /**
  * Reads every file of a data directory and reports damage: which bytes are affected, which offsets are lost, and which
- * topics they had. Changes nothing. Memory is bounded for a log of any size, except that each snapshot is read as a
- * whole, as a start does, too.
+ * topics they had. Changes nothing. Memory is bounded for a log of any size, except that each snapshot is read into
+ * memory whole, as at a start.
  *
  * @throws GomqError INVALID_ARGUMENT    there is no data directory
  * @throws GomqError DATA_DIR_LOCKED     a broker is using it, and `isLive` is not set

@@ -10,8 +10,8 @@ const PAUSE_MS_MAX = 500
 const PATIENCE_MS = 10_000
 
 /**
- * Calls `call` again while it fails because another program has the file open, for 10 s at most. Other errors are
- * thrown at once.
+ * Retries `call` while it fails because another program has the file open, for 10 s at most. Other errors are thrown at
+ * once.
  *
  * @param refusals  error codes that mean "in use"
  */

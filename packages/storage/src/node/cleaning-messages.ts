@@ -2,7 +2,7 @@ import { GomqError, InvariantError } from '@gomq/protocol'
 import type { CleaningWork } from '../cleaning/cleaning-work.js'
 import type { Fence } from '../file-system.js'
 
-/** The data with which the cleaner's thread starts. */
+/** The `workerData` of the cleaner's thread. */
 export interface CleaningThreadData {
   /** The staging directory of the data directory that this process has locked. */
   readonly fence: Fence | undefined

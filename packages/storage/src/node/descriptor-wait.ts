@@ -5,7 +5,7 @@ import { isSystemError } from '../file-system.js'
 /** First and longest pause between two attempts to open a file. */
 const PAUSE_MS_MIN = 20
 const PAUSE_MS_MAX = 500
-/** Remaining time for all waiting files together when the process wants to end: 2 s, as for a full disk. */
+/** Total time that all opens may still wait once the process is stopping: 2 s, as for a full disk. */
 const HURRY_MS = 2_000
 
 /** Options of {@link DescriptorWait}. */
@@ -19,7 +19,7 @@ export interface DescriptorWaitOptions {
 
 /**
  * Waits when the process (EMFILE) or the machine (ENFILE) has no file descriptor left, until a closing connection frees
- * one. An attempt to open a file without a descriptor changes nothing, so it can be repeated.
+ * one. An open that fails in this way changes nothing, so it can be retried.
  */
 export class DescriptorWait {
   readonly #options: DescriptorWaitOptions

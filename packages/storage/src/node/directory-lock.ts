@@ -19,8 +19,8 @@ const SOLE_FILE = 'claim.lock'
 /** How often an owner touches its claim to show that it is alive. */
 const TOUCH_INTERVAL_MS = 1_000
 /**
- * For this long after a touch, a claim cannot have been removed: no other process can have watched it for {@link
- * WATCH_MS}.
+ * For this long after a touch the claim is safe, because other processes remove a claim only after watching it for
+ * {@link WATCH_MS}.
  */
 const SAFE_MS = 3_000
 /**
@@ -30,9 +30,9 @@ const SAFE_MS = 3_000
 const WATCH_MS = 4_000
 /** How often watched claims are checked, and how often a process touches its own claim until it has the lock. */
 const WATCH_INTERVAL_MS = 100
-/** How often the lock is tried while another claim is alive. The other process may be about to end. */
+/** Number of attempts to take the lock while another claim is alive. The other process may be about to end. */
 const ATTEMPTS = 5
-/** How long other processes that want the lock at the same time have to withdraw. */
+/** How long a process waits for competing processes to withdraw their claims. */
 const CONTEST_MS = 2_000
 
 /**
@@ -41,10 +41,11 @@ const CONTEST_MS = 2_000
  * with the lowest name stays, and the others withdraw.
  *
  * A claim is alive if its process is. A process in another pid namespace or on another machine cannot be checked; in
- * containers every broker may have pid 1. Without /proc, a process cannot be told from a later one with the same pid.
- * So each owner touches its claim every second, and other processes watch such a claim for 4 seconds. If an owner was
- * paused for that long, its claim may be removed. Then it learns this through `onLost`. `fencedFileSystem` stops
- * changes that the owner had already begun; for this, the lock says which earlier owners are proven to be gone.
+ * containers every broker may have pid 1. Without /proc, a process cannot be distinguished from a later one with the
+ * same pid. So each owner touches its claim every second, and other processes watch such a claim for 4 seconds. If an
+ * owner was paused for that long, its claim may be removed. The owner is then notified through `onLost`.
+ * `fencedFileSystem` stops changes that the owner had already begun; for this, the lock reports which earlier owners
+ * are proven to be gone.
  *
  * macOS and Windows have files that only one process can open ({@link openSole}). There such a file refuses a second
  * process on the same machine at once, even while the first one is paused.
@@ -110,7 +111,7 @@ class Contest {
       for (let attempt = 1; ; attempt++) {
         const [first] = await this.#livingClaims()
         if (first === undefined) {
-          // Only a check after creating the own claim is certain to see all others.
+          // Only a check made after this process created its claim is certain to see all other claims.
           if (madeMs !== undefined) return madeMs
           madeMs = performance.now()
           await putClaim(this.path)
@@ -186,11 +187,12 @@ class ClaimLock implements DirectoryLock {
   readonly #onLost: ((error: GomqError) => void) | undefined
   readonly #timer: NodeJS.Timeout
   /**
-   * Start of the last successful touch. The first clock stops while the machine is suspended, the second one does not.
+   * Start of the last successful touch, by the monotonic clock and by the wall clock. Only the monotonic clock stops
+   * while the machine is suspended.
    */
   #touchedMs: number
   #touchedWallMs: number = Date.now()
-  /** When this process was last known to run without a pause since it has held the lock. */
+  /** The last time at which this process knew that it had not lost the lock during a pause. */
   #awakeMs: number = performance.now()
   #awakeWallMs: number = Date.now()
   /** The lock was released or lost. Results of a touch that is still running are then ignored. */
@@ -220,7 +222,7 @@ class ClaimLock implements DirectoryLock {
   confirm(isForAck: boolean = false): Promise<void> | undefined {
     const isFresh = isRecent(this.#touchedMs, this.#touchedWallMs)
     // On a volume that is not local, removed files may still be visible, and a paused virtual machine cannot tell from
-    // its clocks that time has passed. So before an acknowledgement the server is asked.
+    // its clocks that time has passed. So the claim is checked on the file server before each acknowledgement.
     return isFresh && (this.#claim.volume.isLocal || !isForAck) ? undefined : this.#touch()
   }
 
@@ -273,7 +275,7 @@ class ClaimLock implements DirectoryLock {
   }
 }
 
-/** Whether less than {@link SAFE_MS} have passed since then by both clocks. */
+/** Whether less than {@link SAFE_MS} have passed since the given time, by both clocks. */
 function isRecent(atMs: number, atWallMs: number): boolean {
   return performance.now() - atMs < SAFE_MS && Math.abs(Date.now() - atWallMs) < SAFE_MS
 }

@@ -4,9 +4,7 @@ import { promisify } from 'node:util'
 
 /** Block size of almost every disk. A larger value may be the preferred size of a transfer. */
 const BLOCK_BYTES_USUAL = 4096
-/**
- * `f_type` of FUSE file systems, which a program serves, such as the shared folders of container hosts (linux/magic.h).
- */
+/** `f_type` of FUSE file systems, such as the shared folders of container hosts (linux/magic.h). */
 const FUSE = 0x65735546
 const ASK_TIMEOUT_MS = 5_000
 
@@ -17,7 +15,7 @@ export interface DiskFacts {
   readonly bsize: number
   /** The unit of `bavail`. Available since Node 26.1. */
   readonly frsize?: number
-  /** Free blocks for processes other than the superuser's. */
+  /** Free blocks that unprivileged processes may use. */
   readonly bavail: number
 }
 
@@ -30,7 +28,7 @@ const asked = new Map<string, Promise<number>>()
  * 4 KiB, so for such a disk the program `stat` is called once.
  */
 export async function freeBytes(directory: string): Promise<number> {
-  // `bavail` does not include the blocks reserved for the superuser, because a broker does not run as one.
+  // `bavail` does not include the blocks reserved for the superuser, because a broker does not run as the superuser.
   const facts: DiskFacts = await fs.promises.statfs(directory)
   return facts.bavail * (await blockBytes(facts, () => askStat(directory)))
 }
@@ -38,7 +36,8 @@ export async function freeBytes(directory: string): Promise<number> {
 /**
  * The unit of the free blocks.
  * @param ask  finds out `f_frsize` in another way. If that fails, a FUSE disk is assumed to have blocks of the usual
- *   size. An estimate that is too low only refuses publishes, with a message; one that is too high leads to a full disk
+ *   size. With too low an estimate the broker only refuses publishes, with a message; with too high an estimate the
+ *   disk fills up
  */
 export function blockBytes(facts: DiskFacts, ask: () => Promise<number>): number | Promise<number> {
   const { type, bsize, frsize } = facts

@@ -23,8 +23,8 @@ export interface LockOwner {
 type OwnerSight = 'living' | 'gone' | 'absent' | 'unseen'
 
 /**
- * The first time namespace of a machine (PROC_TIME_INIT_INO of Linux). Other time namespaces count start times from
- * another origin.
+ * The first time namespace of a machine (PROC_TIME_INIT_INO of Linux). In other time namespaces, process start times
+ * have a different origin.
  */
 const FIRST_TIME_NAMESPACE = 'time:[4026531834]'
 
@@ -75,8 +75,8 @@ function readStat(pid: number): { startTime: string; isDead: boolean } | undefin
     const stat = fs.readFileSync(`/proc/${pid}/stat`, 'utf8')
     const fields = stat.slice(stat.lastIndexOf(') ') + 2).split(' ')
     const hasEnded = fields[0] === 'Z' || fields[0] === 'X'
-    // A process that was killed while one thread waits in a write to a disk that does not answer: its first thread is
-    // dead, but the process still exists.
+    // If a process is killed while one of its threads hangs in a write, its first thread is dead but the process still
+    // exists.
     return { startTime: fields[19]!, isDead: hasEnded && Number(fields[17]) <= 1 }
   } catch {
     return undefined

@@ -16,10 +16,9 @@ const BUSY = ['EBUSY']
 const BUSY_OR_DENIED = ['EBUSY', 'EPERM', 'EACCES']
 
 /**
- * The real disk. A process must lock a directory and change it through the same file system, because only then can the
- * next owner fence it.
- * @param descriptors  waits if no file can be opened because there is no file descriptor left; by default nobody is
- *   notified
+ * The real disk. A process must use the same instance to lock a directory and to change it. Otherwise the next owner
+ * cannot fence the process.
+ * @param descriptors  waits for a free file descriptor when none is left; the default reports no shortage
  * @param held         directories that another thread of this process has locked
  * @param fileMode     permissions of new files; accounts that may read them may also enter new directories
  */

@@ -8,7 +8,7 @@ import * as fs from 'node:fs'
  * Linux has no such flag.
  */
 const SOLE: Partial<Record<NodeJS.Platform, number>> = { darwin: 0x20 | 0x4, win32: 0x1000_0000 }
-/** Error codes for the second process, on macOS and on Windows. */
+/** Error codes if another process has the file open, on macOS and on Windows. */
 const TAKEN = /^(EAGAIN|EBUSY)$/
 
 /**

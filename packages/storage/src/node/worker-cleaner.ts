@@ -19,8 +19,8 @@ export interface WorkerCleanerOptions extends Pick<CleanerOptions, 'segmentBytes
 export interface WorkerCleaner extends Cleaner {
   /**
    * Ends the thread, even in the middle of its work. Running and later calls reject with CLOSED. The log stays intact,
-   * but files that it does not know may remain. So close the log too, before another cleaner works on it: the next
-   * start uses or removes these files. Calling `close` again returns the same promise.
+   * but files that the log does not know about may remain. So close the log too, before another cleaner works on it:
+   * the next start uses or removes these files. Calling `close` again returns the same promise.
    */
   close(): Promise<void>
 }
@@ -74,8 +74,8 @@ class ThreadCleaner implements WorkerCleaner {
 
   async #run<T>({ fence }: CleanableLog, work: (cleaner: Cleaner) => Promise<T>): Promise<T> {
     if (this.#closing !== undefined) throw closed()
-    // The thread has read segments for the log of this owner. For another one, a new thread and a new `LogCleaner` are
-    // needed.
+    // The thread's fence and cached segment data belong to one lock owner. Another owner needs a new thread and a new
+    // `LogCleaner`.
     const isOfThisOwner = this.#current?.fence?.staging === fence?.staging
     if (this.#current !== undefined && !isOfThisOwner) await this.#current.thread.end(closed())
     if (this.#current === undefined || this.#current.thread.hasEnded) {

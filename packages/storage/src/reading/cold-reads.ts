@@ -1,6 +1,6 @@
 /**
- * Limits how many reads from disk run at the same time; further ones wait in a queue. Can also hold back all reads
- * while files are being replaced.
+ * Limits how many reads from disk run at the same time; further ones wait in a queue. Can also block all reads while
+ * files are being replaced.
  */
 export class ColdReads {
   readonly #atOnce: number

@@ -4,9 +4,8 @@ import type { IndexCache } from '../segment/index-cache.js'
 import type { Segment } from '../segment/segment.js'
 
 /**
- * Names of the topics in segments whose indexes are on disk. They are read when somebody first wants a list of topics,
- * and kept from then on. When half of the segments have been removed, the names that occurred only there are removed,
- * too.
+ * Names of the topics in segments whose indexes are on disk. They are read when a list of topics is first requested,
+ * and then cached. When more than half of these segments have been removed, the cache is cleared and filled again.
  */
 export class ColdTopics {
   readonly #state: LogState
@@ -25,8 +24,8 @@ export class ColdTopics {
   }
 
   /**
-   * Learns the names of further segments, the newest first.
-   * @param isOver  called after each segment; true: goes on with the next call
+   * Reads the names of the segments that were not read yet, newest first.
+   * @param isOver  called after each segment; if it returns true, this call ends and the next call continues there
    * @param pause   called after every thousand names, to let other work run
    */
   async learn(isOver: () => boolean, pause: () => Promise<void>): Promise<void> {
@@ -44,7 +43,7 @@ export class ColdTopics {
         if (name !== '') known.add(name)
         if (++count % NAMES_LEARNED_AT_ONCE === 0) await pause()
       }
-      // Another call may have begun anew during a pause. Then the next call learns this segment again.
+      // Another call may have cleared the cache during a pause. Then the next call reads this segment again.
       if (known === this.#names) this.#learned.add(segment)
       if (isOver()) return
     }

@@ -25,24 +25,24 @@ export interface ReadRequest {
   /** First offset wanted; `logStartOffset <= from <= to`. */
   readonly from: Offset
   /**
-   * Offset to stop before: the start of a batch, or of one that was cleaned away; at most `syncedOffset`. The high
+   * Offset to stop before: the start of a batch, even if that batch was cleaned away; at most `syncedOffset`. The high
    * watermark by default.
    */
   readonly to?: Offset
   /** Soft limit of the bytes returned. A larger first batch is still returned, alone. */
   readonly bytesMax: number
   /**
-   * Selects topics; called at least once for each topic that is found. By default all topics are read, and control
-   * batches too.
+   * Selects topics; not called if the batches are found through `filters` or `offsets`. By default all topics are read,
+   * and control batches too.
    */
   readonly wants?: (topic: string) => boolean
   /**
-   * Valid topic filters: only topics that match one of them are read. With filters, a read can find a few batches among
-   * many without checking each one.
+   * Valid topic filters that select the same topics as `wants`. With them, a read can find a few batches among many
+   * without checking each one. If the lookup is not possible, only `wants` applies.
    */
   readonly filters?: readonly string[]
   /**
-   * Only the batches that hold one of these offsets are needed: ascending, the first one is `from`. They may be far
+   * Restricts the read to the batches that hold these offsets. The offsets ascend, begin with `from`, and may be far
    * apart. Other wanted batches may be returned, too.
    */
   readonly offsets?: readonly Offset[]
@@ -57,7 +57,9 @@ export interface ReadRequest {
 export interface ReadResult {
   /** Whole batches, in order. They are shared with other readers, so do not write to them. */
   readonly batches: Uint8Array[]
-  /** Everything below was checked; the next read begins here. Above `from`, unless `from` was `to`. */
+  /**
+   * Where the next read begins; every batch before it was returned or skipped. Above `from`, unless `from` was `to`.
+   */
   readonly nextOffset: Offset
   /** Whether the range was cleaned: offsets that are missing from `batches` may once have had records. */
   readonly isThinned: boolean
@@ -103,8 +105,8 @@ export class LogReader {
   }
 
   /**
-   * Like {@link read}, but reads everything that was written, even if it is not synced yet. Only for other members of
-   * the cluster: they count only what they have synced themselves, and a crash may remove these batches here.
+   * Like {@link read}, but reads everything that was written, even if it is not synced yet. A crash may remove these
+   * batches here, so use this only for replication: members confirm only what they have synced themselves.
    */
   async readWritten(request: Omit<ReadRequest, 'to'>): Promise<ReadResult> {
     this.#checkAlive()
@@ -112,8 +114,7 @@ export class LogReader {
   }
 
   /**
-   * @param bound  the offset up to which reading is allowed when it is called; the log may be truncated while a read
-   *   waits for its turn
+   * @param bound  returns the offset up to which reading is allowed now; the log may be truncated while a read waits
    */
   #read(request: ReadRequest, to: Offset, bound: () => Offset): ReadResult | Promise<ReadResult> {
     this.#checkRange(request.from, to)
@@ -156,7 +157,7 @@ export class LogReader {
     )
   }
 
-  /** Returns entries that were found and are all in memory. */
+  /** Returns the batches of the found entries, which are all in the tail cache. */
   #takeCached(
     segment: Segment,
     index: SegmentIndex,
@@ -308,7 +309,10 @@ interface Run {
   readonly to: number
 }
 
-/** Verifies the batches of a run and adds them to `batches`. @throws GomqError CORRUPT_BATCH */
+/**
+ * Verifies the batches of a run and adds them to `batches`.
+ * @throws GomqError CORRUPT_BATCH
+ */
 function takeVerified(
   segment: Segment,
   index: SegmentIndex,
@@ -354,7 +358,7 @@ function findEntries(
 /**
  * Returns a function that maps an entry to the first found entry at or after it. Its calls must have ascending
  * arguments.
- * @param end  returned if no found entry is left; the first entry behind the range of the read
+ * @param end  returned if no found entry is left; the first entry after the range of the read
  */
 function foundEntries(found: readonly number[], end: number): (entry: number) => number {
   let at = 0

@@ -16,7 +16,7 @@ export async function replayLog(
   const read = (at: Offset) => {
     buffer.reset()
     const result = log.read({ from: at, to, bytesMax: REPLAY_BYTES, buffer })
-    // If a visit throws, no one awaits this read any more.
+    // If a visit throws, this read is never awaited.
     result.catch(() => undefined)
     const used = buffer
     buffer = other

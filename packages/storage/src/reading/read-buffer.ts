@@ -14,8 +14,7 @@ export class ReadBuffer {
   }
 
   /**
-   * Returns memory for `bytes` bytes, with arbitrary content. If the buffer has not enough left, the memory is newly
-   * allocated.
+   * Returns memory for `bytes` bytes, with arbitrary content. Allocates new memory if the buffer has too little left.
    */
   take(bytes: number): Uint8Array {
     this.#wanted += bytes
@@ -24,7 +23,7 @@ export class ReadBuffer {
     return this.#bytes.subarray(this.#used - bytes, this.#used)
   }
 
-  /** Makes the memory available again. The caller no longer uses anything that was taken before. */
+  /** Makes the memory available again. The caller must no longer use memory from earlier calls of {@link take}. */
   reset(): void {
     const wanted = Math.min(this.#wanted, this.#bytesMax)
     if (wanted > this.#bytes.byteLength) this.#bytes = new Uint8Array(Math.min(2 * wanted, this.#bytesMax))

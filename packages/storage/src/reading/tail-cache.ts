@@ -6,7 +6,7 @@ import { baseOffsetOf, nextOffsetOf, type Offset } from '@gomq/protocol'
  */
 const PINNED_FACTOR = 2
 
-/** Replaces a batch that was removed from the cache. */
+/** Placeholder for a batch that was removed from the cache. */
 const GONE: Uint8Array = new Uint8Array(0)
 
 /** How many removed batches may remain as placeholders before the list is compacted. */
@@ -14,9 +14,9 @@ const GONE_MAX = 1024
 
 /**
  * The newest batches, kept in memory by reference, so that readers that keep up do not touch the disk. The size is
- * limited, but the newest batch always stays. If all batches went through {@link unpinned}, they keep at most twice
- * that much memory alive. Batches that share a buffer leave the cache one after the other, so at most the buffer of the
- * oldest one is kept alive for nothing.
+ * limited, but the newest batch always stays. If all batches went through {@link unpinned}, they keep at most twice the
+ * limit alive. Batches that share a buffer leave the cache one after the other, so only the buffer of the oldest batch
+ * can contain evicted batches.
  */
 export class TailCache {
   readonly #bytesMax: number
@@ -29,7 +29,7 @@ export class TailCache {
     this.#bytesMax = bytesMax
   }
 
-  /** Offset from which on everything that was written is in the cache. Undefined if the cache is empty. */
+  /** The cache has every written batch from this offset on. Undefined if the cache is empty. */
   get startOffset(): Offset | undefined {
     const first = this.#batches[this.#first]
     return first === undefined ? undefined : baseOffsetOf(first)
@@ -68,12 +68,12 @@ export class TailCache {
     for (let i = low; i < this.#batches.length; i++) if (!visit(this.#batches[i]!)) return
   }
 
-  /** Removes all batches below `offset`, where a batch begins. */
+  /** Removes all batches that begin below `offset`. */
   forgetBelow(offset: Offset): void {
     while (this.#first < this.#batches.length && baseOffsetOf(this.#batches[this.#first]!) < offset) this.#forgetFirst()
   }
 
-  /** Removes everything from `offset` on, including a batch that only ends above it. */
+  /** Removes everything from `offset` on, including a batch that begins below `offset` and ends above it. */
   truncate(offset: Offset): void {
     while (this.#batches.length > this.#first && nextOffsetOf(this.#batches.at(-1)!) > offset)
       this.#bytes -= this.#batches.pop()!.byteLength

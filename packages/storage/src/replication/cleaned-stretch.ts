@@ -19,8 +19,8 @@ export interface StretchRange {
 }
 
 /**
- * Receives a cleaned stretch of another broker's log. The stretch is written to a file beside the log, and becomes part
- * of the log only when {@link finish} has settled.
+ * Receives a stretch: a cleaned range of another broker's log. The stretch is written to a temporary file, and becomes
+ * part of the log only when {@link finish} succeeds.
  *
  *     before: 0.log [0..99]  100.log (active) [100..149]
  *     after:  0.log [0..99]  100.log [100..149]  150.1.log [150..299, cleaned]  300.log (active)
@@ -31,7 +31,7 @@ export class CleanedStretch {
   readonly #writer: CleanedSegmentWriter
   readonly #baseOffset: Offset
   readonly #endOffset: Offset
-  /** Set when {@link finish} or {@link abandon} was called; settles when that has ended. */
+  /** Set when {@link finish} or {@link abandon} was called; settles when that call has ended. */
   #ended: Promise<void> | undefined
 
   private constructor(
@@ -51,8 +51,8 @@ export class CleanedStretch {
   /**
    * Begins to receive `[logEndOffset, endOffset)`. Only one stretch at a time.
    *
-   * @throws GomqError  DISK_FULL: there is no room; the log continues
-   * @throws Error      from the operating system, with its `code`; the log continues
+   * @throws GomqError  DISK_FULL: there is no room; the log stays usable
+   * @throws Error      from the operating system, with its `code`; the log stays usable
    * @throws GomqError  CLOSED, or the error of `onFailure`
    */
   static async begin(log: Log, { endOffset, epochStarts }: StretchRange): Promise<CleanedStretch> {
@@ -84,11 +84,11 @@ export class CleanedStretch {
   }
 
   /**
-   * Appends the stretch to the log. When the promise settles, the log ends where the stretch ends, all of it is synced,
-   * and `onSynced` was called. After a crash the log has either the whole stretch or nothing of it. Nothing may be
-   * appended to the log between {@link begin} and the end of this call.
+   * Appends the stretch to the log. When the promise resolves, the log ends where the stretch ends, all of it is
+   * synced, and `onSynced` was called. After a crash the log has either the whole stretch or nothing of it. Nothing may
+   * be appended to the log between {@link begin} and the end of this call.
    *
-   * @throws GomqError  DISK_FULL: there is no room; the log continues without the stretch, which is removed
+   * @throws GomqError  DISK_FULL: there is no room; the log stays usable without the stretch, which is removed
    * @throws GomqError  CLOSED, or the error of `onFailure`
    */
   finish(): Promise<void> {
@@ -98,8 +98,8 @@ export class CleanedStretch {
   }
 
   /**
-   * Removes what was received; the log does not change. If {@link finish} was called before, only waits for its end.
-   * Calling it again does nothing.
+   * Removes the received batches; the log does not change. If {@link finish} was called before, only waits until
+   * `finish` has ended. Calling it again does nothing.
    */
   abandon(): Promise<void> {
     this.#ended = this.#ended === undefined ? this.#writer.abandon() : this.#ended.catch(() => undefined)
@@ -138,7 +138,7 @@ export class CleanedStretch {
     const { cleaned, active } = placed
     await writer.reopen(active.path)
     state.handleReceived(cleaned, active)
-    // The cached batches do not continue without a gap after the stretch.
+    // The tail cache must have no gaps, and the stretch is not in it, so the cache is emptied.
     tail.truncate(0 as Offset)
     if (isEmpty) {
       await files.forget(sealed.path)
@@ -150,8 +150,8 @@ export class CleanedStretch {
   }
 
   /**
-   * Creates the final files of the cleaned segment and of the active segment after it. Before that, a checkpoint says
-   * that the first may exist without the second.
+   * Creates the final files of the cleaned segment and of the active segment after it. First writes `receivingTo` to
+   * the checkpoint, so that a start accepts the cleaned segment without the active one.
    */
   async #place({ context, writer }: LogParts): Promise<{ cleaned: Segment; active: Segment } | { refusal: unknown }> {
     const { fs, folder } = context

@@ -8,9 +8,9 @@ import { createSegment } from '../log-recovery.js'
  *
  *     checkpoint: emptying, begins at offset -> snapshots, segments -> a new segment -> checkpoint: begins at offset
  *
- * The first checkpoint decides: after a crash before it, the old log is unchanged; after a crash behind it, the next
- * start finishes the removal. The second checkpoint must be written before anything is appended, otherwise the next
- * start would remove the new batches.
+ * If a crash happens before the first checkpoint, the old log is unchanged. If it happens later, the next start
+ * finishes the removal. The second checkpoint must be written before anything is appended, otherwise the next start
+ * would remove the new batches.
  */
 export async function resetLog(
   { context, state, tail, indexes, files, writer }: LogParts,

@@ -28,14 +28,14 @@ export interface MemberPiece {
  *
  * Segments may be cleaned or merged between two calls. Then `from` may now be in a cleaned segment, or in one with
  * another end. Every live batch is in the old and in the new segment, and no batch crosses the end of the old one. So a
- * member can continue up to the `endOffset` that it got before, and stop there.
+ * member can continue up to the `endOffset` that it received earlier, and stop there.
  *
  * An atomic unit is always returned as a whole, so that a member never has only a part of it. In a cleaned range this
  * is not necessary: all of it has committed, and the member stores the range as a whole.
  *
- * @param from      where a batch begins or once began: the end of a log with the same history
+ * @param from      the member's log end offset; a batch of this log begins there, or did before cleaning
  * @param bytesMax  soft limit; a larger first atomic unit is returned alone
- * @throws GomqError OFFSET_OUT_OF_RANGE  `from` is below the log's start, so the member must begin again; or it is
+ * @throws GomqError OFFSET_OUT_OF_RANGE  `from` is below the log's start, so the member must reset its log; or it is
  *   above the written end
  * @throws GomqError CORRUPT_BATCH        a stored batch is damaged
  */
@@ -70,7 +70,7 @@ async function wholeUnits(log: Log, read: readonly Uint8Array[], bytesMax: numbe
   return { batches: batches.slice(0, last + 1), nextOffset: nextOffsetOf(batches[last]!) }
 }
 
-/** The epochs from `from` on. An epoch that began earlier begins at `from`. */
+/** The epochs from `from` on. An epoch that began earlier gets `from` as its start. */
 function epochsFrom(starts: readonly EpochStart[], from: Offset): EpochStart[] {
   const first = Math.max(
     0,

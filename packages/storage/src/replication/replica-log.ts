@@ -11,7 +11,7 @@ export interface ReplicatedLog {
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
   readonly syncedOffset: Offset
-  /** Everything below is final and in the file. It is synced, or being synced. */
+  /** Everything below this offset is final and in the file. It is synced, or being synced. */
   readonly writtenOffset: Offset
   readonly logEndOffset: Offset
   /** Oldest first. */
@@ -34,14 +34,14 @@ export interface ReplicatedLog {
   /** See {@link readForMember}. */
   readForMember(from: Offset, bytesMax: number): Promise<MemberPiece>
   /**
-   * Begins to receive the cleaned stretch `[logEndOffset, endOffset)`, see {@link CleanedStretch}. An earlier stretch
-   * that was not finished is abandoned by this method, and by {@link truncate} and {@link reset}.
+   * Begins to receive the cleaned stretch `[logEndOffset, endOffset)`, see {@link CleanedStretch}. This method,
+   * {@link truncate} and {@link reset} abandon an unfinished earlier stretch.
    */
   receiveCleaned(stretch: StretchRange): Promise<CleanedStretch>
   /**
-   * Empties the log for good: it then begins and ends at `offset`, without snapshots. Its identity stays. After a crash
-   * there is either the old log or the new one. Batches that wait for the disk are dropped. No appends, cleaning or
-   * writing of snapshots may run meanwhile.
+   * Permanently empties the log: it then begins and ends at `offset`, without snapshots. Its identity stays. After a
+   * crash there is either the old log or the new one. Batches that wait for the disk are dropped. No appends, cleaning
+   * or writing of snapshots may run meanwhile.
    *
    * @throws GomqError the error of `onFailure`, if this failed; the log has failed then
    */

@@ -23,11 +23,11 @@ export interface ReplicaRecord {
    * snapshot.
    */
   readonly isFilling: boolean
-  /** Everything below is known to have committed; a lower bound. Left out until something has committed. */
+  /** A lower bound of the high watermark. Left out until something has committed. */
   readonly highWatermark?: Offset
   /**
-   * The last mark that this directory has set, and the process that set it. An older copy of the directory has an older
-   * mark.
+   * The last mark (a counter in the coordinator) set for this directory, and the process that set it. An older copy of
+   * the directory is recognised by its older mark.
    */
   readonly mark?: { readonly count: number; readonly run: string }
   /**
@@ -43,19 +43,21 @@ type Elements = [string, Epoch, string, number, boolean, (Offset | null)?, (numb
 export interface ReplicaRecordFile {
   /**
    * Returns the last saved record; undefined on a new disk.
-   * @throws GomqError CORRUPT_LOG         it is damaged; a crash cannot cause this, because the file is replaced as a
-   *   whole
+   * @throws GomqError CORRUPT_LOG         the file is damaged; a crash cannot cause this, because it is replaced whole
    * @throws GomqError UNSUPPORTED_FORMAT  another version wrote it
    */
   load(): Promise<ReplicaRecord | undefined>
   /**
-   * Replaces the record as a whole. When the promise settles, it survives a crash. Await each call before the next one.
+   * Replaces the record as a whole. When the promise resolves, it survives a crash. Await each call before the next
+   * one.
    * @throws GomqError DISK_FULL  there is no room; the old record is still there
    */
   save(record: ReplicaRecord): Promise<void>
 }
 
-/** The record in a data directory. The caller has locked the directory by opening the log. */
+/**
+ * Returns the store for the replica record of a data directory. The caller has locked the directory by opening the log.
+ */
 export function replicaRecordStore(location: {
   readonly fs: FileSystem
   readonly directory: string

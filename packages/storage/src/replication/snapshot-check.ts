@@ -2,7 +2,7 @@ import { type Crc32, concatBytes, type Offset, readU32 } from '@gomq/protocol'
 import { readSealed, SEALED_HEAD_BYTES, valueOfVersion } from '../format/sealed-record.js'
 import { SNAPSHOT_END_MAGIC, SNAPSHOT_ENTRY_HEAD_BYTES, SNAPSHOT_MAGIC, SNAPSHOT_VERSION } from '../snapshot.js'
 
-/** Maximum size of the records at the start and end of a snapshot. They contain two numbers. */
+/** Maximum size of the records at the start and end of a snapshot. Each contains at most two numbers. */
 const SEALED_BYTES_MAX = 1024
 
 type Part = 'head' | 'entry' | 'end' | 'nothing'

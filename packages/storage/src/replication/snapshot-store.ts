@@ -5,7 +5,7 @@ import { folderOf, isSnapshotName, type SnapshotLocation, snapshotName } from '.
 import { orDiskFull } from '../writing/full-disk.js'
 import { SnapshotCheck } from './snapshot-check.js'
 
-/** A snapshot that is open for reading. The file may be removed meanwhile. */
+/** A snapshot that is open for reading. It stays readable even if its file is removed. */
 export interface OpenSnapshot {
   readonly beginOffset: Offset
   readonly bytes: number
@@ -24,7 +24,7 @@ export interface SnapshotTransfer {
   open(): Promise<OpenSnapshot | undefined>
   /**
    * Stores a received snapshot and, when it is on disk, removes all others. The snapshot is verified while it is
-   * written, with memory for one chunk. After a rejection the old snapshots are still there. No other snapshot may be
+   * written, with memory for one chunk. If the call fails, the old snapshots are still there. No other snapshot may be
    * written meanwhile.
    *
    * @throws GomqError CORRUPT_LOG         it is damaged or incomplete, or begins at another offset
@@ -35,7 +35,7 @@ export interface SnapshotTransfer {
   install(beginOffset: Offset, chunks: AsyncIterable<Uint8Array>): Promise<void>
 }
 
-/** The snapshots of a data directory. The caller has locked the directory by opening the log. */
+/** Returns the snapshot transfer for a data directory. The caller has locked the directory by opening the log. */
 export function snapshotStore(location: SnapshotLocation): SnapshotTransfer {
   return {
     open: () => openNewest(location),

@@ -20,9 +20,9 @@ export async function writeActiveIndex(
 }
 
 /**
- * Reads the index of the active segment. Returns undefined if the log was not closed in order, or was written to since;
- * the caller must then scan the segment. The caller must remove the index file for good before it appends anything, so
- * that after a crash there is none.
+ * Reads the index of the active segment. Returns undefined if there was no orderly close, or if the log was written to
+ * since; the caller must then scan the segment. Before it appends anything, the caller must remove the index file and
+ * sync the removal, so that no index exists after a crash.
  *
  * As with sealed segments, the index does not prove that the batches are intact; each is verified when it is read. The
  * index is rejected if the size of the segment file or the checkpoint's synced offset differs.

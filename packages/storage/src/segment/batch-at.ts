@@ -3,7 +3,7 @@ import { batchBytesOf, bodyCrc, bodyCrcOf, type Crc32, HEADER_BYTES, isHeaderInt
 /** A file that can be viewed from any position on. `FileWindow` and `ScanWindow` are such views. */
 export interface FileView {
   readonly fileBytes: number
-  /** Returns the bytes from `at` on: at least `bytesMin`, unless the file ends before. */
+  /** Returns the bytes from `at` on: at least `bytesMin`, unless the file ends earlier. */
   view(at: number, bytesMin: number): Promise<Uint8Array>
 }
 

@@ -29,16 +29,16 @@ export interface CleanedSegment {
 }
 
 /**
- * Writes a cleaned segment beside those that it will replace. It does not use the live log, so it can run in another
- * thread.
+ * Writes a cleaned segment next to the segments that it will replace. It does not use the live log, so it can run in
+ * another thread.
  *
  *     create -> add, add, add -> finish    -> Log.replaceSegments
  *                             -> abandon
  *
  * The file has a temporary name until it is complete and synced; the next start removes a file that a crash left
  * incomplete. After `finish` the file is part of the log: the next start uses it in place of the segments that it
- * covers, even if {@link Log.replaceSegments} was not called. So if the caller decides not to use it, it must call
- * {@link abandon}. It must do so after an error of the file system, too.
+ * covers, even if {@link Log.replaceSegments} was not called. So the caller must call {@link abandon} if it does not
+ * use the segment, and after any file system error.
  */
 export class CleanedSegmentWriter {
   readonly #fs: FileSystem
@@ -92,8 +92,8 @@ export class CleanedSegmentWriter {
 
   /**
    * Whether the batch can be added: its offset (2^32 from the base), its position (4 GiB) and its append time (49 days
-   * from the first batch) must fit into the index. This is always so when a single segment is rewritten. A caller that
-   * merges several segments must check their ranges before.
+   * from the first batch) must fit into the index. This is always true when a single segment is rewritten. A caller
+   * that merges several segments must check their ranges first.
    */
   fits(batch: Uint8Array): boolean {
     return this.#index.follows(batch) && this.#index.fits(batch)
@@ -123,8 +123,8 @@ export class CleanedSegmentWriter {
   }
 
   /**
-   * Writes and syncs what was added so far, so that {@link finish} has little left to do. @throws the errors of {@link
-   * add}
+   * Writes and syncs what was added so far, so that {@link finish} has little left to do.
+   * @throws the errors of {@link add}
    */
   async sync(): Promise<void> {
     await this.#flush()
@@ -132,8 +132,8 @@ export class CleanedSegmentWriter {
   }
 
   /**
-   * Syncs the file, renames it to its final name, and writes its index. When the promise settles, both files survive a
-   * crash.
+   * Syncs the file, renames it to its final name, and writes its index. When the promise resolves, the segment survives
+   * a crash, and so does the index if it could be written.
    *
    * @throws Error  from the operating system, with its `code`; call {@link abandon} then
    */

@@ -1,7 +1,7 @@
 import type { FileHandle } from '../file-system.js'
 import { SCAN_CHUNK_BYTES } from '../limits.js'
 
-/** Gives access to a file of any size through a buffer that moves through it. */
+/** Reads a file of any size through a sliding buffer. */
 export class FileWindow {
   readonly file: FileHandle
   /** Size of the file when the window was created, or less. Anything beyond is ignored. */
@@ -12,7 +12,7 @@ export class FileWindow {
   #chunkAt = 0
 
   /**
-   * @param chunkBytes  bytes that are read at once, at least; 4 MiB by default
+   * @param chunkBytes  minimum size of one read; 4 MiB by default
    * @param onRead      called after each read; the window waits for the returned promise
    */
   constructor(
@@ -28,7 +28,7 @@ export class FileWindow {
   }
 
   /**
-   * Returns the file's bytes from `at` on: at least `bytesMin`, unless the file ends before. Earlier results stay
+   * Returns the file's bytes from `at` on: at least `bytesMin`, unless the file ends earlier. Earlier results stay
    * valid.
    */
   async view(at: number, bytesMin: number): Promise<Uint8Array> {

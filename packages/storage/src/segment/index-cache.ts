@@ -13,7 +13,7 @@ export class IndexCache {
   readonly #loading = new Map<Segment, Promise<SegmentIndex>>()
 
   /**
-   * @param bytesMax  maximum memory for indexes; the last used one always stays
+   * @param bytesMax  maximum memory for indexes; the most recently used index always stays
    * @param load      reads the index of a sealed segment, or rebuilds it
    */
   constructor(bytesMax: number, load: (segment: Segment) => Promise<SegmentIndex>) {

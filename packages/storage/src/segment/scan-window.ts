@@ -34,7 +34,7 @@ export class ScanWindow {
   }
 
   /**
-   * Returns the file's bytes from `at` on: at least `bytesMin`, unless the file ends before. `at` must never decrease.
+   * Returns the file's bytes from `at` on: at least `bytesMin`, unless the file ends earlier. `at` must never decrease.
    * The result is valid until the next call.
    */
   async view(at: number, bytesMin: number): Promise<Uint8Array> {

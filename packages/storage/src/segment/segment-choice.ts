@@ -55,7 +55,7 @@ export async function segmentFilesOf(
 }
 
 /**
- * Chooses the files that make up the log. Of files that cover the same offsets it takes the one with the highest
+ * Chooses the files that make up the log. If several files cover the same offsets, it takes the one with the highest
  * generation. Files below the log's start are left out if a segment begins at the start.
  *
  *     0.log  10.log  20.log  30.log        0.1.log covers [0, 20), the log's start is 0
@@ -77,8 +77,8 @@ export function chooseSegments(files: readonly SegmentFile[], logStartOffset: Of
       ({ generation, baseOffset, head }) =>
         generation > file.generation &&
         baseOffset <= file.baseOffset &&
-        // The end of a segment that was never cleaned is not known here. It is the base offset of the next segment; if
-        // it is not, the log is incomplete and the caller refuses it.
+        // The end of a segment that was never cleaned is not known here. It must be the base offset of the next
+        // segment; otherwise the log is incomplete and the caller refuses it.
         (file.head === undefined ? file.baseOffset < head!.endOffset : file.head.endOffset <= head!.endOffset),
     )
   const chosen: SegmentFile[] = []

@@ -29,8 +29,8 @@ export interface SegmentScan {
  * Reads a segment from its start and indexes its batches, up to the first one that is not intact or does not follow the
  * one before it.
  *
- * @param head  for a cleaned segment: the batches begin behind the head, and their offsets have gaps. The caller checks
- *   by the counts in the head whether all batches are there
+ * @param head  for a cleaned segment: the batches begin after the head, and their offsets have gaps. The caller uses
+ *   the counts in the head to check that all batches are there
  */
 export async function scanSegment(
   file: FileHandle,
@@ -62,9 +62,9 @@ export async function scanSegment(
  * damage if a later batch proves that the log had once been synced beyond `endOffset`.
  *
  * Later batches can begin at any byte, so the function tries every "GMQB". A message may contain the bytes of a batch,
- * from another log or placed there by an attacker. Therefore a batch is a proof only if its numbers fit this place: its
- * synced offset is not above its base offset, and the records between the damage and the batch would fit into the bytes
- * in between.
+ * from another log or placed there by an attacker. Therefore a batch is a proof only if its offsets fit this position:
+ * its synced offset is not above its base offset, and the records between the damage and the batch would fit into the
+ * bytes in between.
  */
 export async function wasSyncedBehind(
   file: FileHandle,

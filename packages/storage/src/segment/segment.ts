@@ -114,7 +114,7 @@ export class Segment {
   }
 }
 
-/** Tells the user how to deal with damage in a file of the log. */
+/** Returns the advice, for an error message, on how to deal with damage in a file of the log. */
 export function remedyOf(path: string): string {
   const directory = path.replace(/\/log(\/[^/]*)?$/, '')
   return `see all of it with 'gomqctl log verify ${directory}', then restore a backup with 'gomqctl log restore', or give up what is damaged, and nothing else, with 'gomqctl log repair ${directory}'`

@@ -3,11 +3,11 @@ import type { FileHandle } from '../file-system.js'
 import type { SegmentIndex } from '../format/segment-index.js'
 
 /**
- * Finds the last boundary between atomic units at or before `entry`, and returns the entry after it. The result is
- * `entry` itself if no unit continues across its start.
+ * Returns the first entry of the atomic unit that contains `entry`. The result is `entry` itself if the batch before it
+ * ends a unit.
  *
  *     entry   0 a   1 b*  2 c*  3 d        * continues with the next batch
- *     before 3 -> 1        before 1, or 4 -> the same
+ *     entry 3 -> 1         entry 1 -> 1         entry 4 -> 4
  *
  * Reads the headers of the batches before `entry`, usually only one. Use it only for segments that were never cleaned:
  * cleaning may remove a part of a unit.

@@ -5,10 +5,10 @@ import { SimFile } from './sim-file.js'
 /** Faults that a test can set. */
 export interface SimFaults {
   /**
-   * The file sync with this number fails with EIO, counted from 1, and so does every later one. Undefined: none fails.
+   * The nth file sync from now (1 is the next) fails with EIO, and so does every later one. If undefined, none fails.
    */
   syncsUntilError?: number | undefined
-  /** Capacity of the disk in bytes. A write beyond it writes a part and fails with ENOSPC. */
+  /** Capacity of the disk in bytes. A write that does not fit stores a part of its bytes and fails with ENOSPC. */
   bytesMax?: number | undefined
 }
 
@@ -26,8 +26,8 @@ export interface SimDirectory {
 }
 
 /**
- * A disk in memory that behaves as badly as a real one may. A crash loses any combination of what was not synced:
- * single sectors of a write, the file's size, and each creation, renaming or removal.
+ * A disk in memory that behaves as badly as a real one may. A crash loses any combination of unsynced changes: single
+ * sectors of a write, the file's size, and each creation, renaming or removal.
  *
  * Like Windows, it does not replace a file that the calling process has open, and does not sync a file that was opened
  * for reading.
@@ -62,7 +62,7 @@ export class SimDisk {
 
   /**
    * Runs `work` and crashes at its operation number `at`, counted from 1. Ignores the error that this causes.
-   * @returns whether the work had fewer operations, so that the disk has not crashed
+   * @returns true if `work` had fewer operations, so the disk did not crash
    */
   async crashDuring(work: () => Promise<unknown>, at: number): Promise<boolean> {
     let operations = 0
@@ -130,8 +130,8 @@ export class SimDisk {
   }
 
   /**
-   * The owner of a directory is suspended and seems dead, so the next one gets the lock. Later writes of the suspended
-   * owner still reach the disk.
+   * Takes the lock from the owner of a directory, as if the owner were suspended and seemed dead. Later writes of the
+   * suspended owner still reach the disk.
    */
   takeLock(directory: string): void {
     const owner = this.locks.get(directory)
@@ -175,7 +175,7 @@ export class SimDisk {
     return Math.max(0, this.faults.bytesMax - used)
   }
 
-  /** A random part of `bytes`, for writes that stop halfway. @internal */
+  /** A random length from 0 to `bytes`, for writes that stop halfway. @internal */
   cut(bytes: number): number {
     return randomInteger(this.#random, 0, bytes + 1)
   }

@@ -35,7 +35,7 @@ export class SimFile {
     this.#unsynced = []
   }
 
-  /** A sync has failed. Changes since the last sync stay visible, but will never be on disk. Later changes can be. */
+  /** Simulates a failed sync: changes since the last sync stay visible but never reach the disk. Later changes can. */
   dropUnsynced(): void {
     this.#unsynced = []
   }
@@ -50,7 +50,7 @@ export class SimFile {
 
   /**
    * Keeps what was synced, and a random part of the rest: single sectors of writes, and single changes of size.
-   * @returns how many of them are lost
+   * @returns the number of lost sectors and size changes
    */
   crash(random: Random): number {
     const keepAll = random.next() < 0.2

@@ -44,8 +44,8 @@ export class FullDisk {
   }
 
   /**
-   * Limit of the next round's size, not counting its first batch. If there is little room, one batch may fit when many
-   * do not.
+   * Limit of the next round's size, not counting its last atomic unit. If there is little room, one batch may fit when
+   * many do not.
    */
   get roundBytesMax(): number {
     return this.#roundBytesMax
@@ -83,8 +83,8 @@ export class FullDisk {
   }
 
   /**
-   * A round is on disk. The limit for rounds grows again. The disk no longer counts as full when the limit has its
-   * normal value, or when nothing is left to write.
+   * Called when a round is on disk. Raises the size limit for rounds again. The disk no longer counts as full when the
+   * limit has its normal value, or when nothing is left to write.
    */
   handleWritten(isAll: boolean): void {
     if (!this.#isWaiting) return

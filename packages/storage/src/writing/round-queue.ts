@@ -10,9 +10,9 @@ export interface Round {
 /**
  * Batches that wait for a round of the group commit, in the order of appends.
  *
- * If more than twice {@link WHOLE_ROUND_BYTES_MAX} waits, a round takes half of it. A producer with that much in flight
- * sends more only when it gets acknowledgements. If one round took everything, producers and disk would take turns
- * waiting for each other. With halves, one half is refilled while the other is written.
+ * If the queue holds more than twice {@link WHOLE_ROUND_BYTES_MAX}, a round takes half of the queue. A producer with
+ * that much in flight sends more only when it gets acknowledgements. If one round took everything, producers and disk
+ * would take turns waiting for each other. With halves, one half is refilled while the other is written.
  *
  * An atomic unit is always in one round, whatever its size, so that a written or synced range never ends inside one.
  */
@@ -43,10 +43,10 @@ export class RoundQueue {
   }
 
   /**
-   * Takes the next round from the queue: at most `bytesMax` beyond its first unit, and only units for which `fits` is
-   * true.
-   * @param fits  whether a unit that ends with `last` fits into the segment, if the round begins with `first` and has
-   *   `before` bytes without the unit and `after` with it
+   * Takes the next round from the queue. Adds atomic units while the round is below `bytesMax` and `fits` is true, so
+   * the last unit may exceed `bytesMax`.
+   * @param fits  whether the next unit fits into the segment. `last` is the unit's last batch, and `first` is the
+   *   round's first batch. `before` and `after` are the round's bytes without and with the unit
    * @returns undefined if the first unit does not fit, or the queue is empty
    */
   take(

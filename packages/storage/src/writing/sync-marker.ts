@@ -11,14 +11,14 @@ export async function hasSyncMarker(fs: FileSystem, directory: string): Promise<
   return (await readFile(fs, `${directory}/${SYNC_FAILED_MARKER}`)) !== undefined
 }
 
-/** Creates the marker, so that it survives a crash. Calling it again changes nothing. */
+/** Creates the marker and syncs the directory, so that it survives a crash. Calling it again changes nothing. */
 export async function putSyncMarker(fs: FileSystem, directory: string): Promise<void> {
   const marker = await fs.open(`${directory}/${SYNC_FAILED_MARKER}`, 'create')
   await marker.close()
   await fs.syncDirectory(directory)
 }
 
-/** Removes the marker, when all accepted bytes are on disk. */
+/** Removes the marker. Call it only when all written bytes are on disk. */
 export async function removeSyncMarker(fs: FileSystem, directory: string): Promise<void> {
   await fs.remove(`${directory}/${SYNC_FAILED_MARKER}`)
   await fs.syncDirectory(directory)

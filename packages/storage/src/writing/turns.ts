@@ -1,4 +1,4 @@
-/** Runs tasks that exclude each other one after the other, in the order of the calls. */
+/** Runs asynchronous tasks one at a time, in the order of the calls. */
 export class Turns {
   #last: Promise<unknown> = Promise.resolve()
 

@@ -3,7 +3,7 @@ import { SMALL_ROUND_BYTES_MAX } from '../limits.js'
 import { isNoRoom } from './full-disk.js'
 
 /**
- * Writes zeros behind the log's end before the space is needed. A small round then overwrites blocks that the file
+ * Writes zeros after the log's end before the space is needed. A small round then overwrites blocks that the file
  * already has, and its sync writes only these blocks. If the file grew instead, each sync would also write to the file
  * system's journal (docs/decisions/0017).
  *
@@ -12,9 +12,9 @@ import { isNoRoom } from './full-disk.js'
  */
 export class ZeroedAhead {
   readonly #zeros: Uint8Array
-  /** End of the synced zeros behind the log's end, as a position in the file; 0 if there are none. */
+  /** End of the synced zeros after the log's end, as a position in the file; 0 if there are none. */
   #endBytes = 0
-  /** The disk had no room for zeros. They are not tried again before the log has this length. */
+  /** After the disk had no room for zeros, the next attempt waits until the log uses this many bytes of the file. */
   #retryBytes = 0
 
   /** @param aheadBytes  bytes of zeros written at once; 0 for none */
@@ -23,13 +23,12 @@ export class ZeroedAhead {
   }
 
   /**
-   * Called when a round of `roundBytes` was synced and no batches wait. Writes zeros if few are left. The log uses
-   * `usedBytes` of the file, which may grow to `bytesMax`.
+   * Called when a round of `roundBytes` was synced and no batches wait. Writes more zeros if at most a sixteenth of
+   * them is left. The log uses `usedBytes` of the file, which may grow to `bytesMax`.
    */
   async handleSynced(file: FileHandle, usedBytes: number, roundBytes: number, bytesMax: number): Promise<void> {
     const from = Math.max(this.#endBytes, usedBytes)
     const end = Math.min(usedBytes + this.#zeros.byteLength, bytesMax)
-    // Zeros are written again when only a sixteenth is left.
     if (usedBytes < this.#retryBytes) return
     if (roundBytes > SMALL_ROUND_BYTES_MAX || end <= from || 16 * (from - usedBytes) > this.#zeros.byteLength) return
     try {
@@ -56,7 +55,7 @@ export class ZeroedAhead {
     this.forget()
   }
 
-  /** The file was truncated, or another file is written from now on. */
+  /** Forgets the zeros. Called when the file was truncated, or when the log continues in another file. */
   forget(): void {
     this.#endBytes = 0
     this.#retryBytes = 0

@@ -181,7 +181,7 @@ class Program {
 
   #rules(): CleaningRules {
     const log = this.#log
-    // This offset never decreases, because that of the older snapshot does not.
+    // `cleanableTo` never decreases, like the begin offset of the older snapshot.
     const bases = [...new Set(this.#twin.records.map(({ batch }) => batch.base)), log.highWatermark as number]
     if (this.#random.chance(0.7))
       this.#cleanableTo = Math.max(
@@ -217,7 +217,7 @@ class Program {
     const found = new Map(floors.map(({ filter, before }) => [filter, before as number]))
     rules.rules.forEach(({ policy, before: general, kept }, index) => {
       const before = Math.min(general, ...kept!.map((topics) => topics.before))
-      // A batch with removed records has fewer bytes than the reference implementation knows.
+      // A batch with removed records is smaller than its size in the reference implementation.
       const hasHoles = policy.maxBytes !== null && present.size < this.#twin.records.length
       const wanted = this.#twin.wantedFloor(rules, policy, present, this.#log.highWatermark)
       if (!hasHoles) expect([policy, found.get(policy.filter) ?? before]).toEqual([policy, wanted])

@@ -116,7 +116,7 @@ describe('a run of the cleaner', () => {
 
   test('rewrites what the budget allows, first the segments that free most, and always those that are nearly empty', async () => {
     const { disk, log, put, rules } = await start()
-    // Each segment of 15 batches has a smaller part that must stay: 100 %, 40 %, 20 %, none.
+    // Four segments of 15 batches, with a live share of 100 %, 40 %, 20 % and 0 %.
     await put(many(60, (i) => ({ topic: i % 15 < [15, 6, 3, 0][Math.floor(i / 15)]! ? 'lives' : 'dies' })))
     await put(many(15))
     const some = rules({ filter: 'dies' }, 75)

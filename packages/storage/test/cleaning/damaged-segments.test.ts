@@ -4,10 +4,10 @@ import { describe, expect, test } from 'vitest'
 import { createCleaner } from '../../src/cleaning/cleaner.js'
 import { many, type Put, SEGMENT_BYTES, start, upTo } from '../support/cleanable-log.js'
 
-/** Number of bytes from the start of a batch of `start`'s default message to its value. */
+/** Position of the value in a batch that holds the default message of `start`. */
 const INTO_BODY = 120
 
-/** A log with these messages in batches of one, of which the sealed segment at `index` has a flipped bit. */
+/** A log with one batch for each message, and a flipped bit in the sealed segment at `index`. */
 async function damaged(puts: Put[], index: number, byte: number) {
   const { disk, log, put, rules } = await start()
   await put(puts)

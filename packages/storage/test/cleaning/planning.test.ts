@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest'
 import { planCleaning, type WeighedSegment } from '../../src/cleaning/planning.js'
 
 /**
- * Segments of 10 offsets and 1,000 bytes, each with this number of bytes that must stay. A negative number was computed
- * with the rules of an earlier cleaning.
+ * Segments of 10 offsets and 1,000 bytes, with the given numbers of live bytes. A negative number stands for a stale
+ * value from an earlier cleaning.
  */
 function segments(...live: number[]): WeighedSegment[] {
   return live.map((liveBytes, i) => ({

@@ -35,7 +35,7 @@ describe('a start after a crash', () => {
     const whole = files.get(ACTIVE)!
     const start = bytesOf(before)
     expect(whole.byteLength).toBe(start + bytesOf(unit))
-    // The checkpoint of the first start contains neither of them.
+    // The checkpoint of the first start covers neither the batches nor the unit.
     for (let cut = start; cut <= whole.byteLength; cut++) {
       for (const zeros of [0, 1000]) {
         const torn = Buffer.concat([whole.subarray(0, cut), new Uint8Array(zeros)])
@@ -98,7 +98,7 @@ describe('a start after a crash', () => {
       const checkpoint = (await readCheckpoint(own.mount(), 'data', crc32))!
       await writeCheckpoint(own.mount(), 'data', { ...checkpoint, syncedOffset: offset(8) }, crc32)
       if (end === 'closed') {
-        // The index that such a version writes is the same as for a log whose batches are not in atomic units.
+        // A version without atomic units writes the same index as for a log of single batches.
         const plain = new SimDisk(new SeededRandom(1))
         const { log: other } = await openSimLog(plain, LARGE)
         appendBatches(other, 4)

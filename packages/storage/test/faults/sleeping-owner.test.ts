@@ -23,8 +23,8 @@ const snapshotAt = (fs: FileSystem, offset: Offset) =>
   })
 
 /**
- * Everything that a broker does in its directory: appends, begins new segments, writes snapshots, cleans, moves the
- * start, truncates and closes.
+ * Does everything that a broker does in its directory: appends, begins new segments, writes snapshots, cleans, moves
+ * the start, truncates and closes.
  */
 async function live(fs: FileSystem, handleAcked: (batches: Uint8Array[]) => void): Promise<void> {
   const written: Uint8Array[] = []
@@ -66,7 +66,7 @@ async function live(fs: FileSystem, handleAcked: (batches: Uint8Array[]) => void
   }
   await createCleaner({ fs, crc32, segmentBytes: SEGMENT_BYTES }).clean(log, rules as never, 1e9)
   await append(3, 'c')
-  // A truncation gives up acknowledged records above its offset.
+  // A truncation discards acknowledged records above its offset.
   written.splice(-3)
   handleAcked([...written])
   await log.truncate(log.highWatermark)

@@ -20,7 +20,7 @@ import { SegmentIndex } from '../../src/format/segment-index.js'
 import { indexFileOf } from '../support/index-file.js'
 import { stampedBatch } from '../support/stamped-batch.js'
 
-/** Simple reference implementation: the batches themselves, all of which are read for each answer. */
+/** Simple reference implementation: keeps the batches, and scans all of them for each answer. */
 class Twin {
   batches: Uint8Array[] = []
   readonly base: number
@@ -187,7 +187,7 @@ describe('a segment index', () => {
     const index = new SegmentIndex(0 as Offset)
     index.add(stampedBatch({ baseOffset: 0, topic: 'abc' }))
     const decoded = SegmentIndex.decode(indexFileOf(index), crc32)!
-    // One entry, and the names in the form of the file: their length, an array of two, '' and 'abc'.
+    // One entry, and the encoded names: length field, array header, '' and 'abc'.
     expect(decoded.memoryBytes).toBe(16 + 4 + 1 + 1 + 4)
   })
 

@@ -12,7 +12,7 @@ import { contentsOf } from '../support/log-contents.js'
 import { openSimLog } from '../support/open-sim-log.js'
 
 const FLIPS = process.env['GOMQ_LONG'] ? 10_000 : 300
-/** One of this many damaged logs is also repaired. */
+/** Every nth damaged log is also repaired. */
 const REPAIRED_EVERY = 5
 
 /** The files of a log whose first segments were cleaned, so that only every third batch is left in them. */

@@ -13,8 +13,8 @@ const FAILURES_MAX = 10
 
 /**
  * Seeds of cleaning programs that have once found an error; they always run. Errors found by earlier versions of these
- * programs have their own tests: zeros that found no room and were not removed for good (zeroed-ahead.test.ts), and a
- * kill between a failed sync and its marker (recovery-start.test.ts).
+ * programs have their own tests: zeros written ahead on a full disk whose removal was not synced
+ * (zeroed-ahead.test.ts), and a kill between a failed sync and its marker (log-recovery-start.test.ts).
  */
 const FOUND_PROGRAMS: readonly number[] = [31_390, 40_106, 41_307, 41_934, 200_113]
 

@@ -82,7 +82,7 @@ class Program {
       if (node.crashIn > 0) continue
       this.#counts.crashes++
       this.#link = undefined
-      // A follower learns what has committed after it has truncated records that the leader does not have.
+      // A member learns what has committed after it has truncated records that the leader does not have.
       await node.boot(node === this.#leader ? committed : 0)
       this.#epoch++
     }
@@ -125,7 +125,7 @@ class Program {
     }
   }
 
-  /** Commits the records that both have; or those of the leader, if the follower is not in the in-sync set. */
+  /** Commits the records that both brokers have, or the leader's records if the member is not in the in-sync set. */
   #commit(): void {
     const { log, batches } = this.#leader
     const upTo = log.highWatermark + this.#random.below(log.syncedOffset - log.highWatermark + 1)
@@ -236,12 +236,12 @@ class Program {
   }
 
   /**
-   * The follower has all committed records and begins to lead. Records that only the other one has are no longer part
-   * of the log.
+   * Makes the member the leader, if it has all committed records. Records that only the old leader has are no longer
+   * part of the log.
    */
   async #takeOver(): Promise<void> {
     const [leader, member] = [this.#leader, this.#member]
-    // Without a link it is not known whether it has the same records.
+    // Without a link it is not known whether the member has the same records.
     if (this.#link === undefined || member.isFilling || member.log.syncedOffset < leader.log.highWatermark) return
     if (member.log.highWatermark < leader.log.highWatermark) member.log.setHighWatermark(leader.log.highWatermark)
     this.#counts.takeovers++

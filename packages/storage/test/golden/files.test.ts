@@ -40,7 +40,7 @@ describe('golden bytes of the files in a data directory', () => {
     const { log } = await openSimLog(disk)
     const [first, ...others] = batches()
     log.append(first!)
-    // The others report what the first round has synced.
+    // The later batches then carry the synced offset of the first round in their headers.
     await settle()
     for (const batch of others) log.append(batch)
     await log.close()

@@ -41,7 +41,8 @@ async function open(directory = 'data'): Promise<Log> {
 const synced = (log: Log) => expect.poll(() => log.syncedOffset, { timeout: 20_000 }).toBe(log.logEndOffset)
 
 /**
- * Appends to the log in `data`, like a broker that is started and stopped. @returns the content of the log afterwards
+ * Appends to the log in `data`, like a broker that is started and stopped.
+ * @returns the content of the log afterwards
  */
 async function grow(count: number, directory?: string): Promise<unknown[]> {
   const log = await open(directory)

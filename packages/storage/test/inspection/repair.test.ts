@@ -269,7 +269,7 @@ describe('after any damage', () => {
           () => false,
         )
         disk.onOperation = () => {}
-        // After half a repair the log must refuse to start, or must be complete.
+        // After an interrupted repair the log must refuse to start, or must be complete.
         const half = await filesOf(disk)
         const started = await openSimLog(diskOf(half), { ...SMALL_SEGMENTS, random }).catch((error) => error.code)
         if (typeof started === 'string') expect(started).toBe('CORRUPT_LOG')

@@ -36,7 +36,7 @@ async function open(): Promise<Log> {
     crc32,
     random: { next: () => 0.5 },
     segmentBytes: SEGMENT_BYTES,
-    // Without this, data in memory would be read from there, even after a cleaning.
+    // Otherwise reads would be served from the tail cache and not from the files.
     tailCacheBytes: 0,
     onSynced: () => undefined,
     onFailure: (error) => {

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { ColdReads } from '../../src/reading/cold-reads.js'
 import { settle } from '../support/open-sim-log.js'
 
-/** A read that the test ends. */
+/** A read that runs until the test calls `end`. */
 function slowRead(): { run: () => Promise<string>; end: () => void; begun: () => boolean } {
   let end = () => {}
   let begun = false

@@ -31,7 +31,7 @@ test('reading many topics lets other work run in between', async () => {
   const pause = async () => {
     pauses++
   }
-  // To learn one segment may unload the index of another, which the next call learns.
+  // Loading one segment's index may unload another index. The next call learns that segment.
   for (let calls = 0; calls < 3; calls++) await log.learnTopics(() => false, pause)
   expect(pauses).toBeGreaterThan(1)
   expect(new Set(log.knownTopics()).size).toBe(6_000)

@@ -15,7 +15,7 @@ test('a read of single offsets finds the batch of each, in memory and on disk, w
       fc.constantFrom(0, 20_000, 10_000_000),
       async (sizes, chosen, bytesMax, tailCacheBytes) => {
         const { log } = await openSimLog(new SimDisk(new SeededRandom(1)), { tailCacheBytes, segmentBytes: 100_000 })
-        // Some batches are longer than what is read and dropped between two others.
+        // Unwanted batches of these sizes make some gaps too large for one read to span.
         for (const size of sizes) appendBatches(log, 1, { records: size, valueBytes: size * 200 })
         await settle()
         log.setHighWatermark(log.syncedOffset)

@@ -20,7 +20,7 @@ function indexOf(topics: number): SegmentIndex {
   return index
 }
 
-/** A disk that measures the largest number of bytes checked in one turn, that is, between two calls of the disk. */
+/** A disk that measures the largest number of bytes checksummed between two disk operations. */
 async function watchedDisk() {
   const fs = new SimDisk(new SeededRandom(1)).mount()
   await fs.makeDirectory(FOLDER)

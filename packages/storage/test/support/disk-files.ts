@@ -1,7 +1,7 @@
 import { SeededRandom } from '@gomq/protocol/testing'
 import { SimDisk } from '../../src/testing/sim-disk.js'
 
-/** All files of a simulated disk, except prepared ones. */
+/** All files of a simulated disk, without the staging directories. */
 export async function filesOf(disk: SimDisk): Promise<Map<string, Uint8Array>> {
   const files = new Map<string, Uint8Array>()
   for (const folder of ['data', 'data/log', 'data/snapshots'])

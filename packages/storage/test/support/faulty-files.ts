@@ -1,8 +1,8 @@
 import type { FileHandle, FileSystem } from '../../src/file-system.js'
 
 /**
- * The same file system, but `before` is called before each call with its arguments. It may throw an error instead of
- * the call, or delay it.
+ * The same file system, but `before` is called before each call with its arguments. `before` may delay the call, or
+ * throw to make it fail.
  */
 export function faultyFiles(
   fs: FileSystem,

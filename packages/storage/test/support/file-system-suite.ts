@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest'
 import type { FileSystem } from '../../src/file-system.js'
 
 /**
- * Tests of what every {@link FileSystem} must do. @param make  returns a file system and a directory that does not
- * exist yet
+ * Tests of what every {@link FileSystem} must do.
+ * @param make  returns a file system and a directory that does not exist yet
  */
 export function fileSystemSuite(name: string, make: () => Promise<{ fs: FileSystem; root: string }>): void {
   const bytes = (...values: number[]) => Uint8Array.from(values)

@@ -11,7 +11,7 @@ export interface SimLog {
   /** Everything below this offset was reported as synced. */
   readonly synced: () => number
   readonly failure: () => Error | undefined
-  /** Call this after a truncation, which gives up the batches above `to` on purpose. */
+  /** Call this after a truncation, which discards the batches above `to` on purpose. */
   readonly handleTruncated: (to: number) => void
 }
 
@@ -42,7 +42,7 @@ export async function openSimLog(disk: SimDisk, options: Partial<LogOptions> = {
   return { log, synced: () => synced, failure: () => failure, handleTruncated }
 }
 
-/** Waits until all pending work has ended. */
+/** Lets pending promises run, so that work on a simulated disk can finish. */
 export async function settle(): Promise<void> {
   for (let i = 0; i < 200; i++) await Promise.resolve()
 }

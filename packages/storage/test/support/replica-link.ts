@@ -18,14 +18,14 @@ export function partingOf(a: ReplicatedLog, b: ReplicatedLog): Offset | undefine
   return Math.min(end(a), end(b)) as Offset
 }
 
-/** The link between a leader and a follower, which works step by step and uses only the ports. */
+/** The link between a leader and a member, which works step by step and uses only the ports. */
 export class ReplicaLink {
   readonly #leader: ReplicaNode
   readonly #member: ReplicaNode
   readonly #random: Random
   #stretch: { readonly into: CleanedStretch; readonly base: number; at: Offset; readonly end: Offset } | undefined
   #filledTo = 0
-  /** Begin offset of the snapshot that the follower has got over this link. */
+  /** Begin offset of the snapshot that the member has received over this link. */
   #sentSnapshot = -1
 
   private constructor(leader: ReplicaNode, member: ReplicaNode, random: Random) {
@@ -35,8 +35,8 @@ export class ReplicaLink {
   }
 
   /**
-   * Opens the link. The follower truncates records that the leader does not have, or starts again with an empty log. If
-   * its state cannot continue, it gets a snapshot.
+   * Opens the link. The member truncates records that the leader does not have, or starts again with an empty log. If
+   * its state cannot be brought up to date from the log, it gets a snapshot.
    */
   static async open(leader: ReplicaNode, member: ReplicaNode, random: Random): Promise<ReplicaLink> {
     const link = new ReplicaLink(leader, member, random)
@@ -66,7 +66,7 @@ export class ReplicaLink {
     return link
   }
 
-  /** Empties the follower's log, which is then filled from `offset` on. */
+  /** Empties the member's log, which is then filled from `offset` on. */
   async reset(offset: Offset): Promise<void> {
     const member = this.#member
     await member.saveFilling(true)
@@ -106,8 +106,8 @@ export class ReplicaLink {
       return
     }
     const { endOffset } = piece.cleaned
-    // Control records may be missing from the following batches. That can even happen after the start of a snapshot, if
-    // the leader has cleaned its log since it sent that.
+    // Control records may be missing from the following batches. This can happen even above the begin offset of the
+    // sent snapshot, if the leader has cleaned its log since.
     if (endOffset > this.#sentSnapshot) await this.#fill()
     const into = await member.log.receiveCleaned(piece.cleaned)
     this.#stretch = { into, base: from, at: from, end: endOffset }
@@ -139,7 +139,10 @@ export class ReplicaLink {
     stretch.at = Math.min(nextOffset, stretch.end) as Offset
   }
 
-  /** The follower gets the high watermark. It has a state as soon as it has everything that its snapshot needs. */
+  /**
+   * Passes the high watermark to the member. The member has a state as soon as it has everything that its snapshot
+   * needs.
+   */
   async #follow(): Promise<void> {
     const { log } = this.#member
     const committed = Math.min(this.#leader.log.highWatermark, log.syncedOffset)

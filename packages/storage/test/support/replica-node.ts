@@ -81,7 +81,7 @@ export class ReplicaNode {
     return { fs: this.disk.mount(), directory: 'data', crc32 }
   }
 
-  /** Starts the machine, and compares what it finds. */
+  /** Starts the machine, and compares the recovered log with the expected content. */
   async boot(committed: number): Promise<void> {
     for (let again = Math.floor(this.#random.next() * 3); again > 0; again--) {
       this.crashIn = 1 + Math.floor(this.#random.next() * 25)
@@ -113,7 +113,7 @@ export class ReplicaNode {
     await this.loadState()
   }
 
-  /** The start must find its state, or report that there is none. */
+  /** Loads the snapshot as a start does. It must find the state, or report that there is none. */
   async loadState(): Promise<void> {
     const { isFilling, log } = this
     const loaded = await loadSnapshot({ ...this.location, log, isFilling })

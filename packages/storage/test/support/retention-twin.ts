@@ -50,7 +50,7 @@ export class RetentionTwin {
     return of
   }
 
-  /** Whether no other matching policy is more specific at the first level where they differ. */
+  /** Finds the matching policy that is most specific at the first level where the filters differ. */
   #policyOf(topic: string, rules: CleaningRules): CleaningRules['rules'][number] | undefined {
     const rank = (filter: string) =>
       filter
@@ -62,7 +62,7 @@ export class RetentionTwin {
       .sort((a, b) => (rank(a.policy.filter) < rank(b.policy.filter) ? -1 : 1))[0]
   }
 
-  /** Whether the record can be removed without regard to compaction: its whole batch can, except for pinned records. */
+  /** Whether the record can be removed without compaction: its batch is dead, apart from pinned records. */
   isOver({ offset, topic, batch }: TwinRecord, rules: CleaningRules): boolean {
     if (batch.end > rules.cleanableTo) return false
     if (batch.isControl) return true
@@ -119,7 +119,7 @@ export class RetentionTwin {
     )
   }
 
-  /** The floor that a policy wants, computed separately for each batch from the records after it. */
+  /** The floor that a policy requires, computed separately for each batch from the records after it. */
   wantedFloor(rules: CleaningRules, policy: RetentionPolicy, present: ReadonlySet<number>, to: number): number {
     const rule = rules.rules.find((one) => one.policy === policy)!
     const mine = this.records.filter(

@@ -2,8 +2,7 @@ import type { FileSystem } from '../../src/file-system.js'
 import { faultyFiles, systemError } from './faulty-files.js'
 
 /**
- * The same file system, but after `callsMax` calls that change something all further ones fail, as if the process had
- * ended.
+ * The same file system, but it allows only `callsMax` modifying calls. Later calls fail, as if the process had ended.
  */
 export function stoppingFiles(fs: FileSystem, callsMax: number): { fs: FileSystem; isStopped: () => boolean } {
   let calls = 0

@@ -47,7 +47,7 @@ describe('a sync that fails', () => {
       const recovered = await contentsOf(next.log)
       expect(next.log.syncedOffset).toBeGreaterThanOrEqual(reported.at(-1) ?? 0)
       expect(recovered).toEqual(batches.slice(0, recovered.length).map(described))
-      // Data that this start has found only in the page cache is on the disk now.
+      // The start has synced the data that it found only in the page cache.
       own.crash()
       expect(await contentsOf((await openSimLog(own)).log)).toEqual(recovered)
     }

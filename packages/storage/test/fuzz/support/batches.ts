@@ -63,7 +63,7 @@ export function dataBatch(random: SeededRandom, place: Place): MadeBatch {
   return made(messages, topic, random.chance(0.1) ? 1 + random.below(60_000) : 0, [], place)
 }
 
-/** Any policy of the filter. */
+/** A random policy for the filter. */
 export function randomPolicy(random: SeededRandom, filter: string): RetentionPolicy {
   const some = (p: number, max: number) => (random.chance(p) ? 1 + random.below(max) : null)
   return {

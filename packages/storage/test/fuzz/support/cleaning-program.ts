@@ -32,7 +32,7 @@ export interface CleaningCounts {
   floors: number
 }
 
-/** The operations of the machine, with the number of times in 100 that each is chosen. */
+/** The operations of the machine, each with its probability in percent. */
 const WEIGHTS: readonly (readonly [number, keyof CleaningProgram['operations']])[] = [
   [36, 'append'],
   [8, 'wait'],
@@ -62,7 +62,7 @@ export class CleaningProgram {
   #machine!: Machine
   #epoch = 0
   #nowMs = 1_000_000
-  /** The current snapshot and cleaning. */
+  /** The snapshot and the cleaning that run in the background. */
   readonly #background: Map<'snapshot' | 'clean', Promise<void>> = new Map()
   #errors: unknown[] = []
 
@@ -110,7 +110,7 @@ export class CleaningProgram {
 
   /** Runs an operation. An error is only allowed because of a fault, a crash, or a log that a fault has stopped. */
   async #step(operation: () => unknown): Promise<void> {
-    // The crash comes soon or late: a cleaning makes some hundred calls.
+    // The crash may be early or late, because a cleaning makes a few hundred calls.
     if (this.#random.chance(0.1)) this.#disk.crashIn(1 + this.#random.below(this.#random.pick([25, 100, 300])))
     try {
       await operation()
@@ -238,7 +238,7 @@ export class CleaningProgram {
       )
   }
 
-  /** Starts a cleaning. Mostly the rest of the program continues meanwhile. */
+  /** Starts a cleaning. Usually the rest of the program continues meanwhile. */
   async #clean(): Promise<void> {
     await this.#await('clean')
     if (this.#random.chance(0.15)) this.#machine.renewCleaner(this.#random.pick([1500, 1_000_000]))
@@ -289,7 +289,7 @@ export class CleaningProgram {
     this.#background.set(name, done)
   }
 
-  /** Waits for the snapshot or the cleaning. If the disk is full, it gets room when necessary. */
+  /** Waits for the snapshot or the cleaning. Frees space on a full disk if necessary. */
   async #await(name: 'snapshot' | 'clean'): Promise<void> {
     for (let i = 0; this.#background.has(name); i++) {
       if (i === 100) this.#disk.mend()
@@ -380,6 +380,6 @@ export class CleaningProgram {
 function isBug(error: unknown): boolean {
   if (error instanceof InvariantError) return true
   if (error instanceof GomqError) return ['CORRUPT_LOG', 'CORRUPT_BATCH', 'INTERNAL'].includes(error.code)
-  // Errors of the checks in this test are not system errors.
+  // A failed check of this test has no `code`, unlike a system error.
   return !(error instanceof Error && 'code' in error)
 }

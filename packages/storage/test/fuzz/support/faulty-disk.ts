@@ -41,12 +41,12 @@ export class FaultyDisk {
     return this.#crashes > 0
   }
 
-  /** Makes the machine crash before the given call from now. */
+  /** Makes the machine crash before the nth call from now. */
   crashIn(calls: number): void {
     this.#crashIn = calls
   }
 
-  /** The power fails now. */
+  /** Simulates a power failure. */
   crash(): void {
     this.#life++
     this.#crashes++
@@ -72,7 +72,7 @@ export class FaultyDisk {
     this.#fault = { calls: random.below(25), strikes: random.pick([1, 1, 1, 2, 3, 5]), isForReads: random.chance(0.15) }
   }
 
-  /** Removes all planned faults, and gives the disk room. */
+  /** Removes all planned faults and the limit on disk space. */
   mend(): void {
     this.#fault = undefined
     this.sim.faults.bytesMax = undefined
@@ -85,7 +85,7 @@ export class FaultyDisk {
     this.sim.faults.bytesMax = this.#usedBytes() + bytes
   }
 
-  /** The disk for the next process. */
+  /** Returns the file system for the next process. */
   mount(): FileSystem {
     this.#crashes = 0
     const life = this.#life
@@ -184,8 +184,7 @@ export class FaultyDisk {
   }
 
   /**
-   * If a crash is planned, it often comes directly after a change of a directory, because unsynced changes are most
-   * important there.
+   * If a crash is planned, sometimes crashes right after a change of a directory, where unsynced changes matter most.
    */
   #crashEarly(): void {
     if (Number.isFinite(this.#crashIn) && this.#random.chance(0.15)) this.crash()
@@ -206,7 +205,7 @@ export class FaultyDisk {
   }
 }
 
-/** Lets other tasks run for some turns of the event loop. */
+/** Lets other tasks run for this number of microtask turns. */
 export async function settleSome(turns: number): Promise<void> {
   for (let i = 0; i < turns; i++) await Promise.resolve()
 }

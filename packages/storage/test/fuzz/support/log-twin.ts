@@ -44,8 +44,8 @@ function headerOf({ base, next, topic, epoch, timeMs }: Omit<TwinBatch, 'command
 }
 
 /**
- * Simple reference implementation of a cleaned log: an array of everything that was appended and not truncated, with
- * the information for each record whether it may be gone, and whether it was seen to be gone.
+ * Simple reference implementation of a cleaned log: an array of everything that was appended and not truncated. For
+ * each record it tracks whether cleaning may remove it, and whether a check found it missing.
  */
 export class LogTwin {
   readonly retention: RetentionTwin = new RetentionTwin()
@@ -72,7 +72,7 @@ export class LogTwin {
     this.retention.records.push(...records)
   }
 
-  /** Removes all batches from `to` on for good. */
+  /** Permanently removes all batches from `to` on. */
   cut(to: number): void {
     const { records } = this.retention
     while (this.end > to) this.batches.pop()
@@ -85,7 +85,7 @@ export class LogTwin {
     return foldAll(this.batches, end)
   }
 
-  /** Records that are in the log, as far as was checked. */
+  /** Offsets of the records that no check has found missing. */
   get present(): Set<number> {
     return new Set(this.retention.records.map(({ offset }) => offset).filter((one) => !this.#gone.has(one)))
   }
@@ -98,7 +98,7 @@ export class LogTwin {
     return this.retention.mayBeGone.has(offset)
   }
 
-  /** A cleaning with these rules begins. It may do any part of its work. */
+  /** Called when a cleaning with these rules begins. The cleaning may do any part of its work. */
   handleTurn(rules: CleaningRules): void {
     const { retention } = this
     this.cleanedTo = Math.max(this.cleanedTo, rules.cleanableTo)

@@ -92,7 +92,7 @@ export class Machine {
   get synced(): number {
     return Math.max(this.#open.synced(), this.#startEnd)
   }
-  /** What was committed. */
+  /** The committed state. */
   get state(): State {
     return this.#state
   }

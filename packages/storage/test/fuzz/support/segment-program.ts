@@ -25,7 +25,7 @@ const STEPS = 60
 /** Seeds that have once found an error. They run without cleaning, as they did then. */
 export const FOUND_SEEDS: readonly number[] = [2, 5, 47, 181]
 
-/** Such seeds for programs with cleaning. */
+/** Seeds that have once found an error in a program with cleaning. */
 export const FOUND_CLEANING_SEEDS: readonly number[] = [235]
 
 interface Batch {
@@ -70,8 +70,8 @@ export interface Counts {
 }
 
 /**
- * A random program for the log alone: appends, reads, truncations, moves of the start, and replacements of segments by
- * ones without some random batches, which no real cleaner would choose. The disk crashes at any moment.
+ * A random program for the log alone: appends, reads, truncations, moves of the start, and cleanings that remove random
+ * batches, as no real cleaner would. The disk crashes at any moment.
  */
 export class SegmentProgram {
   readonly #random: SeededRandom
@@ -83,7 +83,10 @@ export class SegmentProgram {
    * were atomic units.
    */
   readonly #continues: number
-  /** The weights of the operations in 100. Seeds that found an error before there was cleaning run without it. */
+  /**
+   * The probabilities of the operations, in percent. Seeds that found an error before there was cleaning run without
+   * it.
+   */
   readonly #weights: readonly [number, number, number, number, number, number, number, number]
   readonly #counts: Counts
   readonly #twin: Twin = {
@@ -152,7 +155,7 @@ export class SegmentProgram {
     }
   }
 
-  /** The machine crashes and starts again, perhaps with another crash during the start. */
+  /** Crashes the machine and starts it again, perhaps with another crash during the start. */
   async #crash(): Promise<void> {
     this.#counts.crashes++
     this.#twin.acked = Math.max(this.#twin.acked, this.#open.synced())
@@ -370,7 +373,7 @@ export class SegmentProgram {
   }
 }
 
-/** Whether a merged index can contain both: its times cover 49 days. */
+/** Whether both segments fit into one index, whose append times span at most 49 days. */
 function isNear(view: SegmentView, first: SegmentView): boolean {
   return view.lastTimeMs - first.firstTimeMs < 0xffff_ffff
 }

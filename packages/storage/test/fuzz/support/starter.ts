@@ -18,7 +18,7 @@ export interface StartCounts {
 }
 
 /**
- * Starts the machine again after its end, and compares what it finds with the reference implementation. There may be a
+ * Restarts the machine, and compares the recovered log and state with the reference implementation. There may be a
  * flipped bit in the snapshots, or faults and crashes during the start.
  */
 export class Starter {
@@ -29,8 +29,8 @@ export class Starter {
   readonly #counts: StartCounts
   /**
    * Begin offsets of the snapshots that were written and kept, the newest last. They survive every crash. If the
-   * removal of an older snapshot was not synced, a crash can bring it back. It cannot replace a damaged one, because
-   * records after it may have been cleaned away.
+   * removal of an older snapshot was not synced, a crash can bring it back. That older snapshot cannot replace a
+   * damaged one, because records after it may have been cleaned away.
    */
   #written: number[] = []
   /** Snapshots with a flipped bit. */
@@ -50,7 +50,6 @@ export class Starter {
     this.#counts = counts
   }
 
-  /** A snapshot was written. */
   handleSnapshot(begin: number): void {
     this.#written = [...this.#written.filter((one) => one < begin), begin].slice(-SNAPSHOTS_KEPT)
     for (const path of this.#flipped) if (beginOf(path) === begin) this.#flipped.delete(path)
@@ -102,7 +101,7 @@ export class Starter {
 
   async #flipNewest(): Promise<void> {
     const paths = (await this.#paths()).filter((path) => !this.#flipped.has(path))
-    // Only a snapshot that was surely written can replace the other one.
+    // The start can fall back only to a snapshot that was certainly written.
     if (paths.length < 2 || !this.#written.includes(beginOf(paths.at(-2)!))) return
     if (!this.#written.includes(beginOf(paths.at(-1)!))) return
     this.#flip(paths.at(-1)!)
@@ -115,7 +114,7 @@ export class Starter {
   }
 
   /**
-   * All snapshots are damaged. The log must start if it has every control record, and must refuse otherwise. Then the
+   * Damages all snapshots. The log must start if it has every control record, and must refuse otherwise. Then the
    * snapshots are restored.
    */
   async #startWithoutSnapshots(): Promise<void> {
