@@ -22,7 +22,7 @@ export interface Credentials {
   readonly authData: Uint8Array | null
   /** Address of the client. */
   readonly remote: string
-  /** The user that the client has already proved to be; missing: none. */
+  /** The user that the client has already authenticated as; missing: none. */
   readonly user?: string | undefined
   /** Set for a connection inside the broker that many users share. Their permissions were checked before. */
   readonly isOwn?: true | undefined
@@ -38,14 +38,14 @@ export interface Authorizer {
   mayPublish(identity: Identity, topic: string): GomqError | undefined
   maySubscribe(identity: Identity, filter: string): GomqError | undefined
   /**
-   * The part of the filters that the user may read, or the error if the subscription is refused. If this method is
-   * missing, it is everything that the filters match, provided that {@link maySubscribe} allows it.
+   * The part of the filters that the user may read, or the error if the subscription is refused. Without this method,
+   * the user may read everything that the filters match if {@link maySubscribe} allows them.
    * @param isPartial  whether the client accepts a part of what the filters match
    */
   readableOf?(identity: Identity, filters: readonly string[], isPartial: boolean): Readable | GomqError
   /**
-   * Whether the user may change what belongs to the topics of the filter. If it is missing, everyone who may subscribe
-   * may do that.
+   * Checks whether the user may administer the topics of the filter. Without this method, every user who may subscribe
+   * may also administer.
    */
   mayAdminister?(identity: Identity, filter: string): GomqError | undefined
   /**

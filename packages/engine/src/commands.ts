@@ -10,9 +10,9 @@ import type { Scheduling } from './schedules/scheduling.js'
 import type { UserKeeper } from './users/user-keeper.js'
 
 /**
- * Commands of operators and of the broker itself for the leader. A command checks everything and appends control
- * records in one step. It takes effect when they have committed. A new command is a method of the part that it belongs
- * to.
+ * Commands that operators, and the broker itself, give to the leader. A command checks everything and appends control
+ * records in one step. It takes effect when the records have committed. To add a command, add a method to the part of
+ * the engine that it belongs to.
  */
 export interface Commands {
   /** Retention policies and the removal of topics. */
@@ -29,13 +29,13 @@ export interface Commands {
   /** Publishing of messages with an id, of which only the first one within a window is stored. */
   readonly deduplicating: Pick<Deduplicating, 'publish'>
   readonly schedules: Pick<Scheduling, 'put' | 'pause' | 'resume' | 'run' | 'remove'>
-  /** Messages that wait for their time. */
+  /** Delayed messages that are not due yet. */
   readonly delayed: Pick<DelayedMessages, 'settle'>
   /**
    * Raises the log's feature level to at least `level`, before the broker stores something that needs it. This cannot
    * be undone: versions that cannot read the level can no longer use the log.
-   * @param what  the feature that needs it, for the message
-   * @throws GomqError UNSUPPORTED_FEATURE  a broker of the cluster cannot read the level, or this is not known
+   * @param what  the feature that needs the level, for the error message
+   * @throws GomqError UNSUPPORTED_FEATURE  a broker of the cluster cannot read the level, or its level is unknown
    */
   needFeatureLevel(level: number, what: string, nowMs: number): void
 }

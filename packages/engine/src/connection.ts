@@ -12,7 +12,7 @@ export interface ConnectionPeer {
   readonly isShared?: boolean
   /** See {@link Connection.isOwn}. */
   readonly isOwn?: boolean
-  /** The user that the client has proved to be, if that is already known. */
+  /** The user that the client has already authenticated as, if any. */
   readonly user?: string | undefined
 }
 
@@ -21,25 +21,25 @@ export class Connection {
   readonly id: number
   readonly remote: string
   readonly openedMs: number
-  /** Whether it is a connection inside the broker over which many publish, so that it stands for no producer. */
+  /** Whether many publishers share this connection inside the broker. Such a connection belongs to no producer. */
   readonly isShared: boolean
   /** `connecting`: the CONNECT waits until pending records of the client have committed. */
   state: 'new' | 'connecting' | 'established' = 'new'
   /** Whether the permissions of its requests were checked before. */
   readonly isOwn: boolean
-  /** The user that the client has proved to be; undefined: none. */
+  /** The authenticated user; undefined: none. */
   user: string | undefined
   /**
    * Key of its session, see `sessionKeyOf`. It is the client id if the session belongs to no user. Empty until CONNECT.
    */
   clientId: string = ''
-  /** Whether the client has chosen its id itself. Only then it may have durable subscriptions. */
+  /** Whether the client has chosen its own id. Only such a client may have durable subscriptions. */
   isNamed: boolean = false
   /** Number of the client's process, from CONNECT; null if the client sends none. */
   instance: number | null = null
-  /** The client's CONNECT, kept while the client is asked whether its process still exists. */
+  /** The client's CONNECT, kept while a PINGREQ checks that the client's process still exists. */
   asking: ConnectPacket | undefined
-  /** Whether the client has answered that. */
+  /** Whether the client has answered that PINGREQ. */
   isThere: boolean = false
   identity: Identity = { user: null }
   keepAliveMs: number = 0
@@ -57,12 +57,12 @@ export class Connection {
    */
   publisherNumber: number = 0
   /**
-   * The last batch for which the client was told that it may already be stored. Batches with a greater epoch are new.
+   * Producer of the last batch that was refused because it may already be stored. Batches with a greater epoch are new.
    */
   doubted: { readonly producerId: number; readonly epoch: number } | undefined
   /** Unlogged messages of the client must wait until everything below this offset has committed. */
   followsTo: number = 0
-  /** The functions to call then, in order. */
+  /** Functions to call, in order, when everything below {@link followsTo} has committed. */
   followers: (() => void)[] = []
   /** Functions that send the waiting unlogged messages, in order. */
   readonly unlogged: (() => void)[] = []

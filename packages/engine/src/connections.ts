@@ -2,7 +2,7 @@ import { Connection, type ConnectionPeer } from './connection.js'
 import { Deadlines } from './deadlines.js'
 import { ENDED_PRODUCERS_MAX } from './limits.js'
 
-/** What is remembered of an ended connection. */
+/** The data that is kept after a connection has ended. */
 interface EndedConnection {
   readonly id: number
   readonly user: string | null
@@ -13,7 +13,7 @@ export class Connections {
   readonly #byId = new Map<number, Connection>()
   readonly #byClient = new Map<string, Connection>()
   readonly #byProducer = new Map<number, Connection>()
-  /** Producers whose newest connection has ended, in the order of the ends. */
+  /** Producers whose newest connection has ended, in the order in which the connections ended. */
   readonly #endedByProducer = new Map<number, EndedConnection>()
   /**
    * One deadline for each connection with a keep-alive. It may be too early, because received packets do not update it.
@@ -27,7 +27,7 @@ export class Connections {
     return count
   }
 
-  /** Number of clients, without those inside the broker. */
+  /** Number of connections, not counting those inside the broker. */
   get count(): number {
     let count = 0
     for (const { isOwn } of this.values()) if (!isOwn) count++
@@ -81,8 +81,8 @@ export class Connections {
   }
 
   /**
-   * Makes this the current connection of the producer, and of no other one. So there are never more entries than
-   * connections.
+   * Makes this the current connection of the producer, and releases its previous producer. So there are never more
+   * entries than connections.
    */
   claimProducer(connection: Connection, producerId: number): void {
     this.#leaveProducer(connection)
@@ -108,7 +108,7 @@ export class Connections {
   /**
    * Returns an open connection that has been silent for too long, or undefined. The caller must end it.
    * @param silentMsOf    see `Outbox.silentMs`
-   * @param silenceMsMax  milliseconds that a connection may be silent, whatever its keep-alive is
+   * @param silenceMsMax  milliseconds that a connection may be silent even if its keep-alive is shorter
    */
   takeSilent(
     nowMs: number,

@@ -23,8 +23,9 @@ export interface EngineContext {
   /**
    * Raises the log's feature level to at least `level`. Call it before appending a record that not every version can
    * read.
-   * @param what  the feature that needs it, for the message: "a delayed message"
-   * @throws GomqError UNSUPPORTED_FEATURE  a broker that keeps the log cannot read the level, or this is not known
+   * @param what  the feature that needs the level, for the error message: "a delayed message"
+   * @throws GomqError UNSUPPORTED_FEATURE  a broker with a copy of the log cannot read the level, or its level is
+   *   unknown
    */
   needFeatureLevel(level: number, what: string, nowMs: number): void
   /**

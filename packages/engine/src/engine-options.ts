@@ -19,15 +19,15 @@ export interface EngineOptions {
   /** Generates ids for clients that connect without one. */
   readonly random: Random
   readonly limits: {
-    /** Bytes of one message's value. */
+    /** Largest size of a message's value, in bytes. */
     readonly messageBytesMax: number
-    /** Number of topics with a retained message. Keeps random topics from filling the memory. */
+    /** Largest number of topics with a retained message. Keeps random topics from filling the memory. */
     readonly retainedTopicsMax: number
     /** Number of topic filters of a connection, and of durable subscriptions of a client id; 10,000 by default. */
     readonly subscriptionsPerClientMax?: number | undefined
     /** Number of messages of a group that are handled in one turn of the event loop; 5,000 by default. */
     readonly groupMessagesPerTurn?: number | undefined
-    /** Milliseconds after a start in which members of groups may return to their messages; 2,000 by default. */
+    /** Milliseconds after a start in which group members may reconnect and claim their messages; 2,000 by default. */
     readonly groupReturnMs?: number | undefined
   }
   /** What an acknowledgement guarantees about a committed batch. */
@@ -45,7 +45,7 @@ export interface EngineOptions {
   readonly state?: CommittedState
   /**
    * The highest feature level that every broker with a copy of the log can read. Only called if the log's level must
-   * rise. Without it, the level of this version.
+   * rise. Without this function, the highest level of this version counts.
    */
   readableLevel?(): ReadableLevel
   /**

@@ -50,13 +50,13 @@ import { UserKeeper } from './users/user-keeper.js'
 
 const NOT_LEADER = 'another broker leads now; connect to it'
 
-/** How a connection has ended. `stopped`: by the stop of the broker, which is like a crash for the session. */
+/** How a connection has ended. `stopped`: the broker stops or no longer leads; for the session this is like a crash. */
 type ConnectionEnd = 'left' | 'lost' | 'stopped'
 
 /**
  * The broker without IO. It gets input through methods named `handle*`, and calls the {@link Outbox} for everything
- * that must be done, in order. Time is an argument that never goes back. {@link nextDeadlineMs} says when the engine
- * needs a call for time alone. It is synchronous, and must not be called recursively.
+ * that must be done, in order. Time is an argument that never goes back. {@link nextDeadlineMs} says when
+ * {@link handleTick} is due. The engine is synchronous, and must not be called recursively.
  *
  * Usage: call `restoreEntry` for each entry of a snapshot and `replay` for each batch after it, or pass a state that
  * was loaded in this way. Then call `start`, and after that the other methods.
@@ -182,7 +182,7 @@ export class Engine {
     return this.#context.state.users
   }
 
-  /** Everything below this offset is in the state. After {@link isLeading} it has also committed. */
+  /** Everything below this offset is in the state. Once {@link isLeading} is true, it has also committed. */
   get highWatermark(): Offset {
     return this.#context.delivery.highWatermark
   }
@@ -196,7 +196,7 @@ export class Engine {
     return this.#context.state.restore(bytes)
   }
 
-  /** The committed state, for a snapshot. It is read while it is iterated, and inputs may come meanwhile. */
+  /** The committed state, for a snapshot. Reads the state while it is iterated; inputs may arrive meanwhile. */
   snapshotEntries(): Generator<Uint8Array> {
     const { state, delivery } = this.#context
     return state.entries(delivery.highWatermark)
@@ -221,8 +221,8 @@ export class Engine {
   }
 
   /**
-   * From now on refuses publishes that would be stored with the error `noRoom`; undefined: no longer. Publishes that
-   * were already stored are still acknowledged. Acknowledgements, sessions, wills and messages of QoS 0 are not
+   * From now on, refuses new publishes that need storage with the error `noRoom`. Undefined ends this. Publishes that
+   * are already stored are still acknowledged. Acknowledgements, sessions, wills and unlogged messages are not
    * affected.
    */
   handleRoom(noRoom: GomqError | undefined): void {
@@ -231,8 +231,8 @@ export class Engine {
   }
 
   /**
-   * Called when clients can connect, by a broker that opens its ports only after it has become the leader. The time
-   * that members of groups have to return after a restart begins now.
+   * Called when clients can connect, if the broker opens its ports only after it has become the leader. Starts the time
+   * in which group members may return after a restart.
    */
   handleListening(nowMs: number): void {
     this.#sharing.handleListening(nowMs)
@@ -243,7 +243,7 @@ export class Engine {
     this.#context.connections.open(connectionId, peer, nowMs)
   }
 
-  /** The client has proved to be this user. Called before its CONNECT. */
+  /** Called before CONNECT, when the client has authenticated as this user. */
   handleProved(connectionId: number, user: string): void {
     const connection = this.#context.connections.get(connectionId)
     if (connection !== undefined) connection.user = user
@@ -339,7 +339,7 @@ export class Engine {
       this.#disconnect(connection, 'NOT_LEADER', NOT_LEADER, 'stopped', nowMs)
   }
 
-  /** The result of a read that the outbox was asked for. Ignored if it is no longer needed. */
+  /** Handles the result of `Outbox.read`. Ignores it if it is no longer needed. */
   handleRead(token: number, result: EngineReadResult, nowMs: number): void {
     const { connections, delivery } = this.#context
     delivery.nowMs = nowMs
@@ -353,14 +353,14 @@ export class Engine {
     if (connection !== undefined) this.#disconnect(connection, error.code, error.message, 'lost', nowMs)
   }
 
-  /** The result of a search by time that the outbox was asked for. */
+  /** Handles the result of `Outbox.findOffset`. */
   handleOffset(token: number, result: { readonly offset: Offset } | { readonly error: unknown }, nowMs: number): void {
     this.#context.delivery.nowMs = nowMs
     if (this.#sharing.handleOffset(token, result)) return
     this.#subscribing.handleOffset(token, result, nowMs)
   }
 
-  /** Continues with work that did not fit into one turn of the event loop, after a call of `wake` of the outbox. */
+  /** Continues work that did not fit into one turn of the event loop. Called in response to `Outbox.wake`. */
   handleWake(nowMs: number): void {
     const { turns, delivery } = this.#context
     delivery.nowMs = nowMs
@@ -383,7 +383,7 @@ export class Engine {
     return retentionRulesOf(this.#context.state)
   }
 
-  /** The offsets that no floor removes; see {@link pinnedOffsetsOf}. They are read while iterated. */
+  /** The offsets that no floor removes; see {@link pinnedOffsetsOf}. Reads the state while it is iterated. */
   pinnedOffsets(): PinnedOffsets {
     return pinnedOffsetsOf(this.#context.state)
   }
@@ -437,7 +437,7 @@ export class Engine {
     return next
   }
 
-  /** The broker stops. Tells every client, and stores the position of every durable subscription. */
+  /** Disconnects every client because the broker stops, and stores the position of every durable subscription. */
   shutdown(nowMs: number): void {
     const message = 'the broker is stopping; connect again later'
     for (const connection of [...this.#context.connections.values()])
@@ -521,7 +521,7 @@ export class Engine {
 
   #credit(connection: Connection, packet: CreditPacket): void {
     const subscription = connection.subscriptions.get(packet.subscriptionId)
-    if (subscription === undefined) return // Ended while the credit was on its way.
+    if (subscription === undefined) return // The subscription has ended meanwhile.
     subscription.addCredit(packet.messages, packet.bytes)
     this.#context.delivery.pump(subscription)
   }

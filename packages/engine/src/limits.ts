@@ -7,8 +7,8 @@ export const PRODUCER_WINDOW_BATCHES = 256
 export const PRODUCER_IDLE_MS: number = 7 * 24 * 60 * 60 * 1000
 
 /**
- * Number of known producers above which those that have been idle for longest are forgotten earlier. Keeps random
- * producer ids from filling the memory within these days.
+ * Above this number of known producers, the ones that have been idle for longest are forgotten early. Keeps random
+ * producer ids from filling the memory within {@link PRODUCER_IDLE_MS}.
  */
 export const PRODUCERS_MAX = 100_000
 
@@ -18,7 +18,7 @@ export const PRODUCERS_MAX = 100_000
  */
 export const PRODUCER_KEPT_MS: number = 60 * 60 * 1000
 
-/** Number of producers above which new ones are refused. This can only be reached if so many come within an hour. */
+/** Number of producers at which new ones are refused. Only reached if that many publish within one hour. */
 export const PRODUCERS_LIMIT: number = 2 * PRODUCERS_MAX
 
 /** Milliseconds between two searches for producers to forget. A search visits all of them. */
@@ -26,7 +26,7 @@ export const PRODUCERS_LOOK_MS = 60_000
 
 /**
  * Number of producers that one record forgets. If there are too many producers, this many are removed together, so that
- * a search is worth its time.
+ * the costly search runs rarely.
  */
 export const PRODUCERS_FORGOTTEN_AT_ONCE = 10_000
 
@@ -37,21 +37,21 @@ export const PRODUCERS_FORGOTTEN_AT_ONCE = 10_000
 export const ENDED_PRODUCERS_MAX = 10_000
 
 /**
- * A subscription is short of credit if it has less than this part of its largest credit. Then publishers of unlogged
- * messages wait for it. Clients give new credit when half of it is used, and the remainder is enough for what arrives
+ * A subscription is short of credit if it has less than this share of its largest credit. Publishers of unlogged
+ * messages then wait for it. Clients grant new credit when half is used, and the remainder is enough for the messages
  * in one read of a socket.
  */
 export const SHORT_CREDIT_SHARE: number = 3 / 8
 
 /**
- * Longest time in milliseconds that a publisher is paused. It is longer than the pauses of a working process by its
- * garbage collector or by other processes. It limits the effect of a subscriber that has stopped on publishers.
+ * Longest time in milliseconds that a publisher is paused. Longer than a healthy subscriber is delayed by its garbage
+ * collector or by other processes. Limits how much a stopped subscriber slows down publishers.
  */
 export const HOLD_MS_MAX = 100
 
 /**
- * Part of the time for which a subscription may pause publishers in total, in pauses of any length. So a subscriber
- * with a quarter of the publisher's speed loses nothing, and no publisher is slowed down to less than a quarter.
+ * Largest share of the time for which a subscription may pause publishers, over all pauses. So a subscriber with a
+ * quarter of the publisher's speed loses nothing, and no publisher is slowed down to less than a quarter.
  */
 export const HOLD_SHARE_MAX: number = 3 / 4
 
@@ -60,15 +60,15 @@ export const SLOW_SUBSCRIBER_MS = 2_000
 
 /**
  * Number of QoS 0 batches of one publisher that wait for its earlier QoS 1 and 2 messages, to keep their order. If
- * there are more, all of them are sent at once, before those messages, because later they would exceed the subscribers'
- * credit.
+ * there are more, all of them are sent at once and overtake those messages. A larger burst would exceed the
+ * subscribers' credit.
  */
 export const FOLLOWERS_MAX = 250
 
 /** Largest size of a batch that may wait in this way: 256 KiB. Limits the memory that is needed if the disk hangs. */
 export const FOLLOWER_BYTES_MAX: number = 256 * 1024
 
-/** Seconds of the keep-alive if a client asks for 0 or more than this. */
+/** Keep-alive in seconds for a client that asks for 0 or for more than this. */
 export const KEEP_ALIVE_SEC_MAX = 3600
 
 /**
@@ -114,8 +114,8 @@ export const SESSIONS_OPENED_AT_ONCE = 50
 export const CLIENT_IDS_REMEMBERED_MAX = 50_000
 
 /**
- * Number of processes with the same client id that are remembered. Keeps a process that is restarted again and again
- * from filling the memory.
+ * Number of processes with the same client id that are remembered. Keeps a process in a restart loop from filling the
+ * memory.
  */
 export const INSTANCES_PER_CLIENT_MAX = 8
 
@@ -145,8 +145,8 @@ export const RETAINED_PER_DURABLE_MAX = 100_000
 export const POLICIES_MAX = 1000
 
 /**
- * Number of filters for which a policy can keep acknowledged messages longer than for its other topics. At most 32,
- * because the cleaner stores a bit for each.
+ * Number of filters for which a policy can keep messages longer than for its other topics, because they are not
+ * acknowledged yet. At most 32, because the cleaner stores a bit for each.
  */
 export const POLICY_KEPT_TOPICS_MAX = 32
 
@@ -160,8 +160,9 @@ export const DELETION_POLICIES_MAX = 10_000
 export const DELETION_POLICIES_KEPT = 500
 
 /**
- * Progress in offsets after which the position of a durable subscription or group is stored, if a policy waits for
- * acknowledgements. Two offsets for each of them are added, so that these records do not cause further ones.
+ * If a policy waits for acknowledgements, the position of a durable subscription or group is stored after it has moved
+ * by this many offsets. The limit grows by two for each subscription or group, so that these records do not cause
+ * further ones.
  */
 export const ACKED_CURSOR_OFFSETS = 10_000
 
@@ -180,9 +181,9 @@ export const PERMISSIONS_PER_USER_MAX = 1000
 export const CLIENTS_LOST_GRACE_MS = 5_000
 
 /**
- * Number of silent connections, and of sessions whose time has come, that are ended in one turn of the event loop. This
- * takes some ten milliseconds. Very many end together if a network has failed, or if the broker was started when they
- * were all away.
+ * Number of silent connections, and of sessions with a due will or expiry, that are handled in one turn of the event
+ * loop. This takes about ten milliseconds. Very many are due together after a network failure, or if the broker starts
+ * while all clients are away.
  */
 export const ENDED_PER_TURN = 500
 
@@ -210,7 +211,7 @@ export const DELAYED_AT_ONCE = 1_000
 /** Bytes of the batches that are read for one such unit. A larger message is published alone. */
 export const DELAYED_BYTES_AT_ONCE: number = 1024 * 1024
 
-/** Milliseconds before they are due at which delayed messages are read from the log. */
+/** Delayed messages are read from the log this many milliseconds before they are due. */
 export const DELAYED_AHEAD_MS = 1_000
 
 /** Number of delayed messages that are read ahead: one unit is read while the unit before is written. */
@@ -224,7 +225,7 @@ export const DELAYED_RETRY_MS = 1_000
 
 /**
  * Number of delayed messages that one search skips because they are being cancelled or are damaged. Skipping them takes
- * some ten milliseconds.
+ * about ten milliseconds.
  */
 export const DELAYED_PASSED_MAX = 50_000
 
@@ -247,15 +248,15 @@ export const GROUP_OPEN_RANGES_MAX = 100_000
 export const STORED_READS_MAX = 1_000
 
 /**
- * Milliseconds after a member has settled messages in which the client may ask again, because it has lost the
- * connection before the answer. This is as long as the broker may take to notice the lost connection.
+ * Milliseconds after a SETTLE in which the client may repeat it, because the connection was lost before the answer. The
+ * broker may take this long to notice a lost connection.
  */
 export const SETTLE_DOUBT_MS = 60_000
 
-/** Time after which the log names new publishers. Limits the records for clients that come and go. */
+/** Milliseconds after which new publishers are recorded in the log. Limits the records for short-lived clients. */
 export const PUBLISHERS_NAMED_MS: number = 5 * 60 * 1000
 
-/** Number of publishers that one record names. */
+/** Largest number of publishers in one record. */
 export const PUBLISHERS_NAMED_AT_ONCE = 1000
 
 /** Number of publishers whose names are remembered. */
@@ -267,7 +268,7 @@ export const PUBLISHER_NAMES_MAX = 100_000
  */
 export const GROUP_ERRORS_MAX = 10_000
 
-/** Number of messages that wait for a retry above which a group gets no new ones. */
+/** A group gets no new messages while this many wait for a retry. */
 export const GROUP_WAITING_MAX = 1_000_000
 
 /**
@@ -289,29 +290,26 @@ export const DEAD_LETTERS_AT_ONCE = 1000
 export const REFUSAL_INTERVAL_MS = 10_000
 
 /**
- * Milliseconds after which the log records that a member works on a message. Shorter jobs need no record. After a crash
- * of the broker, a recorded message still belongs to its member, however late that returns.
+ * Milliseconds after which the log records a lease: that a member works on a message. Shorter jobs need no record.
+ * After a crash of the broker, a message with a lease still belongs to its member, even if the member returns late.
  */
 export const LEASE_AFTER_MS = 10
 
 /**
- * The same for a group that has more than {@link LEASED_SOON_MAX} messages in work: these are short, and most are done
- * before that.
+ * Replaces {@link LEASE_AFTER_MS} in a group with more than {@link LEASED_SOON_MAX} messages in work. Such jobs are
+ * short, and most are done within this time.
  */
 export const LEASE_AFTER_MS_MAX = 250
 
-/** Number of messages that members of a group may have, so that the log records them after {@link LEASE_AFTER_MS}. */
+/** Largest number of messages in work for which a group records leases after {@link LEASE_AFTER_MS}. */
 export const LEASED_SOON_MAX = 100
 
-/**
- * Smallest `ackTimeoutMs` for which these records are written, because the restart of a broker takes longer than
- * smaller ones.
- */
+/** Smallest `ackTimeoutMs` for which leases are recorded. A shorter lease would end before a broker has restarted. */
 export const LEASE_MS_MIN = 1_000
 
 /**
- * Milliseconds after a start in which the members of a group may return, before the group hands out messages. Their
- * clients try twice a second while they have messages.
+ * Milliseconds after a start in which the members of a group may return, before the group hands out messages. Clients
+ * that hold messages try to reconnect twice a second.
  */
 export const GROUP_RETURN_MS = 2_000
 
@@ -322,8 +320,8 @@ export const GROUP_RETURN_MS = 2_000
 export const GROUP_AWAY_MS = 8_000
 
 /**
- * Milliseconds of silence before the end of a connection after which its process counts as busy with a computation. It
- * cannot reconnect before that has ended. While it has messages, a client normally sends something each second.
+ * If a client was silent for this many milliseconds before its connection ended, its process counts as busy with a
+ * computation, and cannot reconnect until that ends. A client that holds messages normally sends a packet each second.
  */
 export const GROUP_BUSY_MS = 2_500
 
@@ -343,13 +341,13 @@ export const SCHEDULES_MAX = 10_000
 export const SCHEDULE_MESSAGE_BYTES_MAX: number = 16 * 1024
 
 /**
- * Number of schedules that run, or whose next run is computed, in one turn of the event loop. This takes some ten
+ * Number of schedules that run, or whose next run is computed, in one turn of the event loop. This takes about ten
  * milliseconds.
  */
 export const SCHEDULES_PER_TURN = 50
 
 /**
- * Number of missed runs of a schedule that are made up for one by one. After that, one run stands for all the others.
+ * Number of missed runs of a schedule that are published one by one. After that, a single run replaces all the others.
  */
 export const MISSED_RUNS_MAX = 1_000
 
@@ -359,7 +357,7 @@ export const MISSED_RUNS_MAX = 1_000
  */
 export const RUN_LATE_MS = 60_000
 
-/** Milliseconds after which a run is tried again that could not be stored, for example because the disk is full. */
+/** Milliseconds until the retry of a run that could not be stored, for example because the disk is full. */
 export const RUN_RETRY_MS = 5_000
 
 /**
@@ -368,7 +366,7 @@ export const RUN_RETRY_MS = 5_000
  */
 export const DEDUPE_IDS_MAX = 500_000
 
-/** Largest number of characters of these ids and their topics together. Keeps long ones from filling the memory. */
+/** Largest number of characters of these ids and their topics together. Keeps long ids from filling the memory. */
 export const DEDUPE_TEXT_MAX: number = 100_000_000
 
 /** Milliseconds between two searches of all ids for expired ones, if there are too many. */

@@ -15,9 +15,9 @@ import { partsOfSessionKey } from './state/session-key.js'
 /** A client that is connected. */
 export interface ClientView {
   readonly clientId: string
-  /** Null: it has named none. */
+  /** Null: the client has no user. */
   readonly user: string | null
-  /** Address of the other end. */
+  /** Address of the client. */
   readonly remote: string
   readonly connectedAtMs: number
   /** Number of subscriptions, without consumer groups. */
@@ -58,11 +58,11 @@ export interface DeadMessageView {
   readonly offset: Offset
   /** Offset of its dead letter. */
   readonly letterOffset: Offset
-  /** Why it failed last, if the dead letter may not contain the reason and the broker still knows it. */
+  /** The error of the last failure, if it is withheld from the dead letter and the broker still knows it. */
   readonly error: string | undefined
 }
 
-/** What a durable subscription has done with a message. */
+/** The state of a message in a durable subscription. */
 export interface SubscriptionStanding {
   readonly name: string
   /**
@@ -83,13 +83,13 @@ export interface Publisher {
 export interface PolicyView {
   readonly policy: RetentionPolicy
   /**
-   * Batches of its topics that end at or below this offset count as removed. Exceptions are retained messages, and
-   * messages that a consumer without progress has not acknowledged yet.
+   * Batches of the policy's topics that end at or below this offset count as removed. Exceptions are retained messages,
+   * and messages that an inactive consumer has not acknowledged yet.
    */
   readonly before: Offset
   /**
-   * The group without consumers that is furthest behind, and so keeps messages that the policy would remove when they
-   * are acknowledged. Undefined: there is none.
+   * For a policy that removes acknowledged messages: the group without consumers that is furthest behind, and so delays
+   * the removal. Undefined: there is none.
    */
   readonly keptFor: { readonly name: string; readonly filters: readonly string[] } | undefined
 }
@@ -200,7 +200,7 @@ export class Listing {
     return group && groupView(group, this.#workOf(name), this.#context)
   }
 
-  /** The `offsets` of dead messages of the group. */
+  /** Those of `offsets` that are dead messages of the group. */
   deadAmong(name: string, offsets: readonly Offset[]): Offset[] {
     const dead = this.#context.state.groups.get(name)?.dead
     return offsets.filter((offset) => dead?.has(offset))
@@ -226,16 +226,14 @@ export class Listing {
     return attempts.filter(({ isCancelled }) => !isCancelled)
   }
 
-  /** The `offsets` of messages of the group that have failed and are not with a consumer. */
+  /** Those of `offsets` that are failed messages of the group which no consumer holds. */
   waitingAmong(name: string, offsets: readonly Offset[]): Offset[] {
     const waiting = this.#context.state.groups.get(name)?.waiting
     const held = this.#workOf(name)?.held
     return offsets.filter((offset) => waiting?.has(offset) && !held?.has(offset))
   }
 
-  /**
-   * What a group has done with the message at `offset` of a topic; undefined if the topic does not belong to the group.
-   */
+  /** The state of the message at `offset` in a group; undefined if the topic does not belong to the group. */
   standingIn(name: string, topic: string, offset: Offset): MessageStanding | undefined {
     const group = this.#context.state.groups.get(name)
     return group && messageStanding(group, this.#workOf(name), topic, offset)
@@ -252,7 +250,7 @@ export class Listing {
         }
   }
 
-  /** What the durable subscriptions of a client have done with the message at `offset` of a topic. */
+  /** The state of the message at `offset` in each durable subscription of a client that matches the topic. */
   standingsOf(clientId: string, topic: string, offset: Offset): SubscriptionStanding[] {
     const { state, delivery } = this.#context
     const attached = this.#attachedOf(clientId)
@@ -294,7 +292,7 @@ export class Listing {
     return this.#context.state.isDead(topic, batch)
   }
 
-  /** Whether the topic was deleted after this batch of it was stored. Then groups do not get it again either. */
+  /** Whether the topic was deleted after this batch was stored. If so, not even groups get the batch again. */
   isDeleted(topic: string, batch: Uint8Array): boolean {
     return this.#context.state.isDeleted(topic, batch)
   }
@@ -337,10 +335,7 @@ export class Listing {
     return views
   }
 
-  /**
-   * The groups that are not paused and have messages to hand out, with their positions and the number of offsets behind
-   * these.
-   */
+  /** Positions and lag of the groups that are not paused and have a lag above 0. */
   *groupsBehind(): Generator<Pick<GroupView, 'places' | 'lag'>> {
     for (const group of this.#context.state.groups.values()) {
       if (group.isPaused) continue

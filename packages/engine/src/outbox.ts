@@ -7,13 +7,11 @@ export interface EngineRead {
   readonly bytesMax: number
   /** Whether batches of this topic are wanted. Control batches are never returned. */
   readonly wants: (topic: string) => boolean
-  /**
-   * Topic filters, one of which matches each wanted topic, to find the batches with an index. Missing: there are none.
-   */
+  /** Topic filters that together match every wanted topic, so that an index can find the batches. May be missing. */
   readonly filters?: readonly string[]
   /**
-   * Only the batches that hold one of these offsets are needed: ascending, the first one is `from`. Others may be
-   * returned, too.
+   * Only the batches that contain one of these offsets are needed, but others may be returned, too. The offsets ascend,
+   * and the first one is `from`.
    */
   readonly offsets?: readonly Offset[]
 }
@@ -28,7 +26,7 @@ export type EngineReadResult =
     }
   | {
       readonly error: unknown
-      /** The current start of the log, at which a read from below it must continue. */
+      /** The current start of the log. A read that began below it must continue there. */
       readonly logStartOffset?: Offset
     }
 
@@ -38,7 +36,7 @@ export interface LostConsumer {
   /** Address of the consumer. */
   readonly remote: string
   readonly cause: string
-  /** Messages that it had. */
+  /** Number of messages that the consumer held. */
   readonly messages: number
 }
 
@@ -52,7 +50,7 @@ export interface DiedMessages {
 /** Everything that the engine asks its driver to do, called in order. */
 export interface Outbox {
   send(connectionId: number, packet: EngineAnswer): void
-  /** Closes the connection after everything sent before has left. */
+  /** Closes the connection after all earlier packets have been written. */
   close(connectionId: number): void
   /** Appends a stamped batch to the log. */
   append(batch: Uint8Array): void
@@ -67,8 +65,8 @@ export interface Outbox {
    */
   silentMs?(connectionId: number): number
   /**
-   * Stops passing packets of the connection to the engine until it is released, or for at most `msMax`. In the latter
-   * case the driver then calls `handleHoldOver`.
+   * Stops passing packets of the connection to the engine until {@link release}, or for at most `msMax`. If that time
+   * runs out, the driver calls `handleHoldOver`.
    */
   hold(connectionId: number, msMax: number): void
   /** Passes packets of a paused connection to the engine again. */
@@ -86,7 +84,7 @@ export interface Outbox {
   messagesDied?(group: string, died: DiedMessages): void
   /** A run of a schedule could not be published, and will be tried again. Reported once, until a run succeeds. */
   scheduleFailed?(name: string, error: GomqError): void
-  /** A delayed message is damaged on the disk, and cannot be delivered by this broker. The others are. */
+  /** A delayed message is damaged on the disk, and this broker cannot deliver it. Other messages are not affected. */
   delayedDamaged?(offset: Offset, error: GomqError): void
   /**
    * There is more work than fits into one turn of the event loop. The driver calls `handleWake` after the other waiting

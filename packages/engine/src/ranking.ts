@@ -5,8 +5,8 @@ interface Entry<T> {
 }
 
 /**
- * Values sorted by rank, the lowest first. It is a binary heap that knows the place of each value, so that each value
- * is in it only once, with the rank that was set last.
+ * Values sorted by rank, the lowest first. It is a binary heap that knows the index of each value, so each value is in
+ * it only once, with the rank that was set last.
  */
 export class Ranking<T> {
   readonly #heap: Entry<T>[] = []
@@ -40,7 +40,7 @@ export class Ranking<T> {
     if (place < this.#heap.length) this.#settle(place, last)
   }
 
-  /** Puts an entry into the heap: starts at the free place `place`, and moves up or down from there. */
+  /** Puts an entry into the heap. Starts at the free index `place`, and moves up or down until the heap is in order. */
   #settle(place: number, entry: Entry<T>): void {
     let at = place
     while (at > 0) {

@@ -82,8 +82,8 @@ export class ScatteredOffsets {
   }
 
   /**
-   * The end of a range that starts at `from` and contains `countMax` offsets of the set (at least 1), but not more than
-   * `to`.
+   * The end of the range that starts at `from` and contains `countMax` offsets of the set, or `to` if that is lower.
+   * `countMax` is at least 1.
    */
   reach(from: number, to: number, countMax: number): number {
     let left = countMax

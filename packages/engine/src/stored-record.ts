@@ -1,8 +1,7 @@
 import { type DecodedRecord, decodeRecord, GomqError, readU32, recordsStartOf, tableStartOf } from '@gomq/protocol'
 
 /**
- * Decodes a record of a stored, uncompressed batch. A record that cannot be decoded becomes a message with the same
- * bytes.
+ * Decodes a record of a stored, uncompressed batch. If the record cannot be decoded, its raw bytes become the value.
  */
 export function storedRecord(batch: Uint8Array, index: number): DecodedRecord {
   const table = tableStartOf(batch)

@@ -1,6 +1,8 @@
 import type { Outbox } from './outbox.js'
 
-/** Asks the driver for another turn of the event loop, only once even if several parts of the engine need one. */
+/**
+ * Asks the driver for another turn of the event loop. Asks only once, even if several parts of the engine need a turn.
+ */
 export class Turns {
   readonly #outbox: Pick<Outbox, 'wake'>
   #isAsked = false
@@ -9,14 +11,13 @@ export class Turns {
     this.#outbox = outbox
   }
 
-  /** Asks for another turn. */
   wake(): void {
     if (this.#isAsked) return
     this.#isAsked = true
     this.#outbox.wake()
   }
 
-  /** The turn has come. Parts that need another one must ask again. */
+  /** Called when the turn starts. Parts that need another turn must ask again. */
   handleWake(): void {
     this.#isAsked = false
   }

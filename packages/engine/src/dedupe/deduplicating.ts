@@ -43,7 +43,7 @@ export class Deduplicating {
   readonly #naming: NamingPublishers
   /** Ids whose records are pending, by topic and id. */
   readonly #coming = new Map<string, KnownId>()
-  /** Earliest time of the next search for expired ids, if there are too many. */
+  /** Earliest time of the next search for expired ids. The search runs only when the limit of ids is reached. */
   #nextLookMs = 0
 
   constructor(context: EngineContext, publishing: Publishing, delayed: DelayedMessages, naming: NamingPublishers) {
@@ -116,7 +116,7 @@ export class Deduplicating {
     return { offset, epoch, durability, isDuplicate: false }
   }
 
-  /** This broker does not lead any more. */
+  /** Forgets the pending ids. Called when this broker is no longer the leader. */
   clear(): void {
     this.#coming.clear()
   }
@@ -128,7 +128,7 @@ export class Deduplicating {
     return offset >= delivery.highWatermark || state.delays.dueMsOf(offset) !== undefined
   }
 
-  /** A message that others may replace waits until `untilMs` at most. @throws GomqError INVALID_ARGUMENT */
+  /** Shortens the delay of a replaceable message so that it is due by `untilMs`. @throws GomqError INVALID_ARGUMENT */
   #limitDelay(batch: Uint8Array, untilMs: number, nowMs: number): void {
     if (!isDelayed(batch))
       throw new GomqError(

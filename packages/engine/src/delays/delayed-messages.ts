@@ -53,8 +53,8 @@ export class DelayedMessages implements Timed {
   readonly #ahead: ReadAhead
   readonly #readable: ReadableBatches | undefined
   /**
-   * Messages that cannot be released now. For most, a record is pending: they are published, cancelled or due at
-   * another time. The others are damaged on this broker's disk. They stay in the log for a broker with an intact copy.
+   * Messages that cannot be released now. Most have a pending record that publishes, cancels or reschedules them. The
+   * others are damaged on this broker's disk, and stay in the log for a broker with an intact copy.
    */
   readonly #leaving = new Set<number>()
   #isReleasing = false
@@ -63,12 +63,12 @@ export class DelayedMessages implements Timed {
   /** The topics in `#deleted` whose deletion has committed, and whose messages must now be removed. */
   readonly #removals: [topic: string, before: number][] = []
   #isRemoving = false
-  /** Functions that answer changes which are still pending. */
+  /** Callbacks that answer the pending calls of {@link settle}. */
   readonly #asked = new Set<(result: number | GomqError) => void>()
   #isOver = false
   /** After a failure: when to try again. */
   #notBeforeMs = 0
-  /** When to read further messages ahead. */
+  /** When to read ahead next. */
   #readAtMs = 0
 
   constructor(context: EngineContext, publishing: Publishing, naming: NamingPublishers) {
@@ -81,7 +81,7 @@ export class DelayedMessages implements Timed {
     this.#ahead = new ReadAhead(this.#reads, {
       handleRead: (error) => {
         const { nowMs } = context.delivery
-        // No error must be reported here: the log itself reports that it cannot be read.
+        // The error is not reported here: the log itself reports that it cannot be read.
         if (error === undefined) this.handleTick(nowMs)
         else this.#notBeforeMs = nowMs + DELAYED_RETRY_MS
       },
@@ -151,9 +151,9 @@ export class DelayedMessages implements Timed {
   }
 
   /**
-   * Reserves a waiting message that another one is about to replace. It cannot be released, cancelled or moved any
-   * more.
-   * @returns must be called when the replacement has committed
+   * Reserves a waiting message that another one is about to replace. It can no longer be released, cancelled or
+   * rescheduled.
+   * @returns a function to call when the replacement has committed
    */
   takeOut(offset: number): () => void {
     this.#leaving.add(offset)
@@ -161,7 +161,8 @@ export class DelayedMessages implements Timed {
   }
 
   /**
-   * Whether a waiting message is already being published, cancelled or moved, so that nothing else may be done with it.
+   * Whether a waiting message is being published, cancelled or rescheduled, or is damaged. If so, nothing else may be
+   * done with it.
    */
   isLeaving(offset: number): boolean {
     return this.#leaving.has(offset)
@@ -170,7 +171,8 @@ export class DelayedMessages implements Timed {
   /**
    * Called when a topic is being deleted. From now on, no delayed message for it with an offset below `before` is
    * published.
-   * @returns removes these messages; must be called when the deletion and everything below `before` have committed
+   * @returns a function that removes these messages; call it when the deletion and everything below `before` have
+   *   committed
    */
   handleDeleted(topic: string, before: number): () => void {
     this.#deleted.set(topic, before)
@@ -266,7 +268,7 @@ export class DelayedMessages implements Timed {
     })
   }
 
-  /** Removes the messages of deleted topics. One walk through the log serves many topics. */
+  /** Removes the delayed messages of deleted topics. One pass over the log handles many topics. */
   #removeDeleted(): void {
     this.#isRemoving = true
     const { delivery, queue, state } = this.#context
@@ -282,7 +284,7 @@ export class DelayedMessages implements Timed {
         if (this.#removals.length > 0) this.#removeDeleted()
         return
       }
-      // Each read removes what it has found in one step: a few thousand small messages.
+      // The messages that one read finds, up to a few thousand small ones, are removed in one step.
       this.#reads.read(from, KEYS_READ_BYTES_MAX, [...topics.keys()], (result) => {
         if ('error' in result) {
           if ((result.logStartOffset ?? 0) > from) return goOn(result.logStartOffset!)
@@ -317,7 +319,7 @@ export class DelayedMessages implements Timed {
     return group
   }
 
-  /** Ends the reservation of messages. They no longer wait, or they can be released, cancelled or moved again. */
+  /** Ends the reservation of messages. Those that still wait can be released, cancelled or rescheduled again. */
   #free(offsets: readonly number[]): void {
     for (const offset of offsets) {
       this.#leaving.delete(offset)
@@ -331,7 +333,7 @@ export class DelayedMessages implements Timed {
     return baseOffsetOf(batch) < (this.#deleted.get(topic) ?? 0) || this.#context.state.isDeleted(topic, batch)
   }
 
-  /** Publishes the first of these messages, as many as fit into one atomic unit. All of them were read before. */
+  /** Publishes as many of these messages, in order, as fit into one atomic unit. All of them are already read. */
   #release(due: readonly number[]): void {
     const { state, queue, options, delivery } = this.#context
     const { nowMs } = delivery
@@ -371,7 +373,7 @@ export function isDelayedTopic(group: string): boolean {
   return group.startsWith(DELAYED_PREFIX)
 }
 
-/** The content of a record that these messages no longer wait. Consecutive offsets share a range. */
+/** The `due` list of a record that ends the wait of these messages. Consecutive offsets share a range. */
 function settled(offsets: readonly number[]): number[] {
   const due: number[] = []
   for (const offset of offsets)

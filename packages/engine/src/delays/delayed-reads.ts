@@ -9,9 +9,7 @@ import {
 import { READ_BYTES_MAX } from '../limits.js'
 import type { EngineReadResult, Outbox } from '../outbox.js'
 
-/**
- * The reads of delayed messages have this number and lower ones. Those of groups and subscriptions have higher ones.
- */
+/** Reads of delayed messages use tokens from this number downwards. Groups and subscriptions use higher tokens. */
 const FIRST_TOKEN = -1e12
 
 /** Up to this number of topics, a read uses the index of the log to find their batches. */
@@ -20,7 +18,7 @@ const FILTERS_MAX = 16
 /** Largest number of messages in one read. */
 const OFFSETS_MAX = 10_000
 
-/** Result of {@link DelayedReads.readEach}. Offsets that are in none of its parts were not read. */
+/** Result of {@link DelayedReads.readEach}. An offset that is not in `kept`, `gone` or `damaged` was not read. */
 export interface FoundMessages<T> {
   /** What `keep` returned for the batch of each offset. Messages of the same batch share it. */
   readonly kept: ReadonlyMap<number, T>
@@ -52,8 +50,8 @@ export class DelayedReads {
   }
 
   /**
-   * Reads the batches of messages at any offsets, until they have about `bytesMax` uncompressed bytes together, but at
-   * least one batch.
+   * Reads the batches that contain these offsets. Stops after about `bytesMax` uncompressed bytes, but reads at least
+   * one batch.
    * @param keep  returns the needed part of a batch, so that a long list does not fill the memory
    */
   readEach<T>(
@@ -69,8 +67,8 @@ export class DelayedReads {
     let at = 0
     let bytes = 0
     /**
-     * Number of offsets in the next read. It is halved after a read that found a damaged batch, until only that one is
-     * left.
+     * Number of offsets in the next read. It is halved after each read that finds a damaged batch, until a single
+     * damaged offset is left.
      */
     let count = OFFSETS_MAX
     const lookedTo = (offset: number) => {

@@ -34,9 +34,9 @@ export class ReadAhead {
 
   /**
    * Reads messages, unless a read is already pending.
-   * @param offsets   not empty, ordered by the time when they are due
-   * @param isUrgent  whether nothing can be published before the first one was read. Then it is read even if the memory
-   *   for messages is full.
+   * @param offsets   not empty, ordered by due time
+   * @param isUrgent  whether nothing can be published until the first message is read. If so, that message is read even
+   *   if the read-ahead buffer is full.
    */
   read(offsets: readonly number[], isUrgent: boolean): void {
     const isFull = this.#bytes >= DELAYED_AHEAD_BYTES_MAX

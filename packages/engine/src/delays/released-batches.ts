@@ -70,9 +70,7 @@ export function releasedBatches(messages: readonly DueMessage[], nowMs: number, 
   return released
 }
 
-/**
- * A message with QoS 0 is published with QoS 1: it was stored until it was due, so it can be stored from then on, too.
- */
+/** A message with QoS 0 is published with QoS 1: it was stored while it waited, so it may as well stay stored. */
 function releasedAttributes(attributes: number): number {
   const qos = Math.max(1, attributes & Attribute.QOS_MASK)
   return qos | (attributes & (Attribute.RETAIN | Attribute.KEYED))

@@ -31,8 +31,8 @@ import type { Subscription } from './subscription.js'
 import { TopicTrie } from './topic-trie.js'
 
 /**
- * Number of topics whose matching subscriptions are cached until the trie changes, and number of cached matches of all
- * topics.
+ * Limits of the cache of matching subscriptions, which is cleared when the trie changes: the number of topics, and the
+ * total number of matches.
  */
 const MATCH_CACHE_TOPICS_MAX = 10_000
 const MATCH_CACHE_ENTRIES_MAX = 1_000_000
@@ -97,20 +97,20 @@ export class Delivery {
     return this.#highWatermark
   }
 
-  /** Number of offsets from `position` to the high watermark, without skipped ones, which were never used. */
+  /** Number of offsets from `position` to the high watermark, not counting offsets that the log has skipped. */
   lagFrom(position: number): number {
     const end = this.#highWatermark
     return Math.max(0, end - position - countSkipped(this.#skipped, position, end))
   }
 
-  /** The log now begins at `offset`. A lower offset than before is ignored. */
+  /** Called when the log begins at `offset`. A lower offset than before is ignored. */
   handleLogStart(offset: Offset): void {
     if (offset > this.#logStartOffset) this.#logStartOffset = offset
   }
 
   /**
    * Starts deliveries to a subscription after its SUBACK was sent.
-   * @param askedFrom  the requested start, if that is below the real one
+   * @param askedFrom  the requested start, which may be below the actual start
    */
   attach(subscription: Subscription, askedFrom: Offset = subscription.resumeAt): void {
     if (askedFrom < subscription.resumeAt) this.#offsetSkipper.missRange(subscription, askedFrom, subscription.resumeAt)
@@ -133,7 +133,7 @@ export class Delivery {
     subscription.state = 'closed'
   }
 
-  /** A batch has committed. Subscriptions that are tailing get it now, the others read it later. */
+  /** Called when a batch has committed. Tailing subscriptions get it now; the others read it later. */
   handleCommitted(batch: Uint8Array, topic: string): void {
     this.#highWatermark = nextOffsetOf(batch)
     for (const subscription of this.#matching(topic)) {
@@ -143,14 +143,14 @@ export class Delivery {
     }
   }
 
-  /** The high watermark has passed a batch that is never delivered, such as a control batch. */
+  /** Moves the high watermark past a batch that is never delivered, such as a control batch. */
   handleSkipped(nextOffset: Offset): void {
     this.#highWatermark = nextOffset
   }
 
   /**
    * Delivers an unlogged message to the tailing subscriptions that have credit. The others do not get it.
-   * @param publisherId  connection to pause if one of them is short of credit; 0: none
+   * @param publisherId  connection to pause if a subscription is short of credit; 0: none
    */
   fanOut(batch: Uint8Array, topic: string, publisherId: number): void {
     for (const subscription of this.#matching(topic)) {
@@ -177,7 +177,7 @@ export class Delivery {
     return this.#matching(topic).length > 0
   }
 
-  /** Continues with a subscription that may have got credit, output space or a new position. */
+  /** Continues the deliveries to a subscription. Call it after new credit, free output space or a new position. */
   pump(subscription: Subscription): void {
     this.holds.look(subscription, this.nowMs)
     if (subscription.state !== 'catchingUp' || subscription.readToken !== 0 || subscription.isSearching) return
@@ -223,7 +223,7 @@ export class Delivery {
     subscription.readToken = 0
     if ('error' in result) {
       this.handleLogStart(result.logStartOffset ?? this.#logStartOffset)
-      // Retention has moved the start of the log above the position meanwhile.
+      // If the position is below the log start, retention has overtaken it. That is no error: `pump` skips ahead.
       if (subscription.position >= this.#logStartOffset) return { subscription, error: result.error }
     } else if (!this.#take(subscription, result.batches, result.nextOffset, result.isThinned ?? false)) {
       this.#offsetSkipper.sendMissed(subscription)
@@ -260,8 +260,8 @@ export class Delivery {
   }
 
   /**
-   * Delivers the part of a batch from the subscription's position on that it must get, as far as its credit allows.
-   * @returns whether it has got everything, so that its position is after the batch
+   * Delivers the wanted records of a batch, from the subscription's position on, as far as the credit allows.
+   * @returns whether all of them were delivered, so that the position is after the batch
    */
   #deliver(subscription: Subscription, batch: Uint8Array): boolean {
     if (isExpired(batch, this.nowMs) || this.#isReplaced(subscription, batch)) {
@@ -330,8 +330,8 @@ export class Delivery {
   }
 
   /**
-   * The ranges that the subscription must get of a batch from which compaction has removed records. Removed records
-   * need no acknowledgement; the newer value of their key comes later.
+   * Like `wantedOf`, for a batch from which compaction has removed records. Removed records are left out and need no
+   * acknowledgement: the newer value of their key is delivered later.
    */
   #withoutHoles(subscription: Subscription, batch: Uint8Array): number[] {
     const base = baseOffsetOf(batch)
@@ -352,8 +352,8 @@ export class Delivery {
   }
 
   /**
-   * Moves the position to the next offset where there may be something to deliver. That is at or above the start of the
-   * log. Below the subscription's own start only offsets in `unacked` matter.
+   * Moves the position to the next offset that may have something to deliver, at least to the start of the log. Below
+   * the subscription's own start, only offsets in `unacked` matter.
    */
   #skipAhead(subscription: Subscription): void {
     this.#skipDone(subscription)

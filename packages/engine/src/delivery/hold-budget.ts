@@ -1,15 +1,16 @@
 import { HOLD_MS_MAX, HOLD_SHARE_MAX } from '../limits.js'
 
 /**
- * Limits how long a subscription may pause publishers: {@link HOLD_MS_MAX} at a time, and {@link HOLD_SHARE_MAX} of the
- * time in many short pauses. Unused time is added again at that rate, up to {@link HOLD_MS_MAX}.
+ * Limits how long a subscription may pause publishers: {@link HOLD_MS_MAX} for one pause, and the share
+ * {@link HOLD_SHARE_MAX} of the time for all pauses together. The budget refills at that rate, up to
+ * {@link HOLD_MS_MAX}.
  */
 export class HoldBudget {
   #leftMs = HOLD_MS_MAX
   #countedMs = 0
   #sinceMs: number | undefined
 
-  /** The subscription begins to pause publishers. Does nothing if it already does. */
+  /** Starts a pause. Does nothing if one is already running. */
   begin(nowMs: number): void {
     if (this.#sinceMs !== undefined) return
     this.#count(nowMs, HOLD_SHARE_MAX)
@@ -17,8 +18,8 @@ export class HoldBudget {
   }
 
   /**
-   * The subscription no longer pauses publishers. @returns the duration of the pause in ms, and whether the limit is
-   * used up
+   * Ends the pause.
+   * @returns the duration of the pause in ms, and whether the budget is used up
    */
   end(nowMs: number): { readonly heldMs: number; readonly isUsedUp: boolean } {
     if (this.#sinceMs === undefined) return { heldMs: 0, isUsedUp: false }

@@ -23,10 +23,9 @@ export class Holds {
   }
 
   /**
-   * A message of the publisher was sent to a subscription that is short of credit or output space, or could not be sent
-   * to it.
-   * @param publisherId  its connection; 0: none. A publisher never waits for its own subscription, because it must
-   *   itself send the credit for it
+   * Pauses the publisher of a message for a subscription that is short of credit or output space.
+   * @param publisherId  the publisher's connection; 0: none. A publisher never waits for its own subscription, because
+   *   a paused connection cannot send credit
    */
   hold(publisherId: number, subscription: Subscription, nowMs: number): void {
     if (publisherId === 0 || publisherId === subscription.connection.id) return
@@ -42,14 +41,14 @@ export class Holds {
     else publishers.add(publisherId)
   }
 
-  /** The subscription may have got credit or output space. */
+  /** Stops waiting for the subscription if it has enough credit and output space again. */
   look(subscription: Subscription, nowMs: number): void {
     if (subscription.isShort) return
     subscription.isStalled = false
     this.#end(subscription, nowMs)
   }
 
-  /** The subscription no longer pauses any publisher. */
+  /** Stops waiting for the subscription, and resumes the publishers that wait for no other one. */
   forget(subscription: Subscription): void {
     for (const publisherId of this.#waitedFor.get(subscription) ?? []) {
       const subscriptions = this.#held.get(publisherId)!
@@ -61,7 +60,7 @@ export class Holds {
     this.#waitedFor.delete(subscription)
   }
 
-  /** A publisher was paused for the longest allowed time. Does nothing if it is not paused. */
+  /** Called when a publisher has been paused for the longest allowed time. Does nothing if it is not paused. */
   handleOver(publisherId: number, nowMs: number): void {
     for (const subscription of this.#held.get(publisherId)?.values() ?? []) this.#end(subscription, nowMs)
   }

@@ -6,9 +6,9 @@ import type { SkippedOffsets } from '../state/skipped-offsets.js'
 import type { Subscription } from './subscription.js'
 
 /**
- * Moves the positions of subscriptions over offsets that are not delivered to them. Offsets that the subscription
- * should have got are removed from `unacked`, so that the cursor does not wait for them. If retention has removed the
- * messages, or the log has once lost its end, the client is told with MISSED.
+ * Moves the positions of subscriptions over offsets that are not delivered to them. These offsets are removed from
+ * `unacked`, so that the cursor does not wait for them. If retention has removed the messages, or the log has lost its
+ * end, the client gets a MISSED packet.
  *
  * A range of missed offsets is reported once. It grows until {@link sendMissed} sends it, before the next delivery.
  */
@@ -25,11 +25,11 @@ export class OffsetSkipper {
   }
 
   /**
-   * A read has found nothing for the subscription from its position to `to`.
+   * Moves the position to `to`, after a read has found nothing for the subscription up to there.
    *
    * If batches were removed from the log there, offsets in `unacked` may be gone. They may also belong to a topic that
-   * the subscription no longer wants. In this case the position stays at the first of them, and the range must be read
-   * again with all topics.
+   * the subscription no longer wants. To find out, the position moves only to the first of these offsets, and the range
+   * must be read again with all topics.
    *
    * @param isThinned  whether batches may have been removed there
    * @returns whether the position is now at `to`
@@ -53,7 +53,7 @@ export class OffsetSkipper {
     return true
   }
 
-  /** Everything below `logStartOffset` was removed. Moves the position there, which must be below it. */
+  /** Moves a position that is below `logStartOffset` up to it. The messages in between were removed. */
   skipToLogStart(subscription: Subscription, logStartOffset: Offset): void {
     const { position, resumeAt, unacked } = subscription
     const lost = position < resumeAt ? unacked.within(position, Math.min(logStartOffset, resumeAt)) : []
@@ -61,12 +61,12 @@ export class OffsetSkipper {
     this.#moveTo(subscription, logStartOffset)
   }
 
-  /** The subscription has asked for offsets from `from` on, but the log begins at `to`. */
+  /** Counts offsets as missed for a subscription that asked to start at `from`, while the log begins at `to`. */
   missRange(subscription: Subscription, from: Offset, to: Offset): void {
     this.#miss(subscription, from, to)
   }
 
-  /** A batch was removed by retention. The part that the subscription should have got counts as missed. */
+  /** Skips a batch that retention has removed. The records that the subscription wanted count as missed. */
   skipDead(subscription: Subscription, batch: Uint8Array): void {
     const wanted = subscription.wantedOf(batch)
     if (wanted.length > 0 && !this.#wasDeadBefore(subscription, batch)) {
@@ -76,7 +76,7 @@ export class OffsetSkipper {
     this.skipBatch(subscription, batch)
   }
 
-  /** A batch is no longer delivered, and needs no acknowledgement. */
+  /** Skips a batch, which then needs no acknowledgement. */
   skipBatch(subscription: Subscription, batch: Uint8Array): void {
     const next = nextOffsetOf(batch)
     this.forget(subscription, subscription.position, next)
@@ -102,8 +102,8 @@ export class OffsetSkipper {
   }
 
   /**
-   * Offsets that the log has skipped may have had messages before, so they count as missed. This does not apply to a
-   * subscription that began with the messages that existed then.
+   * Counts offsets that the log has skipped as missed, because they may once have held messages. Does nothing for a
+   * subscription that started from 'earliest'.
    */
   #loseSkipped(subscription: Subscription, to: Offset): void {
     const { position, resumeAt, floorsAtStart } = subscription
@@ -127,7 +127,7 @@ export class OffsetSkipper {
     if (gaps.length > 0) this.#miss(subscription, gaps[0]!, gaps.at(-1)!)
   }
 
-  /** Counts the part of the range as missed in which retention may have removed something. */
+  /** Counts as missed the part of the range in which retention may have removed messages. */
   #miss(subscription: Subscription, from: number, to: number): void {
     const bounds = this.#boundsOf(subscription)
     grow(subscription, Math.max(from, bounds.from), Math.min(to, bounds.to))
@@ -149,7 +149,7 @@ export class OffsetSkipper {
     return floor !== undefined && nextOffsetOf(batch) <= floorFor(floor, topicOf(batch))
   }
 
-  /** Acknowledgements that came early are now below the position, so the cursor includes them. */
+  /** Moves the position, and drops the early acknowledgements below it, which the cursor now includes. */
   #moveTo(subscription: Subscription, to: Offset): void {
     subscription.position = to
     subscription.passEarlyAcks()

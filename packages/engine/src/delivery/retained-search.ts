@@ -17,11 +17,10 @@ export interface RetainedWanted {
 
 /**
  * Finds the retained messages for a new subscription [MQTT-3.3.1-6, MQTT-4.7.2-1]. It works in steps, because with a
- * million topics the whole search would delay everyone else. Its memory is limited to twice the number of offsets that
- * it may find.
+ * million topics the whole search would delay all other clients. It keeps about twice `max` offsets in memory at most.
  *
  * Retained messages may change between two steps. A new one is at or above `before`, where the subscription reads the
- * log. The message that it has replaced, if it was already found, is skipped at its delivery.
+ * log anyway. If the search has already found the replaced message, the delivery skips it.
  */
 export class RetainedSearch {
   readonly #work: Iterator<void, Offset>
@@ -34,8 +33,8 @@ export class RetainedSearch {
   }
 
   /**
-   * All wanted messages below this offset were found; `before` means all of them. Only valid after {@link run} has
-   * returned true.
+   * All wanted messages below this offset were found. If it equals `before`, no more are left. Only valid after
+   * {@link run} has returned true.
    */
   get foundTo(): Offset {
     return this.#foundTo

@@ -18,7 +18,7 @@ interface OpenSearch {
 export class RetainedSearches {
   readonly #turns: Turns
   readonly #retained: RetainedMessages
-  /** Searches that need more than one turn. The first one is under way. */
+  /** Searches that need more than one turn. Only the first one is running. */
   readonly #open: OpenSearch[] = []
 
   constructor(turns: Turns, retained: RetainedMessages) {
@@ -27,8 +27,8 @@ export class RetainedSearches {
   }
 
   /**
-   * Adds the next part of the retained messages for the subscription to its `unacked`, and moves `retainedTo` after it.
-   * @param onFound  called when that is done, perhaps at once, and also if the subscription was closed meanwhile
+   * Adds the next retained messages to the subscription's `unacked`, and moves `retainedTo` past them.
+   * @param onFound  called when the search has ended, perhaps at once, even if the subscription was closed meanwhile
    */
   find(subscription: Subscription, nowMs: number, onFound: (nowMs: number) => void): void {
     const { filters, retainedTo, resumeAt, unacked } = subscription

@@ -38,7 +38,7 @@ export class Subscription {
   state: SubscriptionState = 'waiting'
   creditMessages: number
   creditBytes: number
-  /** Next offset to read while catching up; the high watermark while tailing. */
+  /** Next offset to read while catching up. While tailing it is out of date, and the high watermark counts instead. */
   position: Offset
   /**
    * Start of the subscription. Below it only the offsets in {@link unacked} are delivered. The others were acknowledged
@@ -62,7 +62,7 @@ export class Subscription {
   isSearching: boolean = false
   /** Token of the current read; 0: none. */
   readToken: number = 0
-  /** Whether the cursor differs from the one that is stored or pending. */
+  /** Whether the cursor has changed since its last record, committed or pending. */
   isCursorDirty: boolean = false
   /** The last stored position. */
   persistedPosition: number
@@ -74,27 +74,27 @@ export class Subscription {
   /** Whether early acknowledgements were dropped because there were too many, and the client was not told yet. */
   hasLostAcks: boolean = false
   /**
-   * For a subscription that began with the existing messages: the floors of the policies at that time. Messages that
-   * were already removed then do not count as missed.
+   * For a subscription that started from 'earliest': the floors of the policies at that time. Messages that were
+   * already removed then do not count as missed.
    */
   readonly floorsAtStart: Floors | undefined
   /** Missed offsets that were not reported yet, from `missedFrom` to `missedTo` (exclusive). 0: none. */
   missedFrom: number = 0
   missedTo: number = 0
-  /** Whether reads below {@link resumeAt} return all topics, so that offsets they do not contain were removed. */
+  /** Whether reads below {@link resumeAt} return all topics. An offset that such a read does not return was removed. */
   readsAllTopics: boolean = false
   /** The range in which retention may have removed messages of the subscription, computed from these floors. */
   thinned: { readonly floors: Floors; readonly bounds: ThinnedBounds } | undefined
   /** ACKs that wait until the cursor includes them. */
   ackRequests: AckRequest[] = []
-  /** Whether a publisher was paused for it for the longest allowed time, and it has got no credit since. */
+  /** Whether a publisher was paused for this subscription for the longest allowed time, with no new credit since. */
   isStalled: boolean = false
   /** Whether the driver was told that the subscription waits for acknowledgements. */
   isStallTold: boolean = false
   readonly holdBudget: HoldBudget = new HoldBudget()
-  /** Until then no publisher is paused for it. */
+  /** Until this time, no publisher is paused for this subscription. */
   slowUntilMs: number = 0
-  /** The largest credit that it has ever had. */
+  /** The largest credit that the subscription has ever had. */
   #fullMessages: number
   #fullBytes: number
   readonly #decisions = new Map<string, boolean>()
@@ -158,7 +158,7 @@ export class Subscription {
     return this.creditMessages > 0 && this.creditBytes > 0
   }
 
-  /** Whether it can get little more now, because most of its credit is used or its connection is blocked. */
+  /** Whether most of the credit is used or the connection is blocked. */
   get isShort(): boolean {
     return (
       this.connection.isBlocked ||
@@ -189,8 +189,8 @@ export class Subscription {
   }
 
   /**
-   * The ranges of offsets from the position on that must be delivered of a batch. Below {@link resumeAt} these are the
-   * unacknowledged ones, above it all that were not acknowledged early.
+   * The ranges of a batch's offsets that must be delivered, from the position on. Below {@link resumeAt} these are the
+   * unacknowledged offsets. From there on they are all offsets that were not acknowledged early.
    */
   wantedOf(batch: Uint8Array): number[] {
     const { resumeAt, unacked, earlyAcks } = this
@@ -212,8 +212,8 @@ export class Subscription {
   }
 
   /**
-   * Position from which the subscription can continue after a restart. Everything below it is acknowledged or in {@link
-   * unacked}.
+   * Position from which the subscription can continue after a restart. Everything below it is acknowledged or in
+   * {@link unacked}.
    */
   cursorPosition(highWatermark: Offset): number {
     return Math.max(this.resumeAt, this.state === 'tailing' ? highWatermark : this.position)

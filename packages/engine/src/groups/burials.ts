@@ -5,7 +5,7 @@ import { authorOf, type DeadMessage, deadLetterBatches } from './dead-letter.js'
 import type { GroupMessages } from './group-messages.js'
 import type { GroupReads } from './group-reads.js'
 
-/** What burials need from the group. */
+/** What {@link Burials} needs from the group. */
 export interface BurialsPort {
   readonly context: EngineContext
   readonly reads: GroupReads
@@ -16,9 +16,9 @@ export interface BurialsPort {
   wants(topic: string): boolean
   /** Whether a change of the group is pending. Until it has committed, no message becomes a dead letter. */
   isChanging(): boolean
-  /** Appends a record with what has changed until now. */
+  /** Appends a progress record with all changes so far. */
   flush(nowMs: number): void
-  /** Appends dead letters and, in the same atomic unit, the record that names their messages. */
+  /** Appends dead letters and, in the same atomic unit, the record that marks their messages as dead. */
   post(topic: string, letters: readonly Uint8Array[], nowMs: number): void
   /** Must be called when `count` messages have become dead. */
   handleDead(count: number): void
@@ -32,7 +32,7 @@ export class Burials {
     this.#port = port
   }
 
-  /** Reads the next doomed messages, if there are any. */
+  /** Reads the next messages that the group has given up, if there are any, and appends their dead letters. */
   goOn(messages: GroupMessages): void {
     const { doomed } = messages
     const port = this.#port
@@ -48,15 +48,15 @@ export class Burials {
   }
 
   /**
-   * Appends dead letters, and records which message each of them replaces. A message that is already the dead letter of
-   * another group gets no new letter. Otherwise groups that read each other's letters would write new ones without end.
+   * Appends dead letters, and records the letter of each message. A message that is itself the dead letter of another
+   * group gets no new letter. Otherwise groups that read each other's letters would write new ones forever.
    */
   #post(messages: GroupMessages, dead: readonly DeadMessage[]): void {
     const { context, name, settings, flush, post, handleDead } = this.#port
     const { queue, options } = context
     const { nowMs } = context.delivery
     const { deadLetterTopic } = settings()
-    // Separately, because many retries together with the letters may be too much for one atomic unit.
+    // A separate record, because many retries together with the letters may not fit into one atomic unit.
     flush(nowMs)
     let letterOffset: number = queue.logEndOffset
     const others = new Set(dead.filter((message) => !this.#isLetter(message)))

@@ -13,10 +13,10 @@ import { storedRecord } from '../stored-record.js'
 
 /** A message that a group has given up. */
 export interface DeadMessage {
-  /** The batch that holds it, not compressed. */
+  /** The uncompressed batch that contains the message. */
   readonly batch: Uint8Array
   readonly topic: string
-  /** Position of its record. */
+  /** Index of the message's record in the batch. */
   readonly index: number
   readonly attempts: number
   readonly cause: string
@@ -54,14 +54,14 @@ export function deadLetterBatches(
   }
   for (const message of messages) {
     const record = storedRecord(message.batch, message.index)
-    // A batch has keys, or has none.
+    // Either all records of a batch have keys, or none has.
     const attributes = QOS | (record.key === null ? 0 : Attribute.KEYED)
     if (attributes !== builder.attributes) {
       finish()
       builder.begin(deadLetterTopic, attributes)
     }
-    // They come first, so that no limit cuts them off. They also come last, so that they replace those of an earlier
-    // letter.
+    // The origin headers are spread twice: first, so that the limit does not cut them off, and last, so that they
+    // replace the values of an earlier letter.
     const origin = originOf(group, message)
     const headers = { ...origin, ...record.headers, ...origin }
     builder.append({
@@ -76,8 +76,8 @@ export function deadLetterBatches(
 }
 
 /**
- * The group whose dead letter the message seems to be according to its headers. They may have been copied to another
- * topic.
+ * The group that wrote this message as a dead letter, according to its headers. This is no proof: the headers may have
+ * been copied to another topic.
  */
 export function authorOf(message: DeadMessage): string | undefined {
   const group = storedRecord(message.batch, message.index).headers?.[DEAD_LETTER_HEADERS.group]

@@ -8,7 +8,7 @@ import type { TopicBatch } from './group-reads.js'
 
 /** The result of a read of doomed messages. */
 export interface Burial {
-  /** These become dead letters now, together. */
+  /** Messages that become dead letters now, in one atomic unit. */
   readonly dead: readonly DeadMessage[]
   /** Half-open ranges of offsets that are no longer in the log, so that they cannot become letters. */
   readonly gone: readonly number[]
@@ -38,8 +38,8 @@ export class DoomedMessages {
   }
 
   /**
-   * Takes the result of a read, which has searched everything in [from, nextOffset). What does not fit into one turn is
-   * read again later.
+   * Handles the result of a read that covered [from, nextOffset). Messages that do not fit into one turn are read again
+   * later.
    * @param failuresOf  how often the delivery of a message has failed
    */
   take(
@@ -54,7 +54,7 @@ export class DoomedMessages {
     for (const message of this.#messagesIn(batches, failuresOf)) {
       const offset = baseOffsetOf(message.batch) + message.index
       const messageBytes = recordsBytesOf(message.batch, message.index, message.index + 1)
-      // A large message goes alone. Together with others it may be too much for one atomic unit.
+      // A large message is written alone. Together with others it may not fit into one atomic unit.
       if (dead.length === DEAD_LETTERS_AT_ONCE || (dead.length > 0 && bytes + messageBytes > READ_BYTES_MAX)) {
         end = Math.min(end, offset)
         break

@@ -3,7 +3,7 @@ import { Deadlines } from '../deadlines.js'
 /** Length of a slot in milliseconds. Messages in the same slot are due together. */
 const SLOT_MS = 100
 
-/** When messages are due, for up to a million of them. Their offsets are stored in slots of a tenth of a second. */
+/** The due times of up to a million messages. Their offsets are stored in slots of a tenth of a second. */
 export class DueTimes {
   readonly #offsets = new Map<number, number[]>()
   #slots = new Deadlines<number>()
@@ -39,7 +39,7 @@ export class DueTimes {
     return true
   }
 
-  /** Takes out the offsets that are due, the earliest first. Empty if none is. */
+  /** Removes and returns up to `countMax` offsets that are due, the earliest slot first. */
   takeDue(nowMs: number, countMax: number): number[] {
     const taken: number[] = []
     while (taken.length < countMax && this.nextMs !== undefined && this.nextMs <= nowMs) {

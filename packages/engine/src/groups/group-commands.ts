@@ -19,7 +19,7 @@ import type { Sharing } from './sharing.js'
 export interface GroupChange extends GroupSettingsPart {
   /** Whether the group is paused: nothing is handed out. */
   readonly isPaused?: boolean | undefined
-  /** Who makes the change, as text for people. */
+  /** The author of the change, as text for people. */
   readonly by?: string | undefined
   /** A stored message that a new group will not get, because it begins after it; null: there is none. */
   readonly passedOver?: number | null
@@ -67,7 +67,7 @@ export class GroupCommands {
   }
 
   /**
-   * Moves the group to `position`. It forgets its retries, and what consumers have at the moment no longer counts.
+   * Moves the group to `position`. The group forgets its retries, and its members lose their current messages.
    * @throws GomqError NO_SUCH_GROUP, OFFSET_OUT_OF_RANGE
    */
   seek(name: string, position: Offset, nowMs: number, onCommitted?: () => void): void {
@@ -92,7 +92,7 @@ export class GroupCommands {
 
   /**
    * Hands out dead messages again as if they were new. Ignores offsets of other messages.
-   * @returns the number of these dead messages
+   * @returns how many of the offsets belong to dead messages
    * @throws GomqError NO_SUCH_GROUP
    */
   redrive(name: string, offsets: Iterable<number>, nowMs: number, onCommitted?: () => void): number {
@@ -100,9 +100,9 @@ export class GroupCommands {
   }
 
   /**
-   * Gives up dead messages for good: they cannot be handed out again, and retention may remove them. Their dead letters
-   * stay. Ignores offsets of other messages.
-   * @returns the number of these dead messages
+   * Discards dead messages permanently: they cannot be handed out again, and retention may remove them. Their dead
+   * letters stay. Ignores offsets of other messages.
+   * @returns how many of the offsets belong to dead messages
    * @throws GomqError NO_SUCH_GROUP
    */
   discard(name: string, offsets: Iterable<number>, nowMs: number, onCommitted?: () => void): number {
@@ -110,8 +110,8 @@ export class GroupCommands {
   }
 
   /**
-   * Hands out messages that wait for a retry again at once. Ignores others.
-   * @returns the number of these waiting messages
+   * Retries waiting messages at once. Ignores offsets of other messages.
+   * @returns how many of the offsets belong to waiting messages
    * @throws GomqError NO_SUCH_GROUP
    */
   retryNow(name: string, offsets: Iterable<number>, nowMs: number, onCommitted?: () => void): number {
@@ -119,8 +119,9 @@ export class GroupCommands {
   }
 
   /**
-   * Cancels messages that wait for a retry. They count as done and do not become dead letters. Ignores others.
-   * @returns the number of these waiting messages
+   * Cancels messages that wait for a retry. They count as done and do not become dead letters. Ignores offsets of other
+   * messages.
+   * @returns how many of the offsets belong to waiting messages
    * @throws GomqError NO_SUCH_GROUP
    */
   cancel(name: string, offsets: Iterable<number>, nowMs: number, onCommitted?: () => void): number {
@@ -154,7 +155,7 @@ export class GroupCommands {
     return group
   }
 
-  /** Dead messages whose redrive is pending. They may be done before it has committed. */
+  /** Dead messages whose redrive is pending. They may be done before the redrive has committed. */
   #comingBack(name: string): Set<number> {
     const offsets = new Set<number>()
     for (const record of this.#context.queue.pendingControl())

@@ -4,18 +4,18 @@ import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
 import type { EngineReadResult } from '../outbox.js'
 import type { ScatteredOffsets } from '../scattered-offsets.js'
 
-/** Messages of a read with their topic. */
+/** A batch that a read returned, with its topic. */
 export interface TopicBatch {
   readonly batch: Uint8Array
   readonly topic: string
 }
 
-/** Messages that members of the group have had, and that must be read from the log again. */
+/** Messages that were handed out before, and that must be read from the log again. */
 export interface Unread {
   readonly unread: ScatteredOffsets
 }
 
-/** What reads of a group need besides the log. */
+/** What {@link GroupReads} needs from the group. */
 export interface GroupReadsPort {
   /** Reads committed batches of topics that are wanted. */
   read(
@@ -24,9 +24,9 @@ export interface GroupReadsPort {
     wants: (topic: string) => boolean,
     then: (result: EngineReadResult) => void,
   ): void
-  /** The result of a read was taken. There may be more to hand out. */
+  /** Called after the result of a read was processed. There may be more to hand out. */
   handleTaken(): void
-  /** The log cannot be read. */
+  /** Called when the log cannot be read. */
   handleFailed(error: GomqError): void
 }
 
@@ -74,10 +74,10 @@ export class GroupReads {
   }
 
   /**
-   * Reads messages again that members have had before, from the first offset in `unread` on. Some may belong to topics
-   * that the group no longer has. If a message for which `isKnown` returns true is not found in the wanted topics, the
-   * read is repeated with all topics.
-   * @param isKnown  whether a member has certainly had the message; `unread` may also have offsets of other topics
+   * Reads messages that were handed out before, from the first offset in `unread` on. Some may belong to topics that
+   * the group no longer has. If a message for which `isKnown` returns true is not found in the wanted topics, the read
+   * is repeated with all topics.
+   * @param isKnown  whether the message was certainly handed out; `unread` may also have offsets of other topics
    * @param take     gets the batches; everything in [from, nextOffset) was searched
    */
   readAgain(
@@ -102,7 +102,7 @@ export class GroupReads {
   }
 }
 
-/** Offsets of `unread` in [from, nextOffset) that are not in the batches, as far as one turn handles them. */
+/** Offsets of `unread` in [from, nextOffset) that are not in the batches. Checks only as many as fit into one turn. */
 function missingIn(
   batches: readonly TopicBatch[],
   unread: ScatteredOffsets,

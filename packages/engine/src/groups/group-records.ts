@@ -15,15 +15,15 @@ const NOTHING_ELSE = { done: [], retries: [], dead: [] }
 /** What {@link GroupRecords} needs from the groups. */
 export interface GroupRecordsPort {
   readonly read: GroupReadsPort['read']
-  /** The work of a group; undefined: no consumer has joined it since this broker leads. */
+  /** The work of a group; undefined: this leader has not created it yet. */
   workOf(name: string): GroupWork | undefined
-  /** The progress record of the group has committed. */
+  /** Called when the progress record of the group has committed. */
   handleWritten(work: GroupWork): void
-  /** These committed records have created, changed or deleted the group. */
+  /** Called when records that create, change or delete the group have committed. */
   handleChanged(name: string, records: readonly ControlRecord[]): void
 }
 
-/** Appends the records about the progress of groups and about changes of the groups themselves. */
+/** Appends the control records of groups: their progress, and changes of the groups themselves. */
 export class GroupRecords {
   /** Groups whose progress is not recorded yet. */
   readonly dirty: Set<GroupWork> = new Set()
@@ -47,18 +47,18 @@ export class GroupRecords {
     return waiting !== undefined
   }
 
-  /** Records what has changed, unless a commit is pending. Then the engine does so after the commit. */
+  /** Like {@link flush}, but does nothing while a batch is pending. The engine flushes after that batch commits. */
   flushIfIdle(nowMs: number): void {
     if (this.#context.queue.isEmpty) this.flush(nowMs)
   }
 
-  /** Records what has changed in one control batch. When it commits, members get their answers. */
+  /** Appends the unrecorded progress of all groups as one control batch. Members get their answers when it commits. */
   flush(nowMs: number): void {
     for (const { name } of this.dirty) if (!this.changing.has(name)) return void this.write([], nowMs)
   }
 
   /**
-   * Records what has changed in one atomic unit with these batches and other records.
+   * Appends the unrecorded progress in one atomic unit with `batches` and the records in `more`.
    * @returns the base offset of each batch
    */
   write(
@@ -106,9 +106,9 @@ export class GroupRecords {
   }
 
   /**
-   * Changes the topics of a group whose priorities are at different positions in the log. All of them move to the
-   * highest position, and a record names the messages before it that were not handed out. If these are too many, the
-   * topics stay as they are.
+   * Changes the topics of a group whose lanes are at different positions in the log. All lanes move to the highest
+   * position, and a record lists the skipped messages so that they are still handed out. If there are too many of them,
+   * the topics stay unchanged.
    */
   changeTopics(
     group: Group,
@@ -149,7 +149,7 @@ export class GroupRecords {
    * @returns the list for requests that wait for the change
    */
   #hold(name: string, nowMs: number): (() => void)[] {
-    // In the log, the progress until now must come before the change.
+    // The progress so far must come before the change in the log.
     const work = this.#port.workOf(name)
     if (work !== undefined) this.dirty.add(work)
     this.flush(nowMs)
@@ -168,7 +168,7 @@ export function newGroupRecords(
   return [
     { kind: 'group', name, settings, isPaused },
     { kind: 'seekGroup', name, position },
-    // After the record that moves the group, because that one clears `passedOver` in the history.
+    // The history comes after `seekGroup`, because `seekGroup` clears `passedOver`.
     { kind: 'group', name, settings, isPaused, history },
   ]
 }

@@ -4,7 +4,7 @@ import { lanePriorities } from '../state/groups.js'
 /** Number of topics whose lane is cached. */
 const REMEMBERED_MAX = 1024
 
-/** Tells which topics belong to a group, and to which of its lanes. */
+/** Decides which topics belong to a group, and to which of its lanes. */
 export class GroupTopics {
   readonly #filters: readonly string[]
   /** Lane of each filter. */
@@ -24,7 +24,7 @@ export class GroupTopics {
     const known = this.#remembered.get(topic)
     if (known !== undefined) return known
     const lane = this.#search(topic)
-    // A search costs less than to remember topics that are forgotten before they come again.
+    // A full cache is not cleared: searching is cheaper than caching topics that are evicted before their next use.
     if (this.#remembered.size < REMEMBERED_MAX) this.#remembered.set(topic, lane)
     return lane
   }

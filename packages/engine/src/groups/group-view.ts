@@ -13,7 +13,7 @@ export interface MemberView {
   readonly user: string | null
   /** Address of the client. */
   readonly remote: string
-  /** Number of messages that it has. */
+  /** Number of messages that the consumer holds. */
   readonly inWork: number
 }
 
@@ -21,7 +21,7 @@ export interface MemberView {
 export interface GroupPlace {
   /** All messages of these topics below this offset were handed out. */
   readonly position: Offset
-  /** The filters of the group. Not all their topics need have this position. */
+  /** All filters of the group. Some of their topics may have another position; see {@link wants}. */
   readonly filters: readonly string[]
   /** Whether this is the position for a topic. */
   wants(topic: string): boolean
@@ -43,26 +43,24 @@ export interface GroupView {
   readonly places: readonly GroupPlace[]
   /** Number of committed offsets from `position` on, in all topics, plus `returned`. */
   readonly lag: number
-  /** Number of messages that consumers have. */
+  /** Number of messages that consumers hold. */
   readonly inWork: number
-  /** When the first of them was handed out, ms since 1970; undefined: there are none. */
+  /** When the oldest of these messages was handed out, ms since 1970; undefined: there are none. */
   readonly inWorkSinceMs: number | undefined
   /** Number of messages that have failed and wait for a retry. */
   readonly waiting: number
-  /**
-   * Number of messages that consumers have given back, or had when they were lost and had not begun. Included in `lag`.
-   */
+  /** Number of messages that consumers have given back, or that lost consumers had not started. Included in `lag`. */
   readonly returned: number
   /** Number of dead messages that can be handed out again. */
   readonly dead: number
   /** Whether so many messages are unfinished that no new ones are handed out. */
   readonly isWindowFull: boolean
   readonly members: readonly MemberView[]
-  /** Counts since this broker leads. */
+  /** Counts since this broker became the leader. */
   readonly counts: GroupCounts
 }
 
-/** The current state of a group. @param work  undefined: no consumer has joined it since this broker leads */
+/** The current state of a group. @param work  undefined: this leader has not created the group's work yet */
 export function groupView(
   group: Group,
   work: GroupWork | undefined,

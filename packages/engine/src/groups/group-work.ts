@@ -56,7 +56,7 @@ export interface GroupPort {
   post(topic: string, letters: readonly Uint8Array[], nowMs: number): void
 }
 
-/** Counts of a group since this broker began to lead, or since the group was created. */
+/** Counts of a group since this broker became the leader, or since the group was created. */
 export interface GroupCounts {
   /** Deliveries to members. */
   readonly handedOut: number
@@ -66,7 +66,7 @@ export interface GroupCounts {
   readonly failed: number
   /** Messages that became dead letters. */
   readonly dead: number
-  /** Sum of the times for which members had the messages that are done, in ms. */
+  /** Total time for which members held the messages that are done, in ms. */
   readonly workMs: number
 }
 
@@ -83,13 +83,13 @@ const MESSAGE_BYTES_USUAL = 1024
 const WHOLE_SHARE_MAX = 1.25
 
 /**
- * Decides which member of a group works on which messages. Not stored: it is made from the committed group, and the
- * next leader makes it again. {@link GroupMessages} handles the messages that no member has.
+ * Decides which member of a group works on which messages. Volatile state: each leader builds it from the committed
+ * group. {@link GroupMessages} handles the messages that no member holds.
  */
 export class GroupWork {
   readonly name: string
   readonly counts: { -readonly [K in keyof GroupCounts]: number } = { ...NO_COUNTS }
-  /** When its last member left. */
+  /** When the last member left. */
   emptySinceMs: number
   readonly away: AwayMembers
   readonly settling: Settling
@@ -113,7 +113,7 @@ export class GroupWork {
   readonly #window = new Window()
   readonly #reads: GroupReads
 
-  /** @param returnUntilMs  until when members from the time of an earlier leader may come back; 0: there were none */
+  /** @param returnUntilMs  until when members of an earlier leader may return; 0: there were none */
   constructor(port: GroupPort, group: Group, nowMs: number, returnUntilMs: number) {
     const { context, readable } = port
     this.#port = port
@@ -174,25 +174,25 @@ export class GroupWork {
     return this.#roster.members
   }
 
-  /** The messages that no member has. */
+  /** The messages that no member holds. */
   get messages(): GroupMessages {
     return this.#messages
   }
 
-  /** Number of messages that members have. */
+  /** Number of messages that members hold. */
   get inWork(): number {
     return this.#roster.inWork
   }
 
   /**
-   * Number of messages that were handed out, are not done, and that no member has. Messages whose change is just being
-   * recorded may count twice.
+   * Number of messages that were handed out, are not done, and that no member holds. Messages with a pending record may
+   * count twice.
    */
   get unheld(): number {
     return Math.max(0, this.#messages.openMessages + unfinished(this.#group) - this.inWork)
   }
 
-  /** Its members, including those that are away and keep their messages. */
+  /** All members, including those that are away and still hold their messages. */
   get holders(): Member[] {
     return [...this.members, ...this.away.members]
   }
@@ -204,7 +204,7 @@ export class GroupWork {
     return held
   }
 
-  /** Number of messages that have failed, and that no member has. */
+  /** Number of failed messages that no member holds. */
   get waitingUnheld(): number {
     const { waiting } = this.#group
     let count = waiting.size - this.#messages.givenBack
@@ -241,8 +241,8 @@ export class GroupWork {
       this.#tell(member, lost)
     })
     this.#leases.look(ackTimeoutMs, nowMs, (ranges) =>
-      // The record is renewed after half of `ackTimeoutMs`. So it is always valid for at least `ackTimeoutMs` more. The
-      // log stores whole milliseconds.
+      // The lease is renewed after half of `ackTimeoutMs`, so it always has at least `ackTimeoutMs` left. It is rounded
+      // because the log stores whole milliseconds.
       this.#messages.lease(ranges, nowMs + Math.ceil(1.5 * ackTimeoutMs)),
     )
     this.handOut(nowMs)
@@ -259,7 +259,7 @@ export class GroupWork {
     return this.#roster.withKey(key)?.connection
   }
 
-  /** Whether members from the time of an earlier leader may still come back. If so, `again` is called later. */
+  /** Whether members of an earlier leader may still return. If so, `again` is called later. */
   waitsForReturn(nowMs: number, again: () => void): boolean {
     if (!this.away.waitsForReturn(nowMs, again)) return false
     this.#port.schedule(this, this.#nextDeadlineMs(nowMs))
@@ -274,10 +274,7 @@ export class GroupWork {
     this.handOut(nowMs)
   }
 
-  /**
-   * Called when the member can take more messages again, because of new credit or because its connection can send
-   * again.
-   */
+  /** Called when the member can take more messages: it has new credit, or its connection is no longer blocked. */
   handleWritable(member: Member, nowMs: number): void {
     this.#roster.update(member)
     this.handOut(nowMs)
@@ -313,7 +310,7 @@ export class GroupWork {
   }
 
   /**
-   * Takes a committed batch of a topic that the group {@link wants}. {@link handOut} hands it out together with the
+   * Buffers a committed batch of a topic that the group {@link wants}. {@link handOut} hands it out together with the
    * other batches of the commit.
    */
   handleCommitted(batch: Uint8Array, topic: string, nowMs: number): void {
@@ -325,8 +322,8 @@ export class GroupWork {
   }
 
   /**
-   * Hands out a batch of QoS 0 of a topic that the group {@link wants}. One subscriber gets it, each in turn; if there
-   * is none, the batch is lost.
+   * Hands out a QoS 0 batch of a topic that the group {@link wants} to one MQTT subscriber, round robin. If none is
+   * ready, the batch is lost.
    */
   handleUnlogged(batch: Uint8Array): void {
     if (!this.#isPaused) this.#handouts.giveUnlogged(batch)
@@ -383,8 +380,8 @@ export class GroupWork {
 
   /** Hands out as many messages as members have credit for. */
   handOut(nowMs: number): void {
-    // This also happens if no member can take anything now, because the state is shown to people and reported to
-    // members.
+    // The window is checked even if no member can take messages now, because its state is shown to people and reported
+    // to members.
     if (this.#window.isFull) this.#checkWindow()
     this.#handOut(nowMs)
     this.#port.schedule(this, this.#nextDeadlineMs(nowMs))
@@ -398,7 +395,7 @@ export class GroupWork {
     if (nowMs < this.away.returnUntilMs || this.#port.isChanging(this)) return
     this.#burials.goOn(messages)
     if (this.#isPaused) return
-    // Members that are away can come back until another member could take their messages.
+    // A member that is away keeps its messages past its deadline, until another member could take them.
     if (this.away.nextMs <= nowMs && this.#roster.next !== undefined)
       for (const member of this.away.takeDue(nowMs))
         this.#takeBack(member, 'the connection to the consumer was lost, and it did not come back in time', nowMs)
@@ -441,7 +438,7 @@ export class GroupWork {
     }
   }
 
-  /** Topic filters that apply to all members, in addition to those that their programs name. */
+  /** Topic filters that apply to all members, in addition to the filters that their programs set. */
   get #addedFilters(): readonly string[] {
     return this.#group.history?.addedFilters ?? []
   }
@@ -459,8 +456,8 @@ export class GroupWork {
   }
 
   #nextDeadlineMs(nowMs: number): number {
-    // If the time of an absent member is already over, its messages stay with it because nothing can be handed out now.
-    // This is checked again when something can be.
+    // A member that is away and past its deadline keeps its messages while nothing can be handed out. The deadline is
+    // checked again when handing out resumes.
     const awayMs = this.away.nextMs > nowMs && this.#roster.readyCount > 0 ? this.away.nextMs : Number.POSITIVE_INFINITY
     let nextMs = Math.min(
       Math.max(this.#messages.nextDueMs ?? Number.POSITIVE_INFINITY, this.away.returnUntilMs),
@@ -493,8 +490,8 @@ export class GroupWork {
   }
 
   /**
-   * Takes all messages from a member that is lost. Those that it had begun have failed; those that waited in its client
-   * have not.
+   * Takes all messages from a lost member. Messages that it had started count as failed; messages that only waited in
+   * its client do not.
    * @returns all its messages, as ascending half-open ranges
    */
   #takeBack(member: Member, cause: string, nowMs: number): readonly number[] {
@@ -517,8 +514,8 @@ export class GroupWork {
   }
 
   /**
-   * Whether nothing new is handed out, because too many messages are unfinished. Members are informed when this
-   * changes.
+   * Updates the window, and notifies the members if its state has changed.
+   * @returns whether the window is full, so that no new messages are handed out
    */
   #checkWindow(): boolean {
     if (this.#window.update(this.#group.open.count + this.#messages.openRanges, this.#group.waiting.size))

@@ -35,8 +35,8 @@ export class Handouts {
   }
 
   /**
-   * Gives the member as many of the first messages in `source` as its credit allows, at most `messagesMax`. @returns
-   * how many it got
+   * Gives the member as many of the first messages in `source` as its credit allows, at most `messagesMax`.
+   * @returns the number of messages that the member got
    */
   give(member: Member, messages: GroupMessages, source: Lane | Redeliveries, messagesMax: number): number {
     const portion = source.portions[0]!
@@ -58,7 +58,7 @@ export class Handouts {
     return count
   }
 
-  /** Sends a batch that is not stored to the next ready subscriber in turn. If none is ready, the batch is dropped. */
+  /** Sends an unlogged batch to one ready subscriber, round robin. If none is ready, the batch is dropped. */
   giveUnlogged(batch: Uint8Array): void {
     const ready = [...this.#roster.members].filter((member) => member.isSubscriber && member.isReady)
     const member = ready[this.#unloggedCount++ % ready.length]

@@ -15,9 +15,7 @@ import type { GroupCommands } from './group-commands.js'
 /** The consumer of a message, as shown to clients that may only read the topics of the group. */
 const HIDDEN = { clientId: '', remote: '' }
 
-/**
- * Handles the requests of programs about the messages of a group: to list them, and to retry or cancel those that wait.
- */
+/** Handles client requests to list the messages of a group, and to retry or cancel waiting messages. */
 export class Inquiring {
   readonly #context: EngineContext
   readonly #listing: Listing
@@ -29,7 +27,7 @@ export class Inquiring {
     this.#commands = commands
   }
 
-  /** LISTREQ. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
+  /** Handles LISTREQ. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
   list(connection: Connection, { requestId, group: name, state, from, countMax }: ListreqPacket): void {
     const { filters } = this.#visible(connection, name).settings
     const { authorizer } = this.#context
@@ -49,7 +47,7 @@ export class Inquiring {
     this.#context.send(connection.id, { type: PacketType.LISTRESP, requestId, messages })
   }
 
-  /** RETRYREQ. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
+  /** Handles RETRYREQ. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
   retry(connection: Connection, { requestId, group: name, isCancelled, offsets }: RetryreqPacket, nowMs: number): void {
     const { authorizer, send } = this.#context
     for (const filter of this.#visible(connection, name).settings.filters) {

@@ -2,11 +2,11 @@ import { completeGroupSettings, type GroupSettings, type GroupSettingsPart } fro
 import type { Member } from './member.js'
 
 /**
- * The settings of a group after a new program has joined it. Settings that the program names replace the old ones, and
- * the others stay. Two versions of a service may name different topics. Topics that only the other version names stay
- * as long as that version has members.
+ * The settings of a group after a new program has joined it. Settings that the program specifies replace the old ones,
+ * and the others stay. Two versions of a service may specify different topics. Topics that only the other version
+ * specifies stay as long as that version has members.
  *
- * @param said    the settings that the program names
+ * @param said    the settings that the program specifies
  * @param others  the current members of the group
  * @throws GomqError INVALID_ARGUMENT, INVALID_FILTER, INVALID_TOPIC
  */
@@ -16,7 +16,7 @@ export function joinedSettings(
   said: GroupSettingsPart,
   others: readonly Pick<Member, 'filters'>[],
 ): GroupSettings {
-  // This function refuses a value that is not a list.
+  // `completeGroupSettings` refuses filters that are not a list.
   if (!Array.isArray(said.filters)) return completeGroupSettings(name, said, known)
   const { filters, priorities } = said as { filters: readonly string[]; priorities?: readonly number[] | null }
   const priorityOf = (filter: string) => known.priorities[known.filters.indexOf(filter)] ?? 0

@@ -29,14 +29,11 @@ import { GroupTopics } from './group-topics.js'
 import { joinedSettings } from './joined-settings.js'
 import type { Sharing } from './sharing.js'
 
-/** Which steps of a JOIN that had to wait are done. */
+/** The steps that a deferred JOIN has already completed. */
 interface JoinProgress {
   /** A stored message before the start of the group; null: there is none; undefined: not searched for yet. */
   readonly passedOver?: number | null
-  /**
-   * Whether the group has already received the settings that the program names. Another program may have changed them
-   * since.
-   */
+  /** Whether the group has already adopted the program's settings. Another program may have changed them since. */
   readonly isAdopted?: boolean
 }
 
@@ -54,7 +51,7 @@ export class Joining {
   }
 
   /**
-   * Handles JOIN. If the program has not been a member before, the group gets the settings that it names.
+   * Handles JOIN. If the program has not been a member before, the group adopts its settings.
    * @throws GomqError  the client does not become a member
    */
   join(connection: Connection, packet: SessionJoinPacket, nowMs: number, progress: JoinProgress = {}): void {
@@ -116,7 +113,7 @@ export class Joining {
   #enter(connection: Connection, packet: SessionJoinPacket, group: Group, nowMs: number, progress: JoinProgress): void {
     const { group: name, subscriptionId, requestId } = packet
     const { settings } = group
-    // The first check, without a topic in the message, because only clients that may read the topics may know them.
+    // Checked first, and the error names no topic: only clients that may read the topics may learn their names.
     if (!mayRead(this.#context.authorizer, connection.identity, settings.filters))
       throw new GomqError(
         'NOT_AUTHORIZED',
@@ -145,8 +142,8 @@ export class Joining {
   }
 
   /**
-   * Gives the group the settings that the joining program names.
-   * @returns whether they change; the program joins when the change has committed
+   * Applies the settings of the joining program to the group.
+   * @returns whether the settings change; if so, the program joins when the change has committed
    */
   #adopt(connection: Connection, packet: SessionJoinPacket, group: Group, nowMs: number): boolean {
     const { name, settings, isPaused } = group
@@ -156,7 +153,7 @@ export class Joining {
     const history = historyOf(group, { settings: wanted, isPaused }, { by: nameOf(connection), atMs: nowMs })
     if (history === undefined) return false
     this.#checkRights(connection, wanted, settings.deadLetterTopic)
-    // Members from the time of an earlier leader may come back and name these topics.
+    // Members of an earlier leader may return and still need these topics.
     const losesTopics = packet.claims == null && settings.filters.some((filter) => !wanted.filters.includes(filter))
     const again = this.#later(connection, packet, {})
     if (losesTopics && (work ?? this.#sharing.begin(group, nowMs)).waitsForReturn(nowMs, again)) return true
@@ -201,7 +198,7 @@ export class Joining {
     if (from >= end || readsLeft === 0) return then(null)
     const { state, delivery } = this.#context
     this.#sharing.read(from, SPARSE_READ_BYTES_MAX, wants, (result) => {
-      // The start of the log may have moved. Then the messages are gone.
+      // The start of the log may have moved. In that case the messages are gone.
       if ('error' in result) return then(null)
       const found = result.batches.find(
         (batch) => !isExpired(batch, delivery.nowMs) && !state.isDead(topicOf(batch), batch),
@@ -218,7 +215,7 @@ function nameOf({ clientId, remote }: Connection): string {
   return `client ${id}${user === null ? '' : ` of ${user}`} at ${remote}`
 }
 
-/** @throws GomqError INVALID_ARGUMENT  the client names other settings than the group has */
+/** @throws GomqError INVALID_ARGUMENT  the client's settings differ from the group's */
 function checkAgreement(name: string, settings: GroupSettings, said: GroupSettingsPart): void {
   const differing = differingSetting(settings, said)
   if (differing !== undefined)
@@ -229,8 +226,8 @@ function checkAgreement(name: string, settings: GroupSettings, said: GroupSettin
 }
 
 /**
- * The offset at which a new group begins, which is not below the start of the log. @throws GomqError
- * OFFSET_OUT_OF_RANGE
+ * The offset at which a new group begins, never below the start of the log.
+ * @throws GomqError OFFSET_OUT_OF_RANGE
  */
 function startOffset(from: StartPosition, { highWatermark, logStartOffset }: EngineContext['delivery']): number {
   if (from.kind === 'earliest') return logStartOffset

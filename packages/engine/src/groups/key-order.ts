@@ -8,15 +8,15 @@ import {
   tableStartOf,
 } from '@gomq/protocol'
 
-/** Most arguments in one call, because each takes space on the stack. */
+/** Largest number of arguments in one call, because each takes space on the stack. */
 const ARGUMENTS_MAX = 4096
 
 /** Messages that wait for an earlier one with their key, in order. */
 interface KeyQueue {
-  /** The message whose turn it is. A member has it, or it waits for a retry. */
+  /** The key's current message. A member holds it, or it waits for a retry. */
   first: number
   readonly parked: OffsetRanges
-  /** Messages that members got from an earlier leader. That leader knew that the first one was done. */
+  /** Messages that members got from an earlier leader. That leader knew that `first` was done. */
   readonly claimed: Set<number>
 }
 
@@ -28,15 +28,15 @@ interface KeyQueue {
  */
 export class KeyOrder {
   readonly #queues = new Map<string, KeyQueue>()
-  /** Keys of the messages whose turn it is. */
+  /** The key of each message that is let through. */
   readonly #keys = new Map<number, string>()
 
   /**
-   * Adds messages in the order in which members must process them. A message whose turn it already is may be added
+   * Adds messages in the order in which members must process them. A message that was already let through may be added
    * again.
    * @param batch   not compressed
    * @param ranges  half-open ranges of record positions
-   * @returns those whose turn it is, also as ranges
+   * @returns the messages that may be handed out now, also as ranges
    */
   admit(batch: Uint8Array, ranges: readonly number[]): number[] {
     const base = baseOffsetOf(batch)
@@ -64,7 +64,10 @@ export class KeyOrder {
     return false
   }
 
-  /** Handles that a message is done or dead. @returns the next one with its key, whose turn it is now */
+  /**
+   * Releases the key of a message that is done or dead.
+   * @returns the key's next message, which may be handed out now
+   */
   release(offset: number): number | undefined {
     const key = this.#keys.get(offset)
     if (key === undefined) return undefined
@@ -73,7 +76,7 @@ export class KeyOrder {
     if (queue.claimed.delete(offset)) return undefined
     const [claimed] = queue.claimed
     if (claimed !== undefined) {
-      // A member works on it.
+      // A member already works on this message.
       queue.claimed.delete(claimed)
       queue.first = claimed
       return undefined
@@ -105,7 +108,8 @@ export class KeyOrder {
 }
 
 /**
- * The key as text; undefined if there is none or the record cannot be decoded. A key of bytes never equals one of text.
+ * The key as a string; undefined if there is none or the record cannot be decoded. A binary key never equals a text
+ * key.
  */
 function keyOf(batch: Uint8Array, index: number): string | undefined {
   const table = tableStartOf(batch)

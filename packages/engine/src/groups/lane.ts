@@ -12,7 +12,7 @@ export class Lane {
   readonly portions: Portion[] = []
   /** Number of messages in the portions. */
   count: number = 0
-  /** Everything below was searched. Out of date while {@link isTailing} is set. */
+  /** The log was searched up to this offset. Out of date while {@link isTailing} is set. */
   nextOffset: number
   /** Whether everything that has committed was searched. */
   isTailing: boolean = false
@@ -22,28 +22,28 @@ export class Lane {
     this.nextOffset = position
   }
 
-  /** Whether to read more while members process what they have. */
+  /** Whether the buffer is less than half full, so that more should be read. */
   isLow(bytesMax: number): boolean {
     return this.#bytes < bytesMax / 2
   }
 
-  /** Whether there is no room for messages that commit. They are then read later. */
+  /** Whether the buffer is full. Messages that commit meanwhile are read later. */
   isFull(bytesMax: number): boolean {
     return this.#bytes >= bytesMax
   }
 
-  /** Everything below was handed out, or is not for the group. */
+  /** The offset below which every message was handed out, or is not for the lane. */
   positionAt(highWatermark: number): number {
     return this.portions[0]?.firstOffset ?? (this.isTailing ? highWatermark : this.nextOffset)
   }
 
-  /** A batch of the lane has committed. */
+  /** Buffers a committed batch, if the lane is tailing and has room. */
   handleCommitted(batch: Uint8Array, topic: string, bytesMax: number): void {
     if (this.isFull(bytesMax)) this.fallBehind(batch)
     else if (this.isTailing) this.#push(batch, topic)
   }
 
-  /** A batch of the lane has committed and is not buffered. It is read when a member can take it. */
+  /** Stops tailing at a committed batch that is not buffered. The batch is read when a member can take it. */
   fallBehind(batch: Uint8Array): void {
     if (!this.isTailing) return
     this.isTailing = false
@@ -57,7 +57,7 @@ export class Lane {
     this.nextOffset = nextOffsetOf(batch)
   }
 
-  /** Everything below `nextOffset` was searched. */
+  /** Records that the log was searched up to `nextOffset`. */
   advance(nextOffset: number, highWatermark: number): void {
     this.nextOffset = Math.max(this.nextOffset, nextOffset)
     this.isTailing = this.nextOffset >= highWatermark

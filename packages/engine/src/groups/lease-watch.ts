@@ -2,7 +2,7 @@ import { LEASE_AFTER_MS, LEASE_AFTER_MS_MAX, LEASE_MS_MIN, LEASED_SOON_MAX } fro
 import type { Member } from './member.js'
 import type { Roster } from './roster.js'
 
-/** Finds the messages that members have had for so long that the log should name them. */
+/** Finds the messages that members have held for so long that the log should record a lease for them. */
 export class LeaseWatch {
   readonly #roster: Roster
   /** When {@link look} must be called; infinity: not before a member gets messages. */
@@ -36,7 +36,7 @@ export class LeaseWatch {
     }
   }
 
-  /** How long a member has a message before the log names it, in ms. */
+  /** Milliseconds for which a member holds a message before the log records a lease. */
   get #afterMs(): number {
     return this.#roster.inWork > LEASED_SOON_MAX ? LEASE_AFTER_MS_MAX : LEASE_AFTER_MS
   }

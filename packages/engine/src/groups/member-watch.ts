@@ -21,7 +21,7 @@ export class MemberWatch {
   }
 
   /**
-   * Marks members that have been silent for too long. They get nothing more until their client sends something.
+   * Marks members that have been silent for too long. They get no more messages until their client sends a packet.
    * @param onSilent  takes back the messages of such a member
    */
   look(ackTimeoutMs: number, nowMs: number, onSilent: (member: Member, silentMs: number) => void): void {

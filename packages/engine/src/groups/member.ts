@@ -3,62 +3,60 @@ import type { Connection } from '../connection.js'
 import { countOf, pairsOf } from '../flat-ranges.js'
 import { LEASE_AFTER_MS_MAX } from '../limits.js'
 
-/** A member of a group. If its client has given it a key, it stays the same member on later connections. Not stored. */
+/** A member of a group. With a key from its client, it stays the same member on later connections. Volatile state. */
 export class Member {
   connection: Connection
   /** Number that the client chose. Identifies the membership on its connection. */
   readonly id: number
   /** Identifies the membership on all connections of the client; undefined: the membership ends with its connection. */
   readonly key: number | undefined
-  /** Topic filters that its program names; undefined: unknown, or none. */
+  /** Topic filters that the member's program specifies; undefined: unknown, or none. */
   readonly filters: readonly string[] | undefined
-  /** Whether it is an MQTT subscriber. It sends nothing while it works, and also gets messages that are not stored. */
+  /** Whether the member is an MQTT subscriber. It sends nothing while it works, and also gets unlogged messages. */
   readonly isSubscriber: boolean
   /**
-   * Messages from an earlier leader that the member gave up, perhaps without that leader's knowledge. It reports them
-   * again.
+   * Messages from an earlier leader that the member gave up. That leader may not have learned of this, so the member
+   * reports them again.
    */
   readonly givenUp: readonly Claim[]
   creditMessages: number
   creditBytes: number
-  /** Number of messages that it has and has not settled. */
+  /** Number of messages that the member holds and has not settled. */
   heldCount: number = 0
   /**
-   * Whether its messages were taken back because it was silent for too long. It gets no others until its client sends
-   * something.
+   * Whether the member lost its messages because it was silent for too long. It gets no new ones until its client sends
+   * a packet.
    */
   isSilent: boolean = false
-  /** When it last got messages, in turns of the group. */
+  /** Value of the roster's turn counter when the member last got messages. */
   servedTurn: number = 0
   /**
-   * When it last got messages, in ms. Its silence counts from here, or from the last packet of its client if that came
-   * later.
+   * When the member last got messages, in ms. Its silence counts from this time or from its client's last packet,
+   * whichever is later.
    */
   servedMs: number = 0
-  /** When it last settled messages, in ms. */
+  /** When the member last settled messages, in ms. */
   settledMs: number = Number.NEGATIVE_INFINITY
   /**
-   * Whether the messages of {@link answeredWithin} were certainly settled by this member, and not by another one with
-   * an earlier leader.
+   * Whether this member certainly settled the messages of {@link answeredWithin}. If false, another member may have
+   * settled them under an earlier leader.
    */
   isAnswerSure: boolean = true
-  /** Its messages by the number of their handout. A member may get the same message again in a later handout. */
+  /** The held messages, by handout number. A member may get the same message again in a later handout. */
   readonly #handouts = new Map<number, OffsetRanges>()
-  /** When it got each handout, in ms. */
+  /** When the member got each handout, in ms. */
   readonly #handedMs = new Map<number, number>()
   #nextHandout = 1
   /**
-   * The last message that it has settled. Members process messages in order, so it has begun all messages before this
-   * one.
+   * The end of the last settled message. Members process messages in order, so the member has started all earlier
+   * messages.
    */
   #begunTo = { handout: 0, offset: 0 }
-  /** Messages that the group took from it last. Its client may not know that yet. */
+  /** The messages that the group most recently took from the member. Its client may not know that yet. */
   readonly #lost = new OffsetRanges()
-  /** Messages that it settled on an earlier connection. The connection may have ended before the answer arrived. */
+  /** Messages settled on an earlier connection. That connection may have ended before the answer arrived. */
   readonly #answered = new OffsetRanges()
-  /**
-   * The log records its messages up to this handout. For later handouts, `#served` has the time at which it got them.
-   */
+  /** The log has leases for the messages up to this handout. `#served` has the times of later handouts. */
   #leasedTo = 0
   readonly #served: { handout: number; readonly atMs: number }[] = []
   #renewMs = 0
@@ -96,29 +94,28 @@ export class Member {
     this.creditBytes = creditBytes
   }
 
-  /** Whether it can get messages now. */
+  /** Whether the member can get messages now. */
   get isReady(): boolean {
     return this.creditMessages > 0 && this.creditBytes > 0 && !this.isSilent && !this.connection.isBlocked
   }
 
-  /** Whether its program accepts the topic. */
+  /** Whether the member's program accepts the topic. */
   takes(topic: string): boolean {
     return this.filters === undefined || this.filters.some((filter) => topicMatches(filter, topic))
   }
 
-  /** Adds credit for further messages. */
   addCredit(messages: number, bytes: number): void {
     this.creditMessages = Math.min(this.creditMessages + messages, 0xffff_ffff)
     this.creditBytes = Math.min(this.creditBytes + bytes, 0xffff_ffff)
   }
 
-  /** Its messages, as half-open ranges that ascend within a handout. */
+  /** The held messages, as half-open ranges that ascend within a handout. */
   get held(): number[] {
     return [...this.#handouts.values()].flatMap((held) => held.toArray())
   }
 
   /**
-   * Its messages from an offset on, and the time at which it got them.
+   * The held messages from an offset on, with the time at which the member got them.
    * @returns one entry for each half-open range
    */
   heldFrom(from: number): { readonly ranges: readonly number[]; readonly sinceMs: number }[] {
@@ -128,19 +125,19 @@ export class Member {
     })
   }
 
-  /** When it got the oldest handout of which it still has messages, in ms; undefined: it has none. */
+  /** When the member got its oldest unsettled message, in ms; undefined: it holds none. */
   get heldSinceMs(): number | undefined {
     if (this.heldCount === 0) return undefined
     const [first] = this.#handedMs.values()
     return first ?? this.servedMs
   }
 
-  /** When it got a handout of which it still has messages, in ms. */
+  /** When the member got a handout that it has not fully settled, in ms. */
   handedMsOf(handout: number): number {
     return this.#handedMs.get(handout) ?? this.servedMs
   }
 
-  /** Records that it gets the messages of these half-open ranges. @returns the number of the handout */
+  /** Records that the member gets the messages in these half-open ranges. @returns the number of the handout */
   hold(ranges: readonly number[], count: number): number {
     const held = new OffsetRanges()
     for (let i = 0; i < ranges.length; i += 2) held.add(ranges[i]!, ranges[i + 1]!)
@@ -149,13 +146,13 @@ export class Member {
     return this.#nextHandout++
   }
 
-  /** Whether it has all messages in [from, to) of a handout. */
+  /** Whether the member holds all messages in [from, to) of a handout. */
   holds(handout: number, from: number, to: number): boolean {
     const ranges = this.#handouts.get(handout)?.within(from, to)
     return ranges?.length === 2 && ranges[0] === from && ranges[1] === to
   }
 
-  /** Takes the messages in [from, to) of a handout from it. @returns those that it had, as half-open ranges */
+  /** Removes the messages in [from, to) of a handout. @returns those that the member held, as half-open ranges */
   release(handout: number, from: number, to: number): number[] {
     const held = this.#handouts.get(handout)
     if (held === undefined) return []
@@ -169,7 +166,8 @@ export class Member {
   }
 
   /**
-   * Records that it has processed these messages of a handout. @param ranges  half-open ranges of messages that it had
+   * Records that the member has processed these messages of a handout.
+   * @param ranges  half-open ranges of messages that it held
    */
   handleBegun(handout: number, ranges: readonly number[]): void {
     const { handout: last, offset: lastOffset } = this.#begunTo
@@ -179,9 +177,9 @@ export class Member {
   }
 
   /**
-   * Takes all messages from a member that is lost.
-   * @returns half-open ranges: `begun` are the messages that it has probably begun, and the first one after these;
-   *   `waiting` are the others, which waited in its client; `all` are all of them, ascending
+   * Takes all messages from a lost member.
+   * @returns half-open ranges. `begun`: the messages that it has probably started, plus the next one. `waiting`: the
+   *   others, which only waited in its client. `all`: both, ascending
    */
   lose(): { readonly begun: number[]; readonly waiting: number[]; readonly all: number[] } {
     const begun: number[] = []
@@ -192,8 +190,8 @@ export class Member {
       for (const bound of held.within(0, border)) begun.push(bound)
       for (const bound of held.within(border, Number.POSITIVE_INFINITY)) waiting.push(bound)
     }
-    // The next message counts as begun, too. If a message ends its consumer each time, it so becomes a dead letter at
-    // last.
+    // The next message counts as started, too. So a message that crashes its consumer every time eventually becomes a
+    // dead letter.
     const first = waiting[0]
     if (first !== undefined) {
       begun.push(first, first + 1)
@@ -212,7 +210,7 @@ export class Member {
     return ranges
   }
 
-  /** Takes all messages from it without its knowledge. @returns half-open ranges, ascending */
+  /** Takes all messages from the member before its client knows. @returns half-open ranges, ascending */
   forgetAll(): number[] {
     if (this.heldCount === 0) return []
     // Only the latest loss must be remembered. The member got these messages after its client had learned of the
@@ -223,8 +221,9 @@ export class Member {
   }
 
   /**
-   * Called when its client has joined again on another connection, and continues with the messages that it claims.
-   * @returns `free`: messages that it had and does not claim; `lost`: messages that it claims and no longer has
+   * Called when the client has joined again on another connection. The member keeps the messages that it claims.
+   * @returns `free`: messages that it held and does not claim; `lost`: messages that it claims but that were taken from
+   *   it
    */
   handleReturn(
     connection: Connection,
@@ -248,7 +247,7 @@ export class Member {
       ranges.add(from, to)
       claimed.set(handout, ranges)
       const held = this.#handouts.get(handout)?.within(from, to) ?? []
-      // Claimed messages that it no longer has were settled by it, or taken from it.
+      // A claimed message that is no longer held was either settled by the member or taken from it.
       this.#answered.add(from, to)
       for (const [heldFrom, heldTo] of pairsOf(held)) this.#answered.remove(heldFrom, heldTo)
     }
@@ -265,16 +264,16 @@ export class Member {
     return { free, lost: lost.toArray() }
   }
 
-  /** Called after it was given messages. */
+  /** Called after messages were handed out to the member. */
   handleServed(nowMs: number): void {
     this.servedMs = nowMs
-    // It may have got nothing this time, if all messages have keys that wait for others.
+    // The member may have got nothing, if all messages wait for earlier ones with the same key.
     const handout = this.#nextHandout - 1
     if (this.#handouts.has(handout) && !this.#handedMs.has(handout)) this.#handedMs.set(handout, nowMs)
     // A member without a key cannot claim its messages after a crash, so the log need not record them.
     if (this.key === undefined) return
     const last = this.#served.at(-1)
-    // Counts as served together with the delivery before, which is slightly too early.
+    // Merged with the previous delivery, so its time is slightly too early.
     if (last !== undefined && nowMs - last.atMs < LEASE_AFTER_MS_MAX / 4) last.handout = handout
     else this.#served.push({ handout, atMs: nowMs })
   }
@@ -287,8 +286,8 @@ export class Member {
   }
 
   /**
-   * Returns the messages that the log should record, because the member has had them for a long time. These are
-   * messages that it has had for `afterMs`. Twice within `ackTimeoutMs`, all of them are returned again.
+   * Returns the messages that need a lease in the log, because the member has held them for `afterMs`. Returns all
+   * leased messages again after each half of `ackTimeoutMs`, to renew their leases.
    * @returns half-open ranges
    */
   takeLongHeld(afterMs: number, ackTimeoutMs: number, nowMs: number): number[] {
@@ -306,7 +305,7 @@ export class Member {
     return ranges
   }
 
-  /** Records messages that it got from an earlier leader. @param ranges  half-open ranges, not empty */
+  /** Records messages that the member got from an earlier leader. @param ranges  half-open ranges, not empty */
   restore(handout: number, ranges: readonly number[]): void {
     const held = this.#handouts.get(handout) ?? new OffsetRanges()
     for (const [from, to] of pairsOf(ranges)) held.add(from, to)
@@ -321,7 +320,7 @@ export class Member {
     this.#answered.add(from, to)
   }
 
-  /** The messages in [from, to) that it settled before its last connection ended. It may report them again. */
+  /** The messages in [from, to) that the member settled before its last connection ended. It may report them again. */
   answeredWithin(from: number, to: number): number[] {
     return this.#answered.isEmpty ? [] : this.#answered.within(from, to)
   }

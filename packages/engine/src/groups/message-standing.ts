@@ -9,21 +9,21 @@ import { type MessageInWork, type MessageWaiting, messagesInWork, messagesWaitin
 export type MessageStanding =
   /** The group began after the message, or was moved past it. */
   | { readonly state: 'passedOver' }
-  /** The group has not reached it. */
+  /** The group has not reached the message yet. */
   | { readonly state: 'ahead' }
   | ({ readonly state: 'inWork' } & Omit<MessageInWork, 'offset'>)
-  /** It has failed and waits for a retry. */
+  /** The message has failed and waits for a retry. */
   | ({ readonly state: 'waiting' } & Omit<MessageWaiting, 'offset'>)
-  /** A consumer has given it back or was lost. The next free consumer gets it. */
+  /** A consumer has given the message back, or was lost. The next free consumer gets it. */
   | { readonly state: 'returned' }
   | { readonly state: 'dead' }
-  /** It had failed, and an operator has given it up for good. */
+  /** The message had failed, and an operator has cancelled it. */
   | { readonly state: 'cancelled'; readonly atMs: number }
   | { readonly state: 'done' }
 
 /**
  * The state of the message at `offset` in a group; undefined if its topic is not for the group.
- * @param work  undefined: no consumer has joined the group since this broker leads
+ * @param work  undefined: this leader has not created the group's work yet
  */
 export function messageStanding(
   group: Group,

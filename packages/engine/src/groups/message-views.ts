@@ -4,12 +4,12 @@ import { GIVEN_BACK_DUE, type Group, waitingOf } from '../state/groups.js'
 import { partsOfSessionKey } from '../state/session-key.js'
 import type { GroupWork } from './group-work.js'
 
-/** A message that a consumer of a group has, as operators see it. */
+/** A message that a consumer of a group holds, as operators see it. */
 export interface MessageInWork {
   readonly offset: Offset
   /** How often it was handed out, including this time. */
   readonly attempt: number
-  /** When the consumer got it, ms since 1970, to a tenth of a second. */
+  /** When the consumer got the message, ms since 1970. */
   readonly sinceMs: number
   readonly clientId: string
   /** Address of the consumer. */
@@ -23,11 +23,11 @@ export interface MessageWaiting {
   readonly attempts: number
   /** When it is handed out again, ms since 1970. */
   readonly dueMs: number
-  /** Why it has failed the last time; null: no longer known. */
+  /** The error of the last failure; null: no longer known. */
   readonly error: string | null
 }
 
-/** The messages that consumers of a group have, in the order of their offsets from `from` on, at most `countMax`. */
+/** Up to `countMax` messages that consumers of a group hold, ordered by offset, from `from` on. */
 export function messagesInWork(work: GroupWork | undefined, from: number, countMax: number): MessageInWork[] {
   const found: MessageInWork[] = []
   const held = (work?.holders ?? []).flatMap((member) => member.heldFrom(from).map((part) => ({ member, ...part })))
@@ -46,7 +46,7 @@ export function messagesInWork(work: GroupWork | undefined, from: number, countM
   return found
 }
 
-/** The messages of a group that wait for a retry, in the order of their offsets from `from` on, at most `countMax`. */
+/** Up to `countMax` messages of a group that wait for a retry, ordered by offset, from `from` on. */
 export function messagesWaiting(
   { waiting, failed }: Group,
   work: GroupWork | undefined,

@@ -1,8 +1,8 @@
 const SECOND_MS = 1000
 
 /**
- * After a pause, the messages of this many milliseconds may be handed out at once. A tick of the engine may take this
- * long.
+ * After a pause, the quota for this many milliseconds may be handed out at once. Two ticks of the engine may be this
+ * far apart.
  */
 const BURST_MS = 100
 
@@ -13,7 +13,7 @@ export class Pace {
   readonly #burst: number
   #left = 1
   #countedMs = 0
-  /** What was handed out within the last second, in order. */
+  /** Times and counts of the handouts within the last second, in order. */
   #passed: { readonly atMs: number; count: number }[] = []
   #passedCount = 0
 

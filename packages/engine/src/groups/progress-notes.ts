@@ -4,7 +4,7 @@ import type { FailedDelivery } from '../state/failed-attempts.js'
 import type { GroupProgress } from '../state/group-records.js'
 import { deleteOffsets } from '../state/groups.js'
 
-/** Characters of the errors in one record. */
+/** Limit for the total characters of the errors in one record. */
 const ERRORS_LENGTH_MAX = 500_000
 
 /**
@@ -15,8 +15,8 @@ const ERRORS_LENGTH_MAX = 500_000
  */
 export class ProgressNotes {
   /**
-   * Messages that were handed out, are not done, and are in no record. Any other message that is now done is named as
-   * not done in a record.
+   * Messages that were handed out, are not done, and are in no record. Every other unfinished message is listed in a
+   * record, so a later record must list it as done.
    */
   readonly #opened = new OffsetRanges()
   readonly #done = new OffsetRanges()
@@ -35,24 +35,24 @@ export class ProgressNotes {
     return countOf(this.#opened.toArray())
   }
 
-  /** Number of messages that the next record names as waiting for a retry or for becoming dead letters. */
+  /** Number of messages that the next record lists as waiting for a retry or for their dead letter. */
   get retryCount(): number {
     return this.#retries.size
   }
 
-  /** The messages in [from, to) are handed out for the first time. */
+  /** Notes that the messages in [from, to) are handed out for the first time. */
   open(from: number, to: number): void {
     this.#opened.add(from, to)
   }
 
-  /** The messages in [from, to) are done. */
+  /** Notes that the messages in [from, to) are done. */
   finish(from: number, to: number): void {
     for (const [known, knownTo] of pairsOf(this.#opened.gaps(from, to))) this.#done.add(known, knownTo)
     this.#opened.remove(from, to)
     deleteOffsets(this.#retries, from, to)
   }
 
-  /** The message waits for its next delivery. */
+  /** Notes that the message waits for its next delivery. */
   retry(offset: number, failures: number, dueMs: number): void {
     this.#opened.remove(offset, offset + 1)
     this.#dead.delete(offset)
@@ -68,14 +68,14 @@ export class ProgressNotes {
     this.#failed.push(delivery)
   }
 
-  /** The message is dead, and its dead letter is at `letterOffset`. */
+  /** Notes that the message is dead, and that its dead letter is at `letterOffset`. */
   bury(offset: number, letterOffset: number): void {
     this.finish(offset, offset + 1)
     this.#done.remove(offset, offset + 1)
     this.#dead.set(offset, letterOffset)
   }
 
-  /** The next record, with the current positions. */
+  /** Returns the next progress record, with these positions, and clears the notes. */
   take(positions: readonly number[]): GroupProgress {
     const opened = this.#opened.toArray()
     const done = this.#done.toArray()

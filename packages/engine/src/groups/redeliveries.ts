@@ -5,8 +5,8 @@ import { ScatteredOffsets } from '../scattered-offsets.js'
 import { Portion } from './portion.js'
 
 /**
- * Messages that are to be handed out again because a member has given them back, has lost them, or has failed on them.
- * They are read from the log again, the lowest offsets first.
+ * Messages to hand out again, because they have failed, or a member has given them back or lost them. They are read
+ * from the log again, the lowest offsets first.
  */
 export class Redeliveries {
   readonly portions: Portion[] = []
@@ -36,8 +36,8 @@ export class Redeliveries {
   }
 
   /**
-   * Takes the result of a read, which has searched everything in [from, nextOffset). If there are more messages than
-   * fit into one turn, the rest is read again later.
+   * Handles the result of a read that covered [from, nextOffset). Messages that do not fit into one turn are read again
+   * later.
    * @returns half-open ranges of the wanted offsets that are no longer in the log
    */
   handleRead(
@@ -72,7 +72,7 @@ export class Redeliveries {
     this.count -= this.portions.shift()!.count
   }
 
-  /** Drops what was read. It is read again when a member can take it. */
+  /** Drops the buffered messages. They are read again when a member can take them. */
   release(): void {
     for (const { offsets } of this.portions) for (const [from, to] of pairsOf(offsets)) this.unread.add(from, to)
     this.portions.length = 0

@@ -3,26 +3,25 @@ import { Ranking } from '../ranking.js'
 import type { Member } from './member.js'
 
 /**
- * Number of different turns in a rank. A rank with the largest number of messages that a member may have fits into 53
- * bits.
+ * A rank is the number of held messages times this value, plus the turn modulo this value. Even the largest rank fits
+ * into 53 bits.
  */
 const TURNS = 2 ** 20
 
 /**
- * The members of a group. Chooses the one that gets the next messages: of those that can take more, the one with the
- * fewest messages; if there are several, the one that has waited longest. Finding it among ten thousand members costs
- * hardly more than among ten.
+ * The members of a group. Chooses the member that gets the next messages: the ready member with the fewest messages,
+ * and in a tie the one that has waited longest. The choice costs hardly more with ten thousand members than with ten.
  */
 export class Roster {
   readonly members: Set<Member> = new Set()
-  /** Number of messages that members have. */
+  /** Number of messages that members hold. */
   inWork: number = 0
   readonly #byKey = new Map<number, Member>()
-  /** Members that can take more messages. Some of their connections may have filled up since. */
+  /** Members that can take more messages. Some of their connections may have become blocked since. */
   readonly #ready = new Ranking<Member>()
   #turn = 0
 
-  /** Number of members that can take more messages, perhaps a few too many. */
+  /** Number of members that can take more messages. May be slightly too high. */
   get readyCount(): number {
     return this.#ready.count
   }
@@ -76,7 +75,7 @@ export class Roster {
     return handout
   }
 
-  /** Takes the offsets in [from, to) of a handout from the member. @returns those that it had, as half-open ranges */
+  /** Takes the offsets in [from, to) of a handout from the member. @returns those that it held, as half-open ranges */
   release(member: Member, handout: number, from: number, to: number): number[] {
     const ranges = member.release(handout, from, to)
     this.inWork -= countOf(ranges)
@@ -92,7 +91,10 @@ export class Roster {
     return ranges
   }
 
-  /** A member has come back, perhaps with fewer messages than before. @returns as {@link Member.handleReturn} */
+  /**
+   * Adds a member that has returned, perhaps with fewer messages than before.
+   * @returns as {@link Member.handleReturn}
+   */
   handleReturn(member: Member, ...how: Parameters<Member['handleReturn']>): ReturnType<Member['handleReturn']> {
     const returned = member.handleReturn(...how)
     this.inWork -= countOf(returned.free)
@@ -106,7 +108,7 @@ export class Roster {
     this.inWork += countOf(ranges)
   }
 
-  /** Takes all messages from a member that has been silent for too long. @returns half-open ranges, ascending */
+  /** Takes all messages from a member before its client knows. @returns half-open ranges, ascending */
   takeBack(member: Member): number[] {
     this.inWork -= member.heldCount
     const lost = member.forgetAll()

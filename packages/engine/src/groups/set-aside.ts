@@ -2,8 +2,8 @@ import { OffsetRanges } from '@gomq/protocol'
 import { pairsOf } from '../flat-ranges.js'
 
 /**
- * Messages whose turn came when no member took their topic, because members of two versions of a program may name
- * different topics. They count as handed out and given back, so that they do not hold up others.
+ * Messages that were next in line when no member could take their topic. This happens when two versions of a program
+ * specify different topics. The messages count as handed out and given back, so that they do not block others.
  */
 export class SetAside {
   readonly #byTopic = new Map<string, OffsetRanges>()
@@ -20,7 +20,7 @@ export class SetAside {
   }
 
   /**
-   * Takes out the first messages of each topic, as many as its members can take now.
+   * Removes and returns the first messages of each topic, as many as `wantedOf` returns for the topic.
    * @returns half-open ranges of offsets
    */
   take(wantedOf: (topic: string) => number): number[] {

@@ -20,13 +20,11 @@ export interface SettlingPort {
   readonly context: EngineContext
   readonly roster: Roster
   readonly counts: { done: number; failed: number; workMs: number }
-  /** The current settings. */
   settings(): GroupSettings
-  /** The current messages. */
   messages(): GroupMessages
 }
 
-/** Takes what members say of their messages: they are done, have failed, or are given back. */
+/** Handles the reports of members about their messages: done, failed or given back. */
 export class Settling {
   readonly #port: SettlingPort
   #answers: SettleAnswer[] = []
@@ -49,7 +47,7 @@ export class Settling {
       const handedMs = member.handedMsOf(handout)
       const ranges = roster.release(member, handout, from, to)
       if (outcome !== 'returned' || isPostponed) member.handleBegun(handout, ranges)
-      // A member that gives back a message which it no longer has needs no error.
+      // Giving back a message that the member no longer holds is not an error.
       if (outcome !== 'returned') late.add(from, to)
       for (const [at, end] of pairsOf([...ranges, ...member.answeredWithin(from, to)])) late.remove(at, end)
       if (outcome === 'done') {
@@ -80,9 +78,8 @@ export class Settling {
   }
 
   /**
-   * The text that dead letters have instead of the member's reasons; undefined: they have the reasons. The reasons are
-   * withheld from clients without the right to publish to the dead-letter topic, because they could otherwise write any
-   * text to it.
+   * The text that replaces the member's reasons in dead letters; undefined: the reasons are kept. They are replaced if
+   * the client may not publish to the dead-letter topic, because it could otherwise write any text there.
    */
   #withheldReason({ connection }: Member): string | undefined {
     const { deadLetterTopic } = this.#port.settings()

@@ -54,7 +54,7 @@ export class Sharing {
   readonly #memberships = new Map<number, Map<number, Membership>>()
   /** Groups that have more to do than fits in one turn of the event loop. */
   readonly #turns = new Set<GroupWork>()
-  /** Requests for groups that have not taken up their unfinished messages yet. Tried again in each turn. */
+  /** Requests for groups that are still loading their unfinished messages. Tried again in each turn. */
   #nextTurn: (() => void)[] = []
   /** Groups that may have more to hand out after a commit. */
   readonly #filled = new Set<GroupWork>()
@@ -62,8 +62,8 @@ export class Sharing {
   readonly #matches = new Map<string, readonly GroupWork[]>()
   readonly #deadlines = new Deadlines<GroupWork>()
   /**
-   * Groups from the time of an earlier leader. Their members may come back to their messages until {@link
-   * #returnUntilMs}.
+   * Groups that existed under an earlier leader. Their members may return and claim their messages until
+   * {@link #returnUntilMs}.
    */
   readonly #inherited = new Set<string>()
   #returnUntilMs = 0
@@ -76,7 +76,7 @@ export class Sharing {
     this.#context = context
     const { inflate, crc32 } = context.options
     this.records = new GroupRecords(context, this)
-    // A read of a deleted group may end late, when another group has the same name.
+    // A read for a deleted group may finish after a new group with the same name was created.
     const isThere = (work: GroupWork) => this.#works.get(work.name) === work
     const shareOfBuffer = () => GROUPS_BUFFER_BYTES_MAX / this.#works.size
     this.#port = {
@@ -108,12 +108,12 @@ export class Sharing {
     }
   }
 
-  /** When {@link handleTick} has something to do; undefined: never, as things are. */
+  /** When {@link handleTick} must be called next; undefined: not before another input. */
   get nextDeadlineMs(): number | undefined {
     return this.#deadlines.nextMs
   }
 
-  /** The work of a group; undefined: no consumer has joined it since this broker leads. */
+  /** The work of a group; undefined: this leader has not created it yet, see {@link begin}. */
   workOf(name: string): GroupWork | undefined {
     return this.#works.get(name)
   }
@@ -139,7 +139,7 @@ export class Sharing {
     else memberships.set(subscriptionId, membership)
   }
 
-  /** This broker leads now. */
+  /** Called when this broker becomes the leader. */
   start(nowMs: number): void {
     this.#awaitMembers(nowMs)
     for (const group of this.#context.state.groups.values()) {
@@ -148,13 +148,13 @@ export class Sharing {
     }
   }
 
-  /** The broker has opened its ports. Only from now on can members from the time of an earlier leader come back. */
+  /** Called when the broker has opened its ports. Members of an earlier leader can only return from now on. */
   handleListening(nowMs: number): void {
     this.#awaitMembers(nowMs)
     for (const work of this.#works.values()) work.away.extendReturn(this.#returnUntilMs)
   }
 
-  /** Whether members of an earlier leader may still come back, perhaps with messages that no record names. */
+  /** Whether members of an earlier leader may still return, perhaps with messages that no record lists. */
   awaitsMembers(nowMs: number): boolean {
     return this.#inherited.size > 0 && nowMs < this.#returnUntilMs
   }
@@ -191,7 +191,7 @@ export class Sharing {
     const { subscriptionId, requestId } = packet
     const membership = this.membershipOf(connection, subscriptionId)
     if (membership === undefined) return false
-    // What the member has settled before must be handled first.
+    // The member's earlier SETTLE packets must be handled first.
     const again = () => void this.leave(connection, packet, this.#context.delivery.nowMs)
     if (this.#waits(membership.work, connection, requestId, again)) return true
     this.#memberships.get(connection.id)!.delete(subscriptionId)
@@ -201,7 +201,7 @@ export class Sharing {
     return true
   }
 
-  /** Milliseconds for which a connection may be silent because its client processes messages; 0 if it has none. */
+  /** Milliseconds for which a connection may be silent because its client processes messages; 0 if it holds none. */
   silenceMsMax({ id }: Connection): number {
     let silenceMs = 0
     for (const { member, work } of this.#memberships.get(id)?.values() ?? [])
@@ -229,7 +229,7 @@ export class Sharing {
       work.handleWritable(member, nowMs)
   }
 
-  /** A batch has committed. Its groups hand it out when {@link handOut} is called. */
+  /** Passes a committed batch to its groups. They hand it out when {@link handOut} is called. */
   handleCommitted(batch: Uint8Array, topic: string, nowMs: number): void {
     for (const work of this.#matching(topic)) {
       work.handleCommitted(batch, topic, nowMs)
@@ -238,19 +238,20 @@ export class Sharing {
   }
 
   /**
-   * Hands out what has committed. Called once for all new batches, so that members get whole batches where possible.
+   * Hands out the newly committed messages. Called once for all new batches, so that members get whole batches where
+   * possible.
    */
   handOut(nowMs: number): void {
     for (const work of this.#filled) work.handOut(nowMs)
     this.#filled.clear()
   }
 
-  /** The progress record of the group has committed. There may be room for new messages now. */
+  /** Called when the progress record of the group has committed. The window may have room for new messages now. */
   handleWritten(work: GroupWork): void {
     if (work.isWindowFull) this.#filled.add(work)
   }
 
-  /** These committed records have created, changed or deleted the group. */
+  /** Called when records that create, change or delete the group have committed. */
   handleChanged(name: string, records: readonly ControlRecord[]): void {
     const work = this.#works.get(name)
     const { state, delivery } = this.#context
@@ -258,7 +259,7 @@ export class Sharing {
     const group = state.groups.get(name)
     const hasMoved = records.some(({ kind }) => kind === 'seekGroup')
     if (work === undefined) {
-      // Members of an earlier leader may still come back, and tell what they had before the group has moved.
+      // Members of an earlier leader may still return and claim messages from before the seek.
       if (group !== undefined && hasMoved && this.#inherited.has(name)) this.begin(group, nowMs).away.handleMoved()
       else if (group !== undefined) this.#watch(group, nowMs)
       return
@@ -270,7 +271,7 @@ export class Sharing {
       this.#inherited.delete(name)
       this.#deadlines.delete(work)
       this.records.dirty.delete(work)
-      // Clients that wait to come back get an error, or create the group again.
+      // Clients that wait to rejoin get an error, or create the group again.
       work.away.runWaiting()
     } else {
       work.handleChanged(
@@ -323,7 +324,7 @@ export class Sharing {
   /** Handles retries that are due, silent consumers, and groups that have expired. */
   handleTick(nowMs: number): void {
     for (let work = this.#deadlines.takeDue(nowMs); work !== undefined; work = this.#deadlines.takeDue(nowMs)) {
-      // The group sets its next deadline when the change has committed. Before, it could be the same one again.
+      // The group sets its next deadline when the change has committed. Setting it now could repeat the same deadline.
       if (this.records.changing.has(work.name)) continue
       const { idleExpirySec } = work.settings
       if (work.members.size === 0 && idleExpirySec > 0 && nowMs >= work.emptySinceMs + 1000 * idleExpirySec)
@@ -333,7 +334,7 @@ export class Sharing {
     this.records.flushIfIdle(nowMs)
   }
 
-  /** Called in another turn of the event loop. One group continues. */
+  /** Called in another turn of the event loop. Continues the work of one group. */
   handleWake(nowMs: number): void {
     const [work] = this.#turns
     if (work === undefined) return
@@ -347,7 +348,7 @@ export class Sharing {
   }
 
   /**
-   * Records which messages members have, and the positions of groups that have had nothing to do for long. Retention
+   * Records which messages members hold, and the positions of groups that have been idle for a long time. Retention
    * only considers what is in the log.
    */
   keepWork(nowMs: number): void {
@@ -358,7 +359,7 @@ export class Sharing {
       let work = this.#works.get(group.name)
       if (work === undefined && delivery.highWatermark - position > offsetsMax) work = this.begin(group, nowMs)
       if (work === undefined) continue
-      // A group without members still passes messages that are not for it or are gone.
+      // A group without members still moves past messages that are not for it or are gone.
       if (work.members.size === 0) work.messages.stock.passGone(nowMs)
       const isFar = Math.min(...work.positions) - position > offsetsMax
       if (isFar || work.messages.openRanges > 0) this.records.dirty.add(work)
@@ -367,7 +368,7 @@ export class Sharing {
   }
 
   /**
-   * Hands out dead messages of the group again or gives them up for good, or retries or cancels messages that wait.
+   * Redrives or discards dead messages, or retries or cancels waiting messages.
    * @param onCommitted  called when the change has committed
    */
   changeMessages(
@@ -420,18 +421,20 @@ export class Sharing {
     const { authorizer, disconnect } = this.#context
     for (const { connection } of [...members]) {
       if (mayRead(authorizer, connection.identity, settings.filters)) continue
-      // Not an error that stops a client for good: it reconnects, and then learns that it may not join.
+      // A retriable error: the client reconnects, and then learns that it may not join.
       const message = `the group ${JSON.stringify(name)} has other topics now, which the client may not read; connect again`
       disconnect(connection, 'CONNECTION_LOST', message, nowMs)
     }
   }
 
-  /** Starts the time in which members from the time of an earlier leader may come back. */
+  /** Starts the time in which members of an earlier leader may return. */
   #awaitMembers(nowMs: number): void {
     this.#returnUntilMs = nowMs + (this.#context.options.limits.groupReturnMs ?? GROUP_RETURN_MS)
   }
 
-  /** Begins a group that can expire, so that it does so even if nobody joins it here. */
+  /**
+   * Creates the work of a group that can expire, so that the group expires even if no member joins under this leader.
+   */
   #watch(group: Group, nowMs: number): void {
     if (group.settings.idleExpirySec > 0) this.begin(group, nowMs).handOut(nowMs)
   }

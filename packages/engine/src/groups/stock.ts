@@ -17,9 +17,9 @@ export interface StockPort {
   isKnown(offset: number): boolean
   /** Whether new messages have expired, or were removed. */
   isGone(portion: Portion, nowMs: number): boolean
-  /** Ends messages that were to be handed out again and cannot be. @returns whether it did */
+  /** Ends messages that can no longer be redelivered. @returns whether the portion was ended */
   endIfGone(portion: Portion, nowMs: number): boolean
-  /** Messages that were to be handed out again are no longer in the log. @param ranges  half-open */
+  /** Called for messages to redeliver that are no longer in the log. @param ranges  half-open */
   handleGone(ranges: readonly number[]): void
   /** Whether new messages have to wait. */
   isWindowFull(): boolean
@@ -28,8 +28,8 @@ export interface StockPort {
 }
 
 /**
- * What a group can hand out: first the messages that are handed out again, then new ones, the highest priority first.
- * Reads ahead for both.
+ * The messages that a group can hand out: first redeliveries, then new messages, the highest priority first. Reads
+ * ahead for both.
  */
 export class Stock {
   readonly redeliveries: Redeliveries
@@ -57,7 +57,7 @@ export class Stock {
     this.#readAgain()
     if (this.#port.isWindowFull()) return undefined
     for (const lane of this.#lanes) {
-      // First, because this decides whether more must be read.
+      // This comes first, because it decides whether more must be read.
       this.#dropGone(lane, nowMs)
       if (!lane.isTailing && lane.isLow(this.#port.bufferBytes())) this.#readLane(lane)
       if (lane.count > 0) return lane
@@ -70,15 +70,15 @@ export class Stock {
     for (const lane of this.#lanes) this.#passGone(lane, nowMs)
   }
 
-  /** The lane for new messages of a topic, which must be one of the group. */
+  /** The lane for new messages of a topic. The topic must belong to the group. */
   laneFor(topic: string): Lane {
     return this.#lanes[this.#port.laneOf(topic)]!
   }
 
   /**
-   * Hands out again all messages up to `to`. An earlier leader has handed out some of them, and the log does not say
-   * which. Call it before anything is handed out. If the lanes are at different positions, the log is read for this,
-   * unless that would be too much.
+   * Treats all messages up to `to` as redeliveries. An earlier leader has handed out some of them, and the log does not
+   * say which. Call it before anything is handed out. If the lanes are at different positions, it reads the log. Does
+   * nothing if the range is larger than {@link GROUP_CLAIMED_MAX}.
    * @param onPassed  gets half-open ranges of these messages
    * @returns whether it is finished; if not, call it again when a read has ended
    */
@@ -111,7 +111,7 @@ export class Stock {
   }
 
   /**
-   * The topics of the group have changed, and now have `count` lanes. All lanes were at the same position when the
+   * Creates `count` new lanes after the topics of the group have changed. All lanes were at the same position when the
    * change was written. Messages that have committed since may belong to another lane now. None of them was handed out.
    */
   changeLanes(count: number): void {
@@ -119,7 +119,7 @@ export class Stock {
     this.#lanes = Array.from({ length: count }, () => new Lane(from))
   }
 
-  /** Drops what was read and not handed out. It is read again when a member can take it. */
+  /** Drops the buffered messages. They are read again when a member can take them. */
   forgetRead(): void {
     this.#port.reads.forget()
     for (const lane of this.#lanes) lane.release(this.#port.highWatermark)

@@ -16,9 +16,9 @@ export interface Places {
 }
 
 /**
- * Adds the messages that an earlier leader, or this one before a change of the order of keys, has left unfinished.
- * Handles a limited number in each turn. No message of the group may change before the end.
- * @param held  messages that members have, which are left out
+ * Loads the group's unfinished messages, for example after a change of the leader or of `orderBy`. Yields after every
+ * `perTurn` entries. No message of the group may change until the generator has finished.
+ * @param held  messages that members hold, which are left out
  */
 export function* takeUp(
   { open, waiting }: Group,

@@ -32,8 +32,8 @@ export class UnclaimedKeys {
   }
 
   /**
-   * Takes the result of a read, which has searched everything in [from, nextOffset). If there are more messages than
-   * fit into one turn, the rest is read again later.
+   * Handles the result of a read that covered [from, nextOffset). Messages that do not fit into one turn are read again
+   * later.
    */
   take(batches: readonly TopicBatch[], from: number, nextOffset: number, keyOrder: KeyOrder): KeyClaims {
     const parked = new OffsetRanges()

@@ -4,14 +4,14 @@ import type { GroupReadsPort } from './group-reads.js'
 
 /** The messages of one priority that were not handed out. */
 interface Backlog {
-  /** Offset from which on they were not handed out. */
+  /** No message from this offset on was handed out. */
   readonly position: number
   wants(topic: string): boolean
 }
 
 /**
- * Finds the messages below `end` that were not handed out, for a group whose priorities are at different positions.
- * @param then  gets half-open ranges of offsets; undefined: they are too many, or the log cannot be read
+ * Finds the messages below `end` that were not handed out, for a group whose lanes are at different positions.
+ * @param then  gets half-open ranges of offsets; undefined: there are too many, or the log cannot be read
  */
 export function findUndelivered(
   read: GroupReadsPort['read'],

@@ -13,7 +13,7 @@ export interface AckedPlace {
 /** By filter, the lowest offset that a subscription or group with this filter has yet to acknowledge. */
 export type LowestPlaces = ReadonlyMap<string, number>
 
-/** Finds the lowest offset for each filter, in ascending order. */
+/** Finds the lowest unacknowledged offset for each filter. The result is sorted by offset. */
 export function lowestPlaces(places: Iterable<AckedPlace>): LowestPlaces {
   const lowest = new Map<string, number>()
   for (const { filters, position, unacked } of places) {
@@ -63,7 +63,7 @@ function inOrder(kept: readonly KeptTopics[]): KeptTopics[] {
   return [...kept].sort((a, b) => (a.filter < b.filter ? -1 : 1))
 }
 
-/** Whether `wide` matches every topic of `filter`. Some topics must match both. */
+/** Whether `wide` matches every topic of `filter`. The two filters must overlap. */
 function covers(wide: string, filter: string): boolean {
   const levels = filter.split('/')
   const wideLevels = wide.split('/')

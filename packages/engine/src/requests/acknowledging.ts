@@ -100,7 +100,7 @@ export class Acknowledging {
     this.#dirty.add(subscription)
   }
 
-  /** The subscriptions end on their connection. Stores their positions. */
+  /** Stores the positions of subscriptions that end on their connection. */
   keep(subscriptions: readonly Subscription[], nowMs: number): void {
     for (const subscription of subscriptions) {
       const position = subscription.cursorPosition(this.#context.delivery.highWatermark)
@@ -112,12 +112,12 @@ export class Acknowledging {
   }
 
   /**
-   * The subscription ends on this connection before it was active, or after its position was stored. Clients that still
-   * wait get an error.
+   * Forgets a subscription that ends before it was active, or after its position was stored. ACKs that still wait get
+   * an error.
    */
   drop(subscription: Subscription): void {
     this.#dirty.delete(subscription)
-    // Acknowledgements that were too early for the cursor are not stored, so their messages are delivered again.
+    // The cursor had not reached these acknowledgements, so they are not stored and their messages are delivered again.
     const message = 'the subscription ended before the acknowledgement could be kept; what it is for is delivered again'
     for (const { requestId } of subscription.ackRequests.splice(0))
       this.#context.send(subscription.connection.id, {
@@ -129,9 +129,9 @@ export class Acknowledging {
   }
 
   /**
-   * The subscription is removed, so its position is not stored.
-   * @returns a function to call when the record of the removal has committed. It answers the clients that wait, because
-   *   no message is delivered again
+   * Forgets a subscription that is being removed, without storing its position.
+   * @returns a function to call when the removal has committed. It confirms the waiting ACKs, because no message is
+   *   delivered again
    */
   forget(subscription: Subscription): () => void {
     this.#dirty.delete(subscription)
@@ -142,12 +142,12 @@ export class Acknowledging {
     }
   }
 
-  /** Stores nothing more, and answers nobody. */
+  /** Drops the cursors that are not stored yet. Waiting ACKs get no answer. */
   clear(): void {
     this.#dirty.clear()
   }
 
-  /** Stores the moved cursors, unless a batch is pending whose commit will do that. */
+  /** Like {@link flush}, but does nothing while a batch is pending. The engine flushes after that batch commits. */
   flushIfIdle(nowMs: number): void {
     if (this.#context.queue.isEmpty) this.flush(nowMs)
   }
@@ -182,13 +182,13 @@ export class Acknowledging {
     const answer = () => {
       for (const { connectionId, requestId } of answers) send(connectionId, { type: PacketType.ACKED, requestId })
     }
-    // The last batch answers all clients.
+    // All clients are answered when the last batch commits.
     if (hasMoved) queue.appendControl(records, nowMs, answer)
     // No cursor has moved: the offsets were acknowledged before, perhaps by a pending record.
     else if (answers.length > 0) this.#afterPending(answer)
   }
 
-  /** Marks offsets as acknowledged. @returns the position that the cursor must reach until all of them are stored */
+  /** Marks offsets as acknowledged. @returns the position that the cursor must reach to include all of them */
   #take(subscription: Subscription, ranges: readonly number[]): number {
     const known = Math.max(subscription.resumeAt, subscription.cursorPosition(this.#context.delivery.highWatermark))
     const { highWatermark } = this.#context.delivery

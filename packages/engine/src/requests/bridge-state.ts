@@ -1,9 +1,10 @@
 import { partsOfSessionKey } from '../state/session-key.js'
 
 /**
- * Whether a client may publish to this topic although it begins with `$`, whatever its permissions are. A bridge of
- * Mosquitto publishes there whether it is connected, and could not connect otherwise.
- * @param sessionKey  of the client
+ * Whether this is the client's own bridge state topic. The client may publish there regardless of its permissions,
+ * although the topic begins with `$`. A Mosquitto bridge reports its connection state there, and could not connect
+ * otherwise.
+ * @param sessionKey  the client's session key
  */
 export function isBridgeState(topic: string, sessionKey: string): boolean {
   return topic.startsWith('$') && topic === `$SYS/broker/connection/${partsOfSessionKey(sessionKey).clientId}/state`

@@ -13,25 +13,25 @@ interface Instance {
 }
 
 /**
- * What to do with a CONNECT. `late`: a later one of the same process has already arrived. `replaced`: a newer process
- * has the session.
+ * What to do with a CONNECT. `late`: a later CONNECT of the same process has already arrived. `replaced`: a newer
+ * process has the session.
  */
 export type Admission = 'admitted' | 'late' | 'replaced'
 
 /**
  * Decides which process may use a client id. A process that connects for the first time is the newest and takes over
  * the session. It does not become newer by reconnecting. A CONNECT that was delayed in the network cannot take the
- * session from its own client. This is volatile state: after a restart of the broker all connections are new, so no
- * CONNECT can be late.
+ * session from a later connection of the same process. This is volatile state: after a restart of the broker all
+ * connections are new, so no CONNECT can be late.
  */
 export class ClientInstances {
-  /** By client id, its processes, the oldest first. The client that connected longest ago comes first. */
+  /** The processes of each client id, the oldest first. The map is ordered by the time of the last CONNECT. */
   readonly #byClient = new Map<string, Instance[]>()
 
   /**
    * Checks a CONNECT, and remembers it if it is admitted.
-   * @param current  process of the open connection with the client id; undefined: there is no connection, null: the
-   *   client does not send it
+   * @param current  instance number of the open connection with this client id; undefined: there is no connection;
+   *   null: its client sent no number
    */
   admit(clientId: string, { instance, attempt }: Attempt, current: number | null | undefined): Admission {
     if (instance == null || attempt == null) return 'admitted'

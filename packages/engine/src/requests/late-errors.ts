@@ -2,8 +2,8 @@ import { GomqError, PacketType } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
 
 /**
- * Runs a request that is handled later than it arrived. If it throws an error, that is sent as the answer. Does nothing
- * if its connection has closed.
+ * Runs a deferred request, and sends a thrown `GomqError` to the client as the answer. Does nothing if the connection
+ * has closed.
  */
 export function answerErrors(
   { connections, send }: Pick<EngineContext, 'connections' | 'send'>,

@@ -15,11 +15,11 @@ import type { Timed } from '../timed.js'
 
 /**
  * Records in the log which clients publish, so that the history of a message can name a publisher that is no longer
- * connected. One record names all new publishers of several minutes, so it costs next to nothing.
+ * connected. One record lists all new publishers of several minutes, so the cost is very low.
  */
 export class NamingPublishers implements Timed {
   readonly #context: EngineContext
-  /** Session keys of publishers that no committed record names. */
+  /** Session keys of the publishers that are in no committed record yet. */
   readonly #unnamed = new Map<number, string>()
   #nextMs: number | undefined
 
@@ -37,7 +37,7 @@ export class NamingPublishers implements Timed {
     return this.#unnamed.get(number) ?? this.#context.state.publisherNames.of(number)
   }
 
-  /** The client publishes a batch that is stored. */
+  /** Notes the publisher of a batch that is about to be stored. */
   handleBatch(connection: Connection, batch: Uint8Array, nowMs: number): void {
     const number = publisherNumberOf(batch)
     if (number === 0 || connection.publisherNumber === number) return
@@ -46,17 +46,17 @@ export class NamingPublishers implements Timed {
   }
 
   /**
-   * Has a batch without a producer show its client. For messages that are stored together with records: of a
-   * transaction, or with an id.
+   * Stamps a batch without a producer with the tag of its client. Used for messages that are stored together with
+   * control records: those of a transaction, or with a deduplication id.
    */
   sign(batch: Uint8Array, { clientId, isShared }: Connection, nowMs: number): void {
     if (isShared) return
-    // MQTT clients have signed theirs.
+    // Batches of MQTT clients already have a tag.
     if (publisherNumberOf(batch) === 0) this.#stamp(batch, publisherTagOf(clientId))
     this.name(batch, clientId, nowMs)
   }
 
-  /** Has a batch without a producer show the publisher of another one, whose messages it repeats. */
+  /** Stamps a batch without a producer with the publisher of `source`, from which its messages were copied. */
   signAs(batch: Uint8Array, source: Uint8Array, nowMs: number): void {
     const key = this.keyOf(source)
     if (key === undefined) return
@@ -66,7 +66,7 @@ export class NamingPublishers implements Timed {
     this.name(batch, key, nowMs)
   }
 
-  /** Notes who has published a batch, unless that is known. */
+  /** Notes the publisher of a batch, unless it is already known. */
   name(batch: Uint8Array, key: string, nowMs: number): void {
     if (this.keyOf(batch) !== undefined) return
     this.#unnamed.set(publisherNumberOf(batch), key)
@@ -81,12 +81,12 @@ export class NamingPublishers implements Timed {
     const [numbers, keys] = [named.map(([number]) => number), named.map(([, key]) => key)]
     this.#context.queue.appendControl([{ kind: 'namePublishers', numbers, keys }], nowMs, () => {
       for (const number of numbers) this.#unnamed.delete(number)
-      // A publisher that came meanwhile has set a later time.
+      // Publishers that were added meanwhile have already set a later time.
       if (hasMore) this.#nextMs = this.#context.delivery.nowMs
     })
   }
 
-  /** This broker does not lead any more. */
+  /** Forgets the unrecorded publishers. Called when this broker is no longer the leader. */
   clear(): void {
     this.#unnamed.clear()
     this.#nextMs = undefined

@@ -15,7 +15,7 @@ export class ProducerSweep implements Timed {
     return this.#nextMs
   }
 
-  /** This broker begins to lead. */
+  /** Called when this broker becomes the leader. */
   start(nowMs: number): void {
     // Starts only after the wills of the previous leader's clients were handled, because the producers are needed to
     // know which wills were already published.

@@ -64,7 +64,7 @@ export class Publishing {
    */
   #nextLookMs = 0
   #dropped = 0
-  /** The error for publishes while nothing can be stored for them; undefined: they are stored. */
+  /** The error for publishes while the disk is nearly full; undefined: there is room. */
   #noRoom: GomqError | undefined
   #refusedForRoom = 0
 
@@ -88,7 +88,7 @@ export class Publishing {
     return this.#noRoom === undefined
   }
 
-  /** From now on refuses batches that would be stored with `noRoom`, a retriable error; undefined: no longer. */
+  /** From now on, refuses new batches that need storage with `noRoom`, a retriable error. Undefined ends this. */
   handleRoom(noRoom: GomqError | undefined): void {
     this.#noRoom = noRoom
   }
@@ -156,7 +156,7 @@ export class Publishing {
       const acknowledge = () => this.acknowledge(connection.id, requestId, baseOffsetOf(batch))
       queue.appendAtomic([{ batch, topic }], records, nowMs, acknowledge)
     }
-    // Such a client sends single messages, and subscribers must get them in that order.
+    // A client without a producer sends single messages, and subscribers must get them in the order sent.
     if (producerId === 0 && !connection.isShared) connection.follow(queue)
     this.#remember(batch, nowMs)
   }
@@ -260,7 +260,7 @@ export class Publishing {
     return topic
   }
 
-  /** Acknowledges a batch to its publisher, if that waits for it. */
+  /** Sends PUBACK, unless the publisher expects no answer. */
   acknowledge(connectionId: number, requestId: number, baseOffset: Offset): void {
     if (requestId === 0) return
     const { options, send } = this.#context
@@ -289,9 +289,9 @@ export class Publishing {
 
   /**
    * Makes sure that a producer publishes only over its newest connection. Data of an older connection may be read late,
-   * after the client has sent it again over the newer one. If the repetition was refused there, the producer has
-   * continued with another epoch, and the late batch would be stored twice. This does not apply to a shared connection,
-   * which is always read at once, and over which many publish.
+   * after the client has sent it again over the newer one. If the resend was refused there, the producer has continued
+   * with another epoch, and the late batch would be stored twice. Shared connections are exempt: they are always read
+   * at once, and carry many producers.
    * @returns whether this is the newest connection; otherwise it is closed
    */
   #claim(connection: Connection, producerId: number, nowMs: number): boolean {
@@ -303,7 +303,7 @@ export class Publishing {
     if (isNewest) connections.claimProducer(connection, producerId)
     const older = isNewest ? other : connection
     const message = `producer ${producerId} publishes over a newer connection; give each process a producer of its own`
-    // Does not end the session: a client that uses the number of another producer only closes that connection.
+    // The session stays: a client that uses another client's producer id only causes a connection to close.
     if (older !== undefined) disconnect(older, 'PRODUCER_FENCED', message, nowMs)
     return isNewest
   }
@@ -328,7 +328,7 @@ export class Publishing {
       throw new GomqError('NOT_AUTHORIZED', `producer ${producerId} belongs to another user; choose another number`)
   }
 
-  /** Records the user of a producer, before its first message makes its number known to others. */
+  /** Records the user of a producer, before its first message shows the producer id to other users. */
   #keepOwner(connection: Connection, producerId: number, nowMs: number): void {
     if (connection.ownedProducerId === producerId || producerId === 0) return
     connection.ownedProducerId = producerId
@@ -340,8 +340,8 @@ export class Publishing {
   }
 
   /**
-   * Remembers an appended batch in the state of its producer. If there are too many producers, forgets those that have
-   * been idle for longest, but not within an hour.
+   * Records an appended batch in the state of its producer. If there are too many producers, forgets those that have
+   * been idle for longest, but only after an hour of idle time.
    */
   #remember(batch: Uint8Array, nowMs: number): void {
     const { state, queue, delivery } = this.#context
@@ -444,8 +444,8 @@ export class Publishing {
   }
 
   /**
-   * Why a client must not publish messages that ask for replies to these topics. A service that replies may have more
-   * permissions than the client, and would publish there for it.
+   * The error if the batch asks for replies on a topic that the client may neither read nor publish to. A service that
+   * replies may have more permissions than the client, and would publish there on its behalf.
    */
   #refusalToAsk({ identity }: Connection, batch: Uint8Array): GomqError | undefined {
     if (identity.user === null) return undefined
@@ -463,8 +463,8 @@ export class Publishing {
 
   /**
    * Whether the number of topics with a retained message stays within the limit.
-   * @param together  for batches that will be appended together: the topics without a retained message that earlier
-   *   calls let in. This topic is added if it is one of them
+   * @param together  for batches that will be appended together: the topics that get their first retained message from
+   *   earlier batches of the unit. This call adds `topic` if it is such a topic, too
    */
   fitsRetainedLimit(batch: Uint8Array, topic: string, together?: Set<string>): boolean {
     const { delivery, options, queue, state } = this.#context

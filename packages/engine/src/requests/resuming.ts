@@ -15,7 +15,7 @@ import type { Publishing } from './publishing.js'
 import type { SessionKeeper } from './session-keeper.js'
 
 /**
- * What sessions store for protocols whose clients do not send it again when they reconnect: subscriptions, and packet
+ * Keeps session state for protocols whose clients do not send it again when they reconnect: subscriptions, and packet
  * ids of QoS 2.
  */
 export class Resuming {
@@ -40,8 +40,8 @@ export class Resuming {
   }
 
   /**
-   * Returns the stored state of the session, and creates the session if there is none [MQTT-3.1.2-4]. @throws GomqError
-   * LIMIT_EXCEEDED
+   * Answers with the stored state of the session, and creates the session if there is none [MQTT-3.1.2-4].
+   * @throws GomqError LIMIT_EXCEEDED
    */
   #resume(connection: Connection, { requestId }: ResumePacket, nowMs: number): void {
     const { queue, state, send } = this.#context

@@ -65,9 +65,9 @@ export class Retention {
   }
 
   /**
-   * Handles the result of a survey. First writes down which messages consumers of groups work on, so that these are
-   * kept. Then raises floors with one control record, if any is higher than before. Ignores the floors if the policies
-   * have changed since the survey, or are about to, because someone may have just chosen to keep these messages.
+   * Handles the result of a survey. First records which messages group members work on, so that these are kept. Then
+   * raises floors with one control record, if any is higher than before. Ignores the floors if the policies have
+   * changed since the survey, or are about to, because an operator may have just chosen to keep these messages.
    * @returns the offset that must commit before anything is removed; undefined: nothing was appended
    */
   handleSurvey(wanted: readonly WantedFloor[], version: number, nowMs: number): Offset | undefined {
@@ -128,12 +128,12 @@ export class Retention {
     return spent.map(({ filter }) => ({ kind: 'removePolicy', filter }))
   }
 
-  /** Removes delayed messages that are older than the deletion of their topic, which only this policy remembers. */
+  /** Removes the delayed messages from before the deletion of a topic. Only this policy remembers the deletion. */
   #removeDelayed({ filter, deletedBefore }: PolicyEntry): void {
     if (deletedBefore > 0) this.#delayed.handleDeleted(filter, deletedBefore)()
   }
 
-  /** Appends a record without effect, so that the log continues after its current end. */
+  /** Appends a record without effect, to move the log end offset forward. */
   moveOn(nowMs: number): void {
     this.#context.queue.appendControl([{ kind: 'retentionTick', floors: [] }], nowMs)
   }
@@ -198,7 +198,7 @@ export class Retention {
     })
   }
 
-  /** The filters of all policies when every pending record has committed, and whether a user has set them. */
+  /** The filters of all policies, including pending changes, and whether a user or a topic deletion created each. */
   #filtersToBe(): Map<string, 'set' | 'for deletion'> {
     const { state, queue } = this.#context
     const filters = new Map<string, 'set' | 'for deletion'>()
@@ -240,8 +240,8 @@ export class Retention {
   }
 
   /**
-   * Only committed positions count for a survey, but idle subscriptions store theirs seldom. Stores those that are far
-   * behind now, for the next survey.
+   * Stores the positions that are far out of date, for the next survey. A survey uses only committed positions, and
+   * idle subscriptions rarely store theirs.
    */
   #keepCursors(nowMs: number): void {
     const { connections, delivery } = this.#context
@@ -270,7 +270,7 @@ function checkDeletionLimit(filters: ReadonlyMap<string, string>): void {
     )
 }
 
-/** An empty retained message, which clears that of the topic [MQTT-3.3.1-10]. */
+/** An empty retained message, which clears the topic's retained message [MQTT-3.3.1-10]. */
 function clearingBatch(topic: string, nowMs: number, crc32: Crc32): Uint8Array {
   const builder = new BatchBuilder(topic, Attribute.RETAIN | 1)
   builder.append({ timestampDeltaMs: 0, key: null, value: new Uint8Array(), headers: null })
@@ -290,7 +290,7 @@ function tickOf(floors: ReadonlyMap<string, PolicyFloor>): RetentionTick {
   }
 }
 
-/** The floors of such a record. */
+/** The reverse of {@link tickOf}. */
 function floorsOf({ floors, higher }: RetentionTick): [filter: string, floor: PolicyFloor][] {
   return floors.map(([filter, before]) => [filter, higher?.get(filter) ?? { before, kept: [] }])
 }
@@ -304,8 +304,8 @@ function noSuchPolicy(filter: string): GomqError {
 }
 
 /**
- * Positions of groups up to which they are done. Messages that wait for a retry or are dead are kept separately, and do
- * not keep others.
+ * The position up to which each group is done. Messages that wait for a retry or are dead are pinned, so they do not
+ * hold the position back.
  */
 function* groupPlaces(groups: Iterable<Group>): Generator<AckedPlace> {
   for (const { settings, positions, open } of groups) {

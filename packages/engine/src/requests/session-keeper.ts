@@ -83,7 +83,7 @@ export class SessionKeeper {
     return this.#deadlines.nextMs
   }
 
-  /** This broker begins to lead. Every connection to the previous leader counts as lost. */
+  /** Called when this broker becomes the leader. Every connection to the previous leader counts as lost. */
   start(nowMs: number): void {
     const { state, queue } = this.#context
     this.#graceEndsMs = nowMs + CLIENTS_LOST_GRACE_MS
@@ -100,11 +100,11 @@ export class SessionKeeper {
   }
 
   /**
-   * Handles CONNECT. An older connection of the client id is closed first [MQTT-3.1.4-3]. If that belongs to another
-   * process, the new client must first answer a PINGREQ. Its CONNECT may have been delayed, and a process that has
-   * ended must not expel its successor. Then all pending records of the client must commit, so that the session is
-   * complete.
-   * @throws GomqError  the client is refused, and nothing of it is stored
+   * Handles CONNECT. An older connection of the client id is closed first [MQTT-3.1.4-3]. If that connection belongs to
+   * another process, the new client must first answer a PINGREQ: its CONNECT may have been delayed, and a process that
+   * has ended must not disconnect its successor. Then all pending records of the client must commit, so that the
+   * session is complete.
+   * @throws GomqError  the client is refused, and nothing is stored for it
    */
   connect(connection: Connection, packet: ConnectPacket, nowMs: number): void {
     const { authorizer, connections, queue, disconnect, send } = this.#context
@@ -148,7 +148,7 @@ export class SessionKeeper {
     )
   }
 
-  /** A client has answered whether it still exists, so its CONNECT is handled. @throws GomqError  as {@link connect} */
+  /** Continues the CONNECT of a client that has answered the PINGREQ. @throws GomqError  as {@link connect} */
   handleThere(connection: Connection, nowMs: number): void {
     const packet = connection.asking!
     connection.asking = undefined
@@ -192,11 +192,11 @@ export class SessionKeeper {
     return [{ kind: 'session', clientId, expirySec: sessionExpirySec, will: null, willDelaySec: 0 }]
   }
 
-  /** The client changes how long its session is kept after the connection has ended. */
+  /** Changes how long the client's session is kept after the connection has ended. */
   setExpiry(connection: Connection, sessionExpirySec: number, nowMs: number): void {
     const expirySec = connection.isNamed ? Math.min(sessionExpirySec, SESSION_EXPIRY_SEC_MAX) : 0
     connection.sessionExpirySec = expirySec
-    // A session that ends with the connection is removed then.
+    // A session with expiry 0 needs no record: it is removed when the connection ends.
     if (!connection.isSessionKept || expirySec === 0) return
     const { state, queue } = this.#context
     const { clientId } = connection
@@ -204,7 +204,10 @@ export class SessionKeeper {
     queue.appendControl([{ kind: 'session', clientId, expirySec, will, willDelaySec }], nowMs)
   }
 
-  /** A connection has ended. @param isGraceful  by the client's DISCONNECT, which discards the will [MQTT-3.14.4-3] */
+  /**
+   * Called when a connection has ended.
+   * @param isGraceful  whether the client sent DISCONNECT, which discards the will [MQTT-3.14.4-3]
+   */
   handleEnded(connection: Connection, isGraceful: boolean, nowMs: number): void {
     if (!connection.isSessionKept) return
     const { state, queue } = this.#context
@@ -225,7 +228,7 @@ export class SessionKeeper {
 
   /**
    * Removes the session and the durable subscriptions of a disconnected client. Publishes its will, if that is still
-   * due.
+   * waiting.
    * @param onCommitted  called when they are removed
    * @throws GomqError NO_SUCH_SUBSCRIPTION  nothing is stored for the client
    * @throws GomqError SUBSCRIPTION_IN_USE   the client is connected
@@ -245,7 +248,7 @@ export class SessionKeeper {
     queue.appendControl([{ kind: 'forgetSession', clientId }], nowMs, onCommitted)
   }
 
-  /** Publishes the wills that are due, and removes the sessions that have expired. The next tick does the rest. */
+  /** Publishes due wills and removes expired sessions, up to {@link ENDED_PER_TURN}. The next tick does the rest. */
   handleTick(nowMs: number): void {
     for (let left = ENDED_PER_TURN; left > 0; left--) {
       const clientId = this.#deadlines.takeDue(nowMs)
@@ -254,7 +257,7 @@ export class SessionKeeper {
     }
   }
 
-  /** @param onOpened  called once, when the client was accepted, or can no longer be */
+  /** @param onOpened  called once, when the client was accepted, was refused or has disconnected */
   #resume(connection: Connection, packet: ConnectPacket, nowMs: number, onOpened: () => void): void {
     const { state, queue, connections, disconnect } = this.#context
     const { clientId } = connection
@@ -281,7 +284,7 @@ export class SessionKeeper {
       }
       connection.isSessionKept = true
       const { will, willDelaySec } = packet
-      // This is a view of the frame. The encoded record contains the copy that is stored.
+      // `will` is a view of the frame. Encoding the record copies it.
       records.push({ kind: 'session', clientId, expirySec: connection.sessionExpirySec, will, willDelaySec })
     }
     const accept = () => {
@@ -373,8 +376,8 @@ export class SessionKeeper {
     const session = state.sessions.get(clientId)
     if (session === undefined) return
     const connection = connections.ofClient(clientId)
-    // If the connection stores the session, its end will handle the will. If it has not got so far yet, it may end
-    // without that.
+    // A connection that has stored the session handles the will when it ends. Any other connection may end without
+    // doing so.
     if (connection?.isSessionKept) return
     if (connection !== undefined || queue.isUnsettled(clientId)) {
       this.#deadlines.set(clientId, nowMs + UNSETTLED_RETRY_MS)

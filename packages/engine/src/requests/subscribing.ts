@@ -109,7 +109,7 @@ export class Subscribing {
     queue.appendControl([{ kind: 'forgetSubscription', clientId, name }], nowMs, onCommitted)
   }
 
-  /** The result of a search by time. */
+  /** Handles the result of a search by time. */
   handleOffset(token: number, result: { readonly offset: Offset } | { readonly error: unknown }, nowMs: number): void {
     const search = this.#timeSearches.get(token)
     this.#timeSearches.delete(token)
@@ -156,7 +156,11 @@ export class Subscribing {
     if (name !== null) this.#attached.delete(keyOf(connection.clientId, name))
   }
 
-  /** @returns the part of the filters that the client may read @throws GomqError  the subscription is refused */
+  /**
+   * Checks a SUBSCRIBE.
+   * @returns the part of the filters that the client may read
+   * @throws GomqError  the subscription is refused
+   */
   #check(connection: Connection, packet: SessionSubscribePacket): Readable {
     const { state, options } = this.#context
     const { filters, name, subscriptionId, isPartial = false } = packet
@@ -263,8 +267,8 @@ export class Subscribing {
   }
 
   /**
-   * Searches for the retained messages before the start of a new subscription [MQTT-3.3.1-6]. For a durable one all of
-   * them are needed, for others only the first ones.
+   * Searches for the retained messages before the start of a new subscription [MQTT-3.3.1-6]. A durable subscription
+   * needs all of them before it starts; other subscriptions need only the first ones.
    */
   #search(opening: Opening, nowMs: number): void {
     this.#context.delivery.searches.find(opening.subscription, nowMs, (foundMs) => this.#found(opening, foundMs))
@@ -324,7 +328,7 @@ export class Subscribing {
       ],
       nowMs,
       () => {
-        // If nothing but this record was appended since, it need not be read. The subscription then gets the next batch
+        // If only this record was appended since, there is nothing to read. The subscription then gets the next batch
         // directly.
         if (subscription.position === recordOffset) subscription.position = delivery.highWatermark
         if (subscription.state === 'waiting') this.#attach(opening)
@@ -353,8 +357,8 @@ export class Subscribing {
   }
 
   /**
-   * The start of a new subscription. An offset below the start of the log means the latter. @throws GomqError
-   * OFFSET_OUT_OF_RANGE
+   * The requested start of a new subscription. It may be below the start of the log.
+   * @throws GomqError OFFSET_OUT_OF_RANGE  it is above the high watermark
    */
   #startOffset({ from }: SessionSubscribePacket): Offset {
     const { highWatermark, logStartOffset } = this.#context.delivery

@@ -10,8 +10,8 @@ import type { NamingPublishers } from './naming-publishers.js'
 import type { Publishing } from './publishing.js'
 
 /**
- * Handles TRANSACT. Stores batches together with acknowledgements of their publisher, for groups and for its own
- * durable subscriptions.
+ * Handles TRANSACT. Stores batches atomically with their publisher's acknowledgements, which may be for groups or for
+ * the publisher's own durable subscriptions.
  */
 export class Transacting {
   readonly #context: EngineContext
@@ -66,7 +66,7 @@ export class Transacting {
     const baseOffsets = records.write(batches, nowMs, answer, cursors)
   }
 
-  /** Whether the transaction must wait for a pending change of a group. `again` is called after that. */
+  /** Whether the transaction must wait for a pending change of a group. If so, `again` is called afterwards. */
   #defers(connection: Connection, { requestId, acks }: TransactPacket, again: () => void): boolean {
     const later = () => answerErrors(this.#context, connection.id, requestId, again)
     return acks.some(({ subscriptionId }) => {
@@ -76,7 +76,7 @@ export class Transacting {
   }
 
   /**
-   * Checks that the connection still has the messages.
+   * Checks that the connection still holds the messages.
    * @throws GomqError NO_SUCH_SUBSCRIPTION, MESSAGE_REASSIGNED
    */
   #checkHeld(connection: Connection, { subscriptionId, messages }: TransactionAck): TransactionAck & Membership {

@@ -8,7 +8,7 @@ const OPEN: ReadonlySet<MessageStanding['state'] | undefined> = new Set(['ahead'
 /**
  * Whether a group has not finished a message: it waits for a consumer or for a retry, or a consumer works on it.
  * @param group  undefined: there is no such group
- * @param work   undefined: no consumer has joined the group since this broker leads
+ * @param work   undefined: this leader has not created the group's work yet
  */
 export function isOpenIn(
   group: Group | undefined,

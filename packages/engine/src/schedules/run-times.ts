@@ -9,7 +9,7 @@ export type NextRun = (cron: string, timeZone: string, afterMs: number) => numbe
 
 const AHEAD_MS_MAX = 24 * 60 * 60 * 1000
 
-/** Whether a time that has passed is more than a day ahead of the clock, so that the clock was wrong before. */
+/** Whether `pastMs`, a time that has passed, is more than a day after `nowMs`. If so, the clock was wrong earlier. */
 export function isByWrongClock(pastMs: number, nowMs: number): boolean {
   return pastMs > nowMs + AHEAD_MS_MAX
 }

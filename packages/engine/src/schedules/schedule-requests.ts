@@ -50,7 +50,7 @@ export class ScheduleRequests {
     }
   }
 
-  /** The schedules whose topics the client may read or publish to. */
+  /** One page of the schedules after `name` whose topics the client may read or publish to. */
   #visibleAfter({ identity }: Connection, name: string): Schedule[] {
     const { state, authorizer } = this.#context
     const isVisible = (topic: string) =>

@@ -23,7 +23,7 @@ export const SCHEDULE_HEADERS = {
   name: 'schedule-name',
   /** When the run was due, as an ISO date. */
   time: 'schedule-time',
-  /** If the run also stands for missed runs: when the first of them was due. Otherwise missing. */
+  /** If the run replaces missed runs: when the first of them was due. Otherwise missing. */
   missedSince: 'schedule-missed-since',
 } as const
 
@@ -33,7 +33,7 @@ const HEADERS_MAX = RECORD_HEADERS_MAX - Object.keys(SCHEDULE_HEADERS).length
 export interface Run {
   readonly name: string
   readonly dueMs: number
-  /** When the first run was due for which this one stands. */
+  /** Due time of the first run that this run replaces; equal to `dueMs` if it replaces none. */
   readonly firstMs: number
 }
 

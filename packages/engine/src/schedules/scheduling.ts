@@ -49,7 +49,7 @@ export class Scheduling {
   readonly #due = new Deadlines<string>()
   /** Schedules with pending records, in their future state; undefined: removed. */
   readonly #coming = new Map<string, Schedule | undefined>()
-  /** Number of consecutive missed runs that were made up for, by schedule name. */
+  /** Number of consecutive missed runs that were published late, by schedule name. */
   readonly #caughtUp = new Map<string, number>()
   /** Schedules whose runs cannot be published at the moment. */
   readonly #failing = new Set<string>()
@@ -70,7 +70,7 @@ export class Scheduling {
   }
 
   /**
-   * Called when this broker becomes the leader, and after its clock was wrong. Missed runs are made up for as soon as
+   * Called when this broker becomes the leader, and after its clock was wrong. Missed runs are published as soon as
    * clients can connect.
    */
   start(nowMs: number): void {
@@ -104,7 +104,7 @@ export class Scheduling {
     // Most calls of a deployment change nothing and do not need this value. It is computed anyway, so that invalid
     // settings always cause an error.
     const firstMs = this.#timesOf(settings).next(nowMs, nowMs)
-    // Comes before the check, which would raise the feature level for a delayed message.
+    // This comes before `publishing.check`, which would raise the feature level for a delayed message.
     if (isDelayed(batch))
       throw new GomqError(
         'INVALID_ARGUMENT',
@@ -166,13 +166,13 @@ export class Scheduling {
     this.#append({ kind: 'removeSchedule', name }, nowMs, () => onCommitted?.(schedule))
   }
 
-  /** The disk has room again. Tries the runs that have failed at once. */
+  /** Called when the disk has room again. Retries the failed runs at once. */
   handleRoom(): void {
     for (const name of this.#failing) this.#due.set(name, 0)
     if (this.#failing.size > 0) this.#context.turns.wake()
   }
 
-  /** Runs a part of the schedules that are due. */
+  /** Runs up to {@link SCHEDULES_PER_TURN} schedules that are due. */
   handleTick(nowMs: number): void {
     const lastTickMs = this.#lastTickMs ?? nowMs
     this.#lastTickMs = nowMs
@@ -195,7 +195,7 @@ export class Scheduling {
     if (this.#inherited.length > 0) this.#context.turns.wake()
   }
 
-  /** This broker does not lead any more. */
+  /** Forgets the pending changes. Called when this broker is no longer the leader. */
   clear(): void {
     this.#coming.clear()
     this.#inherited = []
@@ -203,7 +203,7 @@ export class Scheduling {
 
   #runDue(name: string, nowMs: number): void {
     const schedule = this.#context.state.schedules.get(name)
-    // When its pending record has committed, the next time is set.
+    // The next due time is set when the pending record has committed.
     if (schedule === undefined || this.#coming.has(name)) return
     const { settings, nextMs: firstMs } = schedule
     try {

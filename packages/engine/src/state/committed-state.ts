@@ -23,12 +23,14 @@ import type { ArraysPart, Feature, SnapshotPart } from './feature.js'
 import { Features, featuresOf } from './features.js'
 import { elementsOf, packedRows, type Row, StateRows } from './state-rows.js'
 
-/** Kind of the snapshot entry [kind, level, release]. The kinds of features are in their {@link Feature.snapshot}. */
+/**
+ * Kind of the snapshot entry [kind, level, release]. Each feature defines its own kinds in {@link Feature.snapshot}.
+ */
 const FEATURE_LEVEL_KIND = 16
 
 /**
- * Number of state entries in a snapshot entry. Together they are read several times as fast as single ones, and writing
- * them takes much less than one turn.
+ * Number of state entries in one snapshot entry. Reading them in blocks is several times as fast as one by one, and
+ * writing a block takes much less than one turn.
  */
 const ENTRIES_PER_BLOCK = 64
 
@@ -37,11 +39,11 @@ const FORMER_RETAINED_KIND = 14
 
 /** Options of a committed state. */
 export interface CommittedStateOptions {
-  /** The highest feature level that it can read; by default that of this version. */
+  /** The highest feature level that the state accepts; by default the highest that this version can read. */
   readonly featureLevelMax?: number
   /** Called when the log has a higher feature level than before. */
   onFeatureLevel?(level: number, release: string): void
-  /** Number of group messages that are released in one turn of the event loop. */
+  /** Number of group messages that are unpinned in one turn of the event loop. */
   readonly groupMessagesPerTurn?: number | undefined
   /**
    * Called if there is more work than fits into one turn of the event loop. Then {@link CommittedState.handleTurn} must
@@ -60,11 +62,11 @@ export interface CommittedStateOptions {
 export class CommittedState extends Features {
   readonly #features = featuresOf(this)
   readonly #parts = partsByKind(this.#features)
-  /** By topic, when its retained message expires. */
+  /** Expiry time of each topic's retained message. */
   readonly #retainedUntil = new Deadlines<string>()
   readonly #options: CommittedStateOptions
   #featureLevel = FEATURE_LEVEL_MIN
-  /** The first release that can read this level. */
+  /** The first release that can read the log's feature level. */
   #release = ''
 
   constructor(options: CommittedStateOptions = {}) {
@@ -96,13 +98,13 @@ export class CommittedState extends Features {
     }
   }
 
-  /** Applies a committed batch from a recovery or from a leader, including the state of its producer. */
+  /** Applies a committed batch from a recovery or from a leader, and updates the state of its producer. */
   replay(batch: Uint8Array): void {
     this.producers.applyBatch(batch)
     this.apply(batch)
   }
 
-  /** Applies a committed batch of this leader. The state of its producer already includes it. */
+  /** Applies a committed batch that this leader appended. The state of its producer was updated at the append. */
   apply(batch: Uint8Array): void {
     if (isControl(batch)) this.#applyControl(batch)
     else if (attributesOf(batch) & Attribute.RETAIN) this.#applyRetained(batch)
@@ -114,15 +116,15 @@ export class CommittedState extends Features {
   }
 
   /**
-   * Whether retention has removed the batch of `topic`, or may remove it at any time. That is so if it ends at or below
-   * the floor of the topic's policy, and is not the topic's retained message. A message pinned by a group is only kept
-   * for that group.
+   * Whether retention has removed the batch of `topic`, or may remove it at any time. True if the batch ends at or
+   * below the floor of the topic's policy and is not the topic's retained message. A message pinned by a group is kept
+   * only for that group.
    */
   isDead(topic: string, batch: Uint8Array): boolean {
     return nextOffsetOf(batch) <= this.policies.floorMax && this.#endsAt(this.policies.floorOf(topic), topic, batch)
   }
 
-  /** Whether the topic was deleted after this batch was stored. Then groups do not get it again either. */
+  /** Whether the topic was deleted after this batch was stored. If so, not even groups get the batch again. */
   isDeleted(topic: string, batch: Uint8Array): boolean {
     return (
       nextOffsetOf(batch) <= this.policies.floorMax &&
@@ -131,12 +133,12 @@ export class CommittedState extends Features {
   }
 
   /**
-   * Everything that has committed, for a snapshot. The state is read while it is iterated.
-   * @param perBlock  number of state entries of the same kind in one entry of the snapshot
+   * The committed state as snapshot entries. Reads the state while it is iterated.
+   * @param perBlock  number of state entries of the same kind in one snapshot entry
    */
   *entries(highWatermark: number, perBlock: number = ENTRIES_PER_BLOCK): Generator<Uint8Array> {
-    // The level comes first, so that an older version refuses the snapshot at once. It is left out if the first release
-    // can read the log, because that does not know this entry.
+    // The level comes first, so that an older version refuses the snapshot at once. The lowest level is left out,
+    // because the first release does not know this entry.
     if (this.#featureLevel > FEATURE_LEVEL_MIN)
       yield encodeMsgpack([FEATURE_LEVEL_KIND, this.#featureLevel, this.#release])
     for (const { snapshot } of this.#features)
@@ -175,7 +177,7 @@ export class CommittedState extends Features {
 
   /**
    * Forgets retained messages that have expired. They are no longer delivered, and no longer count towards the limit.
-   * Those from a snapshot have no known expiry, and stay until they are replaced.
+   * Messages restored from a snapshot have no known expiry, and stay until they are replaced.
    */
   forgetExpired(nowMs: number): void {
     for (
@@ -216,7 +218,7 @@ export class CommittedState extends Features {
   }
 
   #applyRetained(batch: Uint8Array): void {
-    // It is retained when it is published.
+    // A delayed message is retained only when it is due and gets published.
     if (isDelayed(batch)) return
     const topic = topicOf(batch)
     const known = this.retained.offsetOf(topic)
@@ -235,7 +237,7 @@ export function isClearing(batch: Uint8Array): boolean {
   try {
     return decodeRecord(batch, start, batch.byteLength).value.byteLength === 0
   } catch (error) {
-    // A record that cannot be decoded is kept, and its consumers are told about it.
+    // A record that cannot be decoded is kept. Its consumers get an error for it.
     if (error instanceof GomqError && error.code === 'BAD_RECORD') return false
     throw error
   }

@@ -22,7 +22,7 @@ type LogRecord =
   | { readonly kind: 'epochStart'; readonly epoch: number; readonly brokerId: string }
   /**
    * From here on the log may contain records of this feature level. A version that cannot read the level stops here.
-   * `release` is the first one that can, for the error message.
+   * `release` is the first release that can read it, for the error message.
    */
   | { readonly kind: 'featureLevel'; readonly level: number; readonly release: string }
 
@@ -49,7 +49,7 @@ const FORMATS_BY_TYPE: ReadonlyMap<number, RecordFormat<unknown>> = new Map(
   [...FORMATS.values()].map((format) => [format.type, format]),
 )
 const VERSION = 1
-/** A version skips unknown types from this number on. */
+/** Unknown record types from this number on are skipped. */
 const SKIPPABLE_FROM = 128
 
 /** The feature level that the log must have before this record is appended. */

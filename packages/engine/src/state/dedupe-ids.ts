@@ -6,7 +6,7 @@ import type { StateRows } from './state-rows.js'
 export const DEDUPE_LEVEL = 3
 
 /**
- * Milliseconds for which an id is remembered after its window has ended. A client may still repeat a message that it
+ * Milliseconds for which an id is remembered after its window has ended. A client may still resend a message that it
  * first sent within the window.
  */
 const KEPT_MS = 5 * 60 * 1000
@@ -22,9 +22,9 @@ export interface KnownId {
   readonly offset: number
   /** The end of the window, ms since 1970. */
   readonly untilMs: number
-  /** Identifies the call that has published the message. */
+  /** Identifies the publish call that sent the message. */
   readonly callId: number
-  /** Whether the message replaces earlier ones with its id. Then the window limits how long it may wait. */
+  /** Whether the message replaces earlier ones with its id. If so, the window limits its delay. */
   readonly isReplacing?: boolean
 }
 
@@ -54,7 +54,8 @@ const RECORDS: RecordFormats<DedupeRecord> = {
 }
 
 /**
- * The ids of messages whose window has not ended, and some others. A later message with the same id replaces the entry.
+ * The ids of messages whose window has not ended, and expired ids that are not removed yet. A later message with the
+ * same id replaces the entry.
  */
 export class DedupeIds implements Feature {
   readonly records: RecordFormats<DedupeRecord> = RECORDS
@@ -64,16 +65,15 @@ export class DedupeIds implements Feature {
   readonly #byKey = new Map<string, KnownId>()
   readonly #keyByOffset = new Map<number, string>()
   /**
-   * Deleted topics whose ids may not all be removed yet. The search removes these ids, and after a whole round also the
-   * topic.
+   * Deleted topics whose ids may not all be removed yet. The search removes these ids. After a full round over all ids,
+   * it also removes the topic from this map.
    */
   readonly #deleted = new Map<string, { readonly before: number; readonly round: number }>()
   #round = 0
-  /** Continues the search for expired ids. */
+  /** Position of the search for expired ids. */
   #search: Iterator<[string, KnownId]> = this.#byKey.entries()
   #textLength = 0
 
-  /** Number of ids. */
   get count(): number {
     return this.#byKey.size
   }
@@ -90,7 +90,7 @@ export class DedupeIds implements Feature {
     return known !== undefined && this.#isDeleted(key, known) ? undefined : known
   }
 
-  /** Applies a control record. Ignores those of other features, except the deletion of topics. */
+  /** Applies a control record. Ignores the records of other features, except the deletion of topics. */
   apply(record: DedupeRecord | PolicyRecord): void {
     if (record.kind === 'retentionTick' && record.isDeletion && this.count > 0) {
       for (const [topic, before] of record.floors) this.#deleted.set(topic, { before, round: this.#round })
@@ -102,7 +102,7 @@ export class DedupeIds implements Feature {
     this.forget(atMs, LOOKS)
   }
 
-  /** Checks `countMax` ids, and removes the expired ones and those of deleted topics. */
+  /** Checks up to `countMax` ids. Removes expired ids and the ids of deleted topics. */
   forget(nowMs: number, countMax: number): void {
     for (let left = countMax; left > 0; left--) {
       const next = this.#search.next()

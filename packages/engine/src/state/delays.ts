@@ -28,7 +28,7 @@ const RECORDS: RecordFormats<DelayRecord> = {
   },
 }
 
-/** The delayed messages. They stay in the log until they are published, whatever the policies are. */
+/** The delayed messages. They stay in the log until they are published, regardless of retention policies. */
 export class Delays implements Feature {
   readonly records: RecordFormats<DelayRecord> = RECORDS
   readonly snapshot: readonly SnapshotPart[] = [
@@ -46,7 +46,7 @@ export class Delays implements Feature {
     return this.#due.firstMs
   }
 
-  /** The oldest waiting message; undefined: there is none. */
+  /** Offset of the oldest waiting message; undefined: there is none. */
   get firstOffset(): number | undefined {
     return this.#due.ascendingFrom(0).next().value?.[0]
   }

@@ -3,15 +3,14 @@ import { OffsetNumbers } from './offset-numbers.js'
 const INITIAL_ROOM = 16
 
 /**
- * Offsets with the time at which each is due, for millions of them. This is a binary heap with the earliest offset at
- * the top, and with an index of the place of each offset. An offset takes 16 bytes and an entry of {@link
- * OffsetNumbers}.
+ * Offsets with their due times, for millions of entries. This is a binary heap with the earliest due time at the top,
+ * plus a map from each offset to its heap index. An offset takes 16 bytes and one entry of {@link OffsetNumbers}.
  */
 export class DueOffsets {
-  /** Due time and offset for each place of the heap. */
+  /** Due time and offset at each heap index. */
   #times = new Float64Array(INITIAL_ROOM)
   #offsets = new Float64Array(INITIAL_ROOM)
-  /** The place of each offset. */
+  /** The heap index of each offset. */
   readonly #places = new OffsetNumbers()
 
   get count(): number {
@@ -23,13 +22,13 @@ export class DueOffsets {
     return this.count === 0 ? undefined : this.#times[0]
   }
 
-  /** When the offset is due, ms since 1970; undefined: it is not. */
+  /** When the offset is due, ms since 1970; undefined: the offset is unknown. */
   dueMsOf(offset: number): number | undefined {
     const place = this.#places.get(offset)
     return place === undefined ? undefined : this.#times[place]
   }
 
-  /** Sets the time at which an offset is due. Replaces an earlier time. */
+  /** Sets or replaces the time at which an offset is due. */
   set(offset: number, dueMs: number): void {
     const place = this.#places.get(offset) ?? this.count
     if (place === this.#times.length) this.#grow()
@@ -60,7 +59,7 @@ export class DueOffsets {
    * within the same turn. Its cost depends only on the number of offsets that are taken.
    */
   *earliest(): Generator<number> {
-    // A heap of the places whose parents were returned.
+    // A second heap, of the heap indexes whose parents were already returned.
     const next = this.count === 0 ? [] : [0]
     while (next.length > 0) {
       const place = next[0]!
@@ -71,7 +70,7 @@ export class DueOffsets {
     }
   }
 
-  /** Adds a place to a heap of places. */
+  /** Adds the index `place` to the heap of indexes `places`. */
   #rise(places: number[], place: number): void {
     let at = places.length
     for (; at > 0; at = (at - 1) >> 1) {
@@ -82,7 +81,7 @@ export class DueOffsets {
     places[at] = place
   }
 
-  /** Replaces the first place of a heap of places. */
+  /** Replaces the top of the heap of indexes `places` with `place`, and moves it down. */
   #sink(places: number[], place: number): void {
     let at = 0
     for (;;) {
@@ -98,7 +97,7 @@ export class DueOffsets {
     places[at] = place
   }
 
-  /** Puts an entry into the heap. Begins at the free place `place`, and moves up or down to the right one. */
+  /** Puts an entry into the heap. Starts at the free index `place`, and moves up or down until the heap is in order. */
   #settle(place: number, dueMs: number, offset: number): void {
     let at = place
     while (at > 0) {
@@ -124,7 +123,7 @@ export class DueOffsets {
     this.#places.set(offset, place)
   }
 
-  /** Whether an entry comes before the one at `place`. */
+  /** Whether an entry sorts before the entry at index `place`. */
   #isBefore(dueMs: number, offset: number, place: number): boolean {
     const time = this.#times[place]!
     return dueMs < time || (dueMs === time && offset < this.#offsets[place]!)

@@ -65,7 +65,7 @@ export interface DurableSubscription {
   options: number
   position: number
   unacked: readonly number[]
-  /** Offset of the record that has changed it last. */
+  /** Offset of the record that last changed the subscription. */
   changedAt: number
 }
 

@@ -3,7 +3,7 @@ import { GROUP_ERRORS_MAX } from '../limits.js'
 /** Number of attempts that are remembered for each message. These are the newest ones. */
 const ATTEMPTS_MAX = 20
 
-/** A failed delivery of a message, or the note that an operator has given it up; to be shown to people. */
+/** A failed delivery of a message, or the note that an operator has cancelled the message. Shown to people. */
 export interface FailedAttempt {
   /** How often the message had been handed out, this time included. */
   readonly attempt: number
@@ -14,7 +14,7 @@ export interface FailedAttempt {
   readonly error: string
   /** Whether the dead letter of the message must not contain the error. */
   readonly isWithheld: boolean
-  /** Whether an operator has given the message up. Then the other fields say nothing, but the time. */
+  /** Whether an operator has cancelled the message. If so, `atMs` is the only other field with a meaning. */
   readonly isCancelled?: boolean
 }
 
@@ -24,8 +24,8 @@ export interface FailedDelivery extends FailedAttempt {
 }
 
 /**
- * The failed attempts for the messages of a group, including messages that are done or dead by now. The messages whose
- * last failure is the oldest are forgotten first.
+ * The failed attempts for the messages of a group, including messages that are already done or dead. Above the limit,
+ * the message whose last failure is the oldest is forgotten.
  */
 export class FailedAttempts {
   readonly #byOffset = new Map<number, readonly FailedAttempt[]>()
@@ -44,13 +44,13 @@ export class FailedAttempts {
     if (this.#byOffset.size > GROUP_ERRORS_MAX) this.#byOffset.delete(this.#byOffset.keys().next().value!)
   }
 
-  /** The group was moved, and gets the messages from `position` on again, also those that an operator has given up. */
+  /** Removes the cancellations from `position` on. Call it after a seek, when the group gets these messages again. */
   reopen(position: number): void {
     for (const [offset, attempts] of this.#byOffset)
       if (offset >= position && attempts.at(-1)?.isCancelled) this.#byOffset.set(offset, attempts.slice(0, -1))
   }
 
-  /** All of them. Reads the state while it is iterated. */
+  /** The failed attempts of all messages. Reads the state while it is iterated. */
   *values(): Generator<FailedDelivery> {
     for (const [offset, attempts] of this.#byOffset) for (const attempt of attempts) yield { offset, ...attempt }
   }
@@ -61,11 +61,12 @@ export class FailedAttempts {
  *
  *     [['mailer-1', 'SMTP 421'], [812, 1, 1735689600000, 0, 1, 0]]        offset, attempt, time, client id, error, kind
  *
- * The kind is 1 if the error is withheld, 2 if an operator has given the message up, else 0.
+ * Client id and error are indexes into the texts. The kind is 1 if the error is withheld, 2 if an operator has
+ * cancelled the message, otherwise 0.
  */
 export type StoredDeliveries = readonly [texts: readonly string[], numbers: readonly number[]]
 
-/** Packs failed deliveries. Their order stays. */
+/** Packs failed deliveries, keeping their order. */
 export function storedDeliveries(failed: Iterable<FailedDelivery>): StoredDeliveries {
   const places = new Map<string, number>()
   const placeOf = (text: string) => {
@@ -79,7 +80,7 @@ export function storedDeliveries(failed: Iterable<FailedDelivery>): StoredDelive
   return [[...places.keys()], numbers]
 }
 
-/** Unpacks what {@link storedDeliveries} has packed. */
+/** The reverse of {@link storedDeliveries}. */
 export function fromStoredDeliveries([texts, numbers]: StoredDeliveries): FailedDelivery[] {
   const failed: FailedDelivery[] = []
   for (let i = 0; i < numbers.length; i += 6) {

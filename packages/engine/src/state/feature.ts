@@ -9,11 +9,11 @@ export type RecordBody = readonly [never, never, never, never, never, never, nev
 /** The format of one kind of control record. */
 export interface RecordFormat<R> {
   /**
-   * Number on disk, which must never be used for another kind. Versions that do not know it stop; from 128 on they skip
-   * it.
+   * Number on disk, which must never be used for another kind. A version that does not know the number stops, or skips
+   * the record if the number is 128 or higher.
    */
   readonly type: number
-  /** Feature level that the log needs for such a record; by default that of the first release. */
+  /** Feature level that the log needs for such a record; by default the level of the first release. */
   readonly level?: number
   /** The feature level of a single record, if it depends on the content. */
   levelOf?(record: R): number
@@ -35,9 +35,11 @@ export interface SnapshotPart {
   readonly formerKinds?: readonly number[]
   /** Number of rows in a block, if the rows are too long for the default. */
   readonly rowsPerBlock?: number
-  /** Left out of snapshots of a log with a lower feature level, which an earlier version may read. */
+  /**
+   * The part is left out of the snapshot if the log has a lower feature level, so that earlier versions can read it.
+   */
   readonly level?: number
-  /** Everything that has committed. Reads the state while it is iterated. */
+  /** The rows of the committed state. Reads the state while it is iterated. */
   entries(highWatermark: number): Iterable<Row>
   /** Restores the next row of {@link entries}. */
   restore(rows: StateRows): void

@@ -21,7 +21,7 @@ import { Users } from './users.js'
 export class Features {
   readonly #pins = new Pins()
 
-  // The order of the fields is that of a snapshot.
+  // The order of the fields is also their order in a snapshot.
   readonly producers: Producers = new Producers()
   readonly producerOwners: ProducerOwners = new ProducerOwners()
   readonly durables: DurableSubscriptions = new DurableSubscriptions()
@@ -36,7 +36,7 @@ export class Features {
   readonly delays: Delays = new Delays()
   readonly publisherNames: PublisherNames = new PublisherNames()
 
-  /** Messages that a feature still needs, whatever the policies are. */
+  /** Messages that a feature still needs, regardless of retention policies. */
   get pins(): Pins {
     return this.#pins
   }

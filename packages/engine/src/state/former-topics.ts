@@ -5,8 +5,8 @@ const CHANGES_MAX = 16
 export type FormerTopics = readonly [to: number, filters: readonly string[]]
 
 /**
- * The former topics of a group after its topics have changed.
- * @param position  everything below was handed out
+ * Adds the old topic filters of a group to its former topics, when the filters change.
+ * @param position  every message below this offset was handed out
  */
 export function afterTopicsChanged(
   former: readonly FormerTopics[],
@@ -16,7 +16,7 @@ export function afterTopicsChanged(
   return [...former, [position, filters] as const].slice(-CHANGES_MAX)
 }
 
-/** The former topics of a group that continues at `position` with its current topics. */
+/** The former topics of a group after a seek to `position`. From there on, only its current topics apply. */
 export function formerTopicsBelow(former: readonly FormerTopics[], position: number): readonly FormerTopics[] {
   return former.map(([to, filters]) => [Math.min(to, position), filters] as const)
 }

@@ -1,17 +1,17 @@
 import { differingSetting, type GroupSettings, type GroupSettingsPart, toGroupFields } from '@gomq/protocol'
 import type { FormerTopics } from './former-topics.js'
 
-/** How the settings of a group came about, for people. */
+/** The last change of a group's settings, and related facts, to be shown to people. */
 export interface GroupHistory {
   /** When the settings were last changed, ms since 1970. */
   readonly changedAtMs: number
-  /** Who has changed them. */
+  /** The client or operator that made the change. */
   readonly changedBy: string
   /** What was changed. */
   readonly change: string
   /**
-   * Offset of the first message of the group's topics that was stored before the group was created, and that the group
-   * does not get. Null: there was none, or the group was not to begin with new messages.
+   * Offset of the first message in the group's topics that the group does not get, because it was stored before the
+   * group was created. Null: there was none, or the group did not start from 'new'.
    */
   readonly passedOver: number | null
   /** Topic filters that an operator has added. All members get them, whatever filters their programs set. */
@@ -25,8 +25,8 @@ const FORMER_TOPICS_AT = 12
 
 /**
  * Settings and history of a group as stored in the log. Earlier versions ignore the fields after the settings.
- * @param skipped       `Group.skipped`, for a group in a snapshot
- * @param formerTopics  `Group.formerTopics`, the same
+ * @param skipped       `Group.skipped`; only in a snapshot
+ * @param formerTopics  `Group.formerTopics`; only in a snapshot
  */
 export function storedGroupFields(
   settings: GroupSettingsPart,
@@ -57,7 +57,7 @@ export function storedFormerTopicsOf(fields: readonly unknown[]): readonly Forme
   return (fields[FORMER_TOPICS_AT] as readonly FormerTopics[] | undefined) ?? []
 }
 
-/** The history in {@link storedGroupFields}; undefined if an earlier version has written them. */
+/** Reads the history from {@link storedGroupFields}; undefined if the fields contain none. */
 export function storedHistoryOf(fields: readonly unknown[]): GroupHistory | undefined {
   const history = fields[HISTORY_AT]
   if (!Array.isArray(history)) return undefined

@@ -8,50 +8,61 @@ import {
 import type { RecordFormats } from './feature.js'
 import { type GroupHistory, storedGroupFields, storedHistoryOf } from './group-history.js'
 
-/** Feature level of a log that may contain groups. */
+/** Lowest feature level at which a log may contain groups. */
 export const GROUPS_LEVEL = 2
 
 /** Control records of groups. */
 export type GroupRecord =
   /**
-   * The settings of a group from now on. A new group begins at the next offset, unless a later `seekGroup` moves it.
+   * Creates a group, or replaces its settings. A new group starts at the offset after this record, unless a later
+   * `seekGroup` moves it.
    */
   | {
       readonly kind: 'group'
       readonly name: string
       readonly settings: GroupSettings
       readonly isPaused: boolean
-      /** Missing: unchanged. */
+      /** Missing: the group keeps its current history. */
       readonly history?: GroupHistory | undefined
     }
-  /** Moves the group to `position`. Every message from there on is new to it, and those below are done. */
+  /**
+   * Moves the group to `position`. Messages from there on are handed out as new. Messages below it count as done, but
+   * dead ones stay dead.
+   */
   | { readonly kind: 'seekGroup'; readonly name: string; readonly position: number }
   | ({ readonly kind: 'groupProgress'; readonly name: string } & GroupProgress)
   | { readonly kind: 'forgetGroup'; readonly name: string }
 
 /**
- * What has happened to messages of a group. Each list gives a state to its offsets. No two lists of a record contain
- * the same offset, so that a part of the log may be applied twice with the same result.
+ * The progress of a group since its previous progress record. Each of the lists `opened`, `done`, `retries` and `dead`
+ * sets the state of the messages in it. An offset is in at most one of these lists, so applying a part of the log twice
+ * gives the same result.
  */
 export interface GroupProgress {
   /**
-   * For each lane, the one with the highest priority first: everything below this offset is done, except offsets in a
-   * list of this record or an earlier one.
+   * One offset for each lane (the topics with the same priority), highest priority first. The lane's messages below
+   * this offset are done, unless this record or an earlier one lists them in `opened`, `retries` or `dead`.
    */
   readonly positions: readonly number[]
-  /** Messages that were handed out and are not done, as half-open ranges. */
+  /** Messages that were handed out and are not done. Two numbers for each half-open range of offsets. */
   readonly opened: readonly number[]
-  /** Messages that are done, as half-open ranges. */
+  /** Messages that are done. Two numbers for each half-open range of offsets. */
   readonly done: readonly number[]
-  /** Messages to hand out again: offset, failures and due time in ms since 1970 of each. */
+  /**
+   * Messages to hand out again. Three numbers each: the offset, the number of failures, and the due time in ms since
+   * 1970. The due times `NEVER_DUE`, `SENT_BACK_DUE` and `GIVEN_BACK_DUE` have special meanings. A message that a
+   * member has held for long is listed here, too: its due time is the end of its lease.
+   */
   readonly retries: readonly number[]
-  /** Dead messages, which are not handed out again: offset and offset of the dead letter of each. */
+  /**
+   * Dead messages, which are not handed out again. Two numbers each: the message's offset and its dead letter's offset.
+   */
   readonly dead: readonly number[]
-  /** Deliveries that have failed, to be shown to people. Missing: none. Earlier versions ignore it. */
+  /** Failed deliveries, to be shown to people. Missing: none. Earlier versions ignore this field. */
   readonly failed?: readonly FailedDelivery[]
 }
 
-/** The formats of these records. */
+/** The on-disk format of each {@link GroupRecord}. */
 export const GROUP_RECORDS: RecordFormats<GroupRecord> = {
   group: {
     type: 14,

@@ -17,7 +17,7 @@ import { PinningMap, type Pins } from './pins.js'
 import { skippedAfterMove } from './skipped-ranges.js'
 import { OWN_ELEMENTS_MAX, type StateRows } from './state-rows.js'
 
-/** Number of values of a list in a row of a snapshot. Writing a row takes much less than one turn. */
+/** Largest number of list elements in one row of a snapshot, so that writing a row takes much less than one turn. */
 const NUMBERS_PER_ROW = 1024
 
 /**
@@ -39,7 +39,7 @@ export interface WaitingMessage {
 /** Due time of a message that is not handed out again. */
 export const NEVER_DUE = 0
 
-/** Due time of a dead message that was handed out again, until a consumer gets it. */
+/** Due time of a dead message after a redrive, until a consumer gets it. */
 export const SENT_BACK_DUE = 1
 
 /**
@@ -49,7 +49,8 @@ export const SENT_BACK_DUE = 1
 export const GIVEN_BACK_DUE = 2
 
 /**
- * Failures and due time are stored in one number: 10 bits for failures, and 43 for milliseconds up to the year 2248.
+ * Failure count and due time are packed into one number: 10 bits for the count, and 43 for milliseconds up to the year
+ * 2248.
  */
 const FAILURES_MAX = 1024
 
@@ -67,7 +68,7 @@ export interface Group {
   positions: number[]
   /** Offsets that the group never got, see {@link skippedAfterMove}. Empty in groups created by an earlier version. */
   skipped: readonly number[]
-  /** The topics that the group had before its last changes, at most 16 of them. */
+  /** The topic filters that the group had before each of its last 16 changes of topics. */
   formerTopics: readonly FormerTopics[]
   /**
    * Messages that were handed out at least once and are not done. They are pinned, because they may be handed out
@@ -81,7 +82,7 @@ export interface Group {
   readonly failed: FailedAttempts
 }
 
-/** Number of messages that were handed out and are not done, without dead ones. */
+/** Number of messages that were handed out and are neither done nor dead. */
 export function unfinished({ open, waiting }: Group): number {
   return countOf(open.toArray()) + waiting.size
 }
@@ -102,9 +103,9 @@ export function packedWaiting(failures: number, dueMs: number): number {
 }
 
 /**
- * The committed groups. A record sets the state of the messages that it names, and never adds to a state. So a part of
- * the log may be applied to a state that already contains it, as after a snapshot: the last record that names an offset
- * decides.
+ * The committed groups. A record replaces the state of the messages that it lists, so the last record that lists an
+ * offset decides. A part of the log may therefore be applied to a state that already contains it, as happens after a
+ * snapshot.
  */
 export class Groups implements Feature {
   readonly records: RecordFormats<GroupRecord> = GROUP_RECORDS
@@ -238,7 +239,7 @@ export class Groups implements Feature {
     known.settings = settings
     known.isPaused = isPaused
     known.history = history ?? known.history
-    // The lanes can only change while all have the same position, so any position can be used.
+    // The lanes change only while all of them have the same position, so any of the positions will do.
     if (lanes !== known.positions.length) known.positions = Array<number>(lanes).fill(Math.min(...known.positions))
   }
 

@@ -4,15 +4,12 @@ const PAGE_OFFSETS = 1024
 /** Number of offsets in a volume, which has as many pages as a page has offsets. */
 const VOLUME_OFFSETS: number = PAGE_OFFSETS * PAGE_OFFSETS
 
-/**
- * Number of entries from which on a page is an array of all its offsets, because that then needs less memory than a
- * map.
- */
+/** A page with this many entries changes from a map to an array, which then needs less memory. */
 const MANY_FROM = 128
 
 /**
- * Number of entries below which a page becomes a map again. It is much lower, so that a page does not change back and
- * forth.
+ * A page with fewer entries becomes a map again. Much lower than {@link MANY_FROM}, so that a page does not change back
+ * and forth.
  */
 const FEW_BELOW = 32
 
@@ -146,7 +143,7 @@ export class OffsetNumbers {
     this.#size--
     volume.count--
     page.count--
-    // The array is not changed, but an iteration that is in the middle of it does not see new values in the map.
+    // A running iteration keeps the old array, which stays unchanged. It does not see new values in the map.
     if (page.count < FEW_BELOW && !(page.values instanceof Map))
       page.values = new Map(entriesIn(page.values, pageNumber))
     if (page.values instanceof Map) page.values.delete(offset)
@@ -174,7 +171,7 @@ function partOf({ pages }: Volume, from: number, to: number): Volume {
   return part
 }
 
-/** The sorted numbers that are at least `from`, rounded down. */
+/** Sorts the numbers, and leaves out those below `Math.floor(from)`. */
 function ascending(numbers: Iterable<number>, from: number): number[] {
   return [...numbers].filter((number) => number >= Math.floor(from)).sort((a, b) => a - b)
 }

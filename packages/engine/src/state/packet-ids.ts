@@ -35,7 +35,7 @@ const RECORDS: RecordFormats<PacketIdsRecord> = {
 
 /** The packet ids of one session. */
 interface SessionIds {
-  /** Each with the offset of the record that has added it. */
+  /** Maps each packet id to the offset of the record that added it. */
   readonly received: Map<number, number>
   readonly sent: Map<number, SentPacketId>
 }
@@ -52,9 +52,9 @@ export class PacketIds implements Feature {
   readonly #byClient = new Map<string, SessionIds>()
 
   /**
-   * Packet ids of messages from a client that are stored and not released.
-   * @param since  offset at which the log continued after it had last lost its end. Ids from before are left out: the
-   *   client has released them, although the log does not say so, and may use them for new messages
+   * Packet ids of a client's stored messages for which no PUBREL has arrived.
+   * @param since  offset at which the log continued after it last lost its end. Older ids are left out: the client has
+   *   released them and may reuse them, but the records of the release are lost
    */
   received(clientId: string, since: number): readonly number[] {
     const received = [...(this.#byClient.get(clientId)?.received ?? [])]
@@ -67,7 +67,7 @@ export class PacketIds implements Feature {
   }
 
   /**
-   * The changes that copy the packet ids of this client to another one; undefined if it has none.
+   * The changes that copy this client's packet ids to another session; undefined if the client has none.
    * @param since  as in {@link received}
    */
   changesOf(clientId: string, since: number): PacketIdChanges | undefined {

@@ -10,11 +10,11 @@ export interface PinsOptions {
 }
 
 /**
- * Offsets of messages that must stay in the log, whatever the policies are, because a part of the state still needs
- * them. Pins are counted, because two groups may need the same message.
+ * Offsets of messages that must stay in the log, regardless of retention policies, because a part of the state still
+ * needs them. Pins are counted, because two groups may need the same message.
  *
- * Offsets that are released together are no longer pinned from that moment on. They are removed from memory in parts,
- * since there may be a million.
+ * Offsets that are released together count as unpinned at once. They are removed from memory over several turns,
+ * because there may be a million.
  */
 export class Pins {
   /** How many times each offset is pinned, including those in {@link #leaving}. */
@@ -23,7 +23,7 @@ export class Pins {
   readonly #leaving: OffsetNumbers[] = []
   #options: PinsOptions = { perTurn: Number.POSITIVE_INFINITY, wake: () => {} }
 
-  /** From now on, offsets that are released together are removed in parts, not all at once. */
+  /** From now on, removes released offsets over several turns instead of all at once. */
   useTurns(options: PinsOptions): void {
     this.#options = options
   }
@@ -46,18 +46,18 @@ export class Pins {
     this.#times.set(offset, (this.#times.get(offset) ?? 0) + 1)
   }
 
-  /** Reverses one {@link add}. */
+  /** Undoes one {@link add}. */
   remove(offset: number): void {
     const times = this.#times.get(offset)!
     if (times > 1) this.#times.set(offset, times - 1)
     else this.#times.delete(offset)
   }
 
-  /** Reverses one {@link add} for each of these offsets. The pins own the map from now on. */
+  /** Undoes one {@link add} for each of these offsets. Takes ownership of the map. */
   removeAll(offsets: OffsetNumbers): void {
     if (offsets.size === 0) return
     this.#leaving.push(offsets)
-    // Otherwise another turn was already asked for.
+    // If the list was not empty, another turn is already requested.
     if (this.#leaving.length === 1) this.handleTurn()
   }
 
@@ -96,7 +96,7 @@ export class PinningMap extends OffsetNumbers {
     return wasThere
   }
 
-  /** @returns the removed entries; the pins will empty this map */
+  /** @returns the removed entries; `Pins` owns the returned map and will empty it */
   override take(from: number, to: number): OffsetNumbers {
     const taken = super.take(from, to)
     this.#pins.removeAll(taken)

@@ -21,9 +21,9 @@ export interface PolicyEntry {
   floor: PolicyFloor
   /** Batches that end at or below this offset were deleted by a user, even if they are pinned. Not above the floor. */
   deletedBefore: Offset
-  /** Whether the broker has created it to delete a topic. */
+  /** Whether the broker created the policy to delete a topic. */
   readonly isForDeletion: boolean
-  /** Offset of the record that has changed it last. */
+  /** Offset of the record that last changed the entry. */
   changedAt: number
 }
 
@@ -37,7 +37,7 @@ export interface Floors {
   readonly removed: number
 }
 
-/** The range in which messages of some filters may have been removed, without `to`. Empty if there are none. */
+/** The half-open range of offsets in which messages of some filters may have been removed. Empty if none were. */
 export interface ThinnedBounds {
   readonly from: number
   readonly to: number
@@ -48,8 +48,8 @@ const NO_FLOORS: Floors = { byFilter: new Map(), removed: 0 }
 
 /**
  * The committed policies and their floors. Control records that are older than the last change of an entry are ignored,
- * so that a part of the log may be applied twice. Replacing the policy of a filter keeps its floor, removing it drops
- * the floor.
+ * so that a part of the log may be applied twice. Replacing the policy of a filter keeps its floor; removing the policy
+ * drops the floor.
  */
 export class Policies implements Feature {
   readonly records: RecordFormats<PolicyRecord> = POLICY_RECORDS
@@ -72,7 +72,7 @@ export class Policies implements Feature {
     return this.#version
   }
 
-  /** The highest floor. Batches that end above it were not removed. 0: none was. */
+  /** The highest floor. Batches that end above it were not removed. 0: no policy has a floor. */
   get floorMax(): number {
     return this.#floorMax
   }

@@ -1,7 +1,7 @@
 import { filtersOverlap, type Offset, topicMatches } from '@gomq/protocol'
 import { POLICY_KEPT_TOPICS_MAX } from '../limits.js'
 
-/** Topics of a policy whose messages are removed later than those of its other topics. */
+/** Topics of a policy whose messages are removed later than the messages of its other topics. */
 export interface KeptTopics {
   readonly filter: string
   readonly before: Offset
@@ -55,8 +55,9 @@ export function raise(floor: PolicyFloor, lowest: Offset, next: PolicyFloor = fl
 }
 
 /**
- * The floor between `floor` and `next` that removes nothing which neither of them removes. Filters in `kept` stay until
- * `next` has passed their topics, also if `next` does not name them. If there would be too many, the result is `floor`.
+ * Raises `floor` towards `next`. The result removes only messages that `floor` or `next` removes. A filter stays in
+ * `kept` until `next` has passed its topics, even if `next` does not list it. Returns `floor` if `kept` would get too
+ * long.
  */
 export function keeping(floor: PolicyFloor, next: PolicyFloor): PolicyFloor {
   const before = Math.max(floor.before, next.before) as Offset

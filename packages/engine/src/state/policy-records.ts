@@ -9,16 +9,17 @@ export type PolicyRecord =
       readonly kind: 'policy'
       readonly policy: RetentionPolicy
       /**
-       * Set if the broker has created it for the floor of a deleted topic. It is removed when no message of the topic
-       * is stored any more.
+       * Set if the broker created the policy to hold the floor of a deleted topic. The policy can be removed when no
+       * message of the topic is stored any more.
        */
       readonly isForDeletion?: true
     }
   | { readonly kind: 'removePolicy'; readonly filter: string }
   /**
-   * From now on, batches of the topics of each policy that end at or below `before` count as removed. `isDeletion`: a
-   * user has deleted them, so that pinned ones are removed, too. `higher`: by filter, floors that are higher for most
-   * topics. The first releases do not know them and remove less.
+   * Raises floors: batches of each policy's topics that end at or below `before` now count as removed.
+   * - `isDeletion`: a user has deleted the topics, so pinned batches are removed, too.
+   * - `higher`: by filter, a higher floor with exceptions for some topics. The first releases ignore it and remove
+   *   less.
    */
   | {
       readonly kind: 'retentionTick'
@@ -27,7 +28,7 @@ export type PolicyRecord =
       readonly higher?: ReadonlyMap<string, PolicyFloor>
     }
 
-/** The formats of these records. */
+/** The on-disk format of each {@link PolicyRecord}. */
 export const POLICY_RECORDS: RecordFormats<PolicyRecord> = {
   policy: {
     type: 10,
@@ -67,7 +68,7 @@ export type PolicyFields = readonly [
   isAckedRemoved: boolean,
   isCompacted: boolean,
   tombstoneMs: number,
-  /** Present, and 1, if the broker has created it to delete a topic. Earlier versions ignore it. */
+  /** 1 if the broker created the policy to delete a topic, otherwise missing. Earlier versions ignore it. */
   isForDeletion?: 1,
 ]
 
@@ -79,7 +80,7 @@ export function toFloorFields({ before, kept }: PolicyFloor): FloorFields {
   return [before, kept.map((topics) => [topics.filter, topics.before])]
 }
 
-/** The floor with these {@link toFloorFields}. */
+/** The reverse of {@link toFloorFields}. */
 export function fromFloorFields([before, kept]: FloorFields): PolicyFloor {
   return { before, kept: kept.map(([filter, lower]) => ({ filter, before: lower })) }
 }
@@ -100,7 +101,7 @@ export function isForDeletion(fields: PolicyFields): boolean {
   return fields[7] === 1
 }
 
-/** The policy with these {@link toFields}. Additional fields of later versions are ignored. */
+/** The reverse of {@link toFields}. Ignores additional fields of later versions. */
 export function fromFields(fields: PolicyFields): RetentionPolicy {
   const [filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs] = fields
   return { filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs }

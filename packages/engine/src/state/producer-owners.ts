@@ -22,8 +22,8 @@ const RECORDS: RecordFormats<ProducerOwner> = {
 }
 
 /**
- * The users of producers. Everyone who reads a message sees the number of its producer. Only the user who has first
- * published as a producer may do so again, even after a restart of the broker. Committed state.
+ * The user that owns each producer. Every reader of a message can see its producer id. So only the user who first
+ * published with a producer id may use it again, even after a restart of the broker. Committed state.
  */
 export class ProducerOwners implements Feature {
   readonly records: RecordFormats<ProducerOwner> = RECORDS

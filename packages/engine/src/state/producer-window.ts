@@ -70,7 +70,7 @@ export class ProducerWindow {
     }
   }
 
-  /** Forgets the newest batches, those that end above the offset. */
+  /** Forgets the batches that end above `toOffset`. */
   truncate(toOffset: number): void {
     while (this.#length > 0 && this.endOffset(-1) > toOffset) this.#length--
   }

@@ -17,8 +17,9 @@ import { PublishedWills } from './published-wills.js'
 import type { StateRows } from './state-rows.js'
 
 /**
- * Epoch of the producers for idempotency keys of users. Keys can be guessed, and thus also the producer ids computed
- * from them. Clients cannot publish with this epoch, and a client's producer with the same id counts as another one.
+ * Epoch of the producers that represent idempotency keys of users. Keys can be guessed, and so can the producer ids
+ * computed from them. Clients cannot publish with this epoch, so a client's producer with the same id is a separate
+ * producer.
  */
 export const KEY_PRODUCER_EPOCH = 0xffff
 
@@ -210,9 +211,9 @@ export class Producers implements Feature {
   }
 
   /**
-   * Whether a batch may already have been stored by a producer that was forgotten since, which nobody can tell any
-   * more. That is so if the producer is unknown, and the client has created the batch at a time when forgotten
-   * producers still published. The client's clock may be wrong by half of the time since then.
+   * Whether the batch may already be stored by a producer that has been forgotten since. True if the producer is
+   * unknown, and the client created the batch at a time when forgotten producers still published. The check allows for
+   * an error in the client's clock of half the time since then.
    *
    *     forgotten: last seen at 10:00         now 18:00        created before 14:00: may be stored
    */
@@ -222,8 +223,8 @@ export class Producers implements Feature {
   }
 
   /**
-   * Up to `count` producers that have been idle for longest, at least since `seenMs`. Leaves out those with pending
-   * batches.
+   * The `count` producers that have been idle for longest. Leaves out those that have published after `seenMs` or have
+   * pending batches.
    */
   longestIdle(count: number, seenMs: number, highWatermark: number): number[] {
     const offsets = new Float64Array(this.#producers.size)
@@ -236,7 +237,7 @@ export class Producers implements Feature {
     return idle
   }
 
-  /** The log was truncated at `toOffset`. Removes the batches above it. */
+  /** Removes the batches from `toOffset` on, after the log was truncated there. */
   truncate(toOffset: number): void {
     this.#wills.truncate(toOffset)
     for (const [id, producer] of this.#producers) {

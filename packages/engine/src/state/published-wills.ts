@@ -4,9 +4,9 @@ import { baseOffsetOf, producerIdOf } from '@gomq/protocol'
 const WILLS_MAX = 100_000
 
 /**
- * The last published wills, by their producer, which has no other batch. If a broker fails before it has recorded that
- * a will was published, the next leader would publish it again. That happens directly after its start, so it is enough
- * to know the last wills.
+ * The last published wills, by producer id; such a producer has no other batch. If a broker fails before it has
+ * recorded that a will was published, the next leader tries to publish the will again. The leader does so right after
+ * its start, so remembering the last wills is enough.
  */
 export class PublishedWills {
   /** Offsets of the wills, in the order of the log. */
@@ -22,14 +22,14 @@ export class PublishedWills {
     this.add(producerIdOf(will), baseOffsetOf(will))
   }
 
-  /** The same with the numbers of the will. */
+  /** Like {@link apply}, but takes the will's producer id and offset. */
   add(producerId: number, offset: number): void {
     if (this.#offsets.has(producerId)) return
     this.#offsets.set(producerId, offset)
     if (this.#offsets.size > WILLS_MAX) this.#offsets.delete(this.#offsets.keys().next().value!)
   }
 
-  /** The log was truncated at `toOffset`. Removes the wills above it. */
+  /** Removes the wills from `toOffset` on, after the log was truncated there. */
   truncate(toOffset: number): void {
     for (const [producerId, offset] of this.#offsets) if (offset >= toOffset) this.#offsets.delete(producerId)
   }

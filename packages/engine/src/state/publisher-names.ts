@@ -2,12 +2,12 @@ import { firstSequenceOf, producerEpochOf, producerIdOf } from '@gomq/protocol'
 import { PUBLISHER_NAMES_MAX } from '../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from './feature.js'
 
-/** Control record that names clients which publish. Versions that do not know it can ignore it. */
+/** Control record that maps publisher numbers to clients. Versions that do not know it can ignore it. */
 export interface NamePublishers {
   readonly kind: 'namePublishers'
   /** See {@link publisherNumberOf}. */
   readonly numbers: readonly number[]
-  /** The session key of each, which contains its client id and its user. */
+  /** For each number, the session key, which contains the client id and the user. */
   readonly keys: readonly string[]
 }
 
@@ -28,8 +28,8 @@ export function publisherNumberOf(batch: Uint8Array): number {
 }
 
 /**
- * The clients behind the numbers in batches, so that people can see who has published a message. The names that were
- * added first are forgotten first. Committed state.
+ * Maps the publisher numbers in batches to clients, so that people can see who has published a message. The oldest
+ * names are forgotten first. Committed state.
  */
 export class PublisherNames implements Feature {
   readonly records: RecordFormats<NamePublishers> = RECORDS

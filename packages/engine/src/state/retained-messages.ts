@@ -87,10 +87,9 @@ export class RetainedMessages implements Feature {
   }
 
   /**
-   * Visits the topics that can match a valid filter. Yields the offset of each retained message that matches, and
-   * undefined for each node without one, so that the caller can pause [MQTT-4.7.2-1]. The state may change meanwhile:
-   * every message that is retained from the start to the end is visited, and changed ones may be returned in their old
-   * state.
+   * Visits the topics that can match a valid filter [MQTT-4.7.2-1]. Yields the offset of each matching retained
+   * message, and undefined for every other node, so that the caller can pause. The state may change meanwhile: every
+   * message that is retained during the whole iteration is visited, but a changed one may be returned in its old state.
    */
   *visit(filter: string): Generator<Offset | undefined> {
     const names = filter.split('/')
@@ -141,13 +140,13 @@ export class RetainedMessages implements Feature {
 /** A level whose children are being visited. */
 interface Visit {
   readonly children: LevelCursor
-  /** Depth of the children in the filter. Below a `#` it stays that of the `#`. */
+  /** Index of the filter level that the children are matched against. Below a `#` it stays the index of the `#`. */
   readonly depth: number
 }
 
 /**
- * Visits a node at `depth` of the filter. Goes down the levels that the filter names, up to a wildcard, and adds the
- * children that it matches to the stack.
+ * Visits a node at `depth` of the filter. Follows the filter's levels down to the next wildcard, and pushes the
+ * children that the wildcard matches onto `visits`.
  * @returns the offset of the topic that ends here, if the filter matches it
  */
 function enter(node: RetainedNode, names: readonly string[], depth: number, visits: Visit[]): Offset | undefined {

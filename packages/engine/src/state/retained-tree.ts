@@ -79,9 +79,9 @@ export class RetainedLevel {
 }
 
 /**
- * Iterates over the children of a level, which may change meanwhile. Every child that exists from the start to the end
- * is returned; in a short list perhaps in its old state. The cursor is reused for other levels and creates no objects
- * for children. With a million children these would be half a gigabyte of garbage.
+ * Iterates over the children of a level, which may change meanwhile. Every child that exists during the whole iteration
+ * is returned, but a child in a short list may be returned in its old state. The cursor is reused for other levels and
+ * creates no objects for children: a million children would create half a gigabyte of garbage.
  */
 export class LevelCursor {
   /** The child to which {@link next} has moved. */

@@ -9,7 +9,7 @@ export interface RetentionRule extends PolicyFloor {
   readonly deletedBefore: Offset
 }
 
-/** The rules for a survey and, together with the pinned offsets, for the cleaner. */
+/** The rules for a survey of the log. The cleaner uses them too, together with the pinned offsets. */
 export interface RetentionRules {
   readonly rules: readonly RetentionRule[]
   /** Changes with the policies. The result of a survey with an old version is ignored. */
@@ -22,7 +22,7 @@ export function retentionRulesOf({ policies }: CommittedState): RetentionRules {
   return { rules, version: policies.version }
 }
 
-/** Offsets of messages that are kept, whatever the floors are. */
+/** Offsets of messages that are kept, regardless of the floors. */
 export interface PinnedOffsets {
   /** Approximate number of offsets. */
   readonly count: number
@@ -31,17 +31,18 @@ export interface PinnedOffsets {
 }
 
 /**
- * Offsets of the retained messages, of those that groups will read again, and of delayed ones. They may be iterated in
- * several parts while the state changes. Every offset that is pinned from the start to the end is returned. A message
- * that becomes retained meanwhile is above everything that had committed at the start. A message that a group pins
- * meanwhile was above the floors, or may already be gone, because another broker may have removed it before.
+ * Offsets of retained messages, delayed messages, and messages that groups will read again. They may be iterated in
+ * several parts while the state changes. Every offset that is pinned during the whole iteration is returned.
+ *
+ * A message that becomes retained meanwhile is above everything that had committed at the start. A message that a group
+ * pins meanwhile was either above the floors, or may be gone anyway because another broker has removed it.
  */
 export function pinnedOffsetsOf(state: CommittedState): PinnedOffsets {
   return { count: state.retained.count + state.pins.count + state.delays.count, offsets: offsetsOf(state) }
 }
 
 /**
- * Messages that groups work on come before the pinned ones. If such a message fails meanwhile, it is pinned, and is
+ * Yields the open messages of groups before the pins. If an open message fails meanwhile, it moves to the pins and is
  * found there.
  */
 function* offsetsOf({ retained, groups, pins, delays }: CommittedState): Generator<Offset> {

@@ -33,7 +33,7 @@ export type ScheduleRecord =
   | ({ readonly kind: 'scheduleRun'; readonly name: string } & ScheduleProgress)
   | { readonly kind: 'removeSchedule'; readonly name: string }
 
-/** The formats of these records. */
+/** The on-disk format of each {@link ScheduleRecord}. */
 export const SCHEDULE_RECORDS: RecordFormats<ScheduleRecord> = {
   schedule: {
     type: 30,

@@ -9,14 +9,14 @@ import type { Feature, RecordFormats, SnapshotPart } from './feature.js'
 import { SCHEDULE_RECORDS, type ScheduleProgress, type ScheduleRecord } from './schedule-records.js'
 import type { StateRows } from './state-rows.js'
 
-/** A message that is published repeatedly, and the progress of that. */
+/** A message that is published repeatedly, with the progress of its runs. */
 export interface Schedule extends ScheduleProgress {
   readonly name: string
   readonly settings: ScheduleSettings
   readonly isPaused: boolean
   /** A batch with one record. */
   readonly message: Uint8Array
-  /** Offset of the record that has changed it last. */
+  /** Offset of the record that last changed the schedule. */
   readonly changedAt: number
 }
 
@@ -51,7 +51,7 @@ export class Schedules implements Feature {
     return this.#byName.values()
   }
 
-  /** Applies the control record at `offset`. Ignores those of other features. */
+  /** Applies the control record at `offset`. Ignores the records of other features. */
   apply(record: ScheduleRecord | { readonly kind: '' }, offset: number): void {
     if (record.kind === 'schedule') {
       const { kind: _, ...schedule } = record

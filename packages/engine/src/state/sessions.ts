@@ -10,7 +10,7 @@ export interface ForgetSession {
 /** Control records of sessions. */
 export type SessionRecord =
   | {
-      /** A client has connected whose session is kept after the connection, or that has a will. */
+      /** A client has connected that has a will, or whose session outlives the connection. */
       readonly kind: 'session'
       readonly clientId: string
       readonly expirySec: number
@@ -64,9 +64,9 @@ export interface Session {
   /** A batch with one record, to be published if the connection is lost; null: there is no will. */
   readonly will: Uint8Array | null
   readonly willDelaySec: number
-  /** When the last connection ended, by the leader's clock; null: the log does not contain its end. */
+  /** When the last connection ended, by the leader's clock; null: the log has no record that it has ended. */
   readonly closedAtMs: number | null
-  /** Offset of the record that has changed it last. */
+  /** Offset of the record that last changed the session. */
   readonly changedAt: number
 }
 

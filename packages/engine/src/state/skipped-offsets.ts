@@ -1,7 +1,7 @@
 import type { Durability, Offset } from '@gomq/protocol'
 
 /**
- * A range of offsets, without `to`, that the log has skipped. It may have lost records there, for example in a restore,
+ * A half-open range of offsets that the log has skipped. The log may have lost records there, for example in a restore,
  * and never uses these offsets again.
  */
 export interface SkippedOffsets {
@@ -17,8 +17,8 @@ export function countSkipped(skipped: readonly SkippedOffsets[], from: number, t
 }
 
 /**
- * Offset at which the log continued after it had last lost its end; 0: this has never happened, as far as it is known.
- * A cluster that continues the log of a broker without a cluster also skips offsets, but loses nothing by that.
+ * Offset at which the log continued after it last lost its end; 0: no such loss is known. A cluster that takes over the
+ * log of a single broker also skips offsets, but loses no records.
  */
 export function lastLossEnd(options: {
   readonly durability: Durability

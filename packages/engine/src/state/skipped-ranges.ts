@@ -4,7 +4,7 @@ import { pairsOf } from '../flat-ranges.js'
 const RANGES_MAX = 16
 
 /**
- * The ranges of offsets that a group never got: those stored before it began, and those past which it was moved.
+ * The ranges of offsets that a group never got: those stored before it began, and those that a seek has skipped.
  * @param skipped  the ranges before the move
  * @param from     current position of the group
  * @param to       new position of the group

@@ -1,6 +1,6 @@
 import { decodeMsgpack, encodeMsgpack } from '@gomq/protocol'
 
-/** Limit of elements for msgpack that a broker has written. Only frames of clients need a real limit. */
+/** No limit on the elements of msgpack that a broker has written. Only frames from clients need a limit. */
 export const OWN_ELEMENTS_MAX: number = Number.POSITIVE_INFINITY
 
 const NONE: readonly number[] = []
@@ -64,7 +64,7 @@ export class StateRows {
     return this.#values[this.#at++] as number | null
   }
 
-  /** Reads bytes or null. The bytes are a view of those of the block. */
+  /** Reads bytes or null. Returns a view of the block, not a copy. */
   bytesOrNull(): Uint8Array | null {
     return this.#values[this.#at++] as Uint8Array | null
   }

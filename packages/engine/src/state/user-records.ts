@@ -5,7 +5,7 @@ import type { Permissions, Role, Token, User } from './user.js'
  * Control records of users, roles and tokens. Each record is complete, and replaces the earlier one with the same name.
  */
 export type UserRecord =
-  /** If the password hash has changed, the user's tokens end. */
+  /** If the password hash has changed, the user's tokens are revoked. */
   | { readonly kind: 'user'; readonly user: User }
   /** Also removes the user's tokens. */
   | { readonly kind: 'removeUser'; readonly name: string }
@@ -23,7 +23,7 @@ function levelFor({ deny }: Permissions): number {
   return deny === undefined ? USERS_FEATURE_LEVEL : DENIALS_LEVEL
 }
 
-/** The formats of these records. */
+/** The on-disk format of each {@link UserRecord}. */
 export const USER_RECORDS: RecordFormats<UserRecord> = {
   user: {
     type: 20,
@@ -65,7 +65,7 @@ export const USER_RECORDS: RecordFormats<UserRecord> = {
   },
 }
 
-/** Whether a control record is one of these. */
+/** Whether a control record is about a user, a role or a token. */
 export function isUserRecord(record: { readonly kind: string }): record is UserRecord {
   return Object.hasOwn(USER_RECORDS, record.kind)
 }

@@ -3,7 +3,7 @@ import type { StateRows } from './state-rows.js'
 import { ANONYMOUS, type Permissions, type Role, type Token, type User } from './user.js'
 import { roleFields, tokenFields, USER_RECORDS, type UserRecord } from './user-records.js'
 
-/** A value with the offset of the record that has changed it last. */
+/** A value with the offset of the record that last changed it. */
 interface Entry<T> {
   readonly value: T
   readonly changedAt: number
@@ -55,8 +55,8 @@ export class Users implements Feature {
   readonly #tokens = new Map<string, Entry<Token>>()
   readonly #tokensBySecret = new Map<string, Token>()
   /**
-   * By user, the offset of the last record that has changed the password hash. Tokens from before have ended, even if
-   * the log contains them again.
+   * By user, the offset of the last record that changed the password hash. Older tokens stay revoked, even if their
+   * records are applied again.
    */
   readonly #secretChangedAt = new Map<string, number>()
   /** First levels of the filters of all users and roles, with the number of filters for each. */
@@ -132,7 +132,7 @@ export class Users implements Feature {
     }
   }
 
-  /** Whether a filter of any user or role has this first level, also through `%u`. */
+  /** Whether a filter of any user or role has this first level, literally or through `%u`. */
   namesFirstLevel(level: string): boolean {
     return this.#firstLevels.has(level) || (this.#firstLevels.has('%u') && this.#users.has(level))
   }
@@ -266,7 +266,7 @@ function isFree(holder: Permissions): boolean {
   return !isLimited(holder)
 }
 
-/** Older releases read only the first text of the list. */
+/** A user as a row, with the password hashes in a list. Older releases read only the first text of that list. */
 function withListOfSecret({ name, secret, roles, publish, subscribe, administer, old, deny }: User): unknown[] {
   const secrets = secret === null ? [] : [secret, ...(old === undefined ? [] : [old.secret, String(old.untilMs)])]
   return [name, secrets, roles, publish, subscribe, administer, ...(deny === undefined ? [] : [deny])]

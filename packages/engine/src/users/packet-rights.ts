@@ -25,8 +25,8 @@ type ClientPacket = Exclude<
 >
 
 /**
- * The permission that each packet needs if there are users: for the topics that it names, or only (`own`) that the
- * subscription or connection belongs to the client.
+ * The permission that each packet needs if there are users. It applies to the topics in the packet. `own`: the packet
+ * needs no permission, because it only affects the client's own subscription or connection.
  */
 export const PACKET_RIGHTS: Readonly<Record<ClientPacket, 'publish' | 'subscribe' | 'administer' | 'user' | 'own'>> = {
   CONNECT: 'user',

@@ -46,7 +46,7 @@ export class Rights {
     return this.#dependsOnOthers
   }
 
-  /** The client id that `%c` does not stand for, because other filters name it; undefined if there is none. */
+  /** The first topic level that `%c` may not expand to, because other filters use it; undefined if there is none. */
   get takenLevel(): string | undefined {
     return this.#takenLevel
   }
@@ -63,7 +63,7 @@ export class Rights {
 
   /**
    * Whether the client may read everything that the filter matches. For a shared subscription, its inner filter counts.
-   * Who may administer everything may also read the broker's status messages, which `#` does not match.
+   * A user who may administer everything may also read the broker's status messages, which `#` does not match.
    */
   maySubscribe(filter: string): boolean {
     const read = sharedParts(filter)?.filter ?? filter
@@ -98,8 +98,8 @@ export class Rights {
   }
 
   /**
-   * The filters with their placeholders replaced. A client can choose its id, so a client with the id `hr` gets nothing
-   * by `%c/#` if another filter names `hr`. User names cannot be chosen by the client.
+   * The filters with their placeholders replaced. A client can choose its id, so `%c/#` gives the client `hr` no
+   * permission if another filter begins with `hr`. A client cannot choose its user name.
    */
   #filledIn(filters: readonly string[], holder: PermissionHolder, isNamed: (level: string) => boolean): string[] {
     const filledIn: string[] = []
@@ -129,8 +129,8 @@ function trieOf(filters: readonly string[]): TopicTrie<true> {
 }
 
 /**
- * Replaces `%u` and `%c` in the filter. Returns undefined for a client id with wildcards, `/` or a `$` at the start, so
- * that a client with the id `#` or `$SYS` gets no permissions by it (CVE-2017-7650).
+ * Replaces `%u` and `%c` in the filter. Returns undefined if `%c` would become a client id with a wildcard, a `/` or a
+ * leading `$`. So the id `#` or `$SYS` gives a client no permissions (CVE-2017-7650).
  */
 function fillIn(filter: string, { user, clientId }: PermissionHolder): string | undefined {
   if (!filter.includes('%')) return filter

@@ -11,7 +11,7 @@ const ANYBODY: Identity = { user: null }
 
 const NOBODY = 'there are users, and the client has not said who it is; connect with a user name and its password'
 
-/** Not an error that ends the client for good: it reconnects, and learns which subscriptions it may not have. */
+/** A retriable error: the client reconnects, and learns which subscriptions it may not have. */
 const RIGHTS_CHANGED = new GomqError('CONNECTION_LOST', 'what the user may read has changed; connect again')
 
 /** A subscription as the client has requested it. */
@@ -89,7 +89,10 @@ export class UserAuthorizer implements Authorizer {
     return user === null ? ANYBODY : this.identify(user, clientId)
   }
 
-  /** The identity of a client that has proved to be this user. @param clientId  null: a request without a client id */
+  /**
+   * The identity of a client that has authenticated as this user.
+   * @param clientId  null: a request without a client id
+   */
   identify(name: string, clientId: string | null): Identity | undefined {
     const user = this.#users.get(name)
     return user && new KnownIdentity(this.#users, user, clientId)

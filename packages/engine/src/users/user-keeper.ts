@@ -80,7 +80,7 @@ export class UserKeeper {
     if (change.kind === 'removeUser') this.#forgetSessions(change.name, nowMs)
   }
 
-  /** The committed users may have changed. Disconnects the clients that may no longer stay. */
+  /** Called after each commit. If the users have changed, disconnects the clients that the change affects. */
   handleCommitted(nowMs: number): void {
     const { state, connections, authorizer, disconnect } = this.#context
     if (state.users.version === this.#version) return
@@ -94,7 +94,7 @@ export class UserKeeper {
         authorizer.reasonToReturn(identity, connection.subscriptions.values()) ??
         authorizer.reasonToReturn(identity, connection.refused.values())
       if (refusal === undefined) continue
-      // Nothing is stored for a removed user, because a new user with the same name is another one.
+      // The session of a removed user is not kept, because a new user with the same name must not inherit it.
       if (identity.user !== null && state.users.get(identity.user) === undefined) connection.sessionExpirySec = 0
       disconnect(connection, refusal.code, refusal.message, nowMs)
     }
@@ -129,7 +129,7 @@ export class UserKeeper {
 function recordsOf(change: UserChange, users: Users): UserRecord[] {
   const record = recordOf(change, users)
   if (change.kind !== 'addUser' || change.keepsAnonymous !== true) return [record]
-  // This record comes first, so that there is no moment in which there are users but not this one.
+  // The anonymous user comes first, so that there is no moment in which only other users exist.
   return [recordOf({ kind: 'addUser', user: ANONYMOUS }, users), record]
 }
 

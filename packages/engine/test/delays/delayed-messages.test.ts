@@ -11,7 +11,7 @@ const FOREVER = Number.MAX_SAFE_INTEGER
 /** A bench with a publisher, connection 1, and a subscriber to everything, connection 2. */
 function started(init: ConstructorParameters<typeof EngineBench>[0] = {}): EngineBench {
   const bench = new EngineBench(init)
-  // The time of a broker, so that moments and delays differ.
+  // A realistic clock, so that absolute times cannot be mistaken for delays.
   bench.nowMs = Date.UTC(2027, 0, 1)
   // Connections outlive long delays.
   bench.silentMs = 0
@@ -262,7 +262,7 @@ describe('delayed messages survive', () => {
     delay(bench, 'other', 1000, { topic: 'other' })
     bench.command(({ policies }, nowMs) => policies.deleteTopic('jobs', nowMs))
     delay(bench, 'new', 1000)
-    // Its place on the disk is free at once, not only when it would have been due.
+    // The message is removed at once, not only when it would have been due.
     expect(bench.engine.stats['delayedMessages']).toBe(2)
     // Without the policy that remembers the deletion, the message does not come back.
     bench.command(({ policies }, nowMs) => policies.remove('jobs', nowMs))

@@ -21,7 +21,7 @@ interface Consumer {
   /** Offsets that it has acknowledged without an answer so far, by request id. */
   asked: Map<number, number[]>
   acked: Set<number>
-  /** Acknowledged, but the answer was lost: the message may come again or not. */
+  /** Acknowledged, but the answer was lost: the message may or may not be delivered again. */
   unknown: Set<number>
 }
 

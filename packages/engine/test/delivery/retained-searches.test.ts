@@ -4,7 +4,7 @@ import { RETAINED_FOUND_AT_ONCE, RETAINED_SEARCH_STEPS } from '../../src/limits.
 import { RetainedMessages } from '../../src/state/retained-messages.js'
 import { EngineBench } from '../support/engine-bench.js'
 
-/** More than one search returns. The messages are at every second offset, so that no two of them form one range. */
+/** More topics than one search returns. The messages are at every second offset, so that no two form one range. */
 const TOPICS = RETAINED_FOUND_AT_ONCE + 20_000
 const BATCH_RECORDS = 1_000
 

@@ -13,9 +13,7 @@ interface Published {
   /** The offset after its batch. */
   readonly end: number
   readonly expires: boolean
-  /**
-   * Whether it may be missing, because it was removed, or its topic taken from the group, before any consumer had it.
-   */
+  /** Whether the message may be missing: it was removed, or the group lost its topic, before any consumer had it. */
   isExcused: boolean
 }
 
@@ -86,7 +84,7 @@ function run(seed: number, steps: number): void {
     filters = next
     excuse(({ topic }) => !next.includes(topic))
   }
-  /** Ends a member with its messages, and lets another one join. */
+  /** Removes a member that holds messages, and lets another one join. */
   const replace = (end: () => void) => {
     look()
     end()

@@ -165,7 +165,7 @@ describe('a member whose connection is lost', () => {
     bench.publishFrom('jobs/a', ['b', 'c'])
     const [second, third] = bench.takeHanded(1) as [Handed, Handed]
     handed.push(second)
-    // So it has begun with those before, too.
+    // Settling the third message shows that the member has started the earlier ones, too.
     expect(settled(bench, 1, [third])).toEqual([null])
     bench.lose(1)
     bench.join(2, 'g', { member: 2, messages: 1 })

@@ -34,7 +34,7 @@ class Story {
   readonly #failures = new Map<number, number>()
   readonly #done = new Set<number>()
   /**
-   * Messages that a client had given up without an answer when the broker crashed. Some of these failures may not
+   * Messages that a client had given up when the broker crashed before it answered. Some of these failures may not
    * count.
    */
   readonly #doubtful = new Set<number>()

@@ -48,7 +48,7 @@ test('messages that wait for a retry are listed with their time and their last e
 test('messages that a consumer had and did not begin are included in the lag', () => {
   const { bench, listing, fail, handed } = working('a', 'b', 'c')
   fail(handed[0]!)
-  // After a while the log contains which messages a consumer has.
+  // After a while the log records which messages a consumer holds.
   bench.pass(500)
   bench.commitAll()
   bench.leave(1)

@@ -2,7 +2,10 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { Pace } from '../../src/groups/pace.js'
 
-/** The times at which messages pass within `ms` milliseconds if enough wait, and timers are late by up to `lateMs`. */
+/**
+ * The times at which messages are handed out within `ms` milliseconds. Enough messages always wait, and timers are late
+ * by up to `lateMs`.
+ */
 function passing(pace: Pace, ms: number, lateMs = 0): number[] {
   const random = new SeededRandom(1)
   const passed: number[] = []

@@ -129,7 +129,7 @@ class World {
         [0, 5],
         [0, 0],
       ][this.random.below(3)]!
-      // A new version of the program joins, at any positions of the priorities.
+      // A new version of the program joins, regardless of the positions of the lanes.
       if (this.members.size < 4 && this.chance(0.5)) return this.join({ filters: FILTERS, priorities })
       try {
         groups.put('g', { filters: FILTERS, priorities }, undefined, nowMs)
@@ -179,7 +179,7 @@ class World {
     this.#saying.delete(request)
   }
 
-  /** A transaction was refused. Its messages still belong to the member, unless others have them. */
+  /** Handles a refused transaction. Its messages still belong to the member, unless other members hold them. */
   #refused(request: number, code: string): void {
     expect(code).toBe('MESSAGE_REASSIGNED')
     const { member, messages } = this.#saying.get(request)!

@@ -16,11 +16,11 @@ class Twin {
   /** By request, messages that were reported as done and have no answer yet. */
   readonly #saying = new Map<number, readonly Handed[]>()
   readonly done = new Set<number>()
-  /** For each key, the newest message that is surely done. */
+  /** For each key, the newest message that is certainly done. */
   readonly #newestDone = new Map<string, number>()
   /** Dead messages that were delivered again, and how often. */
   readonly revived = new Map<number, number>()
-  /** Dead messages that were given up for good. */
+  /** Dead messages that were discarded. */
   readonly discarded = new Set<number>()
   readonly #timesHanded = new Map<number, number>()
   /** For each key, the newest message that any member has received. */
@@ -48,7 +48,7 @@ class Twin {
     const key = keyOf(text)
     for (const { message } of this.held.values())
       expect(keyOf(message.text), `${text} is handed out beside ${message.text}`).not.toBe(key)
-    // An operator has had it delivered again, whatever happened since.
+    // An operator has redriven the message, so it may be delivered at any time.
     if (this.revived.has(offset)) return
     const newest = this.#newest.get(key) ?? -1
     expect(offset, `${text} comes behind a newer one`).toBeGreaterThanOrEqual(newest)
@@ -66,7 +66,9 @@ class Twin {
       expect(times, `ends of the message at ${offset}`).toBeLessThanOrEqual(1 + (this.revived.get(offset) ?? 0))
   }
 
-  /** The broker has crashed. Unanswered messages are delivered again, and then those delivered after them. */
+  /**
+   * Handles a crash. Unanswered messages are delivered again, followed by the messages that were delivered after them.
+   */
   crash(): void {
     this.held.clear()
     this.#newest.clear()

@@ -248,7 +248,7 @@ test('the messages of a silent member are delivered to another one', () => {
   const again = bench.takeHanded(2)
   expect(again).toMatchObject([{ text: 'a', attempt: 2 }])
 
-  // The first member is heard again, and counts as a member as before.
+  // The first member sends a packet again, and counts as a member as before.
   bench.sendSettle(2, again)
   bench.sendLeave(2)
   bench.packet(1, { type: PacketType.PINGREQ, requestId: 1 })
@@ -342,7 +342,7 @@ test('an atomic unit contains dead letters and the record that they replace thei
   const bench = working(['a', 'b'])
   const [a, b] = bench.takeHanded(1)
   bench.sendSettle(1, [a!], 'dead')
-  // The record of the first one is being written, so this one waits for the next.
+  // The record of the first message is being written, so this message waits for the next record.
   bench.sendSettle(1, [b!], 'retry')
   bench.answerRead()
   const records = bench.controlRecords().flatMap((record) => (record.kind === 'groupProgress' ? [record] : []))

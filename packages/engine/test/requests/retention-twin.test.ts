@@ -20,7 +20,7 @@ const TOPICS = ['a', 'a/b', 'a/c', 'd']
 const FILTERS = [['a'], ['a/+'], ['#'], ['a/#', 'd'], ['d', 'a/c']]
 const POLICIES = ['#', 'a/#', 'a/+', 'a/b', 'd']
 
-/** A published batch and its fate. */
+/** A published batch, and what has happened to it. */
 interface Stored {
   readonly topic: string
   readonly base: number

@@ -14,7 +14,7 @@ function withRetained(...messages: [topic: string, text: string][]): EngineBench
   return bench
 }
 
-/** The messages that a new subscription receives until no more come. */
+/** The messages that a new subscription receives until no more arrive. */
 function subscribed(
   bench: EngineBench,
   filters: string[],

@@ -188,7 +188,7 @@ function randomLog(random: SeededRandom): Uint8Array[] {
 
 function entriesOf(state: CommittedState): string[] {
   const entries = [...state.entries(Number.POSITIVE_INFINITY, 1)].map((entry) => Buffer.from(entry).toString('hex'))
-  // Delayed messages stand in one row, in any order.
+  // Delayed messages are in one row, in any order.
   const delays = [...state.delays.earliest()].map((offset) => `${offset} at ${state.delays.dueMsOf(offset)}`)
   return [...entries.filter((entry) => !isOfDelays(entry)), ...delays].sort()
 }
@@ -255,7 +255,7 @@ describe('the committed state', () => {
     const restored = new CommittedState()
     const counts = [...state.entries(Number.POSITIVE_INFINITY)].map((entry) => restored.restore(entry))
     expect(Math.max(...counts)).toBe(64)
-    // Each kind has at least one, and groups and delayed messages one for each row.
+    // Each kind has at least one block. Groups and delayed messages have one for each row.
     expect(counts.length).toBeLessThan(50)
     expect(entriesOf(restored)).toEqual(entriesOf(state))
   })

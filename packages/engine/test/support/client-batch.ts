@@ -12,7 +12,7 @@ export interface BatchShape {
   readonly qos?: number
   readonly retain?: boolean
   readonly ttlMs?: number
-  /** Milliseconds until the messages are due, or the time since 1970; they wait below `$delayed/`. */
+  /** Milliseconds until the messages are due, or the due time in ms since 1970. They wait below `$delayed/`. */
   readonly delay?: number
   /** One key per value. By default, there are no keys. */
   readonly keys?: readonly (string | Uint8Array)[]

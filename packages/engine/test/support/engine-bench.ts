@@ -258,8 +258,8 @@ export class EngineBench {
   }
 
   /**
-   * Reports the result of a retention survey, which asks for these floors. @returns whether the engine logged a tick,
-   * which has not committed yet
+   * Reports the result of a retention survey, which asks for these floors.
+   * @returns whether the engine logged a tick, which has not committed yet
    */
   survey(...floors: readonly (readonly [filter: string, before: number])[]): boolean {
     const wanted = floors.map(([filter, before]) => ({ filter, before: before as Offset }))
@@ -291,7 +291,7 @@ export class EngineBench {
     this.log.splice(0, this.log.length, ...kept)
   }
 
-  /** Moves the start of the log to `offset` and tells the engine. */
+  /** Moves the start of the log to `offset` and notifies the engine. */
   moveStart(offset: number): void {
     this.logStart = offset
     this.engine.handleLogStart(offset as Offset)
