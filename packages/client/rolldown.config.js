@@ -10,7 +10,7 @@ export default defineConfig([
     input: {
       'node/index': 'src/node/index.ts',
       'node/otel': 'src/node/otel.ts',
-      // A worker's threads load it. It must be beside the file that starts them.
+      // A worker's threads load this file. It must be next to the file that starts them.
       'node/thread-main': 'src/node/threads/thread-main.ts',
       'testing/index': 'src/testing/index.ts',
     },
@@ -18,8 +18,8 @@ export default defineConfig([
     platform: 'node',
     output: { dir: 'dist', format: 'esm', chunkFileNames: 'node/[name].js', sourcemap: true },
   },
-  // For `require`, for Jest, and for TypeScript's older ways of looking for types: the client with all that it needs in
-  // one file.
+  // For `require`, for Jest, and for TypeScript's older ways of looking for types: the client and all its dependencies
+  // in one file.
   {
     input: 'src/node/index.ts',
     platform: 'node',
@@ -37,7 +37,8 @@ export default defineConfig([
     platform: 'node',
     output: { ...output, format: 'cjs', entryFileNames: 'thread-main.cjs' },
   },
-  // Both share the file of their common types: classes with private fields that are declared twice do not fit each other.
+  // Both entry points share one file of common types: two declarations of a class with private fields are not
+  // compatible.
   {
     input: { index: 'dist/node/index.d.ts', otel: 'dist/node/otel.d.ts' },
     external: ['@opentelemetry/api'],

@@ -6,7 +6,7 @@ import { GomqError } from '@gomq/protocol'
  */
 const waiting = new WeakMap<AbortSignal, Set<() => void>>()
 
-/** The error of a call that its signal aborted. */
+/** The ABORTED error for the call named `what`. Its cause is the signal's reason. */
 export function abortError(signal: AbortSignal, what: string): GomqError {
   return new GomqError('ABORTED', `${what} was aborted by its signal`, { cause: signal.reason })
 }

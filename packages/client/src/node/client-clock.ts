@@ -1,9 +1,9 @@
-/** If the wall clock runs ahead of the other clock by this much at once, in ms, the machine has slept. */
+/** If the wall clock jumps this many ms ahead of the monotonic clock, the machine has slept. */
 const SLEPT_MS_MIN = 1_000
 
 /**
- * Time for durations, from a clock that cannot be set, and the wall time for timestamps. Reading a clock costs time for
- * each message, so the wall time is computed from the first clock. If the wall clock is set, the computed time follows
+ * Gives monotonic time for durations, and wall time for timestamps. Reading a second clock for each message would be
+ * slow, so the wall time is computed from the monotonic time. If the wall clock is set, the computed time is corrected
  * at the next {@link look}.
  */
 export class ClientClock {
@@ -31,7 +31,7 @@ export class ClientClock {
     return this.#monotonicNowMs()
   }
 
-  /** The moment `nowMs` in milliseconds since 1970, an integer. */
+  /** Converts `nowMs` to whole milliseconds since 1970. */
   wallMs(nowMs: number): number {
     return Math.floor(nowMs + this.#aheadMs)
   }
@@ -39,8 +39,8 @@ export class ClientClock {
   /**
    * Compares the two clocks. Call it regularly.
    *
-   * @returns whether the wall clock has run ahead by a second or more, because the machine has slept or the clock was
-   *   set
+   * @returns whether the wall clock has jumped ahead by a second or more, because the machine has slept or the clock
+   *   was set
    */
   look(): boolean {
     // The wall clock shows whole milliseconds, so the real difference is up to a millisecond greater.

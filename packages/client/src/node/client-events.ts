@@ -4,8 +4,8 @@ import { Listeners } from './listeners.js'
 import type { Subscription } from './subscribing/subscription.js'
 
 /**
- * The events of a client and what their listeners get. Events that came after the first release are optional here, so
- * that an object with a listener for every event still compiles.
+ * The events of a client and the arguments of their listeners. Events added after the first release are optional here,
+ * so that an existing object with a listener for every event still compiles.
  */
 export interface ClientEvents {
   /** The client has connected, for the first time or again. */
@@ -13,39 +13,41 @@ export interface ClientEvents {
   /** The connection is lost. The client reconnects by itself, unless it is closed. */
   disconnected: (error: GomqError) => void
   /**
-   * The client tries to connect again in `delayMs` milliseconds. `attempt` counts from 1 and begins anew after each
-   * connection.
+   * The client tries to connect again in `delayMs` milliseconds. `attempt` counts from 1 and restarts after each
+   * successful connection.
    */
   reconnecting: (info: { readonly attempt: number; readonly delayMs: number }) => void
-  /** The broker refuses messages with QoS 0, whose `publish` has resolved already. Comes at most once in 10 seconds. */
+  /**
+   * The broker has refused QoS 0 messages, whose `publish` has already resolved. Emitted at most once in 10 seconds.
+   */
   refused?: (error: GomqError) => void
   /**
    * A subscription is `lagRecords` records behind. The number counts messages that wait in the client, and records of
-   * all topics that the broker has not examined for this subscription yet: it is an upper limit, and exact at 0. Comes
-   * at most once a second, and only if the number has changed.
+   * all topics that the broker has not examined for this subscription yet: it is an upper bound, and exact at 0.
+   * Emitted at most once a second, and only if the number has changed.
    */
   lag: (info: { readonly subscription: Subscription; readonly lagRecords: number }) => void
   /**
-   * Messages were removed before this subscription got them, because retention was faster. The removed range begins at
-   * offset `from` and ends before `to`; it may also have held messages for others only. The subscription continues at
-   * `to` by itself. Comes once for each range.
+   * Retention removed messages before this subscription received them. The removed range is from offset `from` up to,
+   * not including, `to`. It may have held only messages of other topics. The subscription continues at `to`
+   * automatically. Emitted once for each range.
    */
   missed: (info: { readonly subscription: Subscription; readonly from: number; readonly to: number }) => void
   /**
-   * The broker's log is older than before: its disk was replaced or put back to an old copy. The messages that this
+   * The broker's log has lost records: its disk was replaced, or restored from an old copy. The messages that this
    * subscription had received from offset `from` up to, not including, `to` are gone. The subscription continues at
-   * `from` by itself and gets what is stored there now.
+   * `from` automatically, and receives the messages that are stored there now.
    */
   rewound?: (info: { readonly subscription: Subscription; readonly from: number; readonly to: number }) => void
   /**
    * A durable subscription gets no new messages until the program acknowledges some. The broker keeps track of at most
-   * 10,000 separate ranges of unacknowledged messages; `unackedRanges` tells how many there are. Comes once, until most
-   * of them are acknowledged.
+   * 10,000 separate ranges of unacknowledged messages; `unackedRanges` is the current number. Emitted once, and again
+   * only after the number has fallen below half of the limit.
    */
   stalled?: (info: { readonly subscription: Subscription; readonly unackedRanges: number }) => void
   /**
-   * A group gives its consumers no new messages (`isFull`), because `openMessages` messages are not done; or it
-   * continues.
+   * A group has stopped handing out new messages, because `openMessages` messages are not done (`isFull` is true).
+   * Emitted again with `isFull` false when the group continues.
    */
   groupWindow?: (info: {
     readonly subscription: GroupSubscription
@@ -53,8 +55,8 @@ export interface ClientEvents {
     readonly openMessages: number
   }) => void
   /**
-   * This client is the first consumer of a new group and did not say where the group begins (`from`). Messages of its
-   * topics were stored before, the first one at `offset`, and the group does not get them.
+   * This client has created a group without the option `from`, and the group skips messages that its topics already
+   * had. The first skipped message is at `offset`.
    */
   passedOver?: (info: { readonly subscription: GroupSubscription; readonly offset: number }) => void
 }

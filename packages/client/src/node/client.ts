@@ -85,8 +85,8 @@ const PUBLISH_ALL_RULES = optionRules<PublishAllOptions>({ signal: PUBLISH_RULES
 const newBatchPromises = () => new BatchPromises()
 
 /**
- * A connection to a broker, made by {@link connect}. It reconnects by itself. Every call settles: with a result, or
- * with a {@link GomqError} that tells what happened and what to do.
+ * A client of a broker, created by {@link connect}. It reconnects automatically. A call that fails gives a
+ * {@link GomqError}, whose message says what happened and what to do.
  */
 export class GomqClient {
   readonly #options: ResolvedConnectOptions
@@ -100,11 +100,11 @@ export class GomqClient {
   readonly #encoder: PublishEncoder
   readonly #requester: Requester
   readonly #listeners = new ClientListeners()
-  /** The schedules of the broker; {@link schedule} makes one. */
+  /** Lists and controls the broker's schedules. {@link schedule} creates a schedule. */
   readonly schedules: Schedules
   #ticker: NodeJS.Timeout | undefined
   #tickMs = 0
-  /** Runs while acknowledgements gather. */
+  /** The timer that runs while acknowledgements are collected. */
   #gathering: NodeJS.Timeout | undefined
   #flushIsDue = false
   #closing: Promise<void> | undefined
@@ -161,7 +161,7 @@ export class GomqClient {
         handlePacket: (packet) => this.#session.handlePacket(packet, this.#clock.nowMs()),
         handleProgress: () => this.#session.handleProgress(this.#clock.nowMs()),
         handlePause: () => {
-          // Sends batches before waiting publishes take up this turn of the event loop. So the broker works meanwhile.
+          // Sends batches before the waiting publishers use up this turn of the event loop, so the broker is not idle.
           if (this.#session.producer.isBacklogged) this.#flush(false)
           this.#flushSoon()
         },
@@ -206,8 +206,8 @@ export class GomqClient {
   }
 
   /**
-   * Whether the broker had kept a session for this `clientId` (durable subscriptions, a will) when the client connected
-   * last.
+   * Whether the broker had kept a session for this `clientId` (durable subscriptions, a will) at the client's most
+   * recent connection.
    */
   get sessionPresent(): boolean {
     return this.#session.connack?.sessionPresent ?? false
@@ -219,23 +219,25 @@ export class GomqClient {
   }
 
   /**
-   * Publishes one message. Resolves when the broker has it on disk, or with `qos: 0` when it is handed to the socket.
+   * Publishes one message. Resolves when the broker has it on disk. With `qos: 0` it resolves when the message is
+   * handed to the socket, unless the message is retained or delayed.
    *
    *     const { offset } = await mq.publish('orders/eu', { id: 7 }, { key: 'c42' })
    *
    * Messages to one topic keep the order of the calls. Calls that are not awaited share batches, which is much faster
-   * than one call after the other; await {@link writable} between them to limit the memory. While the buffer is full
+   * than awaiting each call. Await {@link writable} between them to limit memory use. While the buffer is full
    * (`bufferBytesMax`), the call waits.
    *
    * @param topic    a name such as `orders/eu`, without wildcards; not beginning with `$`
    * @param value    text, bytes, or any value that msgpack can hold: objects, arrays, numbers, dates, `null`
    * @param options  see {@link PublishOptions}
-   * @throws GomqError TIMEOUT            no answer within `publishTimeoutMs`. The message may be stored, unless the
-   *   error's message says that it is not
-   * @throws GomqError INVALID_TOPIC, INVALID_ARGUMENT, MESSAGE_TOO_LARGE  the message is wrong; nothing was sent
-   * @throws GomqError BUFFER_FULL        100,000 calls or 256 MiB wait already, because the program awaits nothing
+   * @throws GomqError TIMEOUT            no answer within `publishTimeoutMs`. The message may still be stored, unless
+   *   the error text says otherwise
+   * @throws GomqError INVALID_TOPIC, INVALID_ARGUMENT, MESSAGE_TOO_LARGE  the message is invalid; nothing was sent
+   * @throws GomqError LIMIT_EXCEEDED     key and headers are too large; nothing was sent
+   * @throws GomqError BUFFER_FULL        100,000 calls or 256 MiB are already waiting for buffer space
    * @throws GomqError DISK_FULL, NOT_AUTHORIZED  the broker refused the message
-   * @throws GomqError CLOSED, ABORTED    the client was closed, or the signal fired, before the answer came
+   * @throws GomqError CLOSED, ABORTED    the client was closed, or the signal fired, before the answer arrived
    */
   publish(topic: string, value: unknown, options: PublishOptions = NO_OPTIONS): Promise<PublishAck> {
     if (this.#options.hooks.length === 0) return this.#publishOne(topic, value, options, null)
@@ -273,8 +275,8 @@ export class GomqClient {
   }
 
   /**
-   * Publishes many messages with one promise for all of them. It waits by itself while the buffer is full, so the
-   * source may be endless, and it is the fastest way to publish.
+   * Publishes many messages with one promise for all of them. This is the fastest way to publish. It waits while the
+   * buffer is full, so the source may be endless.
    *
    *     await mq.publishAll('readings', [20.5, 20.6])
    *     await mq.publishAll([{ topic: 'lamps/hall', value: 'on', retain: true }])
@@ -283,11 +285,16 @@ export class GomqClient {
    *
    * @param topic    the topic of all messages
    * @param values   an array, a generator or an async iterable
-   * @param options  hold for every message
-   * @throws GomqError  the first failure, as {@link publish}; or what the source throws
+   * @param options  apply to every message; `dedupeId` is not allowed here
+   * @throws GomqError  the first failure, see {@link publish}. An error thrown by the source is passed on
    */
   publishAll(topic: string, values: PublishSource<unknown>, options?: PublishOptions): Promise<PublishAllResult>
-  /** As above, for messages that each name their own topic, key and other options. */
+  /**
+   * Publishes many messages that each have their own topic, key and other options, with one promise for all of them.
+   * Waits while the buffer is full, and stops at the first failure.
+   *
+   * @throws GomqError  the first failure, see {@link publish}. An error thrown by the source is passed on
+   */
   publishAll(messages: PublishSource<OutgoingMessage>, options?: PublishAllOptions): Promise<PublishAllResult>
   async publishAll(
     first: string | PublishSource<OutgoingMessage>,
@@ -330,9 +337,9 @@ export class GomqClient {
   }
 
   /**
-   * Waits until a program that does not await each {@link publish} should go on. Resolves when less than an eighth of
-   * `bufferBytesMax` waits for the broker, or more if it is spread over thousands of topics. Returns `undefined` if
-   * there is nothing to wait for; `await` takes both.
+   * Provides backpressure for a program that does not await each {@link publish}. Resolves when less than an eighth of
+   * `bufferBytesMax` is unacknowledged; more is allowed if the messages are spread over thousands of topics. Returns
+   * `undefined` if there is no need to wait, and `await` accepts that too.
    *
    *     for (const order of orders) {
    *       results.push(mq.publish('orders', order))
@@ -344,12 +351,12 @@ export class GomqClient {
   }
 
   /**
-   * Joins a consumer group: its messages are shared among all consumers that name the group. See {@link worker} for a
-   * handler that is called with each message.
+   * Joins a consumer group: each of its messages goes to one of its consumers. See {@link worker} for a handler that is
+   * called with each message.
    *
-   * @param filters  the topics of the group; an empty array takes those that it has already
+   * @param filters  the topic filters of the group; an empty array keeps the group's current filters
    * @param options  name of the group and its settings, see {@link GroupOptions}
-   * @throws GomqError  as the other form of `subscribe`
+   * @throws GomqError  the same errors as `subscribe` without `group`
    */
   subscribe<T = unknown>(filters: string | readonly string[], options: GroupOptions): Promise<GroupSubscription<T>>
   /**
@@ -361,9 +368,9 @@ export class GomqClient {
    *       await order.ack()
    *     }
    *
-   * @param filters  one topic filter or several: `+` stands for one level of a topic, `#` at the end for any number
+   * @param filters  one topic filter or several: `+` matches one level of a topic, a final `#` any number of levels
    * @param options  see {@link SubscribeOptions}. With a `name` the broker remembers what was acknowledged
-   * @throws GomqError INVALID_FILTER, INVALID_ARGUMENT  a filter or an option is wrong; the message names it
+   * @throws GomqError INVALID_FILTER, INVALID_ARGUMENT  a filter or an option is invalid; the error names it
    * @throws GomqError SUBSCRIPTION_IN_USE  this client has a subscription with this name open already
    * @throws GomqError TIMEOUT              no answer within `requestTimeoutMs`
    * @throws GomqError NOT_AUTHORIZED, CLOSED, ABORTED
@@ -388,17 +395,18 @@ export class GomqClient {
    *     const billing = mq.worker('orders/#', { group: 'billing', from: 'earliest' }, ({ value }) => bill(value))
    *     billing.on('dead', ({ message, error }) => console.error(message.offset, error))
    *
-   * The worker starts at once and runs until `close()`. If it ends for another reason, {@link Worker.done} rejects.
+   * The worker starts at once. It runs until it or the client is closed, or its signal fires. If it ends for another
+   * reason, for example because the broker refuses it, {@link Worker.done} rejects.
    *
-   * A handler that computes for long blocks the event loop. Put it into a file of its own as the default export, and
-   * give the file's URL: each message then runs in a thread.
+   * A CPU-heavy handler blocks the event loop. Make it the default export of a separate file, and pass the file's URL:
+   * the handler then runs in a worker thread.
    *
    *     mq.worker('jobs/invoice', { group: 'invoices', concurrency: 2 }, new URL('./invoice.js', import.meta.url))
    *
-   * @param filters  the topics of the group; an empty array takes those that it has already
+   * @param filters  the topic filters of the group; an empty array keeps the group's current filters
    * @param options  name of the group, `concurrency`, and more: see {@link WorkerOptions}
-   * @param handler  a function, which may be async, or a file with one
-   * @throws GomqError INVALID_ARGUMENT  an option is wrong, or the file does not exist
+   * @param handler  a function, which may be async, or a file that exports the function
+   * @throws GomqError INVALID_ARGUMENT  an option is invalid, or the file does not exist
    * @throws GomqError CLOSED            the client is closed
    */
   worker<T = unknown>(
@@ -412,20 +420,21 @@ export class GomqClient {
   }
 
   /**
-   * Shows and controls the messages of a consumer group. This client need not be a consumer of it.
+   * Returns an object to list and control the messages of a consumer group. This client need not be in the group.
    *
    *     for (const { offset, error } of await mq.group('mailer').waiting()) console.log(offset, error)
    *
-   * @throws GomqError INVALID_ARGUMENT  the name is wrong. A group that does not exist shows with the first call
+   * @throws GomqError INVALID_ARGUMENT  the name is invalid. Whether the group exists is checked only when you call a
+   *   method of the result
    */
   group(name: string): Group {
     return new Group(name, (inquiry) => this.#inquire(inquiry))
   }
 
   /**
-   * Publishes a message again and again, by a cron expression or at an interval. Each process of a deployment may make
-   * the same schedule when it starts: there is one, and it runs once. Other settings or another message take the place
-   * of those that it had, from the next run on.
+   * Creates or updates a schedule: the broker publishes the message repeatedly, by a cron expression or at an interval.
+   * Every process of a deployment may make this call at startup: the broker keeps one schedule for each name. New
+   * settings or a new message replace the old ones from the next run on.
    *
    *     await mq.schedule('nightly', { cron: '0 2 * * *', timeZone: 'Europe/Berlin' }, 'jobs/report', { full: true })
    *
@@ -443,7 +452,8 @@ export class GomqClient {
   }
 
   /**
-   * Returns the messages of a topic that were published with `delayMs` or `deliverAt` and wait for their time.
+   * Returns an object to list and control the delayed messages of a topic: messages that were published with `delayMs`
+   * or `deliverAt` and are not due yet.
    *
    *     const { offset } = await mq.publish('mails', mail, { delayMs: 86_400_000 })
    *     await mq.delayed('mails').cancel(offset)
@@ -498,10 +508,10 @@ export class GomqClient {
    *
    *     const { value } = await mq.request('math/double', 21, { timeoutMs: 5_000 })
    *
-   * The request is published with QoS 1, and expires after `timeoutMs`.
+   * The request is published with QoS 1 by default, and expires after `timeoutMs`.
    *
-   * @throws GomqError TIMEOUT  no answer in time: no program answers, or the answer was late or lost. A program may
-   *   have received the request
+   * @throws GomqError TIMEOUT  no answer in time: no program answers, or the answer was late or lost. A subscriber may
+   *   still have received the request
    * @throws GomqError CLOSED, ABORTED, BUFFER_FULL, or why the request could not be published
    */
   request<T = unknown>(topic: string, value: unknown, options: RequestOptions = {}): Promise<Message<T>> {
@@ -509,8 +519,8 @@ export class GomqClient {
   }
 
   /**
-   * A topic whose values are checked against a schema, when they are published and when they are received. The schema
-   * may come from zod, valibot, arktype or any library with [Standard Schema](https://standardschema.dev).
+   * Returns a topic whose values are checked against a schema, when they are published and when they are received. The
+   * schema may come from zod, valibot, arktype or any library with [Standard Schema](https://standardschema.dev).
    *
    *     const orders = mq.topic('orders', z.object({ id: z.number() }))
    *     await orders.publish({ id: 7 })
@@ -520,7 +530,7 @@ export class GomqClient {
   }
 
   /**
-   * Calls `listener` at each event. See {@link ClientEvents} for their names. If a listener throws, the error is an
+   * Adds a listener for an event. {@link ClientEvents} describes the events. If a listener throws, the error is an
    * uncaught exception.
    *
    * @returns a function that removes the listener
@@ -536,9 +546,9 @@ export class GomqClient {
   }
 
   /**
-   * Waits until everything that was published and acknowledged has settled, ends all loops and workers, and
-   * disconnects. New calls are refused at once. After `timeoutMs` (by default `publishTimeoutMs`), calls that have not
-   * settled reject with CLOSED. Calling it again returns the same promise.
+   * Closes the client: waits for pending publishes and acknowledgements, ends all loops and workers, and disconnects.
+   * New calls fail at once with CLOSED. Calls that are still pending after `timeoutMs` (by default `publishTimeoutMs`)
+   * reject with CLOSED. Calling it again returns the same promise.
    */
   close(options: CloseOptions = {}): Promise<void> {
     try {
@@ -572,7 +582,7 @@ export class GomqClient {
     await this.#finish(closedError(), null)
   }
 
-  /** Ends everything, for whatever reason. Calling it again does nothing. */
+  /** Ends the session and closes the connection. Calling it again does nothing. */
   #finish(error: GomqError, reason: GomqError | null): Promise<void> {
     this.#closing ??= Promise.resolve()
     clearInterval(this.#ticker)
@@ -630,7 +640,7 @@ export class GomqClient {
         publish: (topic, value, how) => this.publish(topic, value, how),
         handleWindow: (group, isFull, openMessages) =>
           this.#listeners.tell('groupWindow', { subscription: group, isFull, openMessages }),
-        // A program that says 'new' itself needs no event.
+        // A program that sets `from` itself needs no event.
         handlePassedOver: (group, offset) => {
           if (options.from === undefined) this.#listeners.tell('passedOver', { subscription: group, offset })
         },
@@ -714,7 +724,7 @@ export class GomqClient {
     this.#send(this.#encode(topic, value, options, true, nowMs, added), identity, waiter, nowMs)
   }
 
-  /** @param identity  the id of the message, if the broker stores only the first one with this id */
+  /** @param identity  the id of the message, for deduplication; undefined if it has none */
   #send(request: PublishRequest, identity: Identity | undefined, waiter: Waiter<PublishAck>, nowMs: number): void {
     if (identity === undefined) {
       if (this.#session.publish(request, waiter, nowMs)) this.#flushSoon()
@@ -731,13 +741,13 @@ export class GomqClient {
     )
   }
 
-  /** Sends in a microtask what has accumulated until then. */
+  /** Schedules a microtask that sends everything that is waiting by then. */
   #flushSoon(): void {
     if (this.#flushIsDue) return
     this.#flushIsDue = true
     queueMicrotask(() => {
       this.#flushIsDue = false
-      // `close` waits for acknowledgements, so they must not gather any longer.
+      // `close` waits for acknowledgements, so they must be sent without delay.
       this.#flush(this.#closing !== undefined)
       if (this.#whenIdle !== null && this.#session.isIdle) this.#whenIdle()
     })
@@ -761,7 +771,7 @@ export class GomqClient {
     const stillMs = nowMs - this.#tickMs - TICK_MS
     this.#tickMs = nowMs
     if (stillMs >= STILL_MS_MIN) this.#session.handleStoodStill(stillMs)
-    // After a sleep of the machine the connection may be dead without an event.
+    // After the machine has slept, the connection may be dead although the socket reported nothing.
     if (this.#clock.look()) this.#session.handleSlept(nowMs)
     this.#session.handleTick(nowMs)
     this.#flushSoon()
@@ -801,7 +811,7 @@ function closedError(): GomqError {
 
 type Identity = NonNullable<ReturnType<typeof dedupeFrom>>
 
-/** The id of a message, by which the broker recognises a repetition; undefined: it has none. */
+/** The id by which the broker recognises a duplicate; undefined if the message has no `dedupeId`. */
 function identityOf(options: PublishOptions | null): Identity | undefined {
   return options === null || options === NO_OPTIONS ? undefined : dedupeFrom(options)
 }

@@ -2,7 +2,10 @@ import { duration, optionRules, type RulesOf } from './option-rules.js'
 
 /** Options of `client.close` and `worker.close`. */
 export interface CloseOptions {
-  /** Milliseconds to wait at most, from 0. `Infinity` waits for as long as it takes. */
+  /**
+   * The longest wait, in milliseconds from 0; `Infinity` means no limit. By default a client waits for
+   * `publishTimeoutMs`, and a worker has no limit.
+   */
   readonly timeoutMs?: number
 }
 

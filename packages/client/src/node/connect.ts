@@ -4,8 +4,8 @@ import { type Address, parseAddress } from './connecting/address.js'
 import { type ConnectOptions, resolveConnectOptions } from './connecting/connect-options.js'
 
 /**
- * Connects to a broker. If there are several addresses, `connect` tries them in turn and takes the first broker that
- * answers. Afterwards the client reconnects by itself, for as long as it takes.
+ * Connects to a broker. If there are several addresses, `connect` tries them in turn and uses the first broker that
+ * answers. If the connection is lost later, the client reconnects automatically, with no limit on the attempts.
  *
  *     const mq = await connect('gomq://127.0.0.1:9000', { clientId: 'billing-1' })
  *     await mq.publish('orders/eu', { id: 7 })
@@ -13,9 +13,9 @@ import { type ConnectOptions, resolveConnectOptions } from './connecting/connect
  *
  * @param urls     `gomq://host:port`, or `gomqs://host:port` for TLS. For a cluster, the addresses of all its brokers
  * @param options  see {@link ConnectOptions}; each has a default
- * @throws GomqError UNAVAILABLE       no broker answers; the message names the address. `waitForBrokerMs` waits for one
+ * @throws GomqError UNAVAILABLE       no broker answers; the error names the address. See `waitForBrokerMs`
  * @throws GomqError AUTH_FAILED       the user name, password or certificate is wrong
- * @throws GomqError INVALID_ARGUMENT  an address or an option is wrong; the message names it
+ * @throws GomqError INVALID_ARGUMENT  an address or an option is invalid; the error names it
  * @throws GomqError ABORTED           the signal fired
  */
 export async function connect(urls: string | readonly string[], options: ConnectOptions = {}): Promise<GomqClient> {
@@ -32,7 +32,7 @@ export async function connect(urls: string | readonly string[], options: Connect
 }
 
 /**
- * The options with the user that the addresses name, unless the options name one.
+ * Adds the user name and password from the addresses to the options, unless the options have a `username`.
  *
  * @throws GomqError INVALID_ARGUMENT  the addresses name several users
  */

@@ -5,7 +5,7 @@ import type { Message } from './subscribing/message.js'
 
 /**
  * Functions that a client calls around each publish and around the work on each message, for tracing and frameworks.
- * Give them to `connect` as `hooks`. Both functions are optional.
+ * Pass them to `connect` as `hooks`. Both functions are optional.
  *
  *     const timing: ClientHook = {
  *       publish: ({ headers }) => void (headers['sent-by'] = 'billing'),
@@ -24,8 +24,8 @@ export interface ClientHook {
    * Called once for each call of `publish`, `publishAll`, `request`, `reply` and `transaction().publish`, before
    * anything is encoded or sent. If it throws, the call fails with that error and publishes nothing.
    *
-   * @returns a function that the client calls once with the outcome, or nothing. The messages of a transaction have
-   *   their outcome after `commit`, and none if the program does not call that
+   * @returns a function that the client calls once with the outcome, or nothing. For a message of a transaction, it is
+   *   called after `commit`, and never if the program does not commit
    */
   // biome-ignore lint/suspicious/noConfusingVoidType: a hook that only adds headers returns nothing.
   publish?(call: PublishCall): ((outcome: PublishOutcome) => void) | void
@@ -33,9 +33,9 @@ export interface ClientHook {
    * Called with each message that a worker or a loop gets, and with each batch of `subscription.batches()`. It must
    * call `handle` once and return its result.
    *
-   * For a worker, `handle` runs the program's handler, so an `AsyncLocalStorage` that surrounds the call reaches it. If
-   * the promise that the hook returns rejects, the message is tried again, as if the handler had thrown. For a loop,
-   * `handle` settles when the loop asks for its next message or ends.
+   * For a worker, `handle` runs the program's handler, so the handler sees an `AsyncLocalStorage` context set around
+   * the call. If the promise that the hook returns rejects, the message is tried again, as if the handler had thrown.
+   * For a loop, `handle` settles when the loop asks for its next message or ends.
    */
   handle?<Result>(delivery: Delivery, handle: () => Promise<Result>): Promise<Result>
 }
@@ -52,13 +52,13 @@ export interface PublishCall {
   readonly headers: Record<string, string | Uint8Array>
 }
 
-/** What became of a call that publishes. */
+/** The result of a {@link PublishCall}. */
 export interface PublishOutcome {
   /** Why the call failed; undefined if it succeeded. */
   readonly error: unknown
-  /** Messages that were published; 0 after a failure, although some may be stored. */
+  /** Number of published messages; 0 after a failure, although some may be stored. */
   readonly count: number
-  /** The greatest offset among them; -1 if none is known. */
+  /** The highest offset of the published messages; -1 if none is known. */
   readonly lastOffset: Offset
 }
 
@@ -75,7 +75,7 @@ export interface Delivery {
   readonly isWorker: boolean
 }
 
-/** What the option `hooks` takes. */
+/** The rule for the option `hooks`. */
 export const HOOKS_RULE: OptionRule = {
   expected: 'an array of objects with the functions publish or handle',
   accepts: (value) =>
@@ -90,13 +90,13 @@ export const HOOKS_RULE: OptionRule = {
 
 const FAILED = { count: 0, lastOffset: -1 as Offset }
 
-/** A call that publishes, while the hooks wait for its outcome. */
+/** Runs the `publish` hooks for one call, and reports the call's outcome to them. */
 export class HookedPublish {
   /** The headers for all messages. A message with a header of the same name keeps its own. */
   readonly headers: Headers
   readonly #ends: ((outcome: PublishOutcome) => void)[] = []
 
-  /** Calls the hooks. @throws what a hook throws, when the hooks before it have been told */
+  /** Calls the hooks. If one throws, reports the error to the earlier hooks and rethrows it. */
   constructor(hooks: readonly ClientHook[], clientId: string, topic: string | undefined, headers: unknown) {
     const call: PublishCall = { clientId, topic, headers: { ...(headers as PublishCall['headers']) } }
     this.headers = call.headers
@@ -127,7 +127,7 @@ export class HookedPublish {
     return result
   }
 
-  /** Tells the hooks that not everything was published, or nothing. */
+  /** Reports to the hooks that the call failed. Some of its messages may be stored. */
   fail(error: unknown): void {
     this.#tell({ error, ...FAILED })
   }
@@ -155,7 +155,7 @@ export class HookedDeliveries {
     this.#source = source
   }
 
-  /** Works on messages inside all hooks, the first of which is the outermost. */
+  /** Runs `handle` inside all hooks. The first hook is the outermost. */
   async handle<Result>(messages: Delivery['messages'], handle: () => Promise<Result>): Promise<Result> {
     const delivery: Delivery = { ...this.#source, messages }
     let inner = handle
@@ -177,7 +177,7 @@ export class HookedDeliveries {
         endTurn()
         const result = await loop.next()
         if (result.done !== true) {
-          // If several calls of `next` were waiting, each one ends the turn of the one before.
+          // If several calls of `next` were waiting, each ends the work on the previous call's message.
           endTurn()
           const turn = new Promise<void>((resolve) => (endTurn = resolve))
           const messages = [result.value].flat() as Delivery['messages']

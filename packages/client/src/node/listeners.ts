@@ -7,7 +7,7 @@ type EventsOf<Events> = { readonly [E in keyof Events]: (info: never) => void }
 export class Listeners<Events extends EventsOf<Events>> {
   readonly #byEvent: ReadonlyMap<keyof Events, Set<(info: never) => void>>
 
-  /** @param names  of all events */
+  /** @param names  the names of all events */
   constructor(names: readonly (keyof Events)[]) {
     this.#byEvent = new Map(names.map((name) => [name, new Set()]))
   }

@@ -6,8 +6,8 @@ export interface OptionRule {
   readonly expected: string
   accepts(value: unknown): boolean
   /**
-   * For values that are wrong, but that earlier releases accepted: returns an array with the value to use instead,
-   * where undefined leaves the option out. If it returns no array, the value is refused.
+   * Handles invalid values that earlier releases accepted. Returns `[value]` with the value to use instead,
+   * `[undefined]` to leave the option out, or undefined to refuse the value.
    */
   meaning?(value: unknown): readonly [unknown] | undefined
   /** Rules of the inner options, if the option is an object. */
@@ -24,11 +24,11 @@ export type RulesOf<Options> = { readonly [Name in keyof Options]-?: OptionRule 
 
 /**
  * The names of all options of all calls. Programs share one object among several calls, so an option of another call is
- * no mistake.
+ * not a mistake.
  */
 const allNames = new Set<string>()
 
-/** The rules as {@link checkOptions} needs them: an object without inherited names. */
+/** Registers the option names, and returns the rules without a prototype, as {@link checkOptions} needs them. */
 export function optionRules<Options>(rules: RulesOf<Options>): RulesOf<Options> & OptionRules {
   for (const name in rules) allNames.add(name)
   return Object.assign(Object.create(null), rules) as RulesOf<Options> & OptionRules
@@ -36,7 +36,7 @@ export function optionRules<Options>(rules: RulesOf<Options>): RulesOf<Options> 
 
 /**
  * Checks the options that a program gave. Ignores unknown names, but warns once if one looks like a misspelt option.
- * Also warns once of a value that only earlier releases accepted. Reads only the known names from an instance of a
+ * Also warns once about a value that only earlier releases accepted. Reads only the known names from an instance of a
  * class.
  *
  * @param where  name of the surrounding option with a dot, such as `prefetch.`
@@ -70,7 +70,7 @@ export function checkOptions<Options>(options: Options, rules: OptionRules, wher
   return (corrected as Options | undefined) ?? options
 }
 
-/** @returns what the value stands for */
+/** @returns the value to use */
 function checkOption(where: string, name: string, value: unknown, rule: OptionRule): unknown {
   if (rule.rules !== undefined) return checkOptions(value, rule.rules, `${where}${name}.`)
   if (rule.accepts(value)) return value
@@ -91,7 +91,7 @@ function copyOf(given: Record<string, unknown>, rules: OptionRules): Record<stri
 }
 
 /**
- * For calls that no earlier release had: an option that does not exist is a mistake.
+ * Refuses unknown options. Only for calls that no earlier release had, because existing programs must keep working.
  * @throws GomqError INVALID_ARGUMENT
  */
 export function refuseUnknown(options: object, rules: OptionRules): void {
@@ -152,8 +152,8 @@ export const textOrBytes: OptionRule = {
 }
 
 /**
- * Accepts milliseconds above 0 and Infinity. A number as text counts too; other values leave the default, as in earlier
- * releases.
+ * Accepts milliseconds above 0 and Infinity. As in earlier releases, a numeric string is converted, and any other value
+ * means the default.
  */
 export const duration: OptionRule = {
   expected: 'milliseconds above 0, or Infinity',
@@ -199,7 +199,7 @@ const reported = new Set<string>()
 const REPORTED_MAX = 1000
 
 function noteUnknown(where: string, name: string, rules: OptionRules): void {
-  // Most unknown names come again with each message.
+  // Most unknown names are repeated with each message.
   if (reported.has(name) || reported.size >= REPORTED_MAX) return
   reported.add(name)
   const meant = closest(name, Object.keys(rules))
@@ -218,8 +218,8 @@ function warn(message: string): void {
 }
 
 /**
- * How many letters must be added, removed, changed or swapped with the next one to turn one word into the other; 3 if
- * more than 2.
+ * The edit distance: how many letters must be added, removed, changed or swapped with a neighbour to turn one word into
+ * the other. Returns 3 at once if the lengths differ by more than 2.
  */
 function distanceOf(from: string, to: string): number {
   if (Math.abs(from.length - to.length) > 2) return 3

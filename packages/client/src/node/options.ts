@@ -28,16 +28,16 @@ import {
 /** Options of `publish`, and of `publishAll` for all its messages. */
 export interface PublishOptions {
   /**
-   * How safe the message is.
+   * The delivery guarantee.
    *
    * - `1` (default): stored once, and acknowledged when it is on disk.
    * - `2`: the same, and subscribers with QoS 2 get it exactly once.
-   * - `0`: sent once to the subscribers that are connected, and not stored.
+   * - `0`: sent once to the connected subscribers, and not stored unless it is retained or delayed.
    */
   readonly qos?: 0 | 1 | 2
   /**
    * What the message is about, such as a customer's id. Groups can keep the order of messages with the same key, and
-   * compaction keeps the last message of each.
+   * compaction keeps the last message of each key.
    */
   readonly key?: string | Uint8Array
   /**
@@ -45,13 +45,14 @@ export interface PublishOptions {
    * message clears that value. False by default.
    */
   readonly retain?: boolean
-  /** Names with text or bytes, at most 64. Subscribers find them in `message.headers`. */
+  /** At most 64 headers, with text or bytes as values. Subscribers find them in `message.headers`. */
   readonly headers?: Readonly<Record<string, string | Uint8Array>>
   /** Milliseconds after which the broker no longer delivers the message, from 1. By default it never expires. */
   readonly ttlMs?: number
   /**
-   * Id of the message, 1 to 256 characters. Of the messages with the same id to the same topic, the broker stores only
-   * the first one within `dedupeMs`. The others resolve with its offset.
+   * An id for deduplication, 1 to 256 bytes in UTF-8. Of the messages with the same id and topic, the broker stores
+   * only the first within `dedupeMs`. The later calls resolve with the offset of the first, and with
+   * `isDuplicate: true`.
    */
   readonly dedupeId?: string
   /**
@@ -60,15 +61,18 @@ export interface PublishOptions {
    */
   readonly dedupeMs?: number
   /**
-   * Whether the message takes the place of one with the same {@link dedupeId} that still waits for its time. It needs
-   * `delayMs` or `deliverAt`. So only the last of many messages is delivered, when no other has come for so long.
+   * Whether the message replaces a delayed message with the same {@link dedupeId} that is not due yet. This debounces:
+   * only the last message of a burst is delivered. Needs `dedupeId`, and `delayMs` or `deliverAt`. False by default.
    */
   readonly replace?: boolean
-  /** With {@link replace}: how long after the first message the last one is delivered at the latest, in ms. */
+  /**
+   * With {@link replace}: the longest time, in milliseconds, from the first message of a burst to the delivery of the
+   * last. At most 366 days, which is the default.
+   */
   readonly maxWaitMs?: number
   /**
    * Milliseconds until the message is delivered, by the broker's clock; at most ten years. The broker stores the
-   * message at once. {@link GomqClient.delayed} cancels it by the offset that `publish` resolves with.
+   * message at once. To cancel it, use {@link GomqClient.delayed} with the offset that `publish` resolves with.
    */
   readonly delayMs?: number
   /**
@@ -76,11 +80,11 @@ export interface PublishOptions {
    * `2027-03-01T09:00:00+01:00`. A time in the past means now.
    */
   readonly deliverAt?: Date | number | string
-  /** When the message was made, in milliseconds since 1970 or as a `Date`. By default the time of the call. */
+  /** When the message was created, in milliseconds since 1970 or as a `Date`. By default the time of the call. */
   readonly timestamp?: number | Date
-  /** Stops waiting for the broker's answer. If the message was sent already, it may still be stored. */
+  /** Aborts the call with ABORTED. The message may still be sent and stored. */
   readonly signal?: AbortSignal
-  /** Milliseconds to wait for the answer, in place of `publishTimeoutMs`. `Infinity` waits for as long as it takes. */
+  /** Milliseconds to wait for the answer, instead of `publishTimeoutMs`. `Infinity` means no limit. */
   readonly timeoutMs?: number
 }
 
@@ -102,7 +106,7 @@ export type SubscribeFrom = 'new' | 'earliest' | { readonly offset: number } | {
 export interface SubscribeOptions {
   /**
    * `1` (default) and `2`: messages are acknowledged; with `2` the client hands each message to the program once. `0`:
-   * they are not acknowledged. A message has the smaller QoS of its publisher and this one.
+   * they are not acknowledged. Each message is delivered with the lower of this QoS and its publisher's QoS.
    */
   readonly qos?: 0 | 1 | 2
   /**
@@ -113,8 +117,8 @@ export interface SubscribeOptions {
   /** Where a new subscription begins; `'new'` by default. Ignored if a durable subscription with this `name` exists. */
   readonly from?: SubscribeFrom
   /**
-   * Whether the retained messages of the topics come first. By default true if `from` is `'new'`. Ignored if a durable
-   * subscription with this `name` exists.
+   * Whether the retained messages of the topics are delivered first. By default true if `from` is `'new'`. Ignored if a
+   * durable subscription with this `name` exists.
    */
   readonly retained?: boolean
   /**
@@ -123,15 +127,17 @@ export interface SubscribeOptions {
    */
   readonly ack?: 'manual' | 'auto'
   /**
-   * How much the broker may send before the loop asks for it; 8,192 messages and 4,194,304 bytes (4 MiB) by default. A
-   * compressed batch comes whole, even if it exceeds this.
+   * How much the broker may send ahead of the loop; 8,192 messages and 4,194,304 bytes (4 MiB) by default. A compressed
+   * batch is delivered whole, even if it exceeds this.
    */
   readonly prefetch?: { readonly messages?: number; readonly bytes?: number }
   /**
    * Whether the loop ends when it has reached the end of the stored messages. False by default: it waits for new ones.
    */
   readonly untilEnd?: boolean
-  /** Ends the subscription. */
+  /**
+   * Ends the subscription and its loops. If it fires before the broker has answered, `subscribe` rejects with ABORTED.
+   */
   readonly signal?: AbortSignal
 }
 
@@ -144,7 +150,7 @@ const headers: OptionRule = {
   meaning: (value) => [{ ...Object(value) }],
 }
 
-/** The memory behind other kinds of bytes, such as an ArrayBuffer. */
+/** Views an ArrayBuffer, or another kind of view, as a Uint8Array without copying. */
 function bytesBehind(value: unknown): readonly [unknown] | undefined {
   if (ArrayBuffer.isView(value)) return [new Uint8Array(value.buffer, value.byteOffset, value.byteLength)]
   return value instanceof ArrayBuffer ? [new Uint8Array(value)] : undefined
@@ -203,7 +209,7 @@ const offsetRules = optionRules<{ offset: number }>({ offset: integer(0, Number.
 const timeRules = optionRules<{ time: number }>({ time })
 
 /**
- * The place in the log that `from` means.
+ * Converts the option `from` to a start position in the log.
  *
  * @throws GomqError INVALID_ARGUMENT
  */

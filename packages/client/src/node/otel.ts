@@ -14,27 +14,30 @@ import type { GroupMessage } from './groups/group-message.js'
 import type { ClientHook, Delivery } from './hooks.js'
 import type { Message } from './subscribing/message.js'
 
-/** How {@link openTelemetry} traces. */
+/** Options of {@link openTelemetry}. */
 export interface OpenTelemetryOptions {
   /**
-   * 'continue' (default): the work on a message belongs to the trace of its publisher, unless a span is active in the
-   * loop that gets it, or the message is older than an hour. 'link': it has a trace of its own. In both cases its span
-   * links to the publisher's.
+   * Chooses the parent of the span for the work on a message. With both values, the span links to the publisher's span,
+   * and a span that is active in the consuming loop becomes the parent. Without such a span, and in a worker:
+   *
+   * - `'continue'` (default): the span continues the publisher's trace. It starts a new trace for a batch of several
+   *   messages, and for a message that is older than an hour.
+   * - `'link'`: the span starts a new trace.
    */
   readonly trace?: 'continue' | 'link'
   /** Whether messages also carry the baggage of the context, which is stored with them. False by default. */
   readonly baggage?: boolean
   /**
-   * Gives the name of a topic in the names of spans, which should have few values. By default levels that are a number
-   * or a UUID become `+`: `orders/17/paid` is `orders/+/paid`.
+   * Maps a topic to the text used in the names of publish spans, which should have few distinct values. By default a
+   * level that is a number or a UUID becomes `+`: `orders/17/paid` becomes `orders/+/paid`.
    */
   readonly template?: (topic: string) => string
 }
 
-/** Messages older than this have traces of their own, ms: backends show no trace that lasts for days. */
+/** A message older than this many ms starts a new trace, because backends cannot show a trace that lasts for days. */
 const CONTINUED_MS_MAX = 3_600_000
 
-/** Links of the span of a batch; OpenTelemetry keeps as many by default. */
+/** The most links on the span of a batch. This is also OpenTelemetry's default limit. */
 const LINKS_MAX = 128
 
 const VARIABLE_LEVEL = /^(\d+|[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12})$/i
@@ -44,7 +47,7 @@ const contexts = new WeakMap<object, Context>()
 
 /**
  * Traces a client with OpenTelemetry: one span for each call that publishes, and one for the work on each message or
- * batch. The headers `traceparent` and `tracestate` take the trace from the publisher to the consumer. Without a
+ * batch. The headers `traceparent` and `tracestate` carry the trace from the publisher to the consumer. Without a
  * registered OpenTelemetry SDK it does nothing.
  *
  *     const mq = await connect('gomq://127.0.0.1:9000', { hooks: [openTelemetry()] })
@@ -60,7 +63,7 @@ export function openTelemetry(options: OpenTelemetryOptions = {}): ClientHook {
       const active = trace.setSpan(context.active(), span)
       const added: Record<string, string> = {}
       propagation.inject(options.baggage === true ? active : propagation.deleteBaggage(active), added)
-      // If the program continues another trace by hand, the message must not have parts of this one.
+      // If the program has set trace headers itself, they must not be mixed with those of this span.
       if (!Object.keys(added).some((name) => name in headers)) Object.assign(headers, added)
       return ({ error, count, lastOffset }) => {
         if (error !== undefined) fail(span, error)
@@ -97,7 +100,7 @@ export function openTelemetry(options: OpenTelemetryOptions = {}): ClientHook {
       for (const message of messages) contexts.set(message, active)
       try {
         const result = await context.with(active, handle)
-        // A handler may give its message back without throwing.
+        // A handler may call `nack` or `fail` without throwing.
         const failure = messages.map((message) => (message as Partial<GroupMessage>).failure).find(Boolean)
         if (failure !== undefined) fail(span, failure)
         return result
@@ -112,12 +115,12 @@ export function openTelemetry(options: OpenTelemetryOptions = {}): ClientHook {
 }
 
 /**
- * The context with the span of a message. A worker's handler runs in it. The body of a loop does not, so call the work
- * in it yourself:
+ * Returns the context that holds the span of a message. A worker's handler already runs in this context. The body of a
+ * loop does not, so enter the context yourself:
  *
  *     for await (const message of orders) await context.with(contextOf(message), () => handleOrder(message))
  *
- * For a message that no {@link openTelemetry} has seen it is the active context.
+ * Returns the active context if no {@link openTelemetry} hook has seen the message.
  */
 export function contextOf(message: Message | { readonly source: Message }): Context {
   return contexts.get('source' in message ? message.source : message) ?? context.active()
@@ -134,7 +137,7 @@ function templateOf(topic: string): string {
     .join('/')
 }
 
-/** Names of OpenTelemetry's semantic conventions for messaging. */
+/** Span attributes, named by OpenTelemetry's semantic conventions for messaging. */
 function attributesOf(
   type: 'send' | 'process',
   name: string,
@@ -165,7 +168,7 @@ function topicOf(messages: Delivery['messages']): string | undefined {
   return messages.every((message) => message.topic === topic) ? topic : undefined
 }
 
-/** `outer` with the span that published a message, as the headers say. */
+/** Returns `outer` with the publisher's span, which is read from the headers of the message. */
 function publishedIn(message: Message, outer: Context): Context {
   try {
     return propagation.extract(outer, message.headers ?? {})

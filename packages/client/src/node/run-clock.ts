@@ -1,7 +1,7 @@
 /** How many messages share one reading of the clock at most. */
 const SHARED_MAX = 16
 
-/** Messages share a reading if the same number of messages before took less than this, in ms. */
+/** Messages share a reading only if less than this many ms passed between the last two readings. */
 const SHARED_MS_MAX = 0.1
 
 /**
@@ -11,7 +11,7 @@ const SHARED_MS_MAX = 0.1
 export class RunClock {
   readonly #clock: () => number
   #nowMs = Number.NEGATIVE_INFINITY
-  /** Messages that share the last look, and how many of them are still to come. */
+  /** How many messages share the last reading, and how many more may still use it. */
   #shared = 1
   #left = 0
 
@@ -33,7 +33,7 @@ export class RunClock {
     return nowMs
   }
 
-  /** The run has waited, so the next message reads the clock. */
+  /** Called after the run has waited, so that the next message reads the clock. */
   handleWait(): void {
     this.#left = 0
   }

@@ -1,9 +1,9 @@
-/** The longest time for a timer of Node.js, in ms. With a longer one it fires at once. */
+/** The longest delay of a Node.js timer, in ms. A timer with a longer delay fires at once. */
 const TIMER_MS_MAX = 0x7fff_ffff
 
 /**
- * Calls `listener` after `ms`, which may be longer than a timer of Node.js allows; never after Infinity. Returns a
- * function that cancels the call.
+ * Calls `listener` after `ms`, which may be longer than a timer of Node.js allows. With Infinity it is never called.
+ * Returns a function that cancels the call.
  */
 export function after(ms: number, listener: () => void): () => void {
   let timer: NodeJS.Timeout | undefined
@@ -15,7 +15,7 @@ export function after(ms: number, listener: () => void): () => void {
   return () => clearTimeout(timer)
 }
 
-/** Resolves when the process has run the timers that were due, and handled what had arrived. */
+/** Resolves when the process has run the timers that were due, and handled pending IO. */
 export function nextTurn(): Promise<void> {
   return new Promise((resolve) => setTimeout(() => setImmediate(resolve), 0))
 }

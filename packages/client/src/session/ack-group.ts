@@ -15,8 +15,7 @@ export class AckGroup {
   }
 
   /**
-   * Calls `listener` when the group has its outcome, at once if it has: with null when the broker has stored it, or
-   * else with the error.
+   * Calls `listener` with the outcome, at once if it is known: null if the broker has stored the group, else the error.
    */
   onSettled(listener: (error: GomqError | null) => void): void {
     if (this.#outcome === undefined) this.#listeners.push(listener)

@@ -1,8 +1,8 @@
 import type { PublishBatch } from './publish-batch.js'
 
 /**
- * The array is compacted when this many batches have left and they are half of it. So a long queue needs no shift for
- * each batch.
+ * The array is compacted when at least this many batches were removed and they make up half of it. This avoids a shift
+ * of a long array for each batch.
  */
 const LEFT_BATCHES_MAX = 64
 
@@ -11,7 +11,7 @@ const LEFT_BATCHES_MAX = 64
  * for any length.
  */
 export class BatchQueue {
-  /** Undefined before the head, so that the queue does not keep batches that have left in memory. */
+  /** Entries before the head are undefined, so that removed batches can be garbage collected. */
   #batches: (PublishBatch | undefined)[] = []
   #head = 0
 

@@ -20,7 +20,7 @@ import type { PublishRequest } from './publish-request.js'
 export interface Will {
   readonly request: PublishRequest
   /**
-   * Seconds that the broker waits before it publishes the will. If the client returns in that time, nothing is
+   * Seconds that the broker waits before it publishes the will. If the client reconnects in that time, nothing is
    * published.
    */
   readonly delaySec: number
@@ -28,9 +28,9 @@ export interface Will {
 
 /** What a client tells the broker when it connects. */
 export interface ConnectRequestOptions {
-  /** Null: the broker makes up a name. */
+  /** Null: the broker generates an id. */
   readonly clientId: string | null
-  /** Method of authentication; null, like `authData`, without one. */
+  /** The authentication method. This and `authData` are null without authentication. */
   readonly authMethod: string | null
   readonly authData: Uint8Array | null
   readonly keepAliveSec: number
@@ -58,8 +58,8 @@ export class ConnectRequest {
   }
 
   /**
-   * The broker has accepted the client. From now on the session is this client's own, so later connections do not
-   * discard it.
+   * Called when the broker has accepted the client. From now on the session is this client's own, so later connections
+   * do not discard it.
    */
   handleEstablished(): void {
     this.#isKnown = true
@@ -75,7 +75,7 @@ export class ConnectRequest {
     const { clientId, authMethod, authData, keepAliveSec, agent, cleanSession, sessionExpirySec, will } = this.#options
     return connectPacketWith({
       requestId,
-      // Also if this client does not compress: the broker then need not decompress what others have published.
+      // Even if this client does not compress: the broker then need not decompress what others have published.
       features: [
         ...(this.#options.inflate === undefined ? [] : [DEFLATE_FEATURE]),
         GROUPS_FEATURE,
@@ -99,8 +99,8 @@ export class ConnectRequest {
   }
 
   /**
-   * The will with a new producer for each connection. Each lost connection publishes its will, and the broker would
-   * take a second will of the same producer for a repetition.
+   * Packs the will with a new producer id for each connection. Each lost connection publishes its will, and the broker
+   * would drop a second will of the same producer as a duplicate.
    */
   #packWill(request: PublishRequest, wallMs: number): Uint8Array {
     const { random, crc32 } = this.#options
@@ -109,7 +109,7 @@ export class ConnectRequest {
   }
 }
 
-/** A will as a batch with one record, the first one of its producer. */
+/** Encodes a will as a batch of one record, with sequence 0. */
 export function packWill(request: PublishRequest, producerId: ProducerId, wallMs: number, crc32: Crc32): Uint8Array {
   const builder = new BatchBuilder(request.topic, request.attributes, request.ttlMs)
   builder.append({ ...request, timestampDeltaMs: 0 })

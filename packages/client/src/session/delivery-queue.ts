@@ -52,7 +52,7 @@ export class DeliveryQueue {
     return this.#records!
   }
 
-  /** Position of that record in {@link records}. */
+  /** Position of the current record in {@link records}. */
   get index(): number {
     return this.#index
   }
@@ -73,7 +73,7 @@ export class DeliveryQueue {
     this.#deliveries.push({ records, start, end: records.count })
   }
 
-  /** Adds one of the records that the next {@link push} drops, because the program must get it anyway. */
+  /** Queues one record although the next {@link push} drops it, because the program must get this record again. */
   pushDropped(records: DeliveredRecords, index: number): void {
     const bytes = records.bytesAt(index)
     this.#consumedMessages--

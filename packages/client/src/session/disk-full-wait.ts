@@ -25,7 +25,7 @@ export class DiskFullWait {
     return this.#retryAtMs
   }
 
-  /** The broker has refused a batch with DISK_FULL. */
+  /** Called when the broker has refused a batch with DISK_FULL. */
   handleRefused(refusal: GomqError, nowMs: number): void {
     this.#refusal = refusal
     // Several refusals of one attempt count as one.
@@ -34,7 +34,7 @@ export class DiskFullWait {
     this.#retryAtMs = nowMs + this.#intervalMs * (0.5 + this.#random.next() / 2)
   }
 
-  /** The broker has stored a batch. */
+  /** Called when the broker has stored a batch. Ends the wait and resets the backoff. */
   handleStored(): void {
     this.#refusal = undefined
     this.#intervalMs = 0

@@ -1,4 +1,4 @@
-/** The array is made anew only if it has at least this many settled messages. */
+/** The array is compacted only if it has at least this many settled messages. */
 const SETTLED_MIN = 256
 
 /**
@@ -28,7 +28,7 @@ export class HeldMessages<M extends { isSettled: boolean }> {
     if (settled >= SETTLED_MIN && settled > this.#count) this.#messages = this.toArray()
   }
 
-  /** Adds a message again that was settled. */
+  /** Makes a settled message unsettled again. */
   restore(message: M): void {
     // The message may still be in the array.
     this.#messages = this.toArray()

@@ -66,13 +66,13 @@ interface Asked {
 }
 
 /**
- * Requests about messages of groups and about schedules, and messages with an id. After a lost connection they are sent
- * again, because a repetition does no harm. The only exception is a request to run a schedule now.
+ * Requests about messages of groups and about schedules, and messages with a `dedupeId`. After a lost connection they
+ * are sent again, because a repetition does no harm. The only exception is a request to run a schedule now.
  */
 export class Inquiries {
   readonly #port: InquiriesPort
   #asked = new Map<number, Asked>()
-  /** Requests that may not be sent yet. */
+  /** Requests that wait for earlier publishes before they can be sent. */
   readonly #held = new Set<Asked>()
 
   constructor(port: InquiriesPort) {
@@ -85,7 +85,7 @@ export class Inquiries {
   }
 
   /**
-   * @param timeoutMs  to wait for the answer, reconnecting included
+   * @param timeoutMs  how long to wait for the answer, reconnecting included
    * @param inTurn     calls its argument when the request may be sent; at once by default
    */
   ask(
@@ -120,15 +120,15 @@ export class Inquiries {
     }
   }
 
-  /** The broker has answered a request. Ignores unknown ids. */
+  /** Called when the broker has answered a request. Ignores unknown ids. */
   handleAnswer(packet: InquiryAnswer): void {
     for (const waiter of this.#take(packet.requestId)?.waiters ?? []) waiter.resolve(packet)
   }
 
   /**
-   * The broker has refused a request.
+   * Called when the broker has refused a request.
    *
-   * @returns whether the request was made here
+   * @returns whether this class sent the request
    */
   handleRefused(requestId: number, error: GomqError): boolean {
     const asked = this.#take(requestId)
@@ -148,7 +148,7 @@ export class Inquiries {
     return earliestMs
   }
 
-  /** The session has ended. All requests fail with `error`. */
+  /** Rejects all requests with `error`. Called when the session ends. */
   endAll(error: GomqError): void {
     for (const asked of this.#all()) fail(asked, error)
     this.#asked.clear()
@@ -188,7 +188,7 @@ function isOnce(inquiry: Inquiry): boolean {
   return inquiry.type === PacketType.SCHEDREQ && inquiry.action === 'run'
 }
 
-/** Rejects a request if its time is over. @returns whether it was rejected */
+/** Rejects a request if its deadline has passed. @returns whether it was rejected */
 function isLate(asked: Asked, nowMs: number): boolean {
   const { timeoutMs, deadlineMs } = asked
   if (nowMs < deadlineMs) return false
@@ -200,7 +200,7 @@ function fail({ waiters }: Asked, error: GomqError): void {
   for (const waiter of waiters) waiter.reject(error)
 }
 
-/** A text that is the same for all messages that replace each other; undefined for other requests. */
+/** A key that is the same for all messages that replace each other; undefined for other requests. */
 function replacedBy(inquiry: Inquiry): string | undefined {
   if (inquiry.type !== PacketType.PUBID || !inquiry.isReplacing) return undefined
   return `${topicOf(inquiry.batch)}\0${inquiry.dedupeId}`

@@ -1,7 +1,7 @@
 /**
- * Decides when to send a ping, and when a silent connection counts as dead. While nothing waits for the broker, the
- * keep-alive of the connection decides. While something waits, the client has less patience, because it may want to try
- * another broker.
+ * Decides when to send a ping, and when a silent connection counts as dead. While no request waits for the broker, the
+ * keep-alive interval applies. While a request waits, `patienceMs` also limits the silence, so that the client can try
+ * another broker sooner.
  */
 export class KeepAlive {
   readonly #patienceMs: number
@@ -22,7 +22,9 @@ export class KeepAlive {
     this.#patienceMs = patienceMs
   }
 
-  /** A new connection begins. With 0 seconds there are no pings, and silence does not end the connection. */
+  /**
+   * Starts the timers for a new connection. With 0 seconds there are no pings, and silence does not end the connection.
+   */
   start(keepAliveSec: number, nowMs: number): void {
     this.#intervalMs = keepAliveSec * 1000
     this.#lastHeardMs = this.#lastSentMs = this.#lastPingMs = nowMs
@@ -30,18 +32,18 @@ export class KeepAlive {
     this.#doubtedSinceMs = undefined
   }
 
-  /** A packet of the broker has arrived, or a part of one. */
+  /** Records that a packet, or part of a packet, has arrived from the broker. */
   heard(nowMs: number): void {
     this.#lastHeardMs = nowMs
     this.#doubtedSinceMs = undefined
   }
 
-  /** The connection may be dead. Sends a ping at once, and gives the broker `patienceMs` to answer. */
+  /** Marks the connection as possibly dead: a ping is due at once, and the broker has `patienceMs` to answer. */
   doubt(nowMs: number): void {
     this.#doubtedSinceMs ??= nowMs
   }
 
-  /** This process was stopped for `ms`, so the silence of that time proves nothing about the broker. */
+  /** Called after this process was paused for `ms`. Silence during that time proves nothing about the broker. */
   handleStoodStill(ms: number): void {
     this.#lastHeardMs += ms
     if (this.#waitingSinceMs !== undefined) this.#waitingSinceMs += ms
@@ -53,7 +55,7 @@ export class KeepAlive {
     this.#waitingSinceMs ??= nowMs
   }
 
-  /** Milliseconds since the last sign of the broker. */
+  /** Milliseconds since data last arrived from the broker. */
   silenceMs(nowMs: number): number {
     return nowMs - this.#lastHeardMs
   }
@@ -65,7 +67,7 @@ export class KeepAlive {
   }
 
   /**
-   * What to do now. Counts a ping that it asks for as sent.
+   * Returns what to do now. If it returns `'ping'`, the ping counts as sent.
    *
    * @param isIdle  whether nothing waits for the broker
    */
@@ -79,8 +81,9 @@ export class KeepAlive {
   }
 
   /**
-   * When to send the next ping: half an interval after the last packet in either direction and after the last ping;
-   * half of `patienceMs` if something waits; at once if the connection may be dead.
+   * When to send the next ping: after half an interval without a packet in one of the two directions, but not within
+   * half an interval of the last ping. Half of `patienceMs` is enough while a request waits. At once if the connection
+   * may be dead.
    */
   #pingDueMs(): number {
     if (this.#doubtedSinceMs !== undefined && this.#lastPingMs < this.#doubtedSinceMs) return this.#doubtedSinceMs

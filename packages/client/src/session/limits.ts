@@ -15,8 +15,8 @@ export const BATCH_BYTES_MAX: number = 128 * 1024
 export const BATCH_RECORDS_MAX = 8192
 
 /**
- * A batch takes records for this part of their timeout. Later ones go into another batch with a later deadline, so a
- * publish may time out too early by at most this part. With a fixed time, slow producers with many topics would send
+ * A batch stays open for this fraction of its timeout. Later records go into a new batch with a later deadline, so a
+ * publish times out too early by at most this fraction. With a fixed time, slow producers with many topics would send
  * smaller batches and become even slower.
  */
 export const BATCH_OPEN_SHARE: number = 1 / 16
@@ -45,16 +45,21 @@ export const BATCH_RESTAMPS_MAX = 3
 /** Milliseconds until a producer tries again after the broker's disk was full. Each further wait is twice as long. */
 export const DISK_FULL_RETRY_MS_MIN = 250
 
-/** The longest wait of such a producer, in ms. Otherwise many of them would keep a full broker busy. */
+/**
+ * The longest wait before a retry after DISK_FULL, in ms. The backoff stops many producers from keeping a full broker
+ * busy.
+ */
 export const DISK_FULL_RETRY_MS_MAX = 4_000
 
 /**
- * If the broker is silent for this long, in ms, while something waits for it, the client gives the connection up. Long
+ * If the broker is silent for this long, in ms, while something waits for it, the client drops the connection. Long
  * enough for a disk that stalls, because there is no other broker to try.
  */
 export const PATIENCE_MS_DEFAULT = 15_000
 
-/** The same if the client knows several brokers: another one may lead by now. */
+/**
+ * Replaces {@link PATIENCE_MS_DEFAULT} if the client knows several brokers: another broker may be the leader by now.
+ */
 export const CLUSTER_PATIENCE_MS = 5_000
 
 /** Default timeout of requests, in ms. */
@@ -64,30 +69,33 @@ export const REQUEST_TIMEOUT_MS_DEFAULT = 10_000
 export const PUBLISH_TIMEOUT_MS_DEFAULT = 30_000
 
 /**
- * Bytes of published records that may have no answer, by default. With 10,000 topics, small messages still go in
- * batches of ten. More would not be faster, because the garbage collector copies what waits for long.
+ * Default limit on the bytes of unacknowledged records. With 10,000 topics, small messages still go in batches of ten.
+ * More would not be faster, because the garbage collector copies long-lived objects.
  */
 export const BUFFER_BYTES_MAX_DEFAULT: number = 8 * 1024 * 1024
 
 /**
- * A program that awaits `writable()` goes on when less than this part of the buffer has no answer: 1 MiB by default. So
- * promises settle before the garbage collector copies them.
+ * A program that awaits `writable()` continues when less than this fraction of the buffer is in use: 1 MiB by default.
+ * So promises settle before the garbage collector copies them.
  */
 export const BUFFER_SHARE: number = 1 / 8
 
-/** The same for `publishAll`, whose messages share one promise. Enough to keep the broker busy while it syncs. */
+/**
+ * Like {@link BUFFER_SHARE}, for `publishAll`, whose messages share one promise. Enough to keep the broker busy while
+ * it syncs.
+ */
 export const BULK_BUFFER_SHARE: number = 1 / 4
 
 /**
- * If the waiting batches have fewer bytes than this on average, a program may fill more of the buffer, so that they
- * grow. With thousands of topics each batch would otherwise have one or two records, and a batch costs ten times as
- * much as a small record.
+ * If the waiting batches have fewer bytes than this on average, a program may fill more of the buffer, so that the
+ * batches grow. With thousands of topics each batch would otherwise have one or two records, and a batch costs ten
+ * times as much as a small record.
  */
 export const SMALL_BATCH_BYTES: number = 1024
 
 /**
- * The part of the buffer that may be filled for this reason. The rest is for messages that the program publishes before
- * it checks again.
+ * The fraction of the buffer that may be filled to let small batches grow. The rest is for messages that the program
+ * publishes before it checks again.
  */
 export const SMALL_BATCHES_BUFFER_SHARE: number = 7 / 8
 
@@ -98,18 +106,18 @@ export const PREFETCH_MESSAGES_DEFAULT = 8192
 export const PREFETCH_BYTES_DEFAULT: number = 4 * 1024 * 1024
 
 /**
- * Milliseconds for which automatic acknowledgements (`ack: 'auto'`) gather. All that come in this time share the work
- * of the broker, including a sync. If the process is killed meanwhile, their messages are delivered again.
+ * Milliseconds for which automatic acknowledgements (`ack: 'auto'`) are collected. The broker then stores them
+ * together, with one sync. If the process is killed meanwhile, their messages are delivered again.
  */
 export const ACKS_GATHER_MS = 5
 
 /**
- * Milliseconds for which acknowledgements of quick handlers gather, to be sent together. If the process is killed
- * meanwhile, their messages are delivered again.
+ * Milliseconds for which acknowledgements of quick handlers are collected, to be sent together. If the process is
+ * killed meanwhile, their messages are delivered again.
  */
 export const ACKS_TOGETHER_MS = 1
 
-/** Acknowledgements that gather in {@link ACKS_TOGETHER_MS} at most: more are sent at once. */
+/** When this many acknowledgements are collected, they are sent without waiting for {@link ACKS_TOGETHER_MS}. */
 export const ACKS_TOGETHER_MAX = 256
 
 /** Bytes of a SUBSCRIBE besides its filters and its name, at most. */
@@ -117,7 +125,7 @@ export const PACKET_OVERHEAD_BYTES = 128
 
 /**
  * If a subscription has more separate ranges of unacknowledged messages, the client grants no more credit. Limits the
- * heap of a program that acknowledges few messages. Above the broker's own limit.
+ * heap of a program that acknowledges few messages. This is higher than the broker's own limit.
  */
 export const UNACKED_RANGES_MAX = 20_000
 
@@ -134,8 +142,9 @@ export const PENDING_REQUESTS_MAX = 100_000
 export const LAG_INTERVAL_MS = 1_000
 
 /**
- * Bytes that may be delivered before the answer to a publish: the largest message, and what the broker and both systems
- * buffer. If more arrives without an answer, the network is not the reason, and the timeouts of publishes run again.
+ * Bytes that may be delivered before the answer to a publish: the largest message, plus the buffers of the broker and
+ * of both operating systems. If more arrives without an answer, the network is not the reason, and the timeouts of
+ * publishes run again.
  */
 export const BYTES_BEFORE_ANSWER_MAX: number = MESSAGE_BYTES_LIMIT + 16 * 1024 * 1024
 
@@ -146,14 +155,14 @@ export const GROUP_HELD_MAX_DEFAULT = 8192
 export const GROUP_BYTES_MAX_DEFAULT: number = 4 * 1024 * 1024
 
 /**
- * The client asks for as many messages of a group as the program finishes in this time, in ms. If they waited longer,
- * another consumer could work on them.
+ * The client asks for as many messages of a group as the program finishes in this time, in ms. More messages would only
+ * wait here while another consumer could work on them.
  */
 export const GROUP_AHEAD_MS = 50
 
 /**
- * Milliseconds that a consumer which leaves its group waits for a lost broker, to report finished messages. Deployments
- * seldom give a program more time to end.
+ * The longest time, in ms, that a leaving consumer waits for an unreachable broker to report finished messages.
+ * Deployments seldom give a program more time to end.
  */
 export const GROUP_LEAVING_MS_MAX = 30_000
 

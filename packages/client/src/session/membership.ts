@@ -28,7 +28,7 @@ export interface MembershipRequest {
   readonly group: string
   readonly settings: GroupSettingsPart
   readonly from: StartPosition
-  /** How many messages it may have at a time: waiting here, or with the program. */
+  /** How many messages the consumer may hold at a time: waiting here, or with the program. */
   readonly heldMax: number
   /** How many bytes may be on their way or wait here. */
   readonly bytesMax: number
@@ -38,9 +38,9 @@ export interface MembershipRequest {
 export interface MembershipListener {
   /** A message has arrived, or the membership has ended. */
   handleReadable(): void
-  /** The group hands out nothing new (`isFull`), because `open` messages are not done; or it continues. */
+  /** The group has stopped handing out new messages because `open` are not done (`isFull`), or has continued. */
   handleWindow?(isFull: boolean, open: number): void
-  /** The group is new, and a message at `offset` was stored before it begins. */
+  /** The group is new, and starts after a stored message at `offset`. */
   handlePassedOver?(offset: Offset): void
 }
 
@@ -55,7 +55,7 @@ export interface HeldMessage {
   isInDoubt: boolean
   /** Why another consumer may have the message, although the program has not settled it. */
   lostBy: GomqError | undefined
-  /** Called when that happens. */
+  /** Called when `lostBy` is set. */
   onLost: ((error: GomqError) => void) | undefined
 }
 
@@ -65,9 +65,9 @@ export interface Handout extends NumberedHandout {
 }
 
 /**
- * The part of one client in a group, over any number of connections. When a connection ends, the program keeps the
- * messages that it works on, and the client claims them when it joins again. Messages that wait here could be with
- * another consumer meanwhile. So the client asks for only as many as the program finishes within
+ * One client's membership in a group, over any number of connections. When a connection ends, the program keeps the
+ * messages that it works on, and the client claims them when it joins again. Another consumer could be working on the
+ * messages that are queued here. So the client asks for only as many as the program finishes within
  * {@link GROUP_AHEAD_MS}, and gives back those that wait for longer than {@link GROUP_WAIT_MS_MAX}.
  */
 export class Membership {
@@ -156,7 +156,7 @@ export class Membership {
     return this.#queue.records
   }
 
-  /** Position of that message in {@link records}. */
+  /** Position of the current message in {@link records}. */
   get index(): number {
     return this.#queue.index
   }
@@ -164,8 +164,8 @@ export class Membership {
   /**
    * The packet that joins the group.
    *
-   * @param isNew  whether to send the settings that the program gave. A client that returns takes the group's settings
-   *   as they are, because an operator may have changed them
+   * @param isNew  whether to send the settings that the program gave. A client that reconnects accepts the group's
+   *   settings as they are, because an operator may have changed them
    */
   joinPacket(requestId: number, isNew: boolean): JoinPacket {
     const { group, from } = this.request
@@ -188,7 +188,7 @@ export class Membership {
   }
 
   /**
-   * The client has joined, or the group has changed.
+   * Called when the client has joined, or the group has changed.
    *
    * @param isNew  whether this is the first such packet on the connection
    */
@@ -216,8 +216,8 @@ export class Membership {
   }
 
   /**
-   * The connection is lost. The program continues with the messages that it has. Messages that wait here are given back
-   * on the next connection, because a new leader cannot know that nobody works on them.
+   * Called when the connection is lost. The program continues with the messages that it has. Messages that wait here
+   * are given back on the next connection, because a new leader cannot know that the program has not started on them.
    *
    * @param asked  outcomes that were sent and not answered
    */
@@ -230,7 +230,7 @@ export class Membership {
     if (!this.#isKept) this.#loseAll(reassigned('the connection to the broker was lost'))
   }
 
-  /** Messages have arrived. If the client is leaving the group, it gives them back. */
+  /** Queues messages that have arrived. If the client is leaving the group, it gives them back. */
   handleHandout({ handout, attempt }: HandoutPacket, records: DeliveredRecords, nowMs: number): void {
     this.#grantedMessages = Math.max(0, this.#grantedMessages - records.count)
     // May fall below 0 after a message larger than the credit. The broker counts in the same way.
@@ -247,7 +247,7 @@ export class Membership {
     this.#listener.handleWindow?.(isFull, open)
   }
 
-  /** The number of loops that wait for a message has changed. */
+  /** Records how many loops are waiting for a message. */
   handleReaders(count: number): void {
     this.#readers = count
     if (count > 0) this.#markDirty()
@@ -284,7 +284,7 @@ export class Membership {
   /**
    * Records the outcome of a message. Only the first outcome counts.
    *
-   * @returns the settlement that will report it; undefined if it comes too late
+   * @returns the settlement that will report it; undefined if the message is already settled or lost
    */
   settle(message: HeldMessage, outcome: SettleOutcome, details?: SettleDetails): Settlement | undefined {
     if (message.isSettled) return undefined
@@ -383,7 +383,7 @@ export class Membership {
   }
 
   get #wantsCredit(): boolean {
-    // A large message may use up all bytes, so that the other granted messages cannot come.
+    // A large message may use up all bytes, so that the other granted messages cannot be sent.
     const isShort = this.#grantedMessages > 0 && this.#grantedBytes <= 0 && this.#queue.messages === 0
     return !this.isOver && (isShort || this.#wantedMessages() > 0)
   }
@@ -413,8 +413,7 @@ export class Membership {
   }
 
   /**
-   * The messages that the application works on, and those whose outcome was reported without getting an answer, as in
-   * JOIN.
+   * Builds the claims for JOIN: the messages that the program works on, and those whose outcome is not confirmed yet.
    */
   #claims(): Required<Pick<JoinPacket, 'claims' | 'givenUp' | 'done'>> {
     const claims: number[] = []
@@ -439,7 +438,7 @@ export class Membership {
     return { claims, givenUp: givenUp.slice(0, CLAIMS_MAX), done: done.slice(0, CLAIMS_MAX) }
   }
 
-  /** All messages go to other consumers. */
+  /** Marks all held messages as lost, and fails all unsent outcomes. */
   #loseAll(error: GomqError): void {
     for (const settlement of this.#settlements.take()) settlement.finish(() => error)
     for (const message of this.#held.clear()) lose(message, error)

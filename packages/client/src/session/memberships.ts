@@ -16,7 +16,7 @@ import { type Settlement, settlePacket } from './settlements.js'
 import { earliestDeadlineMs, type SubscriptionsPort } from './subscriptions.js'
 import type { Waiter } from './waiter.js'
 
-/** Ids of memberships begin here. Those of subscriptions on the same connection begin at 1. */
+/** Ids of memberships begin here. Ids of subscriptions on the same connection begin at 1. */
 const FIRST_ID = 0x8000_0000
 
 const NO_GROUPS = 'the broker has no consumer groups; they came with GoMQ 0.2.0'
@@ -79,7 +79,7 @@ export class Memberships {
   }
 
   /**
-   * Joins a group. `waiter` gets the membership when the broker has answered, or the reason why not. The membership
+   * Joins a group. `waiter` gets the membership when the broker has answered, or else the error. The membership
    * survives reconnects.
    */
   join(
@@ -99,10 +99,10 @@ export class Memberships {
 
   /**
    * Leaves a group. Gives back waiting messages at once, and ends when the broker has the outcomes of the others.
-   * Messages without an outcome go to other consumers. Calling it again waits for the same end.
+   * Messages without an outcome go to other consumers. Calling it again is safe.
    *
-   * If the broker is away, outcomes wait for it as long as it keeps the messages, which is `ackTimeoutMs`, but not
-   * longer than {@link GROUP_LEAVING_MS_MAX}. Otherwise finished work would be done again.
+   * If the broker is unreachable, unsent outcomes wait as long as the broker keeps the messages (`ackTimeoutMs`), but
+   * not longer than {@link GROUP_LEAVING_MS_MAX}. Otherwise finished work would be done again.
    */
   leave(membership: Membership, waiter: Waiter<void>, nowMs: number): void {
     const entry = this.#entries.get(membership.id)
@@ -136,12 +136,12 @@ export class Memberships {
     }
   }
 
-  /** The client is connected. Joins all groups again. */
+  /** Joins all groups again after the client has connected. */
   handleConnected(): void {
     for (const entry of [...this.#entries.values()]) this.#sendJoin(entry)
   }
 
-  /** The connection is lost. Outcomes without an answer are sent again on the next one. */
+  /** Called when the connection is lost. Outcomes without an answer are sent again on the next one. */
   handleClosed(): void {
     const entries = [...this.#entries.values()].map((entry) => ({ entry, sent: this.#sentBy(entry) }))
     this.#asked.clear()
@@ -184,7 +184,7 @@ export class Memberships {
     this.#entries.get(subscriptionId)?.membership.handleWindow(isFull, open)
   }
 
-  /** The broker has stored outcomes. Ignores unknown ids. */
+  /** Called when the broker has stored outcomes. Ignores unknown ids. */
   handleSettled({ requestId, late }: SettledPacket): void {
     const asked = this.#asked.get(requestId)
     if (asked?.what !== 'settle') return
@@ -197,9 +197,9 @@ export class Memberships {
   }
 
   /**
-   * The client has left a group.
+   * Called when the broker answers an UNSUBSCRIBE.
    *
-   * @returns whether this class had asked for that
+   * @returns whether this class sent the request
    */
   handleLeft(requestId: number): boolean {
     const asked = this.#asked.get(requestId)
@@ -210,14 +210,14 @@ export class Memberships {
   }
 
   /**
-   * The broker has refused a request.
+   * Called when the broker has refused a request.
    *
-   * @returns whether the request was made here
+   * @returns whether this class sent the request
    */
   handleRefused({ requestId, code, message }: ErrorPacket): boolean {
     const asked = this.#asked.get(requestId)
     if (asked === undefined) return false
-    // The broker ends the connection, and the next one gets what has no answer here.
+    // The broker will close the connection. The request stays pending, and is sent again on the next connection.
     if (PASSING_REFUSALS.has(code)) return true
     this.#asked.delete(requestId)
     const error = new GomqError(code, message)

@@ -23,7 +23,7 @@ export class ParkedPublishes {
     return this.#parked.length
   }
 
-  /** Bytes of memory that they take, with text as UTF-16. */
+  /** Bytes of memory that the waiting publishes take, with text as UTF-16. */
   get bytes(): number {
     return this.#bytes
   }
@@ -38,7 +38,7 @@ export class ParkedPublishes {
     this.#bytes += heldBytes(parked.request)
   }
 
-  /** Whether `isMeant` is true for one of them. */
+  /** Whether `isMeant` is true for any waiting publish. */
   has(isMeant: (parked: ParkedPublish) => boolean): boolean {
     return this.#parked.some(isMeant)
   }
@@ -58,7 +58,7 @@ export class ParkedPublishes {
     if (taken > 0) this.#release(this.#parked.splice(0, taken))
   }
 
-  /** Starts the timeout anew for publishes with this timeout. */
+  /** Restarts the timeout of the publishes whose timeout is `timeoutMs`. */
   postpone(timeoutMs: number, nowMs: number): void {
     for (const parked of this.#parked) if (parked.request.timeoutMs === timeoutMs) parked.deadlineMs = nowMs + timeoutMs
   }

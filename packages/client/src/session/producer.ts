@@ -35,7 +35,7 @@ export interface ProducerPort {
   /** If this many bytes of records have no answer, further publishes wait. */
   readonly bufferBytesMax: number
   /**
-   * The default timeout of publishes. It does not run while a large packet is being sent or received. Undefined if the
+   * The default timeout of publishes. It is extended while a large packet is being sent or received. Undefined if the
    * program has set the timeout.
    */
   readonly patientTimeoutMs?: number | undefined
@@ -135,7 +135,7 @@ export class Producer {
   }
 
   /**
-   * Whether a program that limits its own speed should publish more: less than `share` of the buffer has no answer
+   * Whether a program that respects backpressure should publish more: less than `share` of the buffer is in use
    * (`BUFFER_SHARE`, `BULK_BUFFER_SHARE`), or the waiting batches are so small that they should grow first.
    */
   hasBufferSpace(share: number): boolean {
@@ -203,17 +203,17 @@ export class Producer {
     return this.#inflight.length === 0 || (attributes & Attribute.QOS_MASK) === 0 || this.#queue.length > 1
   }
 
-  /** Removes a publish that waits for buffer space. False if it was sent, or has its outcome. */
+  /** Removes a publish that waits for buffer space. Returns false if it is already in a batch, or is settled. */
   cancel(waiter: Waiter<PublishAck>): boolean {
     const isRemoved = this.#parked.remove(waiter)
-    // Other publishes may have waited behind this one.
+    // Other publishes may have waited for this one.
     if (isRemoved) this.#admit()
     return isRemoved
   }
 
   /**
    * Calls `send` when all earlier publishes to these topics have their answers, because a refused batch may be sent
-   * again. Calls it at once if there are none. Later publishes to these topics are sent after it.
+   * again. Calls it at once if there are none. Later publishes to these topics are sent after `send` is called.
    */
   sendInOrder(topics: ReadonlySet<string>, send: () => void): void {
     const request = { topics, turn: this.#turn + 1, send }
@@ -241,7 +241,7 @@ export class Producer {
   }
 
   /**
-   * The client is connected. Sends everything again that has no answer, with the same bytes and in order.
+   * Called when the client has connected. Sends everything again that has no answer, with the same bytes and in order.
    *
    * @param takesDeflate   whether the broker accepts compressed batches. If not, the client decompresses its batches:
    *   for the broker they are the same, so their sequence numbers stay
@@ -271,21 +271,21 @@ export class Producer {
     this.flush()
   }
 
-  /** The broker has stored a batch. Ignores answers to unknown batches. */
+  /** Called when the broker has stored a batch. Ignores answers to unknown batches. */
   handlePuback(packet: PubackPacket): void {
     const batch = this.#takeInflight(packet.requestId)
     if (batch === undefined) return
     this.#release(batch)
-    // In a broken sequence this batch was sent before the refusal, and its sync came late. So it does not prove that
-    // the disk has space.
+    // During recovery, this batch was sent before the refusal and only synced late. So it does not prove that the disk
+    // has space.
     if (!this.#isRecovering) this.#diskFullWait.handleStored()
     batch.resolve(packet.baseOffset, packet.epoch, packet.durability)
     this.#recoverIfAnswered()
   }
 
   /**
-   * A large packet is being sent or received, and the other packets wait behind it. Starts the default timeout of
-   * publishes anew.
+   * Restarts the default timeout of publishes. Called while a large packet is being sent or received and delays the
+   * other packets.
    */
   handleWaiting(nowMs: number): void {
     const { patientTimeoutMs } = this.#port
@@ -296,7 +296,7 @@ export class Producer {
     this.#parked.postpone(patientTimeoutMs, nowMs)
   }
 
-  /** The broker has refused a batch. False if the packet is no answer to a batch. */
+  /** Called when the broker has refused a request. Returns false if the request was not a batch. */
   handleRefused(packet: ErrorPacket, nowMs: number): boolean {
     const batch = this.#inflight.find((each) => each.requestId === packet.requestId)
     if (batch === undefined) return false
@@ -470,7 +470,7 @@ export class Producer {
   /** Adds waiting publishes to batches, in order, while there is buffer space. */
   #admit(): void {
     this.#parked.admit(this.#isBelowBufferMax, ({ request, waiter, deadlineMs, turn }) => {
-      // The deadline counts from the call, so this message joins only a batch that is as old.
+      // The deadline counts from the call, so the time of the call is used to choose the batch.
       this.#add(request, request.timeoutMs, waiter, deadlineMs - request.timeoutMs, turn)
     })
     if (this.#paced.length === 0) return
@@ -480,7 +480,10 @@ export class Producer {
     for (const { waiter } of ready) waiter.resolve()
   }
 
-  /** After the last answer of a broken sequence, begins a new one with the batches that are certainly not stored. */
+  /**
+   * Once all batches of a broken sequence are answered, begins a new sequence with the batches that are certainly not
+   * stored.
+   */
   #recoverIfAnswered(): void {
     if (!this.#isRecovering || !this.#port.isWritable()) return
     if (this.#inflight.some((batch) => !batch.isSurvivor)) return

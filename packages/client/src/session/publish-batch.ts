@@ -19,31 +19,34 @@ import type { Waiter } from './waiter.js'
 /** What `publish` resolves with. */
 export interface PublishAck {
   /**
-   * Place of the message in the broker's log. -1 if the message is not stored (QoS 0), or if it was stored so long ago
-   * that the broker does not know the offset any more.
+   * Position of the message in the broker's log. -1 if the message is not stored (QoS 0), or if it was stored so long
+   * ago that the broker does not know the offset any more.
    */
   readonly offset: Offset
   /** Epoch of the broker that answered: it grows with each start or change of leader. */
   readonly epoch: Epoch
   /**
-   * `'synced'`: on the broker's disk. `'replicated'`: on the disks of all brokers in sync. `'written'`: handed to the
-   * socket or the operating system.
+   * How safe the message is.
+   *
+   * - `'synced'`: on the broker's disk.
+   * - `'replicated'`: on the disks of all in-sync brokers.
+   * - `'written'`: handed to the socket or the operating system.
    */
   readonly durability: Durability
   /**
-   * Only for a message with a `dedupeId`: whether the broker had stored an earlier one, which is at this offset, and
-   * did not store this one.
+   * Set only for a message with a `dedupeId`. True if the broker had already stored a message with this id and did not
+   * store this one. `offset` is then the offset of the earlier message.
    */
   readonly isDuplicate?: boolean
 }
 
-/** What the publishers of the last messages of a batch wait for together. */
+/** One shared waiter for the publishers of the last messages of a batch. */
 export interface BatchTail {
   /** Adds a message whose outcome goes to `waiter`. */
   add(waiter: Waiter<PublishAck>): void
-  /** All messages are stored, the first one at `firstOffset`; -1 if they have no offsets. */
+  /** Resolves all publishes. The messages are stored, the first one at `firstOffset`; -1 if they have no offsets. */
   resolve(firstOffset: Offset, epoch: Epoch, durability: Durability): void
-  /** The messages are not stored, or nobody knows. */
+  /** Rejects all publishes. The messages are not stored, or their outcome is unknown. */
   reject(error: GomqError): void
 }
 
@@ -51,7 +54,7 @@ export interface BatchTail {
 export interface BatchProperties {
   readonly attributes: number
   readonly ttlMs: number
-  /** Only of a delayed message. */
+  /** Set only for a delayed message. */
   readonly delay?: number
 }
 
@@ -83,7 +86,7 @@ export class PublishBatch {
   restamps = 0
   /** How often it was sent with its present sequence number. After the first time, an answer may have been lost. */
   sends = 0
-  /** Number of ordered requests that were made before the batch was opened, see `Producer.sendInOrder`. */
+  /** Number of ordered requests that were queued before the batch was opened, see `Producer.sendInOrder`. */
   readonly turn: number
   readonly #openedMs: number
   /** When the batch was opened, in milliseconds since 1970. The records' timestamps are relative to it. */
@@ -108,7 +111,7 @@ export class PublishBatch {
     this.#baseTimestampMs = wallMs
   }
 
-  /** Whether the messages are not stored (QoS 0 without retain): sent once, without an answer. */
+  /** Whether the messages are not stored (QoS 0, neither retained nor delayed): sent once, without an answer. */
   get isUnlogged(): boolean {
     return (this.attributes & (Attribute.QOS_MASK | Attribute.RETAIN | Attribute.DELAYED)) === 0
   }
@@ -143,7 +146,7 @@ export class PublishBatch {
   }
 
   /**
-   * Adds a record whose publisher waits with those of the records before it.
+   * Adds a record whose publisher waits on the batch's shared tail.
    *
    * @param newTail  makes the tail; called for the first such record
    * @returns the tail of the batch

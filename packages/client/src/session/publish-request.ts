@@ -10,11 +10,11 @@ export interface PublishRequest extends RecordInput {
   readonly attributes: number
   /** Milliseconds after which the broker no longer delivers the message; 0: never. */
   readonly ttlMs: number
-  /** When a delayed message is due, see `delayOf`. Its topic is the one in which it waits. */
+  /** When a delayed message is due, see `delayOf`. `topic` is then the topic in which the message waits. */
   readonly delay?: number
   /** Time of the message, in milliseconds since 1970. */
   readonly timestampMs: number
-  /** The same relative to the batch. Set when the message enters its batch; 0 before. */
+  /** `timestampMs` relative to the batch. Set when the message enters its batch; 0 before. */
   timestampDeltaMs: number
   /** Milliseconds after which the publish fails with TIMEOUT. */
   readonly timeoutMs: number

@@ -5,7 +5,7 @@ export interface SessionOutbox {
   send(packet: Packet): void
   /**
    * Closes the connection after everything that was sent. `error` is the reason; null for a normal end. `leader` is
-   * `host:port` of the broker to connect to next, if this one has named it.
+   * `host:port` of the broker to connect to next, if the current broker has named it.
    */
   disconnect(error: GomqError | null, leader?: string): void
   /** The handshake is done. */

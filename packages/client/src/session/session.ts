@@ -37,7 +37,7 @@ import type { Waiter } from './waiter.js'
 export interface SessionOptions extends ConnectRequestOptions {
   readonly requestTimeoutMs: number
   /**
-   * If the broker is silent for this long while something waits for it, the connection is given up; 15,000 ms by
+   * If the broker is silent for this long while something waits for it, the connection is dropped; 15,000 ms by
    * default.
    */
   readonly patienceMs?: number
@@ -76,7 +76,7 @@ export class ClientSession {
   readonly #memberships: Memberships
   readonly #transactions: Transactions
   readonly #inquiries: Inquiries
-  /** All subscriptions and memberships that have received messages. */
+  /** All subscriptions and memberships that this session has created. */
   readonly #receivers = new WeakSet<object>()
   #state: 'closed' | 'handshaking' | 'established' = 'closed'
   #isBlocked = false
@@ -89,7 +89,7 @@ export class ClientSession {
   #nowMs = 0
   /** Bytes that were delivered since the last answer to a publish, while one is waiting. */
   #bytesWithoutAnswer = 0
-  /** Whether the last packets were messages with QoS 0, so that no answer shows whether the broker has read them. */
+  /** Whether QoS 0 messages were sent on this connection since the last {@link askLastWord}. They get no answer. */
   #isUnheard = false
   #lastWord: { readonly requestId: number; done(): void } | undefined
 
@@ -164,7 +164,7 @@ export class ClientSession {
     )
   }
 
-  /** The socket is open. Sends CONNECT. */
+  /** Sends CONNECT. Called when the socket is open. */
   handleOpen(nowMs: number): void {
     this.#nowMs = nowMs
     this.#state = 'handshaking'
@@ -173,7 +173,7 @@ export class ClientSession {
     this.#send(this.#connectRequest.packet(this.#nextRequestId(), this.#wallMs(nowMs)))
   }
 
-  /** The connection is lost. Everything without an answer is sent again on the next one. */
+  /** Called when the connection is lost. Everything without an answer is sent again on the next one. */
   handleClosed(): void {
     this.#state = 'closed'
     this.#isUnheard = false
@@ -183,13 +183,13 @@ export class ClientSession {
     this.#transactions.handleClosed(this.#nowMs)
   }
 
-  /** The connection accepts no more packets for now (`true`), or accepts them again. */
+  /** Called when the connection stops accepting packets (`true`), or accepts them again. */
   handleBlocked(isBlocked: boolean): void {
     this.#isBlocked = isBlocked
   }
 
   /**
-   * A packet has arrived.
+   * Called when a packet has arrived.
    *
    * @throws GomqError  the packet breaks the protocol; the driver must close the connection
    */
@@ -200,10 +200,11 @@ export class ClientSession {
     else if (this.#state === 'established') this.#handleEstablished(packet)
   }
 
-  /** Another part of a large packet has arrived. So the broker is alive, although no packet is complete. */
+  /** Called when another part of a large packet has arrived. The broker is alive, although no packet is complete. */
   handleProgress(nowMs: number): void {
     this.#keepAlive.heard(nowMs)
-    // The answers come after that packet. But many large packets in a row do not excuse a missing answer.
+    // The answers to publishes are queued after this packet. But many large packets in a row must not extend the
+    // timeouts forever.
     if (this.#bytesWithoutAnswer <= BYTES_BEFORE_ANSWER_MAX) this.producer.handleWaiting(nowMs)
   }
 
@@ -281,8 +282,8 @@ export class ClientSession {
   /**
    * Sends publishes, acknowledgements and credit that wait.
    *
-   * @param isAckTime  whether to send acknowledgements that may still gather. After a call with false, call it with
-   *   true {@link ACKS_GATHER_MS} later
+   * @param isAckTime  whether to send acknowledgements that could still wait for others. After a call with false, call
+   *   it with true {@link ACKS_GATHER_MS} later
    * @returns whether some acknowledgements still wait
    */
   flush(nowMs: number, isAckTime = true): boolean {
@@ -296,8 +297,8 @@ export class ClientSession {
 
   /**
    * Calls `done` when the broker has read all messages with QoS 0 and has reported refusals. They have no answer of
-   * their own, so the client sends a ping after them. Also calls it when the connection ends, and at once if there is
-   * nothing to wait for.
+   * their own, so the client sends a ping after them. Also calls `done` when the connection ends, and at once if there
+   * is nothing to wait for.
    */
   askLastWord(done: () => void, nowMs: number): void {
     this.#nowMs = nowMs
@@ -307,13 +308,13 @@ export class ClientSession {
     this.#send({ type: PacketType.PINGREQ, requestId: this.#lastWord.requestId })
   }
 
-  /** The machine may have slept, and the connection may be dead. Sends a ping at once. */
+  /** Called when the machine may have slept, so the connection may be dead. Makes a ping due at once. */
   handleSlept(nowMs: number): void {
     this.#nowMs = nowMs
     this.#keepAlive.doubt(nowMs)
   }
 
-  /** This process was stopped for `ms`. Packets of the broker may be waiting to be read. */
+  /** Called after this process was paused for `ms`. Packets from the broker may be waiting to be read. */
   handleStoodStill(ms: number): void {
     this.#keepAlive.handleStoodStill(ms)
   }
@@ -323,7 +324,7 @@ export class ClientSession {
     return this.#memberships.isWorking
   }
 
-  /** Rejects what has timed out, sends a ping if one is due, and gives up a dead connection. */
+  /** Rejects calls that have timed out, sends a ping if one is due, and drops a dead connection. */
   handleTick(nowMs: number): void {
     this.#nowMs = nowMs
     this.producer.handleTick(nowMs)
@@ -401,7 +402,8 @@ export class ClientSession {
       // Last, because the listener may call the session.
       this.#outbox.connected(packet)
     } else if (packet.type === PacketType.PINGREQ) {
-      // This connection will end another one of the same client. First the broker checks that this one is alive.
+      // This connection will replace another connection of the same client. First the broker checks that this one is
+      // alive.
       this.#send({ type: PacketType.PINGRESP, requestId: packet.requestId })
     } else if (packet.type === PacketType.ERROR || packet.type === PacketType.DISCONNECT) {
       const leader = packet.type === PacketType.DISCONNECT ? packet.leader : null
@@ -446,7 +448,7 @@ export class ClientSession {
       case PacketType.LAGRESP:
         return this.#subscriptions.handleLag(packet)
       case PacketType.PINGRESP:
-        // Without a ping: the broker is receiving a large frame.
+        // Request id 0 answers no ping. It means that the broker is receiving a large frame.
         if (packet.requestId === 0) this.producer.handleWaiting(this.#nowMs)
         else if (packet.requestId === this.#lastWord?.requestId) this.#endLastWord()
         return

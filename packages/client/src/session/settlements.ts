@@ -45,7 +45,10 @@ export class Settlement {
     return this.messages.length >= 3 * ACK_RANGES_MAX
   }
 
-  /** Whether it must reach the broker. Messages that are only given back go to others without it, a little later. */
+  /**
+   * Whether the settlement must reach the broker. Messages that are only given back reach other consumers anyway, a
+   * little later.
+   */
   get mustArrive(): boolean {
     return this.outcome !== 'returned' || this.details.delayMs !== null
   }
@@ -70,7 +73,7 @@ export class Settlement {
     this.#listeners.push(listener)
   }
 
-  /** The broker has answered, or can no longer answer. */
+  /** Calls the listeners when the broker has answered, or can no longer answer. */
   finish(answer: SettleAnswer): void {
     for (const listener of this.#listeners) listener(answer)
   }
@@ -84,10 +87,7 @@ export class Settlements {
     return this.#waiting.length === 0
   }
 
-  /**
-   * Adds the outcome of a message. @returns the settlement that will be sent with it, perhaps together with other
-   * messages
-   */
+  /** Adds the outcome of a message. Returns the settlement that will report it, perhaps with other messages. */
   add(
     handout: NumberedHandout,
     offset: Offset,
@@ -109,8 +109,8 @@ export class Settlements {
   }
 
   /**
-   * The connection is lost. The outcomes in `asked` were sent but not answered, so they are sent again, before the
-   * others.
+   * Called when the connection is lost. The outcomes in `asked` were sent but not answered, so they are sent again,
+   * before the others.
    */
   handleClosed(asked: readonly Settlement[]): void {
     this.#waiting = [...asked, ...this.#waiting]

@@ -25,13 +25,16 @@ export interface SubscriptionRequest {
   /** Name of a durable subscription; null if the subscription ends with the client. */
   readonly name: string | null
   readonly from: StartPosition
-  /** Whether the retained messages from before the start come first. */
+  /** Whether the retained messages from before the start are delivered first. */
   readonly retained: boolean
   readonly prefetchMessages: number
   readonly prefetchBytes: number
   /** Whether the subscription ends after the messages that are stored when it starts. */
   readonly untilEnd: boolean
-  /** Whether its acknowledgements may gather for {@link ACKS_GATHER_MS}, because the program does not wait for them. */
+  /**
+   * Whether its acknowledgements may be collected for {@link ACKS_GATHER_MS}, because the program does not wait for
+   * them.
+   */
   readonly gathersAcks: boolean
 }
 
@@ -42,8 +45,7 @@ export interface SubscriptionListener {
   /** All messages stored before `offset` were delivered. */
   handleTail(offset: Offset): void
   /**
-   * The lag has changed. The program has at most this number of records to receive until it has all that are stored
-   * now.
+   * The lag has changed. `lagRecords` is an upper bound on the stored records that the program has not received yet.
    */
   handleLag(lagRecords: number): void
   /**
@@ -52,13 +54,13 @@ export interface SubscriptionListener {
    */
   handleMissed(from: Offset, to: Offset): void
   /**
-   * The log is older than before, or another one. What this subscription had received from `from` up to, not including,
-   * `to` is gone. The subscription continues at `from`.
+   * The log was restored from an old copy, or replaced. The messages that this subscription had received from `from` up
+   * to, not including, `to` are gone. The subscription continues at `from`.
    */
   handleRewound?(from: Offset, to: Offset): void
   /**
-   * The broker delivers nothing more until the program acknowledges some of these separate ranges. Called once, until
-   * most of them are acknowledged.
+   * The broker delivers nothing more until the program acknowledges some of these separate ranges. Called once, and
+   * again only after their number has fallen below half of the limit.
    */
   handleStalled?(unackedRanges: number): void
 }
@@ -67,12 +69,13 @@ export interface SubscriptionListener {
  * One subscription over all its connections: what was delivered, what is acknowledged, and how much the broker may
  * still send.
  *
- * Credit: what the broker may still send, what waits in the queue, and what was consumed but not granted again add up
- * to the prefetch. A connection that begins with a full queue gets credit for one message more. Otherwise the broker
- * could deliver nothing again, and could not answer acknowledgements that wait for that.
+ * Credit: the prefetch is the sum of the broker's remaining credit, the queued messages, and the consumed messages
+ * whose credit is not granted again yet. A connection that begins with a full queue gets credit for one message more.
+ * Otherwise the broker could not redeliver anything, and it answers an acknowledgement only after it has passed the
+ * message again.
  *
  * Offsets ascend within a connection, and a new connection begins with the first message that is not acknowledged. So
- * an offset below the end of what was delivered is a repetition. The client drops it, and acknowledges it again if the
+ * an offset below the end of what was delivered is a duplicate. The client drops it, and acknowledges it again if the
  * program had acknowledged it. There is one exception: messages of a transaction whose outcome is unknown are given to
  * the program again, because their delivery shows that the transaction was not stored.
  */
@@ -90,11 +93,11 @@ export class SubscriptionState {
   readonly #unacked = new OffsetRanges()
   /** Messages whose acknowledgement depends on a transaction: one without an answer, or with an unknown outcome. */
   readonly #transacting = new OffsetRanges()
-  /** Those of them that the program gets again if the broker delivers them again. */
+  /** The messages in `#transacting` that the program gets again if the broker redelivers them. */
   readonly #doubted = new OffsetRanges()
-  /** End of what has arrived on this connection, repetitions included. */
+  /** The end offset of the messages that have arrived on this connection, duplicates included. */
   #cameTo = 0
-  /** End of what was delivered in this process. */
+  /** The end offset of the messages delivered in this process. */
   #deliveredTo = 0
   /**
    * Nothing before this offset is missing. A broker that does not know the subscription starts it here. Undefined
@@ -119,9 +122,9 @@ export class SubscriptionState {
   /** The listener was told about all missed records before this offset. */
   #missedTo = 0
   #end: GomqError | null | undefined
-  /** Deliveries since the log went back; undefined if it never did. */
+  /** Deliveries since the log was rewound; undefined if it never did. */
   #current: WeakSet<DeliveredRecords> | undefined
-  /** Older deliveries from this offset on have messages that are no longer in the log. */
+  /** In deliveries from before the rewind, the messages from this offset on are no longer in the log. */
   #partedAt = Number.POSITIVE_INFINITY
 
   /**
@@ -155,7 +158,7 @@ export class SubscriptionState {
     return this.request.name !== null && this.request.qos > 0
   }
 
-  /** End of the log when the subscription last had everything. */
+  /** The end of the log when the subscription last caught up. */
   get tailOffset(): Offset | undefined {
     return this.#tailOffset
   }
@@ -185,7 +188,7 @@ export class SubscriptionState {
     return this.#unacked.count
   }
 
-  /** The packet that opens the subscription on a new connection, at its present place. */
+  /** The packet that opens the subscription on a new connection, at its current position. */
   subscribePacket(requestId: number): SubscribePacket {
     const { filters, qos, name, prefetchMessages, prefetchBytes } = this.request
     this.#queue.resetConsumed()
@@ -214,14 +217,14 @@ export class SubscriptionState {
     return offset !== NO_OFFSET && this.#startOffset !== undefined && offset < this.#startOffset
   }
 
-  /** The broker has confirmed the subscription on this connection. */
+  /** Called when the broker has confirmed the subscription on this connection. */
   handleSuback(packet: SubackPacket): void {
     if (this.#resumeOffset !== undefined) return
     this.#resumeOffset = packet.startOffset
     if (!packet.resumed) this.#startOffset = packet.startOffset
   }
 
-  /** Records have arrived. Ignored after the end of the subscription. */
+  /** Queues records that have arrived. Ignored after the end of the subscription. */
   handleDeliver(records: DeliveredRecords): void {
     if (this.isOver || records.count === 0 || (this.request.untilEnd && this.#tailOffset !== undefined)) return
     const { count } = records
@@ -246,7 +249,7 @@ export class SubscriptionState {
     this.#listener.handleReadable()
   }
 
-  /** Everything stored before `offset` was delivered. Ignored after the end of the subscription. */
+  /** Called when all messages stored before `offset` were delivered. Ignored after the end of the subscription. */
   handleTail(offset: Offset): void {
     if (this.isOver) return
     this.#tailOffset = offset
@@ -258,8 +261,8 @@ export class SubscriptionState {
   }
 
   /**
-   * The broker has not examined the records between the two offsets for this subscription yet. Ignored after the end of
-   * the subscription.
+   * Updates the lag. The broker has not yet examined the records between the two offsets for this subscription. Ignored
+   * after the end of the subscription.
    */
   handleLag(position: Offset, highWatermark: Offset): void {
     if (this.isOver) return
@@ -270,9 +273,9 @@ export class SubscriptionState {
   }
 
   /**
-   * Retention removed the records between the two offsets, which may have been for this subscription. The listener
-   * hears only about records that were not delivered in this process, and about each of them once. Ignored after the
-   * end of the subscription.
+   * Called when retention has removed the records between the two offsets, which may have been for this subscription.
+   * Reports to the listener only records that were not delivered in this process, and each of them once. Ignored after
+   * the end of the subscription.
    */
   handleMissed(from: Offset, to: Offset): void {
     if (this.isOver || (this.request.untilEnd && this.#tailOffset !== undefined)) return
@@ -287,10 +290,10 @@ export class SubscriptionState {
   }
 
   /**
-   * The broker's log differs from `offset` on from the log that this subscription has read: the disk was put back to an
-   * earlier moment, or replaced. The client forgets what it received from there on. So the new messages are delivered,
-   * and old acknowledgements do not apply to them. Messages that wait here still go to the program. Must be called
-   * before the subscription is opened again. Ignored after the end of the subscription.
+   * Called when the broker's log has diverged, at `offset`, from the log that this subscription has read: the disk was
+   * restored from an old copy, or replaced. The client forgets what it received from there on. So the new messages are
+   * delivered, and old acknowledgements do not apply to them. Messages that wait here still go to the program. Must be
+   * called before the subscription is opened again. Ignored after the end of the subscription.
    */
   handleLogParted(offset: Offset): void {
     const seenTo = Math.max(this.#deliveredTo, this.#resumeOffset ?? 0) as Offset
@@ -319,7 +322,7 @@ export class SubscriptionState {
     return this.#queue.records
   }
 
-  /** Position of that message in {@link records}. */
+  /** Position of the current message in {@link records}. */
   get index(): number {
     return this.#queue.index
   }
@@ -339,7 +342,7 @@ export class SubscriptionState {
   /**
    * Acknowledges a message.
    *
-   * @param records  the delivery with the message; undefined: one from the present log
+   * @param records  the delivery with the message; undefined means that the message is in the current log
    * @returns undefined if the broker keeps no acknowledgements, or the subscription has ended
    */
   ack(offset: Offset, records?: DeliveredRecords): AckGroup | undefined {
@@ -368,13 +371,13 @@ export class SubscriptionState {
         this.#unacked.remove(offset, offset + 1)
         this.#transacting.add(offset, offset + 1)
         if (offset < this.#cameTo) return true
-        // The message came on an earlier connection. The broker must deliver it again on this one first.
+        // The message arrived on an earlier connection. The broker must deliver it again on this one first.
         this.#doubted.add(offset, offset + 1)
         return false
       },
       finish: () => this.#forgetTransacted(offset, offset + 1),
       restore: () => {
-        // The log may have gone back in the meantime.
+        // The log may have been rewound in the meantime.
         if (this.#transacting.remove(offset, offset + 1) > 0) this.#unacked.add(offset, offset + 1)
       },
       lose: () => {
@@ -385,7 +388,7 @@ export class SubscriptionState {
 
   /**
    * Removes and returns the acknowledgements to send. The last packet asks for an answer to all of them. While one
-   * group has no answer, later acknowledgements gather in the next group.
+   * group has no answer, later acknowledgements are collected in the next group.
    */
   takeAcks(nextRequestId: () => number): AckPacket[] {
     this.#isDirty = false
@@ -401,7 +404,10 @@ export class SubscriptionState {
     return this.#sentAcks.flatMap((group) => this.#packetsOf(group, nextRequestId))
   }
 
-  /** The answer to {@link takeAcks}; null if the broker has stored the acknowledgements. Ignores unknown ids. */
+  /**
+   * Handles the answer to {@link takeAcks}. `error` is null if the broker has stored the acknowledgements. Ignores
+   * unknown ids.
+   */
   handleAckAnswer(requestId: number, error: GomqError | null): void {
     const at = this.#sentAcks.findIndex((group) => group.requestId === requestId)
     if (at < 0) return
@@ -437,14 +443,14 @@ export class SubscriptionState {
     this.#listener.handleReadable()
   }
 
-  /** Whether the message is no longer in the log, because the log went back after the delivery. */
+  /** Whether the message is no longer in the log, because the log was rewound after the delivery. */
   #isGone(offset: Offset, records: DeliveredRecords | undefined): boolean {
     return offset >= this.#partedAt && records !== undefined && !this.#current?.has(records)
   }
 
   /**
-   * Everything before `offset` has arrived on this connection. So messages of a transaction that did not arrive again
-   * are acknowledged.
+   * Records that all messages before `offset` have arrived on this connection. If a message of a transaction with an
+   * unknown outcome was not redelivered, it counts as acknowledged.
    */
   #handleCame(offset: number): void {
     this.#cameTo = Math.max(this.#cameTo, offset)
@@ -466,7 +472,7 @@ export class SubscriptionState {
     return !this.isOver && !(untilEnd && this.#tailOffset !== undefined) && this.#unacked.count <= UNACKED_RANGES_MAX
   }
 
-  /** Removes acknowledgements from `offset` on. Their messages are gone, so they never come again. */
+  /** Removes acknowledgements from `offset` on. Their messages are gone, so they are never redelivered. */
   #forgetAcks(offset: Offset): void {
     const groups = this.#openAcks === null ? [...this.#sentAcks] : [...this.#sentAcks, this.#openAcks]
     for (const group of groups) {
@@ -479,7 +485,7 @@ export class SubscriptionState {
   }
 
   /**
-   * Tells the listener if the broker stops delivering. The broker counts the same ranges as soon as it has all
+   * Notifies the listener if the broker stops delivering. The broker counts the same ranges as soon as it has all
    * acknowledgements.
    */
   #lookForStall(): void {

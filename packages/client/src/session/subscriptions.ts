@@ -84,7 +84,7 @@ export class Subscriptions {
   }
 
   /**
-   * Opens a subscription. `waiter` gets it when the broker has confirmed it, or the reason why not. The subscription
+   * Opens a subscription. `waiter` gets it when the broker has confirmed it, or else the error. The subscription
    * survives reconnects.
    */
   subscribe(
@@ -103,9 +103,9 @@ export class Subscriptions {
 
   /**
    * Ends a subscription when the broker has its acknowledgements. The program gets no more messages from now on. A
-   * durable subscription keeps its place unless `forget` is true. Without a connection, and with nothing to tell the
-   * broker, it ends at once. Calling it again waits for the same end, but a subscription that has ended can no longer
-   * be forgotten.
+   * durable subscription keeps its cursor unless `forget` is true. Without a connection, and with nothing to tell the
+   * broker, it ends at once. Calling it again is safe, but `forget` fails for a durable subscription that has already
+   * ended.
    */
   unsubscribe(state: SubscriptionState, forget: boolean, waiter: Waiter<void>, nowMs: number): void {
     const entry = this.#entries.get(state.id)
@@ -131,7 +131,7 @@ export class Subscriptions {
   /**
    * Sends acknowledgements and credit.
    *
-   * @param isAckTime  whether to send acknowledgements that may still gather
+   * @param isAckTime  whether to send acknowledgements that could still wait for others
    * @returns whether some acknowledgements still wait
    */
   flush(isAckTime: boolean): boolean {
@@ -149,29 +149,30 @@ export class Subscriptions {
   }
 
   /**
-   * The broker's log differs from `offset` on from the log that the subscriptions have read; Infinity: it is the same
-   * log.
+   * Called with the offset at which the broker's log diverges from the log that the subscriptions have read. Infinity
+   * means that it is the same log.
    */
   handleLogParted(offset: number): void {
     if (offset === Number.POSITIVE_INFINITY) return
     for (const { state } of this.#entries.values()) state.handleLogParted(offset as Offset)
   }
 
-  /** The client is connected. Opens all subscriptions again. */
+  /** Opens all subscriptions again after the client has connected. */
   handleConnected(): void {
     for (const entry of [...this.#entries.values()]) this.#sendSubscribe(entry)
   }
 
   /**
-   * The broker could not read a packet and closes the connection. It reads packets in order, so the first subscription
-   * without an answer may be the reason. That subscription fails, so that the next connection is not lost too.
+   * Called when the broker closes the connection because it could not read a packet. The broker reads packets in order,
+   * so the first subscription without an answer may be the reason. That subscription fails, so that the next connection
+   * is not lost too.
    */
   handleUnreadable(error: GomqError): void {
     for (const { entry, what } of this.#asked.values())
       if (what === 'subscribe' && entry.opening !== null) return this.#end(entry, error)
   }
 
-  /** The connection is lost, with all requests on it. */
+  /** Called when the connection is lost. Forgets the requests sent on it. */
   handleClosed(): void {
     this.#asked.clear()
     for (const entry of [...this.#entries.values()]) {
@@ -182,7 +183,7 @@ export class Subscriptions {
     }
   }
 
-  /** The broker has confirmed a subscription. Sends everything for it that has no answer or has waited. */
+  /** Called when the broker has confirmed a subscription. Sends its unanswered and waiting packets. */
   handleSuback(packet: SubackPacket): void {
     this.#asked.delete(packet.requestId)
     const entry = this.#entries.get(packet.subscriptionId)
@@ -225,7 +226,7 @@ export class Subscriptions {
     this.#entries.get(packet.subscriptionId)?.state.handleMissed(packet.from, packet.to)
   }
 
-  /** Asks the broker for the lag of each subscription, unless it still owes an answer. */
+  /** Asks the broker for the lag of each subscription, unless an earlier request for it is unanswered. */
   askLag(): void {
     if (!this.#port.isEstablished) return
     const waiting = new Set<Entry>()
@@ -238,12 +239,12 @@ export class Subscriptions {
     }
   }
 
-  /** The broker's answer to {@link askLag}. Ignores unknown ids. */
+  /** Handles the broker's answer to {@link askLag}. Ignores unknown ids. */
   handleLag(packet: LagrespPacket): void {
     this.#take(packet.requestId)?.entry.state.handleLag(packet.position, packet.highWatermark)
   }
 
-  /** The broker has stored acknowledgements. Ignores unknown ids. */
+  /** Called when the broker has stored acknowledgements. Ignores unknown ids. */
   handleAcked(requestId: number): void {
     const asked = this.#take(requestId)
     if (asked === undefined) return
@@ -251,7 +252,7 @@ export class Subscriptions {
     this.#afterAcks(asked.entry)
   }
 
-  /** The broker has refused a request. Ignores unknown ids. */
+  /** Called when the broker has refused a request. Ignores unknown ids. */
   handleRefused(packet: ErrorPacket): void {
     const asked = this.#take(packet.requestId)
     if (asked === undefined || PASSING_REFUSALS.has(packet.code)) return
@@ -299,7 +300,7 @@ export class Subscriptions {
     this.#port.send(entry.state.subscribePacket(requestId))
   }
 
-  /** Why the request is not sent: the broker would close the connection. */
+  /** Returns the reason if the request exceeds a limit, so that the broker would close the connection. */
   #whyNotSent({ filters, name }: SubscriptionRequest): string | undefined {
     const { filtersMax, frameBytesMax } = this.#port
     const advice = 'use wildcards, or several subscriptions'
@@ -343,7 +344,7 @@ export class Subscriptions {
     }
   }
 
-  /** After the answer to acknowledgements, sends the next ones, or else ends the subscription if that was asked. */
+  /** For a subscription that is ending: sends its remaining acknowledgements, or UNSUBSCRIBE if there are none. */
   #afterAcks(entry: Entry): void {
     if (entry.leaving === null || !this.#port.isEstablished) return
     this.#sendAcks(entry)
@@ -351,8 +352,8 @@ export class Subscriptions {
   }
 
   /**
-   * Ends a subscription without a connection. The broker has ended it already, and only needs acknowledgements and
-   * `forget`.
+   * Finishes an unsubscribe without a connection, unless the broker still needs acknowledgements or `forget`. The
+   * broker has already ended the subscription with the connection.
    */
   #endUnattached(entry: Entry): void {
     if (entry.leaving !== null && !entry.leaving.forget && entry.state.isAckIdle) this.#end(entry, null)
@@ -394,7 +395,7 @@ export class Subscriptions {
   }
 }
 
-/** When the first of the waiting requests to open or to leave ends; undefined if none waits. */
+/** The earliest deadline of the requests to open or to leave; undefined if none waits. */
 export function earliestDeadlineMs(
   entries: Iterable<{
     readonly opening: { readonly deadlineMs: number } | null

@@ -13,15 +13,15 @@ export interface TransactedMessage {
    */
   readonly keptMs: number
   /**
-   * The transaction begins, and only it decides about the message now.
+   * Reserves the message, so that only the transaction can settle it.
    *
    * @returns false if the message is no longer with the program, or is delivered again
    */
   reserve(): boolean
-  /** The transaction is stored. */
+  /** Called when the transaction is stored. */
   finish(): void
-  /** The transaction was refused, so the program can settle the message as before. */
+  /** Called when the transaction was refused. The program can settle the message as before. */
   restore(): void
-  /** Nobody knows whether the transaction is stored. If it is not, the message is delivered again. */
+  /** Called when it is unknown whether the transaction is stored. If it is not, the message is delivered again. */
   lose(): void
 }

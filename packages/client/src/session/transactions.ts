@@ -12,7 +12,7 @@ import { reassigned } from './membership.js'
 import type { TransactedMessage } from './transacted-message.js'
 import type { Waiter } from './waiter.js'
 
-/** Bytes that the numbers of one acknowledged message take at most. */
+/** The most bytes that one acknowledged message takes in the packet. */
 const NAME_BYTES_MAX = 27
 
 const NO_TRANSACTIONS = 'the broker has no transactions; they came with GoMQ 0.2.0'
@@ -35,7 +35,7 @@ export interface TransactionsPort {
   readonly frameBytesMax: number
   /** Whether this membership or subscription belongs to the session. */
   isReceiver(receiver: object): boolean
-  /** Whether the broker has confirmed it on this connection. */
+  /** Whether the broker has confirmed the receiver on this connection. */
   isStanding(receiver: object): boolean
   nextRequestId(): number
   send(packet: Packet): void
@@ -51,15 +51,15 @@ interface Pending {
   /** Whether all earlier publishes to its topics are stored. */
   isDue: boolean
   /**
-   * Whether only this transaction may settle its messages. Without a connection they count as the program's, so that
-   * the client claims them when it returns.
+   * Whether only this transaction may settle its messages. Without a connection the messages go back to the program, so
+   * that the client claims them when it reconnects.
    */
   isReserved: boolean
   /** Request id on this connection; undefined if the transaction was not sent on it. */
   requestId: number | undefined
   /** Whether the transaction was sent on an earlier connection, and so may be stored. */
   isDoubted: boolean
-  /** How long it waits for a connection. */
+  /** When the transaction stops waiting for a connection. */
   deadlineMs: number
 }
 
@@ -88,7 +88,7 @@ export class Transactions {
     nowMs: number,
   ): void {
     const { isEstablished } = this.#port
-    // The numbers of this message would name another message of this client.
+    // In this client, the ids of another client's message would identify a different message.
     if (!done.every(({ receiver }) => this.#port.isReceiver(receiver)))
       return waiter.reject(new GomqError('INVALID_ARGUMENT', OTHER_CLIENT))
     const waitMs = this.#waitMsOf(done)
@@ -111,12 +111,12 @@ export class Transactions {
     })
   }
 
-  /** Sends transactions that have waited for a connection and for the groups of their messages. */
+  /** Sends transactions that have waited for a connection and for the client to rejoin the groups of their messages. */
   flush(): void {
     for (const transaction of this.#pending) this.#trySend(transaction)
   }
 
-  /** The broker has stored a transaction. Ignores unknown ids. */
+  /** Called when the broker has stored a transaction. Ignores unknown ids. */
   handleTransacted(packet: TransactedPacket): void {
     const transaction = this.#find(packet.requestId)
     if (transaction === undefined) return
@@ -126,7 +126,7 @@ export class Transactions {
   }
 
   /**
-   * The broker has refused a request.
+   * Called when the broker has refused a request.
    *
    * @returns whether it was a transaction
    */
@@ -137,7 +137,7 @@ export class Transactions {
     return true
   }
 
-  /** The connection is lost. Transactions that can be repeated wait for the next one. */
+  /** Called when the connection is lost. Transactions that can be repeated wait for the next one. */
   handleClosed(nowMs: number): void {
     for (const transaction of [...this.#pending]) {
       const { done, requestId } = transaction
@@ -164,7 +164,7 @@ export class Transactions {
     return Math.min(...[...this.#pending].map(({ deadlineMs }) => deadlineMs))
   }
 
-  /** The session has ended. */
+  /** Rejects all transactions. Called when the session ends. */
   endAll(): void {
     for (const transaction of [...this.#pending]) {
       release(transaction)
@@ -220,7 +220,7 @@ export class Transactions {
   #reject(transaction: Pending, error: GomqError): void {
     if (transaction.isReserved) for (const message of transaction.done) message.restore()
     this.#pending.delete(transaction)
-    // The broker refuses the repetition, but may have stored the first one.
+    // The retry has failed, but the broker may have stored the first attempt.
     const isUnknown = transaction.isDoubted && error.code !== 'OUTCOME_UNKNOWN'
     transaction.waiter.reject(isUnknown ? new GomqError('OUTCOME_UNKNOWN', UNKNOWN, { cause: error }) : error)
   }
@@ -246,7 +246,7 @@ function reserveAll(done: readonly TransactedMessage[]): boolean {
 
 /**
  * The acknowledgements for the packet. Neighbouring offsets share a range. A list has a limited length, so there may be
- * several for one subscription.
+ * several lists for one subscription.
  */
 function acksOf(done: readonly TransactedMessage[]): TransactionAck[] {
   const acks: TransactionAck[] = []

@@ -25,7 +25,7 @@ const WAY_OUT = 'read message.bytes instead, or skip the message with message.ac
  * header. Refuses values that {@link decodeValue} could not restore.
  *
  * @param bytesMax  largest msgpack value
- * @throws GomqError INVALID_ARGUMENT   the value cannot be published; the message names the place in it
+ * @throws GomqError INVALID_ARGUMENT   the value cannot be published; the error names the invalid part
  * @throws GomqError MESSAGE_TOO_LARGE  the msgpack value has more than `bytesMax` bytes
  */
 export function encodeValue(value: unknown, headers: Headers | null, bytesMax: number): EncodedValue {
@@ -41,8 +41,8 @@ export function encodeValue(value: unknown, headers: Headers | null, bytesMax: n
 }
 
 /**
- * The value that {@link encodeValue} got. Objects have no prototype, so that a field such as `toString` is only what
- * was published.
+ * Reverses {@link encodeValue}. Objects have no prototype, so a field such as `toString` exists only if it was
+ * published.
  *
  * @throws GomqError BAD_RECORD  the bytes do not match the record's headers
  */
@@ -57,7 +57,7 @@ export function decodeValue(bytes: Uint8Array, isText: boolean, headers: Headers
 }
 
 /**
- * The text in these bytes.
+ * Decodes UTF-8 text.
  *
  * @throws GomqError BAD_RECORD  the bytes are not valid UTF-8
  */

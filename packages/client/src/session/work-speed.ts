@@ -2,8 +2,8 @@
 const MEASURED_MS_MIN = 5
 
 /**
- * Measures how many messages the program finishes in a time. It counts finished messages, not begun ones, so that no
- * second message waits behind a long job.
+ * Measures how many messages the program finishes per millisecond. It counts finished messages, not started ones, so
+ * that no second message has to wait for a long job.
  */
 export class WorkSpeed {
   #sinceMs: number | undefined
@@ -11,7 +11,6 @@ export class WorkSpeed {
   #perMs = 0
   #beforePerMs = 0
 
-  /** The program has finished a message. */
   handleFinished(): void {
     this.#finished++
   }

@@ -7,8 +7,8 @@ import type { ClientHook, PublishOutcome } from '../../src/node/hooks.js'
 import { LoopbackBroker } from '../harness/loopback-broker.js'
 
 /**
- * Starts a client with hooks. @returns the client, its broker, and a function that reads the headers of published
- * messages
+ * Starts a client with hooks.
+ * @returns the client, its broker, and a function that reads the headers of published messages
  */
 async function start(...hooks: ClientHook[]) {
   const server = await LoopbackBroker.start()

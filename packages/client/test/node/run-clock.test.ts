@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import { RunClock } from '../../src/node/run-clock.js'
 
 /**
- * Simulates `count` messages, each of which takes `stepMs`. @returns by how much their times are late at most, and how
- * often the clock was read
+ * Simulates `count` messages, each of which takes `stepMs`.
+ * @returns the largest error of their times, and how often the clock was read
  */
 function run(count: number, stepMs: (i: number) => number, isWaited = (_: number) => false) {
   const state = { nowMs: 0, looks: 0, lateMs: 0 }

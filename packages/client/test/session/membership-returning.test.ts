@@ -15,7 +15,7 @@ import { SessionPair } from '../harness/session-pair.js'
 
 const SETTINGS = { ...GROUP_DEFAULTS, filters: ['t'], priorities: [0], deadLetterTopic: 'dead/g' }
 
-/** A client that works on messages of a group. The test plays the broker. */
+/** A client that works on messages of a group. The test acts as the broker. */
 class Story {
   readonly pair: SessionPair = new SessionPair()
   readonly membership: Membership

@@ -7,7 +7,7 @@ import { producerPair as pair } from '../harness/producer-pair.js'
 const BUFFER_BYTES = 16 * 1024
 
 /**
- * Publishes to `topics` topics in turn while there is buffer space. Four batches are under way; the others wait and
+ * Publishes to `topics` topics in turn while there is buffer space. Four batches are inflight; the others wait and
  * grow.
  */
 function fill(topics: number, share: number, buffer = BUFFER_BYTES) {

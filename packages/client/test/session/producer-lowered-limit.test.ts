@@ -9,7 +9,7 @@ test('a batch that is too large for the new limit of a broker is rejected, sent 
   const outcomes = [publish('a', 'first'), publish('b', LARGE), publish('c', 'third'), publish('d', 'fourth')]
   producer.flush()
   const later = [publish('e', LARGE), publish('f', 'sixth')]
-  // The broker ends before it has answered any packet.
+  // The broker stops before it has answered any packet.
   sent.splice(0)
   producer.handleConnected(4, false, 5_000)
   for (let i = 0; i < 5; i++) {

@@ -8,7 +8,7 @@ function ordering(bufferBytesMax?: number) {
   /** Sends a request that must be stored after earlier publishes, as a transaction is. */
   const request = (name: string, ...topics: string[]) =>
     producer.sendInOrder(new Set(topics), () => void broker.stored.push({ topic: topics[0]!, text: name } as never))
-  /** Answers packets until none is under way. */
+  /** Answers packets until none is inflight. */
   const settle = () => {
     for (let i = 0; i < 20; i++) {
       producer.flush()

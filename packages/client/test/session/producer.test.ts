@@ -336,7 +336,7 @@ function live(seed: number): void {
     producer.flush()
     if (chance(0.1)) producer.handleTick(nowMs)
     if (chance(0.5)) deliver(false)
-    // The broker may still get packets that were under way, but its answers do not arrive.
+    // The broker may still get packets that were already sent, but its answers do not arrive.
     if (line.isOpen && chance(0.05)) {
       line.isOpen = false
       wire.push(...sent.splice(0))

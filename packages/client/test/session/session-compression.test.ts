@@ -88,7 +88,7 @@ describe('a session', () => {
     session.flush(1000)
     const bytes = 3 * (WIDE('').length + 7)
     expect(sent).toEqual([{ type: PacketType.CREDIT, subscriptionId: state.id, messages: 3, bytes }])
-    // The same batch arrives again without ranges: all its messages are repetitions or were not meant.
+    // The same batch arrives again without ranges: all its messages are duplicates or were not for this subscription.
     session.handlePacket({ ...deliver, ranges: null }, 1000)
     expect(drain(state)).toEqual([])
   })

@@ -28,7 +28,7 @@ export interface AddressCredentials {
  */
 export function parseAddress(text: string): Address {
   if (typeof text !== 'string') refuse('an address', text, "text such as 'gomq://127.0.0.1:9000'")
-  // The message must not contain the password: it may end up in a log.
+  // Error messages must not contain the password: it may end up in a log.
   const shown = text.replace(/^([^/]*:\/\/)?[^/]*@/, '$1')
   let url: URL
   try {

@@ -41,25 +41,22 @@ import { PublishEncoder } from '../publishing/publish-encoder.js'
 export interface WillOptions extends Pick<PublishOptions, 'qos' | 'key' | 'retain' | 'headers' | 'ttlMs'> {
   /** A topic name, without wildcards. */
   readonly topic: string
-  /** As for `publish`. With key and headers, a will may have about 60 KiB. */
+  /** The value, as for `publish`. The whole will, with topic, key and headers, may have about 60 KiB. */
   readonly value: unknown
   /**
-   * Seconds that the broker waits after the connection has ended, 0 by default. If the client returns in that time,
+   * Seconds that the broker waits after the connection has ended, 0 by default. If the client reconnects in that time,
    * nothing is published.
    */
   readonly delaySec?: number
 }
 
-/** Certificates for `gomqs://`, in PEM format. Give the content of the files, not their names. */
+/** Certificates for `gomqs://`, in PEM format. Pass the contents of the files, not their paths. */
 export interface TlsOptions {
-  /**
-   * Certificates of the authorities that may have signed the broker's certificate. They replace those that Node.js
-   * trusts.
-   */
+  /** The CA certificates used to verify the broker's certificate. They replace the default CAs of Node.js. */
   readonly ca?: string | Uint8Array
   /** This client's certificate, for a broker that asks for one. */
   readonly cert?: string | Uint8Array
-  /** The private key of that certificate. May also stand in `cert`, behind the certificate. */
+  /** The private key for `cert`. It may also be included in `cert`, after the certificate. */
   readonly key?: string | Uint8Array
 }
 
@@ -69,11 +66,11 @@ export type Compression = 'none' | 'deflate'
 /** Options of {@link connect}. All have defaults, and `undefined` counts as left out. */
 export interface ConnectOptions {
   /**
-   * Name of this client, at most one connection at a time: a second one takes the session over and ends the first.
-   * Durable subscriptions need it. By default the broker makes up a name for each connection.
+   * The id of this client. An id has at most one connection: a second connection takes over the session and ends the
+   * first. Durable subscriptions need an id. By default the broker generates one for each connection.
    */
   readonly clientId?: string
-  /** Name of the user, for a broker with users. May also stand in the address: `gomq://ann:secret@host:9000`. */
+  /** The user name, for a broker with users. It may also be given in the address: `gomq://ann:secret@host:9000`. */
   readonly username?: string
   /** The user's password; empty by default. Needs a `username`. */
   readonly password?: string
@@ -82,9 +79,9 @@ export interface ConnectOptions {
   /**
    * Which subscriptions are durable. By default those with a `name` are.
    *
-   * - `false`: all are, and one without a `name` is named by its filters. Needs a `clientId`.
+   * - `false`: all are durable. A subscription without a `name` is named after its filters. Needs a `clientId`.
    * - `true`: the first connection discards what the broker had kept for this `clientId`, and the broker keeps nothing
-   *   after the last.
+   *   after the last connection, unless you set `sessionExpirySec`.
    */
   readonly cleanSession?: boolean
   /**
@@ -96,26 +93,27 @@ export interface ConnectOptions {
   /** A message that the broker publishes if this client is lost. None by default. */
   readonly will?: WillOptions
   /**
-   * Seconds after which a silent client tells the broker that it lives, 0 to 65,535; 10 by default, and 0 never. A
-   * broker that is silent for 1.5 times as long is given up.
+   * The keep-alive interval in seconds, 0 to 65,535; 10 by default, and 0 turns it off. An idle client sends a ping
+   * after half of this time. If the broker is silent for 1.5 times this time, the client reconnects.
    */
   readonly keepAliveSec?: number
   /** Milliseconds to wait for an address to answer, handshake included; 5,000 by default. */
   readonly connectTimeoutMs?: number
   /**
    * Milliseconds for which `connect` tries again while no broker answers or none is ready. By default 0: it tries each
-   * address once. `Infinity` waits for as long as it takes, or until `signal` fires.
+   * address once. With `Infinity` it tries until it connects or `signal` fires.
    */
   readonly waitForBrokerMs?: number
   /** Milliseconds that `subscribe`, `unsubscribe` and requests may take, reconnecting included; 10,000 by default. */
   readonly requestTimeoutMs?: number
   /**
-   * Milliseconds that a publish may take, reconnecting included; 30,000 by default. The default does not run while a
-   * large message is being sent or received; a value that you set does.
+   * Milliseconds that a publish may take, reconnecting included; 30,000 by default. The default timeout is extended
+   * while a large message is being sent or received; a timeout that you set is not.
    */
   readonly publishTimeoutMs?: number
   /**
-   * Bytes of messages that the broker has not confirmed yet; 8,388,608 (8 MiB) by default. Beyond it publishes wait.
+   * The size of the publish buffer: how many bytes of messages may be unacknowledged; 8,388,608 (8 MiB) by default.
+   * While the buffer is full, further publishes wait.
    */
   readonly bufferBytesMax?: number
   /**
@@ -124,14 +122,15 @@ export interface ConnectOptions {
    */
   readonly keepOrder?: boolean
   /**
-   * `'deflate'` compresses batches of 1 KiB and more if that saves at least a tenth. They take less network and disk,
-   * but about 0.4 ms of this process's event loop for 128 KiB. Retained messages and wills are not compressed.
+   * `'deflate'` compresses batches of 1 KiB and more if that saves at least a tenth. This saves network traffic and
+   * disk space, but blocks the event loop for about 0.4 ms per 128 KiB. Retained messages and wills are not compressed.
    * Subscribers need no option. `'none'` by default.
    */
   readonly compression?: Compression
   /**
-   * Milliseconds to wait before connecting again: `minMs` (100 by default) the first time, twice as long each further
-   * time, up to `maxMs` (5,000 by default). Half of the time is random, so that clients do not return all at once.
+   * The backoff before reconnecting, in milliseconds. It starts at `minMs` (100 by default) and doubles each time all
+   * addresses have failed, up to `maxMs` (5,000 by default). Each delay is shortened at random by up to half, so that
+   * clients do not all reconnect at once.
    */
   readonly reconnect?: { readonly minMs?: number; readonly maxMs?: number }
   /**

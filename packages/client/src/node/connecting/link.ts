@@ -4,8 +4,8 @@ import { Connection } from './connection.js'
 import { Servers } from './servers.js'
 
 /**
- * If a connection lasts this long, in ms, the pauses before reconnecting start from the shortest again. So a client
- * whose connections break at once does not reconnect without pause.
+ * The reconnect backoff is reset only after a connection has lasted this many ms. So a client whose connections break
+ * at once does not reconnect in a tight loop.
  */
 const STABLE_MS = 1000
 
@@ -13,8 +13,8 @@ const STABLE_MS = 1000
 const LEADERLESS_MS = 200
 
 /**
- * The longest pause, in ms, of a client that works on messages of a group. After a restart the broker keeps them for
- * two seconds.
+ * The longest reconnect delay, in ms, while the client works on messages of a group. A restarted broker reserves these
+ * messages for the client for two seconds.
  */
 const HURRY_MS = 500
 
@@ -28,9 +28,9 @@ const LEADER_CONNECT_MS_MAX = 2_000
 export interface LinkOptions {
   /** The brokers, tried in turn. */
   readonly addresses: readonly Address[]
-  /** For one address, and for a cluster to elect a leader. */
+  /** Milliseconds to wait for one address to answer, and for a cluster to elect a leader. */
   readonly connectTimeoutMs: number
-  /** Milliseconds for the first connection while no broker is ready. */
+  /** Milliseconds for which the first connection is retried while no broker is ready. */
   readonly waitForBrokerMs: number
   readonly reconnectMinMs: number
   readonly reconnectMaxMs: number
@@ -45,13 +45,13 @@ const NETWORK_ERRORS: ReadonlySet<string> = new Set([
   ...['ENOTFOUND', 'EAI_AGAIN', 'EADDRNOTAVAIL'],
 ])
 
-/** Pauses while a program waits for its broker to start, in ms: the shortest and the longest. */
+/** The shortest and the longest retry delay while a program waits for its broker to start, in ms. */
 const FIRST_WAIT_MS = 50
 const WAIT_MS_MAX = 1_000
 
 /** Events of a link. */
 export interface LinkHandler {
-  /** The socket is open. The session must introduce the client. */
+  /** The socket is open. The session must send CONNECT. */
   handleOpen(): void
   handlePacket(packet: Packet): void
   /** Another part of a large packet has arrived. */
@@ -68,8 +68,8 @@ export interface LinkHandler {
 }
 
 /**
- * Keeps one connection to one of the brokers, and reconnects until it is closed. In a cluster it connects to the
- * leader: another broker names it.
+ * Keeps one connection to one of the brokers, and reconnects until it is closed. In a cluster it follows redirects to
+ * the leader.
  */
 export class Link {
   readonly #options: LinkOptions
@@ -124,7 +124,7 @@ export class Link {
     throw failure ?? new GomqError('CLOSED', 'the client is closed')
   }
 
-  /** The handshake is done. */
+  /** Called when the handshake is done. */
   handleEstablished(frameBytesMax: number): void {
     if (this.#connection === null) return
     this.#connection.frameBytesMax = frameBytesMax
@@ -146,7 +146,7 @@ export class Link {
     this.#connection?.destroy(error)
   }
 
-  /** Closes the link for good. Resolves when the socket is closed. Calling it again returns the same promise. */
+  /** Closes the link permanently. Resolves when the socket is closed. Calling it again returns the same promise. */
   close(error: GomqError): Promise<void> {
     this.#closing ??= this.#close(error)
     return this.#closing
@@ -203,7 +203,7 @@ export class Link {
     this.#settleAttempt()?.reject(unavailable)
     this.#onClosed?.()
     if (!wasEstablished) return
-    // If the connection breaks at once, the pauses continue to grow.
+    // If the connection breaks at once, the backoff continues to grow.
     if (performance.now() - this.#establishedMs >= STABLE_MS) this.#failures = 0
     this.#handler.handleLost(error)
     this.#scheduleReconnect(error)
@@ -218,7 +218,7 @@ export class Link {
     if (failure !== undefined && isWithoutLeader(failure)) boundMs = Math.min(boundMs, LEADERLESS_MS)
     if (this.#handler.isInHurry()) boundMs = Math.min(boundMs, HURRY_MS)
     if (this.#servers.isRedirected) boundMs = 0
-    // Half of the pause is random, so that not all clients of a restarted broker return at once.
+    // Half of the delay is random, so that the clients of a restarted broker do not all reconnect at once.
     const delayMs = boundMs * (0.5 + random.next() / 2)
     this.#handler.handleReconnecting(++this.#failures, delayMs)
     this.#timer = setTimeout(() => {
@@ -236,14 +236,13 @@ export class Link {
   }
 }
 
-/** Whether the broker works, but is not the one that serves clients. */
+/** Whether the broker is running, but is not the leader. */
 function isWithoutLeader({ code }: GomqError): boolean {
   return code === 'NO_LEADER' || code === 'NOT_LEADER'
 }
 
 /**
- * Whether the failure ends when a broker starts. Otherwise somebody must correct an address, a password or a
- * certificate.
+ * Whether the failure goes away when a broker starts. Other failures need a corrected address, password or certificate.
  */
 function endsByItself(error: GomqError): boolean {
   const { code } = (error.cause ?? {}) as { readonly code?: unknown }

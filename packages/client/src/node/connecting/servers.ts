@@ -1,6 +1,6 @@
 import { type Address, parseAddress } from './address.js'
 
-/** How often in a row the client follows a broker that names the leader. Two brokers might name each other. */
+/** The most redirects that the client follows in a row. Two brokers might name each other as the leader. */
 const REDIRECTS_MAX = 3
 
 /**
@@ -53,8 +53,8 @@ export class Servers {
   }
 
   /**
-   * A broker refused the client because it does not lead. `leader` is `host:port`, if it knows the leader. The new
-   * connection uses TLS if the program asked for it.
+   * Called when a broker refuses the client because it is not the leader. `leader` is `host:port`, if that broker knows
+   * the leader. The new connection uses TLS if the program asked for it.
    */
   handleLeader(leader: string | undefined): void {
     this.#leader = undefined
@@ -63,21 +63,21 @@ export class Servers {
       const address = parseAddress(`${this.#addresses[0]!.isTls ? 'gomqs' : 'gomq'}://${leader}`)
       if (!this.#isPassedOver(address)) this.#leader = address
     } catch {
-      // The broker names no address: the next one may know the leader.
+      // The address is invalid. The next broker may know the leader.
     }
   }
 
-  /** A broker does not answer. */
+  /** Called when a broker does not answer. The client avoids it for a while. */
   handleSilent(address: Address): void {
     this.#silent = { address, untilMs: this.#nowMs() + PASSED_OVER_MS }
   }
 
-  /** A broker cannot be reached. So a silent one may be tried again. */
+  /** Called when a broker cannot be reached. If it is not the silent broker, the silent broker may be tried again. */
   handleUnreachable(address: Address): void {
     if (!this.#isPassedOver(address)) this.#silent = undefined
   }
 
-  /** The client is connected, so the broker that named this leader was right. */
+  /** Called when the client has connected. Resets the count of redirects. */
   handleEstablished(): void {
     this.#redirects = 0
   }

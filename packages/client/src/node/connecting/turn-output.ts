@@ -7,7 +7,7 @@ import { concatBytes } from '@gomq/protocol'
 const JOINED_PART_BYTES_MAX = 4 * 1024
 
 /**
- * Collects what is sent in one turn of the event loop into few writes. Small parts that follow each other are joined;
+ * Collects the bytes sent in one turn of the event loop into few writes. Small parts that follow each other are joined;
  * larger ones are written without a copy.
  */
 export class TurnOutput {
@@ -16,7 +16,7 @@ export class TurnOutput {
   #small: Uint8Array[] = []
   #bytes = 0
 
-  /** Bytes that wait. */
+  /** Number of bytes that are not written yet. */
   get bytes(): number {
     return this.#bytes
   }

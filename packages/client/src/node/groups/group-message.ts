@@ -8,43 +8,43 @@ import { silent } from '../subscribing/silent.js'
 
 /** Options of `message.nack`. */
 export interface NackOptions {
-  /** Milliseconds until the message is tried again. By default as the group's `retry` says. */
+  /**
+   * Milliseconds until the next attempt, an integer from 0 up to 366 days. By default the group's `retry` setting
+   * decides.
+   */
   readonly delayMs?: number
-  /** Why it failed. Shown by `gomqctl groups`, and kept in the dead letter if this was the last attempt. */
+  /** Why the attempt failed. Shown by `gomqctl groups`, and kept in the dead letter if this was the last attempt. */
   readonly reason?: string | Error
 }
 
 const NACK_RULES = optionRules<NackOptions>({ delayMs: unchecked, reason: unchecked })
 
-/** What a message must know of its place in the group. In a handler's thread there is no {@link HeldMessage}. */
+/** The part of {@link HeldMessage} that a message needs. A handler's thread has only this part. */
 export interface HeldPlace extends Pick<HeldMessage, 'isSettled' | 'lostBy' | 'onLost'> {
   readonly handout: { readonly attempt: number }
 }
 
 /** What a message of a group needs from its subscription. */
 export interface GroupMessageOwner<Held extends HeldPlace = HeldMessage> {
-  /** The message is done, and the program does not wait for the broker's answer. */
+  /** Acknowledges the message without waiting for the broker's answer. */
   acknowledge(held: Held): void
-  /**
-   * Tells the broker what became of the message. Settles when the broker has stored that. A rejection that is not
-   * handled stays silent.
-   */
+  /** Reports the outcome of the message. Resolves when the broker has stored it. An unhandled rejection is ignored. */
   settle(held: Held, outcome: SettleOutcome, details?: SettleDetails): Promise<void>
-  /** The program may work on the message for `ms` milliseconds from now; undefined: for the group's `ackTimeoutMs`. */
+  /** Extends the deadline to at least `ms` milliseconds from now; undefined means the group's `ackTimeoutMs`. */
   extend(held: Held, ms: number | undefined): void
   /** Whether the broker can hand the message out later without counting the attempt. */
   canPostpone(held: Held): boolean
   /**
    * The message as a transaction acknowledges it.
    *
-   * @throws GomqError INVALID_ARGUMENT  it cannot be part of one
+   * @throws GomqError INVALID_ARGUMENT  the message cannot be part of a transaction
    */
   transacted(held: Held): TransactedMessage
 }
 
 /**
- * A message of a consumer group. No other consumer gets it until this one says what became of it, or until its time
- * (`ackTimeoutMs`) is over. The first of `ack`, `nack`, `fail` and `release` counts.
+ * A message of a consumer group. No other consumer gets it until this consumer settles it, or until `ackTimeoutMs` has
+ * passed. Settle it with `ack`, `nack`, `fail`, `release` or `postpone`; only the first of these calls counts.
  */
 export class GroupMessage<T = unknown> extends Message<T> {
   readonly #held: HeldPlace
@@ -75,7 +75,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return this.#held.handout.attempt
   }
 
-  /** Whether the program has said what became of the message, or its time is over. */
+  /** Whether the program has settled the message (with `ack`, `nack` and so on), or its `ackTimeoutMs` has passed. */
   get isSettled(): boolean {
     return this.#held.isSettled
   }
@@ -85,7 +85,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return this.#outcome === 'dead'
   }
 
-  /** What the program said first; undefined: nothing yet. @internal */
+  /** The first outcome that the program reported; undefined if none yet. @internal */
   get outcome(): SettleOutcome | undefined {
     return this.#outcome
   }
@@ -102,7 +102,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /**
    * Aborts when the program should stop working on the message: another consumer may get it, the worker's `timeoutMs`
-   * is over, or the worker ends. Pass it to `fetch` and other calls that may take long.
+   * has passed, or the worker ends. Pass it to `fetch` and other calls that may take long.
    */
   get signal(): AbortSignal {
     if (this.#abort === undefined) {
@@ -116,10 +116,10 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /**
    * Tells the group that the message is done. Resolves when the broker has stored that; then the group never hands the
-   * message out again. You need not await it: a rejection that is not handled stays silent.
+   * message out again. You need not await it: an unhandled rejection is ignored.
    *
-   * @throws GomqError MESSAGE_REASSIGNED  the time for the message was over, or the connection was lost for too long.
-   *   Another consumer may get it, or has it
+   * @throws GomqError MESSAGE_REASSIGNED  `ackTimeoutMs` has passed, or the connection was lost for too long. Another
+   *   consumer has the message, or may get it
    */
   override ack(): Promise<void> {
     return this.#settle('done')
@@ -130,7 +130,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * letter after `maxAttempts`.
    *
    * @throws GomqError MESSAGE_REASSIGNED  see {@link ack}
-   * @throws GomqError INVALID_ARGUMENT    `delayMs` is wrong
+   * @throws GomqError INVALID_ARGUMENT    `delayMs` is not an integer from 0 up to 366 days
    */
   async nack(options: NackOptions = {}): Promise<void> {
     const { delayMs, reason } = checkOptions(options, NACK_RULES)
@@ -139,7 +139,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /**
-   * Gives the message up: it becomes a dead letter at once, with this reason.
+   * Gives up on the message: it becomes a dead letter at once, with this reason.
    *
    * @throws GomqError MESSAGE_REASSIGNED  see {@link ack}
    */
@@ -157,12 +157,12 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /**
-   * Gives the message back until later: after `ms` milliseconds the group hands it out again, to any consumer. The
-   * attempt does not count.
+   * Postpones the message: after `ms` milliseconds the group hands it out again, to any consumer. The attempt does not
+   * count.
    *
    * @throws GomqError MESSAGE_REASSIGNED   see {@link ack}
-   * @throws GomqError INVALID_ARGUMENT     `ms` is wrong
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than release 0.3.0; the message stays here
+   * @throws GomqError INVALID_ARGUMENT     `ms` is not an integer from 0 up to 366 days
+   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than release 0.3.0; the message is not settled
    */
   async postpone(ms: number): Promise<void> {
     validateRetryDelay(ms)
@@ -176,7 +176,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /**
    * Asks for more time: the message stays with this consumer for at least `ms` milliseconds from now, or by default for
-   * the group's `ackTimeoutMs`. A worker does this by itself. You need not await it.
+   * the group's `ackTimeoutMs`. A worker does this automatically. You need not await the result.
    *
    * @throws GomqError MESSAGE_REASSIGNED  see {@link ack}
    * @throws GomqError INVALID_ARGUMENT    `ms` is not above 0
@@ -198,7 +198,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /**
-   * Settles the message for the program. What the program says later is refused.
+   * Settles the message for the program. The program's own later calls to settle it are rejected.
    *
    * @internal
    */

@@ -18,25 +18,29 @@ import { SUBSCRIBE_RULES, type SubscribeFrom, type SubscribeOptions, startPositi
 export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'signal'> {
   /** Name of the group. All consumers with this name share its messages, whatever their client ids are. */
   readonly group: string
-  /** Where a new group begins; `'new'` by default. Ignored if the group exists. */
+  /** Where a new group starts reading; `'new'` by default. Ignored if the group exists. */
   readonly from?: SubscribeFrom
   /**
-   * Milliseconds that a consumer has for a message before another one may get it; 30,000 by default. `message.extend()`
-   * asks for more. A worker keeps its messages for as long as its handler runs.
+   * Milliseconds that a consumer has to settle a message before another consumer may get it, from 100 up to 24 hours;
+   * 30,000 by default. `message.extend()` asks for more time. A worker keeps its messages for as long as its handler
+   * runs.
    */
   readonly ackTimeoutMs?: number
-  /** How often a message is tried before it becomes a dead letter; 10 by default. */
+  /** How many times a message is tried before it becomes a dead letter, 1 to 1,000; 10 by default. */
   readonly maxAttempts?: number
   /**
-   * How long a failed message waits. `{ firstMs, maxMs }`: first `firstMs`, then twice as long each time, up to
-   * `maxMs`, with up to half taken off at random. `{ delaysMs: [1000, 60_000] }`: these delays, the last one again and
-   * again. By default from one second to ten minutes.
+   * The delay before a failed message is tried again, in milliseconds. By default it grows from one second to ten
+   * minutes.
+   *
+   * - `{ firstMs, maxMs }`: starts at `firstMs` and doubles up to `maxMs`. Each delay is shortened at random by up to
+   *   half.
+   * - `{ delaysMs: [1000, 60_000] }`: these delays in order. The last one is repeated.
    */
   readonly retry?: RetryDelays
-  /** Topic for messages that are given up. By default `dead/` and the name of the group. */
+  /** The topic for the group's dead letters. By default `dead/` followed by the name of the group. */
   readonly deadLetterTopic?: string
   /**
-   * `'key'`: messages with the same key are handed out one after the other, in order, also when one is tried again.
+   * `'key'`: messages with the same key are handed out one after the other, in order, even when a message is retried.
    * `'none'` by default.
    */
   readonly orderBy?: 'none' | 'key'
@@ -45,20 +49,26 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'signal'> {
    * `{ 'orders/express': 9 }`.
    */
   readonly priorities?: Readonly<Record<string, number>>
-  /** How many messages all consumers of the group may work on at a time. No limit by default. */
+  /**
+   * How many messages all consumers of the group may work on at a time, up to 1,000,000. The default, 0, means no
+   * limit.
+   */
   readonly inWorkMax?: number
-  /** How many messages the group hands out each second. No limit by default. */
+  /** How many messages the group hands out each second, up to 1,000,000. The default, 0, means no limit. */
   readonly ratePerSec?: number
-  /** Seconds without a consumer after which the broker removes the group. By default it keeps it. */
+  /** Seconds without a consumer after which the broker removes the group. The default, 0, means never. */
   readonly idleExpirySec?: number
   /**
-   * How much this consumer may have at a time, with the messages that the program works on; 8,192 messages and
-   * 4,194,304 bytes (4 MiB) by default.
+   * The most that this consumer may hold at a time; `messages` includes those that the program is working on. By
+   * default 8,192 messages and 4,194,304 bytes (4 MiB).
    */
   readonly prefetch?: { readonly messages?: number; readonly bytes?: number }
 }
 
-/** Rules for {@link GroupOptions}. The broker checks the settings of the group, because it knows its own. */
+/**
+ * Rules for {@link GroupOptions}. The broker checks the settings of the group, because only the broker knows its own
+ * limits.
+ */
 export const GROUP_RULES: RulesOf<GroupOptions> = optionRules<GroupOptions>({
   group: text(GROUP_NAME_BYTES_MAX),
   from: SUBSCRIBE_RULES.from,
@@ -77,9 +87,9 @@ export const GROUP_RULES: RulesOf<GroupOptions> = optionRules<GroupOptions>({
 })
 
 /**
- * The request for the broker, with checked options.
+ * Checks the options and builds the request to join the group.
  *
- * @param filters  an empty array: the topics that the group has already
+ * @param filters  an empty array keeps the group's current filters
  * @throws GomqError INVALID_FILTER, INVALID_ARGUMENT
  */
 export function groupRequest(filters: string | readonly string[], given: GroupOptions): MembershipRequest {

@@ -25,8 +25,8 @@ export interface GroupSubscriptionOwner {
 }
 
 /**
- * This client's share of the messages of a consumer group, as an async iterable. Made by `client.subscribe` with the
- * option `group`. Several loops at once share the messages.
+ * This client's share of the messages of a consumer group, as an async iterable. Created by `client.subscribe` with the
+ * option `group`. Concurrent loops share the messages.
  *
  *     const jobs = await mq.subscribe('jobs/#', { group: 'jobs', from: 'earliest' })
  *     for await (const job of jobs) {
@@ -38,9 +38,9 @@ export interface GroupSubscriptionOwner {
  *       }
  *     }
  *
- * The program must say what became of each message, within `ackTimeoutMs`: with `ack`, `nack`, `fail` or `release`.
- * With `ack: 'auto'` the client acknowledges a message when the loop asks for the next one. A worker (`client.worker`)
- * does all of this by itself.
+ * The program must settle each message within `ackTimeoutMs`, with `ack`, `nack`, `fail`, `release` or `postpone`. With
+ * `ack: 'auto'` the client acknowledges a message when the loop asks for the next one. A worker (`client.worker`) does
+ * all of this automatically.
  */
 export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessage<T>> {
   readonly #owner: GroupSubscriptionOwner
@@ -140,15 +140,17 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   }
 
   /**
-   * A new loop over the messages. It ends after {@link close}. If the subscription ends for another reason, the loop
-   * throws that error.
+   * Starts a new loop over the messages. The loop ends normally when the subscription is stopped or closed, its signal
+   * fires, or the client is closed. If the subscription ends because of an error, the loop throws that error.
    */
   [Symbol.asyncIterator](): AsyncIterator<GroupMessage<T>, undefined> {
     const loop = new MessageIterator(this.#source)
     return this.#hooks?.around(loop) ?? loop
   }
 
-  /** A loop that gets all messages that have arrived, 1 to 1,024 each time. See `Subscription.batches`. */
+  /**
+   * Starts a loop that yields arrays of the messages that have arrived, 1 to 1,024 each. See `Subscription.batches`.
+   */
   batches(): AsyncIterableIterator<readonly GroupMessage<T>[]> {
     const loop = new MessageBatches(this.#source)
     return this.#hooks?.around(loop) ?? loop
@@ -160,9 +162,10 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   }
 
   /**
-   * The next message, without a loop. Calls that wait at the same time are served in order.
+   * Waits for the next message, without a loop. Concurrent calls are served in order. `done` is true after the
+   * subscription has ended.
    *
-   * @throws GomqError  why the subscription ended
+   * @throws GomqError  the error that ended the subscription
    */
   next(): Promise<IteratorResult<GroupMessage<T>, undefined>> {
     this.#direct ??= this[Symbol.asyncIterator]()
@@ -170,9 +173,9 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   }
 
   /**
-   * The next message if one has arrived, without a promise.
+   * Returns the next message synchronously; undefined if none has arrived.
    *
-   * @throws GomqError  why the subscription ended
+   * @throws GomqError  the error that ended the subscription
    * @internal
    */
   takeNext(): GroupMessage<T> | undefined {
@@ -185,7 +188,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   }
 
   /**
-   * Takes no more messages, and gives back those that no loop has taken. The program keeps the messages that it works
+   * Stops receiving messages, and gives back those that no loop has taken. The program keeps the messages that it works
    * on, and can still acknowledge them, until {@link close}.
    */
   stop(): void {
@@ -195,7 +198,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
 
   /**
    * Leaves the group and ends all loops. Messages that the program has not settled go to other consumers. Resolves when
-   * the broker knows. Calling it again waits for the same end.
+   * the broker has confirmed this, or cannot be reached in time. Calling it again is safe.
    */
   close(): Promise<void> {
     return this.#owner.leave(this.#membership)

@@ -9,20 +9,20 @@ import {
 import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import { checkOptions, integer, optionRules, refuse } from '../option-rules.js'
 
-/** Messages in one list by default. */
+/** Default length of a list. */
 const LIST_DEFAULT = 100
 
-/** Offsets in one request. */
+/** The most offsets in one request. */
 const OFFSETS_MAX = 1000
 
-/** Which messages a list has. */
+/** Paging options for lists of messages. */
 export interface GroupListOptions {
   /**
-   * Lists messages behind this offset. For the next page give the offset of the last message. From the first one by
-   * default.
+   * Lists only messages after this offset. For the next page, pass the offset of the last message. By default the list
+   * starts at the first message.
    */
   readonly after?: number
-  /** Length of the list, 1 to 1,000; 100 by default. */
+  /** The most messages in the list, 1 to 1,000; 100 by default. */
   readonly limit?: number
 }
 
@@ -38,7 +38,7 @@ export interface MessageInWork {
   readonly attempt: number
   /** When the consumer got the message. */
   readonly since: Date
-  /** Client id of the consumer. Empty, as is `remote`, if your user may not administer the topics of the group. */
+  /** Client id of the consumer. This and `remote` are empty if your user may not administer the topics of the group. */
   readonly clientId: string
   /** Address of the consumer. */
   readonly remote: string
@@ -56,8 +56,8 @@ export interface WaitingMessage {
 }
 
 /**
- * A consumer group, to look at its messages and to control them. Made by `client.group`. The client need not be a
- * consumer of the group.
+ * Lists and controls the messages of a consumer group. Created by `client.group`. The client need not be a consumer of
+ * the group.
  *
  *     const mailer = mq.group('mailer')
  *     const failed = await mailer.waiting()
@@ -75,7 +75,7 @@ export class Group {
   }
 
   /**
-   * Lists the messages that consumers are working on, by offset.
+   * Lists the messages that consumers are working on, sorted by offset.
    *
    * @throws GomqError NO_SUCH_GROUP   there is no group with this name
    * @throws GomqError NOT_AUTHORIZED  your user may not subscribe to the topics of the group
@@ -89,7 +89,7 @@ export class Group {
   }
 
   /**
-   * Lists the messages that have failed and wait for their next attempt, by offset.
+   * Lists the messages that have failed and wait for their next attempt, sorted by offset.
    *
    * @throws GomqError  as {@link inWork}
    */
@@ -99,8 +99,8 @@ export class Group {
   }
 
   /**
-   * Has waiting messages handed out at once. Ignores offsets of messages that do not wait. Resolves with the number of
-   * messages when the broker has stored the change.
+   * Retries waiting messages now, without the rest of their delay. Ignores offsets of messages that are not waiting.
+   * Resolves with the number of affected messages when the broker has stored the change.
    *
    * @param offsets  from {@link waiting}
    * @throws GomqError NO_SUCH_GROUP   there is no group with this name
@@ -112,7 +112,7 @@ export class Group {
 
   /**
    * Cancels waiting messages: they are not handed out again, and do not become dead letters. Ignores offsets of
-   * messages that do not wait. Resolves with the number of messages when the broker has stored the change.
+   * messages that are not waiting. Resolves with the number of affected messages when the broker has stored the change.
    *
    * @param offsets  from {@link waiting}
    * @throws GomqError  as {@link retry}

@@ -2,7 +2,7 @@ import type { GomqError } from '@gomq/protocol'
 import { Listeners } from '../listeners.js'
 import type { GroupMessage } from './group-message.js'
 
-/** The events of a worker and what their listeners get. Events that came after release 0.2.0 are optional here. */
+/** The events of a worker and the arguments of their listeners. Events added after release 0.2.0 are optional here. */
 export interface WorkerEvents<T = unknown> {
   /** The message is done, and the broker has stored that. `result` is what the handler returned. */
   completed?: (info: { readonly message: GroupMessage<T>; readonly result: unknown }) => void
@@ -15,11 +15,11 @@ export interface WorkerEvents<T = unknown> {
   /** The message became a dead letter: this was the last attempt, or the handler called `message.fail()`. */
   dead: (info: { readonly message: GroupMessage<T>; readonly error: Error }) => void
   /**
-   * The message is no longer with this worker, although nobody settled it. Another worker may get it, so the work may
-   * be done twice.
+   * This worker has lost the message before the broker stored an outcome. Another worker may get it, so the work may be
+   * done twice.
    */
   lost?: (info: { readonly message: GroupMessage<T>; readonly error: GomqError }) => void
-  /** After some work no message has come for a second. */
+  /** The worker has been idle for one second since it finished its last message. */
   drained: () => void
   /** The worker has ended, and not because the program closed it. `worker.done` rejects with the same error. */
   error?: (error: GomqError) => void

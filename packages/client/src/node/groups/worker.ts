@@ -15,8 +15,8 @@ import { type WorkerEvents, WorkerListeners } from './worker-events.js'
 /** Options of `client.worker`: the group's name and settings, and how the handler runs. */
 export interface WorkerOptions extends Omit<GroupOptions, 'ack'> {
   /**
-   * Messages that the handler works on at a time, 1 to 10,000; 1 by default. For handlers that wait for other programs.
-   * Handlers that compute belong into a file, see `client.worker`.
+   * How many messages the handler works on at a time, 1 to 10,000; 1 by default. More than 1 helps handlers that wait
+   * for IO. Put a CPU-heavy handler into a separate file, see `client.worker`.
    */
   readonly concurrency?: number
   /**
@@ -25,7 +25,8 @@ export interface WorkerOptions extends Omit<GroupOptions, 'ack'> {
    */
   readonly timeoutMs?: number
   /**
-   * Ends the worker. `message.signal` tells the running handlers; after a second the worker no longer waits for them.
+   * Stops the worker. `message.signal` aborts for the running handlers, and the worker waits at most one second for
+   * them.
    */
   readonly signal?: AbortSignal
 }
@@ -36,16 +37,16 @@ export interface WorkerOptions extends Omit<GroupOptions, 'ack'> {
  */
 export type WorkHandler<T = unknown> = (message: GroupMessage<T>) => unknown
 
-/** Milliseconds without a message after which the event `drained` comes. */
+/** Milliseconds without a message before `drained` is emitted. */
 const DRAINED_MS = 1_000
 
 /** Milliseconds that running handlers have to end after the worker's signal has fired. */
 const STOPPING_MS = 1_000
 
-/** After a handler that has computed for so many milliseconds, the client talks to the broker before the next one. */
+/** If handlers block the event loop for this many ms, the worker yields to it before the next handler starts. */
 const COMPUTED_MS = 100
 
-/** Milliseconds to tell the broker about messages whose handlers did not end in time. */
+/** Milliseconds allowed for notifying the broker about messages whose handlers did not end in time. */
 const LAST_WORD_MS = 250
 
 const workerRules: RulesOf<WorkerOptions> = optionRules<WorkerOptions>({
@@ -54,12 +55,12 @@ const workerRules: RulesOf<WorkerOptions> = optionRules<WorkerOptions>({
   timeoutMs: duration,
 })
 
-/** A consumer of a group that calls a function with each message. Made by `client.worker`. */
+/** A consumer of a group that calls a function with each message. Created by `client.worker`. */
 export class Worker<T = unknown> {
   /**
-   * Resolves when the worker has ended because of {@link close} or its signal, and rejects if it ended for another
-   * reason. If the program neither handles this promise nor listens to `error`, the rejection ends the process, so that
-   * no worker stops unnoticed.
+   * Resolves when the worker has ended because of {@link close}, its signal or `client.close()`. Rejects if it ended
+   * for another reason. If the program neither handles this promise nor listens to `error`, the rejection ends the
+   * process, so that no worker stops unnoticed.
    */
   readonly done: Promise<void>
   readonly #group: string
@@ -70,7 +71,10 @@ export class Worker<T = unknown> {
   readonly #threads: HandlerThreads | undefined
   readonly #subscribing: Promise<GroupSubscription<T> | undefined>
   readonly #listeners = new WorkerListeners<T>()
-  /** The message of each loop while its handler runs. An array, because a set costs a quarter of a quick message. */
+  /**
+   * The message of each loop while its handler runs. An array, because a `Set` would add a quarter to the time of a
+   * quick message.
+   */
   readonly #running: (GroupMessage<T> | undefined)[] = []
   #runningCount = 0
   /** Settles when the worker no longer waits for its handlers. */
@@ -79,11 +83,11 @@ export class Worker<T = unknown> {
   #stopTimer: (() => void) | undefined
   #forgetSignal: (() => void) | undefined
   /**
-   * Set while the client talks to the broker after a handler has computed. Handlers whose messages came together would
-   * otherwise compute one after the other, and the client would be silent for all of that time.
+   * Set while the worker yields to the event loop after a slow handler. Otherwise the handlers of messages that arrived
+   * together would run back to back, and the client would send nothing to the broker for all that time.
    */
   #turn: Promise<void> | undefined
-  /** When the event loop had a turn, as far as the worker knows. */
+  /** When the event loop last had a turn, as far as the worker knows. */
   #turnedMs: number = performance.now()
   #isClosing = false
   /** Whether the running handlers were told to stop. */
@@ -114,8 +118,8 @@ export class Worker<T = unknown> {
   }
 
   /**
-   * Resolves when the worker has joined its group: the group gets what is published from then on, even if it is new.
-   * Rejects if the broker refuses the worker.
+   * Resolves when the worker has joined its group, or was closed before that. Once it has joined, the group gets every
+   * message published to its topics, even if the group is new. Rejects if the broker refuses the worker.
    */
   get ready(): Promise<void> {
     return this.#subscribing.then(() => {})
@@ -127,7 +131,7 @@ export class Worker<T = unknown> {
   }
 
   /**
-   * Calls `listener` at each event. See {@link WorkerEvents} for their names.
+   * Adds a listener for an event. {@link WorkerEvents} describes the events.
    *
    *     worker.on('dead', ({ message, error }) => console.error(message.offset, error))
    *
@@ -142,11 +146,11 @@ export class Worker<T = unknown> {
   }
 
   /**
-   * Takes no more messages, waits for the running handlers, and gives back messages that none has begun. After
+   * Stops taking messages, gives back those that no handler has started, and waits for the running handlers. After
    * `timeoutMs` it stops waiting: `message.signal` aborts, and the messages go to other workers without counting the
-   * attempt. Waits without a limit by default. If it is called again, the shortest time counts.
+   * attempt. Waits without a limit by default. If it is called several times, the earliest deadline applies.
    *
-   * @throws GomqError  why the worker had ended before
+   * @throws GomqError  the error that had already ended the worker
    */
   async close(options: CloseOptions = {}): Promise<void> {
     const { timeoutMs } = checkOptions(options, CLOSE_RULES)
@@ -187,9 +191,7 @@ export class Worker<T = unknown> {
     this.done.then(stopTimer, stopTimer)
   }
 
-  /**
-   * Joins the group. If the broker does not answer in time, it tries again: a worker survives a broker that is away.
-   */
+  /** Joins the group. Retries after a timeout, so that a worker survives a broker outage. */
   async #join(subscribe: () => Promise<GroupSubscription<T>>): Promise<GroupSubscription<T> | undefined> {
     await this.#threads?.start()
     while (!this.#isClosing)
@@ -237,8 +239,8 @@ export class Worker<T = unknown> {
       message.keep()
       if (this.#listeners.has('lost')) this.#watch(message)
       if (this.#turn !== undefined) {
-        // The handler must start directly after this check. If it computes for long, the handler of the next message
-        // waits here.
+        // The handler must start directly after this check. If it blocks the event loop for long, the handler of the
+        // next message waits here.
         while (this.#turn !== undefined) await this.#turn
         if (this.#isClosing && !message.isSettled) message.giveUp('returned', 'its worker ends')
         if (message.isSettled) {
@@ -259,7 +261,8 @@ export class Worker<T = unknown> {
       }
       this.#handleEnded(loop)
       if (subscription.isFlushDue) {
-        // The first microtask makes the packet, and the second one writes it. The next handler may end the process.
+        // Sends the acknowledgement before the next handler, which may end the process. The first microtask builds the
+        // packet, and the second one writes it.
         await undefined
         await undefined
       }
@@ -283,8 +286,8 @@ export class Worker<T = unknown> {
     try {
       return this.#timeoutMs === Number.POSITIVE_INFINITY ? this.#handler(message) : this.#handleInTime(message)
     } finally {
-      // If a handler has waited, the event loop had turns that are not known here. One turn too many in so many
-      // milliseconds costs less than reading the clock twice for each message.
+      // If a handler has awaited something, the event loop had turns that the worker does not know of. One needless
+      // turn per `COMPUTED_MS` costs less than reading the clock twice for each message.
       if (performance.now() - this.#turnedMs >= COMPUTED_MS)
         this.#turn ??= nextTurn().then(() => {
           this.#turn = undefined
@@ -315,7 +318,7 @@ export class Worker<T = unknown> {
     }
   }
 
-  /** The handler has returned. A message that the handler settled itself stays as it is. */
+  /** Called when the handler has returned. A message that the handler settled itself stays as it is. */
   #handleSuccess(message: GroupMessage<T>, result: unknown, maxAttempts: number): void {
     const hasListener = this.#listeners.has('completed') || this.#listeners.has('lost')
     if (message.isSettled && message.outcome !== 'done') {
@@ -345,8 +348,8 @@ export class Worker<T = unknown> {
   }
 
   /**
-   * Tells the listeners about a message that the handler settled, or for which it threw. An error that a handler throws
-   * after it has acknowledged the message changes nothing for the message, but the listeners get it.
+   * Notifies the listeners about a message that the handler settled, or for which it threw. An error that a handler
+   * throws after it has acknowledged the message changes nothing for the message, but the listeners get it.
    */
   #tell(message: GroupMessage<T>, maxAttempts: number, thrown?: { readonly error: unknown }): void {
     const { outcome, attempt } = message

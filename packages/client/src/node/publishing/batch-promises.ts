@@ -3,8 +3,8 @@ import type { BatchTail, PublishAck } from '../../session/publish-batch.js'
 import type { Waiter } from '../../session/waiter.js'
 
 /**
- * The promises of publishes that share a batch. All of them derive from one, so that no message needs functions of its
- * own: these would live until the broker answers, and the garbage collector would copy them.
+ * The promises of publishes that share a batch. They all derive from one promise, so that no message needs its own
+ * closures. Closures would live until the broker answers, and the garbage collector would copy them.
  */
 export class BatchPromises implements BatchTail {
   #settle!: Waiter<void>

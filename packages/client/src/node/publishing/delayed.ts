@@ -4,7 +4,7 @@ import { Group, type GroupListOptions } from '../groups/group.js'
 
 /** A message that waits to be delivered. */
 export interface DelayedMessage {
-  /** As `publish` resolved with it. */
+  /** The offset that `publish` resolved with. */
   readonly offset: Offset
   /** When the message is delivered. */
   readonly deliverAt: Date
@@ -29,7 +29,7 @@ export class Delayed {
   }
 
   /**
-   * Messages that wait, by offset; 100 unless `limit` says otherwise.
+   * Lists the delayed messages, sorted by offset; at most 100 by default.
    * @throws GomqError NOT_AUTHORIZED  the client may not publish to the topic
    */
   async list(options: GroupListOptions = {}): Promise<DelayedMessage[]> {
@@ -38,15 +38,18 @@ export class Delayed {
   }
 
   /**
-   * Cancels messages: they are never delivered. Resolves with the number of messages that were cancelled, when that is
-   * safe. Messages that were delivered already, or cancelled, do not count.
+   * Cancels messages: they are never delivered. Resolves with the number of cancelled messages when the broker has
+   * stored the change. Messages that were already delivered or cancelled are not counted.
    * @throws GomqError NOT_AUTHORIZED  the client may not publish to the topic
    */
   cancel(offsets: number | readonly number[]): Promise<number> {
     return this.#waiting.cancel(offsets)
   }
 
-  /** Delivers messages now. Resolves with the number of those that waited. @throws GomqError  like {@link cancel} */
+  /**
+   * Delivers delayed messages now. Resolves with the number of messages that were still waiting.
+   * @throws GomqError  see {@link cancel}
+   */
   deliverNow(offsets: number | readonly number[]): Promise<number> {
     return this.#waiting.retry(offsets)
   }

@@ -4,14 +4,12 @@ import type { Waiter } from '../../session/waiter.js'
 import { abortError, onAbort } from '../abort.js'
 import { refuse } from '../option-rules.js'
 
-/**
- * Where `publishAll` takes its messages from: an array, a generator, or anything else that `for` or `for await` takes.
- */
+/** Where `publishAll` takes its messages from: an array, a generator, or any other sync or async iterable. */
 export type PublishSource<T> = Iterable<T> | AsyncIterable<T>
 
-/** Options of `publishAll` for messages that each have their own. */
+/** Options of `publishAll` for messages that each have their own topic and options. */
 export interface PublishAllOptions {
-  /** Stops the call: it takes no more messages from the source. Those that it has taken may still be stored. */
+  /** Aborts the call with ABORTED. Messages already taken from the source may still be stored. */
   readonly signal?: AbortSignal
 }
 
@@ -19,7 +17,7 @@ export interface PublishAllOptions {
 export interface PublishAllResult {
   /** Number of messages that were published. */
   readonly count: number
-  /** The greatest offset among them; -1 if none was stored (QoS 0). */
+  /** The highest offset of the published messages; -1 if none was stored (QoS 0). */
   readonly lastOffset: Offset
 }
 
@@ -29,7 +27,7 @@ export interface PublishAllPort<T> {
   publish(value: T, waiter: Waiter<PublishAck>): void
   /** Resolves when the buffer has space again; undefined if it has space now. */
   bufferSpace(): Promise<void> | undefined
-  /** The call has waited for the source or the buffer, so the clock must be read again. */
+  /** Called after a wait for the source or the buffer, because the clock must then be read again. */
   handleWait(): void
 }
 

@@ -20,7 +20,7 @@ import { headersOption, PUBLISH_RULES, type PublishOptions } from '../options.js
 /** Longer timeouts are shortened to this: 30,000 years. So sums of times stay exact. */
 const TIMEOUT_MS_MAX = 1e15
 
-/** Checks what a program publishes, and makes records of it. */
+/** Checks the messages that a program publishes, and encodes them as records. */
 export class PublishEncoder {
   /** Largest value of a message, in bytes. After the handshake it is the broker's own limit. */
   messageBytesMax: number = MESSAGE_BYTES_MAX_DEFAULT
@@ -40,8 +40,8 @@ export class PublishEncoder {
    * @param nowMs      time of the message if the program gives none
    * @param isChecked  whether the options were checked before
    * @param added      headers that the message gets unless its options have the same names
-   * @throws GomqError INVALID_TOPIC, NOT_AUTHORIZED, INVALID_ARGUMENT, MESSAGE_TOO_LARGE, LIMIT_EXCEEDED  what the
-   *   broker would refuse
+   * @throws GomqError INVALID_TOPIC, NOT_AUTHORIZED, INVALID_ARGUMENT, MESSAGE_TOO_LARGE, LIMIT_EXCEEDED  the broker
+   *   would refuse the message
    */
   encode(
     topic: string,
@@ -103,7 +103,7 @@ export class PublishEncoder {
     if (bytes > bytesMax)
       throw new GomqError('MESSAGE_TOO_LARGE', `the message has ${bytes} bytes; the broker takes at most ${bytesMax}`)
     if (key === null && (headers === null || headers === MSGPACK_HEADERS)) return
-    // The bound is cheap to compute, and mostly small enough to decide.
+    // The bound is cheap to compute, and usually below the limit.
     if (recordBytesBound({ timestampDeltaMs: 0, key, value: '', headers }) <= RECORD_OVERHEAD_BYTES_MAX) return
     const overhead = recordOverheadBytes(key, headers)
     if (overhead > RECORD_OVERHEAD_BYTES_MAX) {

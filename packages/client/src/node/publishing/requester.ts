@@ -36,7 +36,7 @@ interface Pending {
   reject(error: GomqError): void
 }
 
-/** The requests of a client. All answers come through one subscription to a topic of the client's own. */
+/** The requests of a client. All answers arrive through one subscription to the client's own reply topic. */
 export class Requester {
   readonly #port: RequesterPort
   readonly #topic = `reply/${randomUUID()}`

@@ -14,46 +14,51 @@ import { checkOptions, optionRules, type RulesOf, refuseUnknown, unchecked } fro
 import { PUBLISH_RULES, type PublishOptions } from '../options.js'
 import { singleBatch } from './single-batch.js'
 
-/** When a schedule runs, and what becomes of runs that cannot come in time. */
+/** When a schedule runs, and how missed runs are handled. Give either `cron` or `everyMs`. */
 export interface ScheduleOptions {
   /**
-   * Five fields, as in `0 2 * * *` for 2 o'clock each day: minute, hour, day of month, month and day of week; or a name
-   * such as `@daily`. This or `everyMs`.
+   * A cron expression with five fields: minute, hour, day of month, month and day of week. `0 2 * * *` means 02:00 each
+   * day. Names such as `@daily` also work.
    */
   readonly cron?: string
-  /** Where the times of `cron` are meant, as in `Europe/Berlin`; `UTC` by default. */
+  /** The time zone of `cron`, such as `Europe/Berlin`; `UTC` by default. Not allowed with `everyMs`. */
   readonly timeZone?: string
-  /** Milliseconds from one run to the next, from 1,000. */
+  /** Milliseconds from one run to the next, from 1,000 up to 366 days. */
   readonly everyMs?: number
   /**
-   * What becomes of runs that were due while no broker could publish them. `last` (default): the last one comes late,
-   * for all. `all`: each comes, up to 1,000. `skip`: none does.
+   * How the broker handles runs that were due while no broker could publish them.
+   *
+   * - `'last'` (default): publishes only the last missed run.
+   * - `'all'`: publishes every missed run, up to 1,000.
+   * - `'skip'`: publishes no missed run.
    */
   readonly missed?: MissedRuns
-  /** A run is left out while this consumer group is not done with the message of the run before. */
+  /**
+   * The name of a consumer group. A run is skipped while this group has not finished the message of the previous run.
+   */
   readonly skipWhileOpen?: string
-  /** A program with a lower version than the last one changes nothing; 0 by default. */
+  /** The version of this definition; 0 by default. A call with a lower version than the stored one changes nothing. */
   readonly version?: number
 }
 
-/** What the message of a schedule has beside its value. */
+/** Options for the message that a schedule publishes. */
 export type ScheduledMessageOptions = Pick<PublishOptions, 'qos' | 'key' | 'headers' | 'ttlMs'>
 
-/** A schedule as the broker has it. */
+/** The settings and state of a schedule, as the broker reports them. */
 export interface Schedule {
   readonly name: string
   readonly topic: string
   readonly settings: ScheduleOptions
   readonly isPaused: boolean
-  /** Null while it is paused. */
+  /** When the next run is due; null while the schedule is paused. */
   readonly nextRun: Date | null
-  /** When the last run was due; null: there was none. */
+  /** When the last run was due; null before the first run. */
   readonly lastRun: Date | null
-  /** Of the last run's message. */
+  /** The offset of the last run's message; null before the first run. */
   readonly lastOffset: Offset | null
 }
 
-// The broker checks what the values are worth, in words.
+// The broker checks the values, and its errors explain what is wrong.
 const SCHEDULE_RULES: RulesOf<ScheduleOptions> = optionRules<ScheduleOptions>({
   cron: unchecked,
   timeZone: unchecked,
@@ -77,7 +82,7 @@ export interface SchedulesPort {
   ask(inquiry: Inquiry): Promise<InquiryAnswer>
 }
 
-/** The schedules of the broker, to look at and to steer. */
+/** Lists and controls the broker's schedules. Available as `client.schedules`. */
 export class Schedules {
   readonly #port: SchedulesPort
 
@@ -102,7 +107,7 @@ export class Schedules {
     return this.#one({ type: PacketType.SCHEDULE, name, settings, message })
   }
 
-  /** Schedules of topics that the client may read or publish to, by name. */
+  /** Lists the schedules whose topics the client may read or publish to, sorted by name. */
   async list(): Promise<Schedule[]> {
     const all: ListedSchedule[] = []
     for (;;) {
@@ -113,29 +118,32 @@ export class Schedules {
   }
 
   /**
-   * No runs until {@link resume}; these are not missed ones. Like every change it needs the right to publish to the
-   * topic of the schedule.
+   * Pauses a schedule until {@link resume}. Runs that are due during the pause do not count as missed. Like every
+   * change, this needs permission to publish to the schedule's topic.
    * @throws GomqError NO_SUCH_SCHEDULE, NOT_AUTHORIZED
    */
   pause(name: string): Promise<Schedule> {
     return this.#one({ type: PacketType.SCHEDREQ, action: 'pause', name })
   }
 
-  /** Goes on with the next run after now. @throws GomqError  as {@link pause} */
+  /** Resumes a paused schedule, starting with its next future run. @throws GomqError  as {@link pause} */
   resume(name: string): Promise<Schedule> {
     return this.#one({ type: PacketType.SCHEDREQ, action: 'resume', name })
   }
 
   /**
-   * Publishes the message now, also if the schedule is paused; the next run does not change.
-   * @throws GomqError OUTCOME_UNKNOWN  the connection was lost meanwhile, and the message may be published
+   * Publishes the message now, even if the schedule is paused; the next run does not change.
+   * @throws GomqError OUTCOME_UNKNOWN  the connection was lost meanwhile, and the message may have been published
    * @throws GomqError  or as {@link pause}
    */
   run(name: string): Promise<Schedule> {
     return this.#one({ type: PacketType.SCHEDREQ, action: 'run', name })
   }
 
-  /** Resolves with the schedule as it was. What it has published stays. @throws GomqError  as {@link pause} */
+  /**
+   * Removes a schedule, and resolves with its last state. Messages that it has published are kept.
+   * @throws GomqError  as {@link pause}
+   */
   remove(name: string): Promise<Schedule> {
     return this.#one({ type: PacketType.SCHEDREQ, action: 'remove', name })
   }

@@ -1,7 +1,7 @@
 import { BatchBuilder, type Crc32, type ProducerId } from '@gomq/protocol'
 import type { PublishRequest } from '../../session/publish-request.js'
 
-/** A message as a batch of its own, without a producer. */
+/** Encodes one message as a batch without a producer id. */
 export function singleBatch(request: PublishRequest, crc32: Crc32): Uint8Array {
   const { topic, attributes, ttlMs, delay, timestampMs: baseTimestampMs } = request
   const builder = new BatchBuilder(topic, attributes, ttlMs, delay)

@@ -17,8 +17,8 @@ import type { TypedMessage } from '../typed/typed-message.js'
 /** What `transaction.commit()` resolves with. */
 export interface TransactionAck {
   /**
-   * Offset of the first message of each stored batch. Messages to one topic that follow each other share a batch. -1:
-   * the connection was lost before the broker could tell the offset.
+   * Offset of the first message of each stored batch. Consecutive messages to one topic share a batch. An offset is -1
+   * if the connection was lost before the broker could report it.
    */
   readonly baseOffsets: readonly Offset[]
   /** Epoch of the broker that answered. */
@@ -35,7 +35,7 @@ export interface TransactionOwner {
 
 /**
  * Messages and acknowledgements that the broker stores all together, or not at all. So a program that takes messages
- * and publishes its results does each piece of work once, whatever crashes. Made by `client.transaction()`.
+ * and publishes its results stores each result exactly once, even after a crash. Created by `client.transaction()`.
  *
  *     await mq.transaction().publish('invoices', invoice).publish('stock', change).ack(order).commit()
  */
@@ -54,10 +54,11 @@ export class Transaction {
   }
 
   /**
-   * Adds a message, as it is now: later changes to `value` do not count. Takes the options of `client.publish`, with
-   * QoS 1 or 2. Returns the transaction.
+   * Adds a message. The value is encoded now, so later changes to it have no effect. Takes the options of
+   * `client.publish`, but the QoS must be 1 or 2, and `signal` and `timeoutMs` are ignored. Returns the transaction.
    *
-   * @throws GomqError INVALID_ARGUMENT  the QoS is 0, or the transaction was committed; or as `client.publish`
+   * @throws GomqError INVALID_ARGUMENT  the QoS is 0, `dedupeId` is set, or the transaction was already committed
+   * @throws GomqError  the message is invalid, see `client.publish`
    */
   publish(topic: string, value: unknown, options: PublishOptions = {}): this {
     this.#checkOpen()
@@ -89,7 +90,7 @@ export class Transaction {
    * @throws GomqError MESSAGE_REASSIGNED  another consumer has one of the messages now; nothing was stored
    * @throws GomqError CONNECTION_LOST     the client did not reconnect in time; nothing was stored
    * @throws GomqError OUTCOME_UNKNOWN     the connection was lost, and the broker cannot tell whether the transaction
-   *   is stored. If it is not, the messages come again
+   *   is stored. If it is not, the acknowledged messages are delivered again
    * @throws GomqError INVALID_ARGUMENT  the transaction is empty, or was committed before
    * @throws GomqError  another reason why the broker refused it; nothing was stored
    */

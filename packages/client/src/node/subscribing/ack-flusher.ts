@@ -1,9 +1,9 @@
 import { ACKS_TOGETHER_MAX, ACKS_TOGETHER_MS } from '../../session/limits.js'
 
 /**
- * Decides when acknowledgements are sent. Those of quick handlers go together, because a packet for each message would
- * cost more than the handler: they wait until all handlers that can run now have run, but only for
- * {@link ACKS_TOGETHER_MS} and {@link ACKS_TOGETHER_MAX}.
+ * Decides when acknowledgements are sent. Acknowledgements of quick handlers are sent together, because a packet for
+ * each message would cost more than the handler. They wait until all runnable handlers have run, but at most
+ * {@link ACKS_TOGETHER_MS}, or until there are {@link ACKS_TOGETHER_MAX}.
  */
 export class AckFlusher {
   readonly #nowMs: () => number
@@ -31,8 +31,8 @@ export class AckFlusher {
   }
 
   /**
-   * There is something to send for which nobody waits: credit, or acknowledgements that gather in any case. Reads no
-   * clock, which would take a tenth of the time of a message.
+   * Called when there is something to send that is not urgent: credit, or automatic acknowledgements. Does not read the
+   * clock, which would take a tenth of the time spent on a message.
    */
   flushLater(): void {
     if (++this.#count < ACKS_TOGETHER_MAX) return this.#flushAfterTurn()

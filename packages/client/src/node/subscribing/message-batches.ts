@@ -2,8 +2,8 @@ import type { Message } from './message.js'
 import { MessageIterator, type MessageSource } from './message-iterator.js'
 
 /**
- * Messages in one batch at most. Enough that the cost of a turn does not matter, and few enough that other work of the
- * process gets its turn.
+ * The most messages in one batch. Large enough that the cost of an iteration does not matter, and small enough that
+ * other work in the process can run.
  */
 export const BATCH_MESSAGES_MAX = 1024
 
@@ -48,7 +48,7 @@ export class MessageBatches<M extends Message = Message> implements AsyncIterabl
     return { done: false, value: batch }
   }
 
-  /** The program has left the loop. Its last batch is not acknowledged. */
+  /** Called when the program leaves the loop. The last batch is not acknowledged. */
   return(): Promise<IteratorResult<readonly M[], undefined>> {
     this.#last = []
     return this.#iterator.return() as Promise<IteratorResult<readonly M[], undefined>>

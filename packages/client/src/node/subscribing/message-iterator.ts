@@ -9,7 +9,7 @@ export interface MessageSource<M extends Message = Message> {
    * @throws GomqError  why the subscription ended
    */
   take(): IteratorResult<M, undefined> | undefined
-  /** Adds messages that have arrived, until `messages` has `countMax`. Says nothing of the end; {@link take} does. */
+  /** Adds messages that have arrived, until `messages` has `countMax`. Only {@link take} reports the end. */
   takeMore(messages: M[], countMax: number): void
   /** Adds a reader to the queue. */
   wait(reader: Reader<M>): void
@@ -26,8 +26,8 @@ export interface Reader<M extends Message = Message> {
 const DONE: IteratorResult<never, undefined> = { done: true, value: undefined }
 
 /**
- * One loop over a subscription. With automatic acknowledgement a loop acknowledges only the message that it had itself,
- * so several loops can share a subscription.
+ * One loop over a subscription. With automatic acknowledgement a loop acknowledges only the message that it received
+ * itself, so several loops can share a subscription.
  */
 export class MessageIterator<M extends Message = Message> implements AsyncIterator<M, undefined> {
   readonly #source: MessageSource<M>
@@ -39,8 +39,8 @@ export class MessageIterator<M extends Message = Message> implements AsyncIterat
   }
 
   /**
-   * The next message. Waiting calls are served in order. `done` after the end of the subscription, or with `untilEnd`
-   * after the last stored message.
+   * Waits for the next message. Concurrent calls are served in order. `done` is true after the end of the subscription,
+   * or with `untilEnd` after the last stored message.
    *
    * @throws GomqError  why the subscription ended
    */
@@ -62,8 +62,8 @@ export class MessageIterator<M extends Message = Message> implements AsyncIterat
   }
 
   /**
-   * The program has left the loop. The last message is not acknowledged, because the client cannot know whether it was
-   * processed.
+   * Called when the program leaves the loop. The last message is not acknowledged, because the client cannot know
+   * whether it was processed.
    */
   return(): Promise<IteratorResult<M, undefined>> {
     this.#last = undefined

@@ -30,7 +30,7 @@ const REPLY_RULES: RulesOf<ReplyOptions> = optionRules<ReplyOptions>({
 
 /** What a message needs from its subscription. */
 export interface MessageOwner {
-  /** Greatest QoS of its messages. */
+  /** The highest QoS that the subscription's messages can have. */
   readonly qos: 0 | 1 | 2
   /** Whether the message at this offset was retained before the subscription began. */
   isRetained(offset: Offset): boolean
@@ -40,7 +40,7 @@ export interface MessageOwner {
   ack(offset: Offset, records: DeliveredRecords): AckGroup | undefined
   /** The message as a transaction acknowledges it; undefined if the broker keeps no acknowledgements for it. */
   transacted(offset: Offset, records: DeliveredRecords): TransactedMessage | undefined
-  /** Settles when the group does. */
+  /** Settles when the broker has answered this group of acknowledgements. */
   settled(group: AckGroup | undefined): Promise<void>
 }
 
@@ -52,8 +52,8 @@ export interface MessageOwner {
  */
 export class Message<T = unknown> {
   /**
-   * Place of the message in the broker's log. Within a subscription offsets ascend. -1 for a message that is not stored
-   * (QoS 0).
+   * Position of the message in the broker's log. Offsets increase within a subscription. -1 for a message that is not
+   * stored (QoS 0).
    */
   readonly offset: Offset
   readonly #records: DeliveredRecords
@@ -85,8 +85,8 @@ export class Message<T = unknown> {
   }
 
   /**
-   * What was published: text, bytes, or the packed value. Objects have no prototype, so use
-   * `Object.hasOwn(value, 'id')`. The client decodes it at each access: keep it in a variable.
+   * The published value: text, bytes, or a value decoded from msgpack. Objects have no prototype, so use
+   * `Object.hasOwn(value, 'id')`. Each access decodes the value again, so keep it in a variable.
    *
    * @throws GomqError BAD_RECORD  the bytes cannot be decoded. `message.bytes` has them, and the message can still be
    *   acknowledged
@@ -124,7 +124,7 @@ export class Message<T = unknown> {
   }
 
   /**
-   * When the message was made by the publisher's clock, in milliseconds since 1970.
+   * When the message was created, by the publisher's clock, in milliseconds since 1970.
    *
    * @throws GomqError BAD_RECORD  the message cannot be decoded
    */
@@ -132,14 +132,14 @@ export class Message<T = unknown> {
     return this.#records.baseTimestampMs + this.#decoded().timestampDeltaMs
   }
 
-  /** The smaller QoS of the publisher's and the subscription's. */
+  /** The lower of the publisher's QoS and the subscription's QoS. */
   get qos(): 0 | 1 | 2 {
     return Math.min(this.#records.attributes & Attribute.QOS_MASK, this.#owner.qos) as 0 | 1 | 2
   }
 
   /**
-   * Whether the message is the last value that its topic had before the subscription began. False for messages that a
-   * durable subscription gets again.
+   * Whether this is a retained message: the last value that its topic had before the subscription began. False for
+   * messages that a durable subscription gets again.
    */
   get isRetained(): boolean {
     return this.#owner.isRetained(this.offset)
@@ -149,7 +149,8 @@ export class Message<T = unknown> {
    * Answers a request that was made with `client.request`. The client publishes the answer with QoS 0 to the topic that
    * the request names. If several programs answer, the first answer counts.
    *
-   * @throws GomqError INVALID_ARGUMENT  the message is no request; or as `client.publish`
+   * @throws GomqError INVALID_ARGUMENT  the message is not a request
+   * @throws GomqError  publishing the answer failed, see `client.publish`
    */
   async reply(value: unknown, options: ReplyOptions = {}): Promise<PublishAck> {
     const given = checkOptions(options, REPLY_RULES)
@@ -170,11 +171,11 @@ export class Message<T = unknown> {
    * durable subscription never delivers the message again. Resolves at once if the broker keeps no acknowledgements for
    * this subscription, which is the case without a `name` or with QoS 0.
    *
-   * You need not await it: the client sends acknowledgements together, and a rejection that is not handled stays
-   * silent. Calling it twice is safe; after a failure it tries again.
+   * You need not await it: the client sends acknowledgements together, and an unhandled rejection is ignored. Calling
+   * it twice is safe; after a failure, another call retries.
    *
-   * @throws GomqError CLOSED  the subscription or the client was closed before the broker had stored it; the message
-   *   may be delivered again
+   * @throws GomqError CLOSED  the subscription or the client was closed before the broker had stored the
+   *   acknowledgement; the message may be delivered again
    */
   ack(): Promise<void> {
     this.acknowledge()
@@ -193,9 +194,10 @@ export class Message<T = unknown> {
   }
 
   /**
-   * The message alone, as a batch in memory of its own.
+   * Copies this message into a new batch with its own buffer.
    *
-   * @throws GomqError BAD_RECORD  the message cannot be decoded @internal
+   * @throws GomqError BAD_RECORD  the message cannot be decoded
+   * @internal
    */
   toBatch(crc32: Crc32): Uint8Array {
     const { topic, baseTimestampMs, epoch, appendTimeMs } = this.#records

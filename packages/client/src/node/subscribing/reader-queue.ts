@@ -18,7 +18,7 @@ export class ReaderQueue<M extends Message = Message> {
   }
 
   /**
-   * Gives each waiting call a result of `take`, until that returns undefined. If `take` throws, the error goes to one
+   * Gives each waiting call a result of `take`, until `take` returns undefined. If `take` throws, the error goes to one
    * call.
    */
   serve(take: () => IteratorResult<M, undefined> | undefined): void {

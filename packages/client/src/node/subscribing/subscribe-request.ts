@@ -5,7 +5,7 @@ import { checkOptions, refuse } from '../option-rules.js'
 import { SUBSCRIBE_RULES, type SubscribeOptions, startPosition } from '../options.js'
 
 /**
- * The request for the broker, with checked options and all defaults.
+ * Checks the options, fills in the defaults, and builds the request for the broker.
  *
  * @param isAlwaysDurable  whether a subscription without a name gets one from its filters, see {@link nameOf}
  * @throws GomqError INVALID_FILTER, INVALID_ARGUMENT

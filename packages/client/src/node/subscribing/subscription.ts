@@ -17,7 +17,7 @@ const UNSUBSCRIBE_RULES = optionRules<{ forget?: boolean }>({ forget: flag })
 export interface SubscriptionOwner {
   /** Sends acknowledgements soon. */
   flushSoon(): void
-  /** Sends credit, and acknowledgements that gather, when the handlers that can run now have run. */
+  /** Sends credit and automatic acknowledgements after all runnable handlers have run. */
   flushLater(): void
   unsubscribe(state: SubscriptionState, forget: boolean): Promise<void>
   publish(topic: string, value: unknown, options: PublishOptions): Promise<PublishAck>
@@ -28,12 +28,12 @@ export interface SubscriptionOwner {
 }
 
 /**
- * A subscription, as an async iterable of messages. Made by `client.subscribe`.
+ * A subscription, as an async iterable of messages. Created by `client.subscribe`.
  *
  *     for await (const order of orders) await order.ack()
  *
  * When a program leaves a loop, the subscription stays open: the next loop continues where the last one stopped, and
- * messages can still be acknowledged. Several loops at once share the messages; each gets the next one. {@link close}
+ * messages can still be acknowledged. Concurrent loops share the messages: each message goes to one loop. {@link close}
  * ends the subscription.
  */
 export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
@@ -100,7 +100,7 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
     handleLag: (lagRecords) => this.#owner.handleLag(this, lagRecords),
     handleMissed: (from, to) => this.#owner.handleMissed(this, from, to),
     handleRewound: (from, to) => this.#owner.handleRewound(this, from, to),
-    // In a microtask, because this comes from within an acknowledgement, and a listener may end the subscription.
+    // In a microtask, because this is called during an acknowledgement, and a listener may end the subscription.
     handleStalled: (unackedRanges) => queueMicrotask(() => this.#owner.handleStalled(this, unackedRanges)),
   }
 
@@ -111,8 +111,9 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
   }
 
   /**
-   * A new loop over the messages. It ends after {@link close}, or with `untilEnd` after the last stored message. If the
-   * subscription ends for another reason, the loop throws that error.
+   * Starts a new loop over the messages. The loop ends normally when the subscription or the client is closed, when the
+   * signal fires, or with `untilEnd` after the last stored message. If the subscription ends because of an error, the
+   * loop throws that error.
    */
   [Symbol.asyncIterator](): AsyncIterator<Message<T>, undefined> {
     const loop = new MessageIterator(this.#source)
@@ -120,9 +121,9 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
   }
 
   /**
-   * A loop that gets all messages that have arrived, 1 to 1,024 each time. It is faster than a loop over single
-   * messages, and lets a program handle many messages at once, in one transaction for example. With `ack: 'auto'` the
-   * client acknowledges a whole batch when the loop asks for the next one.
+   * Starts a loop that yields arrays of the messages that have arrived, 1 to 1,024 each. It is faster than a loop over
+   * single messages, and lets a program handle many messages at once, in one transaction for example. With
+   * `ack: 'auto'` the client acknowledges a whole batch when the loop asks for the next one.
    *
    *     for await (const batch of readings.batches()) await database.insert(batch.map(({ value }) => value))
    */
@@ -137,12 +138,12 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
   }
 
   /**
-   * The next message, without a loop. Calls that wait at the same time are served in order. `done` is true after the
-   * end.
+   * Waits for the next message, without a loop. Concurrent calls are served in order. `done` is true after the
+   * subscription has ended.
    *
    *     const { value: message, done } = await orders.next()
    *
-   * @throws GomqError  why the subscription ended
+   * @throws GomqError  the error that ended the subscription
    */
   next(): Promise<IteratorResult<Message<T>, undefined>> {
     this.#direct ??= this[Symbol.asyncIterator]()
@@ -150,11 +151,11 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
   }
 
   /**
-   * Resolves when the broker has sent all messages that were stored, the first time that this is so. The result is the
-   * offset of the end: the messages before it were sent. If more messages are stored than `prefetch` allows, the
-   * program must read them, or this never resolves.
+   * Resolves once the subscription has caught up: the broker has sent all stored messages. The result is an offset; all
+   * matching messages before it were sent. If more messages are stored than `prefetch` allows, the program must read
+   * them, or this never resolves.
    *
-   * @throws GomqError CLOSED, or another reason why the subscription ended before
+   * @throws GomqError CLOSED, or the error that ended the subscription before it caught up
    */
   caughtUp(): Promise<Offset> {
     const { tailOffset, isOver } = this.#state
@@ -164,20 +165,21 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
   }
 
   /**
-   * Ends the subscription and its loops. Resolves when the broker has the acknowledgements that were made before. A
-   * durable subscription keeps its place for the next time, unless `forget` is true: then the broker deletes it.
-   * Calling it again waits for the same end.
+   * Ends the subscription and its loops. Resolves when the broker has all earlier acknowledgements. A durable
+   * subscription keeps its cursor, unless `forget` is true: then the broker deletes the subscription. Calling it again
+   * is safe.
    *
-   * @throws GomqError TIMEOUT  the broker did not answer within `requestTimeoutMs`. The subscription has ended here
-   * @throws GomqError CLOSED   the client was closed before the broker answered, or a subscription that `forget` is to
-   *   delete has ended already
+   * @throws GomqError TIMEOUT  the broker did not answer within `requestTimeoutMs`. The subscription has still ended in
+   *   this client
+   * @throws GomqError CLOSED   the client was closed before the broker answered, or `forget` is true and the durable
+   *   subscription had already ended
    */
   async unsubscribe(options: { readonly forget?: boolean } = {}): Promise<void> {
     const { forget } = checkOptions(options, UNSUBSCRIBE_RULES)
     return this.#owner.unsubscribe(this.#state, Boolean(forget))
   }
 
-  /** Ends the subscription. A durable one keeps its place. The same as {@link unsubscribe} without options. */
+  /** Ends the subscription. A durable one keeps its cursor. The same as {@link unsubscribe} without options. */
   close(): Promise<void> {
     return this.unsubscribe()
   }
@@ -205,7 +207,7 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
     return state.isOver || state.isExhausted ? { done: true, value: undefined } : undefined
   }
 
-  /** One promise for all messages that are acknowledged together. Mostly the newest group is asked for. */
+  /** One promise for all messages that are acknowledged together. Most calls ask for the newest group. */
   #promiseOf(group: AckGroup): Promise<void> {
     if (group === this.#newest?.group) return this.#newest.promise
     let promise = this.#promises.get(group)

@@ -9,7 +9,7 @@ import { GomqError } from '@gomq/protocol'
  */
 export type HandlerFile = URL | string
 
-/** Whether the value names a file, and is no function. */
+/** Whether the value is a file URL or an absolute path. */
 export function isHandlerFile(value: unknown): value is HandlerFile {
   if (typeof value === 'string') return value.startsWith('file:') || isAbsolute(value)
   // A URL, also one of another library.
@@ -17,8 +17,8 @@ export function isHandlerFile(value: unknown): value is HandlerFile {
 }
 
 /**
- * The path of a handler's file. If there is no `invoice.js`, it takes `invoice.ts`, and the other way round: so a
- * program names the same file before and after it is compiled.
+ * The path of a handler's file. If there is no `invoice.js`, it uses `invoice.ts`, and vice versa. So a program can use
+ * the same name before and after it is compiled.
  *
  * @throws GomqError INVALID_ARGUMENT  neither file exists
  */

@@ -66,7 +66,7 @@ export class HandlerThread {
   #becomeReady!: { resolve(): void; reject(error: UnusableHandler): void }
   #work: Work | undefined
   #lastId = 0
-  /** Whether the thread should be alive without a message: if it ends then, the program gets a warning. */
+  /** True from loading the file until {@link end}. If the thread then exits between messages, a warning is emitted. */
   #isIdle = false
   #hasEnded = false
 
@@ -98,8 +98,8 @@ export class HandlerThread {
   }
 
   /**
-   * Runs the handler for a message. Rejects with what the handler throws, or with what ended the thread. If the handler
-   * does not stop after its signal has fired, the thread is terminated.
+   * Runs the handler for a message. Rejects with the handler's error, or with the error that ended the thread. If the
+   * handler does not stop after its signal has fired, the thread is terminated.
    *
    * @throws UnusableHandler  the file cannot be loaded; nothing was done
    */

@@ -42,7 +42,7 @@ export class HandlerThreads {
     return thread
   }
 
-  /** An idle thread. Forgets threads that have ended in the meantime. */
+  /** Takes an idle thread. Drops threads that have ended in the meantime. */
   #takeIdle(): HandlerThread | undefined {
     for (let thread = this.#idle.pop(); thread !== undefined; thread = this.#idle.pop()) {
       if (!thread.hasEnded) return thread

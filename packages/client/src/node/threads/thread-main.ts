@@ -72,7 +72,7 @@ function workOn({ id, attempt, batch }: Extract<ToThread, { kind: 'work' }>): Wo
   return { id, held, message: new GroupMessage(DeliveredRecords.ofBatch(batch, crc32), 0, owner, groupOwner, held) }
 }
 
-/** The default export of the file, also if TypeScript compiled it to CommonJS. */
+/** The default export of the file, even if TypeScript compiled it to CommonJS. */
 async function load(): Promise<(message: GroupMessage) => unknown> {
   const { default: exported } = (await import(file)) as { default?: { default?: unknown } }
   const handler = typeof exported === 'function' ? exported : exported?.default

@@ -8,9 +8,9 @@ export interface ThreadData {
 export type ToThread =
   /** The next message, as a batch of one record. */
   | { readonly kind: 'work'; readonly id: number; readonly attempt: number; readonly batch: Uint8Array }
-  /** The handler is to stop. */
+  /** Asks the handler to stop. */
   | { readonly kind: 'abort'; readonly id: number; readonly isLost: boolean; readonly reason: PlainError }
-  /** To a {@link ThreadCall}. */
+  /** The answer to a {@link ThreadCall}. */
   | { readonly kind: 'answer'; readonly call: number; readonly result?: unknown; readonly error?: PlainError }
 
 /** Methods of a message that a handler in a thread may call. */
@@ -39,7 +39,7 @@ export type PlainError =
   | { readonly value: string }
   | { readonly name: string; readonly message: string; readonly stack: string | undefined; readonly code: unknown }
 
-/** What was thrown, as plain values. */
+/** Converts a thrown value to a form that can be sent to another thread. */
 export function plainError(error: unknown): PlainError {
   if (!(error instanceof Error)) return { value: String(error) }
   const { name, message, stack } = error
@@ -47,7 +47,7 @@ export function plainError(error: unknown): PlainError {
   return { name, message, stack, code: typeof code === 'string' || typeof code === 'number' ? code : undefined }
 }
 
-/** The error with its name, code and stack. If no error was thrown, the text of the value. */
+/** Rebuilds the error with its name, code and stack. If the thrown value was not an `Error`, returns its text. */
 export function errorFrom(plain: PlainError): unknown {
   if ('value' in plain) return plain.value
   const { name, message, stack, code } = plain

@@ -5,7 +5,8 @@ import { InvalidMessageError } from './typed-message.js'
 /**
  * Called, and awaited, with each message that does not match the schema; the loop or worker then skips the message.
  * With `ack: 'auto'`, and in a worker, the client acknowledges it, unless this function has settled it. Without
- * `onInvalid` the message of a group becomes a dead letter, and the loop of any other subscription throws the error.
+ * `onInvalid`, an invalid message of a group becomes a dead letter, and the loop of any other subscription throws the
+ * error.
  */
 export type OnInvalid<M extends Message = Message> = (error: InvalidMessageError<M>) => void | Promise<void>
 
@@ -25,7 +26,7 @@ export class MessageChecker<T, M extends Message, Typed> {
     this.#typed = typed
   }
 
-  /** A loop over those messages of another loop that match the schema. */
+  /** Wraps a loop, so that it yields only messages that match the schema. */
   iterate(messages: AsyncIterator<M, undefined>): AsyncIterator<Typed, undefined> {
     return {
       next: async () => {
@@ -46,9 +47,8 @@ export class MessageChecker<T, M extends Message, Typed> {
   /**
    * Checks one message.
    *
-   * @returns undefined if it does not match and `onInvalid` was called.
-   *
-   * @throws InvalidMessageError  without `onInvalid`
+   * @returns undefined if the message does not match and `onInvalid` was called
+   * @throws InvalidMessageError  the message does not match, and there is no `onInvalid`
    */
   async check(message: M): Promise<Typed | undefined> {
     const result = await this.#read(message)

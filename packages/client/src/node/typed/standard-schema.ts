@@ -22,7 +22,7 @@ export type SchemaResult<Output> =
 /** One thing that is wrong with a value. */
 export interface SchemaIssue {
   readonly message: string
-  /** Where in the value; absent or empty for the value as a whole. */
+  /** The path to the invalid part; absent or empty for the value as a whole. */
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined
 }
 
@@ -32,7 +32,7 @@ export type SchemaInput<S extends StandardSchema> = NonNullable<S['~standard']['
 /** The type of values that a schema returns. */
 export type SchemaOutput<S extends StandardSchema> = NonNullable<S['~standard']['types']>['output']
 
-/** Issues as one line: where and what, joined by semicolons. */
+/** Formats issues as one line: `path: message` for each, joined by semicolons. */
 export function issuesText(issues: readonly SchemaIssue[]): string {
   return issues
     .map(({ message, path = [] }) => {

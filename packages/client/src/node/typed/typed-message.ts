@@ -8,7 +8,7 @@ import { issuesText, type SchemaIssue } from './standard-schema.js'
 export class TypedMessage<T, M extends Message = Message> {
   /** The value as the schema returned it. */
   readonly value: T
-  /** The message without the schema. */
+  /** The underlying untyped message. */
   readonly source: M
 
   /** @internal */
@@ -111,7 +111,7 @@ export class InvalidMessageError<M extends Message = Message> extends GomqError 
   /** The message, to read its bytes or to acknowledge it. */
   readonly source: M
 
-  /** Also for errors of another copy of this class, as for {@link GomqError}. */
+  /** Makes `instanceof` work for errors from another copy of this package, as for {@link GomqError}. */
   // biome-ignore-start lint/complexity/noThisInStatic: `this` is the subclass.
   static override [Symbol.hasInstance](this: unknown, value: unknown): boolean {
     if (Function.prototype[Symbol.hasInstance].call(this, value)) return true
@@ -135,7 +135,7 @@ export class InvalidValueError extends GomqError {
   /** What the schema found wrong; at least one issue. */
   readonly issues: readonly SchemaIssue[]
 
-  /** Also for errors of another copy of this class, as for {@link GomqError}. */
+  /** Makes `instanceof` work for errors from another copy of this package, as for {@link GomqError}. */
   // biome-ignore-start lint/complexity/noThisInStatic: `this` is the subclass.
   static override [Symbol.hasInstance](this: unknown, value: unknown): boolean {
     if (Function.prototype[Symbol.hasInstance].call(this, value)) return true

@@ -43,13 +43,13 @@ export interface TypedTopicPort {
   ): Promise<Schedule>
 }
 
-/** What happens to a message that does not match the schema, unless the program handles it itself. */
+/** The default `onInvalid` for groups: the message becomes a dead letter. */
 const toDeadLetters: OnInvalid<GroupMessage> = (error) => error.source.fail(error)
 
 /**
- * A topic, or a topic filter to subscribe to, whose values are checked against a schema. Made by `client.topic`. The
+ * A topic, or a topic filter to subscribe to, whose values are checked against a schema. Created by `client.topic`. The
  * client publishes a value as the program gave it. A subscriber gets what the schema returns, so defaults and
- * transformations of the schema happen there.
+ * transformations of the schema are applied on receipt.
  *
  *     const readings = mq.topic('readings/+', z.object({ celsius: z.number() }))
  *     await readings.at('readings/hall').publish({ celsius: 21.5 })
@@ -71,9 +71,9 @@ export class TypedTopic<S extends StandardSchema> {
   }
 
   /**
-   * One topic of this filter, with the same schema.
+   * Returns a typed topic for one topic name that this filter matches, with the same schema.
    *
-   * @throws GomqError INVALID_ARGUMENT  the filter does not match it
+   * @throws GomqError INVALID_ARGUMENT  the filter does not match `name`
    */
   at(name: string): TypedTopic<S> {
     const topic = new TypedTopic(this.#port, name, this.schema)
@@ -94,7 +94,7 @@ export class TypedTopic<S extends StandardSchema> {
   }
 
   /**
-   * Checks a value and has the broker publish it at each time of a schedule, as `client.schedule` does.
+   * Checks a value and creates or updates a schedule that publishes it, as `client.schedule` does.
    *
    * @throws InvalidValueError  the value does not match the schema; the schedule stays as it was
    * @throws GomqError          as `client.schedule`
@@ -111,12 +111,12 @@ export class TypedTopic<S extends StandardSchema> {
 
   /**
    * Joins a consumer group, as `client.subscribe` does with the option `group`. Messages that do not match the schema
-   * become dead letters, unless there is `onInvalid`.
+   * become dead letters, unless you pass `onInvalid`.
    */
   subscribe(options: TypedGroupOptions): Promise<TypedGroupSubscription<SchemaOutput<S>>>
   /**
    * Subscribes to the topic, as `client.subscribe` does. A loop throws {@link InvalidMessageError} for a message that
-   * does not match the schema, unless there is `onInvalid`.
+   * does not match the schema, unless you pass `onInvalid`.
    */
   subscribe(options?: TypedSubscribeOptions): Promise<TypedSubscription<SchemaOutput<S>>>
   async subscribe(
@@ -134,7 +134,7 @@ export class TypedTopic<S extends StandardSchema> {
 
   /**
    * Calls a function with each message of a group, as `client.worker` does. A message that does not match the schema
-   * becomes a dead letter at once, with the path to what is wrong, unless there is `onInvalid`.
+   * becomes a dead letter at once, with the path of the invalid field in its reason, unless you pass `onInvalid`.
    */
   worker(options: TypedWorkerOptions, handler: (message: TypedGroupMessage<SchemaOutput<S>>) => unknown): Worker {
     if (!callback.accepts(handler)) refuse('the handler', handler, callback.expected)
@@ -146,7 +146,7 @@ export class TypedTopic<S extends StandardSchema> {
     })
   }
 
-  /** Undefined if the value matches; a promise if the schema answers later. @throws InvalidValueError */
+  /** Checks a value. Returns a promise only if the schema is async. @throws InvalidValueError */
   #checkValue(value: unknown): Promise<void> | undefined {
     const refuseIssues = ({ issues }: SchemaResult<unknown>) => {
       if (issues !== undefined) throw new InvalidValueError(this.name, issues)
@@ -177,7 +177,7 @@ export class TypedTopic<S extends StandardSchema> {
  * {@link Subscription}.
  */
 export class TypedSubscription<T> implements AsyncIterable<TypedMessage<T>> {
-  /** The subscription without the schema. */
+  /** The underlying untyped subscription. */
   readonly source: Subscription
   readonly #checker: MessageChecker<T, Message, TypedMessage<T>>
   #direct: AsyncIterator<TypedMessage<T>, undefined> | undefined
@@ -189,17 +189,18 @@ export class TypedSubscription<T> implements AsyncIterable<TypedMessage<T>> {
   }
 
   /**
-   * A new loop over the messages. For a message that does not match the schema, `next` rejects with
-   * {@link InvalidMessageError}, unless there is `onInvalid`. Calling `next` again continues after that message.
+   * Starts a new loop over the messages. For a message that does not match the schema, `next` rejects with
+   * {@link InvalidMessageError}, unless you pass `onInvalid`. Calling `next` again continues after that message.
    */
   [Symbol.asyncIterator](): AsyncIterator<TypedMessage<T>, undefined> {
     return this.#checker.iterate(this.source[Symbol.asyncIterator]())
   }
 
   /**
-   * The next message, without a loop.
+   * Waits for the next message, without a loop.
    *
-   * @throws InvalidMessageError  the message does not match the schema; or why the subscription ended
+   * @throws InvalidMessageError  the message does not match the schema
+   * @throws GomqError            the error that ended the subscription
    */
   next(): Promise<IteratorResult<TypedMessage<T>, undefined>> {
     this.#direct ??= this[Symbol.asyncIterator]()
@@ -228,7 +229,7 @@ export class TypedSubscription<T> implements AsyncIterable<TypedMessage<T>> {
 
 /** A client's share of the messages of a group that match a schema. See {@link GroupSubscription}. */
 export class TypedGroupSubscription<T> implements AsyncIterable<TypedGroupMessage<T>> {
-  /** The subscription without the schema. */
+  /** The underlying untyped subscription. */
   readonly source: GroupSubscription
   readonly #checker: MessageChecker<T, GroupMessage, TypedGroupMessage<T>>
   #direct: AsyncIterator<TypedGroupMessage<T>, undefined> | undefined
