@@ -7,7 +7,7 @@ const entries = { index: 'dist/index', microservices: 'dist/microservices', test
 const inputs = (extension) =>
   Object.fromEntries(Object.entries(entries).map(([name, path]) => [name, `${path}.${extension}`]))
 
-// For `require`, and for Jest. What the entry points share is in a file of its own: Nest knows providers by their class.
+// For `require`, and for Jest. Shared code goes into a separate file, because Nest identifies providers by their class.
 export default defineConfig([
   {
     input: inputs('js'),

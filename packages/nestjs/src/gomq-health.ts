@@ -3,15 +3,15 @@ import { Inject, Injectable } from '@nestjs/common'
 import { ModuleRef } from '@nestjs/core'
 import { getGomqToken } from './tokens.js'
 
-/** What `HealthCheckService` of `@nestjs/terminus` takes. */
+/** The result of a health check, in the format that `HealthCheckService` of `@nestjs/terminus` expects. */
 export type GomqHealth = Record<
   string,
   { readonly status: 'up' } | { readonly status: 'down'; readonly message: string }
 >
 
 /**
- * Tells `@nestjs/terminus` whether the client is connected. It only checks the existing connection, and opens none. Use
- * it for readiness: while a broker restarts, a restart of the application does not help.
+ * Reports to `@nestjs/terminus` whether the client is connected. It only checks the existing connection, and opens
+ * none. Use it for readiness, not liveness: restarting the application does not help while a broker is down.
  *
  *     this.health.check([() => this.gomq.isHealthy('gomq')])
  */
@@ -25,6 +25,8 @@ export class GomqHealthIndicator {
   }
 
   /**
+   * Returns `{ [key]: { status: 'up' } }` if the client is connected, or else the status `'down'`.
+   *
    * @param key     name of the result
    * @param client  the name that the client's module was given, if it has one
    */

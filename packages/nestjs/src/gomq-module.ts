@@ -62,8 +62,9 @@ async function open(options: GomqModuleOptions, testUrl?: string): Promise<GomqC
 }
 
 /**
- * Connects the application to a broker. Every module may inject the client, and the methods with `@GomqWorker` and
- * `@GomqSchedule` run. The application does not start if no broker answers; `waitForBrokerMs` waits for one.
+ * Connects the application to a broker. Every module may inject the client. The module also runs the methods with
+ * `@GomqWorker` and `@GomqSchedule`. The application does not start if no broker answers; set `waitForBrokerMs` to wait
+ * for a broker.
  *
  *     @Module({ imports: [GomqModule.forRoot({ url: 'gomq://127.0.0.1:9000', clientId: 'shop' })] })
  */

@@ -16,7 +16,10 @@ import { getGomqToken, optionsToken } from './tokens.js'
 /** A provider or controller as Nest's discovery finds it. */
 type Host = ReturnType<DiscoveryService['getProviders']>[number]
 
-/** Runs the methods with `@GomqWorker` and `@GomqSchedule`, and ends them before databases close. */
+/**
+ * Runs the methods with `@GomqWorker` and `@GomqSchedule`, and at shutdown stops them before the providers that they
+ * use.
+ */
 @Injectable()
 export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   readonly #discovery: DiscoveryService
@@ -55,7 +58,7 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   /**
-   * Starts a worker that ends together with the decorated ones. Resolves when it has joined its group.
+   * Starts a worker that ends together with the workers of decorated methods. Resolves when it has joined its group.
    *
    * @throws GomqError  the broker refuses the worker
    */
@@ -70,7 +73,7 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
       ),
     )
     let isStarting = true
-    // If a worker ends later by itself, the process ends, so that the loss is noticed.
+    // If a worker fails after its start, the process ends, so that the failure is noticed.
     worker.done.catch((error) => {
       if (!isStarting) throw error
     })

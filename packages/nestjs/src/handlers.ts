@@ -1,7 +1,7 @@
 import type { ScheduleOptions, WorkerOptions } from '@gomq/client'
 import { type ArgumentsHost, Body, createParamDecorator, type ExecutionContext } from '@nestjs/common'
 
-/** Options of {@link GomqWorker}: those of `client.worker`, and which client. */
+/** Options of {@link GomqWorker}: the options of `client.worker`, plus the client to use. */
 export interface GomqWorkerOptions extends Omit<WorkerOptions, 'signal'> {
   /** The name that the client's module was given; by default the client without a name. */
   readonly client?: string
@@ -22,27 +22,27 @@ const HANDLERS = 'gomq:handlers'
 const SourceMessage = createParamDecorator((_: unknown, context: ExecutionContext) => context.getArgByIndex(1))
 
 /**
- * Calls the method with each message of a consumer group: first the value, then the message. When the method returns,
- * the message is done. When it throws, the message is tried again later. A `BadRequestException`, which the pipes of
- * Nest throw for a wrong value, makes it a dead letter at once.
+ * Calls the method for each message of a consumer group. The arguments are the value and the message. When the method
+ * returns, the message is done. When it throws, the message is tried again later. A `BadRequestException`, which the
+ * pipes of Nest throw for an invalid value, makes the message a dead letter at once.
  *
  *     @GomqWorker('emails/#', { group: 'mailer' })
  *     async send(email: EmailDto, message: GroupMessage) {}
  *
- * @param filters  the topics of the group
+ * @param filters  the topic filters of the group
  */
 export function GomqWorker(filters: string | readonly string[], options: GomqWorkerOptions): MethodDecorator {
   return handles({ filters, options })
 }
 
 /**
- * Calls the method at each time of a schedule, in one process of all that have it. The broker keeps the schedule, also
- * after the decorator is gone: `gomqctl schedules delete NAME` removes it.
+ * Calls the method for each run of a schedule. If several processes have this method, only one of them handles a run.
+ * The broker keeps the schedule even after you remove the decorator: `gomqctl schedules delete NAME` removes it.
  *
  *     @GomqSchedule('nightly', { cron: '0 2 * * *', timeZone: 'Europe/Berlin' })
  *     async report() {}
  *
- * @param name     of the schedule, its topic `schedules/NAME` and its group `schedule-NAME`
+ * @param name     the name of the schedule. Its topic is `schedules/NAME`, and its default group is `schedule-NAME`
  * @param when     see `client.schedule`
  * @param options  see {@link GomqWorker}
  */
@@ -69,7 +69,7 @@ function handles(handler: Handler): MethodDecorator {
   return (target, name, descriptor) => {
     const method = descriptor.value as object
     Reflect.defineMetadata(HANDLERS, [...handlersOf(method), handler], method)
-    // Pipes run only for parameters with a decorator, so those without one get it here.
+    // Pipes run only for parameters with a decorator, so one is added here where it is missing.
     const parameters: Record<string, { index: number }> =
       Reflect.getMetadata(PARAMETERS, target.constructor, name) ?? {}
     const decorated = new Set(Object.values(parameters).map(({ index }) => index))

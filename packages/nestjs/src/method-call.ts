@@ -22,8 +22,8 @@ export interface Handling {
  * Returns a function that calls the method with a message, inside the guards, interceptors, pipes and filters that Nest
  * has for it. It rejects if any of them fails.
  *
- * Filters are called with the error, and may throw another one in its place. What they return is ignored: a filter that
- * only writes to a log must not make a failed message a finished one.
+ * Filters are called with the error, and may throw another one in its place. Their return value is ignored: a filter
+ * that only logs must not cause a failed message to be acknowledged.
  */
 export function methodCall(
   contexts: ExternalContextCreator,

@@ -12,7 +12,9 @@ import { lastValueFrom } from 'rxjs'
 import type { GomqWorkers } from './gomq-workers.js'
 import type { GomqWorkerOptions } from './handlers.js'
 
-/** Options of {@link GomqServer}, for all handlers. Those of one handler are the last argument of its decorator. */
+/**
+ * Options of {@link GomqServer}, for all handlers. Options for a single handler are the last argument of its decorator.
+ */
 export interface GomqServerOptions extends Omit<GomqWorkerOptions, 'group'> {
   /** Name of the service: its handlers belong to the groups `SERVICE.PATTERN`. */
   readonly service: string
@@ -54,9 +56,9 @@ export class GomqServer extends Server implements CustomTransportStrategy {
   }
 
   /**
-   * Nest calls it for each decorated method.
+   * Called by Nest for each decorated method.
    *
-   * @throws Error  another handler has the same group. One group for both would do the work of both again if one fails
+   * @throws Error  another handler has the same group. In a shared group, a failure of one handler would run both again
    */
   override addHandler(
     pattern: unknown,
@@ -96,7 +98,7 @@ export class GomqServer extends Server implements CustomTransportStrategy {
   /** Does nothing: only the client has events. */
   on(): void {}
 
-  /** The workers that run the handlers. */
+  /** Returns the `GomqWorkers` that run the handlers. */
   unwrap<T>(): T {
     return this.#workers as T
   }
@@ -119,7 +121,9 @@ export class GomqServer extends Server implements CustomTransportStrategy {
   }
 }
 
-/** Throws an error that Nest has made into a plain object for an answer. The group shows its message. */
+/**
+ * Converts the plain object that Nest made of an error back to an `Error`, and throws it. The group shows its message.
+ */
 function throwAsError(error: { readonly message?: unknown }): never {
   throw error instanceof Error ? error : new Error(String(error?.message ?? error), { cause: error })
 }
@@ -146,7 +150,7 @@ export class GomqClientProxy extends ClientProxy {
   /** Does nothing, because the module closes the client. */
   close(): void {}
 
-  /** The client. */
+  /** Returns the underlying `GomqClient`. */
   unwrap<T>(): T {
     return this.#client as T
   }

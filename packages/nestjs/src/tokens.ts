@@ -2,7 +2,7 @@ import { GomqClient } from '@gomq/client'
 import { Inject, type InjectionToken } from '@nestjs/common'
 
 /**
- * The injection token of a client: the class `GomqClient`, or a text if the module was given a `name`.
+ * The injection token of a client: the class `GomqClient`, or a string if the module was given a `name`.
  *
  *     { provide: Shop, inject: [getGomqToken('shop')], useFactory: (mq: GomqClient) => new Shop(mq) }
  */

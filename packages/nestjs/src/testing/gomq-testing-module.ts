@@ -23,7 +23,7 @@ export class GomqTestingModule implements OnApplicationShutdown {
   /** @internal */
   constructor(@Inject(TestBroker) broker: TestBroker, @Inject(ModulesContainer) modules: ModulesContainer) {
     this.#broker = broker
-    // It ends after the clients, see GomqWorkers.
+    // The broker must stop after the clients. See GomqWorkers for how the distance sets this order.
     for (const module of modules.values()) if (module.metatype === GomqTestingModule) module.distance = Infinity
   }
 

@@ -16,7 +16,7 @@ export const logger = { log: () => {}, warn: write, error: write } as unknown as
 /** Group options for handlers that fail: the second attempt follows at once. */
 export const again = { from: 'earliest', retry: { delaysMs: [0] }, maxAttempts: 3 } as const
 
-/** Compiles an application with these providers and a test broker. Both end with the test. */
+/** Compiles an application with these providers and a test broker. Both are closed when the test ends. */
 export async function compileApp(
   providers: Provider[],
   options: Partial<GomqModuleOptions & GomqModuleExtras> = {},
