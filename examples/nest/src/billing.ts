@@ -12,7 +12,7 @@ export class Billing {
   /** Pipes can check a part of the message. An order without a total becomes a dead letter. */
   @GomqWorker('orders/#', { group: 'billing', from: 'earliest' })
   async bill(@Body('total', ParseFloatPipe) total: number, message: GroupMessage) {
-    // Either the invoice is stored and the order is done, or neither.
+    // The invoice and the acknowledgement of the order are stored together, or not at all.
     await this.mq.transaction().publish('invoices', { order: message.offset, total }).ack(message).commit()
     this.sales += total
   }

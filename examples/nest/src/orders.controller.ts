@@ -5,7 +5,7 @@ import { Body, Controller, Post } from '@nestjs/common'
 export class OrdersController {
   constructor(private readonly mq: GomqClient) {}
 
-  /** Answers when the order is on disk. */
+  /** Responds when the order is on disk. */
   @Post()
   async order(@Body() order: { customer: string; total: number }) {
     const { offset } = await this.mq.publish('orders/new', order)

@@ -32,7 +32,7 @@ export class Shop {
     const billing = orders.worker({ group: 'billing', from: 'earliest' }, async (message) => {
       const { id, customer, total } = message.value
       const invoice = { order: id, customer, amount: total }
-      // Either all of this is stored or nothing, so that no crash leaves an order with two invoices or without one.
+      // All of this is stored or nothing, so after a crash each order still gets exactly one invoice.
       await mq
         .transaction()
         .publish(invoices.name, invoice)
