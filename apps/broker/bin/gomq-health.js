@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// Exits with 0 while clients may be sent to the broker that keeps this --ready-file: over HTTP if it serves that, else
-// by a connection.
+// Health check: exits with 0 if the broker that wrote this --ready-file is ready for clients. Asks `/readyz` if HTTP is
+// on; otherwise only opens a TCP connection.
 import { readFileSync } from 'node:fs'
 import { get as getPlain } from 'node:http'
 import { get as getTls } from 'node:https'
@@ -19,7 +19,7 @@ if (http === 'off') {
   const request =
     tls === undefined
       ? getPlain(`http://${http}/readyz`, finish)
-      : // The broker's own machine asks, and sends nothing secret: the certificate is for clients, and has their names.
+      : // No certificate check: the request is local and has no secret, and the certificate is for other host names.
         getTls(`https://${http}/readyz`, { rejectUnauthorized: false }, finish)
   request.once('error', () => process.exit(1))
 }

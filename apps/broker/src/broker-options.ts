@@ -10,15 +10,13 @@ import type { Scheduler } from './scheduler.js'
 export interface ReplicationParts {
   readonly log: Log
   readonly handler: ReplicationHandler
-  /** Offset from which on the log is not yet applied to the broker's state; 0 if there is no state. */
+  /** The first offset that is not yet applied to the broker's state; 0 if there is no state. */
   appliedOffset(): Offset
   /** Why this broker could not store publishes if it led: its disk is full. Undefined if it could. */
   ownOutage(): Outage | undefined
-  /** Moves the end of the log above all offsets that other copies may have used after it: see `ClusterRecovery`. */
+  /** Moves the log end above all offsets that other copies of the log may have used; see `ClusterRecovery`. */
   skipOffsets(epoch: Epoch): Promise<void>
-  /**
-   * Runs `work` while no cleaning and no snapshot is under way. Emptying the log or installing a snapshot needs that.
-   */
+  /** Runs `work` while no cleaning or snapshot is running. Needed to empty the log or to install a snapshot. */
   quietly<T>(work: () => Promise<T>): Promise<T>
 }
 
@@ -41,8 +39,8 @@ export interface BrokerOptions {
   readonly nextRun?: NextRun
   readonly scheduler: Scheduler
   /**
-   * Settles when the data that all sockets have received was handled, so that one sync serves all of it; see {@link
-   * LogOptions.gather}.
+   * Settles when the data already received on all sockets has been handled, so that one sync covers all of it. See
+   * {@link LogOptions.gather}.
    */
   readonly gather?: () => Promise<void>
   /** Generates ids: for the store, and for clients that connect without one. */
@@ -51,8 +49,8 @@ export interface BrokerOptions {
   readonly brokerId: string
   readonly brokerVersion: string
   /**
-   * The highest feature level of a log that the broker can read; by default that of this version. Tests set a lower one
-   * to act as an older version.
+   * The highest feature level that the broker can read; by default this version's. Tests set a lower level to act as an
+   * older version.
    */
   readonly featureLevelMax?: number
   readonly messageBytesMax: number
@@ -77,7 +75,7 @@ export interface BrokerOptions {
   readonly cleaner?: Cleaner & { close?(): Promise<void> }
   /** Milliseconds from the end of one cleaning to the start of the next. */
   readonly cleanIntervalMs: number
-  /** Topic filters with metrics of their own; none by default. */
+  /** Topic filters that get their own metrics; none by default. */
   readonly countedTopics?: readonly string[]
   /** Counts of the process, such as descriptors and log lines, which are reported with those of the broker. */
   machineStats?(): Readonly<Record<string, number>>
@@ -86,8 +84,8 @@ export interface BrokerOptions {
   /** Authenticates clients. Without it no client can connect once there are users. */
   readonly authentication?: Authentication
   /**
-   * Called at most once, when the broker has failed and can no longer keep its promises. It has closed every connection
-   * and acknowledges nothing more. The process must end without {@link Broker.shutdown}.
+   * Called at most once, when the broker has failed and can no longer give its guarantees. It has closed every
+   * connection and acknowledges nothing more. The process must end without {@link Broker.shutdown}.
    */
   onFailure(error: Error): void
 }

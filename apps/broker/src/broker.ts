@@ -1,5 +1,5 @@
-// Only types: a cluster's code is loaded on demand. A value imported here would put that code into the same chunk as
-// this file, and the program would wait for itself.
+// Import only types: the cluster code is loaded on demand. Importing a value would bundle that code into this file's
+// chunk, and the dynamic import would deadlock.
 import type { ClusterStatus, Outage, Replication } from '@gomq/cluster'
 import { type Commands, type Listing, type RetentionRules, retentionRulesOf, type Users } from '@gomq/engine'
 import { GomqError, type Offset } from '@gomq/protocol'
@@ -28,9 +28,9 @@ import type { PolicyDryRun } from './upkeep/policy-dry-run.js'
 type Phase = 'starting' | 'running' | 'stopping' | 'stopped' | 'failed'
 
 /**
- * A broker without its own sockets, files and clock: they are passed in, so that the program and the simulator run this
- * same class. It serves clients and handles the state of the process. `HostedLog` contains everything about its log,
- * and `Roles` what changes with leadership.
+ * The broker. Sockets, files and clock are passed in, so that the program and the simulator run this same class. It
+ * serves clients and tracks the life cycle of the process. `HostedLog` contains everything about its log, and `Roles`
+ * everything that changes with leadership.
  *
  *     const broker = await Broker.open(options)     // recovers; clients may connect
  *     const handler = broker.accept(wire)           // for each client
@@ -58,8 +58,8 @@ export class Broker extends ReleasedCommands {
    * the epoch's first record is on disk and clients may be accepted. In a cluster the broker joins: when the promise
    * settles, the other brokers can reach it, and {@link state} says what it does.
    *
-   * @throws GomqError DATA_DIR_LOCKED, CORRUPT_LOG, UNSUPPORTED_FORMAT, STORAGE_FAILED; CONFIG_INVALID for the address
-   *   of the replication
+   * @throws GomqError DATA_DIR_LOCKED, CORRUPT_LOG, UNSUPPORTED_FORMAT, STORAGE_FAILED; CONFIG_INVALID for the
+   *   replication address
    */
   static async open(options: BrokerOptions): Promise<Broker> {
     const broker = new Broker(options)
@@ -103,8 +103,8 @@ export class Broker extends ReleasedCommands {
   }
 
   /**
-   * Whether the cluster needs this broker in sync, but it is still copying the log. Until then, the loss of one more
-   * broker could stop publishes. False for a spare, that is, if enough other brokers are in sync.
+   * Whether the cluster needs this broker in sync while it is still copying the log. Until it is in sync, the loss of
+   * one more broker could stop publishes. False if enough other brokers are in sync.
    */
   get isBehind(): boolean {
     const { brokers, replicas } = this.cluster
@@ -170,10 +170,9 @@ export class Broker extends ReleasedCommands {
   }
 
   /**
-   * The client inside the broker through which HTTP publishes. Throws an error instead of waiting until this broker may
-   * lead.
+   * The client inside the broker through which HTTP publishes. Throws, and does not wait, if this broker may not lead.
    * @throws GomqError NOT_LEADER  another broker leads
-   * @throws GomqError NO_LEADER   no broker leads, or this one does but must first ask etcd whether it still leads
+   * @throws GomqError NO_LEADER   no broker leads, or this one must first ask etcd whether it still leads
    */
   get localPublisher(): LocalPublisher {
     const localPublisher = this.#roles.leaderRole?.localPublisher
@@ -199,10 +198,7 @@ export class Broker extends ReleasedCommands {
     return this.#roles.users
   }
 
-  /**
-   * The first offset from `offset` on that this log may have used. A restored log skips a range of offsets; for an
-   * offset inside it this is the end of the range.
-   */
+  /** Returns `offset`, unless it is in a range that a restored log has skipped. Then returns the end of that range. */
   passSkipped(offset: number): number {
     return this.#log.skippedOffsets.find(({ from, to }) => from <= offset && offset < to)?.to ?? offset
   }
@@ -212,14 +208,14 @@ export class Broker extends ReleasedCommands {
     return this.#log.learnTopics(...request)
   }
 
-  /** Names of topics in the log; some come more than once. Reads the indexes of the log while it is iterated. */
+  /** Names of topics in the log, possibly with duplicates. Reads the log's indexes during the iteration. */
   knownTopics(): Iterable<string> {
     return this.#log.knownTopics()
   }
 
   /**
    * Subscribes with a client inside the broker. `reader` gets the events, some of them before this method returns.
-   * @param user  the user whose permissions apply; undefined: none in particular
+   * @param user  the user whose permissions apply; undefined: no particular user
    * @throws GomqError NOT_LEADER, NO_LEADER  the broker does not lead
    */
   openLocalSubscriber(
@@ -240,16 +236,15 @@ export class Broker extends ReleasedCommands {
     return this.#options.scheduler.nowMs()
   }
 
-  /** Must be called when the ports are open. The time that clients have to return after a restart begins now. */
+  /** Must be called when the ports are open. Starts the time that clients have to reconnect after a restart. */
   handleListening(): void {
     const driver = this.#roles.leaderRole?.driver
     driver?.step(() => driver.engine.handleListening(this.nowMs()))
   }
 
   /**
-   * Accepts a new client. The returned handler must get the events of the wire. If the broker does not serve, the
-   * client is told so, and which broker leads.
-   * @param protocol  protocol that the client speaks
+   * Accepts a new client, and returns the handler for the wire's events. If the broker is not serving, it refuses the
+   * client and names the leader.
    */
   accept(wire: Wire, protocol: Protocol = nativeProtocol()): WireHandler {
     if (this.state === 'serving') return this.#leaderRole().driver.accept(wire, protocol)
@@ -279,8 +274,8 @@ export class Broker extends ReleasedCommands {
   }
 
   /**
-   * The rules by which a search of the log finds messages to remove.
-   * @throws GomqError NOT_LEADER, NO_LEADER  the broker does not know them at the moment
+   * The rules by which the cleaner finds messages to remove.
+   * @throws GomqError NOT_LEADER, NO_LEADER  the broker has no state at the moment
    */
   retentionRules(): RetentionRules {
     const { committedState } = this.#roles
@@ -303,7 +298,7 @@ export class Broker extends ReleasedCommands {
     return this.#log.countFrom(...request)
   }
 
-  /** A time before which no batch from `offset` on was appended; see `Log.timeBefore`. */
+  /** Lower bound of the append times from `offset` on; see `Log.timeBefore`. */
   timeBefore(offset: Offset): number {
     return this.#log.timeBefore(offset)
   }
@@ -319,9 +314,9 @@ export class Broker extends ReleasedCommands {
   }
 
   /**
-   * Stops in order: reads no more from clients, waits until everything they sent is committed and acknowledged,
-   * disconnects them, hands leadership over, waits until the wires have closed, and closes the log. No client may be
-   * accepted any more. Calling it again, or after a failure, does nothing.
+   * Shuts down gracefully: stops reading from clients, waits until everything they sent is committed and acknowledged,
+   * disconnects them, hands leadership over, waits until the wires have closed, and closes the log. New clients are
+   * refused. Calling it again, or after a failure, does nothing.
    *
    * @throws GomqError DISK_FULL  the disk was full and stayed so for 2 s. Messages that were not acknowledged are not
    *   stored, and the broker has failed.

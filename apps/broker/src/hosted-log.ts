@@ -1,5 +1,5 @@
-// Only types: a cluster's code is loaded on demand. A value imported here would put that code into the same chunk as
-// this file, and the program would wait for itself.
+// Import only types: the cluster code is loaded on demand. Importing a value would bundle that code into this file's
+// chunk, and the dynamic import would deadlock.
 import type { ClusterStatus, Replication } from '@gomq/cluster'
 import { type Commands, CommittedState } from '@gomq/engine'
 import { type Epoch, FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN, GomqError, type LogRun, type Offset } from '@gomq/protocol'
@@ -21,12 +21,12 @@ import { CleaningTurns } from './upkeep/cleaning-turns.js'
 import { DiskSpace } from './upkeep/disk-space.js'
 import { SnapshotWriter } from './upkeep/snapshot-writer.js'
 
-/** Events of a log for its broker. */
+/** Events that a hosted log reports to its broker. */
 export interface HostedLogEvents {
   /** The broker leads this log, and accepts clients. */
   onServing(): void
   /**
-   * The broker can no longer keep its promises about this log. May be called several times, and before the log is open.
+   * The broker can no longer give its guarantees for this log. May be called repeatedly, and before the log is open.
    */
   onFailure(error: Error): void
 }
@@ -85,7 +85,6 @@ export class HostedLog {
     return this.#options.featureLevelMax ?? FEATURE_LEVEL_MAX
   }
 
-  /** Current counts. */
   get stats(): Readonly<Record<string, number>> {
     const { logStartOffset, highWatermark } = this.#log
     return {
@@ -149,7 +148,7 @@ export class HostedLog {
     if (cluster !== undefined) this.#countRecovered()
   }
 
-  /** Starts to check the disk space, and to remove messages as the policies say. */
+  /** Starts the disk space checks and the cleaning. */
   async startUpkeep(): Promise<void> {
     await this.#disk.start()
     const { cleaner, scheduler, log: brokerLog, cleanIntervalMs: intervalMs, segmentBytes } = this.#options
@@ -171,7 +170,7 @@ export class HostedLog {
   }
 
   /**
-   * Stops in order, as described at `Broker.shutdown`.
+   * Shuts down gracefully, as described at `Broker.shutdown`.
    * @throws GomqError DISK_FULL, STORAGE_FAILED  messages that were not acknowledged are not stored, and the log has
    *   failed
    */
@@ -208,7 +207,7 @@ export class HostedLog {
   }
 
   /**
-   * The log has failed: acknowledges nothing more, and disconnects the clients.
+   * Called when the log has failed. Stops acknowledging, and disconnects the clients.
    * @param refusal  the error for the clients
    */
   fail(refusal: GomqError, error: Error): void {
@@ -321,10 +320,10 @@ export class HostedLog {
 }
 
 /**
- * The identity of a cluster's log, by which clients recognize it. Committed records of a cluster are never lost, even
- * if a disk is, so its log always has the same identity. If the cluster began with the log of a single broker, it has
- * skipped offsets after that log's end. Then the identity begins at the offset at which it continued, so that clients
- * of the former broker keep their positions.
+ * The identity of a cluster's log, by which clients recognize it. A cluster never loses committed records, even if a
+ * disk is lost, so the identity never changes. A cluster that began with the log of a single broker has skipped some
+ * offsets after that log's end. Its identity then starts after the skipped range, so that clients of the former broker
+ * keep their positions.
  */
 function clusterRuns({ clusterUuid }: ClusterStatus, { skippedOffsets }: Log): LogRun[] {
   return clusterUuid === '' ? [] : [{ id: clusterUuid, startOffset: skippedOffsets[0]?.to ?? (0 as Offset) }]

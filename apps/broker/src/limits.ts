@@ -6,15 +6,15 @@
 export const CONNECT_TIMEOUT_MS = 10_000
 
 /**
- * Unsent output of a connection above which it gets no more deliveries and is not read from. Keeps a slow consumer from
+ * With more unsent output than this, a connection gets no deliveries and is not read from. Keeps a slow consumer from
  * filling the memory.
  */
 export const PENDING_OUTPUT_BYTES_MAX: number = 1024 * 1024
 
-/** Unsent output of a connection below which both continue. */
+/** When the unsent output has fallen to this size, deliveries and reading continue. */
 export const PENDING_OUTPUT_BYTES_LOW: number = 512 * 1024
 
-/** Time above the limit without any byte being sent, after which the connection is closed with SLOW_CONSUMER. */
+/** A connection above the output limit is closed with SLOW_CONSUMER if no byte could be sent for this long. */
 export const OUTPUT_STALL_MS = 10_000
 
 /** Bytes of incomplete frames of all connections. Keeps many clients that send half a frame from filling the memory. */
@@ -35,20 +35,20 @@ export const RECEIVING_INTERVAL_MS = 1_000
 export const JOINED_FRAME_BYTES_MAX: number = 8 * 1024
 
 /**
- * Bytes of log since the last snapshot from which on an orderly stop writes another one, so that the next start has
- * little to replay.
+ * A graceful shutdown writes a snapshot if the log has grown by this many bytes since the last one, so that the next
+ * start has little to replay.
  */
 export const SHUTDOWN_SNAPSHOT_BYTES: number = 4 * 1024 * 1024
 
 /** Interval between checks of the free disk space, which other programs use, too. */
 export const DISK_LOOK_INTERVAL_MS = 1_000
 
-/** Interval between checks whether publishes can commit, for the log. Shorter outages are elections. */
+/** Interval at which the broker checks whether publishes can commit, to log outages. Shorter ones are elections. */
 export const OUTAGE_LOOK_INTERVAL_MS = 1_000
 
 /**
- * Part of the reserve that must be free above it before publishes are accepted again. Keeps the broker from switching
- * at each check.
+ * Publishes are accepted again when the free space exceeds the reserve by this share of the reserve. Keeps the broker
+ * from switching between refusing and accepting at each check.
  */
 export const DISK_RESUME_SHARE: number = 1 / 8
 
@@ -59,14 +59,14 @@ export const DISK_RESUME_SHARE: number = 1 / 8
 export const PINNED_SLICE_OFFSETS = 8_192
 
 /**
- * Time that a leader waits at its stop for pending records to commit, and then for another broker that can lead. Keeps
- * a cluster without a majority from delaying the end of the process.
+ * Time that a stopping leader waits for pending records to commit, and then for another broker that can lead. Keeps a
+ * cluster without a majority from delaying the exit of the process.
  */
 export const HANDOVER_TIMEOUT_MS = 5_000
 
 /**
- * Time that a failed broker may take to leave its cluster, so that another leads at once. Then the process ends in any
- * case.
+ * Time that a failed broker may take to leave its cluster, so that another broker can lead at once. After this time the
+ * process exits in any case.
  */
 export const LEAVING_TIMEOUT_MS = 500
 

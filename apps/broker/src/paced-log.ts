@@ -12,8 +12,9 @@ interface Period {
 }
 
 /**
- * A log for events that clients cause, so that they cannot fill it. If there are too many lines with the same message,
- * the last one before the gap says that lines are left out, and the next one after it has their number as `leftOut`.
+ * A rate-limited log for events that clients cause, so that clients cannot fill the log. Surplus lines with the same
+ * message are dropped. The last line before the gap announces this, and the first line after it has their number in
+ * `leftOut`.
  *
  * @param nowMs  clock for durations
  */

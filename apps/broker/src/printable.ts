@@ -21,7 +21,7 @@ export function printable(text: string): string {
   return safe
 }
 
-/** The whole text, with the same characters escaped. */
+/** Escapes the same characters as {@link printable}, but does not truncate the text. */
 export function withoutControls(text: string): string {
   return text.replace(CONTROLS, escapeCharacter)
 }

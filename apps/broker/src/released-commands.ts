@@ -1,7 +1,7 @@
 import type { Commands, GroupCommands, UserChange, WantedFloor } from '@gomq/engine'
 import type { Offset, RetentionPolicy } from '@gomq/protocol'
 
-/** The commands with the names that they had in releases up to 0.2.0, for programs that contain a broker. */
+/** The command methods of releases up to 0.2.0, kept for programs that embed a broker. */
 export abstract class ReleasedCommands {
   /** See `Broker.command`. */
   abstract command<T>(run: (commands: Commands, nowMs: number) => T): Promise<T>

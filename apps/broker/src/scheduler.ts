@@ -1,13 +1,13 @@
 /** Clock and timers: the real ones, or those of the simulator. */
 export interface Scheduler {
   /**
-   * Milliseconds since 1970, for timestamps and their expiry. Never goes back. Leaps ahead after the machine has slept
+   * Milliseconds since 1970, for timestamps and their expiry. Never goes back. Jumps ahead after the machine has slept
    * or its clock was set.
    */
   nowMs(): number
   /**
-   * Milliseconds since some moment, for durations. Never goes back or leaps. Stops while the machine sleeps. May be
-   * missing if `nowMs` never leaps either.
+   * Milliseconds since some moment, for durations. Never goes back or jumps. Stops while the machine sleeps. May be
+   * missing if `nowMs` never jumps either.
    */
   monotonicMs?(): number
   /**

@@ -1,7 +1,7 @@
 import type { Users } from '@gomq/engine'
 import type { PlainCredentials } from '@gomq/protocol'
 
-/** Everything by which a client identifies itself, in any protocol. */
+/** The data by which a client identifies itself, in any protocol. */
 export interface Claim {
   /** Null: the client gives no user name. */
   readonly credentials: PlainCredentials | null
@@ -13,25 +13,25 @@ export interface Claim {
   readonly remote: string
 }
 
-/**
- * Authenticates clients. This may take longer than a step of the engine may, so it is done before the engine gets the
- * CONNECT.
- */
+/** Authenticates clients. This can be too slow for an engine step, so it is done before the engine gets the CONNECT. */
 export interface Authentication {
   /**
    * Returns the user that the client has proved to be. Returns undefined at once if the client needs no user: there are
    * no users, or the user `anonymous` exists.
-   * @throws GomqError AUTH_FAILED  the client is not that user, or may not connect while there are no users; thrown, or
-   *   as a rejection
+   * @throws GomqError AUTH_FAILED  the client is not that user, or may not connect while there are no users; either
+   *   thrown or as a rejected promise
    * @throws GomqError UNAVAILABLE  too many clients wait for authentication
    */
   identify(users: Users, claim: Claim): Promise<string> | undefined
-  /** The hash of a new password, to be stored. @throws GomqError UNAVAILABLE  too many clients wait */
+  /**
+   * Hashes a new password for storage.
+   * @throws GomqError UNAVAILABLE  too many clients are waiting
+   */
   secretOf(password: string): Promise<string>
   /**
-   * The hash of a password of which only the hash in a Mosquitto password file is known.
-   * @throws GomqError INVALID_ARGUMENT  it is not such a hash
-   * @throws GomqError UNAVAILABLE
+   * Turns a hash from a Mosquitto password file into a hash for storage.
+   * @throws GomqError INVALID_ARGUMENT  `hash` is not a Mosquitto hash
+   * @throws GomqError UNAVAILABLE  too many clients are waiting
    */
   secretOfMosquittoHash(hash: string): Promise<string>
 }

@@ -22,7 +22,7 @@ export class ClientAudit {
   readonly #log: BrokerLog
   readonly #pacedLog: BrokerLog
   readonly #claims = new WeakMap<object, Claim>()
-  /** The same of clients that connected while there were no users. Their connections are not logged. */
+  /** Address and id of clients that connected while there were no users. Their connecting is not logged. */
   readonly #unclaimed = new WeakMap<object, Claim>()
   /** Clients for which a refused request was logged already. */
   readonly #refused = new WeakSet<object>()
@@ -30,7 +30,7 @@ export class ClientAudit {
   /** Codes of the refusals already logged by {@link handleUntold}. */
   readonly #untold = new WeakMap<object, Set<ErrorCode>>()
 
-  /** @param pacedLog  the same log for refusals, of which a client can cause any number */
+  /** @param pacedLog  rate-limited log for refusals, because a client can cause any number of them */
   constructor(log: BrokerLog, pacedLog: BrokerLog) {
     this.#log = log
     this.#pacedLog = pacedLog
@@ -53,8 +53,8 @@ export class ClientAudit {
   }
 
   /**
-   * Logs a refusal of the engine, or why it disconnects a client: many are not told. Only the first refusal of each
-   * connection is logged, so that a client cannot fill the log.
+   * Logs why the engine refuses a request or disconnects a client, since many clients are not told. Only the first
+   * refused request of a connection is logged, so that a client cannot fill the log.
    */
   handleRefusal(peer: Peer, { type, code, message }: ErrorPacket | DisconnectPacket): void {
     const claim = this.#claims.get(peer)
@@ -70,8 +70,8 @@ export class ClientAudit {
   }
 
   /**
-   * Logs a refused message or subscription of a protocol that does not tell the client why, or whose clients ignore it.
-   * Each code is logged once for a connection.
+   * Logs a refused message or subscription when the protocol does not tell the client why, or its clients ignore the
+   * reason. Each code is logged once per connection.
    */
   handleUntold(connection: ClientConnection, { code, message }: Pick<GomqError, 'code' | 'message'>): void {
     const claim = this.#claims.get(connection)

@@ -2,8 +2,8 @@ import { CONNECT_TIMEOUT_MS, OUTPUT_STALL_MS } from '../limits.js'
 import type { ClientConnection } from './client-connection.js'
 
 /**
- * Two deadlines of connections that the engine does not check: the CONNECT must be complete in time, and the client
- * must read its output. Each deadline is equally long for all connections, so each set is ordered by deadline.
+ * Checks two connection deadlines that the engine does not check: the CONNECT must be complete in time, and the client
+ * must read its output. All connections have the same CONNECT timeout, so that set is ordered by deadline.
  */
 export class ConnectionSweep {
   readonly #unestablished = new Set<ClientConnection>()
@@ -36,8 +36,8 @@ export class ConnectionSweep {
   }
 
   /**
-   * Closes the connections whose deadline has passed. @param nowMs  on the monotonic clock, like the times of the
-   * connections
+   * Closes the connections whose deadline has passed.
+   * @param nowMs  on the monotonic clock, like the times of the connections
    */
   sweep(nowMs: number): void {
     for (const connection of [...this.#unestablished]) {

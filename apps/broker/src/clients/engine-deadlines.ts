@@ -4,7 +4,7 @@ import type { EngineHost } from './engine-host.js'
 /** How late the engine may notice a deadline. */
 const DEADLINE_INTERVAL_MS = 100
 
-/** Wakes the engine when one of its deadlines has come, or when it wants another turn of the event loop. */
+/** Wakes the engine when one of its deadlines is due, or when it asks for another turn of the event loop. */
 export class EngineDeadlines {
   readonly #host: EngineHost
   readonly #scheduler: Scheduler
@@ -19,8 +19,8 @@ export class EngineDeadlines {
   }
 
   /**
-   * Called after a step, which may have changed the deadlines. With many connections it takes time to find the next
-   * one, so the engine is asked only once in {@link DEADLINE_INTERVAL_MS}.
+   * Called after a step, which may have changed the deadlines. Finding the next deadline is slow with many connections,
+   * so the engine is asked at most once per {@link DEADLINE_INTERVAL_MS}.
    */
   handleStepOver(): void {
     const nowMs = this.#host.nowMs()

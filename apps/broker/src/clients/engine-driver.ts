@@ -56,7 +56,7 @@ export interface EngineDriverOptions {
   readonly authentication?: Authentication | undefined
   /** See `BrokerOptions.countedTopics`. */
   readonly countedTopics?: readonly string[] | undefined
-  /** Bytes appended but not yet committed above which the broker stops reading from publishers. */
+  /** When more bytes than this are appended but not yet committed, the broker stops reading from publishers. */
   readonly unsyncedBytesMax: number
   /** Called after each append to the log. */
   onAppended(bytes: number): void
@@ -64,7 +64,7 @@ export interface EngineDriverOptions {
    * Whether the broker may acknowledge and deliver now. Must be cheap: it is called in each step that sends something.
    */
   mayAcknowledge(): boolean
-  /** The engine has thrown an error, which is a bug. */
+  /** Called when the engine has thrown an error, which is a bug. */
   onFailure(error: unknown): void
 }
 
@@ -158,7 +158,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     this.#steps.step(run)
   }
 
-  /** Accepts a new wire whose client speaks `protocol`. The returned handler must get the events of the wire. */
+  /** Accepts a new wire whose client speaks `protocol`. Returns the handler for the wire's events. */
   accept(wire: Wire, protocol: Protocol): WireHandler {
     const traffic = this.measures.trafficOf(protocol.name)
     const connection = new ClientConnection(this.#nextConnectionId++, wire, protocol.open(), traffic, this)
@@ -180,7 +180,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
 
   /**
    * Opens a client inside the broker that reads a subscription.
-   * @param user  the user whose permissions apply; undefined: none in particular
+   * @param user  the user whose permissions apply; undefined: no particular user
    */
   openLocalSubscriber(
     name: string,
@@ -194,7 +194,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     return subscriber
   }
 
-  /** Everything below `highWatermark` has committed. */
+  /** Called when everything below `highWatermark` has committed. */
   handleCommitted(highWatermark: Offset): void {
     this.#unsynced.handleSynced(highWatermark)
     if (!this.#mayAcknowledge()) this.#steps.suspend()
@@ -206,7 +206,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     }
   }
 
-  /** Suspends the driver until it is called again with false. */
+  /** Suspends the driver (true), or lets it resume (false). */
   handleSuspended(isSuspended: boolean): void {
     this.#isSuspended = isSuspended
     if (isSuspended) this.#steps.suspend()
@@ -227,9 +227,8 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
   }
 
   /**
-   * Ends all connections without the engine, which may have failed or has nothing left to do. Output that was not sent
-   * is dropped.
-   * @param leader  addresses of the broker that leads
+   * Ends all connections, bypassing the engine, which may have failed or has nothing left to do. Drops unsent output.
+   * @param leader  addresses of the leader
    */
   abandon(code: ErrorCode, message: string, leader: LeaderAddress | null = null): void {
     this.stop()

@@ -1,6 +1,6 @@
 import type { Engine } from '@gomq/engine'
 
-/** Runs the inputs of the engine for the parts around it, as in `step(() => engine.handleWake(nowMs()))`. */
+/** Lets the parts around the engine run its inputs, as in `step(() => engine.handleWake(nowMs()))`. */
 export interface EngineHost {
   readonly engine: Engine
   /** Runs an input of the engine now, or after the one that is running. */

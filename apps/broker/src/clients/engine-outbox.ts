@@ -19,7 +19,7 @@ export interface EngineOutboxParts {
   readonly log: Log
   readonly scheduler: Scheduler
   readonly brokerLog: BrokerLog
-  /** The same log for events that clients cause. */
+  /** Rate-limited log for events that clients cause. */
   readonly pacedLog: BrokerLog
   readonly audit: ClientAudit
   readonly measures: ClientMeasures
@@ -59,7 +59,7 @@ export class EngineOutbox implements Outbox {
 
   /**
    * Appends a batch to the log. If the log has failed, this ends the step with {@link LogFailed}. The publisher gets no
-   * refusal: it would say that the batch is not stored, but the next leader may have it.
+   * refusal, because a refusal means that the batch is not stored, but the next leader may have the batch.
    */
   append(batch: Uint8Array): void {
     const { log, unsynced, measures, onAppended } = this.#parts
@@ -172,7 +172,7 @@ export class EngineOutbox implements Outbox {
 }
 
 /**
- * Thrown when the log has failed and accepts no more batches. It is not a GomqError, because the engine would send that
- * to the client.
+ * Thrown when the log has failed and accepts no more batches. It is not a GomqError, because the engine would send a
+ * GomqError to the client.
  */
 export class LogFailed extends Error {}

@@ -30,7 +30,10 @@ export class Identification {
       throw new GomqError('PROTOCOL_ERROR', `a packet of type ${type} came before CONNACK`)
   }
 
-  /** @throws GomqError AUTH_FAILED  the client is refused at once; a refusal after a check closes the connection */
+  /**
+   * Authenticates the client, then passes its CONNECT to the engine. If the check fails later, closes the connection.
+   * @throws GomqError AUTH_FAILED  the client is refused at once
+   */
   handleConnect(connection: ClientConnection, packet: ConnectPacket, nowMs: number): void {
     const { remote, certificateName, connectionId } = connection
     const { engine } = this.#host
@@ -58,13 +61,16 @@ export class Identification {
     )
   }
 
-  /** The connection has ended. Ignores the result of a check that is still running. */
+  /** Called when the connection has ended. The result of a check that is still running will be ignored. */
   handleOver(connection: ClientConnection): void {
     this.#unproved.delete(connection)
   }
 }
 
-/** User name and password in CONNECT. @throws GomqError AUTH_FAILED  the authentication method is unknown */
+/**
+ * User name and password in CONNECT.
+ * @throws GomqError AUTH_FAILED  the authentication method is unknown
+ */
 function credentialsOf({ authMethod, authData }: ConnectPacket): PlainCredentials | null {
   if (authMethod === null) return null
   if (authMethod !== PLAIN_METHOD || authData === null)

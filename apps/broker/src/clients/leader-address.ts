@@ -8,8 +8,8 @@ export interface LeaderAddress {
 }
 
 /**
- * The leader's address for the network from which the client has connected. Null: there is none that it could use, and
- * the client tries the addresses in its own configuration.
+ * The leader's address in the network from which the client connected. Null if the client could use none; it then tries
+ * the addresses in its own configuration.
  */
 export function leaderFor(wire: Wire, leader: LeaderAddress | null): string | null {
   if (leader === null || wire.isPlain === true) return null

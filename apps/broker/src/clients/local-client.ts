@@ -8,7 +8,7 @@ export interface LocalClientHost {
   readonly localTraffic: Traffic
   /** Passes a packet to the engine, in a step. */
   handleLocalPacket(client: Peer, packet: Packet): void
-  /** The client has ended; the engine and the broker forget it, in a step. */
+  /** Called when the client has ended. Removes it from the broker and, in a step, from the engine. */
   handleLocalOver(client: Peer): void
 }
 
@@ -32,7 +32,10 @@ export abstract class LocalClient implements Peer {
   abstract close(): void
   abstract flush(): void
 
-  /** Connects the client to the engine, without a session. @param agent  its name, for logs */
+  /**
+   * Connects the client to the engine, without a session.
+   * @param agent  the client's name, for logs
+   */
   connect(agent: string): void {
     this.host.handleLocalPacket(this, connectPacketWith({ agent }))
   }

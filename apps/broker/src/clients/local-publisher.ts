@@ -34,8 +34,8 @@ export class LocalPublisher extends LocalClient {
   }
 
   /**
-   * Publishes a batch of QoS 0 to the connected subscribers, or to the log if it is retained. The batch has a request
-   * id although it is not acknowledged. So the engine refuses it with an ERROR, and does not close the connection.
+   * Publishes a batch of QoS 0 to the connected subscribers, or to the log if it is retained. The batch is not
+   * acknowledged, but has a request id, so that a refusal is an ERROR and does not close the connection.
    * @throws GomqError  the engine has refused the batch; SHUTTING_DOWN if the broker is stopping
    */
   publishUnacknowledged(batch: Uint8Array): void {
@@ -51,12 +51,12 @@ export class LocalPublisher extends LocalClient {
     if (refusal.error !== undefined) throw refusal.error
   }
 
-  /** Takes no more batches, but still waits for those that the engine has. Calling it again does nothing. */
+  /** Refuses further batches, but still waits for those already passed to the engine. Calling it again does nothing. */
   stopTaking(): void {
     this.#refuse('SHUTTING_DOWN', STOPPING)
   }
 
-  /** Keeps the engine from ending the publisher for being silent. */
+  /** Keeps the engine from disconnecting the publisher as idle. */
   ping(): void {
     if (this.#closed === undefined) this.host.handleLocalPacket(this, { type: PacketType.PINGREQ, requestId: 1 })
   }
@@ -100,7 +100,7 @@ export class LocalPublisher extends LocalClient {
     this.#waiting = []
   }
 
-  /** The batches that the engine has taken may be stored, on this disk or on that of another broker. */
+  /** Batches already passed to the engine get OUTCOME_UNKNOWN: they may be stored here or on another broker. */
   #end(code: ErrorCode, message: string): void {
     this.#refuse(code, message)
     const unknown = `the message was taken and not confirmed, so that it may be stored or not (${message}); look whether it is there before you send it again, or send each message with an idempotency key`

@@ -36,14 +36,14 @@ export interface SubscriptionReader {
    */
   handleMissed(from: Offset, to: Offset): void
   /**
-   * The last event: the subscription was refused, or the broker stops. Does not come after {@link LocalSubscriber.end}.
+   * The last event: the subscription was refused, or the broker stops. Not called after {@link LocalSubscriber.end}.
    */
   handleEnded(error: GomqError): void
 }
 
 /**
  * A client inside the broker that reads one subscription, for example for an event stream over HTTP. Without credit,
- * messages stay in the log, and the subscriber needs no memory but for its position.
+ * messages stay in the log, and the subscriber keeps only its position in memory.
  */
 export class LocalSubscriber extends LocalClient {
   readonly #subscription: LocalSubscription
@@ -67,7 +67,7 @@ export class LocalSubscriber extends LocalClient {
     this.#give({ type: PacketType.CREDIT, subscriptionId: SUBSCRIPTION, messages, bytes })
   }
 
-  /** Keeps the engine from ending the subscriber for being silent. */
+  /** Keeps the engine from disconnecting the subscriber as idle. */
   ping(): void {
     this.#give({ type: PacketType.PINGREQ, requestId: 1 })
   }

@@ -19,17 +19,17 @@ export interface Peer {
   readonly silentMs: number
   /** Adds a packet to the output of the current step. */
   send(packet: EngineAnswer): void
-  /** The engine has ended the connection. Closes it after everything sent before was flushed. */
+  /** Called when the engine has ended the connection. Closes it after the earlier packets are flushed. */
   close(): void
-  /** The step has ended: sends the packets of the step. */
+  /** Sends the packets of the step that has just ended. */
   flush(): void
-  /** Stops reading from the client, for one more {@link PauseReason}. A client inside the broker ignores it. */
+  /** Adds a {@link PauseReason} and stops reading from the client. A client inside the broker ignores this. */
   pause(reason: number): void
   /** Removes one reason. Reading continues when none is left. */
   resume(reason: number): void
   /**
-   * Tells the client why, and closes the connection without telling the engine. Output that was not sent is dropped.
-   * @param leader  addresses of the broker that leads
+   * Tells the client why, and closes the connection without notifying the engine. Drops unsent output.
+   * @param leader  addresses of the leader
    */
   abandon(code: ErrorCode, message: string, leader: LeaderAddress | null): void
 }

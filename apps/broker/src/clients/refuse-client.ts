@@ -4,9 +4,9 @@ import { type LeaderAddress, leaderFor } from './leader-address.js'
 import type { Wire, WireHandler } from './wire.js'
 
 /**
- * Tells a new client in its protocol why it is refused, and closes the wire. The engine does not learn of the client.
- * @param leader   addresses of the broker that leads, if that is the reason
- * @returns the handler of the wire, which ignores everything that the client still sends
+ * Tells a new client in its protocol why it is refused, and closes the wire. The engine never sees the client.
+ * @param leader  addresses of the leader, if the reason is that another broker leads
+ * @returns a wire handler that ignores everything that the client still sends
  */
 export function refuseClient(
   wire: Wire,

@@ -15,7 +15,6 @@ export class UnsyncedBytes {
     this.#bytesMax = bytesMax
   }
 
-  /** Bytes that are not yet committed. */
   get bytes(): number {
     return this.#bytes
   }
@@ -33,14 +32,14 @@ export class UnsyncedBytes {
     return this.#bytes <= this.#bytesMax / 2
   }
 
-  /** An append of `bytes` bytes has moved the end of the log to `endOffset`. */
+  /** Called when an append of `bytes` bytes has moved the log end to `endOffset`. */
   handleAppended(endOffset: number, bytes: number): void {
     this.#ends.push(endOffset)
     this.#sizes.push(bytes)
     this.#bytes += bytes
   }
 
-  /** Everything below `syncedOffset` has committed. */
+  /** Called when everything below `syncedOffset` has committed. */
   handleSynced(syncedOffset: number): void {
     while (this.#first < this.#ends.length && this.#ends[this.#first]! <= syncedOffset) {
       this.#bytes -= this.#sizes[this.#first]!

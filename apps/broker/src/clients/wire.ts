@@ -6,12 +6,12 @@ export interface Wire {
   /** Address of the client, for logs. */
   readonly remote: string
   /**
-   * Whether the client has connected to the address for the brokers' own network. It is then also told the address of
-   * another broker in that network.
+   * Whether the client connected to the address for the brokers' internal network. A redirect then names an address in
+   * that network.
    */
   readonly isInside?: boolean
   /**
-   * Whether the client has connected to the second address of a broker, which is without TLS. It is not told the
+   * Whether the client connected to a broker's second address, which has no TLS. Such a client is not told the
    * addresses of other brokers.
    */
   readonly isPlain?: boolean

@@ -11,10 +11,10 @@ export const HTTP = 'http'
 const PROTOCOLS = ['native', 'mqtt', HTTP]
 
 /**
- * Why the broker lost a client that had not said goodbye:
+ * Why the broker lost a client that sent no DISCONNECT:
  *
  * - `gone`: its connection ended
- * - `silent`: nothing came from it for too long
+ * - `silent`: it sent nothing for too long
  * - `slow`: it did not read what it was sent
  * - `replaced`: another connection took its client id or its producer
  * - `refused`: the broker closed the connection because of an error
@@ -44,7 +44,7 @@ export class ClientMeasures {
   readonly publishTimes: PublishTimes
   /** Seconds from the moment when a message is stored until a consumer group first hands it out. */
   readonly groupWaitSeconds: Histogram = new Histogram(WAIT_BOUNDS)
-  /** What was published to the topics that the configuration names. */
+  /** Counts for the topic filters of `--count-topics`. */
   readonly topics: TopicCounts
   readonly #nowMs: () => number
   readonly #traffic = new Map<string, Traffic>()
@@ -77,7 +77,7 @@ export class ClientMeasures {
     return this.#refusals
   }
 
-  /** Clients that the broker lost. */
+  /** Number of lost clients by reason. */
   get lost(): ReadonlyMap<LossReason, number> {
     return this.#lost
   }
@@ -90,7 +90,7 @@ export class ClientMeasures {
     return sums
   }
 
-  /** The traffic of a protocol. */
+  /** Returns the traffic of a protocol, and creates it on first use. */
   trafficOf(protocol: string): Traffic {
     let traffic = this.#traffic.get(protocol)
     if (traffic === undefined) {
@@ -115,12 +115,12 @@ export class ClientMeasures {
     else this.handleClosed(packet.code, isConnected)
   }
 
-  /** A request was refused. */
+  /** Counts a refused request. */
   handleRefusal(code: ErrorCode): void {
     this.#refusals.set(code, (this.#refusals.get(code) ?? 0) + 1)
   }
 
-  /** The broker closes a connection for this reason. */
+  /** Counts a connection that the broker closes with this code. */
   handleClosed(code: ErrorCode, isConnected: boolean): void {
     if (ENDS.has(code)) return
     const reason = REASONS[code] ?? 'refused'
@@ -128,7 +128,7 @@ export class ClientMeasures {
     if (isConnected) this.handleLost(reason)
   }
 
-  /** A client that was connected has not said goodbye. */
+  /** Counts a connected client that was lost without a DISCONNECT. */
   handleLost(reason: LossReason): void {
     this.#lost.set(reason, this.#lost.get(reason)! + 1)
   }

@@ -3,10 +3,10 @@ export const LATENCY_BOUNDS: readonly number[] = [
   0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.1, 0.5, 1, 2.5, 10,
 ]
 
-/** Upper bounds in seconds of what may take long: 1 ms to 6 hours. */
+/** Upper bounds of long waits in seconds: 1 ms to 6 hours. */
 export const WAIT_BOUNDS: readonly number[] = [0.001, 0.01, 0.1, 0.5, 1, 5, 10, 60, 300, 1_800, 3_600, 21_600]
 
-/** Counts how often values came, by their size. */
+/** Counts values in buckets with fixed bounds. */
 export class Histogram {
   /** Upper bounds of the buckets, inclusive and ascending. There is one more bucket for everything greater. */
   readonly bounds: readonly number[]

@@ -3,14 +3,14 @@ import { Histogram, LATENCY_BOUNDS } from './histogram.js'
 /** Batches that were appended in one step. */
 interface Appended {
   readonly atMs: number
-  /** End of the log after the last of them. */
+  /** Log end offset after the last of these batches. */
   endOffset: number
   batches: number
 }
 
 /**
  * Measures the time from the arrival of a batch until it has committed and its publisher has the answer. For a batch
- * that a client has sent, it reads no clock, because the connection has just read one.
+ * from a connection, the arrival time is the one that the connection has just read, which saves a clock read.
  */
 export class PublishTimes {
   readonly seconds: Histogram = new Histogram(LATENCY_BOUNDS)
@@ -26,12 +26,12 @@ export class PublishTimes {
     this.#nowMs = nowMs
   }
 
-  /** The current step handles a packet that arrived at this time on the monotonic clock. */
+  /** Records when the packet of the current step arrived, on the monotonic clock. */
   handleReceived(atMs: number): void {
     this.#receivedMs = atMs
   }
 
-  /** A batch of messages was appended, and the log now ends at `endOffset`. */
+  /** Called when a batch of messages was appended and the log now ends at `endOffset`. */
   handleAppended(endOffset: number): void {
     if (this.#current === undefined) {
       this.#current = { atMs: this.#receivedMs ?? this.#nowMs(), endOffset, batches: 0 }
@@ -41,13 +41,12 @@ export class PublishTimes {
     this.#current.batches++
   }
 
-  /** Later batches belong to another step. */
   handleStepOver(): void {
     this.#current = undefined
     this.#receivedMs = undefined
   }
 
-  /** Everything below `highWatermark` was acknowledged. */
+  /** Called when everything below `highWatermark` was acknowledged. */
   handleAcknowledged(highWatermark: number): void {
     let done = 0
     while (done < this.#pending.length && this.#pending[done]!.endOffset <= highWatermark) done++

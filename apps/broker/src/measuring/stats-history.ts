@@ -12,14 +12,14 @@ export type SeriesName =
   | 'diskFreeBytes'
   | 'eventLoopDelayMs'
 
-/** A number that the broker remembers about itself. */
+/** A value that the broker samples over time. */
 interface Series {
-  /** How the values of a minute become one: their mean, or the worst of them. */
+  /** How the samples of a minute are merged: their mean, or the worst value. */
   readonly minute: 'mean' | 'max' | 'min'
   readonly description: string
 }
 
-/** What the broker remembers about itself. */
+/** The series in the broker's history. */
 export const SERIES: { readonly [Name in SeriesName]: Series } = {
   publishedPerSec: { minute: 'mean', description: 'Messages that clients published.' },
   deliveredPerSec: { minute: 'mean', description: 'Messages sent to clients.' },
@@ -44,7 +44,7 @@ export const SERIES: { readonly [Name in SeriesName]: Series } = {
   eventLoopDelayMs: { minute: 'max', description: 'The longest time for which the broker could do nothing else.' },
 }
 
-/** The values of one moment. A missing one is not known, such as message rates while another broker leads. */
+/** The values at one moment. Unknown values are missing, such as message rates while another broker leads. */
 export type Sample = { readonly [Name in SeriesName]?: number | undefined }
 
 /** Samples of one ring, oldest first. */
@@ -72,11 +72,14 @@ const MINUTE_MS = 60_000
 export class StatsHistory {
   readonly #samples = new Ring(SAMPLES_MAX)
   readonly #minutes = new Ring(MINUTES_MAX)
-  /** Samples of the minute that has not ended. */
+  /** Samples of the current minute. */
   #open: Sample[] = []
   #openMs = 0
 
-  /** Adds the values of now. @param nowMs  ms since 1970, later than those of the sample before */
+  /**
+   * Adds a sample.
+   * @param nowMs  ms since 1970, later than the previous sample
+   */
   add(nowMs: number, sample: Sample): void {
     this.#samples.add(nowMs, sample)
     if (this.#open.length > 0 && minuteOf(nowMs) !== minuteOf(this.#openMs)) {
@@ -87,23 +90,23 @@ export class StatsHistory {
     this.#openMs = nowMs
   }
 
-  /** The last quarter of an hour, in steps of two seconds. @param afterMs  only samples that were taken later */
+  /** The samples of the last 15 minutes, one every two seconds, that were taken after `afterMs`. */
   samplesAfter(afterMs: number): HistoryPart {
     return this.#samples.after(afterMs)
   }
 
-  /** The last day, in minutes that have ended. @param afterMs  only minutes whose last sample was taken later */
+  /** The completed minutes of the last day whose last sample was taken after `afterMs`. */
   minutesAfter(afterMs: number): HistoryPart {
     return this.#minutes.after(afterMs)
   }
 }
 
-/** The newest samples, in memory that never grows. */
+/** A ring buffer of the newest samples. */
 class Ring {
   readonly #times: Float64Array
   /** The values of each series, in the order of {@link NAMES}; NaN: not known. */
   readonly #values: readonly Float64Array[]
-  /** Samples that were ever added. */
+  /** Number of samples ever added. */
   #added = 0
 
   constructor(countMax: number) {
@@ -136,7 +139,7 @@ function minuteOf(timeMs: number): number {
   return Math.floor(timeMs / MINUTE_MS)
 }
 
-/** One sample for a minute. Values that are not known do not count. */
+/** Merges the samples of a minute into one. Ignores unknown values. */
 function merged(samples: readonly Sample[]): Sample {
   return Object.fromEntries(
     NAMES.map((name) => {

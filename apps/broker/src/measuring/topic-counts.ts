@@ -1,9 +1,9 @@
 import { isDelayed, recordCountOf, topicMatches, topicOf, topicOfDelayed } from '@gomq/protocol'
 
-/** Number of topics for which the matching filters are remembered. They need not be compared again for each batch. */
+/** Number of topics whose matching filters are cached, so that the filters are not compared for each batch. */
 const TOPICS_KNOWN_MAX = 10_000
 
-/** What was published to the topics of a filter. */
+/** Messages and bytes published to the topics of a filter. */
 export interface TopicCount {
   messages: number
   bytes: number
@@ -18,7 +18,7 @@ export class TopicCounts {
     this.counts = new Map(filters.map((filter) => [filter, { messages: 0, bytes: 0 }]))
   }
 
-  /** A batch was published. It counts for each filter that matches its topic. */
+  /** Counts a published batch for each filter that matches its topic. */
   handlePublished(batch: Uint8Array): void {
     if (this.counts.size === 0) return
     for (const count of this.#countsOf(topicOf(batch), isDelayed(batch))) {

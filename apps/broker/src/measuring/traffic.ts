@@ -5,9 +5,9 @@ import type { TopicCounts } from './topic-counts.js'
 export class Traffic {
   receivedBytes = 0
   sentBytes = 0
-  /** Clients that are connected. */
+  /** Number of clients connected now. */
   clients = 0
-  /** Clients that were accepted. */
+  /** Total number of accepted connections. */
   connections = 0
   readonly #topics: TopicCounts
   #receivedPackets = 0
@@ -22,7 +22,7 @@ export class Traffic {
     this.#topics = topics
   }
 
-  /** All counts since the broker has begun to lead, and the clients of now. */
+  /** All counts since the broker became leader, and the current number of clients. */
   get stats(): Readonly<Record<string, number>> {
     return {
       clients: this.clients,
@@ -38,7 +38,7 @@ export class Traffic {
     }
   }
 
-  /** Counts a packet from a client. @param isRefused  whether its messages were refused */
+  /** Counts a packet from a client. If `isRefused`, its messages do not count as published. */
   handleRequest(packet: EngineRequest, isRefused: boolean): void {
     this.#receivedPackets++
     if (isRefused) return
@@ -48,7 +48,7 @@ export class Traffic {
     else if (type === PacketType.TRANSACT) for (const batch of packet.batches) this.handlePublished(batch)
   }
 
-  /** Counts a packet to a client. @returns the number of messages in it */
+  /** Counts a packet to a client, and returns the number of messages in it. */
   handleAnswer(packet: EngineAnswer): number {
     this.#sentPackets++
     if (packet.type !== PacketType.DELIVER && packet.type !== PacketType.HANDOUT) return 0

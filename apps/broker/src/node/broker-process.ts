@@ -53,7 +53,7 @@ export class BrokerProcess {
   #stopping: Promise<void> | undefined
   #declared: DeclaredUsers | undefined
   readonly #status: StatusTopics
-  /** Stops waiting for the moment when the first administrator can be created. */
+  /** Cancels the pending creation of the first administrator. */
   #stopMaking: () => void = () => undefined
 
   private constructor(
@@ -248,8 +248,8 @@ export class BrokerProcess {
 
   /**
    * The line that tells programs the addresses of the broker: `gomq ready tcp=127.0.0.1:9000 http=127.0.0.1:8000
-   * mqtt=127.0.0.1:1883`. The last part is missing if MQTT is off. If these addresses use TLS, ` tls=on` follows. Then
-   * come the addresses without TLS: `tcp-plain=`, `mqtt-plain=`, with commas if there are several, and `http-plain=`.
+   * mqtt=127.0.0.1:1883`. `mqtt=` is missing if MQTT is off. If these addresses use TLS, ` tls=on` follows. The
+   * addresses without TLS are last: `tcp-plain=`, `mqtt-plain=`, with commas if there are several, and `http-plain=`.
    */
   get readyLine(): string {
     const text = (endpoint: Endpoint | undefined) => (endpoint === undefined ? 'off' : formatEndpoint(endpoint))
@@ -277,15 +277,15 @@ export class BrokerProcess {
   }
 
   /**
-   * Stops in order: accepts no more connections, answers the pending requests, disconnects every client and closes the
-   * log. Whatever is left after the configured time is cut off. Later calls return the same promise.
+   * Shuts down gracefully: stops accepting connections, answers the pending requests, disconnects every client and
+   * closes the log. Connections still open after the configured timeout are cut. Later calls return the same promise.
    */
   stop(): Promise<void> {
     this.#stopping ??= this.#stop()
     return this.#stopping
   }
 
-  /** Closes every native connection; clients may reconnect at once. For tests of reconnecting. */
+  /** Closes every native and MQTT connection; clients may reconnect at once. For tests of reconnecting. */
   dropConnections(): void {
     this.#clients.destroyConnections()
   }
@@ -321,7 +321,7 @@ export class BrokerProcess {
     }, this.#configuration.shutdownTimeoutMs)
     try {
       this.#clients.close()
-      // A follower only forwards clients to the leader, so they are cut here without a DISCONNECT.
+      // A member only forwards clients to the leader, so they are cut here without a DISCONNECT.
       if (this.broker.state === 'following') this.#clients.destroyConnections()
       await Promise.all([this.#http?.close(), this.broker.shutdown()])
     } finally {
@@ -349,8 +349,8 @@ function connectionsWithin(limit: number | undefined, configuration: Configurati
 }
 
 /**
- * Warns if the broker serves more clients, or fewer, than an operator may expect. @param users  number of users;
- * undefined: not known yet
+ * Warns if the broker serves more clients, or fewer, than an operator may expect.
+ * @param users  number of users; undefined: not known yet
  */
 function tellWhoIsServed(configuration: Configuration, users: number | undefined, log: Logger): void {
   const { tcp, tcpInside, tcpPlain, mqtt, mqttPlain, http, httpPlain, insecure } = configuration
@@ -373,7 +373,7 @@ function tellShortage(log: Logger, error: GomqError | undefined): void {
   else log.error({ reason: error.message }, 'no file can be opened: what needs one waits until a descriptor is free')
 }
 
-/** The cleaner for this disk. For the real disk it runs in its own thread, for another one in this thread. */
+/** Creates the cleaner: in a worker thread for the real disk, in this thread for an injected file system. */
 function cleanerFor(
   fs: FileSystem | undefined,
   segmentBytes: number,

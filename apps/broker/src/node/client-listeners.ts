@@ -49,7 +49,7 @@ export class ClientListeners {
     }
   }
 
-  /** The addresses that the listeners of an option really use. */
+  /** The addresses that the listeners of an option are actually bound to. */
   endpoints(flag: string): Endpoint[] {
     return this.#listeners.filter((each) => each.flag === flag).map(({ listener }) => listener.endpoint)
   }

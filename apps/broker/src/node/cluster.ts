@@ -20,9 +20,9 @@ import { GOMQ_VERSION } from './version.js'
 export interface ClusterParts {
   readonly membership: ClusterMembership
   /**
-   * Accepts the clients that other brokers forward, and forwards the clients of this one while another broker leads.
+   * Accepts clients forwarded by other brokers, and forwards this broker's clients while another broker leads.
    * @param protocol  protocol of the forwarded clients
-   * @returns the function that accepts the clients of this broker
+   * @returns the function that accepts this broker's clients
    */
   forwardClients(
     parts: Pick<ClientForwarderOptions, 'connections' | 'log'> & {
@@ -103,8 +103,8 @@ export async function joinCluster(
         },
         records,
         clock: {
-          // After the machine has slept, a leader must notice at once that its lease has expired. This clock also
-          // counts that time.
+          // This clock also counts the time that the machine was asleep. After a sleep, a leader must notice at once
+          // that its lease has expired.
           monotonicMs: () => scheduler.elapsedMs(),
           schedule: (delayMs: number, run: () => void) => scheduler.schedule(delayMs, run),
         },
@@ -144,7 +144,10 @@ export async function joinCluster(
   }
 }
 
-/** The certificates for the connection to etcd. @throws GomqError CONFIG_INVALID  a file cannot be read or used */
+/**
+ * The certificates for the connection to etcd.
+ * @throws GomqError CONFIG_INVALID  a file cannot be read or used
+ */
 async function etcdCredentials({ etcdCa: ca, etcdCert: cert, etcdKey: key }: Configuration) {
   if (ca === undefined && cert === undefined && key === undefined) return undefined
   const credentials = await readCredentials({ ca, cert, key }, 'etcd')

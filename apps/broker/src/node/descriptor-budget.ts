@@ -3,13 +3,13 @@ import { GomqError } from '@gomq/protocol'
 import { HTTP_CONNECTIONS_MAX } from './http/http-server.js'
 
 /**
- * Descriptors for everything except connections and segments that are read: Node.js itself, listeners, the end of the
- * log, snapshots, the cleaner, etcd.
+ * Descriptors for everything except connections and segments that are being read: Node.js itself, listeners, the active
+ * segment, snapshots, the cleaner, etcd.
  */
 const OWN = 64
 /**
- * Descriptors for the links with other brokers, and for unknown clients at that listener. With a low limit at most a
- * quarter of it is used for them.
+ * Descriptors for the links with other brokers, and for unidentified peers at the replication port. Never more than a
+ * quarter of the limit.
  */
 const LINKS = 96
 /** Largest and smallest number of segments that are kept open for readers. */
@@ -20,11 +20,11 @@ const CONNECTIONS_MIN = 8
 
 /** How the limit of open files is divided. */
 export interface DescriptorBudget {
-  /** Largest number of native clients. */
+  /** Largest number of native and MQTT clients. */
   readonly connectionsMax: number
   /** Largest number of HTTP connections. */
   readonly httpConnectionsMax: number
-  /** Connections to the leader for clients that a follower forwards, in addition to all others. */
+  /** Connections to the leader for clients that a member forwards, in addition to all others. */
   readonly linksMax: number
   /** Segment files kept open for readers. */
   readonly openSegmentsMax: number
@@ -38,16 +38,16 @@ export interface DescriptorDemand {
 }
 
 /**
- * Number of native connections, beyond `connectionsMax`, that are told why they are refused. Further ones are closed
- * without a message, so that clients that connect again and again cannot use up the descriptors of the log.
+ * Number of connections beyond `connectionsMax` that are told why they are refused. Further ones are closed without a
+ * message, so that clients that keep reconnecting cannot use up the descriptors of the log.
  */
 export function refusalsMax(connectionsMax: number): number {
   return Math.max(CONNECTIONS_MIN, Math.ceil(connectionsMax / 8))
 }
 
 /**
- * Divides the limit of open files, so that connections never take the descriptors that the log needs. Files come first.
- * Native clients get up to four fifths of the rest, and HTTP the remainder.
+ * Divides the limit of open files, so that connections never take the descriptors that the log needs. Files have
+ * priority. Native and MQTT clients get up to four fifths of the rest, and HTTP the remainder.
  *
  * @param limit  largest number of descriptors of this process; undefined: unknown, and assumed to be sufficient
  * @throws GomqError UNAVAILABLE  the limit is too low for a broker
@@ -69,7 +69,7 @@ export function shareDescriptors(limit: number | undefined, demand: DescriptorDe
       'UNAVAILABLE',
       `this process may have ${limit} files and connections open, and a broker needs ${limit - left + 3 * CONNECTIONS_MIN} at least; start it with a greater limit (ulimit -n, LimitNOFILE= of systemd)`,
     )
-  // A follower needs a second connection to forward each request.
+  // A member needs a second connection to forward each request.
   const perRequest = isInCluster ? 2 : 1
   const forNative = Math.min(connectionsMax + refusalsMax(connectionsMax), hasHttp ? Math.floor((left * 4) / 5) : left)
   const native = Math.min(connectionsMax, Math.max(CONNECTIONS_MIN, Math.floor((forNative * 8) / 9)))
@@ -83,8 +83,8 @@ export function shareDescriptors(limit: number | undefined, demand: DescriptorDe
 }
 
 /**
- * Largest number of descriptors of this process; undefined if the system does not tell (`/proc` exists only on Linux).
- * Node.js has already raised the limit to the hard limit.
+ * Largest number of descriptors of this process; undefined if unknown (`/proc` exists only on Linux). Node.js has
+ * already raised the limit to the hard limit.
  */
 export function descriptorLimit(): number | undefined {
   try {

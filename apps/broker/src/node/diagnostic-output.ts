@@ -1,13 +1,13 @@
 import * as fs from 'node:fs'
 
 /**
- * Bytes that may wait while nothing can be written: 256 KiB. Later lines are dropped, because the first lines of a
- * problem say most.
+ * Bytes that are buffered while nothing can be written. Later lines are dropped, because the first lines about a
+ * problem are the most useful.
  */
 const WAITING_BYTES_MAX: number = 256 * 1024
 /**
- * Interval between attempts to write waiting lines. It is shorter after a write that succeeded in part, since the
- * reader reads again.
+ * Interval between attempts to write buffered lines. It is shorter after a partial write, which shows that the reader
+ * is reading again.
  */
 const RETRY_INTERVAL_MS = 250
 const RETRY_SOON_MS = 10
@@ -18,9 +18,9 @@ const LAST_LINES_PAUSE_MS = 10
 /**
  * Writes lines to stdout or stderr without ever stopping the broker: `write` neither throws nor blocks. Lines are
  * written at once, so that none is missing after an exit. If that fails, up to 256 KiB of lines wait; further ones are
- * dropped and counted. Reasons are:
+ * dropped and counted. A write fails because of:
  *
- * - a full disk behind a redirection (ENOSPC), a pipe without a reader (EPIPE), a closed terminal (EIO)
+ * - a full disk under redirected output (ENOSPC), a pipe without a reader (EPIPE), a closed terminal (EIO)
  * - a pipe whose reader does not read, or a terminal after Ctrl-S (EAGAIN)
  *
  * Writes to a file can block: if its disk hangs, the broker hangs, too.
@@ -30,7 +30,7 @@ export class DiagnosticOutput {
   /** A descriptor for the same output that does not block; opened with the first line. */
   #unblockedFd: number | undefined
   readonly #onResumed: ((droppedLines: number) => void) | undefined
-  /** Lines that were not written yet; the first may be the rest of one. */
+  /** Lines that were not written yet; the first may be the rest of a partly written line. */
   #waiting: Buffer[] = []
   #waitingBytes = 0
   #droppedLines = 0
@@ -63,7 +63,7 @@ export class DiagnosticOutput {
     if (this.#timer === undefined) this.#writeWaiting()
   }
 
-  /** Tries for at most half a second to write the lines that wait, because the process ends next. */
+  /** Tries for at most half a second to write the buffered lines. Call it just before the process exits. */
   flushSync(): void {
     const untilMs = performance.now() + LAST_LINES_MS
     const never = new Int32Array(new SharedArrayBuffer(4))
@@ -83,7 +83,7 @@ export class DiagnosticOutput {
     if (dropped > 0) this.#onResumed?.(dropped)
   }
 
-  /** @returns whether no line waits any more */
+  /** Returns whether all buffered lines were written. */
   #tryToWrite(): boolean {
     this.#unblockedFd ??= unblocked(this.#fd)
     try {
@@ -100,11 +100,11 @@ export class DiagnosticOutput {
   }
 }
 
-/** A descriptor for the same output that answers EAGAIN where `fd` would block. */
+/** A descriptor for the same output that fails with EAGAIN where `fd` would block. */
 function unblocked(fd: number): number {
   try {
-    // With bigint because of a bug: after an `fstat` of a pipe without it, Node.js 20 no longer resolves symbolic
-    // links. A broker installed by pnpm then does not find the modules of etcd3.
+    // `bigint` avoids a bug in Node.js 20: after an `fstat` of a pipe without it, symbolic links are no longer
+    // resolved. A broker installed by pnpm then does not find the modules of etcd3.
     const about = fs.fstatSync(fd, { bigint: true })
     if (about.isFIFO() || about.isSocket()) {
       // The stream of Node.js makes the descriptor of a pipe non-blocking, and resets it when the process exits.

@@ -7,10 +7,7 @@ import { createStderrLogger } from './logger.js'
 export interface EmbeddedBrokerOptions {
   /** The data directory. Only one process at a time may use it. */
   readonly dataDir: string
-  /**
-   * Address for native clients; `127.0.0.1:0` by default. With port 0 the broker takes a free port, see {@link
-   * EmbeddedBroker.url}.
-   */
+  /** Address for native clients; by default `127.0.0.1:0`, which takes a free port. See {@link EmbeddedBroker.url}. */
   readonly tcp?: string
   /** Address for HTTP; `off` by default. */
   readonly http?: string
@@ -31,18 +28,18 @@ export interface EmbeddedBrokerOptions {
 
 /** A broker inside this process. */
 export interface EmbeddedBroker extends AsyncDisposable {
-  /** Address for `connect` of the client. */
+  /** Address to pass to the client's `connect`. */
   readonly url: string
   /** Base URL of HTTP; undefined without HTTP. */
   readonly httpUrl: string | undefined
   /** Address for MQTT clients; undefined without MQTT. */
   readonly mqttUrl: string | undefined
-  /** Stops in order, after everything received is acknowledged. Later calls return the same promise. */
+  /** Shuts down gracefully, after acknowledging everything received. Later calls return the same promise. */
   stop(): Promise<void>
 }
 
 /**
- * Starts a broker inside this process, with all functions and its log on disk. Code that blocks the event loop of the
+ * Starts a broker inside this process, with all features and its log on disk. Code that blocks the event loop of the
  * program blocks the broker, too.
  *
  *     await using broker = await startBroker({ dataDir: './gomq-data' })

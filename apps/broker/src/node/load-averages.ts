@@ -1,14 +1,14 @@
 /** Minutes of each moving average, by the name of its span. */
 const SPANS: Readonly<Record<string, number>> = { '1min': 1, '5min': 5, '15min': 15 }
 
-/** Moving averages of how much counts grow in a minute, like those of Mosquitto. */
+/** Moving averages of the growth of counters per minute, as in Mosquitto. */
 export class LoadAverages {
   readonly #last = new Map<string, number>()
   readonly #averages = new Map<string, number>()
 
   /**
    * Adds the current counts.
-   * @param minutes  since the last call
+   * @param minutes  time since the last call
    * @returns the averages by name and span, such as `bytes/sent/5min`
    */
   update(counts: Readonly<Record<string, number>>, minutes: number): Record<string, string> {

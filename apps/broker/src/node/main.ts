@@ -12,9 +12,8 @@ import { ReadyFile } from './ready-file.js'
 import { GOMQ_VERSION } from './version.js'
 
 /**
- * A second signal ends the process at once, but only if it comes at least this much after the first. Ctrl-C in a
- * terminal reaches both the broker and the program that has started it. If that program forwards the signal, the broker
- * gets it twice.
+ * A second signal ends the process at once, but only if it arrives at least this long after the first. Ctrl-C in a
+ * terminal reaches both the broker and its parent process. If the parent forwards the signal, the broker gets it twice.
  */
 const SECOND_SIGNAL_AFTER_MS = 500
 /** Windows has no signals between processes. There SIGHUP means that the console window is being closed. */
@@ -26,7 +25,7 @@ for (const stream of [process.stdout, process.stderr]) stream.on('error', () => 
 const loaded = configure()
 if (loaded !== undefined) await run(loaded)
 
-/** The configuration; undefined if the command line only asked for a text. */
+/** Loads the configuration. Returns undefined after printing help, the version or a configuration error. */
 function configure(): LoadedConfiguration | undefined {
   try {
     const commandLine = parseCommandLine(process.argv.slice(2), GOMQ_VERSION)
@@ -50,7 +49,7 @@ function configure(): LoadedConfiguration | undefined {
   }
 }
 
-/** Removes secrets from the list of processes, and from reports that Node.js writes about this one. */
+/** Removes secrets from the process list, and from the diagnostic reports of Node.js. */
 function hideSecrets(): void {
   hideSecretArguments(
     'gomq',
@@ -88,7 +87,7 @@ async function run({ configuration, emptyFile, unknownVariables }: LoadedConfigu
     fail(stderr, error, 'the broker cannot start')
   }
   stopOnSignals(started, stderr)
-  // Without such files SIGHUP ends the process, as usual when a terminal is closed.
+  // If there are no files to reload, SIGHUP ends the process, as is usual when a terminal is closed.
   if (started.hasFiles && !IS_WINDOWS) process.on('SIGHUP', () => void started.renew())
   log.info({ version: GOMQ_VERSION, startMs: Math.round(performance.now() - startedMs) }, 'ready')
   readyFile.write(started.readyLine)
@@ -124,7 +123,7 @@ function stopOnSignals(started: BrokerProcess, stderr: StderrLogger): void {
   }
   process.on('SIGTERM', stop)
   process.on('SIGINT', stop)
-  // SIGBREAK is Ctrl-Break. SIGHUP means that the console window was closed; the broker then has some seconds.
+  // SIGBREAK is Ctrl-Break. SIGHUP means that the console window was closed; Windows then allows a few seconds to stop.
   if (IS_WINDOWS) for (const signal of ['SIGBREAK', 'SIGHUP'] as const) process.on(signal, stop)
 }
 

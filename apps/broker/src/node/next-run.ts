@@ -10,9 +10,9 @@ const SHOWN_MAX = 80
 /**
  * The next time after `afterMs` at which a cron expression is due in a time zone, in ms since 1970.
  *
- * When the clocks change, an expression whose minute and hour are numbers, lists or ranges is still due once a day for
- * each of them. If a time does not exist on that day, the run is at the end of the gap. If a time exists twice, only
- * the first one counts. An expression with `*` or a step in one of the two fields follows real time.
+ * When daylight saving time begins or ends, an expression whose minute and hour are numbers, lists or ranges still runs
+ * once for each time that it names. If a time does not exist on that day, the run is at the end of the gap. If a time
+ * exists twice, only the first one counts. An expression with `*` or a step in one of the two fields follows real time.
  *
  * @param cron      five fields, or a name such as `@daily`
  * @param timeZone  an IANA name, such as `Europe/Berlin`
@@ -42,8 +42,8 @@ function parse(cron: string, timeZone: string): Cron {
       `has ${countText(cron.trim() === '' ? 0 : fields.length)}; it needs five: ${FIELDS}${adviceFor(fields)}`,
     )
   try {
-    // By default the library does not treat a list of hours as fixed times, and skips those in the gap when summer time
-    // begins.
+    // By default the library does not treat a list of hours as fixed times, and skips the hours in the gap when
+    // daylight saving time begins.
     return new Cron(fields.join(' '), {
       timezone: timeZone,
       mode: '5-part',

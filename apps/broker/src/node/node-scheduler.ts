@@ -1,7 +1,7 @@
 import type { Scheduler, Timer } from '../scheduler.js'
 import { SteadyClock } from './steady-clock.js'
 
-/** The scheduler with the real time. */
+/** The scheduler with the real clock and timers. */
 export class NodeScheduler implements Scheduler {
   readonly #clock = new SteadyClock()
 
@@ -23,7 +23,7 @@ export class NodeScheduler implements Scheduler {
   }
 
   schedule(delayMs: number, run: () => void): Timer {
-    // setTimeout accepts at most 2^31 - 1 ms. A call that comes too early does no harm.
+    // setTimeout accepts at most 2^31 - 1 ms. A timer that fires too early does no harm.
     const timeout = setTimeout(run, Math.min(Math.max(0, delayMs), 0x7fff_ffff))
     return { cancel: () => clearTimeout(timeout) }
   }

@@ -9,9 +9,7 @@ export interface ConnectionLimits {
   readonly connectionsMax: number
   /** Largest number of connections from one address, except loopback. */
   readonly connectionsPerAddressMax: number
-  /**
-   * Connections to the leader for forwarded clients that are allowed in addition. Further ones count as connections.
-   */
+  /** Number of links to the leader, for forwarded clients, that do not count towards `connectionsMax`. */
   readonly linksMax: number
 }
 
@@ -27,9 +25,8 @@ export class OpenConnections {
   }
 
   /**
-   * Counts a connection until it closes. If even the connections that are being refused are too many, it is cut at
-   * once.
-   * @param address  of the client
+   * Counts a connection until it closes. If too many connections are already being refused, it is cut at once.
+   * @param address  the client's address
    * @returns why the client must be refused; undefined if it is accepted
    */
   add(socket: Socket, address: string): GomqError | undefined {
@@ -49,7 +46,10 @@ export class OpenConnections {
     return undefined
   }
 
-  /** Counts a connection to the leader until it closes. @returns why it must be closed; undefined if it may stay */
+  /**
+   * Counts a connection to the leader until it closes.
+   * @returns why it must be closed; undefined if it may stay
+   */
   addLink(socket: Socket): GomqError | undefined {
     this.#links++
     socket.once('close', () => this.#links--)

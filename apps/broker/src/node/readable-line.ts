@@ -30,7 +30,7 @@ function localTime(time: string): string {
   return [date.getHours(), date.getMinutes(), date.getSeconds()].map((part) => String(part).padStart(2, '0')).join(':')
 }
 
-/** Text is quoted if it has spaces, and numbers are rounded to tenths. Everything else stands as JSON. */
+/** Text is quoted if it has spaces, and numbers are rounded to tenths. Everything else is shown as JSON. */
 function valueText(value: unknown): string {
   if (typeof value === 'number') return String(Math.round(10 * value) / 10)
   if (typeof value !== 'string') return withoutControls(JSON.stringify(value))

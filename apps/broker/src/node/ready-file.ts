@@ -6,7 +6,10 @@ export class ReadyFile {
   readonly #path: string | undefined
   readonly #log: BrokerLog
 
-  /** Removes a file that an earlier process has left. @param path  undefined: no file is used */
+  /**
+   * Removes a file that an earlier process has left.
+   * @param path  undefined: no file is used
+   */
   constructor(path: string | undefined, log: BrokerLog) {
     this.#path = path
     this.#log = log

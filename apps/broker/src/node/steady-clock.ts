@@ -1,21 +1,21 @@
 import { uptime } from 'node:os'
 
-/** Part of the elapsed time by which this clock may run faster or slower to approach the wall clock. */
+/** Share of the elapsed time by which this clock may run faster or slower to approach the wall clock. */
 const SLEW = 0.25
 
 /**
- * Milliseconds that the wall clock must be ahead before this clock leaps. Smaller differences are inaccuracies, which
- * it makes up for in at most four seconds.
+ * The wall clock must be ahead by this much before this clock jumps. Smaller differences are closed by running faster,
+ * in at most four seconds.
  */
 const LEAP_MS_MIN = 1_000
 
 /**
- * Milliseconds that a wall clock must stay ahead before this clock leaps to it. A clock that is wrong for a moment then
- * expires nothing.
+ * The wall clock must stay ahead for this long before this clock jumps to it. So a wall clock that is wrong for a
+ * moment expires nothing.
  */
 const BELIEVED_AFTER_MS = 10_000
 
-/** Interval, in milliseconds, between checks whether the machine has slept, while the wall clock is ahead. */
+/** Interval between checks whether the machine has slept, while the wall clock is ahead. */
 const LOOK_INTERVAL_MS = 1_000
 
 /** The clocks that a {@link SteadyClock} uses, in milliseconds. */
@@ -37,12 +37,12 @@ const MACHINE: ClockSources = {
 /**
  * A wall clock that never goes back. It runs with the monotonic clock and follows the system's wall clock:
  *
- * - After the machine has slept, it leaps ahead at once, so that messages expire in time.
- * - If the system's clock is ahead for ten seconds, it was corrected, and this clock leaps to it. After a pause of a
- *   virtual machine the same happens.
+ * - After the machine has slept, it jumps ahead at once, so that messages expire in time.
+ * - If the system's clock is ahead for ten seconds, it is taken as corrected, and this clock jumps to it. After a pause
+ *   of a virtual machine the same happens.
  * - If the system's clock was set back, this clock runs at 0.75 of the normal speed until the two agree, so that
- *   timestamps keep their order. An hour takes four hours. The same happens after a restart, if the log has timestamps
- *   from a time when the clock was ahead.
+ *   timestamps keep their order. Closing a gap of one hour takes four hours. The same happens after a restart, if the
+ *   log has timestamps from a time when the clock was ahead.
  *
  * Durations are measured with the monotonic clock, not with this one.
  */
@@ -52,7 +52,7 @@ export class SteadyClock {
   #lastMs: number
   /** Uptime minus monotonic clock; grows with each sleep. */
   #sleptMs: number
-  /** Time on the monotonic clock since when the wall clock is ahead; undefined if it is not. */
+  /** When the wall clock got ahead, on the monotonic clock; undefined if it is not ahead. */
   #aheadSinceMs: number | undefined
   #lookedMs = Number.NEGATIVE_INFINITY
   /** Wall clock minus monotonic clock at the last call. */
@@ -83,15 +83,15 @@ export class SteadyClock {
   }
 
   /**
-   * Leaps ahead to the time of a stored record, if that is later. The clock of an earlier process or another broker was
-   * ahead then. Afterwards this clock approaches the wall clock as usual.
+   * Jumps ahead to the time of a stored record, if that is later. This happens if the clock of an earlier process or
+   * another broker was ahead. Afterwards this clock approaches the wall clock as usual.
    */
   notBefore(timeMs: number): void {
     if (timeMs > this.#lastMs && timeMs > this.nowMs()) this.#lastMs = timeMs
   }
 
   /**
-   * Milliseconds since some moment, including sleeps of the machine. Nobody can set this clock. For deadlines that
+   * Milliseconds since some moment, including sleeps of the machine. This clock cannot be set. For deadlines that
    * others enforce, such as the lease of a leader.
    */
   elapsedMs(): number {
@@ -104,7 +104,7 @@ export class SteadyClock {
     return Number.NEGATIVE_INFINITY
   }
 
-  /** How far to leap towards a wall clock that is ahead by `behindMs`. */
+  /** How far to jump towards a wall clock that is ahead by `behindMs`. */
   #leap(behindMs: number, monotonicMs: number, sleepMs: number): number {
     this.#aheadSinceMs ??= monotonicMs
     return monotonicMs - this.#aheadSinceMs >= BELIEVED_AFTER_MS ? behindMs : Math.min(behindMs, sleepMs)

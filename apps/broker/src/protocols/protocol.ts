@@ -12,8 +12,8 @@ export interface Protocol {
   /** Creates the translator for a client that has just connected. */
   open(): Translator
   /**
-   * Whether followers forward such clients to the leader. Undefined: the protocol can tell a client the leader's
-   * address, in {@link Translator.refuse}.
+   * Whether members forward such clients to the leader. Undefined: the protocol can tell a client the leader's address,
+   * in {@link Translator.refuse}.
    */
   readonly isForwarded?: boolean
 }
@@ -31,18 +31,19 @@ export interface Protocol {
 export interface Translator {
   /** Bytes of a request that is not complete yet. They count towards the limits of the connection. */
   readonly bufferedBytes: number
-  /** Whether an answer has caused a request, such as the credit for a delivery that the client need not acknowledge. */
+  /** Whether an answer has caused a new request, such as more credit after a delivery that needs no acknowledgement. */
   readonly hasRequests: boolean
   /**
    * Whether the translator itself has answered the client, so that {@link take} returns something after {@link next}.
    */
   readonly hasOutput: boolean
   /**
-   * Adds bytes from the client. The translator owns the chunk from now on. @param nowMs  when they came, ms since 1970
+   * Adds bytes from the client. The translator owns the chunk from now on.
+   * @param nowMs  when the bytes arrived, ms since 1970
    */
   push(chunk: Uint8Array, nowMs: number): void
   /**
-   * The next complete request; undefined until more bytes or answers come.
+   * The next complete request; undefined until more bytes or answers arrive.
    * @throws GomqError  the bytes are not a valid request; the connection refuses the client with this error
    */
   next(): EngineRequest | undefined
@@ -52,17 +53,17 @@ export interface Translator {
    */
   takeGrowth(): boolean
   /**
-   * Why a request was refused since the last call, for the log; undefined if none was. The method is missing if the
-   * protocol tells its clients.
+   * Why a request was refused since the last call, for the log; undefined if none was. Only protocols that do not
+   * report refusals to their clients have this method.
    */
   takeRefusal?(): Pick<GomqError, 'code' | 'message'> | undefined
   /** Adds an answer of the engine to the output. */
   add(packet: EngineAnswer): void
-  /** Adds a message to the output which says that the broker is receiving a large request, if the protocol has one. */
+  /** Adds a notice that the broker is still receiving a large request, if the protocol has such a notice. */
   addReceiving(): void
   /**
-   * Adds the reason why the client is refused to the output. It is the last thing that the client gets.
-   * @param leader  `host:port` for native clients of the broker that leads; null if it is unknown, or not the reason
+   * Adds the reason for refusing the client to the output. It is the last thing that the client gets.
+   * @param leader  the leader's `host:port` for native clients; null if it is unknown or irrelevant to the refusal
    */
   refuse(code: ErrorCode, message: string, leader: string | null): void
   /** The output since the last call, in order. The chunks do not change afterwards. */

@@ -3,8 +3,8 @@ import type { ClusterStatus, ReplicaRole } from '@gomq/cluster'
 const ROLE_NUMBERS: { readonly [R in ReplicaRole]: number } = { joining: 0, member: 1, leader: 2, suspended: 3 }
 
 /**
- * The state of the cluster as numbers for metrics. `clusterRole` is 0 for joining, 1 for a follower, 2 for the leader,
- * 3 for a suspended leader. `lag.<id>` is the number of offsets that a broker is behind the end of the leader's log, if
+ * The state of the cluster as numbers for metrics. `clusterRole` is 0 for joining, 1 for a member, 2 for the leader, 3
+ * for a suspended leader. `lag.<id>` is the number of offsets that a broker is behind the end of the leader's log, if
  * known. `elections` is the number of elections that this broker has won since its start.
  */
 export function clusterStats(

@@ -6,7 +6,7 @@ import { atMost, type Scheduler } from '../scheduler.js'
 import type { LeaderRole } from './leader-role.js'
 
 /**
- * Ends the leader role of a broker that stops. The broker reads no more from clients, and waits until everything that
+ * Ends the leader role of a broker that stops. The broker stops reading from clients, and waits until everything that
  * they sent has committed and is acknowledged. Then it disconnects them, hands leadership over, and waits until the
  * wires have closed. In a cluster each wait has a time limit, since the cluster may have no majority, or already have
  * another leader.
@@ -34,7 +34,7 @@ export async function endLeaderRole(
     // The engine has just written the positions of durable subscriptions.
     await committed()
     await replication.resign(HANDOVER_TIMEOUT_MS)
-    // Clients that could not be told before, because the broker was suspended.
+    // Disconnects the clients that could not be notified before, because the broker was suspended.
     leader.end(new GomqError('SHUTTING_DOWN', 'the broker is stopping; connect to another of its cluster'), null)
   }
   await driver.wiresClosed()

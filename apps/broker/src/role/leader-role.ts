@@ -44,7 +44,9 @@ export class LeaderRole implements SnapshotState {
     this.#committedOffset = options.log.highWatermark
   }
 
-  /** Whether clients are accepted: the first records of the epoch have committed, and thus everything before them. */
+  /**
+   * Whether clients are accepted. By then the epoch's first records have committed, and so has everything before them.
+   */
   get isServing(): boolean {
     return this.#localPublisher !== undefined && this.#end === undefined
   }
@@ -69,7 +71,7 @@ export class LeaderRole implements SnapshotState {
 
   /**
    * Writes the first records of the epoch. Settles when they have committed; then clients can be accepted.
-   * @throws GomqError  the role has ended before
+   * @throws GomqError  the role has ended first
    */
   begin(): Promise<void> {
     return this.#append(() => this.driver.engine.start(this.#scheduler.nowMs()))
@@ -101,20 +103,23 @@ export class LeaderRole implements SnapshotState {
   }
 
   /**
-   * Runs a command in the engine. Settles with its result when everything that it has appended has committed. @throws
-   * GomqError
+   * Runs a command in the engine. Settles with its result when everything that it has appended has committed.
+   * @throws GomqError  the engine has refused the command, or the role has ended first
    */
   command<T>(run: (commands: Commands, nowMs: number) => T): Promise<T> {
     return this.#append(() => run(this.driver.engine.commands, this.#scheduler.nowMs()))
   }
 
-  /** Settles when everything below `offset` has committed. @throws GomqError  the role has ended before */
+  /**
+   * Settles when everything below `offset` has committed.
+   * @throws GomqError  the role has ended first
+   */
   async committed(offset: Offset): Promise<void> {
     if (this.#end !== undefined) throw this.#end
     if (this.#committedOffset < offset) await this.#waiters.wait(offset)
   }
 
-  /** Makes the publisher inside the broker refuse new messages. Those that it has passed on are still answered. */
+  /** Makes the publisher inside the broker refuse new messages. Messages already in the engine are still answered. */
   stopTaking(): void {
     this.#localPublisher?.stopTaking()
   }
@@ -138,7 +143,7 @@ export class LeaderRole implements SnapshotState {
     this.driver.abandon(told.code, told.message, leader)
   }
 
-  /** Ends the role without telling the clients, like the end of the process. */
+  /** Ends the role without notifying the clients, as if the process had died. */
   crash(error: Error): void {
     if (this.#end !== undefined) return
     this.#finish(error)

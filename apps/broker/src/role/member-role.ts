@@ -12,9 +12,9 @@ export interface MemberRoleOptions {
   /** An empty state. */
   readonly state: CommittedState
   /**
-   * Loads the state into an empty one.
-   * @returns the offset of the state, and the offset from which on it is consistent: a snapshot may contain changes
-   *   that happened after its start
+   * Fills an empty state.
+   * @returns the offset of the state, and the offset from which on the state is consistent. They can differ, because a
+   *   snapshot may contain changes made after it began.
    */
   load(state: CommittedState): Promise<{ readonly appliedOffset: Offset; readonly wholeFrom: Offset }>
   /** Called after each part of the log that was replayed. */
@@ -25,7 +25,7 @@ export interface MemberRoleOptions {
 
 /**
  * The role of a broker that does not lead. It keeps the state up to date by replaying the log up to the high watermark.
- * So sessions, positions, the list of known producers and everything else are there when the broker begins to lead.
+ * So sessions, positions, known producers and all other state are ready when the broker begins to lead.
  */
 export class MemberRole implements SnapshotState {
   readonly state: CommittedState
@@ -36,10 +36,10 @@ export class MemberRole implements SnapshotState {
   #wholeFrom = Number.POSITIVE_INFINITY
   #isStopped = false
   #isLoaded = false
-  /** The replay that is under way, and its end. */
+  /** The running replay, and the offset up to which it replays. */
   #folding: Promise<void>
   #target = 0
-  /** Whether another replay waits for the one under way. */
+  /** Whether another replay is queued after the running one. */
   #isQueued = false
 
   constructor(options: MemberRoleOptions) {
@@ -49,17 +49,16 @@ export class MemberRole implements SnapshotState {
     this.#folding = this.#run(() => this.loaded)
   }
 
-  /** The offset up to which the log is in the state; only meaningful after {@link isLoaded}. */
+  /** The offset up to which the log is applied to the state; only meaningful once {@link isLoaded} is true. */
   get appliedOffset(): Offset {
     return this.#appliedOffset
   }
 
-  /** Whether the state is loaded. */
   get isLoaded(): boolean {
     return this.#isLoaded
   }
 
-  /** Whether the state is exactly that of {@link appliedOffset}. */
+  /** Whether the state is consistent: it reflects exactly the log up to {@link appliedOffset}. */
   get isWhole(): boolean {
     return this.#isLoaded && this.#appliedOffset >= this.#wholeFrom
   }
@@ -69,7 +68,7 @@ export class MemberRole implements SnapshotState {
     return this.state.entries(Number.POSITIVE_INFINITY)
   }
 
-  /** Everything below `highWatermark` has committed. */
+  /** Starts to replay the newly committed records. */
   handleCommitted(highWatermark: Offset): void {
     void this.foldTo(highWatermark)
   }

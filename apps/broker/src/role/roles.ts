@@ -26,17 +26,17 @@ export interface LoadedState {
 export interface RolesOptions {
   readonly log: Log
   readonly snapshots: SnapshotWriter
-  /** Whether the log was emptied for a new copy and its snapshot has not come yet, so that there is no state. */
+  /** Whether the log was emptied for a new copy and its snapshot has not arrived yet, so that there is no state. */
   readonly isFilling: boolean
   /** Creates an empty state. */
   makeState(): CommittedState
   /** Fills an empty state from the newest snapshot and the log. */
   recover(state: CommittedState): Promise<LoadedState>
-  /** Fills an empty state from an installed snapshot. The log after it may not have come yet. */
+  /** Fills an empty state from an installed snapshot. The log after it may not have arrived yet. */
   loadInstalled(state: CommittedState): Promise<LoadedState>
   /** Creates the leader role of an epoch, with a state that contains the whole log. */
   makeLeaderRole(epoch: Epoch, state: CommittedState): LeaderRole
-  /** The first records of the epoch have committed. */
+  /** Called when the first records of the epoch have committed. */
   onServing(leaderRole: LeaderRole): void
   /** Called with the number of bytes that were replayed. */
   onFolded(bytes: number): void
@@ -59,7 +59,7 @@ export class Roles implements ReplicationHandler {
   /** Set while this broker prepares to lead. The state then contains records that may not have committed. */
   #promotion: { isOver: boolean } | undefined
   #leader: Leader | undefined
-  /** Whether the log was emptied, so that there is no state until a snapshot comes. */
+  /** Whether the log was emptied, so that there is no state until a snapshot arrives. */
   #isFilling: boolean
   #isSuspended = false
   #isStopping = false
@@ -114,8 +114,8 @@ export class Roles implements ReplicationHandler {
   }
 
   /**
-   * Offset from which on the log is not yet in the state, so that control records from there on are needed. 0 while
-   * there is no state.
+   * The first offset that is not yet applied to the state. Control records from there on are still needed. While the
+   * state is loading it is the begin offset of the newest snapshot, or 0 if the log was emptied.
    */
   get appliedOffset(): Offset {
     if (this.#leaderRole !== undefined) return this.#leaderRole.appliedOffset
@@ -137,8 +137,8 @@ export class Roles implements ReplicationHandler {
   }
 
   /**
-   * The state at the end of the log, including records that may not have committed: an operator has decided that they
-   * count. Only called before there is a replication.
+   * The entries of the state at the log end. They include records that may not have committed, because an operator has
+   * decided to keep them. Only called before there is a replication.
    */
   async wholeState(): Promise<Iterable<Uint8Array>> {
     const memberRole = this.#memberRole
@@ -230,12 +230,12 @@ export class Roles implements ReplicationHandler {
     this.#options.onFailure(error)
   }
 
-  /** The log is on disk up to this offset. */
+  /** Called when the log is on disk up to this offset. */
   handleSynced(syncedOffset: Offset): void {
     this.#syncWaiters.handleSynced(syncedOffset)
   }
 
-  /** The broker stops, and begins no new role. */
+  /** Called when the broker stops. No new role begins after this. */
   stop(): void {
     this.#isStopping = true
     this.#cancelPromotion()

@@ -86,7 +86,10 @@ export class SoloReplication implements Replication {
     this.#handler.handleCommitted(syncedOffset)
   }
 
-  /** After a long pause of this process, another broker may have the directory, and work with the same groups. */
+  /**
+   * False if another broker may have taken the directory during a long pause of this process. It could be serving the
+   * same groups.
+   */
   mayAcknowledge(): boolean {
     return !this.#log.mayBeTaken
   }

@@ -17,7 +17,7 @@ export interface StateLoaderOptions {
   nowMs(): number
 }
 
-/** Fills empty states from the snapshots beside a log, and from the log. */
+/** Fills empty states from a log and its snapshots. */
 export class StateLoader {
   readonly #options: StateLoaderOptions
   #recovered: RecoveredState | undefined
@@ -26,7 +26,7 @@ export class StateLoader {
     this.#options = options
   }
 
-  /** What the last recovery has read, for the log line. Returned only once. */
+  /** Statistics of the last recovery, for the log line. Returned only once. */
   takeRecovered(): RecoveredState | undefined {
     const recovered = this.#recovered
     this.#recovered = undefined
@@ -45,7 +45,7 @@ export class StateLoader {
   }
 
   /**
-   * Fills the state only from an installed snapshot, because the log after it may not have come yet.
+   * Fills the state only from an installed snapshot, because the log after it may not have arrived yet.
    * @throws GomqError CORRUPT_LOG  there is no snapshot
    */
   async loadInstalled(state: CommittedState): Promise<LoadedState> {

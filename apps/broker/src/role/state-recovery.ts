@@ -3,7 +3,7 @@ import type { Crc32, Offset } from '@gomq/protocol'
 import { type FileSystem, type Log, loadSnapshot } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
 
-/** What a recovery has read, for the log line. */
+/** Statistics of a recovery, for the log line. */
 export interface RecoveredState {
   /** Start of the replay: the offset of the newest snapshot, or the start of the log. */
   readonly replayedFrom: Offset

@@ -24,18 +24,18 @@ export interface CleaningTurnsOptions {
   readonly intervalMs: number
   readonly segmentBytes: number
   /**
-   * The state with the policies and the pinned messages, which are read in slices while they may change. Undefined
-   * while this broker does not know them; then nothing is cleaned.
+   * The state with the policies and the pinned messages. The cleaning reads it in slices, and it may change in between.
+   * Undefined while this broker has no committed state; then nothing is cleaned.
    */
   committedState(): CommittedState | undefined
   /** Whether this broker may raise floors; true by default. */
   mayRaiseFloors?(): boolean
   /**
-   * Asks the engine to raise floors. Called even without floors, because before anything is removed, the engine must
-   * write down which messages consumers work on. Settles when all of that has committed.
+   * Asks the engine to raise floors. Called even if there are none, because the engine must record which messages
+   * consumers work on before anything is removed. Settles when all these records have committed.
    */
   handleSurvey(floors: readonly WantedFloor[], version: number): Promise<void>
-  /** The log now starts at this offset. */
+  /** Reports the log start offset after a cleaning. */
   handleLogStart(offset: Offset): void
   /** Whether publishes are refused because the disk is nearly full; false by default. */
   isDiskLow?(): boolean
@@ -45,12 +45,12 @@ export interface CleaningTurnsOptions {
 
 /**
  * Keeps the size of the log within its limits. Each cleaning searches the log for messages that the policies remove,
- * and raises the floors of the policies with a record in the log. Only when this record has committed are the bytes
- * removed. Reading and appending continue meanwhile.
+ * and raises the floors of the policies with a record in the log. The bytes are removed only after this record has
+ * committed. Reading and appending continue meanwhile.
  *
  *     rules -> survey -> engine raises floors with a record -> committed -> pinned offsets -> clean -> segments replaced, start of the log moved -> engine told
  *
- * A follower raises no floors. It cleans by the floors that its leader has written to the log.
+ * A member raises no floors. It uses the floors that its leader has written to the log.
  *
  * If a cleaning fails, the error is logged and nothing is lost; the next one starts from the beginning.
  */
@@ -61,7 +61,7 @@ export class CleaningTurns {
   #last: Promise<void> = Promise.resolve()
   #isStopped = false
   #isFull = false
-  /** End of the log when the disk became nearly full. Everything below is made cleanable. */
+  /** Log end offset when the disk became nearly full. Everything below it is made cleanable. */
   #wantedTo: Offset | undefined
   /** Stops waiting for floors to commit. */
   #giveUpWaiting: () => void = () => undefined
@@ -78,9 +78,9 @@ export class CleaningTurns {
   }
 
   /**
-   * Counts since the start of the broker: `cleanedBytes` are the bytes of removed files minus those written to replace
-   * them, and `rewrittenBytes` are the latter. `damagedSegments` is the number of segments that the last cleaning has
-   * skipped because they are damaged.
+   * Counts since the broker started. `rewrittenBytes` are the bytes written to replace removed files. `cleanedBytes`
+   * are the bytes of removed files minus `rewrittenBytes`. `damagedSegments` is the number of segments that the last
+   * cleaning skipped because they are damaged.
    */
   get stats(): { readonly cleanedBytes: number; readonly rewrittenBytes: number; readonly damagedSegments: number } {
     return {
@@ -90,7 +90,7 @@ export class CleaningTurns {
     }
   }
 
-  /** Starts; the first cleaning comes after the interval. */
+  /** Schedules the cleanings. The first one runs after the interval. */
   start(): void {
     const { scheduler, intervalMs } = this.#options
     if (this.#isStopped) return
@@ -99,14 +99,14 @@ export class CleaningTurns {
     })
   }
 
-  /** The log has grown by this much, and as much may be rewritten. */
+  /** Adds appended bytes to the budget for rewriting. */
   handleAppended(bytes: number): void {
     this.#budgetBytes += bytes
   }
 
   /**
-   * The log has begun or ended to wait for disk space. While it waits, no floor can commit. Messages below the existing
-   * floors can still be removed, which makes room.
+   * Called when the log starts or stops waiting for disk space. While it waits, no floor can commit. Messages below the
+   * existing floors can still be removed, which makes room.
    */
   handleFull(isFull: boolean): void {
     this.#isFull = isFull
@@ -175,9 +175,9 @@ export class CleaningTurns {
 
   /**
    * Makes the whole log cleanable if the disk is nearly full. Only sealed segments below the two newest snapshots are
-   * cleaned. Both normally need new messages, which a nearly full disk does not accept. So this method seals the
-   * segment and writes the snapshots, once each time that the disk fills up. Between the two snapshots a follower waits
-   * for records of its leader.
+   * cleaned. New segments and snapshots normally need new messages, which a nearly full disk does not accept. So this
+   * method seals the segment and writes the snapshots, once each time that the disk fills up. Between the two snapshots
+   * a member waits for records of its leader.
    */
   async #reachEnd(): Promise<void> {
     const { log, snapshots, committedState, isDiskLow, moveOn } = this.#options
@@ -215,7 +215,7 @@ export class CleaningTurns {
     const state = committedState()
     if (state === undefined) return
     try {
-      // The order matters: a message that becomes retained after `cleanableTo` was computed is above it.
+      // The order matters: a message that becomes retained after `cleanableTo` was computed is above `cleanableTo`.
       const rules = this.#surveyRules(retentionRulesOf(state))
       const pinned = await gatherPinned(pinnedOffsetsOf(state), rules.cleanableTo, scheduler, () => this.#isStopped)
       if (pinned === undefined) return
@@ -226,7 +226,7 @@ export class CleaningTurns {
       this.#rewrittenBytes += cleaned.rewrittenBytes
       if (cleaned.removedBytes > 0) brokerLog.info(cleaned, 'the log was cleaned')
     } finally {
-      // A cleaning that has failed may have moved the start of the log before.
+      // A cleaning may have moved the log start offset before it failed.
       handleLogStart(log.logStartOffset)
     }
   }

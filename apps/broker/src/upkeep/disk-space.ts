@@ -18,7 +18,7 @@ export interface DiskSpaceOptions {
   reserveBytes(): number
   /** Called when publishes must be refused with this error from now on; undefined: they are accepted again. */
   onRoom(noRoom: GomqError | undefined): void
-  /** Called at each check, about once a second, for other checks of the files. */
+  /** Called about once a second, so that other checks of the files need no timer. */
   readonly onLook?: () => void
 }
 
@@ -34,7 +34,7 @@ export interface DiskSpaceOptions {
  */
 export class DiskSpace {
   readonly #options: DiskSpaceOptions
-  /** Free bytes at the last check; undefined before the first one, and if the system does not tell. */
+  /** Free bytes at the last check; undefined before the first check, and if the system does not report them. */
   #freeBytes: number | undefined
   #reserveBytes = 0
   #writtenBytes = 0
@@ -87,14 +87,14 @@ export class DiskSpace {
     this.#timer?.cancel()
   }
 
-  /** The log has grown by this much. */
+  /** Counts appended bytes, and checks at once if they may have reached the reserve. */
   handleAppended(bytes: number): void {
     this.#writtenBytes += bytes
     if (this.#freeBytes === undefined || this.#isLow || this.#isLooking) return
     if (this.#freeBytes - this.#writtenBytes < this.#reserveBytes) void this.#look()
   }
 
-  /** The log has begun to wait for disk space; undefined: it continues. */
+  /** Called with an error when the log starts to wait for disk space, and with undefined when it continues. */
   handleFull(error: GomqError | undefined): void {
     const { directory, brokerLog } = this.#options
     this.#stalled = error
@@ -141,7 +141,7 @@ export class DiskSpace {
   }
 
   /**
-   * Free bytes from which on publishes are accepted again. This is a little above the reserve, so that they are not
+   * Publishes are accepted again when this many bytes are free. It is a little above the reserve, so that they are not
    * refused again at once.
    */
   get #resumeBytes(): number {

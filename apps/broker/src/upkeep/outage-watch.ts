@@ -7,7 +7,7 @@ import { monotonicMsOf, type Scheduler, type Timer } from '../scheduler.js'
 export interface OutageWatchOptions {
   readonly scheduler: Scheduler
   readonly brokerLog: BrokerLog
-  /** Why no publish can commit now; undefined if they can. */
+  /** Why no publish can commit now; undefined if publishes can commit. */
   outage(): Outage | undefined
 }
 

@@ -3,17 +3,17 @@ import type { Offset } from '@gomq/protocol'
 import { PINNED_SLICE_OFFSETS } from '../limits.js'
 import type { Scheduler } from '../scheduler.js'
 
-/** Number of offsets between two looks at the clock. */
+/** Number of offsets between two checks of the clock. */
 const STEPS_PER_LOOK = 64
 
 /**
- * Collects the offsets of the messages below `before` that must stay whatever the floors are. Works in slices of a
- * millisecond, between which other tasks run, because a million offsets at once would delay everything. The result is
- * unordered, in memory that can be shared with a worker.
+ * Collects the offsets of the messages below `before` that are pinned, that is, kept even below the floors. Works in
+ * slices of a millisecond, between which other tasks run, because a million offsets at once would delay everything. The
+ * result is unordered, in memory that can be shared with a worker.
  *
- * The result contains every offset that was pinned at the call and still is at the end. It may also contain others, and
- * duplicates, which do no harm. A message that becomes retained meanwhile is above everything committed at the call,
- * and thus at or above `before`.
+ * The result contains every offset that was pinned at the call and is still pinned at the end. It may also contain
+ * others, and duplicates, which do no harm. A message that becomes retained meanwhile is above everything committed at
+ * the call, and thus at or above `before`.
  *
  * @param before   must be committed at the call; nothing that ends above it is cleaned
  * @param isEnded  called between slices; whether to stop, because the result is no longer needed
@@ -32,7 +32,7 @@ export async function gatherPinned(
   for (const offset of offsets) {
     if (offset < before) {
       if (found === pinned.length) {
-        // The number of offsets may exceed `count`, because offsets may come twice or be added meanwhile.
+        // There may be more than `count` offsets, because some repeat or are added meanwhile.
         const larger = sharedNumbers(2 * found + 1)
         larger.set(pinned)
         pinned = larger

@@ -14,7 +14,7 @@ export interface PolicyDryRunResult {
 }
 
 /**
- * Searches the log for what a valid policy would remove, together with the other policies and instead of one with the
+ * Searches the log for what a valid policy would remove if it was added to the other policies, replacing any with the
  * same filter. Changes nothing. Compaction is not taken into account.
  */
 export type PolicyDryRun = (policy: RetentionPolicy) => Promise<PolicyDryRunResult>

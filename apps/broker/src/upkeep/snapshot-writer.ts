@@ -65,8 +65,8 @@ export class SnapshotWriter {
   }
 
   /**
-   * Begin offset of the older of the two newest snapshots; 0 if there are fewer. Even if one of them is lost, the state
-   * at this offset is kept, so control records below it are no longer needed.
+   * Begin offset of the older of the two newest snapshots; 0 if there are fewer than two. Control records below it are
+   * no longer needed, even if one of the two snapshots is lost.
    */
   get olderBeginOffset(): Offset {
     return this.#olderBeginOffset
@@ -80,7 +80,7 @@ export class SnapshotWriter {
     this.#olderBeginOffset = kept.at(-2)?.beginOffset ?? (0 as Offset)
   }
 
-  /** The log has grown by this much. Begins a snapshot if one is due and none is being written. */
+  /** Counts appended bytes. Begins a snapshot if one is due and none is being written. */
   handleAppended(bytes: number): void {
     this.#bytesSince += bytes
     if (this.#bytesSince >= this.#options.intervalBytes && this.#writing === undefined) this.begin()
@@ -99,19 +99,19 @@ export class SnapshotWriter {
     })
   }
 
-  /** Writes a snapshot of the state from now on. Settles when it is written, or has failed. */
+  /** Writes a new snapshot, after any that is being written. Settles when it is written, or has failed. */
   async renew(): Promise<void> {
     await this.idle()
     this.begin()
     await this.idle()
   }
 
-  /** The broker's state was replaced: ends the snapshot that is being written. */
+  /** Aborts the snapshot that is being written, because the broker's state was replaced. */
   abandon(): void {
     this.#generation++
   }
 
-  /** Ends the snapshot that is being written, and begins none until `work` has settled. */
+  /** Aborts the snapshot that is being written, and begins none until `work` has settled. */
   async quietly<T>(work: () => Promise<T>): Promise<T> {
     this.abandon()
     this.#quiet++
@@ -166,7 +166,7 @@ export class SnapshotWriter {
   }
 }
 
-/** The entries, as long as `check` does not throw. */
+/** Yields the entries, and calls `check` before each. */
 function* checked(entries: Iterable<Uint8Array>, check: () => void): Generator<Uint8Array> {
   for (const entry of entries) {
     check()

@@ -9,7 +9,7 @@ import { batchOf, publishPacket, subscribePacket } from '../harness/packets.js'
 
 // A busy broker may spread its work over several turns of the event loop. Clients must not notice.
 
-/** Each look at the clock takes half a millisecond, as on a busy machine. */
+/** Each read of the clock takes half a millisecond, as on a busy machine. */
 class SlowClock extends NodeScheduler {
   #ms = 0
   override monotonicMs(): number {

@@ -27,7 +27,7 @@ test('long deliveries are spread over several turns, in order', () => {
   expect(delivered).toEqual([1, 2, 3])
   nextTurn()
   expect(delivered).toEqual([1, 2, 3, 4, 5, 6])
-  // Delivery 8 is queued behind delivery 7, which still waits.
+  // Delivery 8 is queued after delivery 7, which still waits.
   deliver(8)
   nextTurn()
   expect(delivered).toEqual([1, 2, 3, 4, 5, 6, 7, 8])

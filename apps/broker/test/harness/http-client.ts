@@ -52,7 +52,7 @@ export const publish = (broker: HttpTarget, message: unknown): Promise<Answer> =
 export const put = (broker: HttpTarget, path: string, body: unknown): Promise<Answer> =>
   call(broker, 'PUT', path, JSON.stringify(body))
 
-/** Publishes texts one by one; each text is also its message's key. @returns their offsets */
+/** Publishes texts one by one, and returns their offsets. Each text is also its message's key. */
 export async function publishEach(broker: HttpTarget, topic: string, ...bodies: string[]): Promise<number[]> {
   const offsets: number[] = []
   for (const body of bodies) offsets.push((await publish(broker, { topic, body, key: body })).json['offset'] as number)

@@ -20,7 +20,7 @@ export function message(topic: string, payload: string | Buffer, fields: Partial
 export class MqttWire implements Wire {
   readonly remote = 'memory'
   readonly pendingBytes = 0
-  /** Received packets that the test has not taken yet. `(closed)` comes last. */
+  /** Received packets that the test has not taken yet. `(closed)` is the last entry. */
   readonly heard: Words[] = []
   readonly #version: { readonly protocolVersion: 4 | 5 }
   readonly #parser: ReturnType<typeof mqtt.parser>
@@ -28,7 +28,6 @@ export class MqttWire implements Wire {
   #isClosed = false
   #wake: (() => void) | undefined
 
-  /** @param protocolVersion  the protocol version that the client uses */
   constructor(broker: Broker, protocol: Protocol, protocolVersion: 4 | 5) {
     this.#version = { protocolVersion }
     this.#parser = mqtt.parser(this.#version)
@@ -75,7 +74,7 @@ export class MqttWire implements Wire {
     return words
   }
 
-  /** The messages that arrive now. It answers each PUBREL with PUBCOMP. */
+  /** Returns the messages that arrive now, and answers each PUBREL with PUBCOMP. */
   async messages(): Promise<Words[]> {
     const messages: Words[] = []
     for (const last of [false, true]) {

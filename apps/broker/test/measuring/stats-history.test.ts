@@ -4,7 +4,7 @@ import { SAMPLE_INTERVAL_MS, StatsHistory } from '../../src/measuring/stats-hist
 const START_MS = Date.UTC(2026, 0, 1)
 const MINUTE_MS = 60_000
 
-/** A history with a sample every two seconds. In the nth sample n messages a second were published. */
+/** A history with a sample every two seconds. Sample n has a rate of n published messages a second. */
 function historyOf(samples: number): StatsHistory {
   const history = new StatsHistory()
   for (let i = 0; i < samples; i++)

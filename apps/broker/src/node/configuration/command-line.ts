@@ -7,7 +7,7 @@ export type CommandLine =
   | { readonly kind: 'run'; readonly configFile: string | undefined; readonly values: ReadonlyMap<string, string> }
   | { readonly kind: 'print'; readonly text: string }
 
-/** Options of gomqctl, each with the option of the broker for the same file or address. */
+/** Maps options of gomqctl to the broker's options for the same file or address. */
 const NAMES_IN_GOMQCTL: Readonly<Record<string, string>> = {
   '--ca': '--tls-ca',
   '--cert': '--tls-cert',

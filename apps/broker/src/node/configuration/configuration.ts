@@ -9,7 +9,7 @@ export interface Configuration {
   readonly mqtt: OptionalEndpoint | undefined
   /** Undefined: off. */
   readonly http: Endpoint | undefined
-  /** Lower case, as the origins. */
+  /** In lower case, like `websocketOrigins`. */
   readonly httpHosts: readonly string[]
   readonly websocketOrigins: readonly string[]
   /** Undefined: no TLS. */
@@ -42,16 +42,17 @@ export interface Configuration {
   readonly replicas: number
   readonly replication: Endpoint
   /**
-   * A second entry is the secret as older releases read it, if that differs. Empty only if all addresses are loopback.
+   * A second entry, if present, is the same secret as older releases parsed it. In a cluster, the list is empty only if
+   * the replication address is loopback.
    */
   readonly clusterSecret: readonly string[]
   readonly replicationTls: 'off' | 'both' | 'only'
-  /** Undefined: the default authorities. */
+  /** Undefined: `tlsCa` or the public CAs are trusted. */
   readonly clusterCa: string | undefined
   readonly etcdCa: string | undefined
   readonly etcdCert: string | undefined
   readonly etcdKey: string | undefined
-  /** Undefined: etcd needs none. */
+  /** Undefined: etcd requires no user. */
   readonly etcdUser: string | undefined
   readonly etcdPassword: string
   readonly leaseMs: number

@@ -8,7 +8,7 @@ import { isLoopback } from './loopback.js'
 import { environmentName, flagOf, OPTION_KEYS, OPTIONS, SECRETS } from './option-table.js'
 import { formatEndpoint, RefusedValue } from './values.js'
 
-/** Sources of the configuration beside the command line. */
+/** Sources of the configuration other than the command line. */
 export interface ConfigurationSources {
   readonly environment: Readonly<Record<string, string | undefined>>
   /**
@@ -18,7 +18,7 @@ export interface ConfigurationSources {
   readFile(path: string): string
 }
 
-/** A configuration, with what to warn about. */
+/** A configuration, and findings that deserve a warning. */
 export interface LoadedConfiguration {
   readonly configuration: Configuration
   /** Name of the configuration file if it sets no option, perhaps because copying it has failed. */
@@ -83,8 +83,7 @@ function readConfigurationFile(file: string, sources: ConfigurationSources): [st
     return Object.entries(parseToml(text))
   } catch (error) {
     if (!(error instanceof TomlError)) throw error
-    // The remaining lines of the message quote the file, and so does the cause. They may contain a secret, so both are
-    // left out.
+    // The rest of the message and the cause both quote the file, which may contain a secret, so both are left out.
     const reason = error.message.split('\n', 1)[0]!.replace('Invalid TOML document: ', '')
     throw invalid(
       `the configuration file ${file} is no TOML in line ${error.line}, column ${error.column}: ${reason}${adviceOnToml(text, error, reason)}`,
@@ -129,7 +128,7 @@ function check(values: ReadonlyMap<string, unknown>, origins: ReadonlyMap<string
 }
 
 /**
- * Finds the option that was meant, if its name is written in another style: `segment_bytes`, `segmentBytes`,
+ * Suggests the option that was meant, if its name is written in another style: `segment_bytes`, `segmentBytes`,
  * `Segment-Bytes`, `GOMQ_SEGMENT_BYTES`.
  */
 function adviceOn(flag: string, value: unknown, flags: ReadonlySet<string>): string {
@@ -162,8 +161,8 @@ function checkTls(configuration: Configuration): void {
 }
 
 /**
- * Checks that the addresses told to others can be reached, and that no program without the secret can pose as a broker
- * of the cluster.
+ * Checks that the advertised addresses can be reached, and that no program without the secret can pose as a broker of
+ * the cluster.
  */
 function checkCluster(configuration: Configuration): void {
   const { tcp, http, replication, advertiseTcp, advertiseHttp, advertiseReplication, clusterSecret } = configuration

@@ -35,7 +35,7 @@ import {
 export interface Option<T> {
   /** Name of the value in `--help`; undefined: a switch without a value. */
   readonly placeholder: string | undefined
-  /** The default value, as an operator would write it; by default none. */
+  /** The default value, as an operator would write it; absent if there is no default. */
   readonly fallback?: string
   readonly description: string
   readonly schema: Schema<T>
@@ -382,5 +382,5 @@ export function environmentName(key: keyof Configuration): string {
   return `GOMQ_${flagOf(key).toUpperCase().replaceAll('-', '_')}`
 }
 
-/** Options whose values are secret. They never appear in messages, lists of processes or reports. */
+/** Options whose values are secret. They never appear in messages, process lists or reports. */
 export const SECRETS: readonly (keyof Configuration)[] = ['clusterSecret', 'etcdPassword']

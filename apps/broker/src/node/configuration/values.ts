@@ -13,8 +13,8 @@ import {
 import { homePath } from '@gomq/protocol/node'
 
 /**
- * Checks a value of any source, and converts it to the type of the option.
- * @param value  a text has no white space or quotation marks around it
+ * Checks a value from any source, and converts it to the type of the option.
+ * @param value  the value; a string has been stripped of surrounding white space and quotation marks
  * @param given  the value as it was written, for file names and secrets; by default `value`
  * @throws RefusedValue
  */
@@ -37,8 +37,8 @@ const HTTP_PORT = 8000
 const UNITS: Readonly<Record<string, number>> = { '': 1, b: 1, kib: 1024, mib: 1024 ** 2, gib: 1024 ** 3 }
 
 /**
- * A size: an integer of bytes, or text such as `16MiB`. Units such as `MB` are refused, because some people mean 1000
- * and others 1024 by them.
+ * A size: an integer number of bytes, or text such as `16MiB`. Units such as `MB` are refused, because they can mean
+ * powers of 1000 or of 1024.
  */
 export function sizeBytes(min: number, max: number): Schema<number> {
   return (value) => {
@@ -74,13 +74,13 @@ export function integer(min: number, max: number): Schema<number> {
   }
 }
 
-/** An operator's order to recover a cluster: an offset and, after `@`, the epoch of the set of brokers in sync. */
+/** The value of `--recover-at`: an offset and, after `@`, the epoch of the in-sync set. */
 export interface RecoverAt {
   readonly end: Offset
   readonly epoch: number | undefined
 }
 
-/** Such an order, or an empty text. */
+/** A {@link RecoverAt}, or an empty string. */
 export const recoverAtOrNone: Schema<RecoverAt | undefined> = (value) => {
   if (value === '') return undefined
   const match = /^(\d{1,15})(?:@(\d{1,9}))?$/.exec(String(value))
@@ -104,7 +104,7 @@ export const name: Schema<string> = (value) => {
   return value
 }
 
-/** A {@link name}, or an empty text. */
+/** A {@link name}, or an empty string. */
 export const nameOrNone: Schema<string | undefined> = (value) => (value === '' ? undefined : name(value))
 
 /**
@@ -123,7 +123,7 @@ export const path: Schema<string> = (value, given = value) => {
   return found
 }
 
-/** A path, or an empty text. */
+/** A path, or an empty string. */
 export const pathOrNone: Schema<string | undefined> = (value, given) => (value === '' ? undefined : path(value, given))
 
 /** `host:port`, with IPv6 addresses in brackets. */
@@ -144,10 +144,10 @@ const httpEndpoint: Schema<Endpoint> = (value) => {
   return endpoint(isWhole ? address : `${address}:${HTTP_PORT}`)
 }
 
-/** An address, or an empty text. */
+/** An address, or an empty string. */
 export const endpointOrNone: Schema<Endpoint | undefined> = (value) => (value === '' ? undefined : endpoint(value))
 
-/** Addresses with commas between them, or an empty text. */
+/** Comma-separated addresses, or an empty string. */
 export const endpoints: Schema<readonly Endpoint[]> = (value) => entriesOf(value).map((entry) => endpoint(entry))
 
 /** An address that the broker may start without. */
@@ -167,7 +167,7 @@ export const mqttEndpoint: Schema<OptionalEndpoint | undefined> = (value) => {
   return { ...orElse("'auto' or 'off'", () => endpoint(value)), isAuto: false }
 }
 
-/** Addresses of etcd: http or https URLs with commas between them, or an empty text. */
+/** Addresses of etcd: comma-separated http or https URLs, or an empty string. */
 export const urls: Schema<readonly string[]> = (value) => {
   const given = entriesOf(value)
   if (given.some((entry) => !/^https?:\/\/[^\s/]+\/?$/.test(entry)))
@@ -177,7 +177,7 @@ export const urls: Schema<readonly string[]> = (value) => {
   return given.map((entry) => entry.replace(/\/$/, ''))
 }
 
-/** A name that can be part of a key: 1 to 64 letters, digits, dots, hyphens and underscores. */
+/** A name that can be part of an etcd key: 1 to 64 letters, digits, dots, hyphens and underscores. */
 export const identifier: Schema<string> = (value) => {
   if (typeof value !== 'string' || !/^[A-Za-z0-9._-]{1,64}$/.test(value))
     return refuse('is no name of 1 to 64 letters, digits, dots, hyphens and underscores')
@@ -185,9 +185,9 @@ export const identifier: Schema<string> = (value) => {
 }
 
 /**
- * A secret that brokers share, or `@` and the file that holds it; empty if there is none. The first entry is the secret
- * without line ends and white space around it, which editors may add. The second entry, if it differs, is the secret as
- * releases up to 0.2.0 read it: a file without its last line break.
+ * A secret that brokers share, or `@` and the file that holds it. The result is empty if there is none. The first entry
+ * is the secret without the surrounding line ends and white space that editors may add. The second entry, if it
+ * differs, is the secret as releases up to 0.2.0 read it: the file without its last line break.
  */
 export const secret: Schema<readonly string[]> = (value, given = value) => {
   const text = String(given)
@@ -212,7 +212,7 @@ export const password: Schema<string> = (value, given = value) => {
   return text.startsWith('@') ? inFile(text, decodePasswordFile) : withoutLineEnd(text)
 }
 
-/** Reads the file after `@` with `decode`. */
+/** Reads the file named after `@`, and decodes it with `decode`. */
 function inFile<T>(text: string, decode: (bytes: Buffer) => T): T {
   try {
     return decode(readFileSync(homePath(text.slice(1))))
@@ -230,7 +230,7 @@ function inFile<T>(text: string, decode: (bytes: Buffer) => T): T {
 export const httpEndpointOrOff: Schema<Endpoint | undefined> = (value) =>
   meansOff(String(value)) ? undefined : orElse("or 'off'", () => httpEndpoint(value))
 
-/** Host names: an array, or a text with commas. */
+/** Host names: an array, or a comma-separated string. */
 export const hostNames: Schema<readonly string[]> = (value) => {
   const cleaned = entriesOf(value).map((entry) => entry.toLowerCase())
   if (cleaned.some((entry) => !/^[a-z0-9._-]{1,253}$/.test(entry))) {
@@ -239,10 +239,10 @@ export const hostNames: Schema<readonly string[]> = (value) => {
   return cleaned
 }
 
-/** Largest number of topic filters: each has metrics of its own. */
+/** Largest number of topic filters, since each adds metrics. */
 const TOPIC_FILTERS_MAX = 50
 
-/** Topic filters: an array, or a text with commas. */
+/** Topic filters: an array, or a comma-separated string. */
 export const topicFilters: Schema<readonly string[]> = (value) => {
   const given = entriesOf(value)
   if (given.length > TOPIC_FILTERS_MAX)
@@ -256,7 +256,7 @@ export const topicFilters: Schema<readonly string[]> = (value) => {
   return [...new Set(given)]
 }
 
-/** Origins of web pages, as browsers send them: an array, or a text with commas. */
+/** Origins of web pages, as browsers send them: an array, or a comma-separated string. */
 export const origins: Schema<readonly string[]> = (value) => {
   const given = entriesOf(value).map((entry) => entry.toLowerCase())
   if (!given.every((entry) => URL.canParse(entry) && new URL(entry).origin === entry))
@@ -264,7 +264,7 @@ export const origins: Schema<readonly string[]> = (value) => {
   return given
 }
 
-/** IP addresses and networks such as `10.0.0.0/8`: an array, or a text with commas. */
+/** IP addresses and networks such as `10.0.0.0/8`: an array, or a comma-separated string. */
 export const networks: Schema<readonly string[]> = (value) => {
   const given = entriesOf(value)
   const isNetwork = (entry: string) => {
@@ -284,7 +284,7 @@ export function oneOf<T extends string>(...names: T[]): Schema<T> {
   }
 }
 
-/** `4194304` as `4MiB`: in the largest unit that gives an integer. */
+/** Formats a size in the largest unit that gives an integer: `4194304` becomes `4MiB`. */
 export function formatSize(bytes: number): string {
   for (const [unit, factor] of [['GiB', 1024 ** 3] as const, ['MiB', 1024 ** 2] as const, ['KiB', 1024] as const]) {
     if (bytes >= factor && bytes % factor === 0) return `${bytes / factor}${unit}`
@@ -304,13 +304,13 @@ export function parseSize(text: string): number | undefined {
   return factor === undefined ? undefined : Number(match?.[1]) * factor
 }
 
-/** The entries of a list: an array, or a text with commas. */
+/** The entries of a list: an array, or a comma-separated string. */
 function entriesOf(value: unknown): string[] {
   const entries: readonly unknown[] = Array.isArray(value) ? value : String(value).split(',')
   return entries.map((entry) => String(entry).trim()).filter((entry) => entry !== '')
 }
 
-/** Checks a value for which there are also `words`, and names them if it is refused. */
+/** Runs `check`. If it refuses the value, appends `words`, the keywords that are also allowed, to the message. */
 function orElse<T>(words: string, check: () => T): T {
   try {
     return check()

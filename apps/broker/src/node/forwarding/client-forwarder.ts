@@ -11,12 +11,13 @@ import { encodeProxyHeader } from '../origin/proxy-header.js'
 import { TcpWire } from '../tcp-wire.js'
 import { WaitingClient } from './waiting-client.js'
 
-/** Time that a client waits for a leader. An election after a crash takes less, and clients wait longer for CONNACK. */
+/**
+ * Time that a client waits for a leader: longer than an election after a crash, shorter than clients wait for CONNACK.
+ */
 const LEADER_TIMEOUT_MS = 10_000
 /**
- * Interval at which this broker checks which broker leads. Two kinds of clients need it: those that wait for a leader,
- * and those that were forwarded to a leader whose machine has failed. The connections of the latter do not close by
- * themselves.
+ * Interval between checks of which broker leads. Needed for clients that wait for a leader, and for clients forwarded
+ * to a leader whose machine has failed, because those connections do not close by themselves.
  */
 const LOOK_INTERVAL_MS = 200
 
@@ -77,8 +78,8 @@ export class ClientForwarder {
   }
 
   /**
-   * Forwards the client to the leader as soon as there is one. @returns undefined: this broker must serve the client,
-   * or tell it why no broker does
+   * Forwards the client to the leader as soon as there is one.
+   * @returns undefined if this broker must serve or refuse the client itself
    */
   async #place(client: WaitingClient, wire: Wire, isForwarded: boolean): Promise<WireHandler | undefined> {
     const { broker, log, leaderTimeoutMs = LEADER_TIMEOUT_MS } = this.#options
@@ -104,8 +105,8 @@ export class ClientForwarder {
 
   /**
    * Connects the client with the leader.
-   * @param isWaiting  whether the client still waits; it may have gone or have been refused before its turn
-   * @throws Error     why the leader cannot be reached
+   * @param isWaiting  whether the client still waits; it may have disconnected or been refused before its turn
+   * @throws Error  the leader cannot be reached
    */
   async #join(wire: Wire, isWaiting: () => boolean): Promise<WireHandler> {
     const { broker, open, connections } = this.#options

@@ -8,8 +8,8 @@ import { readProxyHeader } from '../origin/read-proxy-header.js'
 export interface ForwardedClientsOptions {
   readonly intake: ClientIntake
   /**
-   * Whether the other broker has proved that it knows the cluster's secret. Otherwise it may be any program on this
-   * machine, and the name in a certificate, which may be that of a user, is ignored.
+   * Whether the other broker has proved that it knows the cluster's secret. If not, it may be any program on this
+   * machine, so the certificate name that it sends, which could name a user, is ignored.
    */
   readonly isProved: boolean
   readonly log: BrokerLog

@@ -1,8 +1,8 @@
 import type { Wire, WireHandler } from '../../clients/wire.js'
 
 /**
- * The handler of a client that waits for its real handler. The client is not read from; bytes that still arrive are
- * kept.
+ * A temporary handler for a client whose real handler is not known yet. Pauses the wire, and buffers the bytes that
+ * still arrive.
  */
 export class WaitingClient implements WireHandler {
   readonly #wire: Wire
@@ -15,12 +15,11 @@ export class WaitingClient implements WireHandler {
     wire.pause()
   }
 
-  /** Whether the client has disconnected. */
   get isClosed(): boolean {
     return this.#isClosed
   }
 
-  /** Passes all events to `handler` from now on, first those that have already come. Call it once. */
+  /** Passes all events to `handler` from now on, starting with the buffered ones. Call it once. */
   become(handler: WireHandler): void {
     this.#handler = handler
     this.#wire.resume()

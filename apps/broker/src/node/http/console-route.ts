@@ -8,7 +8,7 @@ const CONTENT_SECURITY_POLICY =
 /** Paths of the console, which each broker of a cluster answers itself. */
 export const CONSOLE_PATHS: readonly string[] = ['/', '/console.css', '/console.js']
 
-/** `GET /`: the web console. It is static; what it shows comes from the other routes. */
+/** `GET /`: the web console. Its files are static; it gets its data from the other routes. */
 export function consoleRoute(): Route {
   const files = lateModule(() => import('@gomq/console'))
   return {

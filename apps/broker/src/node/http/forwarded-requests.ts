@@ -2,7 +2,7 @@ import type { ClientRequest } from 'node:http'
 import type { Epoch } from '@gomq/protocol'
 import type { Broker } from '../../broker.js'
 
-/** Interval between checks which broker leads, in milliseconds. */
+/** Interval between checks of which broker leads. */
 const LOOK_INTERVAL_MS = 500
 
 /** A request that a leader has not answered completely. */
@@ -15,10 +15,9 @@ interface ForwardedRequest {
 }
 
 /**
- * The requests that this broker has forwarded to a leader, including streams. When another broker leads, it ends those
- * that went to the former leader, so that clients send them again. Without this they could hang: if the leader's
- * machine is gone, its connections do not close by themselves. A former leader that still runs has the time between two
- * checks to answer.
+ * The requests that this broker has forwarded to a leader, including streams. After a change of leader, it ends the
+ * requests to the former leader, so that clients send them again. Otherwise they could hang: if the leader's machine is
+ * gone, its connections do not close by themselves. A former leader that still runs has one check interval to answer.
  */
 export class ForwardedRequests {
   readonly #broker: Pick<Broker, 'state' | 'leader'>

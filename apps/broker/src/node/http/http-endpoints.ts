@@ -13,13 +13,13 @@ import { WebSocketClients } from './websocket-clients.js'
 export interface HttpEndpointsOptions extends HttpServerOptions {
   /** With certificates the broker uses TLS, except at the plain address. */
   readonly certificates: ServerCertificates | undefined
-  /** Whether there is a plain address beside the one with TLS. The two then share the connection limit. */
+  /** Whether there is a plain address in addition to the TLS one. The two then share the connection limit. */
   readonly hasPlain: boolean
   /** Load balancers whose connections begin with a PROXY header. */
   readonly loadBalancers: LoadBalancers
   /** Accepts MQTT clients over WebSocket; undefined: MQTT is off. */
   readonly webSocketIntake: ClientIntake | undefined
-  /** Origins of web pages that may connect over WebSocket, beside the broker's own. */
+  /** Origins of web pages that may connect over WebSocket, in addition to the broker's own. */
   readonly webSocketOrigins: readonly string[]
 }
 
@@ -45,7 +45,7 @@ export class HttpEndpoints {
     this.#https = new HttpsListener({ http, certificates, uncertified, connectionsMax, loadBalancers, log })
   }
 
-  /** The address at which the server really listens; undefined before that. */
+  /** The address that the server is bound to; undefined before it listens. */
   get endpoint(): Endpoint | undefined {
     return this.#https === undefined ? this.plainEndpoint : this.#https.endpoint
   }
@@ -58,14 +58,20 @@ export class HttpEndpoints {
       : { host: address.address, port: address.port }
   }
 
-  /** Starts to listen, with TLS if there are certificates. @throws Error of the operating system, such as EADDRINUSE */
+  /**
+   * Starts to listen, with TLS if there are certificates.
+   * @throws Error  from the operating system, such as EADDRINUSE
+   */
   async listen(endpoint: Endpoint): Promise<void> {
     if (this.#https === undefined) return this.listenPlain(endpoint)
     await this.#server.ready()
     await this.#https.listen(endpoint)
   }
 
-  /** Starts to listen without TLS. @throws Error as {@link listen} */
+  /**
+   * Starts to listen without TLS.
+   * @throws Error  see {@link listen}
+   */
   async listenPlain(endpoint: Endpoint): Promise<void> {
     await this.#server.listen(endpoint)
   }

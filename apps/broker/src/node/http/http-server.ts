@@ -47,11 +47,11 @@ import type { Route } from './route.js'
 /** Largest size of a request's headers. */
 const HEADER_BYTES_MAX = 16 * 1024
 /**
- * Time for all headers of a request, so that a client cannot hold a connection by sending a byte a second. {@link
- * BodyPace} limits the time for bodies.
+ * Time for all headers of a request, so that a client cannot hold a connection by sending a byte a second. For bodies
+ * see {@link BodyPace}.
  */
 const HEADERS_TIMEOUT_MS = 10_000
-/** Interval between checks of that limit. */
+/** Interval between checks of {@link HEADERS_TIMEOUT_MS}. */
 const TIMEOUT_CHECK_INTERVAL_MS = 5_000
 /**
  * Time without a byte in either direction after which a connection is closed. Ends connections of clients that do not
@@ -71,14 +71,16 @@ export interface HttpServerOptions {
   readonly broker: Broker
   /** Authenticates requests; see `BrokerOptions.authentication`. */
   readonly authentication?: Authentication | undefined
-  /** Largest value of one message. A body may be half as large again, because of the JSON around it. */
+  /** Largest value of one message. A body may be 50% larger, because of the JSON around the value. */
   readonly messageBytesMax: number
-  /** Host names, in lower case, that requests may be sent to beside `localhost` and IP addresses. */
+  /** Host names, in lower case, that requests may use in addition to `localhost` and IP addresses. */
   readonly httpHosts: readonly string[]
   readonly log: BrokerLog
   /** With certificates this broker forwards requests over TLS; undefined: without TLS. */
   readonly certificates?: ServerCertificates | undefined
-  /** Proves which requests another broker of the cluster forwards; empty or undefined: none does. */
+  /**
+   * Signs and verifies the client certificate names in forwarded requests; if empty or undefined, none is forwarded.
+   */
   readonly clusterSecret?: readonly string[] | undefined
   /** Connections over which only health checks are answered. */
   readonly uncertified?: UncertifiedClients
@@ -88,7 +90,7 @@ export interface HttpServerOptions {
   readonly heldBytesMax?: number
   /** Computes what a retention policy would remove. Without it a dry run is answered with 501. */
   readonly dryRun?: PolicyDryRun | undefined
-  /** The values of the last day; without them the history is not available. */
+  /** The samples of the last day. Without it the history is empty. */
   readonly history?: StatsHistory
 }
 
@@ -137,7 +139,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   const ofClients = new PassedCertificates(options.clusterSecret ?? [])
   server.addHook('onRequest', leaderProxy(broker, ofClients, options.certificates))
   server.addHook('onRequest', async (request) => {
-    // A URL without a route has no right of its own. Its answer lists the resources, so it needs a user.
+    // A URL without a route has no right of its own. The 404 answer lists all routes, so only users get it.
     const { right = 'user' } = request.routeOptions.config as { readonly right?: RequiredRight }
     await admit(request, right, broker, options.authentication, ofClients)
     if (right !== 'open' && broker.users?.admitsAnonymous === true) anonymous.handleRequest(request)
@@ -191,7 +193,7 @@ function nameIn(body: unknown): string | undefined {
   return typeof about === 'string' ? printable(about) : undefined
 }
 
-/** Whether a route also answers HEAD: all GET routes do that answer with JSON. */
+/** Whether a route also answers HEAD. All GET routes with a JSON answer do. */
 function hasHead({ method, answers }: Route): boolean {
   return method === 'GET' && answers[200]?.contentType === undefined
 }

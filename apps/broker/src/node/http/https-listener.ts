@@ -52,13 +52,16 @@ export class HttpsListener {
     this.#server.on('drop', () => http.closeIdleConnections())
   }
 
-  /** The address at which it really listens. */
+  /** The address that the listener is bound to. */
   get endpoint(): Endpoint {
     const { address, port } = this.#server.address() as AddressInfo
     return { host: address, port }
   }
 
-  /** Starts to listen. @throws Error of the operating system, such as EADDRINUSE */
+  /**
+   * Starts to listen.
+   * @throws Error  from the operating system, such as EADDRINUSE
+   */
   listen(endpoint: Endpoint): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#server.once('error', reject)

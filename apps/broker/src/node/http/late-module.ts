@@ -2,9 +2,9 @@
 const LOADED_AFTER_MS = 1_000
 
 /**
- * A module that is not loaded at the start of the broker, but a second later, or when it is first used. It must not
- * wait for its first use alone: if there is no free file descriptor at that moment, the import fails, and Node.js
- * answers all later imports with the same error.
+ * Loads a module one second after the broker starts, or at its first use if that is earlier. Loading only at first use
+ * would be unsafe: if no file descriptor is free at that moment, the import fails, and Node.js answers all later
+ * imports with the same error.
  */
 export function lateModule<T>(load: () => Promise<T>): () => Promise<T> {
   let module: Promise<T> | undefined

@@ -21,7 +21,7 @@ import { sendProblem } from './problem.js'
 const HOPS_HEADER = 'gomq-hops'
 /**
  * Largest number of brokers that forward a request. A second one may be needed, if the first leader has just lost its
- * leadership and knows the new one. The limit ends requests that go in circles.
+ * leadership and knows the new one. The limit stops forwarding loops.
  */
 const HOPS_MAX = 2
 /** Time to connect to the leader. */
@@ -30,7 +30,7 @@ const CONNECT_TIMEOUT_MS = 2_000
 const SILENCE_TIMEOUT_MS = 60_000
 /**
  * Headers that apply to one connection only (RFC 9110, 7.6.1), and are not forwarded. `expect` is answered by this
- * broker, and each broker creates the proof of a certificate anew.
+ * broker, and each broker signs the certificate header itself.
  */
 const HOP_BY_HOP = new Set([
   ...['connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'transfer-encoding', 'upgrade', 'expect'],
@@ -38,8 +38,8 @@ const HOP_BY_HOP = new Set([
 ])
 
 /**
- * Whether each broker answers the request itself: `/healthz`, `/readyz`, `/metrics`, `/version`, the OpenAPI document,
- * and `/v1/cluster?local=true`. The leader answers all others.
+ * Whether each broker answers the request itself: the console, `/healthz`, `/readyz`, `/metrics`, `/version`, the
+ * OpenAPI document, and `/v1/cluster?local=true`. The leader answers all others.
  */
 function isOwn(url: string): boolean {
   const [path = '', query = ''] = url.split('?', 2)
@@ -59,8 +59,8 @@ export function leaderProxy(
   ofClients: PassedCertificates,
   certificates?: ServerCertificates,
 ): onRequestHookHandler {
-  // Uses a new connection for each request. The leader may close a connection that is kept open just when the next
-  // request is sent. Such a request may not be sent again, because it may have been carried out.
+  // Uses a new connection for each request. The leader could close a keep-alive connection just as the next request is
+  // sent, and that request must not be repeated, because it may have been carried out.
   const agent =
     certificates === undefined
       ? new Agent({ keepAlive: false })
@@ -101,7 +101,7 @@ export function leaderProxy(
   }
 }
 
-/** Whether a request may be sent twice without doing more: all except publishes without an idempotency key. */
+/** Whether it is safe to repeat a request: all are, except a POST without an idempotency key. */
 function mayRepeat({ method, headers }: FastifyRequest): boolean {
   return method !== 'POST' || headers['idempotency-key'] !== undefined
 }
@@ -115,7 +115,7 @@ interface Forwarded {
 /** @param told  headers that this broker adds */
 function forward(request: FastifyRequest, where: string, agent: Agent, told: IncomingHttpHeaders): Forwarded {
   const { host, port } = endpoint(where)
-  // The guard of this broker has checked Host and Origin. The leader has another address, so they are not forwarded.
+  // This broker's guard has checked Host and Origin. They would not match the leader's address, so are not forwarded.
   const { origin: _, ...headers } = endToEnd(request.headers)
   const upstream = httpRequest({
     ...{ host, port, agent, method: request.method, path: request.url },
@@ -131,8 +131,8 @@ function forward(request: FastifyRequest, where: string, agent: Agent, told: Inc
 }
 
 /**
- * Connects the request with the leader and the answer with the client, until one of them ends. Calls `onFailure` if no
- * part of an answer has come.
+ * Pipes the request to the leader and the answer to the client, until one side closes. Calls `onFailure` if no part of
+ * an answer has arrived.
  */
 function pass(
   { raw: incoming }: FastifyRequest,

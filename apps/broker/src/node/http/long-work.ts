@@ -3,12 +3,12 @@ import { setImmediate } from 'node:timers/promises'
 /** Time that all long requests together may use in one turn of the event loop. */
 const TURN_MS = 1
 
-/** The last turn that a request waits for. All brokers of a process share its event loop. */
+/** The last turn in the queue of waiting requests. Global, because all brokers of a process share its event loop. */
 let lastTurn: Promise<unknown> = Promise.resolve()
 
 /**
- * The work of a request that may take long. However many of these requests there are, one of them works for a moment in
- * each turn of the event loop, so that messages are not delayed.
+ * Splits the work of a long request into slices. However many such requests there are, only one slice runs in each turn
+ * of the event loop, so that messages are not delayed.
  *
  *     if (work.isPauseDue) await work.pause()
  */

@@ -6,8 +6,7 @@ import { PROBLEM_SCHEMA, PROBLEM_TYPE } from './problem.js'
 import type { Route, RouteAnswer } from './route.js'
 
 /**
- * Status codes of problems that every route may answer with: the request is not valid, the host is foreign, there are
- * too many requests, or the broker is stopping.
+ * Error status codes that any route may answer with: invalid request, foreign host, too many requests, broker stopping.
  */
 const PROBLEMS: readonly number[] = [400, 403, 429, 503]
 
@@ -83,9 +82,7 @@ function descriptionOf(answers: Route['answers']): string {
     .join('\n\n')
 }
 
-/**
- * `getV1Topics` for `GET /v1/topics`: a unique name for each operation, which generated clients use for its function.
- */
+/** A unique name for each operation, such as `getV1Topics`. Generated clients use it as the function name. */
 function operationIdOf(method: string, path: string): string {
   const words = path.split(/[^A-Za-z0-9]+/).filter((word) => word !== '')
   return method.toLowerCase() + words.map((word) => word[0]!.toUpperCase() + word.slice(1)).join('')
@@ -113,7 +110,7 @@ function operationOf(route: Route, path: string): JsonSchema {
   }
 }
 
-/** Authentication of the rights that differ from the default. */
+/** OpenAPI `security` for the rights whose authentication differs from the default. */
 const SECURITY: Partial<Record<RequiredRight, JsonSchema>> = {
   open: { security: [] },
   login: { security: [{ basic: [] }] },

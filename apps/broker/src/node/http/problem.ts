@@ -32,9 +32,8 @@ export function problemJson(code: ErrorCode, detail: string, status: number = ER
 /**
  * Answers with a problem document that contains one of our error codes.
  *
- * The `EventSource` of browsers does not reconnect after a status other than 200. While no broker leads, which lasts
- * only for moments, it therefore gets a stream that contains the document and ends at once, and then reconnects by
- * itself.
+ * The `EventSource` of browsers does not reconnect after a status other than 200. So in place of a 503, for example
+ * during an election, it gets a stream that contains the document and ends at once. It then reconnects by itself.
  */
 export function sendProblem(
   reply: FastifyReply,
@@ -50,7 +49,7 @@ export function sendProblem(
       .header('cache-control', 'no-store')
       .type('text/event-stream; charset=utf-8')
       .send(`retry: ${1000 * RETRY_AFTER_SEC}\nevent: end\ndata: ${problemJson(code, detail, status)}\n\n`)
-  // The console has its own form for the password. For `Basic` the browser would open another one.
+  // The console has its own login form. With `Basic` the browser would also open its password dialog.
   const scheme = reply.request.headers['x-requested-with'] === 'gomq-console' ? 'Bearer' : 'Basic'
   if (status === 401) reply.header('www-authenticate', `${scheme} realm="GoMQ", charset="UTF-8"`)
   return reply

@@ -14,7 +14,7 @@ import { lateModule } from './late-module.js'
 
 /** The path for MQTT over WebSocket. */
 const PATH = '/mqtt'
-/** Clients that name no path come here. Mosquitto serves them, too. */
+/** Clients that name no path connect here. Mosquitto serves them, too. */
 const ROOT_PATH = '/'
 /** Names of the MQTT subprotocol: that of the specification, and one for MQTT 3.1. */
 const SUBPROTOCOLS = ['mqtt', 'mqttv3.1']
@@ -23,8 +23,8 @@ const OVERHEAD_BYTES: number = 128 * 1024
 /** Interval between pings. Proxies close a connection that was silent for a minute. */
 const PING_INTERVAL_MS = 25_000
 /**
- * Largest number of bytes of incomplete WebSocket messages, of all clients together, and of one client. A browser may
- * send all waiting packets in one message. The limit keeps many clients that send half a message from filling the
+ * Limit of the bytes of incomplete WebSocket messages of all clients together. One client may use all of it, because a
+ * browser may send all its waiting packets in one message. Keeps many clients that send half a message from filling the
  * memory.
  */
 const PARTIAL_BYTES_MAX: number = 64 * 1024 * 1024
@@ -37,7 +37,7 @@ export interface WebSocketClientsOptions {
   /** Largest number of clients; the other HTTP connections stay free for requests. */
   readonly clientsMax: number
   readonly httpHosts: readonly string[]
-  /** Origins of web pages that may connect, beside the broker's own. */
+  /** Origins of web pages that may connect, in addition to the broker's own. */
   readonly origins: readonly string[]
   readonly uncertified: UncertifiedClients
   readonly log: BrokerLog
@@ -121,7 +121,7 @@ export class WebSocketClients {
       this.#partialBytes += bytes - partialBytes
       partialBytes = bytes
     }
-    // This listener runs before that of the library, which may report a complete message for the same chunk.
+    // This listener runs before the library's, which may report a complete message for the same chunk.
     socket.prependListener('data', (chunk: Buffer) => {
       count(partialBytes + chunk.byteLength)
       const isTooMuch = isFirst || this.#partialBytes > PARTIAL_BYTES_MAX

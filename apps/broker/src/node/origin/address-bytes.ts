@@ -13,7 +13,7 @@ export function bytesOfAddress(address: string): Buffer {
 }
 
 /**
- * The same text for the same client: an IPv4 address stays IPv4, even if a socket for both kinds reports it as IPv6.
+ * Turns an IPv4-mapped IPv6 address, as a dual-stack socket reports it, into IPv4. So a client has only one address.
  */
 export function plainAddress(address: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/i, '')

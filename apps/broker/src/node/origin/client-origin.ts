@@ -10,10 +10,7 @@ export interface ClientOrigin {
   readonly certificateName?: string | undefined
 }
 
-/**
- * Clients that are not at the other end of their socket, because a trusted broker or load balancer is between. It has
- * told their address.
- */
+/** The origins of clients that connect through a trusted broker or load balancer, as it has reported them. */
 const TOLD = new WeakMap<Socket, ClientOrigin>()
 
 /** Sets the address of the client of this socket. The caller must make sure that the source can be trusted. */
@@ -40,7 +37,7 @@ export function originOf(socket: Socket): ClientOrigin | undefined {
   return place && { ...place, certificateName: certificateNameOf(socket) }
 }
 
-/** The same without the certificate, which takes time to read. */
+/** Like {@link originOf}, but without the certificate, which is slow to read. */
 export function placeOf(socket: Socket): Pick<ClientOrigin, 'address' | 'port'> | undefined {
   const { remoteAddress: address, remotePort: port } = socket
   return TOLD.get(socket) ?? (address === undefined || port === undefined ? undefined : { address, port })

@@ -26,7 +26,7 @@ export class LoadBalancers {
 
   /**
    * Reads the PROXY header from connections of load balancers before the server's own listeners get them. Other
-   * connections are passed on unchanged, and a header of theirs is not accepted.
+   * connections are passed on unchanged, so a PROXY header from them is not accepted.
    */
   standBefore(server: Server): void {
     if (this.#isEmpty) return
@@ -54,8 +54,7 @@ export class LoadBalancers {
   async #learnOrigin(socket: Socket): Promise<void> {
     const own = originOf(socket)
     const told = await readProxyHeader(socket)
-    // The certificate in the header was checked by the load balancer, which may trust other authorities than this
-    // broker. So it is ignored.
+    // The certificate name in the header is ignored: the load balancer may trust other CAs than this broker does.
     if (told !== undefined) tellOrigin(socket, { address: told.address, port: told.port })
     else if (own !== undefined) tellOrigin(socket, own)
   }

@@ -68,7 +68,7 @@ export function parseProxyHeader(bytes: Buffer): ProxyHeader | undefined {
   throw refused('does not begin with one')
 }
 
-/** Whether the bytes begin with `expected`, or are the first part of it. */
+/** Whether the bytes begin with `expected`, or are a prefix of it. */
 function startsLike(bytes: Buffer, expected: Buffer): boolean {
   const length = Math.min(bytes.byteLength, expected.byteLength)
   return bytes.subarray(0, length).equals(expected.subarray(0, length))
@@ -112,8 +112,8 @@ function parseBinary(bytes: Buffer): ProxyHeader | undefined {
 }
 
 /**
- * Parses fields that consist of type, length and value. @throws GomqError PROTOCOL_ERROR  a field is longer than the
- * rest
+ * Parses type-length-value fields.
+ * @throws GomqError PROTOCOL_ERROR  a field is longer than the remaining bytes
  */
 function fieldsOf(bytes: Buffer): ReadonlyMap<number, Buffer> {
   const fields = new Map<number, Buffer>()

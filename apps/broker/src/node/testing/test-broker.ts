@@ -33,8 +33,8 @@ export interface TestBrokerOptions {
 const CLOCK_MOVE_MS_MAX = 100 * 365 * 86_400_000
 
 /**
- * How long a start waits for the ports that the broker had before. The system also uses such ports for outgoing
- * connections, so that one of these may hold a port for a while.
+ * How long a restart waits for the broker's previous ports. The system may give such a port to an outgoing connection,
+ * which then holds it for a while.
  */
 const PORT_WAIT_MS = 10_000
 
@@ -74,7 +74,7 @@ export class TestBroker {
     this.#http = options.http === true ? '127.0.0.1:0' : 'off'
   }
 
-  /** Address for `connect` of the client. */
+  /** Address to pass to the client's `connect`. */
   get url(): string {
     return `gomq://${this.#tcp}`
   }
@@ -147,7 +147,7 @@ export class TestBroker {
     await running?.crash()
   }
 
-  /** Stops in order, after everything received is acknowledged. Calling it again does nothing. */
+  /** Shuts down gracefully, after acknowledging everything received. Calling it again does nothing. */
   async stop(): Promise<void> {
     const running = this.#running
     this.#running = undefined

@@ -8,7 +8,7 @@ import type { BrokerLog } from '../../broker-log.js'
 /** Interval between checks of the files. */
 const LOOK_INTERVAL_MS = 10_000
 
-/** Time before the end of a certificate from which there are warnings, and the interval between them. */
+/** How long before a certificate expires the warnings begin, and the interval between them. */
 const WARN_BEFORE_MS: number = 14 * 86_400_000
 const WARN_INTERVAL_MS = 86_400_000
 
@@ -18,11 +18,9 @@ export interface CertificatePaths {
   readonly cert: string
   /** Its key; undefined: the key is in the same file. */
   readonly key: string | undefined
-  /** Authorities that sign clients' certificates; undefined: clients need none. */
+  /** CA certificates for verifying clients; undefined: clients need no certificate. */
   readonly ca: string | undefined
-  /**
-   * Authorities that sign the certificates of other brokers; undefined: see {@link ServerCertificates.towardsBrokers}.
-   */
+  /** CA certificates for verifying other brokers; undefined: see {@link ServerCertificates.towardsBrokers}. */
   readonly clusterCa: string | undefined
 }
 
@@ -31,10 +29,7 @@ interface LoadedCertificates extends TlsCredentials {
   readonly clusterCa?: string
 }
 
-/**
- * The broker's own certificate, and the authorities whose certificates it accepts. New files are used without a
- * restart.
- */
+/** The broker's own certificate, and the CAs that it trusts. Changed files are used without a restart. */
 export class ServerCertificates {
   readonly #paths: CertificatePaths
   readonly #log: BrokerLog
@@ -52,7 +47,10 @@ export class ServerCertificates {
     this.#warnOfEnd()
   }
 
-  /** Reads the files. @throws GomqError CONFIG_INVALID  names the file and what is wrong with it */
+  /**
+   * Reads the files.
+   * @throws GomqError CONFIG_INVALID  names the file and what is wrong with it
+   */
   static async load(paths: CertificatePaths, log: BrokerLog): Promise<ServerCertificates> {
     return new ServerCertificates(paths, log, await read(paths))
   }
@@ -64,9 +62,8 @@ export class ServerCertificates {
   }
 
   /**
-   * Credentials for connections to other brokers. Trusts brokers whose certificates are signed by an authority in
-   * `clusterCa`. Without `clusterCa` it trusts the authorities of clients' certificates, or the public ones, and those
-   * in the file of its own certificate.
+   * Credentials for connections to other brokers. They trust the CAs in `clusterCa`. Without `clusterCa` they trust the
+   * CAs for clients (or, if there are none, the public CAs), and the certificates in the broker's own certificate file.
    */
   get towardsBrokers(): TlsCredentials {
     const { clusterCa, ...credentials } = this.#credentials
@@ -74,7 +71,7 @@ export class ServerCertificates {
     return { ...credentials, ca: clusterCa ?? `${ca}\n${cert}` }
   }
 
-  /** When the first certificate of the broker's chain expires, ms since 1970. */
+  /** The earliest expiry in the broker's certificate chain, ms since 1970. */
   get endMs(): number {
     return endOf(this.#credentials).getTime()
   }
@@ -90,8 +87,8 @@ export class ServerCertificates {
   }
 
   /**
-   * Uses the files if they have changed. If they do not match each other, for example because only one of them was
-   * copied yet, the old certificates stay in use.
+   * Reloads the files if they have changed. If they do not match each other, for example because only one has been
+   * copied so far, the old certificates stay in use.
    */
   async renew(): Promise<void> {
     try {
@@ -129,7 +126,7 @@ export class ServerCertificates {
   }
 }
 
-/** When the first certificate of the chain expires. */
+/** The earliest expiry in the certificate chain. */
 function endOf({ cert }: TlsCredentials): Date {
   return new Date(Math.min(...parseCertificates(cert!).map(({ validTo }) => Date.parse(validTo))))
 }
@@ -161,15 +158,15 @@ export async function readCredentials(
   } catch (cause) {
     throw new GomqError('CONFIG_INVALID', (cause as Error).message, { cause })
   }
-  // For connections that it makes itself, Node.js trusts an intermediate authority without its root, but for incoming
-  // connections it does not. The etcd library does not either.
+  // Node.js trusts an intermediate CA without its root for outgoing connections, but not for incoming ones. The etcd
+  // library does not trust it either.
   if (credentials.ca !== undefined && group !== 'cluster') checkHasRoot(sources.ca!.name, credentials.ca)
   return credentials
 }
 
 /**
- * Checks that there is a root certificate, because without one every client would be refused. @throws GomqError
- * CONFIG_INVALID
+ * Checks that there is a root certificate, because without one every client would be refused.
+ * @throws GomqError CONFIG_INVALID
  */
 function checkHasRoot(name: string, ca: string): void {
   const authorities = parseCertificates(ca)

@@ -17,7 +17,7 @@ const CIPHERS = [
 /** First byte of a TLS connection: the type of a handshake record. */
 const HANDSHAKE_RECORD = 0x16
 
-/** A protocol that clients speak on connections, whether this broker or another one has accepted them. */
+/** Takes over the connections of one protocol, whether this broker or another one has accepted them. */
 export interface SocketProtocol {
   /** @param connection  the socket that the listener has accepted, if `socket` is a TLS connection on it */
   accept(socket: Socket, connection?: Socket): void
@@ -27,8 +27,8 @@ export interface SocketProtocol {
 
 /**
  * Adds TLS to a protocol. The returned function takes each connection that a listener has accepted, and completes the
- * TLS handshake within 10 s. Then it passes the connection to the protocol. If the broker has authorities for clients'
- * certificates, it refuses clients without such a certificate.
+ * TLS handshake within 10 s. Then it passes the connection to the protocol. If the broker has CAs for clients, it
+ * refuses clients without a certificate from one of them.
  */
 export function withTls(
   certificates: ServerCertificates,
@@ -92,9 +92,7 @@ function endsOf({ remoteAddress, remotePort, localAddress, localPort }: Socket):
   return [remoteAddress, remotePort, localAddress, localPort].join(' ')
 }
 
-/**
- * Calls `run` when the first byte has come, and leaves the byte in the socket. Closes a connection that sends nothing.
- */
+/** Calls `run` when the first byte has arrived, and leaves that byte unread. Closes a connection that sends nothing. */
 function whenItSpeaks(socket: Socket, run: (firstByte: number) => void): void {
   const timer = setTimeout(() => socket.destroy(), CONNECT_TIMEOUT_MS)
   // Resets by the client are normal.

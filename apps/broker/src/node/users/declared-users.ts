@@ -35,7 +35,11 @@ export class DeclaredUsers {
     this.#timer = setInterval(() => void this.#say().catch((error) => this.#tell(error)), LOOK_INTERVAL_MS).unref()
   }
 
-  /** @throws GomqError CONFIG_INVALID  the file, or a part of it, cannot be used; then none of it is applied */
+  /**
+   * Reads the file, and applies it if this broker leads.
+   * @throws GomqError CONFIG_INVALID  the file cannot be parsed, and nothing is applied; or one change is refused, and
+   *   the changes before it stay
+   */
   static async start(options: DeclaredUsersOptions): Promise<DeclaredUsers> {
     const declared = new DeclaredUsers(options, await readUsersFile(options.file))
     try {
@@ -54,7 +58,7 @@ export class DeclaredUsers {
     return this.#declaration.users.length > 0
   }
 
-  /** Reads the file again. If it cannot be used, nothing changes, and the reason is logged. */
+  /** Reads and applies the file again. Errors are logged. If the file cannot be parsed, nothing changes. */
   async renew(): Promise<void> {
     try {
       this.#declaration = await readUsersFile(this.#options.file)
@@ -70,7 +74,7 @@ export class DeclaredUsers {
     clearInterval(this.#timer)
   }
 
-  /** Logs why the file could not be applied. Temporary errors are not logged, because it is tried again. */
+  /** Logs why the file could not be applied. Retriable errors are not logged, because the broker tries again. */
   #tell(error: Error): void {
     if (error instanceof GomqError && error.retriable) return
     this.#options.log.warn(
@@ -97,7 +101,7 @@ export class DeclaredUsers {
       this.#saidIn = epoch
       if (count > 0) log.info({ changes: count }, 'users and roles are as --users-file says')
     } catch (error) {
-      // The same error would come again, and hashing passwords takes time.
+      // No retry in this epoch: it would fail in the same way, and hashing passwords is slow.
       if (!(error instanceof GomqError && error.retriable)) this.#saidIn = epoch
       throw error
     } finally {
@@ -106,8 +110,8 @@ export class DeclaredUsers {
   }
 
   /**
-   * The differences between the file and the broker, one after another. Roles come first, because they take no time.
-   * Administrators come next, because the first user must be one.
+   * Yields the changes that make the broker match the file. Roles are first, because they need no hashing.
+   * Administrators are next, because the first user must be an administrator.
    */
   async *#changes(): AsyncGenerator<DeclaredChange> {
     const { broker, authentication } = this.#options

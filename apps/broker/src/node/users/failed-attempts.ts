@@ -6,7 +6,7 @@ import { bytesOfAddress } from '../origin/address-bytes.js'
 /** Failures within {@link FORGOTTEN_AFTER_MS} that cause no pause, because people make typing errors. */
 const FREE_FAILURES = 10
 const FORGOTTEN_AFTER_MS = 60_000
-/** Pause before the next attempt after those. It doubles with each failure. */
+/** Pause before each attempt after the free failures. It doubles with each further failure. */
 const DELAY_MIN_MS = 100
 const DELAY_MAX_MS = 5_000
 /** Number of attempts from one address that may wait. */
@@ -37,7 +37,7 @@ export class FailedAttempts {
 
   /**
    * Settles when a password from the address may be checked.
-   * @throws GomqError UNAVAILABLE  too many attempts from there already wait
+   * @throws GomqError UNAVAILABLE  too many attempts from this address are already waiting
    */
   async turn(remote: string): Promise<void> {
     const failures = this.#of(networkOf(remote))

@@ -21,7 +21,7 @@ export interface FirstAdministratorOptions {
 /**
  * Creates the user `admin` if there are no users: at once if this broker leads, otherwise when it begins to lead and
  * there is still no user.
- * @returns stops it
+ * @returns a function that cancels the creation
  * @throws GomqError CONFIG_INVALID  the password is needed now and cannot be used
  */
 export async function makeFirstAdministrator(options: FirstAdministratorOptions): Promise<() => void> {

@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 
-/** Number of passwords hashed at the same time. The same threads also read and write our files. */
+/** Number of passwords hashed at the same time. It is low because the same thread pool also does the file IO. */
 const AT_ONCE_MAX = 2
 
 /**
@@ -23,7 +23,7 @@ export class HashingTurns {
     try {
       return await hash()
     } finally {
-      // The next password takes this turn; without one the turn ends.
+      // The slot passes to the next waiting password, or becomes free.
       const next = this.#waiting.shift()
       if (next === undefined) this.#running--
       else next()

@@ -7,8 +7,8 @@ const KNOWN_MS: number = 60 * 60 * 1000
 const KNOWN_MAX = 10_000
 
 /**
- * Remembers which passwords were correct lately, so that known clients reconnect fast. It stores no passwords, only
- * marks of them, which nobody outside of this process can check.
+ * Caches recently verified passwords, so that known clients reconnect fast. It stores no passwords, only HMACs of them
+ * ("marks") with a key that never leaves this process.
  */
 export class KnownPasswords {
   readonly #key = randomBytes(32)
@@ -20,8 +20,8 @@ export class KnownPasswords {
   }
 
   /**
-   * Whether the password was found to match this stored hash. After a change of the password the hash is another one,
-   * so nothing needs to be removed here.
+   * Whether the password is known to match this stored hash. A changed password has another hash, so the cache need not
+   * be cleared.
    */
   has(password: string, secret: string): boolean {
     return (this.#untilMs.get(this.markOf(password, secret)) ?? 0) > this.#nowMs()
@@ -34,7 +34,7 @@ export class KnownPasswords {
     if (this.#untilMs.size > KNOWN_MAX) this.#untilMs.delete(this.#untilMs.keys().next().value!)
   }
 
-  /** A mark for a password and its stored hash; only this process can make it. */
+  /** The HMAC of a password and its stored hash. */
   markOf(password: string, secret: string): string {
     return createHmac('sha256', this.#key).update(`${secret}\0${password}`).digest('base64')
   }

@@ -17,9 +17,9 @@ const NO_SECRET = 'none'
 
 /** Which clients a broker without users serves. */
 export interface WithoutUsers {
-  /** Serves all clients, not only those on this machine and those with a certificate. */
+  /** Whether all clients are served, not only those on this machine and those with a certificate. */
   readonly isInsecure: boolean
-  /** Serves no client, because an administrator is about to be created. */
+  /** Whether no client is served, because an administrator is about to be created. */
   readonly isClosed: boolean
 }
 
@@ -91,17 +91,17 @@ export class PasswordAuthentication implements Authentication {
     throw new GomqError('AUTH_FAILED', WRONG)
   }
 
-  /** The hashes that a password may match: that of the user, and the previous one while it is still accepted. */
+  /** The hashes that a password may match: the user's current one, and the previous one while it is still accepted. */
   #secretsOf(users: Users, username: string): readonly string[] {
     const { secret, old } = users.get(username) ?? {}
     return [secret ?? NO_SECRET, ...(old !== undefined && this.#nowMs() < old.untilMs ? [old.secret] : [])]
   }
 
   /**
-   * Hashes the password. Clients that send the same user name and password meanwhile share the result, and so do
-   * clients that have given up waiting and try again. This matters after a restart, when all clients with chosen
-   * passwords reconnect at once, and retry every few seconds. Checks are never shared between two user names. Otherwise
-   * the time that a check takes could reveal which names exist.
+   * Checks the password with the slow hash. Concurrent checks of the same user name and password share the result,
+   * including retries of clients that gave up waiting. This matters after a restart, when all clients with chosen
+   * passwords reconnect at once and retry every few seconds. Checks are never shared between two user names, because
+   * their timing could then reveal which names exist.
    */
   #look(username: string, password: string, secret: string): Promise<boolean> {
     const mark = this.#known.markOf(password, `${username}\0${secret}`)
@@ -119,7 +119,7 @@ export class PasswordAuthentication implements Authentication {
   }
 }
 
-/** Whether a client without a known user name may connect without a user. */
+/** Whether the client counts as anonymous: that is allowed, and the client has no token and names no known user. */
 function isAnonymous(users: Users, { credentials, token, certificateName }: Claim): boolean {
   if (!users.admitsAnonymous || token !== undefined) return false
   const name = credentials?.username ?? certificateName

@@ -4,7 +4,8 @@ import { decodePasswordFile, GomqError } from '@gomq/protocol'
 const PASSWORD_LENGTH_MIN = 8
 
 /**
- * Reads the password in a file. @throws GomqError CONFIG_INVALID  the file cannot be read, or its password is not valid
+ * Reads the password in a file.
+ * @throws GomqError CONFIG_INVALID  the file cannot be read, or its password is not valid
  */
 export async function passwordIn(file: string): Promise<string> {
   const refuse = (why: string, cause?: unknown) =>

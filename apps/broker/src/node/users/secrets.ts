@@ -36,8 +36,8 @@ const PBKDF2_ROUNDS_MAX = 50_000
 const MOSQUITTO_HASH = /^\$(?:6|7\$(\d{1,6}))\$([\w+/]+={0,2})\$([\w+/]{86}==)$/
 
 /**
- * The stored hash of a password of which only Mosquitto's hash is known. Passwords can be guessed quickly with that
- * hash, so it is hashed again, like a password:
+ * Turns a Mosquitto hash into a hash for storage. Mosquitto's hash is fast to brute-force, so it is hashed again, like
+ * a password:
  *
  *     mosquitto$<rounds>$<salt>$scrypt$...      0 rounds: SHA-512 without PBKDF2
  *
@@ -75,12 +75,12 @@ export function secretOfToken(token: string): string {
   return createHash('sha256').update(token).digest('base64url')
 }
 
-/** Whether this is the generated password of the hash. Takes microseconds. */
+/** Whether `secret` is the stored hash of this generated password. Takes microseconds. */
 export function isGeneratedPassword(password: string, secret: string): boolean {
   return isSame(Buffer.from(secretOfGenerated(password)), Buffer.from(secret))
 }
 
-/** Whether the password matches the hash. For a hash of another kind the answer is false, after the same time. */
+/** Whether the password matches the hash. For a hash of another kind it returns false, but takes just as long. */
 export async function isPassword(password: string, secret: string): Promise<boolean> {
   const [, rounds, digestSalt, ofDigest] = /^mosquitto\$(\d+)\$([^$]+)\$(.*)$/.exec(secret) ?? []
   if (ofDigest !== undefined)

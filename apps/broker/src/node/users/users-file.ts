@@ -55,7 +55,10 @@ export async function readUsersFile(file: string): Promise<UsersFile> {
   }
 }
 
-/** Parses the roles or users in the file. @throws GomqError  names the one that cannot be used */
+/**
+ * Parses the roles or users in the file.
+ * @throws GomqError  names the entry that cannot be used
+ */
 async function entriesOf<T extends { readonly name: string }>(
   content: Readonly<Record<string, unknown>>,
   what: 'role' | 'user',

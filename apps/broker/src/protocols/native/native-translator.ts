@@ -85,7 +85,7 @@ export class NativeTranslator implements Translator {
 
 const HTTP_REFUSAL = 'HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain\r\nconnection: close\r\n\r\n'
 
-/** Every error while decoding is caused by the bytes, because nothing else is used. */
+/** Any error here counts as a malformed frame, because decoding depends only on the bytes. */
 function decode(frame: Uint8Array): Packet {
   try {
     return decodePacket(frame)

@@ -14,7 +14,7 @@ test('the console loads nothing from other sites, and only files that the broker
     expect(file.status, path).toBe(200)
     const text = await file.text()
     expect(text.length, path).toBeGreaterThan(1000)
-    // Names of namespaces in the libraries are no addresses to load from.
+    // XML namespace names in the libraries look like URLs, but nothing is loaded from them.
     expect(text.replaceAll(/http:\/\/www\.w3\.org\/[\w/]*/g, ''), path).not.toMatch(/https?:\/\//)
   }
 })

@@ -8,7 +8,7 @@ import type { Broker } from '../../../src/broker.js'
 import { createHttpServer } from '../../../src/node/http/http-server.js'
 import { startBroker } from '../../harness/broker-process.js'
 
-/** Starts the HTTP server of a broker that takes `leaderHttp()` for the leader's address. */
+/** Starts the HTTP server of a member. `leaderHttp()` gives the leader's address. */
 async function startMember(
   leaderHttp: () => string | undefined,
   known: object = {},

@@ -44,7 +44,7 @@ class RestlessClient {
   #count = 0
   #lastId = 0
   #outgoing: Outgoing[] = []
-  /** Packet ids of received QoS 2 messages for which PUBREL has not come yet. */
+  /** Packet ids of received QoS 2 messages for which PUBREL has not arrived yet. */
   readonly #received = new Set<number>()
   #answers: { readonly cmd: 'puback' | 'pubrec' | 'pubcomp'; readonly messageId: number }[] = []
   /** Packet ids of messages received on this connection whose acknowledgement is not complete. */
@@ -138,7 +138,7 @@ class RestlessClient {
     }
   }
 
-  /** Handles all received packets. @returns their number */
+  /** Handles all received packets, and returns their number. */
   hear(): number {
     const count = this.#wire?.heard.length ?? 0
     while (this.#wire !== undefined && this.#wire.heard.length > 0) {
@@ -181,9 +181,7 @@ class RestlessClient {
     this.got.set(payload!, (this.got.get(payload!) ?? 0) + 1)
   }
 
-  /**
-   * The broker has no session for this client: the client discards its session state, and its packet ids start again.
-   */
+  /** Discards the client's session state and restarts its packet ids, because the broker has no session for it. */
   #forget(): void {
     for (const { payload, isReceived } of this.#outgoing) if (!isReceived) this.published.delete(payload)
     this.#outgoing = []
@@ -247,7 +245,7 @@ describe.each(seeds)('seed %i', (seed) => {
     )
     if (!isMixed) expect(doubled).toEqual([])
 
-    // The sessions must not contain any of the messages any more, either.
+    // The sessions must not hold any of the messages either.
     for (const client of clients) client.lose()
     await connectAll()
     await turns(60)

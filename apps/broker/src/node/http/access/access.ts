@@ -11,7 +11,7 @@ import type { RequiredRight } from './required-right.js'
 
 /**
  * Rights that a request with a token never has. With them, the holder of the token could keep access after the token
- * has ended, or get more rights than the token has.
+ * has expired or was revoked, or get more rights than the token has.
  */
 const BEYOND_TOKENS: ReadonlySet<RequiredRight> = new Set<RequiredRight>(['login', 'users'])
 
@@ -44,8 +44,8 @@ export async function admit(
   }
   const { users } = broker
   if (users === undefined) {
-    // Until the broker has read the log, it knows no users and can authenticate nobody. All that it can answer now is
-    // the state of the broker and its cluster, which an operator on this machine may need.
+    // Until the broker has read the log, it knows no users and cannot authenticate. It can only report its own state
+    // and the cluster's, which an operator on this machine may need.
     if (isOnThisMachine(request) && isQuestion(request)) return letIn(request, new Requester())
     throw new GomqError(
       'UNAVAILABLE',
@@ -53,8 +53,7 @@ export async function admit(
     )
   }
   const claim = claimOf(request, users.count > 0)
-  // Without users the address of the client decides whether it is served, not that of a broker that forwards the
-  // request.
+  // Without users, the client's own address decides whether it is served, not the forwarding broker's.
   const hasAnonymous = users.count === 0 || users.admitsAnonymous
   const remote = hasAnonymous ? `${clientAddressOf(request)}:0` : claim.remote
   // A broker that forwards a request uses its own certificate, which does not identify the user.
@@ -92,9 +91,8 @@ export async function admit(
 }
 
 /**
- * Address of the client that made a request. If another broker of the cluster forwards the request, a header contains
- * the client's address. The header is trusted only if that broker is on this machine. From any other machine the
- * request counts as coming from there, whatever the header says.
+ * Address of the client that made a request. If another broker forwards the request, a header contains the client's
+ * address. The header is trusted only on a loopback connection. Otherwise the address of the connection is used.
  */
 export function clientAddressOf({ raw, headers }: FastifyRequest): string {
   const address = placeOf(raw.socket)?.address ?? ''
@@ -132,7 +130,10 @@ function claimOf({ raw, headers }: FastifyRequest, isNeeded: boolean): Claim {
   throw new GomqError('AUTH_FAILED', "the header Authorization is neither 'Basic ...' nor 'Bearer ...'")
 }
 
-/** User name and password of HTTP Basic authentication (RFC 7617). @throws GomqError AUTH_FAILED */
+/**
+ * User name and password of HTTP Basic authentication (RFC 7617).
+ * @throws GomqError AUTH_FAILED
+ */
 function basicCredentials(value: string): PlainCredentials {
   try {
     const text = decodeUtf8(Uint8Array.from(Buffer.from(value, 'base64')))

@@ -3,10 +3,10 @@ import type { BrokerLog } from '../../../broker-log.js'
 import { clientAddressOf } from './access.js'
 import { auditOf, requesterOf } from './requester.js'
 
-/** Largest number of addresses that are remembered. After that, all of them are logged again. */
+/** Largest number of remembered addresses. At this limit all are forgotten, and so are logged again. */
 const ADDRESSES_MAX = 1000
 
-/** Logs each address from which requests without a user come, once. */
+/** Logs each address that sends requests without a user, once. */
 export class AnonymousRequests {
   readonly #log: BrokerLog
   readonly #told = new Set<string>()

@@ -11,10 +11,9 @@ export type GuardedRequest = Pick<FastifyRequest, 'headers'> & { readonly raw: P
  * which DNS rebinding can point at this machine, and requests from another origin (CSRF). IP addresses and `localhost`
  * cannot be rebound.
  *
- * The returned function returns the error, or undefined if the request is allowed.
- *
  * @param hostNames  further host names of this broker, in lower case
  * @param origins    other origins whose pages are allowed, in lower case
+ * @returns a function that returns the error, or undefined if the request is allowed
  */
 export function browserGuard(
   hostNames: readonly string[],
@@ -33,8 +32,8 @@ export function browserGuard(
         'the Host header names a host that is not this broker; use its address, or add the name to --http-hosts',
       )
     }
-    // A proxy may have ended the TLS connection, so https is accepted too. Some clients, such as Paho's for Python,
-    // always send https.
+    // A proxy may have terminated TLS, so https is accepted too. Some clients, such as Paho's for Python, always send
+    // https.
     const own = [`${scheme}://${host.toLowerCase()}`, `https://${host.toLowerCase()}`]
     const isOwn = origin === undefined || own.includes(origin.toLowerCase())
     if (!isOwn && !origins.includes(origin.toLowerCase())) {

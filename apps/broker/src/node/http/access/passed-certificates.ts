@@ -2,22 +2,18 @@ import { createHmac, timingSafeEqual } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'
 import { originOf } from '../../origin/client-origin.js'
 
-/**
- * Header of a request that another broker forwards: the name in the client's certificate, and a proof that it was
- * really that.
- */
+/** Header of a forwarded request: the name in the client's certificate, and an HMAC that proves it. */
 export const CERTIFICATE_HEADER = 'gomq-certificate'
 
 /**
- * Finds the name in the certificate of a client, even if another broker of the cluster forwards the request. That
- * broker connects with its own certificate. It sends the name in the client's certificate, and uses the cluster's
- * secret to prove it.
+ * Finds the name in a client's certificate, even if another broker forwards the request. That broker connects with its
+ * own certificate, so it sends the client's name in a header, signed with the cluster's secret.
  */
 export class PassedCertificates {
   readonly #secrets: readonly string[]
 
   /**
-   * @param secrets  the cluster's secret in the forms that releases use; empty: names cannot be proved, and are not
+   * @param secrets  the cluster's secret, in each form that releases use; if empty, names cannot be signed and are not
    *   forwarded
    */
   constructor(secrets: readonly string[]) {
@@ -25,8 +21,8 @@ export class PassedCertificates {
   }
 
   /**
-   * The name in the certificate of the client that made a request. @param isPassedOn  whether another broker forwards
-   * it
+   * The name in the certificate of the client that made a request.
+   * @param isPassedOn  whether another broker forwarded the request
    */
   nameOf(request: FastifyRequest, isPassedOn: boolean): string | undefined {
     if (!isPassedOn) return originOf(request.raw.socket)?.certificateName

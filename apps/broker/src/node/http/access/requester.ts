@@ -20,7 +20,7 @@ export class Requester {
   readonly #authorizer: UserAuthorizer | undefined
   readonly #identity: Identity
   #hasAsked = false
-  /** Why the requester may no longer do what it was allowed to, or what was checked last. Undefined if it still may. */
+  /** Repeats the last permission check. Returns the error, or undefined if the requester is still allowed. */
   #refusal: () => GomqError | undefined
 
   readonly #recheck: (() => Promise<string> | undefined) | undefined
@@ -38,8 +38,8 @@ export class Requester {
   }
 
   /**
-   * Checks at intervals whether the requester's token is still valid, for an answer that continues.
-   * @returns stops the checks
+   * Checks at intervals that the requester's token is still valid, for a streamed answer.
+   * @returns a function that stops the checks
    */
   whileKnown(onUnknown: (error: GomqError) => void): () => void {
     if (this.#recheck === undefined) return () => undefined
@@ -63,7 +63,7 @@ export class Requester {
     return this.#authorizer?.mayMonitor(this.#identity) === undefined
   }
 
-  /** Whether lists may show the requester what belongs to this topic or filter. */
+  /** Whether the requester may read or administer this topic or filter. Lists show only such entries. */
   maySee(filter: string): boolean {
     return this.#refusalToRead(filter) === undefined || this.#refusalToManage(filter) === undefined
   }
@@ -112,7 +112,7 @@ export class Requester {
   }
 
   /**
-   * Checks whether the requester may see and remove what belongs to a user. That user may, and an administrator.
+   * Checks that the requester may see and remove what belongs to `user`. Only that user and administrators may.
    * @throws GomqError NOT_AUTHORIZED  the requester is neither
    */
   managesUser(user: string | null): void {
@@ -131,8 +131,8 @@ export class Requester {
   }
 
   /**
-   * Called when the route has done its work. It is a bug if the route has not checked the right; any test of the route
-   * finds it.
+   * Asserts that the route has checked its right. Called after the route has run, so any test of the route finds a
+   * missing check.
    */
   checkAsked(right: RequiredRight): void {
     invariant(
@@ -174,7 +174,7 @@ export function requesterOf({ raw }: FastifyRequest): Requester {
   return requester
 }
 
-/** Whether {@link requesterOf} is known. For a route with the right `open` this is so only if the user may monitor. */
+/** Whether {@link requesterOf} may be called. On a route with the right `open`, true only if the user may monitor. */
 export function isLetIn({ raw }: FastifyRequest): boolean {
   return REQUESTERS.has(raw)
 }

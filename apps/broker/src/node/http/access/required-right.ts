@@ -22,7 +22,7 @@ export type RequiredRight =
   | 'login'
   | 'users'
 
-/** The rights in the words of the documentation. */
+/** Descriptions of the rights for the documentation. */
 export const RIGHT_WORDS: Readonly<Record<RequiredRight, string>> = {
   open: 'none; strangers may ask',
   user: 'to be a user; shows and changes what is your own',

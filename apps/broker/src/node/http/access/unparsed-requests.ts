@@ -24,10 +24,7 @@ export function clientErrorHandler(headerBytesMax: number) {
   }
 }
 
-/**
- * Answers the requests that Node.js does not pass on as normal ones: CONNECT, and an Expect header other than
- * 100-continue.
- */
+/** Refuses the requests that Node.js does not route normally: CONNECT, and an Expect header other than 100-continue. */
 export function answerTunnels(server: Server): void {
   server.on('connect', (_request: IncomingMessage, socket: Duplex) => {
     const detail = 'CONNECT is for proxies, and this is none; leave the proxy out for this address'

@@ -1,11 +1,11 @@
 import type { IncomingMessage } from 'node:http'
 
-/** Time that every body may take, however slowly it comes. */
+/** Time that every body may take, however slowly it arrives. */
 const REQUEST_TIMEOUT_MS = 30_000
 
 /**
- * Average bytes a second with which a body must come that takes longer. Keeps a client that sends a byte now and then
- * from holding a connection. Even slow links are faster.
+ * Lowest average rate for a body that takes longer than the timeout. Keeps a client from holding a connection by
+ * sending a byte now and then. Even slow links are faster.
  */
 const BODY_BYTES_PER_SEC_MIN: number = 16 * 1024
 
@@ -18,7 +18,7 @@ interface Body {
   readonly readBytes: number
 }
 
-/** Ends requests whose body comes too slowly. A large body over a slow link gets the time that it needs. */
+/** Ends requests whose body arrives too slowly. A large body over a slow link gets the time that it needs. */
 export class BodyPace {
   readonly #nowMs: () => number
   readonly #bodies = new Map<IncomingMessage, Body>()
@@ -28,7 +28,7 @@ export class BodyPace {
     this.#nowMs = nowMs
   }
 
-  /** The headers of a request have come. Call {@link end} when the request has ended. */
+  /** Starts to watch a request whose headers have arrived. Call {@link end} when the request has ended. */
   begin(request: IncomingMessage): void {
     const { headers, socket } = request
     if (headers['content-length'] === undefined && headers['transfer-encoding'] === undefined) return
@@ -36,7 +36,7 @@ export class BodyPace {
     this.#timer ??= setInterval(() => this.look(), LOOK_INTERVAL_MS).unref()
   }
 
-  /** The request has ended. Does nothing for a request without a body. */
+  /** Stops watching a request. Does nothing for a request without a body. */
   end(request: IncomingMessage): void {
     this.#bodies.delete(request)
   }
@@ -50,7 +50,7 @@ export class BodyPace {
       const isTooSlow = nowMs >= startedMs + REQUEST_TIMEOUT_MS + (1000 * bytes) / BODY_BYTES_PER_SEC_MIN
       if (request.complete || !isTooSlow) continue
       this.#bodies.delete(request)
-      // The same answer as that of Node.js to headers that come too slowly.
+      // Node.js gives the same answer when headers arrive too slowly.
       request.socket.end('HTTP/1.1 408 Request Timeout\r\nConnection: close\r\n\r\n', () => request.socket.destroy())
     }
     if (this.#bodies.size > 0) return

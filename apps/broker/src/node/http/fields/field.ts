@@ -8,7 +8,10 @@ import { type JsonSchema, objectSchema } from './json-schema.js'
 export interface Field<T> {
   readonly schema: JsonSchema
   readonly isRequired?: boolean
-  /** Checks the value and returns it. @throws GomqError INVALID_ARGUMENT, INVALID_TOPIC, INVALID_FILTER */
+  /**
+   * Checks the value and returns it.
+   * @throws GomqError INVALID_ARGUMENT, INVALID_TOPIC, INVALID_FILTER
+   */
   parse(value: unknown, name: string): T
 }
 

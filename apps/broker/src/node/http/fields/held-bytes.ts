@@ -13,7 +13,6 @@ export class HeldBytes {
     this.#bytesMax = bytesMax
   }
 
-  /** Bytes that all requests use now. */
   get bytes(): number {
     return this.#bytes
   }
@@ -33,7 +32,7 @@ export class HeldBytes {
     this.#byRequest.set(request, (this.#byRequest.get(request) ?? 0) + bytes)
   }
 
-  /** The request has ended. Does nothing if it has no counted bytes. */
+  /** Releases the bytes of a request, if it has any. */
   release(request: object): void {
     this.#bytes -= this.#byRequest.get(request) ?? 0
     this.#byRequest.delete(request)

@@ -3,7 +3,10 @@ export interface JsonSchema {
   readonly [keyword: string]: unknown
 }
 
-/** An object with exactly these properties. @param optional  names of the properties that may be missing */
+/**
+ * The schema of an object with exactly these properties.
+ * @param optional  names of the properties that may be missing
+ */
 export function objectSchema(
   properties: { readonly [name: string]: JsonSchema },
   optional: readonly string[] = [],

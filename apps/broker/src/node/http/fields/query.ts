@@ -3,19 +3,19 @@ import type { FastifyRequest } from 'fastify'
 import { type FieldTable, type Parsed, parseFields } from './field.js'
 
 /**
- * Matches a `+` that is a whole level of a topic or filter in a query. By the rules of queries it stands for a space,
- * but here it is surely meant as the wildcard.
+ * Matches a `+` that is a whole level of a topic or filter in a query. In a query `+` means a space, but here the user
+ * surely meant the wildcard.
  */
 const BARE_WILDCARD = /[?&](?:topic|filter)=(?:[^&]*(?:\/|%2f))?\+(?:\/|%2f|&|$)/i
 
 /**
  * Parses the query of a request.
- * @throws GomqError INVALID_ARGUMENT  it is not percent-encoded UTF-8, or has a wildcard that is not encoded; also the
- *   errors of {@link parseFields}
+ * @throws GomqError INVALID_ARGUMENT  the query is not percent-encoded UTF-8, or has a wildcard that is not encoded;
+ *   also the errors of {@link parseFields}
  */
 export function parseQuery<Table extends FieldTable>(request: FastifyRequest, table: Table): Parsed<Table> {
   try {
-    // The parser of queries takes an invalid escape for text, so check it here.
+    // The query parser treats an invalid escape as plain text, so check it here.
     if (request.url.includes('%')) decodeURIComponent(request.url)
   } catch (cause) {
     throw new GomqError('INVALID_ARGUMENT', 'the query is not valid percent-encoded UTF-8', { cause })

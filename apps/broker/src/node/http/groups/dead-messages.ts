@@ -9,7 +9,7 @@ import { StoredBatches } from './stored-batches.js'
 
 /**
  * A dead message as HTTP returns it. The fields from its dead letter are null if the log no longer has the dead letter,
- * or the requester may not see it.
+ * or the requester may not see the topic of the original message.
  */
 export interface DeadMessageJson {
   readonly offset: number
@@ -52,8 +52,8 @@ export class DeadLetters {
   }
 
   /**
-   * The message with the fields from its dead letter. They are hidden if the requester may not read the topic of the
-   * message, since the group may have had other topics when the message died.
+   * Returns the message with the fields from its dead letter. They are null if the requester may not see the message's
+   * topic, which can happen if the group had other topics when the message died.
    */
   async describe({ offset, letterOffset, error }: DeadMessageView): Promise<DeadMessageJson> {
     const batch = await this.#batches.at(letterOffset)

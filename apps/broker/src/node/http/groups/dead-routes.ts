@@ -16,11 +16,11 @@ import { groupOf, managesGroup } from './groups-routes.js'
 import { StoredBatches } from './stored-batches.js'
 
 /**
- * Largest number of offsets in one request. All are changed in one step of the engine; more would delay the messages of
- * others.
+ * Largest number of offsets in one request. All are changed in one step of the engine; more would delay other clients'
+ * messages.
  */
 const OFFSETS_MAX = 10_000
-/** Number of messages changed in one step, if all messages are to be changed. This takes a few milliseconds. */
+/** Number of messages changed per step when a request changes all messages. A step takes a few milliseconds. */
 const CHANGED_AT_ONCE = 1_000
 
 const offsets: Field<Offset[]> = {
@@ -44,8 +44,8 @@ const KINDS = {
 } as const
 
 /**
- * The changes to dead messages, and to messages that wait for a retry. Each has its own resource. Its answer contains
- * the number of messages in a field of this name.
+ * The actions on dead messages and on messages that wait for a retry. Each has its own route. The key is the name of
+ * the answer's field that holds the number of messages.
  */
 const CHANGES = {
   redriven: {
@@ -161,13 +161,13 @@ function changeRoute(broker: Broker, answer: keyof typeof CHANGES): Route {
   }
 }
 
-/** Changes messages. @returns the number of changed messages */
+/** Changes messages, and returns how many it has changed. */
 type ChangeDead = (offsets: readonly Offset[]) => Promise<number>
 
 /** Changes all messages that exist now, in several steps. */
 async function changeAll(broker: Broker, name: string, kind: keyof typeof KINDS, change: ChangeDead): Promise<number> {
-  // A message that is handed out again may die again during this loop. Its new entry is then below the current
-  // position, or its dead letter is at or above `end`, so it is not changed twice.
+  // A redriven message may die again during this loop. Its offset is then below `from`, and its new dead letter is at
+  // or above `end`, so it is not changed twice.
   const end = broker.highWatermark
   let changed = 0
   for (let from = 0; ; await setImmediate()) {

@@ -92,8 +92,7 @@ export const GROUP_SCHEMA: JsonSchema = objectSchema(
 )
 
 /**
- * Whether the requester may see the people of a group: client ids, users and addresses of its consumers, and who has
- * changed it.
+ * Whether the requester may see the client ids, users and addresses of a group's consumers, and who changed the group.
  */
 export function seesPeople(requester: Requester, { settings }: GroupView): boolean {
   return requester.isMonitor || requester.mayManage(settings.filters)

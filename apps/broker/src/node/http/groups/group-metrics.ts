@@ -6,15 +6,15 @@ import { smallestAbove } from '../operating/listing-page.js'
 import { groupBacklog } from './group-json.js'
 
 /**
- * Largest number of groups in the metrics; the first ones by name. Each group has a dozen samples, and a metrics
- * database keeps every name that it has ever seen.
+ * Largest number of groups in the metrics; the first ones by name are taken. Each group has about a dozen samples, and
+ * a metrics database keeps every name that it has ever seen.
  */
 export const GROUPS_TOLD_MAX = 200
 
 /** The data of a group from which its metrics are computed. */
 export interface MeasuredGroup extends Backlog {
   readonly view: GroupView
-  /** Seconds since the first of the messages in work was handed out; 0 without any. */
+  /** Seconds since the oldest message that a consumer still has was handed out; 0 if there is none. */
   readonly inWorkSec: number
 }
 

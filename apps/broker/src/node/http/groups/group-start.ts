@@ -11,7 +11,7 @@ import type { Broker } from '../../../broker.js'
 import { type Field, refuse } from '../fields/field.js'
 import { objectSchema } from '../fields/json-schema.js'
 
-/** Largest number of reads to find the first message of a new group's topics, and bytes of each. */
+/** Limits for finding the first message of a new group's topics: number of reads, and bytes per read. */
 const STORED_READS_MAX = 1_000
 const STORED_READ_BYTES = 16 * 1024
 

@@ -123,12 +123,12 @@ export function maySee(requester: Requester, { settings }: GroupView): boolean {
   return requester.isMonitor || settings.filters.every((filter) => requester.maySee(filter))
 }
 
-/** The filters that are text. The broker refuses the others later. */
+/** The filters that are strings. The broker refuses the others later. */
 function textsOf(filters: unknown): string[] {
   return Array.isArray(filters) ? filters.filter((filter) => typeof filter === 'string') : []
 }
 
-/** Undefined for each group that the requester may not see. */
+/** Yields the group names, and undefined in place of each group that the requester may not see. */
 function* visibleNames({ listing }: Broker, requester: Requester): Generator<string | undefined> {
   for (const name of listing.groupNames()) {
     const view = listing.group(name)

@@ -101,9 +101,7 @@ function listRoute<Entry extends { readonly offset: number }>(
   })
 }
 
-/**
- * Handles the messages one after another, because neighbours are often in the same batch, which is then read only once.
- */
+/** Describes the messages one by one, so that a batch shared by neighbouring messages is read only once. */
 async function eachOf<Found, Entry>(
   found: readonly Found[],
   describe: (one: Found) => Promise<Entry>,
@@ -114,14 +112,14 @@ async function eachOf<Found, Entry>(
 }
 
 /**
- * Topic and key of a message. They are hidden if the requester may not read the topic, since the group may have had
+ * Topic and key of a message. They are null if the requester may not see the topic, which can happen if the group had
  * other topics when it handed the message out.
  */
 async function placeOf(offset: Offset, stored: StoredBatches, requester: Requester) {
   const batch = await stored.at(offset)
   const records = batch && storedRecords(batch)
   if (records === undefined || !requester.maySee(records.topic)) return { offset, topic: null, key: null }
-  // `at` finds no batch for a removed message.
+  // The record exists: `at` returns no batch for a removed message.
   const { key } = recordAt(batch!, records, offset)!
   return { offset, topic: records.topic, key: key === null ? null : textOrBase64(key) }
 }

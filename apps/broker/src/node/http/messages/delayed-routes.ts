@@ -69,7 +69,7 @@ function changeRoute(broker: Broker, method: 'DELETE' | 'PUT', path: string, sum
   }
 }
 
-/** Up to `countMax` messages that wait in a topic, from an offset on. */
+/** Up to `countMax` delayed messages of a topic that still wait, from offset `from` on. */
 async function find(broker: Broker, topic: string, from: number, countMax: number) {
   const found: { readonly offset: Offset; readonly deliverAt: number }[] = []
   const wants = (name: string) => name === topic

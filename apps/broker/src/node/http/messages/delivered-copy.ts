@@ -3,14 +3,14 @@ import type { Broker } from '../../../broker.js'
 import { recordAt, storedRecords } from './stored-records.js'
 
 const READ_BYTES = 256 * 1024
-/** Limits the work for one answer. The index of the log leads from one message of the topic to the next. */
+/** Limits the work for one answer. With the log's index, each read skips the messages of other topics. */
 const READS_MAX = 16
 
 /**
- * Finds the offset at which a delayed message stands since it was delivered: that of the first message of its topic
- * with the same time of publishing, key and value.
- * @param delayed  the batch that the message was stored in before, at `offset`
- * @returns undefined if it was cancelled, is removed, or is too far away
+ * Finds the offset that a delayed message got when it was delivered. That is the first message of its topic with the
+ * same publish time, key and value.
+ * @param delayed  the batch that held the message at `offset` while it was delayed
+ * @returns undefined if the message was cancelled or removed, or is too far away
  */
 export async function deliveredCopy(
   broker: Broker,

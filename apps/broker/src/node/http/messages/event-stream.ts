@@ -7,21 +7,18 @@ import type { HeldBytes } from '../fields/held-bytes.js'
 import { problemJson } from '../problem.js'
 import { messageJson } from './message-json.js'
 
-/**
- * Interval between heartbeats. They show proxies that the stream is alive, and the broker notices clients that have
- * gone.
- */
+/** Interval between heartbeats. They show proxies that the stream is alive, and let the broker detect lost clients. */
 const HEARTBEAT_INTERVAL_MS = 15_000
 
 /**
- * Messages and bytes that were delivered to a stream but not yet read by its client. The limit keeps slow readers from
- * filling the memory.
+ * Limit of the messages and bytes that were delivered to a stream but not yet read by its client. Keeps slow readers
+ * from filling the memory.
  */
 export const STREAM_CREDIT: { readonly messages: number; readonly bytes: number } = { messages: 1000, bytes: 64 * 1024 }
 
 /**
- * Suffix of the ids of retained messages. An id with it contains the start offset and means that the retained messages
- * are not complete.
+ * Suffix of the ids of retained messages. Such an id holds the offset before the stream's start, and means that the
+ * client may not have all retained messages yet.
  */
 const RETAINED_MARK = ':retained'
 
@@ -30,7 +27,7 @@ export interface EventStreamOptions {
   readonly broker: Broker
   readonly response: ServerResponse
   readonly held: HeldBytes
-  /** Whether the retained messages come first. */
+  /** Whether the retained messages are sent first. */
   readonly withRetained: boolean
   /** Called once: when the subscription has started, or with the error if it was refused. */
   onStarted(error?: GomqError): void
@@ -63,7 +60,7 @@ export class EventStream implements SubscriptionReader {
     response.on('error', () => this.#finish())
   }
 
-  /** Sets the subscriber, which belongs to the stream from now on. */
+  /** Sets the subscriber. From now on the stream owns it. */
   use(subscriber: LocalSubscriber): void {
     this.#subscriber = subscriber
     if (this.#isOver) subscriber.end()
@@ -82,8 +79,7 @@ export class EventStream implements SubscriptionReader {
       'x-accel-buffering': 'no',
       connection: 'close',
     })
-    // The first event with an id comes at once, so that a client can reconnect at this position even if no message
-    // comes for long.
+    // Sends an id at once, so that a client can reconnect at this position even if no message arrives for a long time.
     this.#write(`: connected\n${this.#idLine(startOffset - 1)}\n`)
     this.#heartbeat = setInterval(() => this.#beat(), HEARTBEAT_INTERVAL_MS)
   }
@@ -121,15 +117,18 @@ export class EventStream implements SubscriptionReader {
   }
 
   /**
-   * The line with the id from which a client continues after this event. While retained messages come, it stands for
-   * the start of the stream, so that they are sent again. A message that is not in the log has no id.
+   * The `id:` line from which a client resumes after this event. While retained messages are sent, the id points to the
+   * start of the stream, so that a resumed stream sends them again. A message that is not in the log has no id.
    */
   #idLine(offset: number): string {
     if (!this.#isRetainedDone) return this.#startOffset > 0 ? `id: ${this.#startOffset - 1}${RETAINED_MARK}\n` : ''
     return offset < 0 ? '' : `id: ${offset}\n`
   }
 
-  /** @returns whether all data was sent; otherwise the event `drain` follows. @throws GomqError LIMIT_EXCEEDED */
+  /**
+   * Writes text, and returns whether all data was sent. If not, a `drain` event follows.
+   * @throws GomqError LIMIT_EXCEEDED
+   */
   #write(text: string): boolean {
     const { response, held } = this.#options
     if (this.#isOver) return false
@@ -139,7 +138,7 @@ export class EventStream implements SubscriptionReader {
     return true
   }
 
-  /** All data was sent: gives credit for as many messages again. */
+  /** Gives new credit for the messages that were sent. Called when no output is pending. */
   #giveBack(): void {
     const { response, held } = this.#options
     held.release(response.req)
@@ -168,7 +167,7 @@ export class EventStream implements SubscriptionReader {
 
 /**
  * The position at which a stream continues after the event with this id.
- * @throws GomqError INVALID_ARGUMENT  this broker has not created the id
+ * @throws GomqError INVALID_ARGUMENT  the id is not in this broker's format
  */
 export function placeAfter(lastEventId: string): { readonly offset: Offset; readonly retained: boolean } {
   const match = /^(\d{1,16})(:retained)?$/.exec(lastEventId)

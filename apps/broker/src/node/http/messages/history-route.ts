@@ -139,7 +139,7 @@ export function historyRoute(broker: Broker): Route {
         )
       const part = await storedPart(broker, requester, topic, offset)
       const stored = { ...part, mayChange: requester.mayPublish(topic) }
-      // No consumer gets a delayed message before it is delivered, at another offset.
+      // Consumers get a delayed message only at its new offset, after it is delivered.
       if (stored.deliverAt !== null || stored.gone === 'delivered')
         return { topic, offset, ...stored, groups: [], subscriptions: [], hasMoreSubscriptions: false }
       const groups = await groupsOf(broker, requester, topic, offset)
@@ -164,7 +164,7 @@ async function storedPart(broker: Broker, requester: Requester, topic: string, o
     throw new GomqError('INVALID_ARGUMENT', `no message of ${JSON.stringify(topic)} has offset ${offset}${hint}`)
   }
   const records = storedRecords(batch)
-  // `storedAt` finds no batch for a removed message.
+  // The record exists: `storedAt` returns no batch for a removed message.
   const { key, timestampDeltaMs, headers } = recordAt(batch, records, offset)!
   const { user, clientId } = broker.listing.publisherOf(batch)
   const isExpiring = (attributesOf(batch) & Attribute.EXPIRING) !== 0 && !isDelayed
@@ -180,7 +180,7 @@ async function storedPart(broker: Broker, requester: Requester, topic: string, o
     expiresAt: isExpiring ? appendTimeMsOf(batch) + ttlMsOf(batch) : null,
     user,
     clientId: requester.isMonitor ? clientId : null,
-    // A client that is known has published the message itself, whatever its headers say.
+    // If the publisher is known, the message is not from a schedule, whatever its headers say.
     schedule: user === null && clientId === null ? textIn(headers?.[SCHEDULE_HEADERS.name]) : null,
   }
 }

@@ -39,9 +39,9 @@ export const IDEMPOTENCY_KEY: Field<string> = {
 }
 
 /**
- * The producer id for a key: the first 53 bits of its SHA-256, never 0. The only message of this producer has the
- * sequence number 0. If there is a user, the producer has an epoch that no client uses.
- * @param user  the user who sends the key; different users may use the same key. Undefined: there are no users
+ * The producer id for a key: the first 53 bits of its SHA-256, never 0. This producer has only one batch, with sequence
+ * 0. If there is a user, the producer has an epoch that no client uses.
+ * @param user  the user who sends the key, since different users may use the same key; undefined: no user
  */
 export function producerOfKey(key: string, user?: string): { producerId: ProducerId; producerEpoch: number } {
   const digest = createHash('sha256')
@@ -54,8 +54,8 @@ export function producerOfKey(key: string, user?: string): { producerId: Produce
 }
 
 /**
- * Publishes the batch for an idempotency key. Returns its offset, which is the one of the first time if the batch was
- * already stored. The offset is -1 if it is no longer known.
+ * Publishes the batch for an idempotency key. If the batch was already stored, the returned ack has the original
+ * offset.
  *
  * @throws GomqError IDEMPOTENCY_KEY_REUSED  another message was stored with the key
  * @throws GomqError LIMIT_EXCEEDED          there are too many keys
@@ -83,10 +83,7 @@ export async function publishOnce(broker: Broker, batch: Uint8Array): ReturnType
   return ack
 }
 
-/**
- * The records that are left of the batch at an offset; undefined if there are none, even if they are removed during
- * this call.
- */
+/** The stored batch with this base offset, which may have holes; undefined if it was removed, even during this call. */
 async function storedAt(broker: Broker, baseOffset: Offset): Promise<Uint8Array | undefined> {
   if (baseOffset < broker.logStartOffset) return undefined
   const { batches } = await broker.read({ from: baseOffset, bytesMax: 1 }).catch((error: unknown) => {
@@ -96,10 +93,7 @@ async function storedAt(broker: Broker, baseOffset: Offset): Promise<Uint8Array 
   return batches.find((each) => baseOffsetOf(each) === baseOffset)
 }
 
-/**
- * Whether two batches have the same topic, options and content, as far as it still exists. Their timestamps are not
- * compared.
- */
+/** Whether two batches have the same topic, options and content. Ignores timestamps and removed records. */
 function isSame(stored: Uint8Array, asked: Uint8Array): boolean {
   if (
     (attributesOf(stored) & COMPARED) !== (attributesOf(asked) & COMPARED) ||

@@ -3,18 +3,18 @@ import { type Offset, topicMatches } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { LongWork } from '../long-work.js'
 
-/** Number of batches that are checked for one answer. */
+/** Largest number of batches that are checked for one answer. */
 const STEPS_MAX = 500_000
-/** Each reader gets this number at least, so that its first waiting message is usually found. */
+/** Each reader may check at least this many batches, so that its first waiting message is usually found. */
 const STEPS_MIN = 1_000
 
 /** How far a reader of some topics is behind. */
 export interface Backlog {
-  /** Messages; if `isLagExact` is false, those of all topics. */
+  /** Number of waiting messages. If `isLagExact` is false, it includes the messages of all topics. */
   readonly lag: number
   /** Messages that were counted. Less than `lag` only if `isLagExact` is false. */
   readonly lagMin: number
-  /** Seconds since the first of them was stored; 0 if there is none. An upper bound if `isLagExact` is false. */
+  /** Age of the oldest waiting message; 0 if there is none. An upper bound if `isLagExact` is false. */
   readonly lagSec: number
   /** False: counting takes too long, and `lag` and `lagSec` are upper bounds. */
   readonly isLagExact: boolean
@@ -23,14 +23,14 @@ export interface Backlog {
 /** The position of a reader in some topics. */
 export interface LagPlace {
   readonly position: Offset
-  /** No other topics are wanted. */
+  /** `wants` is false for every topic outside these filters. */
   readonly filters: readonly string[]
   wants(topic: string): boolean
 }
 
 /**
- * Counts how far subscriptions and groups are behind. The numbers are exact as long as that takes little work, and
- * upper bounds after that. Each answer needs its own counter.
+ * Counts how far subscriptions and groups are behind. The numbers are exact until the work limit is reached, and upper
+ * bounds after that. Each answer needs its own counter.
  */
 export class LagCounter {
   readonly #broker: Broker
@@ -48,7 +48,7 @@ export class LagCounter {
   }
 
   /**
-   * The sum for several positions.
+   * The total backlog of several positions.
    * @param lagMax  number of offsets of all topics from the lowest position on
    */
   async backlogOf(places: readonly LagPlace[], lagMax: number): Promise<Backlog> {
@@ -62,7 +62,7 @@ export class LagCounter {
     }
   }
 
-  /** Only the age of the first message, which takes less work. */
+  /** Finds only the age of the oldest waiting message, which takes less work. */
   async lagSecOf(places: readonly LagPlace[]): Promise<number> {
     return (await this.#count(places, 1)).lagSec
   }

@@ -22,7 +22,7 @@ export interface MessageJson {
   /** Text, a JSON value or base64; see `encoding`. Null if the record cannot be decoded. */
   readonly value: unknown
   readonly encoding: 'text' | 'json' | 'base64' | 'bad'
-  /** Present if {@link value} was cut. */
+  /** Length of the whole value as text. Present only if {@link value} was truncated. */
   readonly length?: number
   readonly key?: string
   /** Values that are not text are in base64. */
@@ -93,7 +93,7 @@ export function messageJson(batch: Uint8Array, records: DeliveredRecords, index:
   }
 }
 
-/** The message with a value of at most `lengthMax` characters. */
+/** Truncates the message's value to `lengthMax` characters. */
 export function withShortValue(message: MessageJson, lengthMax: number): MessageJson {
   const { value, encoding } = message
   const text = encoding === 'json' ? JSON.stringify(value) : String(value)

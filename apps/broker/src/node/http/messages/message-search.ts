@@ -23,15 +23,14 @@ import { storedRecords } from './stored-records.js'
 
 /** Bytes of one read of the log. */
 const READ_BYTES = 256 * 1024
-/** Bytes of a part of the log that is searched forwards, unless it is a single batch. */
+/** Largest size of a part of the log that is searched in one go. A single batch may be larger. */
 const PART_BYTES_MAX = 2 * 1024 * 1024
 /**
- * Number of offsets in the first part that is searched. The size of later parts depends on how much was in the part
- * before.
+ * Number of offsets in the first part that is searched. Later parts grow or shrink with the bytes in the previous one.
  */
 const PART_OFFSETS = 64
 const PART_OFFSETS_MAX = 1_000_000
-/** Records between two looks at the clock. */
+/** Records between two checks of the clock. */
 const RECORDS_PER_LOOK = 16
 /** Bytes of a value that are searched. Limits the time for one message. */
 export const SEARCHED_BYTES_MAX: number = 1024 * 1024
@@ -42,13 +41,13 @@ const PREVIEW_LEAD = 40
 /** What to look for. A message must match all given fields. */
 export interface SearchRequest {
   readonly topic: string
-  /** Text in the value, the key or a header, in upper or lower case. */
+  /** Text in the value, the key or a header; case is ignored. */
   readonly text?: string | undefined
   readonly key?: string | undefined
   /** `name` or `name=value`. */
   readonly header?: string | undefined
   readonly offset?: number | undefined
-  /** Only delayed messages that wait. */
+  /** Whether to find only delayed messages that still wait. */
   readonly isDelayed?: boolean | undefined
   /** Only messages below this offset. */
   readonly before?: number | undefined
@@ -77,7 +76,7 @@ export interface SearchResult {
   readonly next: number | undefined
 }
 
-/** Searches the log from its end. */
+/** Searches the log backwards from its end, one part at a time. */
 export class MessageSearch {
   readonly #broker: Broker
 
@@ -116,7 +115,7 @@ export class MessageSearch {
   }
 }
 
-/** Searches parts of the log forwards, as it is read. */
+/** Searches one part of the log at a time. Within a part it reads forwards. */
 class LogPart {
   readonly #broker: Broker
   readonly #request: SearchRequest
@@ -130,16 +129,16 @@ class LogPart {
     this.#endMs = performance.now() + request.timeoutMs
   }
 
-  /** Whether the time of the search is over. */
+  /** Whether the search has timed out. */
   get isOver(): boolean {
     return performance.now() >= this.#endMs
   }
 
   /**
    * Finds messages from `from` up to, not including, `to`.
-   * @returns the messages that were found, and the offset where the search really began. This offset may be lower than
-   *   `from`, because a batch is only searched as a whole. Undefined: the part is too large, or retention has removed
-   *   its start
+   * @returns the messages found, and the offset at which the search began. That offset may be below `from`, because
+   *   batches are searched whole. Undefined if the part is too large or takes too long, or retention has removed its
+   *   start.
    */
   async search(
     from: number,
@@ -211,7 +210,7 @@ class LogPart {
     }
   }
 
-  /** The beginning of the value, or the text around the part that was found; undefined: the message does not match. */
+  /** The start of the value, or the text around the match. Null: the value is not text. Undefined: no match. */
   #previewOf(record: DecodedRecord): string | null | undefined {
     const { key, header, text = '' } = this.#request
     if (key !== undefined && (record.key === null || textOrBase64(record.key) !== key)) return undefined
@@ -222,7 +221,6 @@ class LogPart {
     if (at < 0 && !hasText(record, wanted)) return undefined
     const from = at > PREVIEW_LEAD ? at - PREVIEW_LEAD : 0
     const preview = value.slice(from, from + PREVIEW_LENGTH)
-    // The value is no text.
     if (preview.includes('\ufffd') || preview.includes('\0')) return null
     return `${from > 0 ? '…' : ''}${preview}${value.length > from + PREVIEW_LENGTH ? '…' : ''}`
   }

@@ -26,8 +26,8 @@ export interface MessagePage {
   /** Start of the next page; missing if this page has reached the end of the log. */
   readonly next?: number
   /**
-   * Offsets (`to` is exclusive) that were removed from the log between the requested start and the first offset that it
-   * still has. Missing if there are none.
+   * Offsets (`to` is exclusive) from the requested start up to the log start offset, which retention has removed.
+   * Missing if there are none.
    */
   readonly missed?: { readonly from: number; readonly to: number }
 }
@@ -88,9 +88,12 @@ interface PageRequest {
   /** Undefined: the start of the log. */
   readonly from: number | undefined
   readonly limit: number
-  /** Characters of a value; longer ones are cut. Undefined: none is. */
+  /** Longer values are truncated to this many characters. Undefined: no limit. */
   readonly valueLength: number | undefined
-  /** Counts the bytes that the answer uses. @throws GomqError LIMIT_EXCEEDED */
+  /**
+   * Counts the bytes that the answer uses.
+   * @throws GomqError LIMIT_EXCEEDED
+   */
   hold(bytes: number): void
 }
 
@@ -127,8 +130,7 @@ async function readPage({ broker, topic, from, limit, valueLength, hold }: PageR
           messages.push(valueLength === undefined ? message : withShortValue(message, valueLength))
         }
       }
-      // Whether there are more messages of this topic is left to the next request. The rest of the log may be long and
-      // contain none.
+      // The next request finds out whether this topic has more messages. The rest of the log may be long and have none.
       const next = nextOffsetOf(batch)
       if (bytes >= ANSWER_BYTES_MAX || messages.length === limit) return page(next < end ? next : undefined)
     }
@@ -138,7 +140,7 @@ async function readPage({ broker, topic, from, limit, valueLength, hold }: PageR
 }
 
 /**
- * Batches of the topic from `at` on, or from the start of the log if that was moved meanwhile.
+ * Batches of the topic from `at` on, or from the log start offset if that is higher.
  * @throws GomqError OFFSET_OUT_OF_RANGE  `at` is after the end of the log
  */
 async function readFrom(

@@ -114,8 +114,7 @@ export function publishBatchRoute(broker: Broker, messageBytesMax: number): Rout
 }
 
 /**
- * @throws GomqError NOT_AUTHORIZED  the requester may not publish to the topic, or to a topic to which the messages ask
- *   for replies
+ * @throws GomqError NOT_AUTHORIZED  the requester may not publish to the topic, or may not use a message's reply topic
  */
 export function checkPublisher(requester: Requester, { topic, messages }: PublishRequest): void {
   for (const { headers } of messages) {
@@ -136,8 +135,8 @@ async function store(
   const key = request.headers['idempotency-key']
   const batchOf = (producer: typeof UNKEYED) => {
     const build = (messages: PublishRequest) => toBatch(messages, producer, broker.nowMs(), messageBytesMax)
-    // A request with an idempotency key adds no trace. If it is repeated it has another trace, and its message would
-    // differ from the first one.
+    // No trace is added with an idempotency key: a repeated request has another trace, so its message would differ from
+    // the first one.
     const traced = key === undefined ? withTrace(publish, request.headers) : publish
     try {
       return build(traced)
@@ -154,7 +153,7 @@ async function store(
     const call = { ...dedupe, callId: randomIdentity(systemRandom), heldMs: 0, batch: batchOf(UNKEYED) }
     markPublisher(broker, call.batch, requesterOf(request).user)
     const stored = await broker.command(({ deduplicating }, nowMs) => deduplicating.publish(call, undefined, nowMs))
-    // No packet of a client brings this message.
+    // This message does not arrive in a client's packet, so it is counted here.
     broker.clientMeasures?.trafficOf(HTTP).handlePublished(call.batch)
     return stored
   }
@@ -179,8 +178,8 @@ async function store(
 }
 
 /**
- * Makes a batch without a producer show its user, so that the history of its messages can name the publisher. Batches
- * of MQTT clients show their client in the same way.
+ * Marks a batch that has no producer with its user, so that the history of its messages can name the publisher. Batches
+ * of MQTT clients are marked with their client in the same way.
  */
 function markPublisher(broker: Broker, batch: Uint8Array, user: string | undefined): void {
   if (user === undefined) return
@@ -188,7 +187,7 @@ function markPublisher(broker: Broker, batch: Uint8Array, user: string | undefin
   stampProducer(batch, { ...UNKEYED, firstSequence }, crc32)
   if (broker.listing.publisherOf(batch).user !== null) return
   const name = broker.command(({ naming }, nowMs) => naming.name(batch, sessionKeyOf(user, ''), nowMs))
-  // If the broker cannot do that now, it cannot store the batch either.
+  // The error can be ignored: if this command fails, storing the batch fails too.
   name.catch(() => undefined)
 }
 

@@ -169,7 +169,7 @@ function publishesOf(requester: Requester): (topic: string) => void {
   return (topic) => requester.publishes(topic)
 }
 
-/** @throws GomqError NO_SUCH_SCHEDULE  there is none with this name, or it is not visible */
+/** @throws GomqError NO_SUCH_SCHEDULE  no schedule has this name, or the schedule is not visible */
 function scheduleOf(broker: Broker, which: string, isVisible: (schedule: Schedule) => boolean = () => true): Schedule {
   const schedule = broker.listing.schedule(which)
   if (schedule !== undefined && isVisible(schedule)) return schedule

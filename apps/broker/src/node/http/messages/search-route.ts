@@ -12,7 +12,7 @@ const LIMIT_DEFAULT = 50
 const LIMIT_MAX = 1000
 const TIMEOUT_MS_DEFAULT = 2000
 const TIMEOUT_MS_MAX = 20_000
-/** Number of characters in the text to search for. */
+/** Largest number of characters in the text to search for. */
 const TEXT_LENGTH_MAX = 1000
 /** Approximate size of a found message in the answer, besides its topic and key. */
 const FOUND_BYTES = 500

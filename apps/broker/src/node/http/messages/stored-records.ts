@@ -18,7 +18,7 @@ export function storedRecords(batch: Uint8Array): DeliveredRecords {
 
 /** The record at an offset of a batch; undefined: it was removed. */
 export function recordAt(batch: Uint8Array, records: DeliveredRecords, offset: Offset): DecodedRecord | undefined {
-  // Records that were removed before this one lower its index.
+  // The index is lower than the offset suggests if earlier records of the batch were removed.
   let index = Math.min(offset - baseOffsetOf(batch), records.count - 1)
   while (index >= 0 && records.offsetAt(index) > offset) index--
   return index >= 0 && records.offsetAt(index) === offset ? records.record(index) : undefined

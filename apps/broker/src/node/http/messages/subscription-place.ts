@@ -8,8 +8,8 @@ export interface SubscriptionPlace {
 }
 
 /**
- * Encodes the position as text for a query; clients need not understand it. The key of a client contains at most one
- * NUL, and another NUL follows it.
+ * Encodes the position as opaque text for a query. The encoded client key always contains one NUL; a second NUL
+ * separates it from the name.
  */
 export function encodePlace({ clientId, name }: SubscriptionPlace): string {
   const key = clientId.includes('\0') ? clientId : `\0${clientId}`

@@ -5,7 +5,7 @@ import type { PublishRequest } from './publish-request.js'
 /** https://www.w3.org/TR/trace-context/#traceparent-header, in any version. */
 const TRACEPARENT = /^[\da-f]{2}-[\da-f]{32}-[\da-f]{16}-[\da-f]{2}(-.{0,200})?$/
 
-/** Every program must pass on at least this number of characters of `tracestate`. */
+/** The standard requires every program to forward at least this many characters of `tracestate`. */
 const TRACESTATE_LENGTH_MAX = 512
 
 /**

@@ -72,8 +72,8 @@ const CHANGE_FIELDS = {
 }
 
 /**
- * `GET /v1/cluster`: the cluster as the leader knows it, because only the leader knows how far each broker has come. If
- * no broker leads, the answer is what this broker knows. `PUT` changes the number of replicas.
+ * `GET /v1/cluster`: the cluster as the leader knows it, because only the leader knows the log end offset of each
+ * broker. If no broker leads, the answer is what this broker knows. `PUT` changes the number of replicas.
  */
 export function clusterRoutes(broker: Broker): Route[] {
   const shown = () => ({ id: broker.id, ...clusterJson(broker.cluster), featureLevel: broker.featureLevel ?? null })

@@ -19,7 +19,7 @@ import { chooseSession, SESSION_USER } from './session-choice.js'
 
 /** Bytes read at a time while looking for a message of a topic. */
 const LOOK_BYTES = 64 * 1024
-/** Length of the longest client id or subscription name. */
+/** Largest length of a client id or subscription name. */
 const NAME_LENGTH_MAX = 65_535
 
 const CLIENT_ID: Field<string> = { ...text(NAME_LENGTH_MAX, 'Whose session it is.'), isRequired: true }
@@ -115,8 +115,8 @@ export function deletionRoutes(broker: Broker, dryRun: PolicyDryRun | undefined)
 }
 
 /**
- * Whether a message of the topic is stored that a subscriber, or a consumer group that already has it, could still get,
- * now or after its delay.
+ * Whether the topic has a stored message that can still be delivered, now or after its delay. This includes messages
+ * that only a consumer group still holds.
  */
 async function holdsMessages(broker: Broker, topic: string): Promise<boolean> {
   if (broker.listing.retainedOffsetOf(topic) !== undefined) return true
@@ -135,14 +135,16 @@ async function holdsMessages(broker: Broker, topic: string): Promise<boolean> {
   return false
 }
 
-/** Whether a message of the batch waits for its time. */
+/** Whether a message of the batch is still delayed. */
 function isDelayed(broker: Broker, batch: Uint8Array): boolean {
   for (let offset: number = baseOffsetOf(batch); offset < nextOffsetOf(batch); offset++)
     if (broker.listing.delayedUntil(offset) !== undefined) return true
   return false
 }
 
-/** Deleting a topic removes the same as a policy that keeps nothing, and the retained message. */
+/**
+ * The dry run of deleting a topic. Deleting removes what a policy that keeps nothing would, plus the retained message.
+ */
 async function whatWouldGo(topic: string, dryRun: PolicyDryRun | undefined, broker: Broker) {
   if (dryRun === undefined)
     throw new GomqError('UNSUPPORTED_FEATURE', 'this broker cannot say what would be removed; leave dryRun out')

@@ -1,6 +1,6 @@
 import type { Histogram } from '../../../measuring/histogram.js'
 
-/** A value of a metric, with its labels if it has several. */
+/** A value of a metric. It has labels if the metric has several values. */
 export interface MetricSample {
   readonly labels?: Readonly<Record<string, string>>
   readonly value: number | Histogram
@@ -11,12 +11,12 @@ export interface Metric {
   /** Ends with its unit, and with `_total` for a counter. */
   readonly name: string
   readonly help: string
-  /** Missing: its name says whether it is a counter or a gauge. */
+  /** If missing, the name says whether the metric is a counter or a gauge. */
   readonly type?: 'histogram'
   readonly samples: readonly MetricSample[]
 }
 
-/** The type of a metric in the words of Prometheus. */
+/** The Prometheus type of a metric: `counter`, `gauge` or `histogram`. */
 export function typeOf({ name, type }: Pick<Metric, 'name' | 'type'>): string {
   return type ?? (name.endsWith('_total') ? 'counter' : 'gauge')
 }
@@ -41,7 +41,7 @@ export function exposition(metrics: readonly Metric[]): string {
     .join('\n')
 }
 
-/** The buckets of a histogram, each with all smaller ones, then its sum and its number of values. */
+/** The lines of a histogram: its cumulative buckets, its sum and its count. */
 function linesOf(name: string, labels: Readonly<Record<string, string>>, { bounds, counts, sum }: Histogram): string[] {
   let count = 0
   const buckets = counts.map((ofBucket, i) => {

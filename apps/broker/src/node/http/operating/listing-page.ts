@@ -4,7 +4,7 @@ import { LongWork } from '../long-work.js'
 
 const LIMIT_MAX = 1000
 const LIMIT_DEFAULT = 100
-/** Number of names between two looks at the clock. */
+/** Number of names between two checks of the clock. */
 const NAMES_PER_LOOK = 100
 /** Bytes of a page, not counting its last entry. Keeps a list of long names from filling the memory. */
 const PAGE_BYTES_MAX: number = 8 * 1024 * 1024
@@ -23,7 +23,7 @@ export const OFFSETS_QUERY: { readonly after: Field<number>; readonly limit: Fie
   limit: LISTING_QUERY.limit,
 }
 
-/** The place of a message in such a list. */
+/** A message's position in a list that is sorted by offset. */
 export function placeOfOffset({ offset }: { readonly offset: number }): string {
   return String(offset)
 }
@@ -50,9 +50,10 @@ export function listingSchema(entry: JsonSchema): JsonSchema {
 }
 
 /**
- * Makes a page of the entries that were found: at most `limit`, and about 8 MiB. It has a `next` if entries are left.
+ * Makes a page from the entries that were found: at most `limit`, and about 8 MiB. It has a `next` if entries are left.
  *
- * @param hold  counts the bytes of the page. @throws GomqError LIMIT_EXCEEDED
+ * @param hold  counts the bytes of the page
+ * @throws GomqError LIMIT_EXCEEDED  from `hold`
  */
 export function pageOf<Entry>(
   found: readonly Entry[],
@@ -74,7 +75,7 @@ export function pageOf<Entry>(
  * duplicates. Visits every name, in several turns of the event loop, and keeps at most twice `count` in memory. Names
  * added or removed meanwhile may be in the result or not.
  *
- * @param names  with undefined in place of each name that is left out, so that looking for names can pause, too
+ * @param names  yields undefined for each skipped name, so that the loop can also pause while names are skipped
  */
 export async function smallestAbove(
   names: Iterable<string | undefined>,

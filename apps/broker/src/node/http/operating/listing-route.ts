@@ -14,7 +14,7 @@ export type ListRequest<Query extends FieldTable> = Parsed<Query> & {
   readonly countMax: number
 }
 
-/** A list of entries, in the order of their places. */
+/** A list that is served in pages, sorted by the position that `placeOf` returns. */
 export interface Listing<Entry, Query extends FieldTable> {
   readonly path: string
   readonly summary: string
@@ -27,7 +27,7 @@ export interface Listing<Entry, Query extends FieldTable> {
   /** {@link LISTING_QUERY} by default. */
   readonly query?: Query
   readonly problems?: readonly number[]
-  /** Finds the entries after the place `after` of the query. */
+  /** Finds the entries after the position in the query's `after`. */
   find(request: ListRequest<Query>): readonly Entry[] | Promise<readonly Entry[]>
   placeOf(entry: Entry): string
 }

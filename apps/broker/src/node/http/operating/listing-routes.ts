@@ -74,7 +74,7 @@ const LEARNING_MS_MAX = 1000
 
 type PageRequest = ListRequest<typeof LISTING_QUERY>
 
-/** The lag shown for topics that the requester may no longer read. */
+/** The lag shown for topics that the requester may no longer see. */
 const HIDDEN_LAG = { lag: 0, isLagExact: false }
 
 /** `GET /v1/topics`, `/v1/clients`, `/v1/sessions` and `/v1/subscriptions`, page by page. */
@@ -122,7 +122,7 @@ export function listingRoutes(broker: Broker, held: HeldBytes): Route[] {
   ]
 }
 
-/** Topics that the requester may see, in no order and some repeatedly, and undefined for each other name. */
+/** Yields the topics that the requester may see, unordered and with duplicates, and undefined for each other name. */
 async function visibleTopics(broker: Broker, requester: Requester): Promise<Iterable<string | undefined>> {
   const endMs = performance.now() + LEARNING_MS_MAX
   const work = new LongWork()
@@ -149,7 +149,7 @@ function* topicNames(broker: Broker): Generator<string | undefined> {
   }
 }
 
-/** There are as many clients as connections: at most some 10,000. */
+/** Sorts all clients at once, because there are at most about 10,000. */
 function clientsFor(broker: Broker, { requester, after = '', countMax }: PageRequest) {
   const isShown = (client: ClientView) => requester.isMonitor || client.user === (requester.user ?? null)
   return [...broker.listing.clients()]
@@ -168,8 +168,8 @@ function placeOfClient({ clientId, remote }: Pick<ClientView, 'clientId' | 'remo
 }
 
 /**
- * Keys that the requester may see: its own, or all for an administrator and for the role `monitor`. Undefined for each
- * other key.
+ * Yields the keys that the requester may see, and undefined for each other key. Administrators and the role `monitor`
+ * see all keys, other users only their own.
  */
 export function ownKeys(keys: Iterable<string>, requester: Requester): Iterable<string | undefined> {
   return requester.isMonitor ? keys : onlyIf(keys, (key) => partsOfSessionKey(key).user === (requester.user ?? null))
@@ -182,7 +182,7 @@ function* onlyIf(
   for (const name of names) yield name !== undefined && isWanted(name) ? name : undefined
 }
 
-/** Whose a session or subscription is. Without a user it belongs to none, as before there were users. */
+/** The owner of a session or subscription. `user` is missing if the client connected without a user. */
 interface Owner {
   readonly clientId: string
   readonly user?: string

@@ -9,11 +9,14 @@ import { exposition, type Metric, type MetricSample } from './exposition.js'
 
 /** The Prometheus metric for a number of `Broker.stats`. */
 interface StatMetric extends Omit<Metric, 'samples'> {
-  /** Set if there is a value for each protocol of clients. */
+  /** Set if the metric has one value per client protocol. */
   readonly isByProtocol?: true
 }
 
-/** The metrics by the names of the statistics, in the order of the output. Counts begin with the process. */
+/**
+ * The metrics by their names in `Broker.stats`, in the order of the output. Counts start with the process, and counts
+ * of client traffic when the broker becomes leader.
+ */
 export const METRICS: { readonly [stat: string]: StatMetric } = {
   connections: { name: 'gomq_connections', help: 'Clients that are connected.' },
   subscriptions: { name: 'gomq_subscriptions', help: 'Subscriptions of connected clients.' },
@@ -102,13 +105,13 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
 /** Prefix of the statistics that say how far each broker is behind. */
 const LAG = 'lag.'
 
-/** The metric for the lag of each broker, which its label `broker` names. */
+/** The metric for the lag of each broker. The label `broker` holds the broker's id. */
 export const LAG_METRIC: Omit<Metric, 'samples'> = {
   name: 'gomq_replica_lag',
   help: "Offsets that a broker is behind the leader's log, by the leader.",
 }
 
-/** What the metrics are made of, besides the numbers of `Broker.stats`. */
+/** The inputs of the metrics other than `Broker.stats`. */
 export interface Measures {
   /** Undefined: the broker does not lead. */
   readonly clients?: ClientMeasures | undefined
@@ -116,17 +119,17 @@ export interface Measures {
   readonly logBytes?: number
   /** When the broker's certificate expires; undefined: it has none. */
   readonly certificateEndMs?: number | undefined
-  /** The groups with metrics of their own; undefined: the broker does not lead. */
+  /** The groups that get their own metrics; undefined: the broker does not lead. */
   readonly groups?: readonly MeasuredGroup[] | undefined
   readonly groupsUnlisted?: number | undefined
   readonly lags?: WorstLags | undefined
 }
 
-/** A metric that is made of {@link Measures}. */
+/** A metric that is computed from {@link Measures}. */
 interface MeasuredMetric extends Omit<Metric, 'samples'> {
   /** Name of its label, if it has one. */
   readonly label?: string
-  /** Undefined: the broker does not know it. */
+  /** Returns undefined if the broker does not know the value. */
   valuesOf(measures: Measures): MetricSample['value'] | ReadonlyMap<string, number> | undefined
 }
 

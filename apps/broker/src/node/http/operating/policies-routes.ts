@@ -121,7 +121,7 @@ async function answerDryRun(policy: RetentionPolicy, dryRun: PolicyDryRun | unde
   return { dryRun: true, before, deadBytes, liveBytes }
 }
 
-/** @param maySee  whether the requester may read topics of a filter */
+/** @param maySee  whether the requester may see the topics of a filter */
 function policiesAbove(broker: Broker, after: string | undefined, maySee: (filter: string) => boolean) {
   return broker.listing
     .policies()
@@ -130,7 +130,7 @@ function policiesAbove(broker: Broker, after: string | undefined, maySee: (filte
     .sort((a, b) => byCodeUnit(a.filter, b.filter))
 }
 
-/** @throws GomqError NO_SUCH_POLICY  there is none with this filter, or it is not visible */
+/** @throws GomqError NO_SUCH_POLICY  no policy has this filter, or the policy is not visible */
 function policyOf(broker: Broker, only: string, maySee: (filter: string) => boolean = () => true) {
   const view = broker.listing.policy(only)
   if (view !== undefined && maySee(only)) return policyJson(view, maySee)

@@ -3,17 +3,17 @@ import { GomqError } from '@gomq/protocol'
 import type { Requester } from '../access/requester.js'
 import { type Field, text } from '../fields/field.js'
 
-/** Query parameter for a client id that several users have. */
+/** The query parameter that names the user, for a client id that several users have. */
 export const SESSION_USER: Field<string> = text(
   1024,
   'The user that the client id belongs to; needed only where several users have it.',
 )
 
 /**
- * Finds the session or subscriptions of a client id, and returns their key.
+ * Returns the key of the session or subscriptions of a client id.
  * @param keys  keys of all sessions or subscriptions
- * @param user  undefined: the only user who has the client id; the requester has priority
- * @throws GomqError NOT_AUTHORIZED    they belong to another user, and the requester is not an administrator
+ * @param user  if undefined: the requester if it has the client id, otherwise the only user who has it
+ * @throws GomqError NOT_AUTHORIZED    `user` is another user, and the requester is not an administrator
  * @throws GomqError INVALID_ARGUMENT  several users have the client id
  */
 export function chooseSession(

@@ -6,7 +6,7 @@ import { type WorstLags, worstLags } from '../messages/worst-lags.js'
 /** Interval of the timer that measures the delay of the event loop: shorter delays are not seen. */
 const DELAY_RESOLUTION_MS = 20
 
-/** The lag of groups takes some milliseconds to compute, so only every fifth sample has a new one. */
+/** Computing the lags takes some milliseconds, so it is done only for every fifth sample. */
 const SAMPLES_PER_LAG = 5
 
 /** Measures the broker every two seconds, and keeps the values of a day. */
@@ -32,7 +32,7 @@ export class StatsRecorder {
     this.#delay.disable()
   }
 
-  /** Adds a sample of now. */
+  /** Takes a sample and adds it to the history. */
   measure(): void {
     const { stats } = this.#broker
     const counts = countsOf(this.#broker)
@@ -62,7 +62,7 @@ export class StatsRecorder {
     const keep = (lags?: WorstLags): void => {
       this.#lags = lags
     }
-    // It fails if the broker stops leading meanwhile.
+    // `worstLags` rejects if the broker stops leading meanwhile.
     worstLags(this.#broker).then(keep, () => keep())
   }
 
@@ -74,7 +74,7 @@ export class StatsRecorder {
   }
 }
 
-/** Totals since the broker has begun to lead. */
+/** Totals since the broker became leader. */
 interface Counts {
   readonly publishedMessages: number
   readonly deliveredMessages: number
@@ -86,7 +86,7 @@ interface Counts {
   readonly publishSeconds: number
 }
 
-/** The totals of now; undefined: the broker does not lead. */
+/** The current totals; undefined: the broker does not lead. */
 function countsOf({ stats, clientMeasures }: Broker): Counts | undefined {
   if (clientMeasures === undefined) return undefined
   const { counts, sum } = clientMeasures.publishTimes.seconds

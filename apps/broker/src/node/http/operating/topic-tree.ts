@@ -9,9 +9,9 @@ import { listingRoute } from './listing-route.js'
 /** Length of the longest topic name. */
 const NAME_LENGTH_MAX = 65_535
 /**
- * One of these characters follows the name of a level while levels are sorted, to tell topics from levels with further
- * levels below them. No topic name contains the first one, and both sort before all other characters. So a topic and a
- * level with the same name are neighbours.
+ * While levels are sorted, one of these characters is appended to each level's name. It marks whether the level is a
+ * topic or has levels below it. No topic name contains the first character, and both sort before all others. So the two
+ * entries of the same name are neighbours.
  */
 const [IS_TOPIC, HAS_LEVELS] = ['\0', '\u0001']
 
@@ -32,7 +32,7 @@ const QUERY = {
 
 /**
  * `GET /v1/topics/tree?under=orders/`
- * @param topicsFor  the topics that a requester may see, and undefined for others; a name may come several times
+ * @param topicsFor  the topics that a requester may see, and undefined for others; names may repeat
  */
 export function topicTreeRoute(
   held: HeldBytes,

@@ -41,7 +41,7 @@ const password: Field<string> = {
     if (typeof value !== 'string' || value.includes('\0')) return refuse('password is no text without NUL')
     if (value.length < PASSWORD_LENGTH_MIN || utf8Bytes(value) > CREDENTIAL_BYTES_MAX)
       return refuse(`password has not ${PASSWORD_LENGTH_MIN} characters to ${CREDENTIAL_BYTES_MAX} bytes`)
-    // Passwords in files have none either, since white space around them is ignored.
+    // White space around a password in a file is ignored, so such a password could not be read from a file.
     if (value.trim() !== value) return refuse('password has a space at an end; leave it out')
     return value
   },

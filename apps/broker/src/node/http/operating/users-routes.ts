@@ -325,7 +325,10 @@ function tokenJson({ user, name, expiresAtMs }: Token) {
   return { user, name, expiresAt: expiresAtMs }
 }
 
-/** The hash to store, and the password if the broker has generated it. @throws GomqError INVALID_ARGUMENT */
+/**
+ * The hash to store, and the password if the broker has generated it.
+ * @throws GomqError INVALID_ARGUMENT
+ */
 async function newSecret(
   { login, password, mosquittoHash }: Partial<Parsed<typeof NEW_USER_FIELDS>>,
   authentication: Authentication | undefined,

@@ -90,9 +90,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'POST /v1/tokens': { body: { name: 't', user: 'root' } },
   'DELETE /v1/tokens': { query: '?name=t&user=root' },
 }
-/**
- * Routes that every user may call for their own things, but that are refused here because they concern another user's.
- */
+/** Routes that users may call for their own data. Here they are refused, because the samples name another user. */
 const OF_ANOTHER = /^(DELETE \/v1\/(sessions|subscriptions|tokens)|(PUT \/v1\/users)|(POST \/v1\/tokens))$/
 /** A group looks missing to users who may not see its topics. */
 const HIDDEN = /^(DELETE \/v1\/groups|\w+ \/v1\/groups\/[\w-]+)$/

@@ -3,7 +3,8 @@ import { expect, test, vi } from 'vitest'
 import { byCodeUnit, pageOf, smallestAbove } from '../../../../src/node/http/operating/listing-page.js'
 
 /**
- * Short names from few characters, so that they repeat. The last two sort differently by code point and by code unit.
+ * Short names from few characters, so that names repeat. The last two characters sort differently by code point and by
+ * code unit.
  */
 const name = fc.string({ maxLength: 3, unit: fc.constantFrom('', 'a', 'b', '/', 'é', '\uffee', '\u{1f600}') })
 
