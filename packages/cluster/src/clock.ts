@@ -1,6 +1,6 @@
 /** A call that was scheduled. */
 export interface ScheduledCall {
-  /** Cancels the call. Does nothing if it was cancelled or made before. */
+  /** Cancels the call. Does nothing if the call has already run or was cancelled. */
   cancel(): void
 }
 

@@ -16,7 +16,7 @@ export interface ClusterRecoveryOptions {
   readonly coordinator: Coordinator
   readonly log: LogView
   readonly records: ReplicaRecordStore
-  /** The state of this copy that the operator has confirmed. */
+  /** The operator's confirmation of this copy's state. */
   readonly word: RecoveryWord
   /** See {@link ClusterRecovery.skipOffsets}. */
   skipOffsets(epoch: Epoch): Promise<void>
@@ -29,9 +29,9 @@ export interface ClusterRecovery {
   readonly word: RecoveryWord
   /**
    * Makes the log continue above every offset that was ever used. Other copies may have had records after this log's
-   * end; these are lost, but clients may remember their offsets. `epoch` begins at the log's end, and no broker leads
-   * in it. The promise settles when this is on disk, together with a snapshot of the state at the log's end, which
-   * other brokers need to copy this log.
+   * end; these are lost, but clients may remember their offsets. `epoch` begins at the log's end, and never has a
+   * leader. The promise settles when the change is on disk, together with a snapshot of the state at the log's end,
+   * which other brokers need to copy this log.
    */
   skipOffsets(epoch: Epoch): Promise<void>
   /** Called with whether a recovery was necessary. */
@@ -39,8 +39,9 @@ export interface ClusterRecovery {
 }
 
 /**
- * The operator's confirmation, in the form that a refusal prints: the end of this log, and the epoch of the in-sync set
- * in the coordinator (0: none). Every later leader raises that epoch, so a confirmation can be used only once.
+ * The operator's confirmation, as printed in the error of a refused recovery: the end of this log, and the epoch of the
+ * in-sync set in the coordinator (0: none). Every later leader raises that epoch, so a confirmation can be used only
+ * once.
  */
 export interface RecoveryWord {
   readonly end: Offset
@@ -52,14 +53,14 @@ export interface RecoveryWord {
  * Makes this copy of the log the only member of the in-sync set, when an operator has decided so. This is needed if no
  * broker in sync is left, or if the coordinator has lost the cluster's data (R2, R19). The cluster continues with the
  * records of this copy; records that only other copies have are lost. Nothing commits before f + 1 copies are in sync
- * again. The log of a single broker, or of a restored backup, can be used, too; then a new cluster begins with it.
+ * again. A new cluster can also begin in this way, with the log of a single broker or of a restored backup.
  *
- * If there is nothing to recover, because this copy or another one in sync can lead, nothing happens. So it does no
- * harm to start a broker again with the same option. After a crash at any moment, the same call finishes the recovery.
+ * Does nothing if this copy or another in-sync copy can lead. So it does no harm to start a broker again with the same
+ * option. After a crash at any moment, the same call finishes the recovery.
  *
  * @returns whether the recovery was done
- * @throws GomqError CONFIG_INVALID           another broker leads or can lead, or this log has another end or no state;
- *   nothing was changed
+ * @throws GomqError CONFIG_INVALID           another broker leads or can lead, the confirmation does not match, or this
+ *   log has no state; nothing was changed
  * @throws GomqError COORDINATOR_UNAVAILABLE  the coordinator could not be read, or did not answer the write; try again
  */
 export async function recoverCluster(options: ClusterRecoveryOptions): Promise<boolean> {
@@ -75,14 +76,14 @@ export async function recoverCluster(options: ClusterRecoveryOptions): Promise<b
   const isWhole = !isOfNone && record.isBehind !== true && ageOf(record, log, mark) === undefined
   const canLead = isWhole && includesReplica(view.inSync?.members ?? [], self)
   if (isKnown && (others !== undefined || canLead)) {
-    // The coordinator has accepted this copy, but the log has not continued yet: a crash came in between.
+    // The coordinator has accepted this copy, but the process crashed before the log had skipped its offsets.
     const isHalfDone = others === undefined && isAlone(view, self) && log.logEndOffset > 0
     if (!isHalfDone || options.word.end !== log.logEndOffset) return false
     await options.skipOffsets(view.inSync!.epoch)
     return true
   }
   refuse(others ?? reasonAgainst(options, self, record, view))
-  // An epoch that no broker has led in, so no other copy has the records after this log's end.
+  // No broker has led in this epoch, so no other copy has records of it.
   const epoch = (1 + Math.max(record?.epoch ?? 0, log.epochStarts.at(-1)?.epoch ?? 0, view.inSync?.epoch ?? 0)) as Epoch
   const clusterUuid = isOfNone ? (view.cluster?.uuid ?? options.newUuid()) : record.clusterUuid
   const cluster = { uuid: clusterUuid, replicas: view.cluster?.replicas ?? options.replicas }
@@ -122,7 +123,7 @@ function othersThatCan({ leader, inSync, brokers }: ClusterView, self: Replica):
   return living && `${living.id} is in sync and runs: it can lead`
 }
 
-/** Why this copy may not take over the cluster, regardless of the other brokers. */
+/** Why the cluster may not be recovered from this copy, regardless of the other brokers; undefined if it may. */
 function reasonAgainst(
   { log, word }: ClusterRecoveryOptions,
   self: Replica,

@@ -32,7 +32,7 @@ export interface ClusterReplicationOptions {
   readonly addresses: BrokerAddresses
   /** Version of the software. */
   readonly version: string
-  /** The highest feature level that this broker can read; by default that of this version. */
+  /** The highest feature level that this broker can read; `FEATURE_LEVEL_MAX` by default. */
   readonly featureLevelMax?: number | undefined
   /** Number of brokers in the cluster. Used only when the cluster is formed. */
   readonly replicas: number
@@ -72,7 +72,7 @@ export class ClusterReplication implements Replication {
   readonly #changes: LogChanges
   readonly #sending: SnapshotSending
   readonly #links: Map<LinkId, Link> = new Map()
-  /** Functions that give up links which are still being opened. */
+  /** For each link that is still being opened, the function that cancels the attempt. */
   readonly #opening: Map<LinkId, () => void> = new Map()
   /** Undefined until the record is loaded. */
   #replica: Replica | undefined
@@ -116,8 +116,8 @@ export class ClusterReplication implements Replication {
   }
 
   /**
-   * Joins the cluster. When the promise settles, this broker accepts links from other brokers; only after that it is
-   * registered. Links that arrive before the replica is ready are closed.
+   * Joins the cluster. When the promise settles, this broker accepts links from other brokers; it registers with the
+   * coordinator only after that. Links that arrive before the replica is ready are closed.
    */
   async start(): Promise<void> {
     await this.#options.transport.listen((link) => this.#accept(link))
@@ -125,8 +125,8 @@ export class ClusterReplication implements Replication {
   }
 
   /**
-   * More of the log was written. Members get it while it is being synced here. If the batches come from memory, the
-   * promise settles when they have been sent.
+   * Called when more of the log was written. Members get the new batches while this broker syncs them. If the batches
+   * are read from memory, the promise settles when they have been sent.
    */
   handleWritten(): Promise<void> | void {
     if (this.#replica?.leadership === undefined) return
@@ -134,7 +134,6 @@ export class ClusterReplication implements Replication {
     return this.#options.transport.flushed?.()
   }
 
-  /** More of the log is on disk. */
   handleSynced(_syncedOffset: Offset): void {
     this.#input((replica, nowMs) => replica.handleSynced(nowMs))
   }
@@ -145,8 +144,8 @@ export class ClusterReplication implements Replication {
   }
 
   /**
-   * Gives up leadership. Settles when this broker no longer leads. If the members do not confirm within `timeoutMs`, it
-   * settles then, and the broker continues to lead. Settles at once if this broker does not lead.
+   * Gives up leadership. Settles when this broker no longer leads. If the members do not confirm within `timeoutMs`,
+   * the promise settles at the timeout and the broker continues to lead. Settles at once if this broker does not lead.
    */
   async resign(timeoutMs: number): Promise<void> {
     if (this.#replica?.leadership === undefined) return
@@ -164,7 +163,7 @@ export class ClusterReplication implements Replication {
     this.#resigned = undefined
   }
 
-  /** Changes n; see {@link Replication.resize}. */
+  /** Changes the number of brokers that keep the log; see {@link Replication.resize}. */
   async resize(replicas: number): Promise<void> {
     const { leadership, view } = this.#replica ?? {}
     if (leadership === undefined || view?.cluster === undefined)
@@ -183,8 +182,8 @@ export class ClusterReplication implements Replication {
   }
 
   /**
-   * Leaves the cluster: revokes the lease, closes the links, and at last stops listening, because other brokers take a
-   * closed port for the end of the process. Calling it again does nothing.
+   * Leaves the cluster: closes the links, revokes the lease, and stops listening. The port closes last, because other
+   * brokers conclude from a closed port that the process has ended. Calling it again does nothing.
    */
   async stop(): Promise<void> {
     if (this.#isOver) return
@@ -353,8 +352,8 @@ export class ClusterReplication implements Replication {
   }
 
   /**
-   * Saves the record. On a full disk it tries again until there is room, because nothing that depends on the record may
-   * happen before.
+   * Saves the record. On a full disk it retries until there is room, because actions that depend on the record must
+   * wait for the save.
    */
   async #save(record: ReplicaRecord): Promise<void> {
     while (!this.#isOver) {
@@ -368,7 +367,7 @@ export class ClusterReplication implements Replication {
   }
 
   /**
-   * @returns whether the change was made; false if there is no room for it or its data was damaged, and the log is
+   * @returns whether the change was made; false if the disk was full or the data was damaged, which leaves the log
    *   unchanged
    */
   async #change(change: LogChange): Promise<boolean> {
@@ -387,7 +386,7 @@ export class ClusterReplication implements Replication {
     return new Promise((resolve) => this.#options.clock.schedule(RETRY_MS, resolve))
   }
 
-  /** Awaits an operation that must not fail. */
+  /** Awaits an operation. If it fails, replication fails. */
   #await<T>(work: Promise<T>, then?: (replica: Replica, result: T, nowMs: number) => void): void {
     work.then(
       (result) => {

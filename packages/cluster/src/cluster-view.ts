@@ -22,8 +22,8 @@ export interface BrokerAddresses {
 }
 
 /**
- * What a running broker publishes about itself, under a lease. It is used to find brokers and to see whether they are
- * alive; the safety rules never rely on it.
+ * What a running broker publishes about itself, under a lease. Other brokers use it to find this broker and to see
+ * whether it is alive; the safety rules never rely on it.
  */
 export interface RegisteredBroker extends Replica {
   readonly addresses: BrokerAddresses
@@ -34,7 +34,9 @@ export interface RegisteredBroker extends Replica {
    * reads level 1.
    */
   readonly featureLevelMax?: number | undefined
-  /** Start time of its process by its own clock, ms since 1970; undefined if it does not publish it. */
+  /**
+   * Start time of the broker's process by its own clock, ms since 1970; undefined if the broker does not publish it.
+   */
   readonly startedAtMs?: number | undefined
   /** Whether its log has never had any records. Only such brokers can form a cluster. */
   readonly isEmpty: boolean
@@ -57,8 +59,8 @@ export interface InSyncKey {
 }
 
 /**
- * The last mark of a copy of the log, stored without a lease. If a data directory has an older mark, it is an older
- * copy of the one that set this mark (R25), such as a restored backup or a snapshot of the volume.
+ * The last mark of a copy of the log, stored without a lease. A data directory with an older mark is an outdated copy
+ * (R25), such as a restored backup or a snapshot of the volume.
  */
 export interface CopyMark extends Replica {
   /** Increases with each mark. */
@@ -66,7 +68,7 @@ export interface CopyMark extends Replica {
   /** The process that has set the mark. */
   readonly run: string
   /**
-   * Everything below had committed, as far as the copy knew. This copy had all of it, and so does each copy in sync.
+   * Records below this offset had committed when the mark was set. This copy had them, and so does each in-sync copy.
    */
   readonly highWatermark: Offset
   /** Revision of its last change. */

@@ -87,10 +87,7 @@ export class CoordinatorRounds {
     this.#hear((replica, nowMs) => replica.handleFormOutcome(outcome, nowMs))
   }
 
-  /**
-   * Tries to make this broker the leader. If the outcome of the write is unknown, reads the view until that succeeds
-   * (R1).
-   */
+  /** Tries to make this broker the leader. If the outcome is unknown, reads the view until a read succeeds (R1). */
   async campaign({ token, leaseId, epoch, members, inSyncRevision }: Of<'campaign'>): Promise<void> {
     const lease = this.#lease
     const { id, storeId, addresses } = this.#options.registration()
@@ -118,8 +115,8 @@ export class CoordinatorRounds {
   }
 
   /**
-   * Changes n of the cluster. @returns whether that succeeded; another broker may be the leader now, or the answer is
-   * missing
+   * Changes the number of brokers in the cluster.
+   * @returns `refused` if another broker leads now; `unknown` if the coordinator did not answer
    */
   async resize(request: Parameters<Coordinator['resize']>[0]): Promise<WriteOutcome['kind']> {
     const outcome = await this.#write((coordinator) => coordinator.resize(request))
@@ -127,7 +124,6 @@ export class CoordinatorRounds {
     return outcome.kind
   }
 
-  /** Sets the mark of this copy. */
   async markCopy({ mark, revision, gone }: Of<'markCopy'>): Promise<void> {
     const outcome = await this.#write((coordinator) => coordinator.markCopy({ mark, revision, gone }))
     this.#hear((replica, nowMs) => replica.handleMarkOutcome(outcome, nowMs))
@@ -161,9 +157,10 @@ export class CoordinatorRounds {
   }
 
   /**
-   * Whether the view has the current registration of this broker. An earlier registration whose request had timed out
-   * may have arrived late and replaced the current one; it would disappear with its own lease. A leader keeps its lease
-   * in any case, because its key is stored under it.
+   * Whether the view has the current registration of this broker. An earlier registration request that had timed out
+   * may arrive late and replace the current registration. The broker would then disappear from the view when the
+   * earlier lease expires. Always true for a leader: it must keep its lease, because its key is stored under that
+   * lease.
    */
   #isRegistered(view: ClusterView): boolean {
     const { replica } = this.#options
@@ -175,7 +172,7 @@ export class CoordinatorRounds {
     )
   }
 
-  /** @returns duration for which the lease was granted; 0 if there is no lease */
+  /** Renews the lease, or requests a new one. @returns the granted duration in ms; 0 if none was granted */
   async #renew(): Promise<number> {
     const { coordinator, leaseMs } = this.#options
     const held = this.#lease
@@ -232,8 +229,8 @@ export class CoordinatorRounds {
   }
 
   /**
-   * The coordinator went back if the answer to a request is older than a revision that was known when the request was
-   * sent (R2). Revisions that became known later prove nothing.
+   * Detects a coordinator that went back in time: its answer is older than `floor`, the greatest revision known when
+   * the request was sent (R2). Revisions that became known later prove nothing.
    */
   #see(view: ClusterView, floor: number): void {
     if (view.revision < floor) this.#options.replica.handleWentBack(view.revision, floor)

@@ -10,7 +10,7 @@ export interface Lease {
 
 /**
  * Outcome of a conditional write. `unknown` means that there was no answer in time: the write may have been made, may
- * still be made, or never (R9). Only another write can settle this, not a read.
+ * still be made, or may never be made (R9). Only another write can settle the outcome; a read cannot.
  */
 export type WriteOutcome =
   | { readonly kind: 'done'; readonly view: ClusterView }
@@ -18,8 +18,8 @@ export type WriteOutcome =
   | { readonly kind: 'unknown' }
 
 /**
- * Decides which broker leads and which copies are in sync; etcd in a real cluster. Every call ends within its deadline
- * (1.5 s) and is never retried automatically, because a retried write might be made twice.
+ * Decides which broker leads and which copies are in sync; etcd in a real cluster. Each attempt ends within its
+ * deadline (1.5 s). A write is never retried automatically, because it might then be made twice.
  *
  * Each write is a single transaction. Writes do not throw; an error gives `unknown`.
  */
@@ -45,7 +45,7 @@ export interface Coordinator {
   form(cluster: { uuid: string; replicas: number }, members: readonly Replica[]): Promise<WriteOutcome>
   /**
    * Elects a leader (R1). If there is no leader and the in-sync set has the revision `inSyncRevision`, this stores the
-   * leader's key under `lease` and the new epoch in the in-sync set, whose members stay the same.
+   * leader's key under `lease` and writes the new epoch to the in-sync set. The set's members stay the same.
    */
   campaign(request: {
     readonly lease: Lease
@@ -74,7 +74,7 @@ export interface Coordinator {
     readonly member: Replica
     readonly inSyncRevision: number
   }): Promise<WriteOutcome>
-  /** Changes n of the cluster, if the leader is still the one that won at `leaderRevision`. */
+  /** Changes the number of brokers, if the leader is still the one that was elected at `leaderRevision`. */
   resize(request: {
     readonly cluster: { readonly uuid: string; readonly replicas: number }
     readonly leaderRevision: number
@@ -94,7 +94,7 @@ export interface Coordinator {
    */
   removeLeader(leaderRevision: number): Promise<WriteOutcome>
   /**
-   * Calls `onChange` when something may have changed. It is only a hint: it may come late, twice or never.
+   * Calls `onChange` when something may have changed. It is only a hint: the call may be late, repeated or missing.
    * @returns function that ends the watch
    */
   watch(onChange: () => void): () => void

@@ -1,4 +1,4 @@
-/** How often a leader sends a sign of life to each member and checks their lag. */
+/** How often a leader sends a heartbeat to each member and checks the member's lag. */
 export const TICK_MS = 250
 
 /** How often a broker renews its lease and reads the coordinator's view (R17). */
@@ -12,27 +12,27 @@ export const LEASE_MARGIN_MS = 1000
 
 /**
  * First pause between two marks of a copy of the log, while more records commit (R25). The pause doubles each time. An
- * older copy is recognised if a mark was set after it was made.
+ * older copy is recognised if a mark was set after the copy was made.
  */
 export const MARK_MS_MIN = 1000
 
 /**
- * Longest pause between two marks. etcd keeps all versions of a mark, about 230 bytes each, until it is compacted, and
- * it does not compact itself. With one mark a second, three brokers would fill its 2 GiB in five weeks; with one a
- * minute, in six years.
+ * Longest pause between two marks. etcd keeps all versions of a mark, about 230 bytes each, until it is compacted,
+ * which it does not do automatically. With one mark a second, three brokers would fill its 2 GiB in five weeks; with
+ * one a minute, in six years.
  */
 export const MARK_MS_MAX = 60_000
 
 /**
- * How often a broker saves on its disk what has committed (R24), while more does. This costs one small write and sync
- * besides the log.
+ * How often a broker saves its high watermark on disk (R24) while records commit. Each save costs one small write and
+ * sync in addition to the log's.
  */
 export const NOTE_MS = 1000
 
 /** How long a broker waits before it repeats a write that failed on a full disk. */
 export const RETRY_MS = 1000
 
-/** Bytes that may be sent to a member before it confirms. More would only wait at a slow member. */
+/** Bytes that may be sent to a member before it confirms. More would only queue up at a slow member. */
 export const WINDOW_BYTES: number = 8 * 1024 * 1024
 
 /** Bytes of one `append` message. A larger batch is sent alone. */
@@ -48,8 +48,8 @@ export const CHUNK_BYTES: number = 256 * 1024
 export const CHUNKS_IN_FLIGHT_MAX = 16
 
 /**
- * Messages that may wait at a member for its disk. The leader's window and signs of life stay far below this limit; if
- * a peer exceeds it, its link is closed.
+ * Messages that may wait at a member for its disk. The leader's window and heartbeats stay far below this limit; if a
+ * peer exceeds it, its link is closed.
  */
 export const INBOX_MESSAGES_MAX = 16_384
 

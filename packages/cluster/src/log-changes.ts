@@ -16,8 +16,8 @@ export function isNoRoom(error: unknown): boolean {
 }
 
 /**
- * Whether a change was refused and nothing has changed, because there was no room for the received data or it was
- * damaged. If truncating or emptying the log fails, the log has failed.
+ * Whether a change was refused without any effect, because the disk was full or the received data was damaged. Always
+ * false for a truncation or a reset: if one of these fails, the log has failed.
  */
 export function isRefused(change: LogChange, error: unknown): boolean {
   if (change.kind === 'truncate' || change.kind === 'reset' || !(error instanceof GomqError)) return false
@@ -49,7 +49,7 @@ export class LogChanges {
   }
 
   /**
-   * Makes a change. The promise settles when the change is on disk and the broker was told.
+   * Makes a change. The promise settles when the change is on disk and the broker was notified.
    * @throws the error of the log. If {@link isRefused} is false for it, the log has failed
    */
   async carryOut(change: LogChange): Promise<void> {

@@ -17,7 +17,7 @@ import type { EpochStart } from './replica-log.js'
 
 /** Size of the length field in front of a frame. */
 const LENGTH_BYTES = 4
-/** Positions of the head's checksum and of the head, counted from after the length field. */
+/** Positions of the head's checksum and of the head, counted from the end of the length field. */
 const CHECKSUM_AT = LENGTH_BYTES
 const HEAD_AT = 2 * LENGTH_BYTES
 
@@ -61,7 +61,7 @@ export function encodeMessage(message: ReplicaMessage, crc32: Crc32): Uint8Array
 
 /**
  * Decodes a frame without its length field. Batches are views of the frame. Their lengths and both checksums are
- * verified here, and nowhere else in a member.
+ * verified here, and a member does not verify them again.
  * @throws GomqError MALFORMED_FRAME  the frame is not a valid message, or its head was damaged in transit
  * @throws GomqError CORRUPT_BATCH    a batch was damaged in transit
  */

@@ -29,12 +29,12 @@ export type ReplicaMessage =
       readonly highWatermark: Offset
       readonly epochStarts: readonly EpochStart[]
       /**
-       * Offset up to which its state has applied the log. If the leader's control records from here on were cleaned
-       * away, the member needs a snapshot.
+       * Offset up to which the member's state has applied the log. If the leader's cleaner has removed control records
+       * at or above this offset, the member needs a snapshot.
        */
       readonly appliedOffset: Offset
       /**
-       * Whether it knows that it lacks records that it had confirmed (R25). Brokers of the first release leave this
+       * Whether the member knows that it lacks records it had confirmed (R25). Brokers of the first release leave this
        * out.
        */
       readonly isBehind?: boolean
@@ -52,7 +52,7 @@ export type ReplicaMessage =
   | { readonly kind: 'snapshot'; readonly beginOffset: Offset; readonly bytes: number }
   | { readonly kind: 'chunk'; readonly bytes: Uint8Array }
   /**
-   * From the leader: the next batches for the member's log. Without batches it is a sign of life. `outage` says why
+   * From the leader: the next batches for the member's log. Without batches it is a heartbeat. `outage` says why
    * nothing commits; brokers of earlier releases do not send it, and ignore it.
    */
   | {
@@ -65,10 +65,7 @@ export type ReplicaMessage =
   | { readonly kind: 'cleaned'; readonly endOffset: Offset; readonly epochStarts: readonly EpochStart[] }
   | { readonly kind: 'cleanedBatches'; readonly batches: readonly Uint8Array[] }
   | { readonly kind: 'cleanedEnd' }
-  /**
-   * From the member: everything below is on its disk and is the same as the leader's log (R4). Also the answer to a
-   * sign of life.
-   */
+  /** From the member: its log below `offset` is on disk and matches the leader's (R4). Also answers a heartbeat. */
   | { readonly kind: 'synced'; readonly offset: Offset }
   /** From the leader: it has resigned, so the member may try to become the leader at once. */
   | { readonly kind: 'handover' }

@@ -17,13 +17,13 @@ export interface OutageFacts {
   readonly coordinatorFailedMs: number | undefined
   /** What is wrong according to the coordinator, see {@link Coordinator.trouble}. */
   readonly coordinatorTrouble: string | undefined
-  /** A reason at this broker itself that stops publishes if it leads, such as a full disk. */
+  /** A local problem, such as a full disk, that stops publishes if this broker leads. */
   readonly ownOutage: Outage | undefined
 }
 
 /**
- * Determines why no publish can commit; undefined if publishes can. This is the only place that decides it. The
- * leader's answer is also used by its members.
+ * Determines why no publish can commit; undefined if publishes can commit. No other code decides this. Members report
+ * their leader's result.
  */
 export function outageOf(facts: OutageFacts, nowMs: number): Outage | undefined {
   const { replica } = facts

@@ -3,7 +3,7 @@ import type { ClusterStatus } from './replication.js'
 
 /**
  * The highest feature level that all brokers of a cluster can read, including those that are not in sync. A broker that
- * is away may come back with any version, so it counts as one of the first release.
+ * is not running may return with any version, so it counts as a broker of the first release.
  */
 export function readableLevelOf({ brokers, replicas }: ClusterStatus): ReadableLevel {
   const gone = brokers.filter(({ role }) => role === 'gone')

@@ -24,8 +24,8 @@ export interface CleanedStretch {
   /** @throws GomqError DISK_FULL  there is no room; call {@link abandon} then */
   add(batch: Uint8Array): Promise<void>
   /**
-   * Appends the stretch to the log for good. Control records below its end may be missing, so the state needs a
-   * snapshot from there.
+   * Appends the stretch to the log durably. Control records below its end may be missing, so the state needs a snapshot
+   * from there.
    * @throws GomqError DISK_FULL  there is no room; the log is unchanged
    */
   finish(): Promise<void>
@@ -59,16 +59,17 @@ export interface ReplicaLog {
   append(batch: Uint8Array): void
   /** The offset can only rise, up to `syncedOffset`. */
   setHighWatermark(offset: Offset): void
-  /** Removes everything from `to` on for good. `to` may not be below the high watermark or inside an atomic unit. */
+  /** Durably removes everything from `to` on. `to` must not be below the high watermark or inside an atomic unit. */
   truncate(to: Offset): Promise<void>
-  /** Reads what was written from `from` on, for a member. Cleaned ranges are marked. */
+  /** Reads written batches from `from` on, for a member. Cleaned ranges are marked. */
   readForMember(from: Offset, bytesMax: number): Promise<LogPiece>
   /**
-   * Begins to receive the cleaned stretch `[logEndOffset, endOffset)`. @throws GomqError DISK_FULL  there is no room
+   * Begins to receive the cleaned stretch `[logEndOffset, endOffset)`.
+   * @throws GomqError DISK_FULL  there is no room
    */
   receiveCleaned(stretch: { endOffset: Offset; epochStarts: readonly EpochStart[] }): Promise<CleanedStretch>
   /**
-   * Empties the log for good: it then begins and ends at `offset`, and control records below are gone. After a crash
+   * Durably empties the log: it then begins and ends at `offset`, and control records below are gone. After a crash
    * there is either the old log or the new one. All records are lost, so the caller must make sure that this copy is
    * not in sync.
    */
@@ -105,7 +106,7 @@ export interface ReplicaRecord {
   readonly coordinatorId: string
   readonly coordinatorRevision: number
   /**
-   * The log was emptied and is being copied from another broker. It has no state until it reaches the end of its
+   * Whether the log is being filled from another broker. The broker has no state until the log reaches the end of its
    * snapshot.
    */
   readonly isFilling: boolean
@@ -114,7 +115,8 @@ export interface ReplicaRecord {
   /** The last mark that this copy has set, see {@link CopyMark}. */
   readonly mark?: { readonly count: number; readonly run: string }
   /**
-   * This copy lacks records that this broker had confirmed. It may not lead before a leader has sent them again (R25).
+   * Whether this copy lacks records that this broker had confirmed. It may not lead until a leader has sent them again
+   * (R25).
    */
   readonly isBehind?: boolean
 }

@@ -18,7 +18,7 @@ export interface BrokerStatus extends Replica {
   /** Start time by its own clock, ms since 1970; undefined if unknown. */
   readonly startedAtMs: number | undefined
   readonly isInSync: boolean
-  /** As far as this broker knows. Only the leader knows it for other brokers; undefined if unknown. */
+  /** End of that broker's log; undefined if unknown. Only the leader knows it for other brokers. */
   readonly logEndOffset: Offset | undefined
   /** Number of offsets behind the end of the leader's log. */
   readonly lag: number | undefined
@@ -35,39 +35,39 @@ export interface ClusterStatus {
   readonly brokers: readonly BrokerStatus[]
   /** Why no publish is stored at the moment; undefined if publishes commit. */
   readonly outage: Outage | undefined
-  /** The most important problem, as text for the operator; undefined if all is well. An outage comes first. */
+  /** The most important problem, as text for the operator; undefined if all is well. An outage takes priority. */
   readonly trouble: string | undefined
 }
 
 /** Receives the events of replication, synchronously and in order. The role changes only through these calls. */
 export interface ReplicationHandler {
   /**
-   * This broker leads now, in `epoch`. The broker brings its state to the end of its log and appends the first record
-   * of the epoch. When that has committed, it accepts clients.
+   * Called when this broker becomes the leader in `epoch`. The broker applies its whole log to its state and appends
+   * the first record of the epoch. When that record has committed, the broker accepts clients.
    */
   handleLeading(epoch: Epoch): void
   /**
-   * This broker does not lead, or no longer. The argument is the current leader, if there is a known one. Called again
-   * when this changes.
+   * Called when this broker does not lead, and again whenever the leader changes. `leader` is undefined if no leader is
+   * known.
    */
   handleFollowing(
     leader: { readonly id: string; readonly addresses: BrokerAddresses; readonly epoch: Epoch } | undefined,
   ): void
   /**
-   * The log was truncated or emptied to `to` while this broker was following. State from records above is invalid.
-   * Called before new records are appended.
+   * Called when a member's log was truncated or emptied to `to`, before new records are appended. State built from
+   * records at or above `to` is invalid.
    */
   handleTruncated(to: Offset): void
-  /** A snapshot was installed, and the state must be loaded from it. */
+  /** Called when a snapshot was installed. The broker must load its state from the snapshot. */
   handleSnapshotInstalled(beginOffset: Offset): void
   /**
-   * The high watermark has risen: everything below has committed. A leader gets this call only while its lease is valid
-   * (R17).
+   * Called when the high watermark has risen: everything below has committed. A leader gets this call only while its
+   * lease is valid (R17).
    */
   handleCommitted(highWatermark: Offset): void
-  /** The lease has expired, or is valid again. While it is suspended, the broker must send nothing to clients. */
+  /** Called when the lease has expired or is valid again. A suspended broker must send nothing to clients. */
   handleSuspended(isSuspended: boolean): void
-  /** Replication cannot continue: the process must end. */
+  /** Called when replication cannot continue. The process must end. */
   handleFailure(error: Error): void
 }
 
@@ -85,11 +85,11 @@ export interface Replication {
    */
   start(): Promise<void>
   /**
-   * More of the log was written; called from `onWritten` of the log. The sync should begin when the returned promise
-   * has settled, because it may block the event loop. By then the batches have been sent to the members.
+   * Called from the log's `onWritten`. The returned promise settles when the batches have been sent to the members. The
+   * sync should begin only then, because it may block the event loop.
    */
   handleWritten(): Promise<void> | void
-  /** More of the log is on disk; called from `onSynced` of the log. */
+  /** Called from the log's `onSynced`, when more of the log is on disk. */
   handleSynced(syncedOffset: Offset): void
   /**
    * Whether publishes may be acknowledged and messages delivered at this moment: this broker leads, and its lease is

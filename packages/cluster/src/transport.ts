@@ -15,9 +15,9 @@ export interface Link {
 /** Receives the events of a link, in order; none after `handleClosed`. */
 export interface LinkHandler {
   handleMessage(message: ReplicaMessage): void
-  /** More of a large message has arrived. Never called if messages always arrive as a whole. */
+  /** Called when more of a large message has arrived. Never called if messages always arrive as a whole. */
   handleProgress?(): void
-  /** All waiting bytes were sent. */
+  /** Called when all waiting bytes were sent. */
   handleDrained(): void
   handleClosed(): void
 }
@@ -28,11 +28,11 @@ export interface LinkHandler {
  */
 export interface Transport {
   /**
-   * Accepts links from other brokers when the promise has settled.
+   * Starts to accept links from other brokers. Settles when the transport is listening.
    * @throws GomqError CONFIG_INVALID  the address cannot be used
    */
   listen(accept: (link: Link) => LinkHandler): Promise<void>
-  /** Opens a link and calls `accept` when it is open. @returns function that gives up or closes the link */
+  /** Opens a link and calls `accept` when it is open. @returns function that cancels the attempt or closes the link */
   open(address: string, accept: (link: Link) => LinkHandler, onFailed: (reason: LinkFailure) => void): () => void
   /** Settles when the links have sent the messages of this turn. Left out if they send at once. */
   flushed?(): Promise<void>

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { SKIPPED_OFFSETS } from './support/node.js'
 import { cluster, world } from './support/small-cluster.js'
 
-/** Options that recover the log at this offset, with a record of whether that was necessary. */
+/** Options that recover the log at this offset, and record whether the recovery was necessary. */
 function recoveryAt(end: number, epoch: number = 0) {
   const said: boolean[] = []
   return { word: { end: end as Offset, epoch }, onDone: (wasNeeded: boolean) => void said.push(wasNeeded), said }
@@ -197,7 +197,7 @@ describe('a recovery that is not necessary', () => {
 })
 
 describe('the log of a single broker', () => {
-  /** The log of a broker without a cluster, or of a restored backup: it contains no cluster. */
+  /** The log of a single broker, or of a restored backup: it belongs to no cluster. */
   async function alone() {
     const { leader } = await cluster()
     const { log, snapshot } = leader.crash()

@@ -51,8 +51,8 @@ describe('a publish', () => {
       waits.push(clock.monotonicMs() - sentMs)
       await clock.run(2000)
     }
-    // The time is that of the leader's write, a round of a follower, and two network transfers. The leader's own sync
-    // runs at the same time.
+    // The limit covers the leader's write, one sync round of a follower, and two network transfers. The leader's own
+    // sync runs at the same time.
     expect(Math.max(...waits)).toBeLessThanOrEqual(0.2 * 1000 + 1000 + 2 * 3 + 1)
   })
 

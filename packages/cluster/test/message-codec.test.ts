@@ -118,7 +118,7 @@ describe('messages between brokers', () => {
 
   test('additional fields of a newer version are ignored', () => {
     const frame = frameOf({ kind: 'synced', offset: offset(9) })
-    // The head is a list of two elements; it becomes one of three.
+    // The head is a list of two elements. This adds a third.
     const head = concatBytes([Uint8Array.of(0x93), frame.subarray(9), Uint8Array.of(1)])
     const front = new Uint8Array(8)
     writeU32(front, 0, head.byteLength)

@@ -6,7 +6,7 @@ import type { LogView } from './log-view.js'
 import type { Emit } from './ready.js'
 import type { RecordKeeper } from './record-keeper.js'
 
-/** What a candidacy uses of its replica. */
+/** The parts of the replica that a candidacy uses. */
 export interface CandidacyContext {
   readonly self: Replica
   readonly log: LogView
@@ -17,7 +17,7 @@ export interface CandidacyContext {
 }
 
 /**
- * Makes a broker the leader (R1). First it saves the epoch that it wants on its disk; from then on it refuses all older
+ * Makes a broker the leader (R1). First the broker saves the new epoch on its disk; from then on it refuses all older
  * leaders, whether it is elected or not (R3). Then it makes one request to the coordinator. Each epoch has at most one
  * leader, because the transaction that elects a leader also raises the epoch.
  */
@@ -35,14 +35,15 @@ export class Candidacy {
     return this.#campaign !== undefined
   }
 
-  /** Makes no requests before `untilMs`. */
+  /** Prevents requests for leadership before `untilMs`. */
   rest(untilMs: number): void {
     this.#restsUntilMs = untilMs
   }
 
   /**
-   * Takes the next step to leadership, if that is possible: one call saves the epoch, and a later one makes the
-   * request. The log must not be changing meanwhile. @returns whether older leaders are refused from now on
+   * Takes the next step towards leadership, if possible: one call saves the epoch, and a later call makes the request.
+   * Do not call it while the log is being changed.
+   * @returns whether older leaders are refused from now on
    */
   proceed(view: ClusterView, leaseId: string | undefined, nowMs: number): boolean {
     const { self, log, records, emit, copies } = this.#context
@@ -62,7 +63,7 @@ export class Candidacy {
    * Handles the outcome of the request.
    * @returns the leader's key if this broker leads now, which requires that it still has the lease of the request.
    *   After an unclear outcome the view decides. If it does not show this broker as leader, the request may still
-   *   arrive; then the lease is given up, so that the request has no effect (R1).
+   *   arrive; the lease is then revoked, so that the request has no effect (R1).
    */
   handleOutcome(
     token: number,

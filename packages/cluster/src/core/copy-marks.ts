@@ -7,7 +7,7 @@ import type { Emit } from './ready.js'
 import type { RecordKeeper } from './record-keeper.js'
 import { includesReplica, isSameReplica } from './same-replica.js'
 
-/** What the marks of a copy use of their replica. */
+/** The parts of the replica that {@link CopyMarks} uses. */
 export interface CopyMarksContext {
   readonly self: Replica
   readonly log: LogView
@@ -20,12 +20,13 @@ export interface CopyMarksContext {
 /**
  * Recognises when a data directory is an older copy (R25), and remembers what has committed (R24).
  *
- * Each process sets a mark when it starts, and again while more commits: first on its disk, then at the coordinator. If
- * a data directory was replaced by an older copy, its mark is older than the coordinator's. It lacks records that this
- * broker has confirmed since. Therefore it may not lead, and sets no marks, until a leader has sent all of them again.
- * A log that is still being copied from a leader sets no marks either. So the coordinator's mark always belongs to the
- * newest directory, which can still be recognised if it is found again. The committed offset is saved on the disk more
- * often than in marks, because the coordinator keeps all versions of a mark until it is compacted.
+ * Each process sets a mark when it starts, and again as more records commit: first on its disk, then at the
+ * coordinator. If a data directory was replaced by an older copy, its mark is older than the coordinator's. Such a copy
+ * lacks records that this broker has confirmed. It may not lead, and sets no marks, until a leader has sent those
+ * records again. A log that is still being copied from a leader sets no marks either. So the coordinator's mark always
+ * belongs to the newest directory, and that directory is still recognised if it is put back. The committed offset is
+ * saved on the disk more often than a mark is set, because the coordinator keeps all versions of a mark until its store
+ * is compacted.
  *
  *     disk         1 . 2 . 3 . . . . 4 . 5          restored: 2    2 < 5: an older copy
  *     coordinator    1 . 2 . 3 . . . . 4 . 5
@@ -56,8 +57,8 @@ export class CopyMarks {
   }
 
   /**
-   * Whether this copy may lead: it is known to be the newest one of this broker, and has everything that another copy
-   * in sync knows to be committed.
+   * Whether this copy may lead: it is known to be this broker's newest copy, and it has every record that another
+   * in-sync copy knows to be committed.
    */
   mayLead(view: ClusterView): boolean {
     const { records } = this.#context
@@ -84,8 +85,7 @@ export class CopyMarks {
   }
 
   /**
-   * Records that this copy lacks committed records. It is remembered until {@link handleWhole}. Further calls change
-   * nothing.
+   * Records that this copy lacks committed records, until {@link handleWhole} is called. Repeated calls change nothing.
    */
   handleBehind(reason: string): void {
     const { records, emit } = this.#context
@@ -95,7 +95,7 @@ export class CopyMarks {
     emit({ kind: 'warn', reason: this.trouble! })
   }
 
-  /** A leader has sent this copy everything that has committed. */
+  /** Called when a leader has sent this copy all committed records. */
   handleWhole(): void {
     const { records, emit, self } = this.#context
     if (records.current.isBehind !== true) return
@@ -103,7 +103,7 @@ export class CopyMarks {
     emit({ kind: 'warn', reason: `${self.id} has everything again that has committed, and may lead` })
   }
 
-  /** Saves the committed offset, and sets a mark, when it is time. Each step follows when the previous one is done. */
+  /** Saves the committed offset and sets a mark when each is due. A step begins only when the previous one is done. */
   proceed(nowMs: number): void {
     const { self, log, records, emit, run } = this.#context
     if (this.#view === undefined || this.#isAsked || records.current.isBehind === true) return
@@ -128,8 +128,8 @@ export class CopyMarks {
   }
 
   /**
-   * Handles the outcome of setting a mark. `isKnown` is true if the mark was set or refused, and a later view was
-   * handled. Otherwise the outcome is unknown, and a new mark is set.
+   * Handles the outcome of setting a mark. `isKnown` is true if the coordinator accepted or refused the mark; the
+   * caller has then already passed on the view in the answer. Otherwise the outcome is unknown, and a new mark is set.
    */
   handleOutcome(isKnown: boolean, nowMs: number): void {
     this.#isAsked = false
@@ -143,7 +143,8 @@ export class CopyMarks {
       this.#isSet = true
       return
     }
-    // Either a late write of the previous process, or another process that runs on a copy of this directory.
+    // The coordinator's mark is from a late write of the previous process, or from another process that runs on a copy
+    // of this directory.
     this.#restsUntilMs = nowMs
     this.#judge()
   }
@@ -169,7 +170,10 @@ export class CopyMarks {
     return this.#view?.copies.find((copy) => isSameReplica(copy, this.#context.self))
   }
 
-  /** If one copy in sync knows that a record has committed, all copies in sync have it. */
+  /**
+   * Describes the committed records that this log lacks. If one in-sync copy knows that a record has committed, every
+   * in-sync copy must have that record.
+   */
   #lackOf({ copies, inSync }: ClusterView): string | undefined {
     const { self, log } = this.#context
     const ahead = copies.find(
@@ -182,9 +186,7 @@ export class CopyMarks {
   }
 }
 
-/**
- * Why this directory is not the newest copy; undefined if it is. A directory that is being filled is never reported.
- */
+/** Why this directory is not the newest copy; undefined if it is the newest, or if it is being filled. */
 export function ageOf(
   { isFilling, highWatermark = 0 as Offset, mark }: ReplicaRecord,
   { logEndOffset }: LogView,

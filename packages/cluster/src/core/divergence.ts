@@ -19,8 +19,8 @@ export interface Alignment {
 }
 
 /**
- * Finds the offset at which two logs diverge (R13, KIP-101, KIP-279): in the latest epoch that both have, the smaller
- * of its two ends. Undefined if they have no epoch in common.
+ * Finds the offset at which two logs diverge (R13, KIP-101, KIP-279): the smaller of the two offsets at which their
+ * latest common epoch ends. Undefined if they have no epoch in common.
  *
  *     leader: 1 from 0, 2 from 40, 5 from 70; end 90
  *     member: 1 from 0, 2 from 40, 3 from 60; end 80     -> epoch 2, ends 70 and 60 -> 60
@@ -38,9 +38,9 @@ export function partingPoint(leader: History, member: History): Offset | undefin
 /**
  * Decides how a member's log becomes a prefix of the leader's.
  *
- * If both logs begin at 0, they agree at least there. If a copy in sync has no epoch in common with the leader above
- * the leader's log start, because retention has removed the older epochs, it is truncated at the leader's log start but
- * never emptied: it has everything that has committed, so it agrees with the leader up to there. Any other copy that
+ * If both logs begin at 0, they agree at least there. An in-sync copy may share no epoch with the leader above the
+ * leader's log start, because retention has removed the older epochs. Such a copy is truncated at the leader's log
+ * start but never emptied: it has all committed records, so it agrees with the leader up to there. Any other copy that
  * cannot be compared, or that ends below the leader's log start, begins again at the leader's log start.
  */
 export function alignmentOf(leader: History, member: History, isInSync: boolean): Alignment {

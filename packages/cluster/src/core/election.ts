@@ -30,8 +30,8 @@ export function mismatchOf(record: ReplicaRecord, log: LogView, view: ClusterVie
 }
 
 /**
- * The members with which a new cluster is formed: all brokers that are registered with an empty log, if there are at
- * least f + 1 of them, and at most n. Undefined until then, and on a broker that would not be a member.
+ * The members with which a new cluster is formed: the first n brokers, by id, that are registered with an empty log.
+ * Undefined while there are fewer than f + 1 of them, and on a broker that would not be a member.
  */
 export function formationOf(view: ClusterView, self: Replica, replicas: number): readonly Replica[] | undefined {
   if (view.cluster !== undefined) return undefined
@@ -55,9 +55,9 @@ export function mayCampaign(view: ClusterView, self: Replica): boolean {
  * The epoch for an election: above that of the last leader and not below any epoch on this disk (R1). An epoch that was
  * saved for an unsuccessful election is used again, because the in-sync set shows that no broker was elected with it.
  *
- * Undefined if the log has records of an epoch that the view does not have: then the view is outdated. An election with
- * it would be refused. And if a higher epoch were saved while the current leader still leads, this broker could not
- * follow that leader any more.
+ * Undefined if the log has records of an epoch that the view does not have: then the view is outdated. An election
+ * based on that view would be refused. Also, this broker could no longer follow the current leader if it saved a higher
+ * epoch.
  */
 export function nextEpoch(view: ClusterView, record: ReplicaRecord, log: LogView): Epoch | undefined {
   const won = view.inSync?.epoch ?? 0

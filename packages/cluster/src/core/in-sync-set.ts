@@ -25,8 +25,8 @@ export interface InSyncFacts {
  *
  * A change is in progress from its request until a view shows a newer revision of the set. Meanwhile the members of
  * both sets count for commits (R8): a member that is being removed may still be elected, and one that is being added
- * may already be. If the outcome is unknown, nothing changes (R9): the same change is requested again with the same
- * expected revision. A view with the old revision proves nothing, because the first request may still arrive.
+ * may already be electable. If the outcome is unknown, nothing changes (R9): the same change is requested again with
+ * the same expected revision. A view with the old revision proves nothing, because the first request may still arrive.
  */
 export class InSyncSet {
   #members: readonly Replica[]
@@ -59,12 +59,12 @@ export class InSyncSet {
     return [...this.#members, ...asked.filter((replica) => !includesReplica(this.#members, replica))]
   }
 
-  /** Everything below this offset is synced by all copies that count. */
+  /** The offset below which all copies that count for commits have synced the log. */
   commitPoint(syncedOf: (replica: Replica) => Offset): Offset {
     return Math.min(...this.union().map(syncedOf)) as Offset
   }
 
-  /** The set as it should be. Undefined if no change is needed, or while one is in progress. */
+  /** Returns the members that the set should have. Undefined if no change is needed, or while one is in progress. */
   propose(facts: InSyncFacts): readonly Replica[] | undefined {
     if (this.#asked !== undefined) return undefined
     const { leader, caughtUp, replicas } = facts
@@ -84,13 +84,13 @@ export class InSyncSet {
     return wanted
   }
 
-  /** A change was requested. Its members count from now on. */
+  /** Called when a change was requested. The requested members count for commits from now on. */
   handleAsked(members: readonly Replica[], token: number): void {
     this.#asked = { members, token, isInFlight: true }
   }
 
   /**
-   * The request with this token was answered, but the answer does not settle the change. Answers to older requests are
+   * Called when the request with this token has ended without settling the change. Answers to older requests are
    * ignored (R9c).
    */
   handleUnsettled(token: number): void {

@@ -7,10 +7,10 @@ interface Mark {
 }
 
 /**
- * Remembers when each copy last had the same end as the leader. A copy that has confirmed the leader's end of some
- * moment was level with the leader at that moment.
+ * Remembers when each copy was last caught up with the leader. A copy was caught up at a given time if it has confirmed
+ * the offset at which the leader's log ended at that time.
  *
- *     ends: 100 at 0 ms, 180 at 250 ms, 260 at 500 ms; a copy that has confirmed 200 was level at 250 ms
+ *    ends: 100 at 0 ms, 180 at 250 ms, 260 at 500 ms; a copy that has confirmed 200 was caught up at 250 ms
  */
 export class LagMarks {
   readonly #keptMs: number
@@ -30,7 +30,7 @@ export class LagMarks {
     while (this.#marks[1] !== undefined && this.#marks[1].atMs < nowMs - this.#keptMs) this.#marks.shift()
   }
 
-  /** A copy has confirmed everything below `synced`. */
+  /** Records that a copy has confirmed everything below `synced`. */
   handleSynced(replica: Replica, synced: Offset): void {
     this.#level.set(keyOf(replica), synced)
   }

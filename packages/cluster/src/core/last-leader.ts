@@ -12,24 +12,24 @@ export class LastLeader {
   #heardAtMs = 0
   #lastTickMs = 0
 
-  /** This member follows another leader from now on. */
+  /** Called when this member begins to follow a leader. */
   handleHello({ id, storeId }: Replica, nowMs: number): void {
     this.#leader = { id, storeId }
     this.#heardAtMs = nowMs
   }
 
-  /** A message from the leader has arrived. */
+  /** Called when a message from the leader has arrived. */
   handleMessage(nowMs: number): void {
     this.#heardAtMs = nowMs
   }
 
-  /** Time has passed. If this process was paused, the leader's silence proves nothing. */
+  /** Restarts the measurement if this process was paused, because the leader's silence then proves nothing. */
   handleTick(nowMs: number): void {
     if (nowMs - this.#lastTickMs > 4 * TICK_MS) this.#heardAtMs = nowMs
     this.#lastTickMs = nowMs
   }
 
-  /** When this copy was last heard of; `nowMs` if it was not the leader. */
+  /** When the last message from `replica` arrived; `nowMs` if `replica` was not the leader. */
   heardAtMs(replica: Replica, nowMs: number): number {
     return this.#leader !== undefined && isSameReplica(this.#leader, replica) ? this.#heardAtMs : nowMs
   }

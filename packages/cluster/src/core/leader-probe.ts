@@ -3,9 +3,9 @@ import type { LinkFailure } from '../transport.js'
 import type { Emit } from './ready.js'
 
 /**
- * Finds out whether the leader's process has ended after its link has closed: then its port refuses connections. A
- * process that ends may close its links before its port. So if a connection fails in another way or succeeds, the lease
- * decides.
+ * After the link to the leader has closed, checks whether the leader's process has ended: its port then refuses
+ * connections. A process that is ending may close its links before its port. So if a connection succeeds or fails in
+ * another way, the leader stays until its lease expires.
  */
 export class LeaderProbe {
   readonly #emit: Emit
@@ -17,7 +17,7 @@ export class LeaderProbe {
     this.#emit = emit
   }
 
-  /** The link to this leader has closed. */
+  /** Starts probing a leader whose link has closed. */
   suspect(leader: LeaderKey): void {
     this.#suspect = leader.createRevision
     this.proceed(leader)

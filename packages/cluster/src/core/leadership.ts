@@ -12,7 +12,7 @@ import { MemberProgress } from './member-progress.js'
 import type { Emit, LinkId } from './ready.js'
 import { includesReplica, isSameReplica } from './same-replica.js'
 
-/** What a leadership uses of its replica. */
+/** The parts of the replica that a leadership uses. */
 export interface LeadershipContext {
   readonly self: Replica
   readonly log: LogView
@@ -105,8 +105,8 @@ export class Leadership {
   }
 
   /**
-   * Time has passed: checks lag, sends signs of life, and reopens links that are silent or closed.
-   * @param outage  why no publish can commit, for the members
+   * Checks lag, sends heartbeats, and reopens links that are silent or closed.
+   * @param outage  why no publish can commit; sent to the members
    */
   handleTick(nowMs: number, outage?: Outage): void {
     // If this process was paused, the silence of the members proves nothing.
@@ -127,38 +127,38 @@ export class Leadership {
     this.advance(nowMs)
   }
 
-  /** More of this log was written, and is being synced. */
+  /** Sends members the batches that were just written here and are still being synced. */
   handleWritten(): void {
     for (const member of this.#members.values()) member.readOn()
   }
 
-  /** More of this log is on disk. */
+  /** Called when more of this log is on disk. */
   handleSynced(nowMs: number): void {
     this.advance(nowMs)
   }
 
-  /** A requested link is open. */
+  /** Sends `hello` over a link that has just opened. */
   handleLinkOpened(link: LinkId, nowMs: number): void {
     const { id, storeId } = this.#context.self
     const { epoch } = this
     this.#memberOf(link)?.handleOpened({ kind: 'hello', clusterUuid: this.#clusterUuid, id, storeId, epoch }, nowMs)
   }
 
-  /** A member refuses to follow. The next tick tries again. */
+  /** Called when a member refuses to follow. The next tick tries again. */
   handleRefusal(link: LinkId, reason: string): void {
     const member = this.#memberOf(link)
     if (member !== undefined) member.refusal = reason
     member?.close()
   }
 
-  /** A link has closed, or could not be opened. The next tick opens it again. */
+  /** Called when a link has closed or could not be opened. The next tick opens it again. */
   handleLinkClosed(link: LinkId): void {
     this.#memberOf(link)?.close()
   }
 
   /**
-   * The port of a member refuses connections, so its process has ended. It leaves the in-sync set without waiting for
-   * the lag limit.
+   * Called when a member's port refuses connections, which means that its process has ended. The member leaves the
+   * in-sync set without waiting for the lag limit.
    */
   handleLinkRefused(link: LinkId, nowMs: number): void {
     this.#memberOf(link)?.handleGone()
@@ -166,7 +166,6 @@ export class Leadership {
     this.advance(nowMs)
   }
 
-  /** A message from a member has arrived. */
   handleMessage(link: LinkId, message: ReplicaMessage, nowMs: number): void {
     const member = this.#memberOf(link)
     if (member === undefined) return
@@ -189,28 +188,28 @@ export class Leadership {
       if (reason === undefined) return
       member.send({ kind: 'refuse', epoch: this.epoch, reason })
       member.close()
-      // A refusal, another copy than the registered one, or an invalid message. A later view or link will clarify it.
+      // Otherwise the message is unexpected, or is not from the registered copy. A later view or link resolves this.
     } else member.close()
   }
 
-  /** A part of the log was read for a member. */
+  /** Sends a member the part of the log that was read for it. */
   handleLogRead(link: LinkId, piece: LogPiece): void {
     const member = this.#memberOf(link)
     if (member?.handleLogRead(piece) === false) member.close()
   }
 
-  /** The newest snapshot was opened for a member; undefined if there is none. */
+  /** Called when the newest snapshot was opened for a member; `snapshot` is undefined if there is none. */
   handleSnapshotOpened(link: LinkId, snapshot: { beginOffset: Offset; bytes: number } | undefined): void {
     const member = this.#memberOf(link)
     if (member?.handleSnapshotOpened(snapshot) === false) member.close()
   }
 
-  /** A part of the snapshot was read for a member. */
+  /** Sends a member the part of the snapshot that was read for it. */
   handleSnapshotRead(link: LinkId, bytes: Uint8Array): void {
     this.#memberOf(link)?.handleSnapshotRead(bytes)
   }
 
-  /** A change of the in-sync set was answered, but its outcome is not settled. */
+  /** Called when a request to change the in-sync set has ended without a settled outcome. */
   handleUnsettled(token: number): void {
     this.inSync.handleUnsettled(token)
   }
@@ -229,34 +228,36 @@ export class Leadership {
     if (this.#resigning === 'waiting') this.#resigning = 'no'
   }
 
-  /** Gives up leadership without waiting for members. Publishes that are not confirmed were not acknowledged. */
+  /**
+   * Gives up leadership without waiting for members. Publishes that they have not confirmed were never acknowledged.
+   */
   giveUp(): void {
     if (this.#resigning === 'asked') return
     this.#resigning = 'asked'
     this.#context.emit({ kind: 'removeLeader', leaderRevision: this.leaderRevision })
   }
 
-  /** The outcome of removing the key is unknown; it will be requested again. */
+  /** Called when it is unknown whether the leader's key was removed. The removal will be requested again. */
   handleNotRemoved(): void {
     this.#resigning = 'waiting'
   }
 
-  /** The leader's key was removed. Tells the members in sync that they may try to become the leader. */
+  /** Notifies the in-sync members that the leader's key was removed, so that they can start an election. */
   handOver(): void {
     for (const member of this.#members.values())
       if (includesReplica(this.inSync.members, member.replica)) member.send({ kind: 'handover' })
   }
 
-  /** The leadership has ended. */
+  /** Closes the links to all members when the leadership has ended. */
   close(): void {
     for (const member of this.#members.values()) member.close()
     this.#members.clear()
   }
 
   /**
-   * Commits what all copies that count have synced (R5, R8), including this one (R4), if the lease is valid at this
-   * moment (R17). Nothing commits before the first record of this epoch does; then everything below commits with it
-   * (R14).
+   * Commits the records that all copies that count (R5, R8), including this one (R4), have synced. The lease must be
+   * valid at this moment (R17). Nothing commits before the first record of this epoch does; then everything below
+   * commits with it (R14).
    */
   advance(nowMs: number): void {
     const { log, lease, emit } = this.#context
@@ -278,8 +279,8 @@ export class Leadership {
   isLagging(replica: Replica, nowMs: number): boolean {
     if (isSameReplica(replica, this.#context.self)) return false
     const member = this.#progressOf(replica)
-    // It has not been registered since this leader was elected, or with another disk: the broker has left, or the disk
-    // was replaced.
+    // An unknown copy has not been registered since this leader was elected, or its broker has registered with another
+    // disk. So the broker has left, or its disk was replaced.
     if (member === undefined || member.isGone) return true
     if (member.isBehind && !member.isCaughtUp(this.#floor)) return true
     return nowMs - this.#sinceOf(member) > this.#context.lagMs
@@ -346,16 +347,16 @@ export class Leadership {
   }
 
   /**
-   * Since when a copy has not been level with the leader: the time of its last message, or of the last moment at which
-   * it was level, whichever is earlier.
+   * Since when a copy has lagged: the time of its last message, or the last time at which it was caught up, whichever
+   * is earlier.
    */
   #sinceOf(member: MemberProgress): number {
     return Math.min(member.heardAtMs, this.#marks.levelAtMs(member.replica))
   }
 
   /**
-   * Whether this leader should give up because it cannot reach enough copies to commit anything, although another copy
-   * in sync seems to be alive (it is registered, and its port does not refuse). That one may reach more copies.
+   * Whether this leader should resign: it reaches too few copies to commit anything, and another in-sync copy seems to
+   * be alive (it is registered, and its port does not refuse connections). That copy may reach more brokers.
    */
   #isOutOfTouch(nowMs: number): boolean {
     const { self, lagMs } = this.#context

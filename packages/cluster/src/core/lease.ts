@@ -2,8 +2,8 @@ import { LEASE_MARGIN_MS } from '../limits.js'
 
 /**
  * How long this broker may act as the leader, on its own monotonic clock (R17). The coordinator counts the lease from
- * the moment at which it renews it. This side counts from the moment at which the request was sent, minus a margin, so
- * the lease always ends here first.
+ * the renewal. The broker counts from the moment at which it sent the request, and subtracts a margin, so the lease
+ * always ends on the broker first.
  *
  *     sent at 10,000, granted 5,000 ms, margin 1,000 -> valid below 14,000
  */
@@ -17,19 +17,19 @@ export class LeaderLease {
   }
 
   /**
-   * The lease was renewed for `grantedMs` by a request that was sent at `sentMs`. This does not yet mean that this
-   * broker leads.
+   * Records that a request sent at `sentMs` has renewed the lease for `grantedMs`. The renewal counts only after
+   * {@link handleKeySeen}.
    */
   handleRenewed(sentMs: number, grantedMs: number): void {
     this.#leaseUntilMs = sentMs + grantedMs - LEASE_MARGIN_MS
   }
 
-  /** A view that was requested after the last renewal shows that the leader's key is stored under this lease. */
+  /** Called when the view from the election, or from the round of the last renewal, shows the leader's key. */
   handleKeySeen(): void {
     this.#validUntilMs = this.#leaseUntilMs
   }
 
-  /** The lease or the leader's key no longer exists. */
+  /** Called when the lease or the leader's key no longer exists. */
   handleLost(): void {
     this.#leaseUntilMs = Number.NEGATIVE_INFINITY
     this.#validUntilMs = Number.NEGATIVE_INFINITY

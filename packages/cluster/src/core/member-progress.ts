@@ -16,14 +16,14 @@ type Welcome = Extract<ReplicaMessage, { kind: 'welcome' }>
  */
 export type ProgressState = 'closed' | 'opening' | 'greeting' | 'aligning' | 'snapshot' | 'streaming'
 
-/** What the leader knows about one copy of the log, and the link over which it sends the copy what it lacks. */
+/** The leader's knowledge of one copy of the log, and the link over which the leader sends it the missing records. */
 export class MemberProgress {
   readonly replica: Replica
-  /** Its address; undefined if it is not registered. */
+  /** The member's replication address; undefined if it is not registered. */
   address: string | undefined
   /**
-   * When the last message from it arrived while it followed, in monotonic ms. Initially the time at which this leader
-   * was elected; for the previous leader, the last time at which it was heard of.
+   * When the member's last answer arrived, in monotonic ms. Initially the time at which this leader first saw the
+   * member; for the previous leader, the time of its last message.
    */
   heardAtMs: number
   readonly #log: LogView
@@ -34,9 +34,9 @@ export class MemberProgress {
   #hasConfirmed = false
   #isGone = false
   #isBehind = false
-  /** Why it refuses to follow: it has committed records that this log lacks. */
+  /** The reason that the member gave for refusing to follow, such as committed records that this log lacks. */
   refusal: string | undefined
-  /** The outage that was last reported to the member. */
+  /** The outage to report to the member with each `append`. */
   #outage: Outage | undefined
   #needsSnapshot = false
   #next: Offset = 0 as Offset
@@ -62,30 +62,30 @@ export class MemberProgress {
   get state(): ProgressState {
     return this.#state
   }
-  /** The link; undefined if it is closed. */
+  /** Undefined while the link is closed. */
   get link(): LinkId | undefined {
     return this.#link
   }
   /**
-   * The offset that it has confirmed in this epoch (R4). It does not decrease while the copy counts for commits:
-   * confirmed records are on its disk, and only a later leader could remove them.
+   * The offset that the member has confirmed in this epoch (R4). It does not decrease while the copy counts for
+   * commits: confirmed records are on its disk, and only a later leader could remove them.
    */
   get syncedOffset(): Offset {
     return this.#synced
   }
-  /** Whether it has confirmed anything in this epoch. */
+  /** Whether the member has confirmed anything in this epoch. */
   get hasConfirmed(): boolean {
     return this.#hasConfirmed
   }
 
-  /** Whether its process is known to have ended: its host answers, but refuses connections to its port. */
+  /** Whether the member's process is known to have ended: its host answers, but refuses connections to its port. */
   get isGone(): boolean {
     return this.#isGone
   }
 
   /**
-   * Whether it lacked records that it had confirmed (R25), according to its last welcome. It does not count as in sync
-   * until it has caught up.
+   * Whether the member lacked records that it had confirmed (R25), according to its last welcome. It does not count as
+   * in sync until it has caught up.
    */
   get isBehind(): boolean {
     return this.#isBehind
@@ -112,12 +112,11 @@ export class MemberProgress {
     return nowMs - Math.max(this.heardAtMs, this.#openedAtMs) > (isBusy ? Math.max(lagMs, BUSY_MS_MAX) : lagMs)
   }
 
-  /** Whether it may join the in-sync set: it follows, and has everything below `floor` on its disk (R11). */
+  /** Whether the member may join the in-sync set: it follows, and has everything below `floor` on its disk (R11). */
   isCaughtUp(floor: Offset): boolean {
     return this.#state === 'streaming' && this.#hasConfirmed && this.#synced >= floor
   }
 
-  /** Opens a link. */
   open(link: LinkId): void {
     this.#link = link
     this.#state = 'opening'
@@ -140,13 +139,13 @@ export class MemberProgress {
     this.#snapshot = undefined
   }
 
-  /** The link could not be opened, because the member's port refuses connections. */
+  /** Called when the link could not be opened because the member's port refuses connections. */
   handleGone(): void {
     this.#isGone = true
     this.close()
   }
 
-  /** The link is open. */
+  /** Sends `hello` over the link, which has just opened. */
   handleOpened(hello: ReplicaMessage, nowMs: number): void {
     this.#isGone = false
     this.#state = 'greeting'
@@ -155,20 +154,22 @@ export class MemberProgress {
   }
 
   /**
-   * Handles the member's description of its log, and tells it where to continue. A copy that counts for commits is
-   * never emptied. If its log does not fit, or has less than it had confirmed, its disk has lost records (F23), and the
-   * result is the reason for a refusal. A copy that does not count may have lost records, and gets them again. For
-   * example, its process may have ended while its log was being filled, which discards that log. A copy that knows
-   * itself what it lacks does not count either, because it will not lead before it has these records again.
+   * Handles the member's description of its log, and tells the member where to continue.
    *
-   * @param isInSync  whether it is in the in-sync set, or being added or removed
+   * A copy that counts for commits is never emptied. If its log does not match, or is shorter than it had confirmed,
+   * its disk has lost records (F23) and it is refused. A copy that does not count simply gets lost records again; for
+   * example, a restart discards a log that was still being filled. A copy that reports missing records itself does not
+   * count either, because it will not lead before it has them again.
+   *
+   * @param isInSync  whether the member is in the in-sync set, or being added or removed
+   * @returns the reason if the member is refused
    */
   handleWelcome(welcome: Welcome, isInSync: boolean): string | undefined {
     this.#isBehind = welcome.isBehind === true
     const counts = isInSync && !this.#isBehind
     const alignment = alignmentOf(this.#log, welcome, counts)
-    // A copy that is not in sync may also fall behind the log's start while it catches up. It has lost nothing, and
-    // begins again.
+    // A copy that is not in sync may also fall below the leader's log start while it catches up. It has lost nothing,
+    // and begins again.
     const hasLess = welcome.logEndOffset < this.#synced || alignment.offset < this.#synced
     if (hasLess && !counts) {
       this.#synced = 0 as Offset
@@ -178,8 +179,8 @@ export class MemberProgress {
     if (counts && (alignment.kind === 'reset' || alignment.offset < this.#log.highWatermark))
       return `the log of ${welcome.id} fits only up to ${alignment.offset}, below what has committed, ${this.#log.highWatermark}, though it is in sync`
     const { kind, offset } = alignment
-    // If its state covers the start of the remaining log, the state can continue from there. Otherwise a snapshot is
-    // needed, unless the log can be sent from offset 0.
+    // If the member's state has applied its log at least up to the log start, the state can continue from there.
+    // Otherwise a snapshot is needed, unless the log can be sent from offset 0.
     const hasState = kind === 'cut' ? welcome.appliedOffset >= welcome.logStartOffset : offset === 0
     this.#needsSnapshot = !counts && (offset < this.#log.snapshotNeededFrom || !hasState)
     this.#state = 'aligning'
@@ -190,7 +191,8 @@ export class MemberProgress {
   }
 
   /**
-   * The member has confirmed an offset. @returns whether its confirmed offset has increased, or it has begun to follow
+   * Handles an offset that the member has confirmed.
+   * @returns whether its confirmed offset has increased, or it has begun to follow
    */
   handleSynced(offset: Offset, nowMs: number): boolean {
     this.heardAtMs = nowMs
@@ -230,8 +232,8 @@ export class MemberProgress {
   }
 
   /**
-   * Sends the member what was read. If control records that it needs were cleaned away meanwhile, it needs a snapshot,
-   * and the link must be closed.
+   * Sends the member a piece of the log. If the cleaner has meanwhile removed control records that the member needs,
+   * the member needs a snapshot, and the link must be closed.
    * @returns whether the link can continue
    */
   handleLogRead(piece: LogPiece): boolean {
@@ -259,7 +261,7 @@ export class MemberProgress {
     return true
   }
 
-  /** The snapshot was opened; undefined if there is none. @returns whether the link can continue */
+  /** Begins to send the snapshot, which is undefined if there is none. @returns whether the link can continue */
   handleSnapshotOpened(snapshot: { readonly beginOffset: Offset; readonly bytes: number } | undefined): boolean {
     if (snapshot === undefined) return false
     this.#snapshotBegin = snapshot.beginOffset
@@ -280,7 +282,7 @@ export class MemberProgress {
   }
 
   /**
-   * Sends a sign of life, which the member answers. While it receives a snapshot, the parts of that are enough.
+   * Sends a heartbeat, which the member answers. While a snapshot is being sent, its parts serve as heartbeats.
    * @param outage  why no publish can commit; the member passes it on to clients and operators
    */
   beat(outage: Outage | undefined): void {

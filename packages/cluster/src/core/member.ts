@@ -9,7 +9,7 @@ import type { RecordKeeper } from './record-keeper.js'
 
 type Of<K extends ReplicaMessage['kind']> = Extract<ReplicaMessage, { kind: K }>
 
-/** What a member uses of its replica. */
+/** The parts of the replica that a member uses. */
 export interface MemberContext {
   readonly self: Replica
   readonly log: LogView
@@ -24,8 +24,8 @@ export interface MemberContext {
 
 /**
  * A copy that follows a leader. It handles messages one after the other: each one waits until the disk has finished the
- * change that the previous one asked for, even if that came over another link. So nothing is appended to a log that is
- * being truncated.
+ * change that the previous one asked for, even if the previous one arrived over another link. So nothing is appended to
+ * a log that is being truncated.
  *
  *     hello -> (persist) welcome -> cut or reset -> (disk) synced -> [snapshot, chunks ->] append, append, ...
  */
@@ -38,7 +38,7 @@ export class Member {
   #isBusy = false
   /** The link over which this change was requested. */
   #changedFor: LinkId | undefined
-  /** What continues when the disk has finished or the record is saved. */
+  /** The step to run when the disk has finished or the record is saved. */
   #waiting:
     | { readonly for: 'disk' | 'record'; readonly then: () => void; readonly link: LinkId | undefined }
     | undefined
@@ -56,8 +56,8 @@ export class Member {
   #leaderOutage: Outage | undefined
   #reported: Offset = -1 as Offset
   /**
-   * While the log is being filled: the offset at which its snapshot begins, and the offset from which on the snapshot's
-   * state is complete.
+   * While the log is being filled: the offset at which its snapshot begins, and the offset that the log must reach
+   * before the snapshot's state is complete.
    */
   #fill: { readonly begin: Offset; readonly target: Offset | undefined } | undefined
 
@@ -93,7 +93,7 @@ export class Member {
     this.#whenIdle(() => this.#whenSaved(() => this.#welcome()))
   }
 
-  /** Closes the link if its leader has an older epoch than this. */
+  /** Closes the link if its leader's epoch is older than `epoch`. */
   fence(epoch: Epoch): void {
     if (this.#epoch < epoch) this.leave()
   }
@@ -113,7 +113,7 @@ export class Member {
     else this.#abandon()
   }
 
-  /** A message from the leader has arrived. */
+  /** Queues a message from the leader. Closes the link if too many messages are waiting. */
   handleMessage(message: ReplicaMessage): void {
     this.#inbox.push(message)
     if (this.#inbox.length > INBOX_MESSAGES_MAX) this.leave()
@@ -121,15 +121,15 @@ export class Member {
   }
 
   /**
-   * More of a large message has arrived. The last confirmation is sent again, as a sign of life. This is not done while
-   * a snapshot is being received, because the leader takes each confirmation for the answer to one part.
+   * Called when more of a large message has arrived. Repeats the last confirmation as a heartbeat, except while a
+   * snapshot is being received: the leader then counts each confirmation as the answer to one part.
    */
   handleProgress(): void {
     if (this.#isAligned && !this.#isBusy && this.#waiting === undefined && this.#receiving !== 'snapshot')
       this.#report()
   }
 
-  /** The disk has finished the requested change. */
+  /** Called when the disk has finished the requested change. */
   handleLogChanged(): void {
     this.#isBusy = false
     if (this.#mustAbandon) this.#abandon()
@@ -137,8 +137,8 @@ export class Member {
   }
 
   /**
-   * The requested change could not be made, because there is no room for the received data or it was damaged. The
-   * transfer is given up, and the log is unchanged. The link is closed, and the leader tries again over the next one.
+   * Called when the requested change failed because the disk is full or the received data was damaged. The log is
+   * unchanged. Abandons the transfer and closes the link; the leader tries again over the next link.
    */
   handleLogUnchanged(): void {
     this.#isBusy = false
@@ -150,18 +150,18 @@ export class Member {
     } else this.#resume('disk')
   }
 
-  /** The record may have been saved. */
+  /** Called after each save of the record. Newer changes may still be unsaved. */
   handlePersisted(): void {
     if (this.#context.records.isSettled) this.#resume('record')
     if (this.#isAligned) this.#reportIfRisen()
   }
 
-  /** A part of the snapshot was stored. */
+  /** Confirms a part of the snapshot that was stored. */
   handleChunkTaken(): void {
     if (this.#receiving === 'snapshot') this.#report()
   }
 
-  /** More of the log is on disk. */
+  /** Called when more of the log is on disk. */
   handleSynced(): void {
     if (!this.#isAligned || this.#isBusy || this.#receiving !== undefined) return
     this.#commit()
@@ -224,8 +224,8 @@ export class Member {
   }
 
   /**
-   * Truncates the log where it diverges from the leader's (R13). Only after that, the leader's high watermark may be
-   * used.
+   * Truncates the log where it diverges from the leader's (R13). The leader's high watermark may be used only
+   * afterwards.
    */
   #cut({ offset, highWatermark }: Of<'cut'>): void {
     const { log } = this.#context
@@ -242,7 +242,8 @@ export class Member {
 
   #reset(offset: Offset): void {
     const { log, records } = this.#context
-    // If the leader had everything, its log would begin behind this one's end, or both would have an epoch in common.
+    // A leader with all committed records would not reset this log below its high watermark: the leader's log would
+    // begin after this log's end, or the two logs would share an epoch.
     if (offset < log.highWatermark && !records.current.isFilling) return this.#refuse(offset)
     records.update({ isFilling: true, highWatermark: 0 as Offset })
     this.#whenSaved(() =>
@@ -340,7 +341,7 @@ export class Member {
     this.#report()
   }
 
-  /** Commits what the leader has committed, as far as it is on this disk. */
+  /** Raises the high watermark to the leader's, but not above the synced offset. */
   #commit(): void {
     const { log, emit, records, copies } = this.#context
     const point = Math.min(this.#leaderHighWatermark, log.syncedOffset) as Offset
@@ -349,8 +350,8 @@ export class Member {
   }
 
   /**
-   * Whether this copy has everything that has committed. The leader knows all of that when a record of its own epoch
-   * has committed.
+   * Whether this copy has everything that has committed. The leader's high watermark covers all committed records only
+   * after a record of its own epoch has committed.
    */
   get #isWhole(): boolean {
     const { log, records } = this.#context

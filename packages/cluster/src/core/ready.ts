@@ -15,8 +15,8 @@ export interface KnownLeader {
 
 /**
  * The actions that the driver must execute, in the given order. Actions that take time are started in this order. When
- * one has ended, the driver calls the `handle*` method in its comment. At most one change of the log is in progress at
- * a time.
+ * one has ended, the driver calls the `handle*` method named in the action's comment. At most one change of the log is
+ * in progress at a time.
  */
 export type Ready =
   /** Save the record; then `handlePersisted`. One at a time. */
@@ -25,7 +25,7 @@ export type Ready =
   | { readonly kind: 'form'; readonly replicas: number; readonly members: readonly Replica[] }
   /**
    * Ask for leadership under the lease with this id; then `handleCampaignOutcome`. If the outcome is unknown, the
-   * driver first reads the view until that succeeds.
+   * driver first reads the view until a read succeeds.
    */
   | {
       readonly kind: 'campaign'
@@ -71,9 +71,9 @@ export type Ready =
   | { readonly kind: 'readSnapshot'; readonly link: LinkId; readonly position: number; readonly length: number }
   | { readonly kind: 'closeSnapshot'; readonly link: LinkId }
   | { readonly kind: 'append'; readonly batch: Uint8Array }
-  /** Truncate the log and tell the broker; then `handleLogChanged`. */
+  /** Truncate the log and notify the broker; then `handleLogChanged`. */
   | { readonly kind: 'truncate'; readonly to: Offset }
-  /** Empty the log and tell the broker; then `handleLogChanged`. */
+  /** Empty the log and notify the broker; then `handleLogChanged`. */
   | { readonly kind: 'reset'; readonly to: Offset }
   /**
    * Begin to receive a cleaned stretch; then `handleLogChanged`. For this and the actions below, `handleLogChanged`
@@ -86,15 +86,15 @@ export type Ready =
   | { readonly kind: 'finishCleaned' }
   /** Discard the cleaned stretch or the snapshot that is being received; then `handleLogChanged`. */
   | { readonly kind: 'abandon' }
-  /** Begins to receive a snapshot. */
+  /** Begin to receive a snapshot. */
   | { readonly kind: 'beginSnapshot'; readonly beginOffset: Offset }
   /** Then `handleChunkTaken`. */
   | { readonly kind: 'addChunk'; readonly bytes: Uint8Array }
-  /** Install the snapshot and tell the broker; then `handleLogChanged`. */
+  /** Install the snapshot and notify the broker; then `handleLogChanged`. */
   | { readonly kind: 'finishSnapshot' }
-  /** Raise the high watermark and tell the broker. */
+  /** Raise the high watermark and notify the broker. */
   | { readonly kind: 'commit'; readonly offset: Offset }
-  /** Tell the broker that it leads. */
+  /** Notify the broker that it leads. */
   | { readonly kind: 'lead'; readonly epoch: Epoch }
   | { readonly kind: 'follow'; readonly leader: KnownLeader | undefined }
   | { readonly kind: 'suspend'; readonly isSuspended: boolean }
@@ -102,5 +102,5 @@ export type Ready =
   | { readonly kind: 'warn'; readonly reason: string }
   | { readonly kind: 'fail'; readonly error: Error }
 
-/** Adds an action. They are executed in the order of the calls. */
+/** Adds an action. Actions are executed in the order in which they were added. */
 export type Emit = (ready: Ready) => void

@@ -12,7 +12,7 @@ const NEW_RECORD: ReplicaRecord = {
 }
 
 /**
- * Keeps the record that is stored on disk, and knows whether it is saved. Only one save runs at a time; changes during
+ * Keeps the {@link ReplicaRecord} and tracks whether it is saved on disk. Only one save runs at a time; changes during
  * a save are saved by the next one.
  */
 export class RecordKeeper {
@@ -27,8 +27,8 @@ export class RecordKeeper {
   }
 
   /**
-   * The record with all changes. Decisions may use it, but nothing that depends on a change may be sent before it is on
-   * disk, see {@link isSettled}.
+   * The record with all changes. Decisions may use it, but nothing that depends on a change may be sent before the
+   * change is on disk; see {@link isSettled}.
    */
   get current(): ReplicaRecord {
     return this.#wanted
@@ -56,7 +56,7 @@ export class RecordKeeper {
     if (revision > this.#wanted.coordinatorRevision) this.update({ coordinatorRevision: revision })
   }
 
-  /** The last save has ended. */
+  /** Called when the running save has ended. */
   handlePersisted(): void {
     if (this.#saving !== undefined) this.#saved = this.#saving
     this.#saving = undefined

@@ -28,7 +28,7 @@ export interface ReplicaOptions {
   readonly replicas: number
   /** How long a member may lag before it leaves the in-sync set, in ms. */
   readonly lagMs: number
-  /** How long a broker that has resigned does not try to become the leader again, in ms. */
+  /** How long a broker waits after resigning before it tries to become the leader again, in ms. */
   readonly restMs: number
   /** Unique identity of this process. */
   readonly run: string
@@ -43,8 +43,8 @@ export interface ReplicaOptions {
  *
  * The comments refer to the rules R1 to R26 in docs/internals/replication.md.
  *
- * This class connects the others: `Leadership` has the work of a leader, `Member` that of a member, and `Candidacy` the
- * way to leadership.
+ * This class connects the others: `Leadership` does the work of a leader, `Member` does the work of a member, and
+ * `Candidacy` runs the election.
  */
 export class Replica {
   readonly self: Copy
@@ -111,15 +111,15 @@ export class Replica {
     return this.#leadership
   }
   /**
-   * A problem of this copy, as text for the operator: it is older than it should be, or it refuses to follow the
-   * current leader. Undefined if all is well.
+   * A problem of this copy, as text for the operator: it is an older copy of the data directory, or it refuses to
+   * follow the current leader. Undefined if all is well.
    */
   get trouble(): string | undefined {
     const leader = this.#view?.leader
     const refused = leader !== undefined && leader.epoch === this.#refused?.epoch ? this.#refused.warning : undefined
     return refused ?? this.#copies.trouble
   }
-  /** Whether it follows the leader, and its log continues the leader's. */
+  /** Whether this broker follows a leader, and the two have agreed where this log continues. */
   get isFollowing(): boolean {
     return this.#member.isAligned
   }
@@ -127,11 +127,11 @@ export class Replica {
   get toldOutage(): Outage | undefined {
     return this.#member.leaderOutage
   }
-  /** Whether its log has never had any records and it belongs to no cluster. */
+  /** Whether this log has never had any records and belongs to no cluster. */
   get isEmpty(): boolean {
     return this.#log.logEndOffset === 0 && this.records.current.clusterUuid === ''
   }
-  /** Whether it has failed or has left the cluster. */
+  /** Whether this replica has failed or has left the cluster. */
   get isOver(): boolean {
     return this.#isOver
   }
@@ -162,8 +162,8 @@ export class Replica {
   }
 
   /**
-   * A lease was granted or renewed for `grantedMs` by a request that was sent at `sentMs`. Call {@link handleView} with
-   * the view of the same round next.
+   * Called when a lease was granted or renewed for `grantedMs` by a request that was sent at `sentMs`. Call
+   * {@link handleView} with the view of the same round next.
    */
   handleLease(leaseId: string, sentMs: number, grantedMs: number): void {
     if (this.#isOver) return
@@ -171,7 +171,7 @@ export class Replica {
     this.lease.handleRenewed(sentMs, grantedMs)
   }
 
-  /** The lease no longer exists, nor any data stored under it. */
+  /** Called when the lease, and all data stored under it, no longer exists. */
   handleLeaseLost(leaseId: string, nowMs: number): void {
     if (this.#isOver || this.#leaseId !== leaseId) return
     this.#leaseId = undefined
@@ -200,8 +200,8 @@ export class Replica {
   }
 
   /**
-   * The coordinator has returned a view that is older than `floor`, a revision that was known when the view was
-   * requested (R2).
+   * Fails because the coordinator has returned a view that is older than `floor`, a revision that was known when the
+   * view was requested (R2).
    */
   handleWentBack(revision: number, floor: number): void {
     this.fail(
@@ -212,21 +212,21 @@ export class Replica {
     )
   }
 
-  /** The record was saved. */
+  /** Called when the record was saved. */
   handlePersisted(nowMs: number): void {
     this.records.handlePersisted()
     this.#member.handlePersisted()
     this.#proceed(nowMs)
   }
 
-  /** The attempt to form the cluster has ended. The next view may cause another one. */
+  /** Called when the attempt to form the cluster has ended. The next view may cause another one. */
   handleFormOutcome(outcome: WriteOutcome, nowMs: number): void {
     this.#isForming = false
     if (outcome.kind !== 'unknown') this.handleView(outcome.view, nowMs)
   }
 
   /**
-   * The request for leadership has ended: `done`, `refused`, or `unclear`, with a view that was read afterwards (R1).
+   * Called when the request for leadership has ended. An `unclear` outcome has a view that was read afterwards (R1).
    */
   handleCampaignOutcome(
     token: number,
@@ -241,20 +241,20 @@ export class Replica {
     this.#proceed(nowMs)
   }
 
-  /** A change of the in-sync set has ended. */
+  /** Called when a request to change the in-sync set has ended. */
   handleInSyncOutcome(token: number, outcome: WriteOutcome, nowMs: number): void {
     if (outcome.kind !== 'unknown') this.handleView(outcome.view, nowMs)
     this.#leadership?.handleUnsettled(token)
   }
 
-  /** Setting a mark of this copy has ended. */
+  /** Called when a request to set this copy's mark has ended. */
   handleMarkOutcome(outcome: WriteOutcome, nowMs: number): void {
     if (outcome.kind !== 'unknown') this.handleView(outcome.view, nowMs)
     this.#copies.handleOutcome(outcome.kind !== 'unknown', nowMs)
     this.#proceed(nowMs)
   }
 
-  /** Removing the leader's key has ended. */
+  /** Called when a request to remove the leader's key has ended. */
   handleRemoveOutcome(leaderRevision: number, outcome: WriteOutcome, nowMs: number): void {
     if (this.#removing === leaderRevision) this.#removing = undefined
     if (outcome.kind === 'done' && this.#leadership?.leaderRevision === leaderRevision) this.#leadership.handOver()
@@ -263,26 +263,26 @@ export class Replica {
     this.#ready.push({ kind: 'readView' })
   }
 
-  /** The result of a probe. `refused` means that the leader's process has ended, so its key can be removed. */
+  /** Handles the result of a probe. `refused` means that the leader's process has ended, so its key can be removed. */
   handleProbed(leaderRevision: number, result: LinkFailure | 'open', nowMs: number): void {
     const hasEnded = this.#probe.handleProbed(result)
     if (hasEnded && this.#view?.leader?.createRevision === leaderRevision) this.#removeLeader(leaderRevision)
     this.#proceed(nowMs)
   }
 
-  /** Another broker has opened a link. That broker sends the first message. */
+  /** Returns the id for a link that another broker has opened. That broker sends the first message. */
   acceptLink(): LinkId {
     const link = ++this.#numbers
     this.#links.add(link)
     return link
   }
 
-  /** A requested link is open. */
+  /** Called when a requested link is open. */
   handleLinkOpened(link: LinkId, nowMs: number): void {
     this.#leadership?.handleLinkOpened(link, nowMs)
   }
 
-  /** A link has closed, or could not be opened. The reason is `refused` if no process listens at the address. */
+  /** Called when a link has closed or could not be opened. `reason` is `refused` if no process listens there. */
   handleLinkClosed(link: LinkId, nowMs: number, reason?: 'refused'): void {
     this.#links.delete(link)
     if (reason === 'refused') this.#leadership?.handleLinkRefused(link, nowMs)
@@ -295,7 +295,6 @@ export class Replica {
     this.#proceed(nowMs)
   }
 
-  /** A message has arrived. */
   handleMessage(link: LinkId, message: ReplicaMessage, nowMs: number): void {
     if (this.#isOver) return
     this.#checkLease(nowMs)
@@ -309,7 +308,8 @@ export class Replica {
   }
 
   /**
-   * More of a large message has arrived. The leader's signs of life, and the answers to them, have to wait behind it.
+   * Called when more of a large message has arrived. The leader's heartbeats are queued after that message, so the
+   * progress counts as a heartbeat.
    */
   handleProgress(link: LinkId, nowMs: number): void {
     if (this.#isOver || link !== this.#member.link || nowMs - this.#progressMs < TICK_MS) return
@@ -319,7 +319,8 @@ export class Replica {
   }
 
   /**
-   * A change of the log or a snapshot has ended. If `isDone` is false it could not be made, and the log is unchanged.
+   * Called when a change of the log or a snapshot has ended. If `isDone` is false, the change failed and the log is
+   * unchanged.
    */
   handleLogChanged(isDone: boolean, nowMs: number): void {
     if (isDone) this.#member.handleLogChanged()
@@ -327,12 +328,12 @@ export class Replica {
     this.#proceed(nowMs)
   }
 
-  /** A part of a snapshot was stored. */
+  /** Called when a part of a snapshot was stored. */
   handleChunkTaken(): void {
     this.#member.handleChunkTaken()
   }
 
-  /** More of the log is on disk. */
+  /** Called when more of the log is on disk. */
   handleSynced(nowMs: number): void {
     if (this.#isOver) return
     this.#checkLease(nowMs)
@@ -349,7 +350,7 @@ export class Replica {
     this.#leadership?.resign()
   }
 
-  /** Leaves the cluster for good. */
+  /** Leaves the cluster permanently. */
   leave(nowMs: number): void {
     if (this.#isOver) return
     if (this.#leadership !== undefined) this.#stepDown(nowMs)
@@ -357,7 +358,7 @@ export class Replica {
     this.#isOver = true
   }
 
-  /** Stops for good because of an error. */
+  /** Stops permanently because of an error. */
   fail(error: Error): void {
     if (this.#isOver) return
     this.#isOver = true
@@ -387,8 +388,8 @@ export class Replica {
   }
 
   /**
-   * A member knows a higher epoch, so this leadership is over. A leader that cannot reach the coordinator learns this
-   * only here.
+   * Called when a member refuses to follow. If the member knows a higher epoch, this leadership is over. A leader that
+   * cannot reach the coordinator learns this only here.
    */
   #handleRefused(link: LinkId, { epoch, reason }: { epoch: Epoch; reason: string }, nowMs: number): void {
     this.#leadership?.handleRefusal(link, reason)
@@ -398,9 +399,9 @@ export class Replica {
   }
 
   /**
-   * This copy has refused to follow a leader that lacks committed records (R24). If this copy is in sync, that leader
-   * was elected with an older copy of its data directory. Its key is removed, so that a broker with all records can
-   * lead. If this copy is not in sync, an operator may have recovered the cluster from the leader's copy.
+   * Called when this copy has refused to follow a leader that lacks committed records (R24). If this copy is in sync,
+   * that leader was elected with an older copy of its data directory. Its key is removed, so that a broker with all
+   * records can lead. If this copy is not in sync, an operator may have recovered the cluster from the leader's copy.
    */
   #handleRefusing(epoch: Epoch, reason: string): void {
     const leader = this.#view?.leader
@@ -413,7 +414,7 @@ export class Replica {
       this.#removeLeader(leader.createRevision)
   }
 
-  /** Saves what the view says about the cluster. */
+  /** Saves the cluster's identity and the coordinator's revision in the record. */
   #adopt(view: ClusterView): void {
     const { current } = this.records
     if (view.cluster === undefined) return
@@ -485,7 +486,7 @@ export class Replica {
     this.#ready.push({ kind: 'removeLeader', leaderRevision })
   }
 
-  /** Tells the broker who leads, if this has changed. */
+  /** Reports the current leader to the broker, if it has changed. */
   #tell(): void {
     if (this.#leadership === undefined && this.#view?.cluster !== undefined) this.#told.tell(this.#view, this.self)
   }

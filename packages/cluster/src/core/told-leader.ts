@@ -12,19 +12,19 @@ export class ToldLeader {
     this.#emit = emit
   }
 
-  /** This broker leads now. */
+  /** Called when this broker becomes the leader. */
   handleLead(): void {
     this.#told = 'itself'
   }
 
-  /** This broker no longer leads. The next report is made in any case. */
+  /** Called when this broker stops leading. The next {@link tell} reports even if the leader has not changed. */
   handleStepDown(): void {
     this.#isTold = false
   }
 
   /**
-   * Reports the leader in this view, if it has changed. A key of this broker without a current leadership counts as no
-   * leader.
+   * Reports the leader in this view, if it has changed. If the view names this broker, which does not lead, no leader
+   * is reported.
    */
   tell(view: ClusterView, self: Replica): void {
     const key = isOwnKey(view, self) ? undefined : view.leader

@@ -8,8 +8,8 @@ import { LinkSecurity, type LinkTls } from './link-tls.js'
 const TIMEOUT_MS = 3_000
 
 /**
- * Connections that are opened at the same time. After a failover all clients arrive at once. They must not use up the
- * leader's port for other brokers, which accepts only few unauthenticated connections, when a member wants to
+ * Most connections that may be opening at the same time. After a failover all clients arrive at once. The leader's
+ * replication port accepts only a few unauthenticated connections, and clients must leave room for members that want to
  * replicate.
  */
 const OPENING_MAX = 4
@@ -33,8 +33,8 @@ export class ClientLinks {
 
   /**
    * Opens a connection. The other broker passes it to the function given to `takeClients`.
-   * @param addressNow  returns the leader's replication address; called when this connection has its turn, which may
-   *   take a while. Its errors are thrown
+   * @param addressNow  returns the leader's replication address; called when it is this connection's turn, which may
+   *   take a while. If it throws, so does `open`
    * @returns the connection, paused
    * @throws Error  the other broker is unreachable, does not know the secret, or is of a release that accepts no
    *   forwarded clients
@@ -56,7 +56,7 @@ export class ClientLinks {
     const socket = this.#security?.isNextSecure(address)
       ? await this.#security.open(address, host, port)
       : await openPlain(host, port)
-    // An error while nothing else listens is followed by 'close'.
+    // Without a listener, an error would end the process. 'close' follows every error.
     socket.on('error', () => undefined)
     const { first } = await shakeHands(socket, 'opener', this.#options, TIMEOUT_MS, 'client')
     socket.setNoDelay(true)

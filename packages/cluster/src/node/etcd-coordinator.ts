@@ -43,12 +43,12 @@ export interface EtcdOptions {
 type CallKind = 'read' | 'register' | 'keepAlive' | 'write' | 'revoke'
 
 /**
- * Messages of etcd if its authentication was turned on, or its users have changed since the broker signed in (a JWT
+ * etcd's error messages when authentication was turned on, or its users have changed, since the broker signed in (a JWT
  * contains the revision of the users). The rejected call had no effect.
  */
 const MUST_SIGN_IN = /user name is empty|invalid auth token|revision of auth store is old/
 
-/** Message of etcd if a client signs in while authentication is off. */
+/** etcd's error message when a client signs in while authentication is off. */
 const MUST_NOT_SIGN_IN = /authentication is not enabled/
 
 /** One endpoint of etcd with its client. */
@@ -63,9 +63,9 @@ interface Endpoint {
 const ONCE = { execute: (run: (context: object) => unknown) => Promise.resolve().then(() => run({})) } as never
 
 /**
- * Implements the {@link Coordinator} with etcd. It uses only the raw calls of the package `etcd3`, and is the only file
- * that imports it. The higher functions of that package are not safe here: its retries can run a transaction twice, its
- * lease relies on the wall clock, its election and lock do not fence, and one unanswered watch blocks the others.
+ * Implements the {@link Coordinator} with etcd. It uses only the raw calls of the package `etcd3`, which no other file
+ * imports. The package's high-level functions are not safe here: its retries can run a transaction twice, its lease
+ * relies on the wall clock, its election and lock do not fence, and one unanswered watch blocks the others.
  *
  * Calls go to one endpoint until one fails; then the next call uses the next endpoint. Reads, registrations and
  * renewals are tried at each endpoint, writes only once.
@@ -270,7 +270,7 @@ export class EtcdCoordinator implements Coordinator {
       defaultCallOptions: (call) => (call.isStream ? {} : { deadline: Date.now() + this.#timeoutMs }),
       grpcOptions: {
         'grpc.enable_retries': 0,
-        // etcd runs close to the broker, so a proxy for the web cannot reach it. `grpc_proxy` can be set to use one
+        // etcd runs close to the broker, so a web proxy cannot reach it. `grpc_proxy` can be set to use one
         // deliberately.
         'grpc.enable_http_proxy': process.env['grpc_proxy'] === undefined ? 0 : 1,
         'grpc.keepalive_time_ms': PING_INTERVAL_MS,
@@ -368,9 +368,9 @@ export class EtcdCoordinator implements Coordinator {
   }
 
   /**
-   * Returns another client if a call was rejected because of authentication. The call may be repeated once with it.
-   * Other calls of the old client can still finish.
-   * @returns undefined if another client would not help
+   * Returns a new client if a call was rejected because of authentication. The call may be repeated once with the new
+   * client. Other calls of the old client can still finish.
+   * @returns undefined if a new client would not help
    */
   #signedInAnew(endpoint: Endpoint, refused: Etcd3, error: unknown): Etcd3 | undefined {
     const said = error instanceof Error ? error.message : ''
@@ -404,7 +404,7 @@ export class EtcdCoordinator implements Coordinator {
   }
 }
 
-/** There was no answer in time. */
+/** etcd did not answer in time. */
 class SilenceError extends Error {
   constructor(timeoutMs: number) {
     super(`no answer within ${timeoutMs} ms`)

@@ -8,7 +8,7 @@ interface Connector {
   readonly connectionOptions?: { servername?: string }
 }
 
-/** The part of etcd3 and of grpc-js below it that {@link allowAddress} changes. Neither package documents it. */
+/** The internals of etcd3 and its grpc-js that {@link allowAddress} changes. Neither package documents them. */
 interface Internals {
   readonly pool?: {
     readonly hosts?: readonly {
@@ -19,10 +19,10 @@ interface Internals {
 
 /**
  * Lets a client of etcd connect over TLS to an endpoint that is an IP address. grpc-js passes the address to Node.js as
- * the server name, and has no option against that. Without a server name, Node.js compares the certificate with the
+ * the server name, and has no option to turn that off. Without a server name, Node.js compares the certificate with the
  * address, as it should.
  *
- * @throws GomqError CONFIG_INVALID  the installed grpc-js is built differently, and this version of Node.js needs the
+ * @throws GomqError CONFIG_INVALID  the installed grpc-js has other internals, and this version of Node.js needs the
  *   change
  */
 export function allowAddress(client: object, url: string): void {

@@ -22,14 +22,14 @@ const MAGICS: Readonly<Record<LinkPurpose, Buffer>> = {
   client: Buffer.from('GMQC'),
 }
 
-/** The data that both ends must have. */
+/** The cluster name and secret that both ends of a connection must share. */
 export interface SharedSecret {
   /** Name of the cluster. A broker of another cluster is refused even if it has the same secret. */
   readonly cluster: string
   /**
-   * Possible spellings of the secret. An acceptor accepts each of them. An opener uses the first one; if it is refused,
-   * that one moves to the end of the list, so that the next attempt uses another. Brokers of older releases know only
-   * one spelling.
+   * Possible spellings of the secret. An acceptor accepts each of them. An opener uses the first one; if that spelling
+   * is refused, it moves to the end of the list, so that the next attempt uses another. Brokers of older releases know
+   * only one spelling.
    */
   readonly secrets: string[]
 }
@@ -42,11 +42,11 @@ export interface ShakenHands {
 }
 
 /**
- * Both ends prove that they know the secret, without sending it. The end that opened the connection proves it first, so
- * that a stranger learns nothing from the other end.
+ * Both ends prove that they know the secret, without sending it. The opener sends its proof first, so that an
+ * unauthenticated peer learns nothing from the acceptor.
  *
- *     both:     "GMQR" | u8 version | 32 random bytes; "GMQC" from an opener that brings a client
- *     opener:   HMAC-SHA-256(secret, "opener" | cluster | opener's random | acceptor's random); "client-opener" from one that brings a client
+ *     both:     "GMQR" | u8 version | 32 random bytes; "GMQC" from an opener that forwards a client
+ *     opener:   HMAC-SHA-256(secret, "opener" | cluster | opener's random | acceptor's random); "client-opener" from one that forwards a client
  *     acceptor: the same with "acceptor" or "client-acceptor"
  *
  * @param purpose  the opener's purpose; an acceptor gets it from the opener
@@ -143,7 +143,7 @@ class Input {
 
   readonly #handleData = (chunk: Buffer): void => {
     this.#bytes = Buffer.concat([this.#bytes, chunk])
-    // A broker never sends so much before the proof.
+    // A broker never sends this much before the handshake has ended.
     if (this.#bytes.byteLength > 1 << 20) this.#socket.pause()
     this.#serve()
   }

@@ -13,7 +13,7 @@ export interface LinkTls {
    * support TLS. Use it while the brokers of a cluster are being switched to TLS one after the other.
    */
   readonly mode: 'both' | 'only'
-  /** Returns this broker's certificate and the trusted authorities; called for each link. */
+  /** Returns this broker's certificate and the trusted CA certificates; called for each link. */
   credentials(): TlsCredentials
 }
 
@@ -30,8 +30,8 @@ export class LinkSecurity {
   }
 
   /**
-   * Whether the next link to the address should use TLS. If links without TLS are allowed, failed attempts alternate
-   * between both.
+   * Whether the next link to the address should use TLS. If links without TLS are allowed, attempts alternate between
+   * TLS and plain TCP until one succeeds.
    */
   isNextSecure(address: string): boolean {
     return !this.#plain.delete(address)
@@ -49,8 +49,9 @@ export class LinkSecurity {
   }
 
   /**
-   * Handles an accepted connection. @returns the socket to use, with or without TLS @throws Error  the reason why the
-   * other end is refused
+   * Handles an accepted connection.
+   * @returns the socket to use, with or without TLS
+   * @throws Error  the reason why the other end is refused
    */
   async accept(socket: Socket): Promise<Socket> {
     if ((await firstByteOf(socket, this.#timeoutMs)) === HANDSHAKE_RECORD) return this.#shakeHands(socket)

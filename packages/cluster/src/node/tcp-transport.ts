@@ -10,7 +10,7 @@ import { TcpLink } from './tcp-link.js'
 /** Default timeout for opening a connection, and for its handshake. */
 const HANDSHAKE_TIMEOUT_MS = 3_000
 
-/** Number of connections whose handshake has not ended. More are refused. */
+/** Most connections that may be in their handshake at the same time. More are refused. */
 const STRANGERS_MAX = 64
 
 /** Options of {@link TcpTransport}. */
@@ -136,7 +136,7 @@ export class TcpTransport implements Transport {
     this.#takeClient = take
   }
 
-  /** Links collect the messages of one turn and write them at the next tick. */
+  /** Settles at the next tick of the process, when the links have written the messages that they collected. */
   flushed(): Promise<void> {
     return new Promise((resolve) => process.nextTick(resolve))
   }

@@ -3,7 +3,7 @@ import type { Coordinator, WriteOutcome } from '../coordinator.js'
 import type { ReplicaMessage } from '../messages.js'
 import type { Link, LinkHandler, Transport } from '../transport.js'
 
-/** Returns the message that takes the place of the given one. */
+/** Returns a replacement for the given message. */
 export type MessageChange = (message: ReplicaMessage) => ReplicaMessage
 
 /** A transport that changes received and sent messages, to plant bugs in tests. */

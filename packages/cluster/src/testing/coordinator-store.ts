@@ -25,7 +25,7 @@ export type InSyncRequest = Parameters<Coordinator['changeInSync']>[0]
 /** Argument of {@link CoordinatorStore.appoint}. */
 export type AppointRequest = Parameters<Coordinator['appoint']>[0]
 
-/** The request to change n of the cluster. */
+/** Argument of {@link CoordinatorStore.resize}. */
 export type ResizeRequest = Parameters<Coordinator['resize']>[0]
 
 /** Argument of {@link CoordinatorStore.markCopy}. */
@@ -136,7 +136,7 @@ export class CoordinatorStore {
     return true
   }
 
-  /** Changes n in one transaction. @returns whether n was changed */
+  /** Changes the number of brokers in one transaction. @returns whether it was done */
   resize({ cluster, leaderRevision }: ResizeRequest): boolean {
     this.#expire()
     if (this.#leader?.key.createRevision !== leaderRevision) return false
@@ -165,7 +165,7 @@ export class CoordinatorStore {
     return true
   }
 
-  /** Removes everything, and becomes another etcd. */
+  /** Removes all keys and takes a new identity, like an etcd that was wiped. */
   wipe(coordinatorId: string): void {
     this.coordinatorId = coordinatorId
     this.#revision = 1
@@ -176,7 +176,7 @@ export class CoordinatorStore {
     this.#tell()
   }
 
-  /** Calls `onChange` after each change. @returns function that ends this */
+  /** Calls `onChange` after each change, except a change of a mark. @returns function that ends the watch */
   watch(onChange: () => void): () => void {
     this.#watchers.add(onChange)
     return () => void this.#watchers.delete(onChange)

@@ -13,7 +13,7 @@ interface Listener {
 
 /**
  * A network in memory with links between addresses. Messages are delayed, and each direction between two addresses can
- * be cut. Runs can be repeated.
+ * be cut. Runs are deterministic.
  */
 export class MemoryNetwork {
   /** Longest delay of a message, in ms. The messages of a link stay in order. */
@@ -35,7 +35,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * The transport of the process at `address`. @param clock  the clock of this process, on which it receives messages
+   * Returns the transport of the process at `address`.
+   * @param clock  the clock of that process, on which it receives messages
    */
   transport(address: string, clock: Clock = this.clock): MemoryTransport {
     return new MemoryTransport(this, address, clock)
@@ -165,7 +166,7 @@ class LinkEnd implements Link {
     this.#handler?.handleClosed()
   }
 
-  /** The process has ended; its host closes the link. */
+  /** Simulates the end of the process: its host closes the link. */
   crash(): void {
     this.#handler = undefined
     this.#early = []
@@ -273,7 +274,7 @@ export class MemoryTransport implements Transport {
     for (const end of this.#ends) end.close()
   }
 
-  /** The process has ended: no callbacks are called any more, and its host closes the links. */
+  /** Simulates the end of the process: no more callbacks are called, and its host closes the links. */
   crash(): void {
     this.#isClosed = true
     this.#network.setListener(this.#address, undefined)
@@ -282,7 +283,7 @@ export class MemoryTransport implements Transport {
   }
 }
 
-/** Copied, because the receiving log changes the headers of batches. */
+/** Copies a message, because the receiving log changes the headers of batches. */
 function copyOf(message: ReplicaMessage): ReplicaMessage {
   if (message.kind === 'append' || message.kind === 'cleanedBatches')
     return { ...message, batches: message.batches.map((batch) => batch.slice()) }

@@ -169,8 +169,8 @@ export class MemoryReplicaLog implements ReplicaLog {
   }
 
   /**
-   * Returns what a restart finds. The high watermark is only as high as the snapshot proves. All synced batches are
-   * there, and of the others those up to `surviving`.
+   * Returns what a restart finds. The high watermark is only as high as the snapshot proves. All synced batches
+   * survive, and so do unsynced batches up to `surviving`.
    */
   crash(surviving: Offset = this.#synced): StoredLog {
     const end = Math.max(this.#synced, surviving)
@@ -187,8 +187,8 @@ export class MemoryReplicaLog implements ReplicaLog {
   }
 
   /**
-   * Applies retention: moves the log's start to `to`, where a batch begins, not above the high watermark. The state
-   * below is in a snapshot.
+   * Applies retention: moves the log start to `to`, which must be the start of a batch and not above the high
+   * watermark. The state below `to` is in a snapshot.
    */
   advanceStart(to: Offset): void {
     invariant(to <= this.#highWatermark, `the log's start cannot move to ${to}`)

@@ -39,7 +39,7 @@ export class MemorySnapshotStore implements SnapshotStore {
 /** A {@link ReplicaRecordStore} in memory. {@link MemoryRecordStore.saved} is the content of the disk. */
 export class MemoryRecordStore implements ReplicaRecordStore {
   saved: ReplicaRecord | undefined
-  /** Delay of a save. After a crash meanwhile, the old record is still there. */
+  /** Delay of a save. A crash during the delay leaves the old record. */
   pause: () => Promise<void> = () => Promise.resolve()
 
   constructor(saved?: ReplicaRecord) {

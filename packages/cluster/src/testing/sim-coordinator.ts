@@ -29,7 +29,7 @@ export interface CoordinatorFaults {
 }
 
 /**
- * An etcd in memory: one store, and a client for each broker with its own faults. Runs can be repeated, because clock
+ * An etcd in memory: one store, and a client for each broker with its own faults. Runs are deterministic, because clock
  * and random numbers are passed in.
  */
 export class SimCoordinator {
@@ -49,7 +49,7 @@ export class SimCoordinator {
     return new SimCoordinatorClient(this.store, this.#clock, clock, this.#random)
   }
 
-  /** The coordinator loses everything and comes back with another identity. */
+  /** Removes all data of the coordinator and gives it a new identity. */
   wipe(): void {
     this.store.wipe(`${this.store.coordinatorId}+`)
   }
@@ -140,7 +140,7 @@ export class SimCoordinatorClient implements Coordinator {
     this.crash()
   }
 
-  /** The process has ended: no callbacks are called any more, but requests in transit may still arrive. */
+  /** Simulates the end of the process: no more callbacks are called, but requests in transit may still arrive. */
   crash(): void {
     this.#isClosed = true
     for (const end of this.#watches) end()

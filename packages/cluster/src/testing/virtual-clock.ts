@@ -42,9 +42,7 @@ export class VirtualClock implements Clock {
     return new Promise((resolve) => void this.schedule(delayMs, resolve))
   }
 
-  /**
-   * Lets time pass up to `untilMs`. After each call, the promises that it has settled are handled before the next call.
-   */
+  /** Lets time pass up to `untilMs`. After each call, pending promise callbacks run before the next call. */
   async runTo(untilMs: number): Promise<void> {
     await settle()
     for (let next = this.takeNext(untilMs); next !== undefined; next = this.takeNext(untilMs)) {
@@ -104,7 +102,7 @@ export class VirtualClock implements Clock {
   }
 }
 
-/** Runs all pending promise callbacks. No chain of promises is longer than this number of turns. */
+/** Runs all pending promise callbacks. Assumes that no chain of promises needs more than 16 turns. */
 async function settle(): Promise<void> {
   for (let turn = 0; turn < 16; turn++) await undefined
 }

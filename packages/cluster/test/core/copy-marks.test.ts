@@ -12,7 +12,8 @@ type Started = Cluster['leader']
 const ACKED = Array.from({ length: 10 }, (_, i) => 100 + i)
 
 /**
- * A cluster in which the directory of one broker was copied while that was stopped. 10 messages have committed since.
+ * A cluster in which the directory of one broker was copied while the broker was stopped. 10 messages have committed
+ * since.
  * @param which  chooses the brokers to copy; by default any but the leader
  */
 async function copied(which: (made: Cluster) => readonly Started[]) {
@@ -31,7 +32,7 @@ async function copied(which: (made: Cluster) => readonly Started[]) {
   for (const message of ACKED) leading.node.append(message, 1)
   await made.clock.run(300)
   expect(leading.node.log.highWatermark).toBe(leading.node.log.logEndOffset)
-  /** The power of all machines fails. Returns the disks in their current state. */
+  /** Simulates a power failure of all machines. Returns the disks in their current state. */
   const crashAll = () => new Map([...brokers].map(([id, broker]) => [id, broker.crash()]))
   return { ...made, brokers, copies, leading, crashAll }
 }

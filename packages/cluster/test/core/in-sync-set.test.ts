@@ -107,10 +107,10 @@ describe('the members that a commit needs', () => {
     set.handleAsked([a, b], 1)
     set.handleUnsettled(1)
     set.handleAsked([a, b], 2)
-    // This is the answer to the first call. It must not end the second one, and must not remove anyone.
+    // This is the answer to the first call. It must not end the second call or remove a member.
     set.handleUnsettled(1)
     expect(set.takeUnsettled()).toBeUndefined()
-    // The same applies to a view that is as old as the first call, if it comes after the second call was confirmed.
+    // The same applies to a view that is as old as the first call, if it arrives after the second call was confirmed.
     set.handleKey(key([a, b], 11))
     set.handleAsked([a, b, c], 3)
     set.handleKey(key([a, b, c], 10))

@@ -55,7 +55,7 @@ function lead() {
     ready.filter((item): item is Extract<Ready, { kind: K }> => item.kind === kind)
   const confirm = (copy: typeof a, offset: number, nowMs = 0) =>
     leadership.handleMessage(links.get(copy.id)!, { kind: 'synced', offset: offset as Offset }, nowMs)
-  /** Records were appended and written, but not yet synced. */
+  /** Appends and writes records, but does not sync them. */
   const write = (end: number) => {
     Object.assign(log, { logEndOffset: end, writtenOffset: end })
     if (log.epochStarts.length === 1) log.epochStarts.push({ epoch: 4 as Epoch, startOffset: 30 as Offset })
@@ -69,7 +69,7 @@ function lead() {
     log,
     leadership,
     take,
-    /** The link of the follower is open, and it has everything up to `end`. */
+    /** Opens the link of a follower that has everything up to `end`. */
     follow(copy: typeof a, end: number) {
       const link = links.get(copy.id)!
       leadership.handleLinkOpened(link, 0)
@@ -142,7 +142,7 @@ describe('a leader commits', () => {
 })
 
 describe('a member that has less than it had confirmed', () => {
-  /** The follower reconnects over another link, with a log that ends at `end`. @returns the link */
+  /** Reconnects a follower over another link, with a log that ends at `end`. @returns the link */
   function comeBack({ leadership, take }: ReturnType<typeof lead>, copy: typeof a, end: number) {
     leadership.handleLinkClosed(take('openLink').find(({ address }) => address === copy.id)!.link)
     leadership.handleTick(250)

@@ -51,7 +51,7 @@ export class Node implements ReplicationHandler {
   readonly #onFailure: (error: Error) => void
   /** Longest duration of a sync in ms. */
   syncMsMax = 8
-  /** Part of a round's duration after which it is written and can be sent to followers. */
+  /** The share of a sync round after which its records are written and can be sent to followers. */
   writeShare = 0.2
   leadingEpoch: Epoch | undefined
   /** What prevents publishes if this node leads. */
@@ -104,7 +104,7 @@ export class Node implements ReplicationHandler {
     })
   }
 
-  /** Whether it accepts publishes. */
+  /** Whether this node accepts publishes. */
   get isServing(): boolean {
     return this.leadingEpoch !== undefined && !this.isSuspended && this.failure === undefined
   }
@@ -128,10 +128,7 @@ export class Node implements ReplicationHandler {
     await stretch.finish()
   }
 
-  /**
-   * Crashes the node, and returns its disk. @param isTailKept  whether a part of the unsynced data has reached the disk
-   * anyway
-   */
+  /** Crashes the node and returns its disk. `random` decides whether some of the unsynced data survives. */
   crash(random: SeededRandom): Disk {
     this.clock.end()
     const { boundaries, syncedOffset } = this.log

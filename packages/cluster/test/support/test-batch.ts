@@ -10,7 +10,7 @@ import {
 } from '@gomq/protocol'
 
 /**
- * A batch that contains only a number, by which a checker compares it.
+ * A batch that contains only a number, which identifies the batch in checks.
  * @param records    number of offsets of the batch
  * @param continues  whether the next batch belongs to the same atomic unit
  */
