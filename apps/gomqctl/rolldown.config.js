@@ -1,7 +1,7 @@
 import { defineConfig } from 'rolldown'
 import { licences } from '../../tools/licences.mjs'
 
-// The program as one file, with the libraries in it: Node starts it in half the time, and it runs wherever its file is.
+// Bundles the program and its libraries into one file: Node starts it in half the time, and it runs from any location.
 export default defineConfig({
   input: 'dist/main.js',
   platform: 'node',

@@ -1,6 +1,6 @@
 import type { PublishAck } from '@gomq/client'
 
-/** Number of settled messages after which the lists are cut. */
+/** Number of settled messages after which they are removed from the lists. */
 const DONE_MAX = 4096
 
 /** Receives the outcome of each message of a lane, in order. */

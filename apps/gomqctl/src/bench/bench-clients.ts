@@ -4,7 +4,7 @@ import { connectOptionsOf } from '../connecting/connection-options.js'
 import type { Notes } from '../output/notes.js'
 import type { ConnectionFlags, GlobalOptions } from '../program/options.js'
 
-/** Timeout for closing a connection. Messages that are not acknowledged by then stay so. */
+/** Timeout for closing a connection. Messages that are not acknowledged by then stay unacknowledged. */
 const CLOSE_TIMEOUT_MS = 2000
 
 /** The connections of a benchmark, one for each producer and consumer. They are closed when this object is disposed. */
@@ -71,7 +71,7 @@ export class BenchClients implements AsyncDisposable {
       this.reconnects++
       if (this.#lost.delete(mq) && this.#lost.size === 0) this.#notes.warn('connected again')
     })
-    // By then, publishes with QoS 0 have already succeeded.
+    // The broker's refusal arrives after publishes with QoS 0 have already succeeded.
     mq.on('refused', ({ message }) => this.#notes.warn(`the broker refuses messages: ${message}`))
     return mq
   }

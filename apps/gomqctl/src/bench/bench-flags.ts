@@ -17,7 +17,7 @@ export interface BenchFlags {
   readonly topics: number
   /** Messages a second of all producers together; 0: as fast as they are acknowledged. */
   readonly rate: number
-  /** Whether to check the clock continuously for the next message. */
+  /** Whether to poll the clock for each message's planned time, instead of waiting for a timer. */
   readonly precise?: boolean
   /** How many messages of a producer may be unacknowledged. */
   readonly window: number

@@ -3,7 +3,7 @@ import type { SubscribeFrom } from '@gomq/client'
 /** The plan of a benchmark that publishes. */
 export interface LoadPlan {
   readonly kind: 'pub' | 'e2e' | 'latency'
-  /** Random number in each message. It distinguishes them from the messages of other runs. */
+  /** Random number in each message. It distinguishes this run's messages from those of other runs. */
   readonly run: number
   /** The given topic or a new one. If there are several topics, their common prefix. */
   readonly topic: string
@@ -18,7 +18,7 @@ export interface LoadPlan {
   readonly consumers: number
   /** Messages a second of all producers together; 0: as fast as they are acknowledged. */
   readonly ratePerSec: number
-  /** Whether to check the clock continuously for the next message, instead of waiting for a timer. */
+  /** Whether to poll the clock for each message's planned time, instead of waiting for a timer. */
   readonly isPrecise: boolean
   /** How many messages of a producer may be unacknowledged. */
   readonly window: number

@@ -10,7 +10,7 @@ import { END_SEQUENCE, STAMP_BYTES, Stamp } from './stamp.js'
  * turn.
  */
 const TURN_MESSAGES_MAX = 1000
-/** In place of a time, for messages of the warm-up. */
+/** Stands in for the start time of a message that is not measured. */
 const NOT_MEASURED = -1
 
 /** The task of one producer. */
@@ -18,7 +18,7 @@ export interface ProducerTask {
   readonly run: number
   /** Number of this producer, from 0. */
   readonly producer: number
-  /** Used in turn. Each producer begins with another one. */
+  /** Used in turn. Each producer begins with a different topic. */
   readonly topics: readonly string[]
   readonly qos: 0 | 1 | 2
   /** The payload of all messages, without the stamp. */
@@ -32,7 +32,7 @@ export interface ProducerTask {
   readonly schedule: OpenLoop | undefined
   /** Number of messages at the start that are not measured. */
   readonly warmupMessages: number
-  /** Messages before this time are not measured either. */
+  /** Messages sent before this time are not measured either. */
   readonly warmupEndMs: number
 }
 
@@ -71,7 +71,7 @@ export class BenchProducer {
     this.#options = { qos: task.qos }
   }
 
-  /** Number of messages that were passed to the client. Their sequence numbers are below it. */
+  /** Number of messages that were passed to the client; also the next sequence number. */
   get published(): number {
     return this.#published
   }
@@ -86,7 +86,7 @@ export class BenchProducer {
     return this.#published - this.#ackedCount - this.failed.size
   }
 
-  /** Whether it has stopped publishing. */
+  /** Whether this producer has stopped publishing. */
   get isDone(): boolean {
     return this.#isStopped || this.#published >= this.#task.messagesMax
   }
@@ -96,7 +96,6 @@ export class BenchProducer {
     this.#onReleased = listener
   }
 
-  /** Stops publishing. */
   stop(): void {
     this.#isStopped = true
   }
@@ -168,7 +167,7 @@ export class BenchProducer {
         this.#isWaitingForRoom = false
         this.#release()
       }
-      // If the client has closed, the publishes report it.
+      // If the client has closed, the pending publishes report that error.
       room.then(release, release)
     }
     return false

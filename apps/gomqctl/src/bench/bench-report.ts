@@ -42,7 +42,7 @@ export interface AckReport {
   /** `none` for QoS 0; `unknown` if no message was acknowledged. */
   readonly level: 'none' | 'written' | 'synced' | 'replicated' | 'unknown'
   readonly meaning: string
-  /** Number of brokers that had to store it on disk; null if unknown. */
+  /** Number of brokers that had to store a message on disk before its acknowledgement; null if unknown. */
   readonly brokers: number | null
 }
 
@@ -71,14 +71,14 @@ export interface BenchReport {
   readonly latencyFrom?: 'schedule' | 'publish'
   readonly ackLatencyMs?: LatencyReport
   readonly deliveryLatencyMs?: LatencyReport
-  /** How late this process was with its own messages. The latencies include it. */
+  /** How late this process sent its messages. The latencies include this delay. */
   readonly latenessMs?: LatencyReport
   /** What remains in the broker's log. */
   readonly written?: WrittenReport
   readonly removedSubscriptions?: number
   readonly reconnects: number
   readonly isInterrupted: boolean
-  /** Why it ended early; null if it did not. */
+  /** Why the benchmark ended early; null if it did not. */
   readonly failure: { readonly code: string; readonly message: string } | null
 }
 
@@ -208,7 +208,10 @@ function headOf(
   }
 }
 
-/** Describes the durability that the broker has reported. If it has changed during the run, the weaker level counts. */
+/**
+ * Describes the durability that the broker has reported. If the level has changed during the run, the weaker level
+ * counts.
+ */
 function ackOf({ qos }: LoadPlan, { producers }: LoadOutcome, { brokersInSync }: ReportContext): AckReport {
   if (qos === 0)
     return {
@@ -249,7 +252,7 @@ function rateOf(meter: Meter): RateReport {
   }
 }
 
-/** The latencies under a name; empty if none were measured. */
+/** An object with the percentiles under the key `name`; empty if no latency was measured. */
 function latencyOf<Name extends string>(
   name: Name,
   histograms: readonly Histogram[],

@@ -2,8 +2,8 @@ import { GomqError } from '@gomq/client'
 import type { BenchProducer } from './bench-producer.js'
 
 /**
- * How long before the next message a precise load begins to check the clock continuously, in ms. A timer of Node may be
- * late by this much.
+ * How long before the next message a precise load begins to poll the clock, in ms. A Node timer may be late by this
+ * much.
  */
 const WATCH_MS = 2
 
@@ -19,8 +19,8 @@ export class Load {
   #immediate: NodeJS.Immediate | undefined
 
   /**
-   * @param isPrecise  sends each message exactly when it is due, which uses a whole core. Otherwise a timer is used,
-   *   which may be some ms late
+   * @param isPrecise  whether to send each message exactly when it is due, which uses a whole core. Otherwise a timer
+   *   is used, which may be a few ms late
    */
   constructor(producers: readonly BenchProducer[], now: () => number, isPrecise: boolean) {
     this.#producers = producers

@@ -12,7 +12,7 @@ import { settlesWithin } from './within.js'
 
 /** Name of a benchmark's durable subscriptions. */
 export const SUBSCRIPTION_NAME = 'bench'
-/** When the broker removes these subscriptions if the benchmark could not, in seconds. */
+/** Seconds after which the broker removes these subscriptions if the benchmark could not. */
 const SESSION_EXPIRY_SEC = 3600
 /** If no message arrives for this long, the remaining ones count as missing. In ms. */
 const SILENCE_MS = 10_000
@@ -30,13 +30,13 @@ export interface LoadOutcome {
   readonly isInterrupted: boolean
   /** Number of end messages, which are not measured. */
   readonly endMessages: number
-  /** Whether all deliveries were waited for, so that messages that did not arrive are missing. */
+  /** Whether the benchmark waited for all deliveries. Only then do undelivered messages count as missing. */
   readonly isComplete: boolean
   /** Number of durable subscriptions that were created and removed again. */
   readonly removedSubscriptions: number
   /** Client ids whose subscription could not be removed. */
   readonly leftSubscriptions: readonly string[]
-  /** Why it ended early; undefined if it did not. */
+  /** Why the benchmark ended early; undefined if it did not. */
   readonly failure: GomqError | undefined
 }
 
@@ -153,7 +153,7 @@ function progressOf(
   }
 }
 
-/** Waits until all publishes have settled, after a signal only for a short time. Returns whether they have settled. */
+/** Waits until all publishes have settled; after a signal, waits only briefly. Returns whether they have settled. */
 async function finished(load: Load, { signalled }: BenchContext['interruption']): Promise<boolean> {
   const impatient = signalled.then(() => settlesWithin(load.finished, INTERRUPTED_WAIT_MS))
   return Promise.race([load.finished.then(() => true), impatient])

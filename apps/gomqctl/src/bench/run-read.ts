@@ -12,7 +12,7 @@ export interface ReadOutcome {
   readonly readers: readonly Reader[]
   readonly broker: GomqClient['broker']
   readonly isInterrupted: boolean
-  /** Why it ended early; undefined if it did not. */
+  /** Why the benchmark ended early; undefined if it did not. */
   readonly failure: GomqError | undefined
 }
 
@@ -66,9 +66,9 @@ export async function runRead(plan: ReadPlan, context: BenchContext): Promise<Re
 }
 
 /**
- * Counts the messages of one subscription. For stored messages, the time begins with the subscription. For new messages
- * it begins with the first one, which is not counted. If there is a warm-up, it begins with the last message of the
- * warm-up.
+ * Counts the messages of one subscription. For stored messages, the measured time begins with the subscription. For new
+ * messages, it begins with the first message, which is not counted. With a warm-up, it begins with the last message of
+ * the warm-up.
  */
 export class Reader {
   /** Messages after the warm-up. */

@@ -1,7 +1,7 @@
 /** Size of the stamp at the start of a payload. */
 export const STAMP_BYTES = 24
 
-/** In place of a sequence number, for the end message of a producer. */
+/** The sequence number that marks the end message of a producer. */
 export const END_SEQUENCE: number = -1
 
 /**

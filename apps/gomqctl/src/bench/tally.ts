@@ -1,7 +1,7 @@
 const BYTES_MIN = 1024
 
 /**
- * Counts which messages of each producer have arrived, and which more than once. Uses one bit for each sequence number.
+ * Tracks which messages of each producer have arrived, and counts duplicates. Uses one bit for each sequence number.
  */
 export class Tally {
   readonly #bits: Uint8Array[]
@@ -44,7 +44,7 @@ export class Tally {
   /**
    * Number of messages of a producer that have not arrived.
    *
-   * @param published  the messages with lower sequence numbers were published
+   * @param published  number of messages that the producer has published
    * @param excused    sequence numbers of failed publishes, which may arrive or not
    */
   missing(producer: number, published: number, excused: ReadonlySet<number>): number {

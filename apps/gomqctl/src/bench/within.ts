@@ -1,4 +1,4 @@
-/** Whether the promise settles or rejects within `timeoutMs`. */
+/** Whether the promise resolves or rejects within `timeoutMs`. */
 export async function settlesWithin(promise: Promise<unknown>, timeoutMs: number): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined
   const timeout = new Promise<boolean>((resolve) => {

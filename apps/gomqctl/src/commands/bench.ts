@@ -32,7 +32,7 @@ export interface BenchGlobals extends GlobalOptions {
 /**
  * Runs a benchmark against a broker and prints the result: tables on a terminal, tab-separated fields in a pipe, or
  * JSON.
- * @throws GomqError  the reason why it ended early; the measurements so far are printed first
+ * @throws GomqError  the reason why the benchmark ended early; the measurements so far are printed first
  * @throws Exit       65: a message is missing or has arrived twice; 130: Ctrl-C
  */
 export async function bench(kind: BenchKind, flags: BenchFlags, globals: BenchGlobals): Promise<void> {

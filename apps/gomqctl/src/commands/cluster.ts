@@ -48,7 +48,7 @@ export interface ClusterChange {
 
 /**
  * Prints the cluster as the leader sees it: a table on a terminal, tab-separated fields in a pipe, or the broker's
- * JSON. If `change` is given, it is made first.
+ * JSON. Applies `change` first, if given.
  *
  * @throws Exit  75: no publish is stored, because there is no leader or for another reason
  */
@@ -89,7 +89,7 @@ function levels(ofLog: unknown, max: unknown): string {
   return typeof ofLog === 'number' && typeof max === 'number' ? `${ofLog} of ${max}` : ''
 }
 
-/** Not negative, because the clocks of two machines may differ. */
+/** Never negative, although the clocks of two machines may differ. */
 function uptime(ms: number): string {
   return roundDurationText(Math.max(0, ms))
 }

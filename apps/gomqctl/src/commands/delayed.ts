@@ -6,10 +6,10 @@ import { Notes } from '../output/notes.js'
 import type { GlobalOptions } from '../program/options.js'
 import { printPages } from './lists.js'
 
-/** Messages of one page. */
+/** Number of messages requested for each page. */
 const PAGE_MESSAGES = 1000
 
-/** What is to be done with the delayed messages of a topic. */
+/** A command on the delayed messages of a topic. */
 export type DelayedRequest =
   | { readonly action: 'list'; readonly topic: string }
   | { readonly action: 'cancel' | 'deliver'; readonly topic: string; readonly offsets: readonly number[] }

@@ -62,7 +62,7 @@ export async function groups(request: GroupRequest, globals: GlobalOptions): Pro
       ((await askBroker(globals, `${PATH}${path}?${queryOf({ name })}`)) as { readonly items: readonly ListEntry[] })
         .items
     const [about] = await itemsOf('')
-    // An earlier broker does not have these lists. Also, a user who may see the group may not be allowed to read its
+    // An older broker does not have these lists. Also, a user who may see the group may not be allowed to read its
     // messages.
     const listOf = (path: string) => itemsOf(path).catch(() => [])
     const lists = { inWorkList: await listOf('/in-work'), waitingList: await listOf('/waiting') }

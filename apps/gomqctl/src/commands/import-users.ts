@@ -29,8 +29,8 @@ export async function importUsers(file: string, grants: Grants, globals: GlobalO
 }
 
 /**
- * Parses the lines of the file, and checks all of them before the first user is added. @throws GomqError
- * INVALID_ARGUMENT
+ * Parses the lines of the file, and checks all of them before the first user is added.
+ * @throws GomqError INVALID_ARGUMENT
  */
 function entriesOf(file: string): readonly { readonly name: string; readonly mosquittoHash: string }[] {
   const refuse = (reason: string): never => {

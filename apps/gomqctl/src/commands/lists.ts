@@ -174,7 +174,7 @@ export async function printPages(
   }
 }
 
-/** Prints a hint for each group that began after messages that were already stored. */
+/** Prints a hint for each group that skipped messages stored before the group began. */
 export function hintPassedOver(groups: readonly ListEntry[], notes: Notes): void {
   for (const { name, passedOver } of groups)
     if (typeof passedOver === 'number')
@@ -184,8 +184,8 @@ export function hintPassedOver(groups: readonly ListEntry[], notes: Notes): void
 }
 
 /**
- * On a terminal, the text says whether the lag is an upper bound. In a pipe it is only the number, because scripts
- * compare it.
+ * Formats a lag. On a terminal, the text says whether the lag is an upper bound. A pipe gets only the number, because
+ * scripts compare it.
  */
 export function lagText({ lag, isLagExact }: ListEntry, isTable: boolean): unknown {
   return isTable && isLagExact !== true && lag !== 0 ? `up to ${lag}` : lag

@@ -10,7 +10,7 @@ import type { LogOptions, LogRequest } from '../program/log-request.js'
 
 const HEAD = ['NAME', 'TIME', 'FROM', 'END', 'SIZE', 'PROBLEM']
 
-/** Prints the backups in a directory, and removes old ones before if that is asked for. */
+/** Prints the backups in a directory. With `keep`, first removes the oldest ones beyond that number. */
 export async function backups(
   { directory, keep }: Extract<LogRequest, { action: 'backups' }>,
   { json }: LogOptions,

@@ -11,8 +11,8 @@ import { messagesText } from '../output/units.js'
 import type { LogPlace, LogRequest } from '../program/log-request.js'
 
 /**
- * Prints the messages of a data directory or a backup, one in each line, for `log import`. Reports what cannot be read,
- * and then exits with code 65.
+ * Prints the messages of a data directory or a backup, one per line, for `log import`. Reports what cannot be read, and
+ * then exits with code 65.
  */
 export async function exportMessages(
   { directory, topics, from, to, live = false }: Extract<LogRequest, { action: 'export' }>,

@@ -12,9 +12,9 @@ import type { GlobalOptions } from '../program/options.js'
 
 /** Longest line, in bytes: the largest message in base64, with its key and headers. */
 const LINE_BYTES_MAX: number = 128 * 1024 * 1024
-/** How many bytes may be published and not acknowledged. */
+/** Most bytes that may be published and not yet acknowledged. */
 const UNDER_WAY_BYTES_MAX: number = 16 * 1024 * 1024
-/** How many messages may be published and not acknowledged. */
+/** Most messages that may be published and not yet acknowledged. */
 const UNDER_WAY_MAX = 10_000
 
 /**

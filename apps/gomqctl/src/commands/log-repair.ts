@@ -33,7 +33,7 @@ export async function repair(
   else notes.report('nothing is changed; repair it with --apply')
 }
 
-/** Formats a plan for output: steps, losses and consequences, one in each line, or as JSON. */
+/** Formats a plan for output: steps, losses and consequences, one per line, or as JSON. */
 export function planText(plan: RepairPlan, isApplied: boolean, isJson: boolean): string {
   const { steps, losses, consequences, isNewIdentity, logStartOffset, logEndOffset } = plan
   if (isJson)

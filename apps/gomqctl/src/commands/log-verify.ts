@@ -23,7 +23,8 @@ export async function verify(
   const fs = nodeFileSystem()
   let verification: Verification
   try {
-    // Damage that a start would repair counts, too, because a restore compares every file with the manifest.
+    // In a backup, even damage that a broker's start would repair counts, because a restore compares every file with
+    // the manifest.
     if (await isUnusedBackup(fs, directory, crc32)) await verifyBackup({ fs, backup: directory, crc32 })
     verification = await verifyDirectory({
       fs,
@@ -57,7 +58,7 @@ export function findingsText(verification: Verification, isTable: boolean, isJso
   return isTable ? `${tableOf(HEAD, rows)}\n` : rows.map((row) => `${row.join('\t')}\n`).join('')
 }
 
-/** One line that says how the directory is. */
+/** A one-line summary of the directory's size and state. */
 export function summaryText(verification: Verification): string {
   const { isDamaged, findings, segments, batches, records, bytes, logStartOffset, logEndOffset } = verification
   const size = [

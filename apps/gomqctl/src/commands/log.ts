@@ -48,8 +48,8 @@ export async function log(request: LogRequest, options: LogOptions): Promise<voi
 }
 
 /**
- * The error for a directory that is in use. The message that a broker prints advises another `--data-dir`; that is of
- * no use to a command that is to read this one.
+ * The error for a directory that is in use. The broker's own message advises another `--data-dir`, which does not help
+ * a command that must read this directory.
  */
 function lockedError(error: GomqError, { action }: Pick<LogRequest, 'action'>): GomqError {
   const what = error.message.replace(/; stop it or choose another --data-dir$/, '')

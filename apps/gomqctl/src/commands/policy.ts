@@ -29,7 +29,7 @@ export type PolicyRequest =
 
 const PATH = '/v1/policies'
 
-/** Shows, sets or removes a retention policy over the broker's HTTP. */
+/** Shows, sets or removes a retention policy through the broker's HTTP API. */
 export async function policy(request: PolicyRequest, globals: GlobalOptions): Promise<void> {
   const notes = new Notes(process.stderr, globals.quiet)
   const { json } = globals

@@ -87,8 +87,8 @@ export async function pub(words: readonly string[], options: PubOptions, given: 
 }
 
 /**
- * The messages that the words make: one message, with spaces between the words as `echo` prints them, or with `each`
- * one message for each word.
+ * Turns the words into messages: one message with spaces between the words, as `echo` prints them, or with `each` one
+ * message per word.
  */
 export function messagesOf(words: readonly string[], { each = false }: Pick<PubOptions, 'each'>): readonly string[] {
   return each || words.length === 0 ? words : [words.join(' ')]
@@ -118,8 +118,8 @@ function checkWords(words: readonly string[], options: PubOptions): void {
 }
 
 /**
- * Publishes messages as they become available. Returns a failure to read instead of throwing it: the messages published
- * before it must still be waited for.
+ * Publishes messages as they become available. Returns a read error instead of throwing it, because the caller must
+ * still wait for the messages that were already published.
  */
 async function publishAll(
   publisher: Publisher,
@@ -153,7 +153,7 @@ async function report(
   notes.report(`${messagesText(succeeded)} ${verb}${where}`)
 }
 
-/** The failure with the number of the message that it is about, what happened to the other messages, and what to do. */
+/** Extends the failure with the number of the failed message, the count of successful messages, and advice. */
 function failureOf(outcome: PublishOutcome, failure: GomqError, verb: string): GomqError {
   const { handedOver, succeeded, isCountExact, failedAt, isRefused } = outcome
   const place = failedAt !== undefined && handedOver > 1 ? `message ${failedAt}: ` : ''

@@ -5,7 +5,7 @@ import { print } from '../output/output.js'
 import { sizeText } from '../output/units.js'
 import type { GlobalOptions } from '../program/options.js'
 
-/** What the broker is to remove. */
+/** A request to remove a topic, a session or a durable subscription. */
 export type RemoveRequest =
   | { readonly what: 'topic'; readonly topic: string; readonly dryRun: boolean }
   | { readonly what: 'session'; readonly clientId: string }
@@ -13,7 +13,7 @@ export type RemoveRequest =
 
 const PATHS = { topic: '/v1/topics', session: '/v1/sessions', subscription: '/v1/subscriptions' } as const
 
-/** Removes a topic, a session or a durable subscription over the broker's HTTP, and reports it. */
+/** Removes a topic, a session or a durable subscription through the broker's HTTP API, and reports the result. */
 export async function remove(request: RemoveRequest, globals: GlobalOptions): Promise<void> {
   const { json, quiet } = globals
   const answer = await askBroker(globals, pathOf(request), { method: 'DELETE' })

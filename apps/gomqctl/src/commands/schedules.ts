@@ -33,7 +33,7 @@ export type ScheduleRequest =
 
 const PATH = '/v1/schedules'
 
-/** Creates, pauses, resumes, runs or removes a schedule over the broker's HTTP. */
+/** Creates, pauses, resumes, runs or removes a schedule through the broker's HTTP API. */
 export async function schedules(request: ScheduleRequest, globals: GlobalOptions): Promise<void> {
   const answer = (await ask(request, globals)) as ListEntry
   new Notes(process.stderr, globals.quiet).report(printable(doneText(request.action, answer)))

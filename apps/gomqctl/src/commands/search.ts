@@ -6,11 +6,11 @@ import { Notes } from '../output/notes.js'
 import type { GlobalOptions } from '../program/options.js'
 import { printPages } from './lists.js'
 
-/** Messages that the broker looks for at a time. */
+/** Most messages that one request asks the broker to find. */
 const PAGE_MESSAGES = 100
 const COUNT_DEFAULT = 100
 const TIMEOUT_MS_DEFAULT = 30_000
-/** Time of one request, so that the first messages are printed soon. */
+/** Time limit of one request, so that the first messages are printed soon. */
 const REQUEST_MS_MAX = 2000
 
 /** What to look for; see the broker's `GET /v1/messages/search`. */

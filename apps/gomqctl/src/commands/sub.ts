@@ -56,7 +56,7 @@ export async function sub(options: SubOptions, globals: GlobalOptions): Promise<
             void printer.end()
           }, options.timeout)
     try {
-      // If the broker does not answer, the iteration does not end, so do not wait for it longer than for `left`.
+      // If the broker does not answer, the iteration never ends, so also stop waiting when `left` resolves.
       await Promise.race([printer.print(options.count ?? Number.POSITIVE_INFINITY, notes), printer.left])
     } finally {
       clearTimeout(timer)
@@ -159,7 +159,7 @@ class Printer {
   }
 }
 
-/** Waits until the promise has settled, either way, or until the time is over. */
+/** Waits until the promise resolves or rejects, or until the timeout. */
 async function settledWithin(promise: Promise<void> | undefined, timeoutMs: number): Promise<void> {
   if (promise === undefined) return
   let timer: NodeJS.Timeout | undefined

@@ -9,8 +9,8 @@ import { print } from '../output/output.js'
 import type { GlobalOptions } from '../program/options.js'
 
 /**
- * Topic filters that a user or a role is allowed. A field that is not given keeps its value; for a new user or role it
- * is empty. False removes what it had.
+ * Topic filters that a user or a role may use. A field that is not given keeps its value, or is empty for a new user or
+ * role. False clears the field.
  */
 export interface Grants {
   readonly publish?: readonly string[] | false
@@ -21,7 +21,7 @@ export interface Grants {
   readonly role?: readonly string[] | false
 }
 
-/** How a user logs in. If no option is given, a password is asked for. */
+/** How a user logs in. Without any option, gomqctl prompts for a password. */
 export interface LoginOptions {
   readonly newPasswordFile?: string
   readonly generate?: boolean
@@ -65,8 +65,8 @@ export type UserRequest =
   | { readonly action: 'revokeToken'; readonly name: string; readonly user: string | undefined }
 
 /**
- * Changes users, roles and tokens over the broker's HTTP. A password or token that the broker generates is printed on
- * standard output.
+ * Changes users, roles and tokens through the broker's HTTP API. A password or token that the broker generates is
+ * printed on standard output.
  */
 export async function users(request: UserRequest, globals: GlobalOptions): Promise<void> {
   const notes = new Notes(process.stderr, globals.quiet)

@@ -4,20 +4,20 @@ import { print } from '../output/output.js'
 import { roundDurationText } from '../output/units.js'
 import type { GlobalOptions } from '../program/options.js'
 
-/** The fields that are printed of the answer of the broker's `GET /v1/messages/history`. */
+/** The fields that this command prints from the answer to `GET /v1/messages/history`. */
 export interface MessageHistory {
   readonly topic: string
   readonly offset: number
   readonly gone: 'expired' | 'removed' | 'delivered' | 'unknown' | null
   readonly deliverAt: number | null
-  /** Missing: the broker is older. */
+  /** Missing in the answers of older brokers. */
   readonly deliveredOffset?: number | null
   readonly key: string | null
   readonly storedAt: number | null
   readonly expiresAt: number | null
   readonly user: string | null
   readonly clientId: string | null
-  /** Missing: the broker is older. */
+  /** Missing in the answers of older brokers. */
   readonly schedule?: string | null
   readonly groups: readonly GroupHistory[]
   readonly subscriptions: readonly {
@@ -146,7 +146,7 @@ function subscriptionWords(state: string): string {
   return state === 'ahead' ? 'not delivered yet' : 'done, or stored before the subscription began'
 }
 
-/** The time, and how long ago it was or how soon it comes. */
+/** The time, and how far it is in the past or the future. */
 function momentText(timeMs: number, nowMs: number): string {
   const distance = roundDurationText(Math.abs(nowMs - timeMs))
   return `${timeText(timeMs)} (${timeMs > nowMs ? `in ${distance}` : `${distance} ago`})`

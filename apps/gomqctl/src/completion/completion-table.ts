@@ -14,9 +14,7 @@ export interface CompletableOption {
 
 /** A command, with what a shell needs to complete it. */
 export interface CompletableCommand {
-  /**
-   * All ways to call it, without the name of the program: `pub` and `publish`. The program itself has an empty text.
-   */
+  /** All ways to call the command, without the program's name: `pub` and `publish`. `''` for the program itself. */
   readonly calls: readonly string[]
   /** Its subcommands. */
   readonly commands: readonly (readonly [name: string, description: string])[]

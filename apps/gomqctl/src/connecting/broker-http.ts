@@ -10,7 +10,7 @@ import { passwordOf, tlsOptionsOf, withLoginAdvice } from './connection-options.
 /** Milliseconds to wait for an answer. The broker itself gives up a request after the same time. */
 const ANSWER_TIMEOUT_MS = 30_000
 
-/** Address of the broker's HTTP, and the credentials for it. */
+/** Address of the broker's HTTP API, and the credentials for it. */
 export interface BrokerHttp
   extends Pick<ConnectionFlags, 'username' | 'password' | 'passwordFile' | 'ca' | 'cert' | 'certKey'> {
   /** Such as `http://127.0.0.1:8000`. */
@@ -28,8 +28,8 @@ export interface BrokerRequest {
 }
 
 /**
- * Sends a request to the broker's HTTP and returns the JSON of an answer with status 200.
- * @throws GomqError UNAVAILABLE     nobody answers
+ * Sends a request to the broker's HTTP API and returns the JSON of an answer with status 200.
+ * @throws GomqError UNAVAILABLE     no server answers
  * @throws GomqError PROTOCOL_ERROR  the server that answers is not a GoMQ broker
  * @throws GomqError                 the error that the broker answers with
  */
@@ -88,8 +88,8 @@ async function fetchPlain(url: string, sent: SentRequest): Promise<Answer> {
 }
 
 /**
- * A request over TLS with the given certificates, which `fetch` has no option for. Fails with errors like those of
- * `fetch`.
+ * Sends a request over TLS with the given certificates, because `fetch` has no option for them. Fails with errors like
+ * those of `fetch`.
  */
 function fetchTls(url: string, { method, headers, body = '' }: SentRequest, tls: TlsCredentials): Promise<Answer> {
   return new Promise((resolve, reject) => {
@@ -114,8 +114,8 @@ function basic(username: string, password: string): string {
 }
 
 /**
- * Fields as a query string, with spaces as `%20`. With `+` for spaces, the broker would take a `+` in a topic for an
- * invalid wildcard.
+ * Fields as a query string, with spaces as `%20`. With `+` for spaces, the broker would read such a `+` in a topic as
+ * an invalid wildcard.
  */
 export function queryOf(fields: Readonly<Record<string, string>>): string {
   return new URLSearchParams(fields).toString().replaceAll('+', '%20')
@@ -126,7 +126,7 @@ function isProblem(body: unknown): body is { readonly code: string; readonly det
   return typeof body.code === 'string' && typeof body.detail === 'string'
 }
 
-/** The failure of `fetch` as an error that says what to do. */
+/** Turns a failure of `fetch` into an error that says what to do. */
 export function explainFetchFailure(failure: unknown, base: string): GomqError {
   const where = base.replace(/^https?:\/\//, '')
   const cause = (failure as Error).cause as NodeJS.ErrnoException | undefined
@@ -161,7 +161,7 @@ export function explainFetchFailure(failure: unknown, base: string): GomqError {
   }
 }
 
-/** The error for a server that is not a broker's HTTP. */
+/** The error for a server that is not a broker's HTTP API. */
 export function noBroker(base: string, why: string, cause?: unknown): GomqError {
   const where = base.replace(/^https?:\/\//, '')
   const message = `the server at ${where} is not a broker's HTTP (${why}); give the broker's HTTP address with --http host:port`

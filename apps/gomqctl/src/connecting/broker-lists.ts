@@ -1,6 +1,6 @@
 import { askBroker, type BrokerHttp, noBroker } from './broker-http.js'
 
-/** An entry of one of the broker's lists, as HTTP returns it. */
+/** An entry of one of the broker's lists, as the HTTP API returns it. */
 export type ListEntry = Readonly<Record<string, unknown>>
 
 /** Entries to ask for in one page: the largest number that the broker allows. */
@@ -10,7 +10,7 @@ const PAGE_ENTRIES = 1000
  * Reads a whole list of the broker, page by page.
  *
  * @param fields  query fields, for a list that needs some
- * @throws GomqError UNAVAILABLE     nobody answers
+ * @throws GomqError UNAVAILABLE     no server answers
  * @throws GomqError PROTOCOL_ERROR  the server that answers is not a GoMQ broker
  * @throws GomqError                 the error that the broker answers with
  */

@@ -5,10 +5,10 @@ import { type TlsSources, tlsCredentials } from '@gomq/protocol/node'
 import { usageError } from '../output/exit.js'
 import type { ConnectionFlags } from '../program/options.js'
 
-/** Bytes of a password file that are read at most. No password is that long. */
+/** Most bytes that are read from a password file. No password is that long. */
 const PASSWORD_FILE_BYTES_MAX = 4096
 
-/** The options for the client that the flags stand for. Reads the password file. @throws GomqError INVALID_ARGUMENT */
+/** Turns the flags into client options. Reads the password file. @throws GomqError INVALID_ARGUMENT */
 export function connectOptionsOf(flags: ConnectionFlags): ConnectOptions {
   const { clientId, username, keepAlive, cleanSession, sessionExpiry, compression } = flags
   const password = passwordOf(flags)
@@ -40,7 +40,7 @@ export function withoutSession<Flags extends ConnectionFlags>(flags: Flags): Omi
   return others
 }
 
-/** Reads the certificate files that the flags name. @throws GomqError INVALID_ARGUMENT  one cannot be read */
+/** Reads the certificate files that the flags name. @throws GomqError INVALID_ARGUMENT  a file cannot be read */
 export function tlsOptionsOf({ ca, cert, certKey }: Pick<ConnectionFlags, 'ca' | 'cert' | 'certKey'>): TlsSources {
   const source = (flag: string, file: string) => ({ name: `--${flag} ${file}`, content: readPem(flag, file) })
   // Without --cert-key the key must be in the file of --cert. If it is not, the error names the missing option.
@@ -61,7 +61,7 @@ function readPem(flag: string, file: string): Uint8Array {
 }
 
 /**
- * Adds the options for logging in to the error of a client that was refused because it did not log in. Other errors are
+ * Adds advice on the login options to an `AUTH_FAILED` error if the client did not try to log in. Other errors are
  * returned unchanged.
  */
 export function withLoginAdvice(
@@ -74,8 +74,8 @@ export function withLoginAdvice(
 }
 
 /**
- * The password that the flags give. @throws GomqError INVALID_ARGUMENT  both flags are given, or the file holds no
- * password
+ * Returns the password from `--password` or `--password-file`.
+ * @throws GomqError INVALID_ARGUMENT  both flags are given, or the file holds no password
  */
 export function passwordOf({
   password,

@@ -35,7 +35,7 @@ export async function withBroker<T>(
   }
 }
 
-/** The failure to connect as an error that says what to do. */
+/** Turns a failure to connect into an error that says what to do. */
 export function explainConnectFailure(failure: unknown, urls: readonly string[]): GomqError {
   const error = GomqError.from(failure)
   const where = urls.map(withoutScheme).join(', ')
@@ -51,7 +51,7 @@ function adviceFor(error: GomqError, where: string): string | undefined {
         return `no broker listens at ${where}; start one there (npx gomq) or name another with --connect host:port`
       if (systemCode === 'ENOTFOUND' || systemCode === 'EAI_AGAIN')
         return `the host of ${where} cannot be found; give the broker's address with --connect host:port`
-      // Without a system error code something has answered, and the message is about its answer or its certificate.
+      // Without a system error code, a server has answered, and the message is about its answer or its certificate.
       return /^E[A-Z]+$/.test(systemCode ?? '') || /^no broker|did not answer/.test(error.message)
         ? `no broker answers at ${where} (${error.message}); is it running, and is --connect right?`
         : undefined

@@ -112,7 +112,7 @@ function replaceFile(file: string, text: string): void {
   }
 }
 
-/** Errors about damaged text never contain a password. */
+/** Parses the file's text. Its error messages never contain a password. */
 function parseContexts(text: string, file: string): Contexts {
   const damaged = (what: string): GomqError =>
     new GomqError('CONFIG_INVALID', `the contexts in ${file} are damaged: ${what}; repair or remove the file`)

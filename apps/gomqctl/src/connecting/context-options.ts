@@ -12,8 +12,8 @@ const KEEPABLE = new Set(
 )
 
 /**
- * Sources of an option's value, the one with the highest priority first. A context that was named comes before the
- * environment; the context in use comes only before the defaults.
+ * Sources of an option's value, from the highest priority to the lowest. A context named with `--context` overrides the
+ * environment; any other context overrides only the defaults.
  */
 const SOURCES: readonly (string | undefined)[] = ['cli', 'named context', 'env', 'context', 'default', undefined]
 
@@ -25,8 +25,8 @@ const FILES = new Set(['passwordFile', 'ca', 'cert', 'certKey'])
 
 /**
  * Fills in options that are not given from a context: the one named by `--context` or GOMQ_CONTEXT (none if the name is
- * empty), otherwise the one in use. The credentials of the context are left out if `--connect` names another broker
- * than the context does.
+ * empty), otherwise the one in use. The credentials of the context are left out if `--connect` names a different broker
+ * than the context.
  *
  * @throws GomqError INVALID_ARGUMENT  there is no such context
  * @throws GomqError CONFIG_INVALID    the contexts, or a value in one, are damaged
@@ -57,8 +57,8 @@ export function applyContext(program: Command, file: string = contextFile()): vo
 }
 
 /**
- * Of a password and a password file, keeps only the one whose source has the higher priority. Keeps both if they have
- * the same source.
+ * If both a password and a password file are set, keeps the one whose source has the higher priority. Keeps both if
+ * they have the same source.
  */
 export function dropWeakerPassword<Given extends object>(program: Command, given: Given): Given {
   const difference = rankOf(program, 'password') - rankOf(program, 'passwordFile')
@@ -90,7 +90,7 @@ function rankOf(program: Command, option: string | undefined, source?: string): 
   return SOURCES.indexOf(option === undefined ? source : program.getOptionValueSource(option))
 }
 
-/** Whether `--connect` has the same value as this text would give it. */
+/** Whether `--connect` names the same brokers as `text`. */
 function isBroker(program: Command, text: string): boolean {
   const option = program.options.find(({ long }) => long === '--connect')
   const value = option?.parseArg?.(text, undefined) ?? text
@@ -101,7 +101,7 @@ function textOf(name: string, value: unknown): string | readonly string[] {
   if (name === 'topic') return value as string[]
   if (Array.isArray(value)) return value.join(',')
   if (typeof value === 'boolean') return value ? '1' : '0'
-  // A context may be used in another directory than the one where it was made, so its paths are absolute.
+  // A context may be used from any working directory, so its paths are absolute.
   return FILES.has(name) ? resolve(String(value)) : String(value)
 }
 

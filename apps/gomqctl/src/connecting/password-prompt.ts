@@ -7,9 +7,9 @@ const INTERRUPT = '\u0003'
 const ERASE: ReadonlySet<string> = new Set(['\b', '\u007f'])
 
 /**
- * Asks for a new password: twice at a terminal, without showing it. If standard input is not a terminal, reads it from
- * there.
- * @throws GomqError INVALID_ARGUMENT  there is none, or the two are different
+ * Prompts twice for a new password, without echo. If standard input is not a terminal, reads the password from it
+ * instead.
+ * @throws GomqError INVALID_ARGUMENT  there is no password, or the two entries differ
  */
 export async function askPassword(user: string): Promise<string> {
   if (!process.stdin.isTTY) return passwordIn(await buffer(process.stdin))
@@ -27,7 +27,7 @@ function passwordIn(input: Uint8Array): string {
   }
 }
 
-/** Reads a line from the terminal without showing it. Control characters work as usual. */
+/** Reads a line from the terminal without echo. Handles Enter, Backspace, Ctrl-C and Ctrl-D. */
 function readHidden(question: string): Promise<string> {
   const { stdin, stderr } = process
   stderr.write(question)

@@ -3,12 +3,12 @@ import { Attribute, appendTimeMsOf, attributesOf, decodeUtf8, qosOf, topicOf, tt
 import { usageError } from '../output/exit.js'
 import type { StoredRecord } from './stored-records.js'
 
-/** Text as it is. Other bytes are in base64, so that they do not change. */
+/** Text is exported as it is. Binary data is exported as base64, so that no byte changes. */
 type ExportedBytes = string | { readonly base64: string }
 
 /**
- * A message in the form that `log export` writes, one a line. It has everything that `log import` needs to publish the
- * message again.
+ * A message in the form that `log export` writes, one per line. It has everything that `log import` needs to publish
+ * the message again.
  */
 export interface ExportedMessage {
   readonly topic: string
@@ -44,8 +44,8 @@ export function exportedMessage(batch: Uint8Array, record: StoredRecord): Export
 
 /**
  * Parses an exported line into a message to publish. Key, headers, times and bytes stay the same. A message that was
- * stored with QoS 0 is published with QoS 1, because the broker confirms no others.
- * @returns undefined  the message has expired
+ * stored with QoS 0 is published with QoS 1, because the broker does not acknowledge QoS 0.
+ * @returns undefined if the message has expired
  * @throws GomqError INVALID_ARGUMENT  the line is not an exported message
  */
 export function importedMessage(line: string, nowMs: number): OutgoingMessage | undefined {

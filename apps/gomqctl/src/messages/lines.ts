@@ -48,7 +48,7 @@ export async function readWhole(chunks: AsyncIterable<Uint8Array>, bytesMax: num
   return joined(parts)
 }
 
-/** The same stream, but it ends as soon as `end` resolves, even while it waits for a chunk. */
+/** Yields the chunks of a stream, and ends as soon as `end` resolves, even while waiting for a chunk. */
 export async function* until<T>(chunks: AsyncIterable<T>, end: Promise<unknown>): AsyncGenerator<T> {
   const iterator = chunks[Symbol.asyncIterator]()
   const ended = end.then(() => ({ done: true, value: undefined }) as const)
@@ -60,8 +60,8 @@ export async function* until<T>(chunks: AsyncIterable<T>, end: Promise<unknown>)
 }
 
 /**
- * Text typed into a Windows console, up to a line that begins with Ctrl-Z. Node.js yields each line as a chunk and does
- * not treat Ctrl-Z as the end.
+ * Yields the text typed into a Windows console, up to a line that begins with Ctrl-Z. Node.js yields each line as a
+ * chunk and does not treat Ctrl-Z as the end.
  */
 export async function* typedOnWindows(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) {

@@ -3,8 +3,8 @@ import { Exit, ExitCode } from '../output/exit.js'
 import type { Notes } from '../output/notes.js'
 
 /**
- * The messages of a subscription. Reports and skips a record that cannot be decoded, and then throws an {@link Exit}
- * with code 65 at the end.
+ * Yields the messages of a subscription. Reports and skips records that cannot be decoded; if there were any, throws an
+ * {@link Exit} with code 65 at the end.
  */
 export async function* readable(
   subscription: { next(): Promise<IteratorResult<Message, undefined>> },

@@ -11,7 +11,7 @@ import { utf8Of } from './text-stream.js'
 
 /** Longest message in bytes that is read from standard input. No broker can be configured to accept longer ones. */
 const MESSAGE_BYTES_MAX: number = 64 * 1024 * 1024
-/** Limits of a group of messages made here. They bound the memory, and signals are handled between two groups. */
+/** Limits of a group of generated messages. They bound the memory, and signals are handled between two groups. */
 const GROUP_MESSAGES_MAX = 1000
 const GROUP_BYTES_MAX: number = 1024 * 1024
 
@@ -25,8 +25,8 @@ type Text = string | Uint8Array
 /** The messages to publish, as the options of `pub` give them. */
 export interface Given {
   /**
-   * Each word is a message. `-` alone means all of standard input as one message; no words mean each line of standard
-   * input.
+   * Each word is a message. `-` alone means all of standard input as one message; without words, each line of standard
+   * input is a message.
    */
   readonly words: readonly string[]
   /** How many times all messages are published; 1 by default. */
@@ -92,7 +92,8 @@ async function* once(
 }
 
 /**
- * Node.js would read a directory as an empty file. @throws GomqError INVALID_ARGUMENT  standard input is a directory
+ * Refuses a directory as standard input, because Node.js would read it as an empty file.
+ * @throws GomqError INVALID_ARGUMENT  standard input is a directory
  */
 function refuseDirectory(): void {
   if (fstatSync(0).isDirectory()) throw usageError('standard input is a directory; name one of its files behind <')
@@ -123,9 +124,7 @@ async function* withoutBlankEnd(
   }
 }
 
-/**
- * @throws GomqError INVALID_ARGUMENT  as {@link plainValueOf}; for JSON over several lines the message says what to do
- */
+/** @throws GomqError INVALID_ARGUMENT  like {@link plainValueOf}, with advice for JSON that spans several lines */
 function lineValueOf(line: Text, n: number): Payload {
   try {
     return plainValueOf(line, n)
@@ -190,7 +189,7 @@ async function* mapped<To extends Payload>(
   }
 }
 
-/** Yields every message by itself, with a pause before each one but the first. */
+/** Yields each message as its own group, with a pause between two messages. */
 async function* paced(
   groups: AsyncIterable<readonly Payload[]>,
   intervalMs: number,

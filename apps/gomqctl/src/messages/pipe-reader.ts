@@ -9,7 +9,7 @@ interface TcpHandle {
 
 /**
  * Calls `onGone` once when a pipe has no reader any more, even while nothing is written to it. For example `| head`
- * ends after its lines, and the next write, which would fail, may never come. Works only on Linux and only for pipes;
+ * ends after its lines, and the next write, which would fail, may never happen. Works only on Linux and only for pipes;
  * otherwise it does nothing. Does not keep the process running.
  *
  * @param descriptor  writing end of the pipe

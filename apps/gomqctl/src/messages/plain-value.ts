@@ -3,7 +3,7 @@ import { usageError } from '../output/exit.js'
 import { PlainValue } from './publisher.js'
 
 /**
- * Parses a message of JSON into its value.
+ * Parses a JSON message into its value.
  * @param n  number of the message, from 1
  * @throws GomqError INVALID_ARGUMENT  it is not JSON, or has a number that cannot be represented
  */

@@ -20,7 +20,7 @@ export interface PublisherPort {
   publishAll(topic: string, values: PublishSource<unknown>, options: PublishOptions): Promise<PublishAllResult>
 }
 
-/** A message from this size on is published by itself, so that its failure affects no other message. */
+/** A message of this size or larger is published alone, so that its failure affects no other message. */
 const LARGE_BYTES: number = 16 * 1024
 
 /** Result of everything that was published. */
@@ -113,8 +113,8 @@ export class Publisher {
   }
 
   /**
-   * Resolves when the client has taken the group. {@link finish} waits for its success, so that the next group can
-   * follow without a pause.
+   * Resolves when the client has taken the group. {@link finish} waits for the acknowledgement instead, so that the
+   * next group can follow without a pause.
    */
   #publishGroup(group: readonly Payload[]): Promise<void> {
     const position = this.#handedOver + 1

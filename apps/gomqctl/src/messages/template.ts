@@ -1,7 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto'
 import { usageError } from '../output/exit.js'
 
-/** Largest N of `{{random:N}}`. Keeps a typing error from filling the memory. */
+/** Largest N of `{{random:N}}`. Keeps a typo from filling the memory. */
 const RANDOM_MAX = 1_000_000
 const PLACEHOLDER = /\{\{(.*?)(\}\}|$)/gs
 const RANDOM = /^random:([1-9]\d{0,6})$/

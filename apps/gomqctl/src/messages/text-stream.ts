@@ -41,7 +41,7 @@ function isUtf8Mark([first, second, third]: Uint8Array): boolean {
   return first === 0xef && second === 0xbb && third === 0xbf
 }
 
-/** The decoder for a text that begins with these bytes; undefined if they are to stay as they are. */
+/** The decoder for a text that begins with these bytes; undefined if the text needs no decoding. */
 function decoderOf(bytes: Uint8Array): TextDecoder | undefined {
   const [first, second] = bytes
   if (first === 0xff && second === 0xfe) return new TextDecoder('utf-16le', { fatal: true })

@@ -1,7 +1,7 @@
 import { ERROR_TABLE, GomqError } from '@gomq/client'
 import { CommanderError } from 'commander'
 
-/** Exit codes beside those of the error codes: from sysexits, and what shells use for signals. */
+/** Exit codes in addition to those in the error table: from sysexits, and the codes that shells use for signals. */
 export const ExitCode = {
   OK: 0,
   USAGE: 64,
@@ -22,7 +22,7 @@ export class Exit extends Error {
   }
 }
 
-/** The error for a command line that cannot be meant as it is. */
+/** The error for an invalid command line. */
 export function usageError(message: string, cause?: unknown): GomqError {
   return new GomqError('INVALID_ARGUMENT', message, { cause })
 }

@@ -118,7 +118,7 @@ export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${printable(text).replaceAll("'", "'\\''")}'`
 }
 
-/** The same, but line feeds and tabs stay. */
+/** Like {@link printable}, but keeps line feeds and tabs. */
 function printableLines(text: string): string {
   return text.replace(UNPRINTABLE_IN_LINES, escaped)
 }

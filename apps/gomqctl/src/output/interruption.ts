@@ -1,7 +1,7 @@
 import { ExitCode } from './exit.js'
 
 /**
- * Turns SIGINT and SIGTERM into a promise, so that a command can end in order. A second signal ends the process at
+ * Turns SIGINT and SIGTERM into a promise, so that a command can shut down cleanly. A second signal ends the process at
  * once. Handles signals until it is disposed.
  */
 export class Interruption implements Disposable {

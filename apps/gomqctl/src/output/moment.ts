@@ -14,7 +14,7 @@ export function parseMoment(text: string): number | undefined {
   const [year, month, day, hour, minute, second] = match.slice(1, 7).map((part) => Number(part ?? 0)) as Fields
   const ms = Number((match[7] ?? '').slice(0, 3).padEnd(3, '0'))
   const utcMs = Date.UTC(year, month - 1, day, hour, minute, second, ms)
-  // `Date` turns month 13 or 30 February into a day of the next month.
+  // `Date` silently rolls month 13 or 30 February over to a later date.
   const isThere = new Date(utcMs).toISOString().startsWith(`${match[1]}-${match[2]}-${match[3]}T${match[4] ?? '00'}:`)
   if (!isThere || minute > 59 || second > 59) return undefined
   const zone = match[8]

@@ -25,7 +25,7 @@ export class Output {
     stream.on('error', this.#handleError)
   }
 
-  /** Adds bytes to the output. Resolves at once, unless the reader is slower than the output. */
+  /** Adds bytes to the output. Returns a promise only if the buffer is full; await it before writing more. */
   write(bytes: Uint8Array, onWritten?: () => void): Promise<void> | void {
     if (this.#isBroken) return
     this.#pieces.push(bytes)

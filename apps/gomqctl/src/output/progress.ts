@@ -22,7 +22,7 @@ export class Progress {
     this.#startedMs = now()
   }
 
-  /** Shows that `done` messages are done. With `total`, shows `done` as a part of it instead, in any unit. */
+  /** Shows the number of finished messages. With `total`, shows `done` as a share of `total` instead, in any unit. */
   update(done: number, total?: number): void {
     if (this.#stream.isTTY !== true) return
     const nowMs = this.#now()

@@ -5,7 +5,7 @@ const LINES = [
   ...['bottom-right', 'left-mid', 'mid-mid', 'right-mid'],
 ]
 
-/** A table with a head, in columns without lines, so that it can be copied. */
+/** Formats a table with a header row and no borders, so that it can be copied. */
 export function tableOf(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const table = new Table({
     head: [...head],
@@ -17,8 +17,8 @@ export function tableOf(head: readonly string[], rows: readonly (readonly string
 }
 
 /**
- * The same for a terminal. A table that is too wide is transposed, with a column for each row. If that is too wide too,
- * the rows are printed one below the other.
+ * Like {@link tableOf}, but fits the table to a terminal. A table that is too wide is transposed, with a column for
+ * each row. If that is too wide too, the rows are printed one below the other.
  * @param width  columns of the terminal; 0 if unknown
  */
 export function tableWithin(width: number, head: readonly string[], rows: readonly (readonly string[])[]): string {

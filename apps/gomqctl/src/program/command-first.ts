@@ -2,15 +2,15 @@ import type { Command, Option } from 'commander'
 import { commandNamed, descendantsOf } from './command-tree.js'
 
 /**
- * Moves the command in front of all options, so that each option may stand before or after it:
+ * Moves the command in front of all options, so that each option may be given before or after it:
  *
  *     --topic A --from earliest sub --count 3  ->  sub --topic A --from earliest --count 3
  *     --json context --quiet list              ->  context list --json --quiet
  *
  * The command is the first argument that is neither an option nor the value of one. If that command has subcommands,
- * the next such argument belongs to it too. Without a command nothing changes. Which options take a value is known from
- * the options of the program and all its commands, among which a name always has the same meaning. If there is an
- * unknown option before the command, nothing changes either, and commander reports the error.
+ * the next such argument belongs to it too. Without a command nothing changes. To know which options take a value, this
+ * looks at the options of the program and all its commands; an option name has the same meaning in all of them. If
+ * there is an unknown option before the command, nothing changes either, and commander reports the error.
  */
 export function commandFirst(args: readonly string[], program: Command): string[] {
   const options = [program, ...descendantsOf(program)].flatMap((command) => [...command.options])

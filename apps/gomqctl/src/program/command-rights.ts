@@ -1,8 +1,9 @@
 import { invariant } from '@gomq/protocol'
 
 /**
- * The permission that each command needs at a broker with users, in the words of its help. Null: none, as the command
- * only uses files or contexts. The program does not start if a command is missing here.
+ * The permission that each command needs at a broker with users, in the words of its help. Null: none, because the
+ * command uses only files or contexts, or only has subcommands. The program does not start if a command is missing
+ * here.
  */
 export const COMMAND_RIGHTS: Readonly<Record<string, string | null>> = {
   pub: 'publish to the topic',

@@ -21,9 +21,9 @@ export function commandNamed(parent: Command, word: string): Command | undefined
 }
 
 /**
- * Adds a command that prints a list, and whose subcommands change it. `list` may follow it, and any other word is an
- * error.
- * @param advice  what to use in place of such a word
+ * Adds a command that prints a list, and whose subcommands change the list. `list` or `ls` may follow the command; any
+ * other unknown word is an error.
+ * @param advice  shown in that error
  */
 export function addListCommand(
   program: Command,

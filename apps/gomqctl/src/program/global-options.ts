@@ -85,7 +85,7 @@ function connectionOptions(): readonly Option[] {
   ]
 }
 
-/** Adds the global options to the program, and those for the form of the results. */
+/** Adds the global options to the program, including `--json` and `--quiet`. */
 export function addGlobalOptions(program: Command): void {
   for (const option of globalOptions()) program.addOption(option)
   program

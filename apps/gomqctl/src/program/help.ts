@@ -13,12 +13,12 @@ gomqctl uses an option if you give it, then its environment variable, then the c
 then the default. A context that you name with --context counts before the environment.
 `
 
-/** The text that refers from the help of a command to the global options. */
+/** The line in each command's help that points to the global options. */
 export const GLOBAL_OPTIONS_HELP = `
 Options of every command (--connect, --topic, --qos, --json, ...) are in 'gomqctl help'.
 `
 
-/** The text below the options in the help of each command, by its name. */
+/** The text below the options in the help of each command, by its path, such as `log dump`. */
 export const COMMAND_HELP: Readonly<Record<string, string>> = {
   pub: `
 Examples:

@@ -9,7 +9,7 @@ export type LogRequest =
       readonly directory: string
       readonly target: string
       readonly verify: boolean
-      /** The target holds a series of backups, of which this number is kept. Undefined: it holds only this backup. */
+      /** If set, the target holds a series of backups, and this many are kept. Otherwise it holds only this backup. */
       readonly keep?: number
     }
   | { readonly action: 'backups'; readonly directory: string; readonly keep?: number }

@@ -13,7 +13,7 @@ export interface ConnectionFlags {
   readonly password?: string
   /** File that holds the password. */
   readonly passwordFile?: string
-  /** PEM files: the authorities that sign the certificates of brokers, the client's own certificate, and its key. */
+  /** Paths of PEM files: the CA certificates that sign brokers' certificates, the client's certificate, and its key. */
   readonly ca?: string
   readonly cert?: string
   readonly certKey?: string
@@ -35,7 +35,7 @@ export interface ConnectionFlags {
 export interface GlobalOptions extends ConnectionFlags {
   /** URLs of brokers, tried in turn; at least one. */
   readonly connect: readonly string[]
-  /** URL of the broker's HTTP, without path. */
+  /** URL of the broker's HTTP API, without a path. */
   readonly http: string
   readonly topic: readonly string[]
   readonly qos: 0 | 1 | 2
@@ -77,13 +77,13 @@ export const DEFAULT_HTTP_ADDRESS = '127.0.0.1:8000'
 
 const HTTP_ADDRESS = /^(?:(https?):\/\/)?(\[[0-9a-fA-F:.]+\]|[^\s:/@?#[\]]+)(?::(\d{1,5}))?\/?$/
 
-/** Stands for the HTTP address if the broker has no HTTP, or listens on a port that only it knows. */
+/** The value of `--http` if the broker has no HTTP API, or picks its own port (port 0). */
 export const NO_HTTP = 'off'
 
 /**
- * Parses `host`, `host:port`, `http://…` or `https://…` without path into a URL. The broker reads the same variable,
- * where it may be `off` or have port 0. No client can connect to those, so they become {@link NO_HTTP}, which is an
- * error only for commands that need HTTP.
+ * Parses `host`, `host:port`, `http://…` or `https://…` without path into a URL. The broker reads the same environment
+ * variable, where it may be `off` or have port 0. No client can connect to those, so they become {@link NO_HTTP}, which
+ * is an error only for commands that need HTTP.
  */
 export function parseHttpAddress(text: string): string {
   if (meansOff(text) || /[^:]:0$/.test(text)) return NO_HTTP
@@ -177,7 +177,7 @@ export function parseDurationMs(text: string): number {
   return timeMs
 }
 
-/** Parses the seconds for which a session is kept, such as `0`, `3600`, `12h` or `7d`, up to 4,294,967,295. */
+/** Parses a session expiry such as `0`, `3600`, `12h` or `7d` into seconds, up to 4,294,967,295. */
 export function parseSessionExpiry(text: string): number {
   const seconds = parseDurationOrSeconds(text, '3600s, 12h or 7d') / 1000
   if (seconds > 0xffff_ffff) throw new InvalidArgumentError('Use at most 49710d.')
@@ -188,7 +188,7 @@ export function parseSessionExpiry(text: string): number {
 /** The longest time to live: a hundred years. */
 const TTL_MS_MAX: number = 36_500 * 86_400_000
 
-/** Parses the time to live of a message into milliseconds, from 1: `500ms`, `10s`, `12h`, `7d`, up to 36,500 days. */
+/** Parses a message's time to live, such as `500ms`, `12h` or `7d`, into milliseconds: 1 ms to 36,500 days. */
 export function parseTtlMs(text: string): number {
   return longMs(text, '; without --ttl a message does not expire', parseDurationOrSeconds)
 }
@@ -201,17 +201,17 @@ export function parseMaxAgeMs(text: string): number {
   return longMs(text, '', parseDurationOrSeconds)
 }
 
-/** Parses a long time, which needs a unit, into milliseconds, from 1: `12h`, `7d`, up to 36,500 days. */
+/** Parses a time with a unit, such as `12h` or `7d`, into milliseconds: 1 ms to 36,500 days. */
 export function parseAgeMs(text: string): number {
   return longMs(text, '', parseDuration)
 }
 
-/** Parses the time for which tombstones are kept into milliseconds, from 0: `0`, `12h`, `7d`, up to 36,500 days. */
+/** Parses how long tombstones are kept, such as `0`, `12h` or `7d`, into milliseconds: 0 to 36,500 days. */
 export function parseTombstoneMs(text: string): number {
   return /^0+$/.test(text) ? 0 : parseMaxAgeMs(text)
 }
 
-/** Parses a time for which this program starts no timer. So it may be longer than the longest timer. */
+/** Parses a time that may exceed the longest timer, because this program starts no timer for it. */
 function longMs(text: string, advice: string, parse: typeof parseDuration): number {
   const timeMs = /^0+$/.test(text) ? 0 : parse(text, '500ms, 10s, 2m, 1h or 7d')
   if (timeMs > TTL_MS_MAX) throw new InvalidArgumentError('Use at most 36500d.')

@@ -195,7 +195,7 @@ export function buildProgram(
   return program
 }
 
-/** Removes white space and quotation marks around the value of an option, unless they may be part of such a value. */
+/** Makes an option ignore white space and quotation marks around its value, unless they may belong to the value. */
 function ignoreWhiteSpace(option: Option): void {
   const { parseArg, flags } = option
   if (parseArg === undefined || /<(topic|filter|name=value|file|role)>$/.test(flags)) return
@@ -203,8 +203,8 @@ function ignoreWhiteSpace(option: Option): void {
 }
 
 /**
- * Runs the command that the arguments name. @throws CommanderError  the arguments are wrong; also any error of the
- * command
+ * Runs the command that the arguments name. Errors of the command are passed on.
+ * @throws CommanderError  the arguments are wrong
  */
 export async function parse(program: Command, args: readonly string[]): Promise<void> {
   cleanVariables(program)
@@ -242,7 +242,7 @@ function helpOfPath(args: readonly string[], program: Command): readonly string[
   return path.length > 1 ? [...path, '--help'] : args
 }
 
-/** Explains that topics are an option, to a user who has given them as arguments. */
+/** Refuses topics that were given as arguments, and shows how to give them with `--topic`. */
 function refuseTopics(command: Command): void {
   if (command.args.length === 0) return
   const topics = command.args.map((word) => `--topic ${shellWord(word)}`).join(' ')
@@ -464,7 +464,7 @@ function errorText(text: string, command: Command): string {
     )
 }
 
-/** Advice for a word that begins with a dash, which commander takes for an option. */
+/** Advice for a word that begins with a dash, which commander mistakes for an option. */
 function adviceOnWord(word: string, command: Command): string {
   return command.name() === 'pub' ? `If '${word}' is a message, put it behind --: pub -- ${word}\n` : ''
 }

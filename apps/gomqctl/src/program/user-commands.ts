@@ -38,7 +38,7 @@ export function addUserCommands(program: Command, actions: UserActions): void {
   withGrants(users.command('set'))
     .description('change what a user may do; what is named is replaced, all else stays')
     .argument('<user>')
-    // Before its opposite, which would otherwise make it true where neither is given.
+    // Added before `--no-role`. Otherwise commander would make the value true when neither option is given.
     .addOption(role())
     .option('--no-publish', 'it may publish only what its roles allow')
     .option('--no-subscribe', 'it may read only what its roles allow')
@@ -117,7 +117,7 @@ export function addUserCommands(program: Command, actions: UserActions): void {
 function withGrants(command: Command): Command {
   const filters = (flag: string, what: string) =>
     new Option(`--${flag} <filter>`, `${what}, may be repeated`).argParser(
-      // False: the opposite option stands before this one.
+      // `others` is false if the `--no-` option was given before this one.
       (text: string, others: string[] | false = []) => [...(others || []), parseFilter(text)],
     )
   return command

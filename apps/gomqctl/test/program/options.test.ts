@@ -28,7 +28,7 @@ interface Case {
   readonly option: string
   parse(text: string): unknown
   readonly accepted: readonly (readonly [text: string, value: unknown])[]
-  /** Texts that are refused, by what the error says. */
+  /** Texts that are refused, grouped by error message. */
   readonly refused: Readonly<Record<string, readonly string[]>>
 }
 
@@ -126,7 +126,7 @@ const CASES: readonly Case[] = [
     ],
     refused: {
       'Use a number with a unit': ['', 'soon', '-1s', 's', '1e3', '1h1h', '1m2h', '5 fortnights'],
-      // Too long for a timer, which would not wait at all.
+      // Too long for a timer, which would fire at once.
       '596h': ['597h'],
     },
   },
