@@ -1,23 +1,23 @@
 /** A page of one of the broker's lists. */
 export interface Page<Entry> {
   readonly items: readonly Entry[]
-  /** Pass it as `after`; missing: this page reached the end. */
+  /** Pass it as `after` to get the next page; missing on the last page. */
   readonly next?: string
 }
 
-/** A consumer group, as far as it is shown. */
+/** The fields of a consumer group that the console shows. */
 export interface Group {
   readonly name: string
   readonly filters: readonly string[]
   readonly isPaused: boolean
   readonly members: number
   readonly lag: number
-  /** Messages that wait for certain; fewer than `lag` only if `isLagExact` is false. */
+  /** Lower bound of the waiting messages; less than `lag` only if `isLagExact` is false. */
   readonly lagMin: number
   readonly lagSec: number
   readonly isLagExact: boolean
   readonly inWork: number
-  /** Since when a consumer has had the first of them, ms since 1970. */
+  /** Since when a consumer has had the first message in work, ms since 1970. */
   readonly inWorkSince: number | null
   readonly waiting: number
   readonly dead: number
@@ -32,7 +32,7 @@ export interface Message {
   readonly timestamp: number
   readonly value: unknown
   readonly encoding: 'text' | 'json' | 'base64' | 'bad'
-  /** Characters of the whole value; missing: `value` is the whole. */
+  /** Length of the whole value in characters; missing if `value` is complete. */
   readonly length?: number
   readonly key?: string
   readonly headers?: Readonly<Record<string, string>>

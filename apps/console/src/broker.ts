@@ -3,7 +3,7 @@ import { RequestError } from './request-error.js'
 import { handleUnknownUser, sessionHeaders } from './session.js'
 import { sentenceOf } from './words.js'
 
-/** What the broker answers to a request that it refuses (RFC 9457). */
+/** The body of the broker's answer to a refused request (RFC 9457). */
 interface Problem {
   readonly code: string
   readonly detail: string
@@ -12,7 +12,7 @@ interface Problem {
 /** Fields for the query of a request; `undefined` ones are left out. */
 export type Query = Readonly<Record<string, string | number | undefined>>
 
-/** The address of a request. */
+/** Builds the URL of a request, with its query encoded. */
 export function urlOf(path: string, query: Query = {}): string {
   const fields = Object.entries(query).flatMap(([name, value]) =>
     value === undefined ? [] : [`${name}=${encodeURIComponent(value)}`],
@@ -20,7 +20,7 @@ export function urlOf(path: string, query: Query = {}): string {
   return fields.length === 0 ? path : `${path}?${fields.join('&')}`
 }
 
-/** Asks the broker. @throws RequestError  it refuses, or cannot be reached */
+/** Sends a GET request to the broker. @throws RequestError  the broker refuses, or cannot be reached */
 export async function ask<Answer>(url: string, signal?: AbortSignal): Promise<Answer> {
   return answerOf<Answer>(await send(url, signal === undefined ? {} : { signal }))
 }
@@ -30,19 +30,18 @@ export interface ChangeRequest {
   readonly url: string
   readonly method?: 'PUT' | 'POST' | 'DELETE'
   readonly body?: object
-  /** Further headers. */
   readonly headers?: Readonly<Record<string, string>>
 }
 
-/** Has the broker change something. @throws RequestError  it refuses, or cannot be reached */
+/** Sends a request that changes something. @throws RequestError  the broker refuses, or cannot be reached */
 export async function change<Answer>({ url, method = 'PUT', body, headers }: ChangeRequest): Promise<Answer> {
   const json = body && { headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(body) }
   return answerOf<Answer>(await send(url, { method, ...(headers && { headers }), ...json }))
 }
 
 /**
- * Follows new messages until `signal` ends it.
- * @throws RequestError  the broker refuses it, or the connection was lost
+ * Streams new messages to `onMessage` until `signal` is aborted.
+ * @throws RequestError  the broker refuses the request, or the connection was lost
  */
 export async function follow(url: string, onMessage: (message: Message) => void, signal: AbortSignal): Promise<void> {
   const response = await send(url, { signal, headers: { accept: 'text/event-stream' } })

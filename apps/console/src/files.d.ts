@@ -5,5 +5,5 @@ export interface ConsoleFile {
   readonly text: string
 }
 
-/** All of them. They need nothing from elsewhere. */
+/** All files of the console. They load nothing from other servers. */
 export const CONSOLE_FILES: readonly ConsoleFile[]

@@ -22,7 +22,7 @@ export function Heading({
   return <h1 tabIndex={-1}>{children ?? title}</h1>
 }
 
-/** Shows why a request has failed. A missing right is not shown as an error, because nobody has to fix it. */
+/** Shows why a request has failed. A missing permission is not styled as an error, because it needs no fix. */
 export function Failure({ error }: { readonly error: RequestError | undefined }): JSX.Element | null {
   if (error === undefined) return null
   return (
@@ -33,7 +33,7 @@ export function Failure({ error }: { readonly error: RequestError | undefined })
 }
 
 /**
- * Shows an answer as soon as it is there, or the reason why there is none. An old answer stays while the broker cannot
+ * Shows an answer when it has arrived, or the reason why there is none. The last answer stays while the broker cannot
  * be reached.
  */
 export function Loaded<Answer>(props: {
@@ -54,17 +54,17 @@ export function Moment({ at }: { readonly at: number | null | undefined }): JSX.
   return at == null ? <>–</> : <time>{momentText(at, Date.now())}</time>
 }
 
-/** A column of a table: its head, and its content for an entry. */
+/** A column of a table: its heading, and a function that returns the cell for an entry. */
 export interface Column<Entry> {
   readonly head: string
   readonly cell: (entry: Entry) => ComponentChildren
-  /** Numbers are aligned on the right. On a phone, those that are 0 are left out. */
+  /** Numbers are aligned on the right. On a phone, zeros are left out. */
   readonly isNumber?: boolean
-  /** Long texts get half of the width at least. */
+  /** For long texts: the column gets at least half of the width. */
   readonly isWide?: boolean
 }
 
-/** Stands in place of an empty list. There may be entries that the user has no right to see. */
+/** Shown in place of an empty list. There may be entries that the user is not allowed to see. */
 export function Empty({ children }: { readonly children: ComponentChildren }): JSX.Element {
   return (
     <p class="dim">
@@ -74,7 +74,7 @@ export function Empty({ children }: { readonly children: ComponentChildren }): J
   )
 }
 
-/** Contents of a cell with a number that says nothing. */
+/** Number cells with these contents are hidden on a phone. */
 const NOTHING: ReadonlySet<ComponentChildren> = new Set(['0', '–'])
 
 /** A table of entries, or the text `empty` if there are none. On a phone each entry is a block of lines. */
@@ -84,7 +84,7 @@ export function Table<Entry>(props: {
   readonly columns: readonly Column<Entry>[]
   readonly entries: readonly Entry[]
   readonly keyOf: (entry: Entry) => string | number
-  /** Missing: nothing stands in place of an empty table. */
+  /** Shown in place of an empty table; by default nothing is shown. */
   readonly empty?: ComponentChildren
 }): JSX.Element | null {
   const { label, columns, entries, keyOf, empty } = props
@@ -127,12 +127,12 @@ export function Table<Entry>(props: {
 export interface ChangeProps<Answer> {
   readonly label: string
   readonly request: ChangeRequest
-  /** The question that the second press confirms. With `dryRun` the broker first tells what the change would do. */
+  /** The question that the second press confirms. With `dryRun` the broker first reports what the change would do. */
   readonly question: string | { readonly dryRun: (answer: Answer) => string }
   /** The text that is shown after the change. */
   readonly done: (answer: Answer) => string
   readonly isMain?: boolean
-  /** What it changes. Tells screen readers buttons with the same label apart. */
+  /** What the button changes. Lets screen readers distinguish buttons with the same label. */
   readonly about?: string | number
   readonly onDone?: () => void
 }
@@ -145,7 +145,7 @@ export function Change<Answer>(props: ChangeProps<Answer>): JSX.Element {
   const [isBusy, setBusy] = useState(false)
   const [error, setError] = useState<RequestError>()
   const run = async (url: string, handle: (answer: Answer) => void) => {
-    // A button that is disabled for this time would lose the focus.
+    // The button is not disabled while busy, because it would lose the focus.
     if (isBusy) return
     setBusy(true)
     setError(undefined)
@@ -193,16 +193,16 @@ export function Change<Answer>(props: ChangeProps<Answer>): JSX.Element {
   )
 }
 
-/** Moves the keyboard focus to the place of the pressed button: to the question, and after it back to the button. */
+/** Focuses `button` if the focus was lost, which happens when a button and its question replace each other. */
 function focus(button: HTMLElement | null): void {
   if (button !== null && document.activeElement === document.body) button.focus()
 }
 
-/** One page of a list of the broker, with buttons to the other pages. */
+/** One page of one of the broker's lists, with buttons for the first and the next page. */
 export function Paged<Entry>(props: {
   readonly path: string
   readonly query?: Query
-  /** Shows the entries. Call `refresh` after a change of them. */
+  /** Shows the entries. Call `refresh` after changing them. */
   readonly children: (entries: readonly Entry[], refresh: () => void) => ComponentChildren
 }): JSX.Element {
   const { path, query, children } = props

@@ -3,12 +3,12 @@ import { ask } from './broker.js'
 import type { RequestError } from './request-error.js'
 
 const INTERVAL_MS = 2000
-/** An open page takes at most this part of the broker's time. */
+/** Largest share of the broker's time that one repeated request may take. */
 const SHARE_MAX = 0.03
 
 /** The state of a request that is repeated. */
 export interface Polled<Answer> {
-  /** The newest answer; undefined: none has come yet. */
+  /** The newest answer; undefined until the first one arrives. */
   readonly answer: Answer | undefined
   /** Why the last request failed; undefined: it succeeded. */
   readonly error: RequestError | undefined
@@ -17,7 +17,7 @@ export interface Polled<Answer> {
 }
 
 /**
- * Repeats a request for `url` while the page is visible, less often if the broker needs long for the answer.
+ * Repeats a request for `url` while the page is visible, less often if the broker answers slowly.
  * @param everyMs  shortest time between an answer and the next request; 0: sends only one request
  */
 export function usePolled<Answer>(url: string, everyMs: number = INTERVAL_MS): Polled<Answer> {

@@ -26,12 +26,12 @@ function keep(next: SignedIn | undefined): void {
   else sessionStorage.setItem(KEY, JSON.stringify(next))
 }
 
-/** Name of the signed-in user; undefined: none is. */
+/** Name of the signed-in user; undefined if there is none. */
 export function signedInUser(): string | undefined {
   return session?.user
 }
 
-/** Headers of each request. The first one keeps the browser from asking for a password itself. */
+/** Headers for every request. `x-requested-with` keeps the browser from showing its own password prompt. */
 export function sessionHeaders(): Record<string, string> {
   return { 'x-requested-with': 'gomq-console', ...(session && { authorization: `Bearer ${session.token}` }) }
 }
@@ -47,7 +47,7 @@ export function handleUnknownUser(): void {
   onNeeded()
 }
 
-/** Signs in. @throws RequestError  the broker refuses it */
+/** Signs in and stores a token for the session. @throws RequestError  the broker refuses */
 export async function signIn(user: string, password: string): Promise<void> {
   // The name of a token may not contain a colon.
   const name = `console ${new Date().toISOString().replaceAll(':', '.')}`
@@ -70,7 +70,7 @@ export async function signOut(): Promise<void> {
   handleUnknownUser()
 }
 
-/** For requests that need the password itself. */
+/** The Basic authorization header, for requests that need the password and not a token. */
 export function passwordHeader(user: string, password: string): Record<string, string> {
   const bytes = new TextEncoder().encode(`${user}:${password}`)
   return { authorization: `Basic ${btoa(String.fromCharCode(...bytes))}` }

@@ -52,10 +52,10 @@ export function momentText(timeMs: number, nowMs: number): string {
   return isToday ? time.toLocaleTimeString() : time.toLocaleString()
 }
 
-/** A group whose messages wait longer needs attention. The alert GomqGroupBehind has the same limit. */
+/** A group whose messages wait longer than this needs attention. The alert GomqGroupBehind has the same limit. */
 const BEHIND_SEC = 300
 
-/** Why a group needs an operator's attention; undefined: it works. */
+/** Why a group needs an operator's attention; undefined if it is healthy. */
 export function troubleOf(group: Group, nowMs: number): string | undefined {
   const { dead, isPaused, lagMin, lagSec, members, isWindowFull, inWorkSince } = group
   if (dead > 0) return `has given up ${messagesText(dead)}`
@@ -139,7 +139,7 @@ export interface Redriven {
   readonly gone?: number
 }
 
-/** The question whether dead messages shall be handed out again. */
+/** The question that confirms a redrive of dead messages. */
 export function redriveQuestion({ redriven, gone = 0 }: Redriven): string {
   const rest =
     gone === 0 ? '' : ` ${messagesText(gone)} cannot be: the time to live has ended, or the topic was deleted.`
@@ -175,7 +175,7 @@ export function partsOfUrl(hash: string): string[] {
 /** Number of characters of a value that are shown. More would make the page slow. */
 export const SHOWN_MAX: number = 64 * 1024
 
-/** A value as text. Complete JSON gets line breaks. */
+/** A value as text. JSON is pretty-printed unless it is truncated. */
 export function valueText({ value, encoding, length }: Pick<Message, 'value' | 'encoding' | 'length'>): string {
   if (encoding === 'bad') return '(cannot be decoded)'
   if (encoding === 'json' && length === undefined) return JSON.stringify(value, null, 2)
@@ -183,7 +183,7 @@ export function valueText({ value, encoding, length }: Pick<Message, 'value' | '
   if (!/^[[{]/.test(text) || length !== undefined) return text
   try {
     const parsed = JSON.parse(text)
-    // Formatting would change long numbers and repeated names.
+    // Reformatting would change long numbers and duplicate keys.
     return JSON.stringify(parsed) === text ? JSON.stringify(parsed, null, 2) : text
   } catch {
     return text
@@ -213,7 +213,10 @@ export function alikeAttempts(
   return alike
 }
 
-/** The text that sorts directly before `name`. A list begins after a given name, so this makes it begin with `name`. */
+/**
+ * The text that sorts directly before `name`. Lists begin after a given name, so passing this text as `after` makes a
+ * list begin with `name`.
+ */
 export function placeBefore(name: string): string {
   if (name === '') return ''
   const last = name.charCodeAt(name.length - 1)

@@ -5,7 +5,7 @@ import { Loaded, Moment, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { bytesText, countText, momentText, pageUrl } from '../words.js'
 
-/** From this size on, the size of a value is shown beside its beginning. */
+/** Above this size, a value's size is shown next to its preview. */
 const LONG_BYTES = 10_000
 
 /** The answer of a search. */
@@ -28,7 +28,7 @@ export interface FoundMessage {
   readonly bytes: number
 }
 
-/** Messages that a search finds, the newest first, and how far the search has come. */
+/** Messages that a search finds, the newest first, and how far back it has searched. */
 export function FoundMessages(props: {
   /** See the broker's `GET /v1/messages/search`. */
   readonly query: Query

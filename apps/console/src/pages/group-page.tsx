@@ -8,7 +8,7 @@ import { DeadMessages } from './dead-messages.js'
 import { MessageLink } from './message-link.js'
 import { MoveGroup } from './move-group.js'
 
-/** A message that a consumer has. */
+/** A message that a consumer is working on. */
 interface MessageInWork {
   readonly offset: number
   readonly topic: string | null

@@ -119,7 +119,7 @@ export function GroupStep(props: {
 
 /**
  * Failed attempts with their errors.
- * @param last  the group, whose error is shown if the list does not end with it
+ * @param last  the group; its error is shown too, unless it is the last error in the list
  */
 function Attempts(props: {
   readonly failures: readonly Failure[]

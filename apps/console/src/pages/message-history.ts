@@ -46,7 +46,7 @@ export interface Failure {
   readonly error: string
 }
 
-/** Texts for the states, for one group and for several. The states that may need somebody's help come first. */
+/** Texts for the states, for one group and for several. States that may need an operator come first. */
 const STATES: Readonly<Record<GroupHistory['state'], readonly [one: string, several: string]>> = {
   dead: ['has given it up', 'have given it up'],
   waiting: ['tries again later', 'try again later'],
@@ -68,7 +68,7 @@ export function historyText(groups: readonly Pick<GroupHistory, 'group' | 'state
   return `${parts.join(', ')}.`
 }
 
-/** Sorts the groups so that those which may need somebody's help come first. */
+/** Sorts the groups so that those which may need an operator come first. */
 export function seriousFirst(groups: readonly GroupHistory[]): GroupHistory[] {
   return [...groups].sort((a, b) => BY_WEIGHT.indexOf(a.state) - BY_WEIGHT.indexOf(b.state))
 }

@@ -84,7 +84,7 @@ function isWaiting({ deliverAt }: MessageHistory): boolean {
   return deliverAt !== null
 }
 
-/** The beginning of a delayed message. */
+/** The preview of a delayed message's value. */
 function Beginning({ offset }: { readonly offset: string }): JSX.Element {
   const found = usePolled<{ readonly items: readonly FoundMessage[] }>(urlOf('/v1/messages/search', { offset }), 0)
   return (

@@ -81,7 +81,7 @@ function About({ message }: { readonly message: Message }): JSX.Element {
     <table>
       <tbody>
         {lines.map(([name, value], at) => (
-          // The name of a header may be that of another line, so it cannot be the key.
+          // A header may have the same name as another row, so the name cannot be the key.
           <tr key={at}>
             <th scope="row">{name}</th>
             <td>{value}</td>

@@ -18,7 +18,7 @@ const PLACES = {
   offset: 'an offset',
 }
 
-/** Moves a group to another position in the log. Before that, the broker tells how many messages this affects. */
+/** Moves a group to another position in the log. A dry run first shows how many messages this affects. */
 export function MoveGroup({ group, onDone }: { readonly group: Group; readonly onDone: () => void }): JSX.Element {
   const { name, inWork, waiting } = group
   const [isOpen, setOpen] = useState(false)

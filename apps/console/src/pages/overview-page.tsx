@@ -8,9 +8,9 @@ import { causesOf, countText, flowText, pageUrl, sentenceOf, summaryOf, troubleO
 import { GroupTable } from './groups-page.js'
 import { RecentLines, useRecent } from './recent-lines.js'
 
-/** Groups that are shown above the others because they need help. */
+/** Most groups that are highlighted above the table because they need attention. */
 const TROUBLED_MAX = 5
-/** Groups in the table: the worst ones. */
+/** Most groups in the table, which lists the worst ones first. */
 const LISTED_MAX = 10
 
 /** If the broker has users, only users with the right to monitor get the reason. */
@@ -77,12 +77,12 @@ function moreText(count: number): string {
   return `${countText(count)} more ${count === 1 ? 'group needs' : 'groups need'} you`
 }
 
-/** The groups that have given up messages, and then those that are furthest behind. */
+/** Sorts groups by their number of dead messages, then by the age of their oldest waiting message. */
 function worstFirst(groups: readonly Group[]): Group[] {
   return [...groups].sort((a, b) => b.dead - a.dead || b.lagSec - a.lagSec || b.waiting - a.waiting)
 }
 
-/** A group that needs somebody's attention. */
+/** A group that needs an operator's attention. */
 function TroubledGroup({ group }: { readonly group: Group }): JSX.Element {
   return (
     <div class="need">

@@ -25,14 +25,14 @@ interface DryRun {
   readonly liveBytes: number
 }
 
-/** Texts of the form for a policy. */
+/** Fields of the policy form: name, label, and an example. */
 const LIMITS = [
   ['maxAgeMs', 'Keep for', '7d'],
   ['maxBytes', 'Keep at most', '1GiB'],
   ['maxCount', 'Messages at most', '100000'],
 ] as const
 
-/** How long messages are kept. */
+/** The retention policies, and a form to set one. */
 export function PoliciesPage(): JSX.Element {
   const policies = usePolled<Page<Policy>>(urlOf('/v1/policies', { limit: 1000 }))
   const users = usePolled<Page<{ readonly name: string; readonly isManager: boolean }>>(

@@ -7,9 +7,9 @@ import { RequestError } from '../request-error.js'
 import { countText, pageUrl, valueText } from '../words.js'
 import { FoundMessages } from './found-messages.js'
 
-/** Characters of a value in the list. */
+/** Most characters of a value that the list shows. */
 const SHOWN_MAX = 200
-/** Number of new messages that stay on the page while somebody watches the topic. */
+/** Number of new messages that stay on the page while the user watches the topic. */
 const WATCHED_MAX = 100
 const RETRY_MS = 2000
 

@@ -9,8 +9,8 @@ import { pageUrl, placeBefore } from '../words.js'
 /** Number of levels on one page. */
 const LEVELS = 100
 /**
- * Up to this number of first levels, all are open from the beginning. Below them only a single level opens by itself:
- * each open level is a request that looks at all topic names.
+ * If there are at most this many top levels, all of them start open. Further down, only a level without siblings starts
+ * open, because each open level costs a request that scans all topic names.
  */
 const FEW_LEVELS = 8
 const INTERVAL_MS = 10_000
@@ -63,10 +63,10 @@ export function TopicsPage(): JSX.Element {
 }
 
 interface LevelsProps {
-  /** Beginning of the names, with a slash at its end; empty: the first levels. */
+  /** Prefix of the names, ending with a slash; empty for the top levels. */
   readonly under: string
   readonly after?: string | undefined
-  /** Up to this number of levels, all are open from the beginning. */
+  /** If there are at most this many levels, all of them start open. */
   readonly openMax: number
   readonly empty?: string
 }
@@ -101,7 +101,7 @@ function Levels({ under, after, openMax, empty }: LevelsProps): JSX.Element {
   )
 }
 
-/** One level, with those below it if it is open. */
+/** One level, with its sublevels if it is open. */
 function Branch({ level, isFirstOpen }: { readonly level: Level; readonly isFirstOpen: boolean }): JSX.Element {
   const { name, topic, isTopic, hasLevels } = level
   const [isOpen, setOpen] = useState(isFirstOpen)
