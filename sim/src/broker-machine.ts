@@ -12,13 +12,13 @@ import type { Site } from './site.js'
 import type { World } from './world.js'
 
 const RESTART_MS = 150
-/** Longest time that a broker may continue after it wakes, until it checks its lock. */
+/** Longest time that a broker may keep running after a pause before it checks its lock. */
 const UNAWARE_MS_MAX = 1_000
 
 /** The address of a broker without a cluster. */
 export const SOLO_ADDRESS = 'broker'
 
-/** One run of the broker's process. When it ends, its timers and files end too; while it is paused, they wait. */
+/** One run of the broker's process. Its timers and file operations wait while it is paused, and end with it. */
 class Process {
   readonly clock: ProcessClock
   /** The files that the broker uses. */
@@ -37,7 +37,7 @@ class Process {
   }
 }
 
-/** The machine and disk of a broker without a cluster. Faults kill the process, and it is started again. */
+/** The machine and disk of a broker without a cluster. Faults kill the process, and the machine restarts it. */
 export class BrokerMachine implements Site {
   readonly faults: readonly Fault[] = faultsOf(this)
   readonly faultIntervalMs = 400
@@ -63,7 +63,7 @@ export class BrokerMachine implements Site {
     return this.#broker?.state === 'serving' ? this.#broker : undefined
   }
 
-  /** The power fails, which may lose unsynced writes. The broker is started again soon. */
+  /** Simulates a power failure, which may lose unsynced writes. The broker restarts soon. */
   crash(): void {
     this.#world.trace.add('broker', 'power fails')
     this.#die()
@@ -71,14 +71,14 @@ export class BrokerMachine implements Site {
     this.#startLater()
   }
 
-  /** The process is killed. The operating system and its cache survive. */
+  /** Kills the process. The operating system and its cache survive. */
   kill(): void {
     this.#world.trace.add('broker', 'process is killed')
     this.#die()
     this.#startLater()
   }
 
-  /** The process stops in order and is started again. @returns whether there was a process to stop */
+  /** Shuts the broker down gracefully and restarts it. Returns false if no broker was serving. */
   stop(): boolean {
     const broker = this.serving
     const process = this.#process
@@ -114,16 +114,15 @@ export class BrokerMachine implements Site {
   }
 
   /**
-   * Pauses the process during a call to the disk. Another process takes over the directory and serves. Then the first
-   * one continues.
-   * @returns whether there was a serving broker to pause
+   * Pauses the process, possibly in the middle of a disk operation. A second process takes over the directory and
+   * serves. Then the first process continues. Returns false if no broker was serving, or it was stopping.
    */
   sleep(): boolean {
     const { clock, random, trace } = this.#world
     const sleeper = this.#process
     if (sleeper === undefined || this.serving === undefined || this.#isStopping) return false
     trace.add('broker', 'falls asleep')
-    // A broker whose clock has stopped cannot notice the pause, and may hand out messages that others have finished.
+    // A broker whose clock stopped cannot notice the pause. It could hand out messages that are already done.
     const stopsTime = random.chance(0.5) && !this.#world.hasGroups
     sleeper.clock.pause(stopsTime)
     this.disk.takeLock('data')
@@ -154,11 +153,11 @@ export class BrokerMachine implements Site {
   }
 
   inspect(): void {
-    // Everything that a single broker guarantees can be checked by what clients see.
+    // Every guarantee of a single broker can be checked on the clients' side.
   }
 
   async verify(): Promise<void> {
-    // Clients have seen everything.
+    // The checks on the clients' side cover everything.
   }
 
   #die(): void {
@@ -203,8 +202,8 @@ export class BrokerMachine implements Site {
   }
 
   /**
-   * A broker that has failed, or could not start, ends its process. Faults never cause a damaged log or a bug, so these
-   * are reported. A full disk may only end a broker that is starting or stopping.
+   * Ends the process of a broker that failed or could not start. Reports a damaged log or a bug, because no fault may
+   * cause them. A full disk may only end a broker that is starting or stopping.
    */
   #fail(process: Process, error: unknown): void {
     if (this.#process !== process) return
@@ -250,8 +249,7 @@ function faultsOf(machine: BrokerMachine): readonly Fault[] {
       strike: ({ random, clock }) => {
         const { faults } = machine.disk
         faults.bytesMax = Number.MAX_SAFE_INTEGER
-        // The room is either so small that the log itself runs out of it, or so large that the reserve is reached
-        // first.
+        // Leaves either so little space that the log itself runs out, or enough that the reserve is reached first.
         faults.bytesMax -= machine.disk.freeBytes() - random.below(random.chance(0.5) ? 2_000 : 60_000)
         clock.schedule(500 + random.below(4_000), () => (faults.bytesMax = undefined))
         return true

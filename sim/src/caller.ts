@@ -10,7 +10,7 @@ export abstract class Caller {
   protected readonly site: Served
   #isStopped = false
 
-  /** @param random  separate random numbers, so that runs without this caller do not change */
+  /** @param random  a separate generator, so that runs without this caller do not change */
   constructor(world: World, site: Served, random: SeededRandom) {
     this.world = world
     this.site = site
@@ -18,7 +18,6 @@ export abstract class Caller {
     this.callLater()
   }
 
-  /** Makes no more calls. */
   stop(): void {
     this.#isStopped = true
   }
@@ -26,7 +25,7 @@ export abstract class Caller {
   /** A random time until the next call. */
   protected abstract pauseMs(): number
 
-  /** Makes the next call, and then uses {@link callLater} again. */
+  /** Makes the next call, and then schedules another with {@link callLater}. */
   protected abstract call(broker: Broker): void
 
   protected callLater(): void {

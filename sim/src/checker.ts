@@ -6,7 +6,7 @@ import { Losses } from './losses.js'
 import { checkRetention } from './retention-checker.js'
 import { isRun } from './schedules/run-name.js'
 
-/** Part of the publishes that must succeed during faults. With fewer, the run would prove nothing. */
+/** Fraction of the publishes that must succeed during faults. With fewer, the run would prove nothing. */
 export const OK_SHARE_MIN = 0.2
 
 /** A broken guarantee. */
@@ -16,8 +16,8 @@ export interface Violation {
 }
 
 /**
- * Checks what clients did and saw against the guarantees of a broker. The result is empty if all of them hold.
- * @param okShareMin  part of the publishes that must succeed during faults
+ * Checks what clients did and saw against the broker's guarantees. The result is empty if all guarantees hold.
+ * @param okShareMin  fraction of the publishes that must succeed during faults
  */
 export function check(history: History, okShareMin: number = OK_SHARE_MIN): Violation[] {
   const violations: Violation[] = []
@@ -66,7 +66,7 @@ function checkPublishes(
     if (call.outcome === 'fail' && found.length > 0) report('no aborted read', `${value} was refused and is stored`)
     if (found.some((each) => each.topic !== call.topic)) report('topics stay', `${value} is under another topic`)
     if (!call.isLogged || call.outcome !== 'ok') continue
-    // If the acknowledgement had no offset and nobody got the message, a policy may have removed it.
+    // If the acknowledgement had no offset and no client received the message, a policy may have removed it.
     if (found.length === 0 && (call.offset >= 0 || losses.policiesOf(call.topic).length === 0))
       report('no lost write', `${value} was acknowledged at offset ${call.offset} and is gone`)
     else if (found.length > 0 && !stored.has(found[0]!.offset) && !losses.mayBeGone(found[0]!))
@@ -121,7 +121,7 @@ function checkRetained(history: History, losses: Losses, report: Report): void {
   for (const [topic, value] of newest) report('retained is the newest', `${topic}: ${value} was not handed out`)
 }
 
-/** Checks that a will is published once for a lost connection, and never for a connection that was closed in order. */
+/** Checks that a will is published at most once per connection, and at least once if its client was lost. */
 function checkWills(history: History, report: Report): void {
   const published = new Map<string, number>()
   for (const { value } of history.readBack)
@@ -165,7 +165,7 @@ function checkLife(
   if (life.durable === null) checkGaps(life, seen, losses, report)
 }
 
-/** Checks that an ephemeral subscription has got every message between its start and its current position. */
+/** Checks that an ephemeral subscription received every message between its start and its current position. */
 function checkGaps(life: SubscriptionLife, seen: ReadonlySet<number>, losses: Losses, report: Report): void {
   const first = startOf(life, seen)
   const end = life.isDrained ? Number.POSITIVE_INFINITY : maxOf(seen)
@@ -204,8 +204,8 @@ function checkDurables(history: History, losses: Losses, report: Report): void {
 }
 
 /**
- * Offset from which on every message is expected. It is known for some start positions, otherwise it is the first
- * message.
+ * The first offset that the subscription must receive. If the start position gives no offset, this is the lowest offset
+ * that was received.
  */
 function startOf(life: SubscriptionLife, seen: ReadonlySet<number>): number {
   if (life.from.kind === 'earliest') return 0

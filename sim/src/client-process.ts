@@ -18,10 +18,7 @@ const TICK_MS = 100
 const CONNECT_TIMEOUT_MS = 2_000
 const RECONNECT_MS_MAX = 400
 
-/**
- * The process of a client. It has one session, over as many connections as needed, until it is killed, expelled or
- * ended.
- */
+/** The process of a client. It keeps one session across reconnects, until it is killed, expelled or ended. */
 export class ClientProcess {
   readonly name: string
   readonly session: ClientSession
@@ -31,7 +28,7 @@ export class ClientProcess {
   #connection: Connection | undefined
   #splitter = new FrameSplitter(CONNECT_FRAME_BYTES_MAX)
   #state: 'running' | 'ended' | 'killed' = 'running'
-  /** When the broker has sent the first byte of the next frame. */
+  /** When the broker sent the first byte of the next frame. */
   #frameSentMs = 0
   #connectedAtMs = 0
   /** Index of the address that is tried next. */
@@ -95,7 +92,7 @@ export class ClientProcess {
     this.#clock.schedule(delayMs, () => this.isRunning && run())
   }
 
-  /** Pauses the process for this time. Events that come meanwhile wait. */
+  /** Pauses the process for `durationMs`. Events that arrive meanwhile are queued. */
   standStill(durationMs: number): void {
     this.#clock.pause(false)
     this.#world.clock.schedule(durationMs, () => this.#clock.resume())
@@ -106,14 +103,14 @@ export class ClientProcess {
     if (this.isRunning) this.session.flush(this.nowMs())
   }
 
-  /** Ends the client in order. Pending calls fail. */
+  /** Ends the client gracefully. Pending calls fail. */
   end(): void {
     if (!this.isRunning) return
     this.#state = 'ended'
     this.session.end(new GomqError('CLOSED', 'the client is closed'), null)
   }
 
-  /** Like {@link kill}, but after the last fault, so that the will must be published. */
+  /** Like {@link kill}, but for use after the last fault: the broker must then publish the will. */
   lose(): void {
     if (this.isRunning && this.session.isEstablished && this.#will !== undefined) this.#will.isLost = true
     this.kill()
@@ -168,7 +165,7 @@ export class ClientProcess {
     this.flush()
   }
 
-  /** @param leader  address to connect to next; without one the next broker is tried */
+  /** @param leader  address to connect to next; if undefined, the next broker in the list is tried */
   #lose(leader?: string): void {
     this.#connection = undefined
     const { addresses } = this.#world
@@ -190,7 +187,7 @@ export class ClientProcess {
   #expel(error: GomqError): void {
     this.#world.trace.add(this.name, `expelled: ${error.code}`)
     this.#state = 'ended'
-    // The error says nothing about pending messages, which may be stored.
+    // CLOSED leaves the outcome of pending messages unknown, because they may be stored.
     this.session.end(new GomqError('CLOSED', 'the client was expelled', { cause: error }), error)
     this.#onExpelled()
   }
@@ -212,7 +209,7 @@ export class ClientProcess {
   }
 }
 
-/** The message of a {@link WillOwner}, unique for each process. */
+/** The will message of a {@link WillOwner}, unique for each process. */
 function willOf(name: string, topic: string, timestampMs: number): PublishRequest {
   const times = { timestampMs, timestampDeltaMs: 0, timeoutMs: 0, ttlMs: 0 }
   return { topic, attributes: 1, key: null, value: willValue(name), headers: null, ...times }

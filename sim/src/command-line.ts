@@ -8,14 +8,14 @@ export interface RunOptions {
   /** Number of consecutive seeds. */
   readonly count: number
   readonly brokers: number
-  /** Duration of the time with faults, in steps of 25 ms of virtual time. */
+  /** Duration of the fault phase, in steps of 25 ms of virtual time. */
   readonly steps: number
   readonly isGoverned: boolean
   /** Whether the brokers of a cluster are upgraded during the run. */
   readonly isUpgraded: boolean
   /** Whether the directory of a broker without a cluster is reset to an earlier state during the run. */
   readonly isRestored: boolean
-  /** Undefined: all. */
+  /** Names of the faults that may happen; undefined means all. */
   readonly faults: readonly string[] | undefined
   readonly plant: Plant | null
   /** Whether to print the table of planted bugs instead of a run. */

@@ -3,28 +3,28 @@ import type { Publisher } from './publisher.js'
 import type { Subscriber } from './subscriber.js'
 import type { World } from './world.js'
 
-/** The clients that faults may strike. */
+/** The clients that faults may affect. */
 export interface FaultTargets {
   readonly publishers: readonly Publisher[]
   readonly subscribers: readonly Subscriber[]
 }
 
-/** A fault with its weight, which decides how often it is chosen. */
+/** A kind of fault. The chance that it is chosen is proportional to its `weight`. */
 export interface Fault {
   readonly name: string
   readonly weight: number
-  /** @returns whether it could strike anything */
+  /** Injects the fault. Returns false if there was no target, such as no open connection. */
   strike(world: World, targets: FaultTargets): boolean
 }
 
-/** The faults of a run. */
+/** The faults that may happen in a run, and how often. */
 export interface FaultSource {
   readonly faults: readonly Fault[]
   /** Average time between two faults. */
   readonly faultIntervalMs: number
 }
 
-/** Faults of clients and their connections. */
+/** Faults that break or stall a connection, restart a client, or take over its session. */
 export const CLIENT_FAULTS: readonly Fault[] = [
   { name: 'cut', weight: 6, strike: (world) => strikeConnection(world, (connection) => connection.cut()) },
   {
@@ -58,12 +58,12 @@ export const CLIENT_FAULTS: readonly Fault[] = [
   },
 ]
 
-/** For faults that can always strike. @returns true */
+/** Ignores its argument and returns true. `done(action())` is the result of a fault that always has a target. */
 export function done(_struck: unknown): true {
   return true
 }
 
-/** Lets faults happen until {@link World.isFaulty} is false. */
+/** Injects random faults at random intervals until {@link World.isFaulty} is false. */
 export function scheduleFaults(world: World, source: FaultSource, targets: FaultTargets): void {
   if (source.faults.length === 0) return
   world.clock.schedule(1 + world.random.below(2 * source.faultIntervalMs), () => {

@@ -17,7 +17,7 @@ export interface DiskPace {
   readonly ignoresSyncs: boolean
 }
 
-/** The files of one process. Operations take virtual time, and after {@link kill} none of them ends. */
+/** The file system of one process. Operations take virtual time, and never complete after {@link kill}. */
 export class FaultyFileSystem implements FileSystem {
   readonly #inner: FileSystem
   readonly #clock: Sleeper
@@ -32,7 +32,7 @@ export class FaultyFileSystem implements FileSystem {
     this.#pace = pace
   }
 
-  /** The process has ended. Its pending operations are not carried out. */
+  /** Marks the process as dead. Its pending operations are never carried out. */
   kill(): void {
     this.#isDead = true
   }
@@ -83,7 +83,7 @@ export class FaultyFileSystem implements FileSystem {
     const clock = this.#clock
     return {
       ...lock,
-      // A broker without a cluster is only paused when its lock is taken, and it ends before the disk has answered.
+      // A single broker is only paused when another process takes its lock. It ends before it checks the lock on disk.
       get mayBeTaken() {
         return clock.hasSlept
       },

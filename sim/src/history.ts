@@ -1,8 +1,8 @@
 import type { Offset, RetentionPolicy, StartPosition } from '@gomq/protocol'
 
 /**
- * Outcome of a call: successful, surely refused, or unknown (`info`). A call that is still `pending` at the end is an
- * error.
+ * Outcome of a call: successful (`ok`), certainly refused (`fail`), or unknown (`info`). A call that is still `pending`
+ * at the end is an error.
  */
 export type Outcome = 'pending' | 'ok' | 'fail' | 'info'
 
@@ -34,7 +34,7 @@ export interface Delivered {
   readonly value: string
 }
 
-/** What one process has got from one subscription, in order. */
+/** Everything that one process received from one subscription, in order. */
 export interface SubscriptionLife {
   readonly subscriber: string
   readonly filters: readonly string[]
@@ -44,15 +44,15 @@ export interface SubscriptionLife {
   readonly delivered: Delivered[]
   /** Offsets for which `ack` was called, even if it is not known whether the broker got it. */
   readonly ackCalled: Set<number>
-  /** Offsets whose acknowledgement was confirmed, with the time when this process has learnt it. */
+  /** Offsets whose acknowledgement was confirmed, each with the time when this process learned of it. */
   readonly ackConfirmed: Map<number, number>
-  /** Ranges of offsets, without their end, that the broker has reported as missed. */
+  /** Half-open ranges of offsets that the broker reported as missed. */
   readonly missed: (readonly [number, number])[]
   /** Number of connections that the subscription has used. */
   connections: number
-  /** When the subscription was confirmed; infinite before. */
+  /** When the subscription was confirmed; infinite until then. */
   subscribedMs: number
-  /** Whether it has got all messages after the last fault. */
+  /** Whether it received all remaining messages after the last fault. */
   isDrained: boolean
 }
 
@@ -62,19 +62,19 @@ export interface OtherCall {
   outcome: Outcome
 }
 
-/** A policy that an operator has stored; null: a policy was removed. */
+/** An operator's call that stores a policy, or removes one if `policy` is null. */
 export interface PolicyCall {
   readonly filter: string
   readonly policy: RetentionPolicy | null
   outcome: Outcome
 }
 
-/** A process with a will, and what decides how often the will is published. */
+/** A process with a will, and the facts that decide how often the will may be published. */
 export interface WillOwner {
   readonly name: string
   /**
-   * Number of connections on which it has sent a CONNECT. Each may have been lost once, even before the broker's answer
-   * arrived.
+   * Number of connections on which the process sent a CONNECT. Each may publish the will once, even if it was lost
+   * before the broker's answer arrived.
    */
   connections: number
   /** Whether it was killed after the last fault. */
@@ -92,7 +92,7 @@ export class History {
   readonly calls: OtherCall[] = []
   /** In the order in which they began. */
   readonly lives: SubscriptionLife[] = []
-  /** Offsets that a durable subscription got again after their acknowledgement was confirmed. */
+  /** One error text for each offset that a durable subscription received again after its ack was confirmed. */
   readonly redelivered: string[] = []
   readonly wills: WillOwner[] = []
   readonly policies: PolicyCall[] = []
@@ -113,11 +113,11 @@ export class History {
   }
 
   /**
-   * Messages of a subscription have arrived at a process, which may already have had them. Another process of the same
-   * client may have acknowledged a message while it was delayed or waited in this process. So it is an error only if
-   * the broker has sent the message after it confirmed the acknowledgement.
+   * Checks messages that arrive at a process, which may have received them before. Another process of the same client
+   * may have acknowledged a message while it was in transit or queued here. So a delivery is an error only if the
+   * broker sent it after it confirmed the acknowledgement.
    *
-   * @param sentMs  when the broker has sent them
+   * @param sentMs  when the broker sent the messages
    */
   arrive(life: SubscriptionLife, offsets: readonly number[], sentMs: number): void {
     if (life.durable === null) return

@@ -5,8 +5,8 @@ import type { Delivered, History, PublishCall, SubscriptionLife } from './histor
 const BATCH_BYTES_MAX = 512
 
 /**
- * All messages that were ever stored, as far as anyone has seen them, and which of them policies may have removed. If
- * that is not known for sure, it counts as allowed.
+ * All messages that clients know to have been stored, and which of them a policy may have removed. When in doubt, the
+ * removal counts as allowed.
  */
 export class Losses {
   /** All messages that were read at the end, delivered, or acknowledged with an offset; by offset, ascending. */
@@ -77,8 +77,8 @@ export class Losses {
   /** Every policy that may have applied to the topic at any time. */
   policiesOf(topic: string): readonly RetentionPolicy[] {
     const calls = this.#history.policies.filter((call) => call.outcome !== 'fail' && topicMatches(call.filter, topic))
-    // If the topic had its own policy from the start, and that always kept everything, wider policies have never
-    // applied.
+    // Wider policies never applied if the topic had its own policy from the start, and that policy always kept
+    // everything.
     const own = calls.filter((call) => call.filter === topic)
     const isFirst = calls[0]?.filter === topic && calls[0].outcome === 'ok'
     const isKept = isFirst && own.every(({ policy }) => policy !== null && isForEver(policy))
@@ -106,7 +106,7 @@ export class Losses {
     return call.isTombstone && ageMs >= policy.tombstoneMs
   }
 
-  /** Number of messages above `offset` that match the filter, including those that may be stored. */
+  /** Number of messages above `offset` that match the filter, plus matching publishes whose offset is unknown. */
   #countNewer(filter: string, offset: number): number {
     let offsets = this.#newer.get(filter)
     if (offsets === undefined) {
@@ -117,7 +117,7 @@ export class Losses {
     return offsets.filter((each) => each > offset).length + unknown
   }
 
-  /** Whether every durable subscription that overlaps the filter and existed before the message has handled it. */
+  /** Whether every durable subscription that overlaps the filter and existed before the message has acknowledged it. */
   #isAcked(policy: RetentionPolicy, message: Delivered, call: PublishCall): boolean {
     const lives = new Map<string, SubscriptionLife[]>()
     for (const life of this.#history.lives)

@@ -1,7 +1,7 @@
 import { BatchBuilder, type ProducerId } from '@gomq/protocol'
 import type { World } from './world.js'
 
-/** A batch of messages that no client publishes. */
+/** Builds a batch without a producer id, for messages that the simulator passes directly to a broker. */
 export function messageBatch(
   { clock, crc32 }: World,
   topic: string,

@@ -7,7 +7,7 @@ const LATENCY_MS_MAX = 5
 
 /** The client's end of a connection. */
 export interface ClientEnd {
-  /** Sends bytes. After the end they are dropped. */
+  /** Sends bytes. They are dropped if the connection has ended. */
   write(bytes: Uint8Array): void
   /** Sends the pending bytes, then closes. */
   end(): void
@@ -18,7 +18,7 @@ export interface ClientEnd {
 /** Events at the client's end. */
 export interface ClientEndHandler {
   handleOpen(): void
-  /** @param sentMs  when the broker has sent the first of these bytes */
+  /** @param sentMs  when the broker sent the first of these bytes */
   handleBytes(chunk: Uint8Array, sentMs: number): void
   /** Called once. */
   handleClosed(): void
@@ -163,7 +163,7 @@ export class Connection implements Wire, ClientEnd {
     this.cut()
   }
 
-  /** Closes the client's end after everything that it has sent. */
+  /** Closes the client's end. The bytes that it has already sent still arrive. */
   endClient(): void {
     this.#toBroker.end()
     this.#clock.schedule(0, () => this.#closeClient())
@@ -184,7 +184,7 @@ export class Connection implements Wire, ClientEnd {
     pipe.stalledUntilMs = this.#clock.nowMs() + durationMs
   }
 
-  /** The connection breaks and both ends notice it. Bytes in the pipes are lost. */
+  /** Breaks the connection, and both ends notice. Bytes in transit are lost. */
   cut(): void {
     this.#lose()
     this.#clock.schedule(0, () => {
@@ -194,8 +194,8 @@ export class Connection implements Wire, ClientEnd {
   }
 
   /**
-   * The connection breaks, but only one end notices it. The other one gets nothing more, and everything that it sends
-   * is lost, until it gives up by itself.
+   * Breaks the connection, but only one end notices. The other end receives nothing more, and everything that it sends
+   * is lost, until it times out.
    */
   halfOpen(noticing: 'client' | 'broker'): void {
     this.#lose()
@@ -240,13 +240,13 @@ export class Network {
     return [...this.#connections]
   }
 
-  /** Sets the listener that accepts new connections at the address; undefined: no listener. */
+  /** Sets the listener that accepts new connections at the address. Undefined removes the listener. */
   listen(address: string, listener: ((wire: Wire) => WireHandler) | undefined): void {
     if (listener === undefined) this.#listeners.delete(address)
     else this.#listeners.set(address, listener)
   }
 
-  /** Connects a client. The handler is told when the connection is open, or that it failed. */
+  /** Connects a client. The handler is notified when the connection opens or fails. */
   connect(name: string, address: string, handler: ClientEndHandler): Connection {
     const connection = new Connection(
       `${name}/${++this.#lastNumber}`,
@@ -266,7 +266,7 @@ export class Network {
     return connection
   }
 
-  /** The machine at the address has gone: all its connections break. */
+  /** Breaks all connections to the machine at the address. */
   cutAll(address: string): void {
     for (const connection of this.connections) if (connection.address === address) connection.cut()
   }

@@ -14,7 +14,7 @@ export class Operator extends Caller {
   /** The expected policy by filter; null: none, undefined: unknown. */
   readonly #expected = new Map<string, RetentionPolicy | null | undefined>()
 
-  /** Reports policies that differ from the broker's answers. */
+  /** Reports stored policies that differ from the changes that the broker confirmed. */
   verify(broker: Broker): void {
     const found = new Map(broker.retentionRules().rules.map(({ policy }) => [policy.filter, policy]))
     for (const [filter, policy] of this.#expected) {
@@ -74,7 +74,7 @@ export class Operator extends Caller {
         if (!(error instanceof GomqError) || error.code !== 'NO_SUCH_POLICY') return settle('info', String(error))
         if (before !== null && before !== undefined)
           this.world.report('policies stay', `${filter} had a policy, and now it has none`)
-        // The call has removed the policy, or will soon.
+        // An earlier call with an unknown outcome has removed the policy, or soon will.
         this.#expected.set(filter, before === null ? null : undefined)
         settle('fail', error.code)
       },

@@ -9,14 +9,14 @@ export interface Catch {
   readonly seed: number
   /** The first broken guarantee of that run, and when it broke. */
   readonly caught: NonNullable<SimulationResult['caught']>
-  /** Steps of the time with faults, and events, in all seeds that were tried. */
+  /** Totals over all seeds that were tried: steps of the fault phase, and events. */
   readonly steps: number
   readonly events: number
 }
 
 /**
- * Runs one seed after another with the planted bug until a guarantee is broken; undefined if that does not happen in
- * `seeds` seeds.
+ * Runs one seed after another with the planted bug until a guarantee is broken. Returns undefined if none of the
+ * `seeds` seeds breaks one.
  */
 export async function hunt(plant: Plant, seeds: number, options: HuntOptions): Promise<Catch | undefined> {
   let steps = 0

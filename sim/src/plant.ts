@@ -16,12 +16,12 @@ import type { Cleaner, CleaningRules, FileSystem } from '@gomq/storage'
  *   acknowledgement is lost.
  * - A cleaner ignores retained messages, applies a floor to every topic, computes floors that are too high, or cleans
  *   above the snapshots.
- * - A start treats every previous owner of the directory as dead, and writes to a file that a paused process still has
- *   open.
+ * - A starting broker treats every previous owner of the directory as dead, and writes to a file that a paused process
+ *   still has open.
  * - Messages of an atomic unit are stored one by one.
- * - A group treats failed messages as done, accepts answers of a member that no longer has the message, or stores a
+ * - A group treats failed messages as done, accepts answers from a member that no longer has the message, or stores a
  *   transaction without its acknowledgements.
- * - A client acknowledges messages of another one. A member that joins again does not say which messages it works on.
+ * - A client acknowledges another client's messages. A member that rejoins does not say which messages it works on.
  * - A schedule sometimes publishes a run a second time, and a new broker publishes a delayed message again.
  */
 export const PLANTS = [
@@ -65,8 +65,8 @@ export const CLUSTER_PLANTS = [
 ] as const
 
 /**
- * Bugs that show when a broker is reset to an earlier state. A client does not check which log it reads. A restored
- * backup continues at its old end, and uses offsets again.
+ * Bugs that appear when a broker is reset to an earlier state. A client does not check which log it reads. A restored
+ * backup continues at its old end offset, and so reuses offsets.
  */
 export const RESTORE_PLANTS = ['unknown-runs', 'reused-offsets'] as const
 

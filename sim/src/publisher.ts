@@ -13,8 +13,8 @@ export const TOPICS: readonly string[] = ['a', 'a/b', 'a/b/c', 'd/b', 'd/e']
 const ALL_TOPICS: readonly string[] = [...TOPICS, ...GOVERNED_TOPICS, ...GOVERNED_TOPICS, KEPT_TOPIC]
 
 /**
- * Retained messages are published to this topic only early. They must stay, however much retention has removed after
- * them.
+ * This topic gets retained messages only early in a run. The last one must stay, however many later messages retention
+ * removes.
  */
 const EARLY_TOPIC = 'r/b'
 const EARLY_PUBLISHES = 150
@@ -75,7 +75,6 @@ export class Publisher {
     return this.#process.session.producer.isIdle
   }
 
-  /** Publishes no more. */
   stop(): void {
     this.#isStopped = true
   }

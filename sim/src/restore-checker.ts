@@ -2,16 +2,16 @@ import { topicMatches } from '@gomq/protocol'
 import { messageValue } from './checker.js'
 import type { Delivered, History, PublishCall, Report, SubscriptionLife } from './history.js'
 
-/** The reset to an earlier state. */
+/** Describes a reset of the data directory to an earlier state. */
 export interface PutBack {
-  /** Whether it was a backup, restored with our own tools. */
+  /** True for a backup restored with GoMQ's tools, false for a volume snapshot. */
   readonly isBackup: boolean
   readonly replacedMs: number
 }
 
 /**
- * Checks the guarantees for a reset. Messages after the copy are lost, even acknowledged ones. But a client that
- * continues must not mistake a new message for one that it already has, and so miss it.
+ * Checks the guarantees after a reset. Messages stored after the copy was made are lost, even acknowledged ones. But a
+ * client that keeps running must not skip a new message because it mistakes it for one that it already has.
  */
 export function checkRestored(history: History, { isBackup, replacedMs }: PutBack, report: Report): void {
   const fresh = history.publishes.filter(
@@ -30,8 +30,8 @@ export function checkRestored(history: History, { isBackup, replacedMs }: PutBac
 }
 
 /**
- * Subscriptions that must have got every message: all runs of a durable subscription together, or an ephemeral one that
- * lasted to the end.
+ * Subscriptions that must have received every message: all runs of a durable subscription together, or an ephemeral
+ * subscription that lasted to the end.
  */
 function readers({ lives }: History): SubscriptionLife[][] {
   const byIdentity = new Map<string, SubscriptionLife[]>()

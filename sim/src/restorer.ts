@@ -22,8 +22,9 @@ export class Restorer {
   #replacedMs = Number.POSITIVE_INFINITY
 
   /**
-   * @param random      separate random numbers, so that runs without a reset do not change
-   * @param durationMs  time with faults; the copy is made in its first half and put back in the second
+   * @param random      a separate generator, so that runs without a reset do not change
+   * @param durationMs  length of the fault phase; the copy is made in its first half, and restored at least half of
+   *   this time later
    */
   constructor(world: World, machine: Restored, random: SeededRandom, durationMs: number) {
     this.#world = world
@@ -34,12 +35,12 @@ export class Restorer {
     world.clock.schedule(random.below(half), () => this.#copy(half + random.below(half)))
   }
 
-  /** Whether it is a backup. Then no offset is used twice. */
+  /** Whether a backup is restored, not a volume snapshot. After a backup, no offset is used twice. */
   get isBackup(): boolean {
     return this.#isBackup
   }
 
-  /** When the earlier state was put back; infinite before. */
+  /** When the earlier state was restored; infinite until then. */
   get replacedMs(): number {
     return this.#replacedMs
   }
@@ -63,7 +64,7 @@ export class Restorer {
   }
 
   /**
-   * Makes a backup on a snapshot of the volume, which has enough room even if the broker's disk is full.
+   * Makes the backup on a snapshot of the volume, which has enough space even if the broker's disk is full.
    * @returns a disk with the backup and the original data directory
    */
   async #backUp(): Promise<SimDisk> {

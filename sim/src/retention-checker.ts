@@ -38,8 +38,8 @@ function checkMissed({ policies }: History, life: SubscriptionLife, report: Repo
 }
 
 /**
- * Checks that the broker reports messages that were published after the start of a subscription and removed before
- * their delivery. The report must come before later messages. It may be lost with a connection.
+ * Checks that the broker reports every message that was published after a subscription started and removed before
+ * delivery. The report must arrive before later messages. It may be lost if the connection breaks.
  */
 function checkTold(life: SubscriptionLife, losses: Losses, report: Report): void {
   if (life.connections > 1) return

@@ -4,7 +4,7 @@ import type { World } from './world.js'
 /** Interval between checks whether the called broker still serves. */
 const LOOK_MS = 50
 
-/** The site of a broker, for callers without a connection. */
+/** Gives callers without a connection access to the serving broker. */
 export interface Served {
   /** The broker that serves now, if there is one. */
   readonly serving: Broker | undefined
@@ -12,7 +12,7 @@ export interface Served {
 
 /**
  * Waits for the answer to a call, and runs `onDone` or `onFailed` once. The call also fails if the broker stops serving
- * before: its process may have been killed, and would never answer.
+ * first, because a killed process would never answer.
  */
 export function watchCall<T>(
   { world, site, broker }: { readonly world: World; readonly site: Served; readonly broker: Broker },

@@ -32,10 +32,10 @@ import type { World } from './world.js'
 const STEP_MS = 25
 /** Virtual time after the last fault in which everything must work again. */
 const HEAL_MS = 60_000
-/** Virtual time after which the will of a killed client must be published, because its keep-alive time has passed. */
+/** Virtual time within which the will of a killed client must be published. It exceeds the keep-alive time. */
 const WILLS_MS = 6_000
 const START_MS = 1_700_000_000_000
-/** Only every third seed has groups, starting with 2, because they make a run half as long again. */
+/** Only every third seed has groups, starting with 2, because they make a run 50% longer. */
 const CREW_EVERY = 3
 /** Every sixth seed, starting with 4, has a schedule. None of them has groups. */
 const SCHEDULE_EVERY = 6
@@ -46,14 +46,15 @@ const REMINDERS_EVERY = 6
 /** Options of a run. */
 export interface SimulationOptions {
   readonly seed: number
-  /** Duration of the time with faults, in steps of 25 ms of virtual time. */
+  /** Duration of the fault phase, in steps of 25 ms of virtual time. */
   readonly steps: number
   readonly crc32: Crc32
   /** Number of brokers; 1 by default, which means no cluster. */
   readonly brokers?: number
   readonly plant?: Plant | null
   /**
-   * Whether an operator sets policies, atomic units are written and, in every third seed, groups work; true by default.
+   * Whether the run has retention policies, atomic units and, in every third seed, groups. True by default, unless
+   * `isRestored` is set.
    */
   readonly isGoverned?: boolean
   /** Whether the brokers of a cluster are upgraded during the run; false by default. */
@@ -77,9 +78,9 @@ export interface SimulationOptions {
 export interface SimulationResult {
   readonly seed: number
   readonly violations: readonly Violation[]
-  /** The first broken guarantee, with the step of the time with faults and the number of events before it. */
+  /** The first broken guarantee, with its step in the fault phase and the number of events before it. */
   readonly caught: { readonly invariant: string; readonly step: number; readonly events: number } | undefined
-  /** How often each fault has struck. */
+  /** How often each fault was injected. */
   readonly faults: Readonly<Record<string, number>>
   readonly traceHash: number
   readonly trace: readonly string[]
@@ -118,8 +119,8 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   const site: Site = brokers > 1 ? new Cluster(world, seed) : new BrokerMachine(world)
 
   /**
-   * Runs the events of a span of virtual time, or stops as soon as `isDone`. Inspects everything after each event and
-   * its immediate effects.
+   * Runs events for `durationMs` of virtual time, or until `isDone` returns true. Inspects the site after each event
+   * and its immediate effects.
    */
   const run = async (durationMs: number, isDone: () => boolean = () => false): Promise<boolean> => {
     const untilMs = clock.nowMs() + durationMs
@@ -218,7 +219,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     checkRestored(history, restorer, report)
     return result()
   }
-  // During a network split a cluster may accept no publishes at all, so no minimum applies.
+  // During a network partition a cluster may accept no publishes at all, so no minimum applies.
   for (const { invariant, detail } of check(history, brokers > 1 ? 0 : undefined)) report(invariant, detail)
   checkGroups(history, crew?.groups ?? [], report)
   deployment?.check(history.readBack, report)
@@ -256,7 +257,7 @@ async function drain(world: World, site: Site, { subscribers }: FaultTargets, ru
   if (!all.every((each) => each.life.isDrained))
     world.report('service resumes', `not everybody was handed everything below offset ${endOffset}`)
   world.history.readBack = [...reader.life.delivered]
-  // This subscriber has asked for retained messages, and nothing new is published, so it has got only those.
+  // This subscriber asked for retained messages, and nothing new is published, so it received only retained ones.
   world.history.retained = [...newcomer.life.delivered]
   world.history.lives.splice(world.history.lives.indexOf(newcomer.life), 1)
   reader.end()

@@ -11,13 +11,13 @@ export interface Site {
   readonly faultIntervalMs: number
   /** How long the first start may take. */
   readonly startMs: number
-  /** Ends lasting faults. */
+  /** Ends ongoing faults. */
   heal(): void
-  /** Called without faults, before everything is read: changes the leader once more, if that is possible. */
+  /** Changes the leader once more, if possible. Called after the fault phase, before the final read. */
   changeHands(): void
   /** Whether all parts work again, some time after the last fault. */
   readonly isWell: boolean
-  /** Called after each event, some 10,000 times a second. Reports guarantees that must always hold and do not. */
+  /** Reports violations of guarantees that must always hold. Called after each event, about 10,000 times a second. */
   inspect(): void
   /** Called at the end. Reports errors that can only be seen on the machines. */
   verify(): Promise<void>

@@ -23,7 +23,7 @@ export interface SubscriberPlan {
   readonly qos: 1 | 2
   readonly isDurable: boolean
   readonly from: StartPosition
-  /** Part of the messages that it acknowledges. */
+  /** Fraction of the messages that the subscriber acknowledges. */
   readonly ackShare: number
   /** Largest number of milliseconds between two polls. */
   readonly pollMsMax: number
@@ -64,8 +64,8 @@ export class Subscriber {
   }
 
   /**
-   * Whether it has reached the end of the log once and has got nothing for a while. A broker with more messages would
-   * have sent them.
+   * Whether the subscriber has reached the end of the log once and has received nothing for a while. A broker with more
+   * messages would have sent them.
    */
   get isDrained(): boolean {
     if (this.#state.end !== undefined || this.#state.tailOffset === undefined) return false
@@ -86,7 +86,7 @@ export class Subscriber {
     this.#start()
   }
 
-  /** From now on reads quickly and acknowledges nothing. For that, durable subscriptions are started again. */
+  /** Switches to reading quickly without acknowledging. A durable subscriber is restarted for this. */
   drain(): void {
     this.#isDraining = true
     this.#lastGotMs = this.#world.clock.nowMs()

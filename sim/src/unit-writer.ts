@@ -8,7 +8,7 @@ import { TOPICS } from './publisher.js'
 
 /** Publisher name of the messages in atomic units. */
 const NAME = 'units'
-/** Error codes after which nothing is stored. After other codes the messages may be stored. */
+/** Error codes which guarantee that nothing was stored. After other codes the messages may be stored. */
 const REFUSED = new Set(['UNSUPPORTED_FEATURE', 'LIMIT_EXCEEDED'])
 
 /**

@@ -15,7 +15,7 @@ export interface World {
   readonly network: Network
   readonly trace: Trace
   readonly history: History
-  /** How often each fault has struck. */
+  /** How often each fault was injected. */
   readonly faults: Tally
   readonly crc32: Crc32
   /** Addresses of the brokers. */
@@ -24,9 +24,9 @@ export interface World {
   readonly witness: Witness | null
   /** The planted bug; null if there is none. */
   readonly plant: Plant | null
-  /** Whether an operator sets policies. Only then messages are published to the topics with policies. */
+  /** Whether an operator sets policies. If not, nothing is published to the topics meant for policies. */
   readonly isGoverned: boolean
-  /** Whether consumer groups work. */
+  /** Whether the run has consumer groups. */
   readonly hasGroups: boolean
   /** Whether the brokers of a cluster start with an older version and are upgraded. */
   readonly isUpgraded: boolean

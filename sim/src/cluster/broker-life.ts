@@ -30,13 +30,13 @@ export interface Host {
   readonly wallOffsetMs: number
   readonly featureLevelMax: number
   storeId: string
-  /** Called for a warning to the operator. */
+  /** Called when the broker has a warning for the operator. */
   handleWarning(reason: string): void
 }
 
 /**
- * One run of a broker's process. Its clock, files, links and calls end with it. Its committed records are compared with
- * those of other brokers.
+ * One run of a broker's process. Its clock, files, network links and coordinator calls end with it. Compares its
+ * committed records with the records of other brokers.
  */
 export class BrokerLife {
   /** The highest feature level that this version reads. */
@@ -46,10 +46,10 @@ export class BrokerLife {
   readonly client: SimCoordinatorClient
   broker: Broker | undefined
   log: Log | undefined
-  /** Its log, as soon as it is open. */
+  /** The broker's log, once it is open. */
   copy: Copy | undefined
   isStopping = false
-  /** Until when it cannot reach the coordinator. */
+  /** Time until which the process cannot reach the coordinator. */
   cutOffUntilMs = 0
   readonly #world: World
   readonly #ports: ClusterPorts
@@ -72,12 +72,11 @@ export class BrokerLife {
     this.#transport = ports.network.transport(host.id, this.clock)
   }
 
-  /** Whether it leads, as far as it knows. */
+  /** Whether the broker believes that it is the leader. */
   get isLeading(): boolean {
     return this.#epoch !== undefined
   }
 
-  /** Ends the process. */
   end(): void {
     this.#isOver = true
     this.clock.end()
@@ -86,7 +85,7 @@ export class BrokerLife {
     this.client.crash()
   }
 
-  /** Creates the replication in the same way as the program. */
+  /** Creates the replication in the same way as the real broker program. */
   replicate({ log, handler, appliedOffset, quietly }: Parts, records: ReplicaRecordStore): Replication {
     const { crc32, random, plant } = this.#world
     const { id } = this.#host
@@ -128,7 +127,7 @@ export class BrokerLife {
     return replication
   }
 
-  /** Compares everything below the high watermark with the records of other brokers. Settles when that is done. */
+  /** Compares all records below the high watermark with the records of other brokers. */
   async compareAll(): Promise<void> {
     while (this.#isComparing) await this.#world.clock.sleep(10)
     this.#comparedTo = 0
@@ -186,7 +185,7 @@ export class BrokerLife {
     try {
       while (!this.#isOver && this.#comparedTo < log.highWatermark) await this.#comparePiece(log)
     } catch (error) {
-      // These errors are no problem: the log may have been emptied, cleaned or closed during the read.
+      // These errors are harmless: the log may have been emptied, cleaned or closed during the read.
       const isOfNobody = error instanceof GomqError && /CLOSED|OFFSET_OUT_OF_RANGE|STORAGE_FAILED/.test(error.code)
       if (!isOfNobody && !this.#isOver && !/EIO/.test(String(error)))
         this.#reportUnreadable(`${this.#host.id} cannot read its log from ${this.#comparedTo} on: ${String(error)}`)

@@ -7,10 +7,10 @@ import type { Vulnerable } from './vulnerable.js'
 
 type Strike = (world: World, cluster: Vulnerable, machine: ClusterMachine) => boolean
 
-/** Text in the trace when the power of a leader fails while a follower has more on its disk. */
+/** Trace text for a leader that loses power while a follower has synced more records than the leader. */
 const BEHIND = 'is behind a member'
 
-/** Faults for any machine. In half of the cases they strike the leader. */
+/** Faults of a single machine. Half of the time they target the leader, otherwise a random machine. */
 const MACHINE_FAULTS: readonly { readonly name: string; readonly weight: number; readonly strike: Strike }[] = [
   { name: 'crash', weight: 4, strike: (world, _, machine) => done(machine.crash(restartMs(world))) },
   {
@@ -102,8 +102,8 @@ const MACHINE_FAULTS: readonly { readonly name: string; readonly weight: number;
   {
     name: 'clock jump',
     weight: 2,
-    // A process reads the wall clock's offset when it starts. Not for runs with policies, since these use the wall
-    // clock.
+    // A process reads the wall clock's offset when it starts. Runs with policies skip this fault, because policies use
+    // the wall clock.
     strike: (world, _, machine) => {
       if (world.isGoverned) return false
       machine.wallOffsetMs = (world.random.next() - 0.5) * 7_200_000
@@ -179,8 +179,8 @@ export function clusterFaults(cluster: Vulnerable): readonly Fault[] {
 }
 
 /**
- * Lets the power of the leader fail while a follower has more on its disk than the leader: the records were sent, but
- * not yet synced by the leader.
+ * Cuts the leader's power while a follower has synced more records than the leader. That happens when the leader has
+ * sent records but not yet synced them itself.
  */
 function crashBehind(world: World, leader: ClusterMachine, machines: readonly ClusterMachine[], tries = 400): void {
   leader.pace.syncMsMax = 300

@@ -11,18 +11,18 @@ import type { ClusterPorts } from './cluster-ports.js'
 import type { LogMarks } from './committed-epochs.js'
 import type { Copy } from './witness.js'
 
-/** Milliseconds for a stop; longer than a handover and leaving the cluster may take. */
+/** Time allowed for a graceful stop. It is longer than a handover and leaving the cluster may take. */
 const STOP_MS_MAX = 20_000
 
 const NOTHING: LogMarks = { logStartOffset: 0, highWatermark: 0, syncedOffset: 0, logEndOffset: 0, epochStarts: [] }
 
-/** A machine of a cluster with its disk and wall clock. Faults kill the broker's process, and it is started again. */
+/** A machine of a cluster, with its disk and wall clock. Faults kill the broker, and the machine restarts it. */
 export class ClusterMachine {
   readonly id: string
   readonly pace: DiskPace
-  /** Error of the wall clock. A process uses the value from its start. */
+  /** Error of the wall clock. A process reads it once, when it starts. */
   wallOffsetMs = 0
-  /** The highest feature level that the installed version reads. A process uses the value from its start. */
+  /** The highest feature level that the installed version supports. A process reads it once, when it starts. */
   featureLevelMax: number
   disk!: SimDisk
   /** Number of disks that the machine has had. */
@@ -31,11 +31,11 @@ export class ClusterMachine {
   storeId = ''
   /** Whether its disk is an older copy that has not caught up yet. */
   isOld = false
-  /** A copy of its disk, and the number of its last mark at that time. */
+  /** A copy of the disk, and `#markCount` at the time of the copy. */
   #backup: { readonly disk: SimDisk; readonly count: number } | undefined
   /** Content of the disks that were lost. */
   readonly #lost: Copy[] = []
-  /** Content of the disk while no broker has opened its log. */
+  /** The last known content of the disk. Used while no broker has the log open. */
   #left: Copy
   readonly #world: World
   readonly #ports: ClusterPorts
@@ -64,14 +64,14 @@ export class ClusterMachine {
     return life === undefined || life.clock.isPaused ? undefined : life.broker
   }
 
-  /** Adds all disks that the machine has had, in their current or last state. */
+  /** Appends every disk that the machine has had to `copies`, each in its current or last state. */
   addCopies(copies: Copy[]): void {
     copies.push(this.#life?.copy ?? this.#left, ...this.#lost)
   }
 
   /**
-   * The power fails. The machine cannot be reached until it is started again.
-   * @param isWiped  whether it starts with an empty disk
+   * Simulates a power failure. The machine is unreachable until it restarts.
+   * @param isWiped  whether it restarts with an empty disk
    */
   crash(restartMs: number, isWiped = false): void {
     this.#world.trace.add(this.id, isWiped ? 'power fails, and the disk is lost' : 'power fails')
@@ -91,14 +91,14 @@ export class ClusterMachine {
   }
 
   /**
-   * Whether the backup can be put back and will be recognized as old. For that, a newer mark must have reached the
-   * coordinator. Without one only the other brokers could recognize it, if they have noted what has committed.
+   * Whether the backup can be restored and will be recognized as old. This needs a newer copy mark in the coordinator.
+   * Without that mark, only the other brokers could notice, and only if they recorded what has committed.
    */
   get hasOldBackup(): boolean {
     return this.#backup !== undefined && !this.isOld && this.#markCount > this.#backup.count + 1
   }
 
-  /** The power fails, and the machine starts with the copy of its disk. */
+  /** Simulates a power failure, and restarts the machine with the backup as its disk. */
   putBack(restartMs: number): void {
     this.#world.trace.add(this.id, 'power fails, and an older copy of the disk is put back')
     this.#die()
@@ -112,14 +112,14 @@ export class ClusterMachine {
     this.#startLater(restartMs)
   }
 
-  /** The broker warns that its disk is an older copy, or reports that it has caught up. */
+  /** Called when the broker warns that its disk is an older copy, or reports that it has caught up. */
   handleWarning(reason: string): void {
     this.#world.trace.add(this.id, `warns: ${reason}`)
     if (!this.#ports.hasOldCopies()) this.#world.report('only older copies are taken for such', `${this.id}: ${reason}`)
     if (reason.includes('has everything again')) this.isOld = false
   }
 
-  /** Kills the process. The operating system and its cache survive. @returns whether there was a process */
+  /** Kills the process. The operating system and its cache survive. Returns false if there was no process. */
   kill(restartMs: number): boolean {
     if (this.#life === undefined) return false
     this.#world.trace.add(this.id, 'process is killed')
@@ -128,7 +128,7 @@ export class ClusterMachine {
     return true
   }
 
-  /** Stops the process in order and starts it again. @returns whether there was a process that can stop */
+  /** Shuts the broker down gracefully and restarts it. Returns false if it is not up, or is stopping or paused. */
   stop(): boolean {
     const life = this.#life
     if (life?.broker === undefined || life.isStopping || life.clock.isPaused) return false
@@ -150,7 +150,7 @@ export class ClusterMachine {
     return true
   }
 
-  /** Pauses the process for a while. @returns whether there was a process to pause */
+  /** Pauses the process for `durationMs`. Returns false if there is no process, or it is already paused. */
   pause(durationMs: number, stopsTime: boolean): boolean {
     const life = this.#life
     if (life === undefined || life.clock.isPaused) return false
@@ -160,7 +160,7 @@ export class ClusterMachine {
     return true
   }
 
-  /** Ends lasting faults, and starts the machine if it is down. */
+  /** Ends ongoing faults, and starts the machine if it is down. */
   heal(): void {
     this.disk.faults.syncsUntilError = undefined
     this.pace.syncMsMax = 5
@@ -168,7 +168,6 @@ export class ClusterMachine {
     if (this.#life === undefined) this.start()
   }
 
-  /** Starts the process. */
   start(): void {
     this.#starts++
     const world = this.#world
@@ -215,7 +214,7 @@ export class ClusterMachine {
     this.#left = this.#nothing()
   }
 
-  /** The number of the last mark of this disk that the coordinator has. */
+  /** The number of this disk's latest copy mark in the coordinator; 0 if there is none. */
   get #markCount(): number {
     const { copies } = this.#ports.coordinator.store.view()
     return copies.find(({ id, storeId }) => id === this.id && storeId === this.storeId)?.count ?? 0
@@ -243,7 +242,7 @@ export class ClusterMachine {
     })
   }
 
-  /** A failed broker ends its process. The only allowed reason is a disk that reports errors. */
+  /** Ends the process of a failed broker. Reports every cause except a disk error. */
   #fail(life: BrokerLife, error: unknown): void {
     if (this.#life !== life) return
     this.#world.trace.add(this.id, `failed: ${String(error)}`)
@@ -259,7 +258,7 @@ export class ClusterMachine {
   }
 }
 
-/** A copy of the current marks. Records that were not synced count as lost. */
+/** A copy of the log's current offsets and epochs. Unsynced records count as lost. */
 function marksOf({ logStartOffset, highWatermark, syncedOffset, epochStarts }: LogMarks): LogMarks {
   return { logStartOffset, highWatermark, syncedOffset, logEndOffset: syncedOffset, epochStarts: [...epochStarts] }
 }

@@ -7,7 +7,7 @@ export interface ClusterPorts {
   readonly coordinator: SimCoordinator
   /** Number of machines. */
   readonly count: number
-  /** Whether an older copy of a disk was ever put back. */
+  /** Whether an older copy of a disk was ever restored. */
   hasOldCopies(): boolean
   /** The replicas of all brokers. */
   replicas(): NonNullable<ClusterView['inSync']>['members']

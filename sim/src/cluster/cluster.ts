@@ -26,7 +26,7 @@ export class Cluster implements Site, Vulnerable {
   readonly machines: readonly ClusterMachine[]
   /** Whether the coordinator's clock is stopped, so that leases last longer than granted. */
   isLeaseClockStopped = false
-  /** Whether an older copy of a disk was ever put back. */
+  /** Whether an older copy of a disk was ever restored. */
   hasOldCopies = false
   readonly #world: World
   /** Reused at each event, to avoid garbage. */
@@ -34,7 +34,7 @@ export class Cluster implements Site, Vulnerable {
   #leaseClockLostMs = 0
   #leaseClockStoppedMs = 0
 
-  /** @param seed  for the network and the coordinator, which have their own random numbers */
+  /** @param seed  for the network and the coordinator, which have their own random number generators */
   constructor(world: World, seed: number) {
     this.#world = world
     const clock = (nowMs: () => number): Clock => ({

@@ -26,7 +26,7 @@ export class CommittedEpochs {
     return this.#endOffset
   }
 
-  /** A leader commits up to `to`. What was committed before does not change. */
+  /** Records that a leader has committed up to `to`. Offsets that were already committed keep their epoch. */
   extend({ logStartOffset, epochStarts }: LogMarks, to: number): void {
     if (to <= this.#endOffset) return
     for (const { epoch, startOffset } of epochStarts) {
@@ -37,7 +37,7 @@ export class CommittedEpochs {
     this.#endOffset = to
   }
 
-  /** The first offset below `to` at which the epoch in a log is not the committed one; undefined if there is none. */
+  /** The first offset below `to` at which the log's epoch differs from the committed epoch; undefined if none. */
   partsAt({ logStartOffset, logEndOffset, epochStarts }: LogMarks, to: number): number | undefined {
     const end = Math.min(to, logEndOffset, this.#endOffset)
     let first: number | undefined

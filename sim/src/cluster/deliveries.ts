@@ -2,7 +2,7 @@ import { WILL } from '../checker.js'
 import { isLetter } from '../groups/group-plan.js'
 import type { Report } from '../history.js'
 
-/** Checks what the brokers of a cluster tell their clients against what has committed at that time. */
+/** Checks the acknowledgements and messages that a cluster sends against what had committed at that time. */
 export class Deliveries {
   readonly #report: Report
   readonly #nowMs: () => number
@@ -10,7 +10,7 @@ export class Deliveries {
   readonly #committed: { readonly atMs: number; readonly toOffset: number }[] = []
   readonly #valueAt = new Map<number, string>()
   readonly #offsetOf = new Map<string, number>()
-  /** Dead letters from this offset on are of messages that were handed out again after their death. */
+  /** Dead letters at or above this offset belong to messages that were redriven. */
   #redrivenFrom = Number.POSITIVE_INFINITY
 
   constructor(report: Report, nowMs: () => number) {
@@ -18,18 +18,18 @@ export class Deliveries {
     this.#nowMs = nowMs
   }
 
-  /** Everything below `toOffset` has committed. */
+  /** Called when everything below `toOffset` has committed. */
   handleCommitted(toOffset: number): void {
     this.#committed.push({ atMs: this.#nowMs(), toOffset })
   }
 
-  /** A publisher has got an acknowledgement. */
+  /** Called when a publisher receives an acknowledgement. */
   handleAcknowledged(name: string, offset: number): void {
     if (offset >= this.#committedTo(this.#nowMs()))
       this.#report('acknowledged only what is committed', `${name} was told ${offset}`)
   }
 
-  /** A client has got messages. @param sentMs  when the broker has sent them */
+  /** Called when a client receives messages. `sentMs` is when the broker sent them. */
   handleSent(name: string, offsets: readonly number[], sentMs: number): void {
     const toOffset = this.#committedTo(sentMs)
     for (const offset of offsets)
@@ -38,7 +38,7 @@ export class Deliveries {
   }
 
   /**
-   * The dead messages of all groups are handed out again now. One that has expired dies again, and gets a second dead
+   * Called when the dead messages of all groups are redriven. An expired message dies again and gets a second dead
    * letter.
    */
   handleRedriven(): void {
@@ -46,8 +46,8 @@ export class Deliveries {
   }
 
   /**
-   * A client has read a message. Every client must find the same message at an offset, and each message must have only
-   * one offset. A dead letter may have one before {@link handleRedriven} and one after it.
+   * Called when a client reads a message. All clients must find the same message at an offset, and each message must
+   * have only one offset. A dead letter may have two: one before {@link handleRedriven} and one after it.
    */
   handleRead(name: string, offset: number, value: string): void {
     if (offset < 0) return

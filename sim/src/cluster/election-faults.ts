@@ -3,28 +3,28 @@ import type { ClusterMachine } from './cluster-machine.js'
 import { cut, cutCoordinator } from './outages.js'
 import type { Vulnerable } from './vulnerable.js'
 
-/** How long the other brokers cannot ask for leadership. The chosen one needs some hundred ms. */
+/** How long the other brokers cannot ask for leadership. The chosen broker needs a few hundred ms. */
 const ALONE_MS = 2_000
 
-/** Time after which the in-sync set has surely continued without a disconnected follower. */
+/** Time after which a disconnected follower has certainly been removed from the in-sync set. */
 const LEFT_BEHIND_MS_MAX = 8_000
-/** Age of the copy of a disk when it is put back. */
+/** Range of the age of a disk copy when it is restored. */
 const OLD_MS_MIN = 2_000
 const OLD_MS_MAX = 10_000
-/** Longer than the lease of a leader that has gone. */
+/** Longer than the lease of a crashed leader. */
 const OLD_ALONE_MS = 7_000
 
 /** Interval between checks. */
 const LOOK_MS = 250
 
 /**
- * Faults with several steps, which would hardly happen by chance. They choose which broker may lead, to test the rules
- * that must refuse an election.
+ * Faults with several steps, which would rarely happen by chance. They choose which broker may ask for leadership, to
+ * test the rules that must refuse an election.
  */
 export const ELECTION_FAULTS: readonly {
   readonly name: string
   readonly weight: number
-  /** @returns whether the fault could begin */
+  /** Returns whether the fault could begin. */
   readonly strike: (world: World, cluster: Vulnerable) => boolean
 }[] = [
   { name: 'leader deposed unawares', weight: 5, strike: deposeUnawares },
@@ -34,8 +34,8 @@ export const ELECTION_FAULTS: readonly {
 ]
 
 /**
- * The leader loses its key early and does not learn of it. It can reach neither the coordinator nor the newly elected
- * leader, but only the third broker, to which it continues to send records (R3).
+ * Removes the leader's key early, without the leader noticing. The old leader can reach neither the coordinator nor the
+ * new leader. It can still reach the third broker, and keeps sending records there (R3).
  */
 function deposeUnawares(world: World, cluster: Vulnerable): boolean {
   const { leader } = cluster
@@ -50,8 +50,8 @@ function deposeUnawares(world: World, cluster: Vulnerable): boolean {
 }
 
 /**
- * A follower is disconnected until the in-sync set has continued without it. Then it is the only broker that can ask
- * for leadership, which it must not get (R5, R10, R19).
+ * Disconnects a follower until it is removed from the in-sync set. Then lets only this follower ask for leadership,
+ * which it must not get (R5, R10, R19).
  */
 function leaveBehind(world: World, cluster: Vulnerable): boolean {
   const { leader } = cluster
@@ -76,8 +76,8 @@ function leaveBehind(world: World, cluster: Vulnerable): boolean {
 }
 
 /**
- * The disk of a follower is copied and put back later, like a backup or a snapshot of the volume. With `isFirst`, the
- * power of all other machines fails too, so that this one starts first (R24, R25).
+ * Copies the disk of an in-sync broker and restores it later, like a backup or a volume snapshot. With `isFirst`, all
+ * other machines lose power too, so that this machine starts first (R24, R25).
  */
 function putBack(world: World, cluster: Vulnerable, isFirst: boolean): boolean {
   const machine = world.random.pick(cluster.machines)

@@ -9,8 +9,8 @@ export function cut(world: World, network: MemoryNetwork, from: string, to: stri
 }
 
 /**
- * Disconnects a broker from the coordinator for a while. A longer outage that already lasts is not shortened. @returns
- * whether there is a broker
+ * Disconnects a broker from the coordinator for `durationMs`. A longer outage that is in progress is not shortened.
+ * Returns false if the machine has no process.
  */
 export function cutCoordinator(world: World, { life }: ClusterMachine, durationMs: number): boolean {
   if (life === undefined) return false

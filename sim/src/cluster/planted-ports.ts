@@ -4,12 +4,11 @@ import type { Epoch, Offset } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
 import type { Plant } from '../plant.js'
 
-/** What a planted bug can see besides the port that it changes. */
+/** The state that a planted bug can read, besides the port that it changes. */
 export interface Planted {
   readonly plant: Plant | null
   readonly id: string
   readonly log: Log
-  /** Whether the broker leads. */
   isLeading(): boolean
   /** The epoch that the broker knows. */
   epoch(): Epoch
@@ -18,8 +17,8 @@ export interface Planted {
 }
 
 /**
- * The log for the replication of a broker, with the planted bug: a new disk has the identity of the lost one, or a
- * leader reports records as synced that it has only written.
+ * The log that a broker's replication uses, with the planted bug. Either a new disk has the identity of the lost disk,
+ * or a leader reports written records as synced.
  */
 export function plantedLog(replicated: ReplicaLog, { plant, id, log, isLeading }: Planted): ReplicaLog {
   if (plant === 'kept-identity') return Object.create(replicated, { storeId: { value: id } })

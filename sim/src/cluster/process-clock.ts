@@ -3,9 +3,8 @@ import type { Clock, ScheduledCall } from '@gomq/cluster'
 import type { VirtualClock } from '@gomq/cluster/testing'
 
 /**
- * The time of one process. The process can be paused while the world continues, with or without its monotonic clock
- * (which also stops if the machine is suspended). Events that come meanwhile wait, in order. All timers end with the
- * process.
+ * The clock of one process. The process can be paused while the simulation continues. Its monotonic clock may stop too,
+ * as on a suspended machine. Events that arrive during a pause are queued in order. All timers end with the process.
  */
 export class ProcessClock implements Scheduler, Clock {
   readonly #world: VirtualClock
@@ -16,7 +15,7 @@ export class ProcessClock implements Scheduler, Clock {
   #waiting: (() => void)[] = []
   #isPaused = false
   #isOver = false
-  /** Whether its monotonic clock was ever stopped. A lease may then have expired without its notice. */
+  /** Whether the monotonic clock was ever stopped. A lease may then have expired without the process noticing. */
   hasLostTime = false
   /** Whether the process was paused while its monotonic clock ran, so that it can notice the pause. */
   hasSlept = false
@@ -96,7 +95,7 @@ export class ProcessClock implements Scheduler, Clock {
     }
   }
 
-  /** Runs the events that have waited, in order and separately. */
+  /** Ends the pause. Runs the queued events in order, each as a separate event of the simulation. */
   resume(): void {
     if (!this.#isPaused) return
     this.#isPaused = false
@@ -105,7 +104,7 @@ export class ProcessClock implements Scheduler, Clock {
     this.#drain()
   }
 
-  /** Ends the process. */
+  /** Drops all queued and future events, because the process has ended. */
   end(): void {
     this.#isOver = true
     this.#waiting = []

@@ -6,20 +6,20 @@ import { Deliveries } from './deliveries.js'
 const HEADER_CRC_AT = 4
 const SYNCED_OFFSET_AT = 32
 
-/** A disk with a log. Also a lost disk, which counts with its last content. */
+/** A disk with a log. A lost disk also counts, with its last content. */
 export interface Copy {
   readonly name: string
   /** The log itself while its broker runs, otherwise its last state. */
   readonly marks: LogMarks
 }
 
-/** What a leader reports as committed, with its state at that time. */
+/** A commit that a leader reports, with the leader's state at that time. */
 export interface Commit {
   readonly id: string
   readonly epoch: number
   readonly marks: LogMarks
   readonly highWatermark: number
-  /** Whether the leader's lease may have expired without its notice. */
+  /** Whether the lease may have expired without the leader noticing. */
   readonly hasLostTime: boolean
 }
 
@@ -31,14 +31,11 @@ interface Seen {
   readonly logStartOffset: number
   /** End of everything that was committed, by any leader. */
   readonly committedTo: number
-  /** Whether all of that was on its disk. */
+  /** Whether this copy had synced everything below `committedTo`. */
   readonly holdsAll: boolean
 }
 
-/**
- * Sees all brokers of a cluster at the same time. Compares what they commit, have on their disks and show to clients,
- * at the time when they do so.
- */
+/** Observes all brokers of a cluster at once. Compares what they commit, store and send to clients, as it happens. */
 export class Witness {
   readonly deliveries: Deliveries
   readonly #report: Report
@@ -64,8 +61,8 @@ export class Witness {
   }
 
   /**
-   * A broker has won an epoch. No other broker may ever have this epoch, and its log must contain everything that has
-   * committed.
+   * Called when a broker wins an epoch. Checks that no other broker leads this epoch, and that the broker's log
+   * contains everything that has committed.
    */
   handleLeading(id: string, epoch: number, marks: LogMarks): void {
     this.reigns++
@@ -81,7 +78,7 @@ export class Witness {
       )
   }
 
-  /** A leader has committed records. */
+  /** Called when a leader commits records. */
   handleCommitted({ id, epoch, marks, highWatermark, hasLostTime }: Commit): void {
     this.#claim(id, epoch)
     this.#newestEpoch = Math.max(this.#newestEpoch, epoch)
@@ -116,8 +113,8 @@ export class Witness {
   }
 
   /**
-   * Checks a batch below the high watermark of a broker, which must be the same on all brokers for ever. Skips cleaned
-   * batches, which have lost some of their records.
+   * Checks that a batch below a broker's high watermark is the same on all brokers and never changes. Skips batches
+   * from which the cleaner has removed records.
    */
   compare(id: string, batch: Uint8Array): void {
     if (attributesOf(batch) & Attribute.SPARSE) return
@@ -142,7 +139,7 @@ export class Witness {
   #look({ name, marks }: Copy, before: Seen | undefined): Seen {
     const { highWatermark, syncedOffset, logEndOffset, logStartOffset } = marks
     const committedTo = this.#epochs.endOffset
-    // A log that starts again is empty at first.
+    // A log that was reset is empty at first.
     const isEmpty = logStartOffset === logEndOffset
     if (before !== undefined && highWatermark < before.highWatermark && !isEmpty)
       this.#report('the high watermark never goes back', `${name} shows ${highWatermark}, not ${before.highWatermark}`)

@@ -6,7 +6,7 @@ export function reminderValue(n: number): string {
   return `${REMINDER}${n}`
 }
 
-/** Whether it is the value of a delayed message. */
+/** Whether `value` belongs to a delayed message. */
 export function isReminder(value: string): boolean {
   return value.startsWith(REMINDER)
 }

@@ -7,10 +7,10 @@ import { reminderValue } from './reminder-value.js'
 
 const TOPIC = 'reminders'
 const DELAY_MS_MAX = 3_000
-/** Window of the ids, and how many different ones there are. */
+/** The deduplication window, and the number of different dedupe ids. */
 const DEDUPE_MS = 1_500
 const IDS = 4
-/** Error codes after which nothing is stored. */
+/** Error codes which guarantee that nothing was stored. */
 const REFUSED = new Set(['UNSUPPORTED_FEATURE', 'LIMIT_EXCEEDED'])
 
 /** A delayed message, and what is known about it. */
@@ -21,17 +21,17 @@ interface Reminder {
   readonly calledMs: number
   answeredMs: number
   outcome: Outcome
-  /** The offset at which it waits; -1 if unknown. */
+  /** The offset at which the message is stored until it is due; -1 if unknown. */
   offset: number
-  /** Whether the broker has answered that another message with its id was stored before. */
+  /** Whether the broker answered that a message with the same id was already stored. */
   isDuplicate: boolean
-  /** `ok`: the broker has confirmed that it is cancelled. `fail`: that it was published before. */
+  /** `ok`: the broker confirmed the cancellation. `fail`: the message had already been published. */
   cancelled: Outcome | undefined
 }
 
 /**
- * Publishes delayed messages, some with an id, and cancels others. Each must be published once, whatever happens to the
- * brokers and their clocks. A message must not be published if it was cancelled, or if its id was known.
+ * Publishes delayed messages, some with a dedupe id, and cancels some of the others. Each message must be published
+ * once, whatever happens to the brokers and their clocks. A cancelled message or a duplicate must not be published.
  */
 export class Reminders extends Caller {
   readonly #all: Reminder[] = []
@@ -40,17 +40,17 @@ export class Reminders extends Caller {
   /** The broker that served last. */
   #last: Broker | undefined
 
-  /** Whether all calls were answered, and every message that waited is published. */
+  /** Whether all calls were answered and all waiting messages were published. */
   get isIdle(): boolean {
     return this.#isIdle
   }
 
-  /** Publishes no more messages. Those that still wait, by the clock of a broker, are delivered now. */
+  /** Stops publishing. Messages that are not yet due by the broker's clock are released now. */
   override stop(): void {
     this.#isStopped = true
   }
 
-  /** Checks which messages are stored. */
+  /** Checks that each delayed message is stored once, unless it was refused, cancelled or a duplicate. */
   check(stored: readonly Delivered[], report: Report): void {
     const times = new Map<string, number>()
     for (const { value } of stored) times.set(value, (times.get(value) ?? 0) + 1)
@@ -104,7 +104,7 @@ export class Reminders extends Caller {
     this.#send(broker, reminder, 1 + this.random.below(DELAY_MS_MAX))
   }
 
-  /** Publishes a message. If it has an id, repeats that until there is an answer, as the client does. */
+  /** Publishes a message. Like the client, retries a message with an id until the outcome is known. */
   #send(broker: Broker, reminder: Reminder, delayMs: number): void {
     const { clock } = this.world
     const { id: dedupeId, callId, value, calledMs } = reminder
@@ -153,9 +153,7 @@ export class Reminders extends Caller {
     })
   }
 
-  /**
-   * The planted bug: a broker that begins to serve publishes a message again that the previous broker has published.
-   */
+  /** The planted bug: a broker that starts to serve repeats a message that the previous broker published. */
   #repeat(broker: Broker): void {
     const releasedMs = this.world.clock.nowMs() - DELAY_MS_MAX - 500
     const released = this.#all.find(

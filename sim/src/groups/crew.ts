@@ -6,7 +6,7 @@ import { GroupHistory } from './group-history.js'
 import { GroupMember, type Mood } from './group-member.js'
 import { GROUP_PLANS } from './group-plan.js'
 
-/** Milliseconds without open messages after which the groups count as finished. */
+/** Time without unfinished messages after which the groups count as finished. */
 const QUIET_MS = 600
 const LOOK_MS = 50
 
@@ -18,7 +18,7 @@ export class Crew {
   readonly #site: Served
   readonly #members: readonly GroupMember[]
   #mood: Mood = 'faulty'
-  /** Since when there are no open messages. */
+  /** Time since which no group has had unfinished messages; infinite while a group has some. */
   #idleSinceMs = Number.POSITIVE_INFINITY
   #isDone = false
 
@@ -43,12 +43,12 @@ export class Crew {
     ]
   }
 
-  /** Whether all messages are done, including the dead ones that were handed out again. */
+  /** Whether all messages are done, including the redriven ones. */
   get isDone(): boolean {
     return this.#isDone
   }
 
-  /** Lets the groups finish all messages. Then hands out the dead ones again, and lets the groups finish them too. */
+  /** Lets the groups finish all messages. Then redrives the dead messages, and lets the groups finish those too. */
   finish(): void {
     this.#become('calm')
     this.#look()

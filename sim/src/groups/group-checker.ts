@@ -4,7 +4,7 @@ import type { Delivered, History, Report } from '../history.js'
 import type { GroupHistory, Handout, Word } from './group-history.js'
 import { isOfGroup, letterValue } from './group-plan.js'
 
-/** Milliseconds by which the broker and a member may differ about the end of a connection. */
+/** Milliseconds by which the broker and a member may disagree about when a connection ended. */
 const SILENCE_SLACK_MS = 400
 
 /** Everything known about one message of a group. */
@@ -12,9 +12,9 @@ interface Fate {
   readonly message: Delivered
   readonly handouts: Handout[]
   readonly words: Word[]
-  /** The answers of members after which the message is surely done. */
+  /** The members' answers after which the message is certainly done. */
   readonly ends: Word[]
-  /** Those of {@link ends} that have themselves ended it. */
+  /** The answers in {@link ends} that themselves completed the message, rather than found it done. */
   readonly ownEnds: Word[]
 }
 
@@ -37,8 +37,8 @@ export function checkGroups(history: History, groups: readonly GroupHistory[], r
 }
 
 /**
- * Checks a group whose messages may be removed or expire. A message may vanish before a member has failed on it, but
- * not afterwards. A message that is done must not come again.
+ * Checks a group whose messages may be removed or expire. A message may disappear before a member has failed on it, but
+ * not afterwards. A message that is done must not be delivered again.
  */
 function checkHurried({ plan, words, handouts, dead }: GroupHistory, report: Report): void {
   const ends = new Map<number, number>()
@@ -70,8 +70,8 @@ function fatesOf(
     const isKnown = word.result === null ? word.outcome === 'ok' : stored.has(word.result)
     if (fate === undefined || word.said !== 'done' || !isKnown) continue
     fate.ends.push(word)
-    // If the member was out of reach for so long before the broker's reply, the reply only says that the message is
-    // done: another member may have done it.
+    // If the member was unreachable for about the ack timeout before the broker replied, the reply only proves that the
+    // message is done. Another member may have completed it.
     const reachedMs = Math.max(word.heardMs, handoutOf(word, fate.handouts)?.sentMs ?? 0)
     const isOwn = word.result !== null || word.settledMs - reachedMs < (ackTimeoutMs ?? 0) - SILENCE_SLACK_MS
     if (isOwn) fate.ownEnds.push(word)
@@ -111,14 +111,14 @@ function checkFate(
       ({ said, outcome, saidMs, settledMs }) =>
         said === 'retry' && outcome === 'ok' && saidMs >= sinceMs && settledMs < sentMs,
     )
-    // A member that was away for too long and its successor may fail in the same attempt, which counts once.
+    // A member that timed out and the next member may both fail in the same attempt. That counts as one failure.
     const failures = new Set(failed.map((word) => handoutOf(word, handouts)?.attempt ?? word)).size
     if (attempt <= failures)
       report('attempts are right', `${member} was handed ${what} as attempt ${attempt}, and ${failures} had failed`)
   }
 }
 
-/** The delivery that a member has answered; undefined if unknown. */
+/** The delivery to which a member's answer refers; undefined if unknown. */
 function handoutOf({ member, saidMs }: Word, handouts: readonly Handout[]): Handout | undefined {
   return handouts.findLast((handout) => handout.member === member && handout.sentMs <= saidMs)
 }
@@ -132,8 +132,8 @@ function checkLosses({ plan, losses }: GroupHistory, report: Report): void {
 }
 
 /**
- * Checks that there is one dead letter for each dead message, and that the message was given up or has failed as often
- * as allowed.
+ * Checks that each dead message has exactly one dead letter, and that a member gave the message up or it reached
+ * `maxAttempts`.
  */
 function checkLetters(group: GroupHistory, fates: ReadonlyMap<number, Fate>, history: History, report: Report): void {
   const { name, settings } = group.plan

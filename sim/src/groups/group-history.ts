@@ -7,23 +7,23 @@ export interface Handout {
   readonly member: string
   readonly offset: number
   readonly attempt: number
-  /** When the broker has sent it. */
+  /** When the broker sent it. */
   readonly sentMs: number
 }
 
-/** The answer of a member about a message. */
+/** A member's answer to a message, such as `done` or `retry`. */
 export interface Word {
   readonly member: string
   readonly offset: number
   readonly said: SettleOutcome
   readonly saidMs: number
-  /** When the broker has last sent something that reached the member without delay before it said this. */
+  /** Send time of the last packet from the broker that reached the member without delay before this answer. */
   readonly heardMs: number
   /** Value of the result that was published in the same transaction; null if there was none. */
   readonly result: string | null
-  /** `info`: it is not known whether the broker accepted it. */
+  /** `info` means that it is unknown whether the broker accepted the answer. */
   outcome: Outcome
-  /** When the member has learnt the outcome. */
+  /** When the member learned the outcome. */
   settledMs: number
 }
 
@@ -46,12 +46,12 @@ export class GroupHistory {
   readonly plan: GroupPlan
   readonly handouts: Handout[] = []
   readonly words: Word[] = []
-  /** Transactions with a message of another client that were wrongly accepted, or refused for another reason. */
+  /** Transactions on another client's message that were wrongly accepted, or refused with the wrong error code. */
   readonly strays: string[] = []
   readonly losses: Loss[] = []
-  /** The dead messages when everything else was done. They were then handed out again. */
+  /** The messages that were dead when all others were done. They were then redriven. */
   dead: readonly DeadEntry[] = []
-  /** When that began; infinite before. */
+  /** When the redrive began; infinite until then. */
   redrivenMs: number = Number.POSITIVE_INFINITY
 
   constructor(plan: GroupPlan) {

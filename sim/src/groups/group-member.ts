@@ -6,25 +6,25 @@ import type { World } from '../world.js'
 import type { GroupHistory, Word } from './group-history.js'
 import { isPoison, resultTopic, resultValue } from './group-plan.js'
 
-/** One of this many transactions is also tried by another client of the same process. */
+/** Each other client in the process tries about one in this many of a member's transactions first. */
 const STRANGER_EVERY = 40
 
 /** Number of messages that a member asks for at the same time. */
 const READERS = 3
 
-/** Shorter times without a packet are not recorded. */
+/** Gaps between packets that are shorter than this are not recorded. */
 const SILENCE_MS_MIN = 100
 
-/** Packets that a member also gets when the broker has already taken its messages away. */
+/** Packets that do not prove that the member still holds its messages. */
 const SAY_NOTHING_OF_WORK: ReadonlySet<number> = new Set([PacketType.CONNACK, PacketType.DISCONNECT])
 
 /**
- * How members work. `faulty` ones also fail, forget messages and are late. `calm` ones fail only at poisonous messages,
- * and `mended` ones never.
+ * How members behave. `faulty` members fail at random, forget messages and answer late. `calm` members fail only on
+ * poison messages. `mended` members never fail.
  */
 export type Mood = 'faulty' | 'calm' | 'mended'
 
-/** A member of a group. It works on messages, answers the broker, and records all of it. */
+/** A member of a group. It processes messages, answers the broker, and records both in the history. */
 export class GroupMember {
   mood: Mood = 'faulty'
   readonly #clientId: string
@@ -37,9 +37,9 @@ export class GroupMember {
   #results = 0
   #words: Word[] = []
   #heardMs = 0
-  /** When the broker has sent the last packet that did not wait, as it does while the process stands still. */
+  /** Send time of the last packet that arrived without delay. A pause of the process, for example, delays packets. */
   #reachedMs = 0
-  /** Times without a packet from the broker, each with its end. */
+  /** The gaps between packets from the broker, each with its end time and length. */
   #silences: { readonly endMs: number; readonly ms: number }[] = []
 
   /** @param fellows  all clients of the same process, including this one */
@@ -63,7 +63,7 @@ export class GroupMember {
     this.#process.standStill(durationMs)
   }
 
-  /** Leaves the group in order, which returns its messages, and joins again. */
+  /** Leaves the group gracefully, which returns the member's messages, and joins again. */
   leave(): void {
     const process = this.#process
     const waiter = {
@@ -74,7 +74,6 @@ export class GroupMember {
     process.flush()
   }
 
-  /** Ends the client. */
   end(): void {
     this.#process.end()
   }
@@ -179,13 +178,13 @@ export class GroupMember {
     settlement.onFinished((answer) => this.#settle(process, word, answer(held.offset) === null ? 'ok' : 'info'))
   }
 
-  /** Lets the time of the message run out. */
+  /** Gives no answer, so that the message's ack timeout expires. */
   #forget(process: ClientProcess, held: HeldMessage): void {
     held.deadlineMs = process.nowMs() + (held.handout.membership.settings?.ackTimeoutMs ?? 0)
     held.onLost = undefined
   }
 
-  /** The answer for a message; undefined: the member forgets the message. */
+  /** Chooses the answer to a message. Undefined means that the member forgets the message. */
   #outcomeOf({ offset }: HeldMessage): SettleOutcome | undefined {
     const { random } = this.#world
     const isBad = this.mood !== 'mended' && isPoison(this.#history.plan.name, offset)
@@ -202,23 +201,20 @@ export class GroupMember {
     const word = this.#word(process, held, 'done', result)
     const waiter = {
       resolve: () => this.#settle(process, word, 'ok'),
-      // Only with this error code the transaction may be stored.
+      // Only after OUTCOME_UNKNOWN may the transaction have been stored.
       reject: (error: GomqError) => {
         this.#settle(process, word, error.code === 'OUTCOME_UNKNOWN' ? 'info' : 'fail')
         this.#forget(process, held)
       },
     }
     const message = held.handout.membership.transacted(held)
-    // Uses no random number, so that earlier runs do not change.
+    // Uses no random number, so that the runs of existing seeds do not change.
     const fellow = this.#fellows[(held.offset + this.#results) % STRANGER_EVERY]
     if (fellow === undefined || fellow === this) process.session.transact([batch], [message], waiter, process.nowMs())
     else fellow.#transactAsStranger(batch, message, word, () => process.schedule(1, () => this.#finish(process, held)))
   }
 
-  /**
-   * Tries a transaction with a message of another client in the process, which must be refused. @param goOn  called
-   * afterwards
-   */
+  /** Tries a transaction on a message of another client in the process, which must be refused. Then calls `goOn`. */
   #transactAsStranger(batch: Uint8Array, message: TransactedMessage, word: Word, goOn: () => void): void {
     const { session } = this.#process
     const isPlanted = this.#world.plant === 'foreign-acks'

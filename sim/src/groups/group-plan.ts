@@ -5,7 +5,7 @@ export interface GroupPlan {
   readonly name: string
   readonly settings: GroupSettingsPart & { readonly filters: readonly string[]; readonly maxAttempts: number }
   readonly members: number
-  /** Part of the messages that are finished by a transaction, which also publishes a result. */
+  /** Fraction of the messages that are finished by a transaction, which also publishes a result. */
   readonly transactShare: number
   /** Whether its messages may be removed or expire before a member has failed on them. */
   readonly isHurried?: true
@@ -49,10 +49,10 @@ export const GROUP_PLANS: readonly GroupPlan[] = [
   },
 ]
 
-/** Prefix of the values of results of transactions and of dead letters, which do not come from publishers. */
+/** Prefix of the values of transaction results, dead letters and hurried work. No publisher sends these. */
 const OF_GROUPS = 'work:'
 
-/** Whether it is the value of a result or a dead letter. */
+/** Whether `value` belongs to a transaction result, a dead letter or a message for the group `hurried`. */
 export function isOfGroup(value: string): boolean {
   return value.startsWith(OF_GROUPS)
 }
@@ -67,12 +67,12 @@ export function hurriedValue(sequence: number): string {
   return `${OF_GROUPS}hurried ${sequence}`
 }
 
-/** The value under which the history has a dead letter. The letter itself has the same value as the dead message. */
+/** The name of a dead letter in the history. The letter's real value is the same as the dead message's. */
 export function letterValue(group: string, offset: string, attempts: string): string {
   return `${OF_GROUPS}${offset} dead in ${group} after ${attempts}`
 }
 
-/** Whether it is a {@link letterValue}. */
+/** Whether `value` was made by {@link letterValue}. */
 export function isLetter(value: string): boolean {
   return isOfGroup(value) && value.includes(' dead in ')
 }
@@ -82,7 +82,7 @@ export function resultTopic(group: string): string {
   return `results/${group}`
 }
 
-/** Whether all members of the group fail at this message until the end of the run. */
+/** Whether this is a poison message: all members of the group fail on it until the redrive. */
 export function isPoison(group: string, offset: number): boolean {
   return (offset * 31 + group.length) % 17 === 0
 }

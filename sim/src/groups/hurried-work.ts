@@ -7,8 +7,8 @@ import { HURRIED_TOPICS, hurriedValue } from './group-plan.js'
 const FILTER = 'x/#'
 
 /**
- * Publishes messages for the group `hurried`, most of which expire soon. Meanwhile policies by count and by
- * acknowledgement remove some, and an operator changes topics and settings of the group.
+ * Publishes messages for the group `hurried`, most of which expire soon. Also sets policies that remove messages by
+ * count or once acknowledged, and changes the group's topics and settings.
  */
 export class HurriedWork extends Caller {
   #published = 0

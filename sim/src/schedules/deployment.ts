@@ -11,16 +11,16 @@ const anywhere = () => undefined
 
 /**
  * Simulates the processes of a deployment, each of which sets the same schedule when it starts. Each run must be
- * published once, whatever happens to the brokers, because the schedule makes up for missed runs.
+ * published once, whatever happens to the brokers, because the schedule catches up on missed runs.
  */
 export class Deployment extends Caller {
-  /** When the schedule surely existed. */
+  /** When the broker first confirmed the schedule. */
   #madeMs: number | undefined
-  /** When the schedule was about to be paused. */
+  /** When `stop` was called. The schedule is paused soon afterwards. */
   #stoppedMs: number | undefined
   #isPaused = false
 
-  /** Whether all runs have ended. */
+  /** Whether the schedule is paused, so that no more runs follow. */
   get isIdle(): boolean {
     return this.#isPaused
   }

@@ -6,7 +6,7 @@ export function runName(schedule: string, time: string): string {
   return `${RUN}${schedule} ${time}`
 }
 
-/** Whether it is the name of a run. */
+/** Whether `value` was made by {@link runName}. */
 export function isRun(value: string): boolean {
   return value.startsWith(RUN)
 }
