@@ -18,7 +18,7 @@ export interface Comparison {
   readonly workload: string
   /** What the figures mean. */
   readonly about: string
-  /** The value by which systems are compared. */
+  /** The metric by which systems are compared. */
   readonly by: Workload['by']
   readonly messageBytes: number
   readonly figures: readonly Figure[]
@@ -35,8 +35,8 @@ export interface ProfiledCase extends Pick<Figure, 'workload' | 'system'> {
 
 /**
  * Runs a workload on each system in turn, and repeats that `runs` times, so that other load on the machine affects all
- * systems alike. If a system fails, it gets a gap with the reason, and the others continue.
- * @param missing  why systems cannot be measured here, by name
+ * systems equally. A system that fails gets a {@link Gap} with the reason, and the others continue.
+ * @param missing  for each system that cannot be measured here, its name and the reason
  */
 export async function compare(
   workload: Workload,
@@ -78,9 +78,7 @@ export async function compare(
   return { workload: name, about, by, messageBytes, figures: merged, gaps }
 }
 
-/**
- * Runs each system once more to see where the time goes. Systems that cannot do the workload, or fail, are left out.
- */
+/** Runs each system once more with the profiler. Skips systems that cannot run the workload, or that fail. */
 export async function profile(
   workload: Workload,
   systems: readonly System[],
@@ -98,8 +96,8 @@ export async function profile(
 }
 
 /**
- * The median run by the compared value, with the rates of all runs, and the largest numbers of lost and duplicated
- * messages.
+ * The median run by the metric `by`. The result also has the rates of all runs, and the highest counts of lost and
+ * duplicated messages.
  */
 export function middleOf(figures: readonly Figure[], by: Workload['by']): Figure {
   const keyOf = (figure: Figure) => comparedOf(figure, by)
@@ -112,15 +110,15 @@ export function middleOf(figures: readonly Figure[], by: Workload['by']): Figure
   }
 }
 
-/** The compared value of a figure: a rate, where more is better, or microseconds or MiB, where less is better. */
+/** A figure's value for the metric `by`: a rate (higher is better), or microseconds or MiB (lower is better). */
 export function comparedOf(figure: Figure, by: Workload['by']): number {
   if (by === 'rate') return figure.ratePerSec
   return by === 'p99' ? (figure.latency?.p99Us ?? 0) : (figure.idle?.rssMiB ?? 0)
 }
 
 /**
- * The best figure by {@link comparedOf}: the highest rate, or the lowest of the other values. The first one if several
- * are equal; undefined without figures.
+ * The best figure by {@link comparedOf}: the highest rate, or the lowest latency or memory. Returns the first of equal
+ * figures, and undefined for an empty list.
  */
 export function bestOf(figures: readonly Figure[], by: Workload['by']): Figure | undefined {
   const isBetter = (a: Figure, b: Figure) =>

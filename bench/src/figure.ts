@@ -16,35 +16,35 @@ export interface Figure {
   /** The rate of each run, in order. */
   readonly ratesPerSec: readonly number[]
   /**
-   * Time from publish to arrival, or to the answer if each publish is awaited. With a fixed rate it begins at the
-   * planned time of the message.
+   * Time from publish to arrival, or to the acknowledgement if each publish is awaited. At a fixed rate, it is measured
+   * from the message's scheduled time.
    */
   readonly latency?: LatencySummary
-  /** Time from the planned time of a message to its acknowledgement. */
+  /** Time from a message's scheduled time to its acknowledgement. */
   readonly ackLatency?: LatencySummary
-  /** CPU microseconds for each message, of all clients and of all server processes. */
+  /** CPU microseconds per message, of all clients and of all server processes. */
   readonly clientCpuUs: number
   readonly serverCpuUs: number
-  /** Largest resident memory of all server processes together. */
+  /** Peak resident memory of all server processes together. */
   readonly serverRssMiB: number
   /** Growth of the resident memory since the warm-up. A value near 0 shows that it is bounded. */
   readonly serverRssGrowthMiB: number
-  /** Messages that did not arrive, and duplicates; the largest number of any run. */
+  /** Lost and duplicated messages; the highest count of any run. */
   readonly lost: number
   readonly duplicated: number
-  /** An unused server: its resident memory, and its CPU in percent of one core. */
+  /** Resident memory of an idle server, and its CPU use in percent of one core. */
   readonly idle?: { readonly rssMiB: number; readonly cpuPercent: number }
-  /** Bytes of the log for each byte of the messages' values; only for measurements of compression. */
+  /** Log bytes per byte of message values; only set when compression is measured. */
   readonly storedShare?: number
-  /** Only of runs that were made for a profile. */
+  /** Only set for profiling runs. */
   readonly profile?: Profile
 }
 
 /** Where the time was spent. */
 export interface Profile {
-  /** Event loops, that of the server first. */
+  /** One profile per event loop, the server's first. */
   readonly loops: readonly LoopProfile[]
-  /** Part of the server's CPU time, of all threads, that the kernel used. */
+  /** Fraction of the server's CPU time, over all threads, that was spent in the kernel. */
   readonly serverKernelShare: number
 }
 

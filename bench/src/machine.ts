@@ -11,12 +11,9 @@ export interface Machine {
   readonly cpu: string
   readonly cores: number
   readonly memoryGiB: number
-  /** Median time of an append of 300 bytes with its own fdatasync, in the data directory of the benchmark. */
+  /** Median time to append 300 bytes and call fdatasync, in the benchmark's data directory. */
   readonly fdatasyncUs: number
-  /**
-   * Average number of processes that wanted a core in the minute before, which shows the other load. Undefined in old
-   * results.
-   */
+  /** The one-minute load average before the run, which shows other load. Undefined in old results. */
   readonly loadBefore?: number
 }
 

@@ -42,7 +42,7 @@ Workloads about what the broker keeps, which run only when they are named: ${Obj
   --made               --data-dir was filled by an earlier run
 `
 
-// Ending this process with `exit` also ends the processes that it has started.
+// The `exit` handlers kill the child processes, so signals must go through `process.exit`.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(130))
 
 const options = orUsage(() => parseOptions(process.argv.slice(2)))

@@ -6,20 +6,20 @@ export interface Options {
   readonly help: boolean
   /** Names of workloads; undefined: all that compare systems. */
   readonly workloads: readonly string[] | undefined
-  /** Names of peers, or beginnings of names; undefined: all. */
+  /** Names or name prefixes of peers; undefined means all. */
   readonly peers: readonly string[] | undefined
   readonly runs: number
   readonly messages: number
   readonly messageBytes: readonly number[]
-  /** Duration of measurements with a fixed rate, and approximate limit of the others. */
+  /** Duration of fixed-rate measurements, and the approximate time limit of the others. */
   readonly seconds: number
   readonly compression: 'none' | 'deflate' | undefined
   readonly timeLimitSec: number
   readonly json: string | undefined
   readonly report: boolean
-  /** Make another run to see where the time goes. */
+  /** Whether to add a profiling run. */
   readonly profile: boolean
-  /** Install missing programs of peers. */
+  /** Whether missing programs of peers may be installed. */
   readonly mayInstall: boolean
   readonly logBytes: string
   readonly entries: string
@@ -27,7 +27,7 @@ export interface Options {
   readonly made: boolean
 }
 
-/** @throws Error  an option is unknown or its value is not valid; the message says what is */
+/** @throws Error  if an option is unknown or has an invalid value; the message says which values are valid */
 export function parseOptions(args: readonly string[]): Options {
   const { values } = parseArgs({
     args: [...args],
@@ -75,7 +75,7 @@ export function parseOptions(args: readonly string[]): Options {
   }
 }
 
-/** The arguments without files of this machine, so that others can repeat the run. */
+/** The arguments without local file paths, so that others can repeat the run. */
 export function repeatable(args: readonly string[]): string[] {
   const isFile = (arg: string) => arg === '--json' || arg === '--data-dir'
   return args.filter((arg, i) => !isFile(arg) && !isFile(args[i - 1] ?? '') && !/^--(json|data-dir)=/.test(arg))

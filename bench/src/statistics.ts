@@ -7,17 +7,17 @@ export interface LatencySummary {
   readonly p999Us: number | undefined
   readonly p9999Us: number | undefined
   readonly maxUs: number
-  /** Points of the distribution, for a chart: a part of the samples, and the latency that they do not exceed. */
+  /** Points for a chart of the distribution: pairs of a quantile and the latency at that quantile. */
   readonly curve: readonly (readonly [share: number, us: number])[]
 }
 
-/** Smallest number of samples above a percentile. With fewer, its value is only chance. */
+/** Smallest number of samples above a percentile. With fewer, its value is just noise. */
 const BEYOND_MIN = 5
-/** Points of a curve between two powers of ten of the samples above: 0 to 0.9, 0.9 to 0.99, and so on to 0.9999. */
+/** Points of the curve per decade. The decades are the quantiles 0 to 0.9, 0.9 to 0.99, and so on up to 0.9999. */
 const POINTS_PER_DECADE = 9
 const DECADES = 4
 
-/** The value below which `fraction` of the samples are (nearest rank); 0 without samples. */
+/** The `fraction` quantile of the samples (nearest rank); 0 if there are no samples. */
 export function percentile(samples: ArrayLike<number>, fraction: number): number {
   return percentileOfSorted(Float64Array.from(samples).sort(), fraction)
 }

@@ -1,25 +1,19 @@
 import { Session } from 'node:inspector/promises'
 import { basename } from 'node:path'
 
-/**
- * Microseconds between two samples: short enough for a profile of some seconds, and long enough not to slow the process
- * down.
- */
+/** Sampling interval: short enough for a profile of a few seconds, long enough not to slow the process down. */
 const INTERVAL_US = 500
 
-/** Functions below this part of the busy time are left out, because hundreds of them have only one or two samples. */
+/** Functions below this fraction of the busy time are omitted, because hundreds have only one or two samples. */
 const SHARE_MIN = 0.005
 
 /** The profile of one event loop. */
 export interface LoopProfile {
   /** The process of the loop: `broker`, or the task of a worker. */
   readonly process: string
-  /** Part of the time in which the loop was busy, 0 to 1. Time in which it waited for a core counts as busy. */
+  /** Fraction of the time in which the loop was busy, 0 to 1. Waiting for a core counts as busy. */
   readonly busyShare: number
-  /**
-   * Functions with their own time, without the functions that they call, as parts of the busy time. Sorted by time,
-   * down to half a percent.
-   */
+  /** Self time of each function, as a fraction of the busy time. Highest first, down to 0.5%. */
   readonly functions: readonly { readonly name: string; readonly share: number }[]
 }
 
@@ -79,7 +73,7 @@ export function summarizeSamples(process: string, { nodes, samples = [], timeDel
   }
 }
 
-/** `append (log.js)`; only the name if it is not JavaScript. */
+/** A name such as `append (log.js)`; only the function name for native code. */
 function nameOf({ functionName, url }: Samples['nodes'][number]['callFrame']): string {
   const name = functionName || '(anonymous)'
   return url === '' ? name : `${name} (${url.startsWith('node:') ? url : basename(url)})`

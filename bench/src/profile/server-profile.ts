@@ -9,7 +9,7 @@ const PROFILE_MS_MAX = 30_000
 /** Flags of Node.js for a server that is to be profiled. */
 export const PROFILE_ARGS: readonly string[] = ['--import', new URL('./preload.js', import.meta.url).href]
 
-/** Reads the profile that a server writes into its folder. @throws Error  there is none after half a minute */
+/** Waits for the profile that a server writes into its folder. Throws if there is none after 30 seconds. */
 export async function profileIn(folder: string): Promise<LoopProfile> {
   const endMs = performance.now() + PROFILE_MS_MAX
   for (;;) {

@@ -14,7 +14,7 @@ export interface Bar {
 /** The texts around the bars. */
 export interface BarFrame {
   readonly title: string
-  /** Name of the axis, with its unit and the better direction. */
+  /** Axis label, with the unit and whether more or less is better. */
   readonly axis: string
   /** The machine and conditions of the measurement. */
   readonly foot: string
@@ -27,7 +27,7 @@ const ROW_HEIGHT = 34
 const TITLE_HEIGHT = 34
 const AXIS_HEIGHT = 40
 const FOOT_HEIGHT = 24
-/** Approximate number of marks on the axis. */
+/** Approximate number of ticks on the axis. */
 const MARKS = 5
 
 /** Horizontal bars from zero on a linear axis, sorted by length with the longest first, each with its value. */
@@ -60,7 +60,7 @@ export function barChart({ title, axis, foot }: BarFrame, bars: readonly Bar[]):
   ])
 }
 
-/** A distance of marks with round numbers: 1, 2 or 5 times a power of ten. */
+/** A round distance between ticks: 1, 2 or 5 times a power of ten. */
 function stepFor(most: number): number {
   const power = 10 ** Math.floor(Math.log10(most / MARKS))
   const factor = [1, 2, 5, 10].find((each) => each * power * MARKS >= most)!

@@ -9,7 +9,7 @@ export interface Line {
   readonly colour: string
   /** Number of samples. Percentiles with fewer than five samples above them are not drawn. */
   readonly samples: number
-  /** Ascending parts of the samples, from 0 to below 1, each with the latency that they do not exceed. */
+  /** Pairs of a quantile (ascending, from 0 to below 1) and the latency at that quantile. */
   readonly points: readonly (readonly [share: number, us: number])[]
 }
 
@@ -24,8 +24,8 @@ const CENTRED = 'text-anchor="middle"'
 const SHARES = [0, 0.9, 0.99, 0.999, 0.9999]
 
 /**
- * Draws latency by percentile, with two logarithmic axes. Each step to the right leaves a tenth of the samples above
- * it, and each step up is ten times the latency.
+ * Draws latency by percentile, with two logarithmic axes. Each step to the right adds a nine (90%, 99%, ...), and each
+ * step up is ten times the latency.
  * @param foot  the machine and conditions of the measurement
  */
 export function distributionChart(title: string, foot: string, all: readonly Line[]): string {

@@ -3,19 +3,16 @@ import type { Figure } from '../figure.js'
 import type { Results } from './results.js'
 import { markdownTable } from './table.js'
 
-/** What a program does, with the measured case that shows it. */
+/** A row of the README's table: a way to use the client, and the benchmark case that measures it. */
 interface Headline {
   readonly what: string
   /** `workload` of the figure. */
   readonly measured: string
-  /**
-   * The case in which the other brokers do the same, if it has another name: their clients always hand out one message
-   * at a time.
-   */
+  /** The matching case of the other brokers, if its name differs. Their clients always handle one message at a time. */
   readonly others?: string
 }
 
-/** Calls for many messages first, then those that most programs use. */
+/** For publishing and for reading, the bulk calls come first, then the calls that most programs use. */
 const HEADLINES: readonly Headline[] = [
   { what: '`publishAll` to one topic', measured: 'publish' },
   { what: '`publishAll` of objects', measured: 'objects' },
@@ -30,7 +27,7 @@ const HEADLINES: readonly Headline[] = [
   { what: 'reading them one by one with `for await`', measured: 'loop', others: 'catch-up' },
 ]
 
-/** Names of other brokers, by the beginning of their system's name. */
+/** Display names of other brokers, by the prefix of their system name. */
 const NAMES: Readonly<Record<string, string>> = {
   nats: 'NATS',
   redis: 'Redis',
@@ -38,15 +35,15 @@ const NAMES: Readonly<Record<string, string>> = {
   rabbitmq: 'RabbitMQ',
 }
 
-/** The comments in the README that stand before and after the table. */
+/** The markers before and after the table in the README. */
 const BEGIN = '<!-- begin: npm run bench -- --report -->'
 const END = '<!-- end -->'
 
 /**
- * Puts the table of the README into it: how many messages GoMQ handles in a second, beside the best other broker that
- * syncs before it acknowledges. Cases that were not measured are left out.
+ * Returns the README with an updated table. The table shows GoMQ's messages per second next to the best other broker
+ * that syncs before it acknowledges. Cases that were not measured are omitted.
  *
- * @throws Error  the README has no place for the table
+ * @throws Error  if the README has no markers for the table
  */
 export function withHeadlines(readme: string, { comparisons, systems }: Results): string {
   const [before, rest] = readme.split(BEGIN)

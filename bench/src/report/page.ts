@@ -8,7 +8,7 @@ import { BESIDE_ABOUT, besideTable, SUMMARY_ABOUT, summaryTable } from './summar
 import { colourAt } from './svg.js'
 import { comparisonTable, grouped, markdownTable } from './table.js'
 
-/** The page of results with its pictures and data, as texts by file name, for a folder of their own. */
+/** Renders the results page with its charts and data. Returns the content of each file of the folder, by name. */
 export function renderPage(results: Results): Map<string, string> {
   const files = new Map<string, string>([['results.json', `${JSON.stringify(results, null, 2)}\n`]])
   const { systems } = results
@@ -48,7 +48,7 @@ export function renderPage(results: Results): Map<string, string> {
   return files
 }
 
-/** A row for each run, with the workloads that it has measured. */
+/** One row per run, with the workloads that it measured. */
 function runsOf(comparisons: readonly Comparison[]): Readonly<Record<string, string>>[] {
   const workloads = new Map<string, Set<string>>()
   const rows = new Map<string, Readonly<Record<string, string>>>()
@@ -78,7 +78,7 @@ function lossOf({ lost, messages }: Figure): string {
   return lost === 0 ? '' : `, ${Math.ceil((100 * lost) / messages)} % lost`
 }
 
-/** A picture for each case of a workload: a distribution if latencies are compared, otherwise bars. */
+/** One chart per case of a workload: a distribution if latencies are compared, otherwise bars. */
 function picturesOf(comparison: Comparison, results: Results): [name: string, title: string, picture: string][] {
   const { by, messageBytes } = comparison
   const { systems } = results

@@ -1,7 +1,7 @@
 import type { ProfiledCase } from '../compare.js'
 import { markdownTable } from './table.js'
 
-/** Number of functions shown for a loop, and the smallest part of the busy time that each must have. */
+/** Most functions shown per loop, and the smallest fraction of the busy time that each must have. */
 const SHOWN_MAX = 8
 const SHOWN_SHARE_MIN = 0.02
 

@@ -3,7 +3,7 @@ export function showProgress(what: string): void {
   if (process.stderr.isTTY) process.stderr.write(`\r\u001b[K${what.slice(0, (process.stderr.columns ?? 80) - 1)}`)
 }
 
-/** Clears the line of the progress before other output. */
+/** Clears the progress line before other output. */
 export function clearProgress(): void {
   if (process.stderr.isTTY) process.stderr.write('\r\u001b[K')
 }

@@ -17,7 +17,7 @@ export interface MeasuredSystem extends Pick<System, 'name' | 'role' | 'durabili
   readonly missing?: string
 }
 
-/** Collects the results. */
+/** Builds the {@link Results} of a run, with the version of each system that is installed. */
 export function toResults(run: {
   readonly systems: readonly System[]
   readonly missing: ReadonlyMap<string, string>

@@ -1,4 +1,4 @@
-/** Colours for the systems, in order. People with colour blindness can tell them apart, too. */
+/** Colours for the systems, in order. People with colour blindness can distinguish them. */
 const COLOURS = [
   '#7f7f7f',
   '#0b6e4f',
@@ -18,8 +18,8 @@ export function colourAt(index: number): string {
 }
 
 /**
- * An SVG picture with a white background, so that it is legible on dark pages.
- * @param body  elements with escaped texts
+ * An SVG image with a white background, so that it is readable on dark pages.
+ * @param body  SVG elements whose text is already escaped
  */
 export function svgOf(width: number, height: number, title: string, body: readonly string[]): string {
   return [

@@ -7,7 +7,8 @@ import type { System } from '../systems/system.js'
 type Cells = Readonly<Record<string, string>>
 
 /**
- * A comparison as a Markdown table that is also legible on a terminal. Systems without a figure are listed below it.
+ * Formats a comparison as a Markdown table that is also readable on a terminal. The reasons for missing figures are
+ * listed below it.
  */
 export function comparisonTable(comparison: Comparison, systems: readonly Pick<System, 'name' | 'role'>[]): string {
   const cases = [...new Set(comparison.figures.map(({ workload: name }) => name))]
@@ -41,10 +42,7 @@ export function markdownTable(rows: readonly Cells[]): string {
   return [line(columns), rule, ...rows.map((row) => line(columns.map((column) => row[column] ?? '')))].join('\n')
 }
 
-/**
- * The ratio to the best of some figures: the highest rate, or the lowest latency. Empty if there is nothing to compare
- * with.
- */
+/** The ratio of `figure` to the best of `others`. Empty if there is nothing to compare with. */
 export function ratioTo(figure: Figure, others: readonly Figure[], by: Comparison['by']): string {
   const best = bestOf(others, by)
   if (best === undefined) return ''

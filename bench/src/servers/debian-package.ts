@@ -6,10 +6,10 @@ const POLICY = '/usr/sbin/policy-rc.d'
 const looked = new Map<string, string | undefined>()
 
 /**
- * Why a program cannot be run here, and what to do about it; undefined if it can. On Debian, as root and if allowed,
- * its package is installed first, without starting its service, because the harness starts its own server. The result
- * is remembered.
- * @param command  a name to be found in the path, or a path
+ * Returns why a program cannot be run here and how to fix that, or undefined if it can. On Debian, as root and if
+ * allowed, installs the package first. The package's service is not started, because the harness starts its own server.
+ * The result is cached.
+ * @param command  a name to look up in PATH, or a path
  */
 export function missingProgram(command: string, debianPackage: string, mayInstall: boolean): string | undefined {
   if (!looked.has(debianPackage)) looked.set(debianPackage, look(command, debianPackage, mayInstall))

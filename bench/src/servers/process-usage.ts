@@ -5,7 +5,7 @@ import type { Usage } from '../systems/system.js'
 const TICKS_PER_SEC = 100
 const PAGE_BYTES = 4096
 
-/** The processes of a group. Without /proc only the first one. */
+/** The ids of the processes in a process group. Without /proc, only the group leader. */
 export function processesOfGroup(group: number): number[] {
   try {
     const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name))
@@ -15,7 +15,7 @@ export function processesOfGroup(group: number): number[] {
   }
 }
 
-/** What the processes have used so far. Zero without /proc, and for processes that have ended. */
+/** CPU time and memory that the processes have used so far. Zero without /proc, and for processes that have ended. */
 export function usageOf(pids: readonly number[]): Usage {
   let [cpuTicks, kernelTicks, rssPages, rssBytesMax] = [0, 0, 0, 0]
   for (const pid of pids) {

@@ -15,7 +15,7 @@ import { join } from 'node:path'
 /** Groups up to this size are synced on the event loop. */
 const SMALL_ROUND_BYTES_MAX = 16 * 1024
 
-/** If more than twice this size waits, a group takes half of it, as in GoMQ. */
+/** If more than twice this many bytes are queued, a group takes only half of them, as in GoMQ. */
 const WHOLE_ROUND_BYTES_MAX = 512 * 1024
 
 /** A blob with its length, and the socket that waits for the acknowledgement. */
@@ -76,7 +76,7 @@ function publishFrom(socket: Socket, rest: Buffer): void {
 function flush(): void {
   if (writing || queue.length === 0) return
   writing = true
-  // With very much data a group takes only half, so that more can arrive while it is synced.
+  // A group takes only half of a very long queue, so that more data can arrive while the group is synced.
   const enough = Math.max(WHOLE_ROUND_BYTES_MAX, bytesOf(queue) / 2)
   let count = 0
   for (let taken = 0; count < queue.length && taken < enough; count++) taken += queue[count]!.bytes.byteLength

@@ -18,13 +18,13 @@ export interface Launch {
   readonly args: readonly string[]
   readonly env?: Readonly<Record<string, string>>
   /**
-   * Matches the line of its output with its address, which is the first group; or the loopback port on which it will
-   * listen.
+   * Either a pattern for the output line with the server's address (the first capture group), or the loopback port on
+   * which the server will listen.
    */
   readonly ready: RegExp | number
-  /** Computes the address for clients from that address; by default they are the same. */
+  /** Maps the listening address to the address for clients; by default they are the same. */
   readonly addressOf?: ((listening: string) => string) | undefined
-  /** Whether it is a Node.js process with the arguments of `PROFILE_ARGS`. */
+  /** Whether the server is a Node.js process started with `PROFILE_ARGS`. */
   readonly isProfiled?: boolean | undefined
 }
 
@@ -44,7 +44,7 @@ export class ServerProcess implements Server {
     this.#isProfiled = isProfiled
   }
 
-  /** @throws Error  the server has ended, or was not ready in two minutes; with the end of its output */
+  /** @throws Error  if the server exits or is not ready in two minutes; the message has the end of its output */
   static async start(
     workDirectory: string,
     launchIn: (directory: string) => Launch | Promise<Launch>,
@@ -83,8 +83,8 @@ export class ServerProcess implements Server {
   }
 
   /**
-   * Starts a server that is told its port, a free loopback port. It is ready when it listens there.
-   * @throws Error  as {@link start}
+   * Starts a server on a free loopback port that is passed to `launchIn`. The server is ready when it listens there.
+   * @throws Error  see {@link start}
    */
   static startOnPort(
     workDirectory: string,

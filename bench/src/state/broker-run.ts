@@ -16,13 +16,13 @@ export interface Recovery {
   readonly highWatermark: number
 }
 
-/** A run of the broker on an existing data directory, which stays afterwards. */
+/** A run of the broker on an existing data directory, which is kept afterwards. */
 export class BrokerRun implements AsyncDisposable {
   readonly address: string
   readonly httpAddress: string
   /** Milliseconds from the start of the process to the ready line. */
   readonly readyMs: number
-  /** The part of {@link readyMs} before the program begins: Node.js starts and loads it. */
+  /** The part of {@link readyMs} in which Node.js starts and loads the program. */
   readonly loadMs: number
   readonly recovery: Recovery
   readonly #child: ChildProcess
@@ -107,7 +107,7 @@ export class BrokerRun implements AsyncDisposable {
     return this.#lines.filter((each) => each['msg'] === message)
   }
 
-  /** Stops the broker in order. */
+  /** Stops the broker gracefully. */
   async stop(): Promise<void> {
     await this.#end('SIGTERM')
   }
@@ -117,7 +117,7 @@ export class BrokerRun implements AsyncDisposable {
     await this.#end('SIGKILL')
   }
 
-  /** Stops the broker in order, if it still runs. */
+  /** Stops the broker gracefully, if it is still running. */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#child.exitCode === null && this.#child.signalCode === null) await this.stop()
   }

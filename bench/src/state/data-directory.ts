@@ -14,7 +14,9 @@ export function temporaryDirectory({ workDirectory }: StateContext): DataDirecto
   return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true, force: true }) }
 }
 
-/** The directory that the options name, which stays, or a temporary one. Filled by `fill` unless an earlier run did. */
+/**
+ * The data directory from the options, which is kept, or a temporary one. Calls `fill` unless an earlier run filled it.
+ */
 export async function filledDirectory(
   context: StateContext,
   fill: (broker: BrokerRun) => Promise<void>,

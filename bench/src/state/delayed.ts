@@ -13,21 +13,21 @@ import type { Row, StateContext } from './state-context.js'
 
 /** Number of messages that are due within one second. */
 const AT_ONCE = 10_000
-/** Bytes of an ordinary message between two delayed ones, which are so far apart in the log of a busy broker. */
+/** Size of the ordinary message between two delayed ones. It spreads them over the log, as on a busy broker. */
 const BETWEEN_BYTES = 40 * 1024
-/** Delayed messages a second, and for how many seconds, while others publish and consume. */
+/** Rate and duration of the delayed messages that become due while other clients publish and consume. */
 const STEADY_PER_SEC = 5_000
 const STEADY_SEC = 10
-/** Messages that are published first, to see how long all of them will take. */
+/** Number of messages published first, to estimate how long publishing all of them will take. */
 const SAMPLE = 500
-/** Milliseconds before the first message is due, in addition to those for publishing, and after the last one is due. */
+/** Extra time between the end of publishing and the first due time, and after the last due time. */
 const AHEAD_MS = 3_000
 const AFTER_MS = 2_000
 const FAR_MS = 86_400_000
 
 /**
- * Measures how late delayed messages come while `--entries` others wait, and how long the event loop of the broker is
- * blocked meanwhile. In the last row, another process publishes and consumes half as much as the machine can do.
+ * Measures how late delayed messages arrive while `--entries` others are waiting, and how long the broker's event loop
+ * is blocked meanwhile. In the last row, another process publishes and consumes at half of the machine's maximum rate.
  */
 export async function delayed(context: StateContext): Promise<Row[]> {
   using directory = await filledDirectory(context, ({ address }) =>
@@ -43,7 +43,7 @@ export async function delayed(context: StateContext): Promise<Row[]> {
     'memory MiB': toTenths((heapBytes + externalBytes) / 2 ** 20),
   }
   const due = { broker, idle, count: AT_ONCE, overMs: 1_000 }
-  // The first round compiles the code.
+  // The first round warms up the JIT compiler.
   await release({ ...due })
   const together = await release({ ...due })
   const scattered = await release({ ...due, betweenBytes: BETWEEN_BYTES })
@@ -62,15 +62,15 @@ interface Release {
   readonly broker: BrokerRun
   readonly idle: IdleLoop
   readonly count: number
-  /** Time over which the messages are due, evenly and in any order. */
+  /** The due times are spread evenly over this time, in shuffled order. */
   readonly overMs: number
-  /** Bytes of an ordinary message after each delayed one; missing: there are none. */
+  /** Size of the ordinary message published after each delayed one; none by default. */
   readonly betweenBytes?: number
   /** Messages a second that another process publishes and consumes meanwhile. */
   readonly loadPerSec?: number
 }
 
-/** Publishes delayed messages, and measures when each of them comes. */
+/** Publishes delayed messages, and measures when each of them arrives. */
 async function release({ broker, idle, count, overMs, betweenBytes = 0, loadPerSec }: Release): Promise<Row> {
   await using mq = await connect(`gomq://${broker.address}`, PATIENT)
   // An earlier run that was interrupted may have left messages.
@@ -131,7 +131,7 @@ async function release({ broker, idle, count, overMs, betweenBytes = 0, loadPerS
   }
 }
 
-/** Publishes and consumes in a process of its own. @returns messages a second; `perSec` 0 means as fast as possible */
+/** Publishes and consumes in a separate process, and returns the rate reached. `perSec` 0 means unlimited. */
 async function load(broker: BrokerRun, perSec: number, seconds: number): Promise<number> {
   const gomqctl = fileURLToPath(new URL('../../../apps/gomqctl/bin/gomqctl.js', import.meta.url))
   const address = ['--connect', broker.address, '--http', broker.httpAddress]

@@ -6,14 +6,14 @@ const CLIENTS_AT_ONCE = 32
 export const PATIENT = { connectTimeoutMs: 60_000, requestTimeoutMs: 600_000, publishTimeoutMs: 600_000 } as const
 /** Number of topics for the messages that fill the log. */
 const BULK_TOPICS = 16
-/** Entries of the state for each client: session, durable subscription, producer, retained message. */
+/** State entries per client: session, durable subscription, producer, retained message. */
 const ENTRIES_PER_CLIENT = 4
 /** Number of clients that publish retained messages at the same time. */
 const PRODUCERS = 16
 /** Number of publishes between two checks of the buffer. */
 const PACE_EVERY = 64
 
-/** The state that a client leaves at the broker. */
+/** Which kind of state a client leaves in the broker. */
 export type Leaving = 'durable' | 'producer' | 'everything'
 
 /** Connects and disconnects `clients` clients, each of which leaves entries in the broker's state. */
@@ -41,9 +41,7 @@ export async function fillClients(
   await Promise.all(Array.from({ length: CLIENTS_AT_ONCE }, run))
 }
 
-/**
- * Creates `entries` entries of state, of clients that had a durable subscription and have published a retained message.
- */
+/** Creates `entries` state entries. Each client leaves a durable subscription and a retained message. */
 export async function fillState(address: string, entries: number, onProgress: (share: number) => void): Promise<void> {
   await fillClients(address, Math.ceil(entries / ENTRIES_PER_CLIENT), 'everything', onProgress)
 }
@@ -66,7 +64,7 @@ export async function fillRetained(
   await publishTogether(address, topics, onProgress, (mq, i) => mq.publish(retainedTopic(i), value, { retain: true }))
 }
 
-/** Publishes `count` messages of 16 bytes that are due in a day or later, each at a moment of its own. */
+/** Publishes `count` messages of 16 bytes that are due in a day or later, each at a different time. */
 export async function fillDelayed(address: string, count: number, onProgress: (share: number) => void): Promise<void> {
   const value = new Uint8Array(16).fill(120)
   const firstMs = Date.now() + 86_400_000
@@ -81,8 +79,8 @@ export function retainedTopic(i: number): string {
 }
 
 /**
- * Publishes messages that each are a batch. A producer can have only 64 unacknowledged batches, so there are several
- * producers.
+ * Publishes messages that each form their own batch. Uses several producers, because one producer can have only 64
+ * unacknowledged batches.
  */
 async function publishTogether(
   address: string,

@@ -12,7 +12,7 @@ export async function askProbe<K extends ProbeRequest['kind']>(
   return answer
 }
 
-/** An idle process beside the measured one. Pauses of its event loop are caused only by the machine. */
+/** An idle process that runs next to the measured one. Only the machine can cause pauses of its event loop. */
 export class IdleLoop implements Disposable {
   readonly #child: ChildProcess
 

@@ -5,16 +5,14 @@ import { temporaryDirectory } from './data-directory.js'
 import { fillClients, fillDelayed, fillRetained, PATIENT } from './fill.js'
 import type { Row, StateContext } from './state-context.js'
 
-/** Number of clients for state of which each client leaves the same amount. */
+/** Number of clients for the measurements of sessions and producers. */
 const CLIENTS = 5_000
 /** Number of open connections whose memory is measured. */
 const CONNECTIONS = 1_000
 
 type Fill = (address: string, count: number, onProgress: (share: number) => void) => Promise<void>
 
-/**
- * Measures the memory that the broker needs for one entry of each kind, after a restart and a full garbage collection.
- */
+/** Measures the broker's memory per entry of each kind, after a restart and a full garbage collection. */
 export async function memory(context: StateContext): Promise<Row[]> {
   return [
     await measure('retained topic', context.entries, fillRetained, context),

@@ -9,14 +9,14 @@ import type { Row, StateContext } from './state-context.js'
 /** Number of starts of each kind. */
 const STARTS = 7
 /**
- * Bytes of log written after the last snapshot before a kill. This is nearly the interval of 256 MiB, the most that a
- * start replays.
+ * Log bytes written after the last snapshot, before a kill. This is close to the snapshot interval of 256 MiB, which is
+ * the most that a start replays.
  */
 const TAIL_BYTES: number = 240 * 1024 * 1024
 
 /**
- * Measures starts of a broker with a long log and much state: after an orderly stop and after `kill -9`, with and
- * without the page cache.
+ * Measures the start time of a broker with a long log and a large state: after a graceful stop and after `kill -9`,
+ * with a warm and a cold page cache.
  */
 export async function restart(context: StateContext): Promise<Row[]> {
   using directory = await filledDirectory(context, async ({ address }) => {
@@ -33,7 +33,7 @@ export async function restart(context: StateContext): Promise<Row[]> {
   return rows
 }
 
-/** Writes log after the last snapshot, then kills the broker. */
+/** Appends to the log after the last snapshot, then kills the broker. */
 async function growTail(directory: string, context: StateContext): Promise<void> {
   const broker = await BrokerRun.start(directory)
   await fillLog(broker.address, TAIL_BYTES, (share) => context.onProgress('tail', share))

@@ -9,14 +9,14 @@ import { temporaryDirectory } from './data-directory.js'
 import { publishAll } from './fill.js'
 import type { Row, StateContext } from './state-context.js'
 
-// Packets of MQTT 3.1.1 without a client library, because that would need more of the processor than the broker.
+// This file builds MQTT 3.1.1 packets itself, because a client library would use more CPU than the broker.
 
 const DEVICES = 2_000
-/** Devices that connect at the same time to make their sessions. */
+/** Number of devices that connect at the same time to create their sessions. */
 const MADE_AT_ONCE = 100
-/** Topics of the messages that come while the devices are away. */
+/** Number of topics that receive messages while the devices are offline. */
 const OTHER_TOPICS = 500
-/** Times over which the devices come back. */
+/** One measurement for each value: all devices reconnect within this time. */
 const OVER_MS = [1_000, 0]
 /** Milliseconds between two publishes of the other client. */
 const PUBLISH_EVERY_MS = 2
@@ -24,9 +24,9 @@ const CONNACK_BYTES = 4
 const SUBACK_BYTES = 5
 
 /**
- * Measures how long devices wait for their CONNACK, and another client for its PUBACK, while the kept sessions of
- * {@link DEVICES} devices return. Each has a topic of its own, and `--entries` messages for others were stored
- * meanwhile.
+ * Measures how long devices wait for their CONNACK, and another client for its PUBACK, while {@link DEVICES} devices
+ * resume their persistent sessions. Each device subscribes to its own topic. `--entries` messages for other topics were
+ * stored while the devices were offline.
  */
 export async function sessions(context: StateContext): Promise<Row[]> {
   using directory = temporaryDirectory(context)
@@ -65,7 +65,7 @@ function waits(what: string, ms: readonly number[]): Row {
   return { [`${what} p50 ms`]: toTenths(percentile(ms, 0.5)), [`${what} max ms`]: toTenths(Math.max(...ms)) }
 }
 
-/** Connects a device. @returns the time until its CONNACK, and its SUBACK if it subscribes */
+/** Connects a device, and measures the time until its CONNACK, or until its SUBACK if it subscribes. */
 async function back(port: number, device: number, subscribes: boolean): Promise<{ socket: Socket; ms: number }> {
   const startedMs = performance.now()
   const socket = connectSocket(port, '127.0.0.1')
@@ -92,7 +92,7 @@ function text(value: string): Buffer {
   return Buffer.from([0, value.length, ...Buffer.from(value)])
 }
 
-/** Publishes one message after the other with QoS 1 until it is told to end, and tells how long each PUBACK took. */
+/** Publishes one QoS 1 message after another until told to stop. Reports how long each PUBACK took. */
 async function publishOneByOne(port: number): Promise<void> {
   const socket = connectSocket(port, '127.0.0.1').setNoDelay(true)
   socket.write(connectPacket('another'))

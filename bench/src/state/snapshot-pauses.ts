@@ -22,9 +22,8 @@ const WRITTEN = 'a snapshot of the state was written'
 
 /**
  * Measures pauses of the broker's event loop under a moderate load: without a snapshot, while snapshots of many entries
- * are written, and while a new subscriber gets as many retained messages. For comparison it also measures an idle event
- * loop at the same time, whose pauses are caused by the machine, and how long the broker was ready to run while others
- * ran.
+ * are written, and while a new subscriber receives the same number of retained messages. For comparison, also measures
+ * the pauses that the machine causes in an idle event loop, and how long the broker waited for a core.
  */
 export async function snapshotPauses(context: StateContext): Promise<Row[]> {
   using directory = await filledDirectory(context, ({ address }) =>
@@ -63,7 +62,7 @@ async function underLoad(
   await using broker = await BrokerRun.start(directory, { probe: true, args: ['--snapshot-interval-bytes', interval] })
   const load = new AbortController()
   const loading = publishSteadily(broker.address, load.signal)
-  // By then the code is compiled, including that for snapshots.
+  // Warm-up for the JIT compiler, including the snapshot code.
   await (interval === INTERVAL ? broker.logged(WRITTEN) : sleep(2000))
   await idle.watch()
   await broker.ask('watch')

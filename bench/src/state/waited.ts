@@ -1,9 +1,6 @@
 import { readFileSync } from 'node:fs'
 
-/**
- * Milliseconds in which the first thread of a process was ready to run while others ran. Only known on Linux; elsewhere
- * NaN.
- */
+/** Time that the main thread of a process has spent waiting for a core. NaN on systems other than Linux. */
 export function waitedMs(pid: number): number {
   try {
     return Number(readFileSync(`/proc/${pid}/task/${pid}/schedstat`, 'utf8').split(' ')[1]) / 1e6

@@ -10,7 +10,7 @@ import type { Row, StateContext } from './state-context.js'
 const MIB: number = 1024 * 1024
 /** Bytes of a message's value. */
 const VALUE_BYTES = 1024
-/** Number of segments that the log would have without a cleaner. Messages to remove are in all of them. */
+/** Number of segments that the log would have without a cleaner. All of them contain removable messages. */
 const SEGMENTS = 32
 /** Number of consecutive messages of the same kind. */
 const RUN_MESSAGES = 64
@@ -30,7 +30,7 @@ const NEVER_MS = 86_400_000
  */
 const RUNS = 20
 const KEYED_UP_TO = 10
-/** Number of different keys, as a part of the number of messages. */
+/** Number of different keys, as a fraction of the number of messages. */
 const KEYS_SHARE = 0.05
 const POLICIES = [
   { filter: 'state/#', isCompacted: true },
@@ -38,9 +38,9 @@ const POLICIES = [
 ]
 
 /**
- * Measures how much the cleaner writes to keep the log small. Publishes `--log-bytes`, of which nine tenths can be
- * removed from all segments, by compaction and by retention. Does that once without a cleaner and once with one, which
- * then runs until nothing is left to remove.
+ * Measures how much the cleaner writes to keep the log small. Publishes `--log-bytes`, of which compaction and
+ * retention can remove 90% from every segment. Runs once without a cleaner, and once with a cleaner that continues
+ * until nothing is left to remove.
  */
 export async function writeAmplification(context: StateContext): Promise<Row[]> {
   return [await run('no cleaner', NEVER_MS, context), await run('a cleaner beside', TURN_MS, context)]
@@ -63,7 +63,7 @@ async function run(what: string, turnMs: number, context: StateContext): Promise
   const removed = sumOf(turns, 'removedBytes')
   const rewritten = sumOf(turns, 'rewrittenBytes')
   const disk = diskBytes(log)
-  // The count of removed bytes does not include bytes that were written to replace them.
+  // `removedBytes` is a net figure: the rewritten bytes are already subtracted.
   const appended = disk + removed
   const seconds = (ms: number) => toTenths(ms / 1000)
   return {
@@ -101,9 +101,7 @@ async function publish(address: string, messages: number, onProgress: (share: nu
   })
 }
 
-/**
- * Waits until the log's files no longer change. @returns the time of the last change, on the clock of `performance.now`
- */
+/** Waits until the log's files stop changing. Returns the `performance.now()` of the last change. */
 async function rest(folder: string): Promise<number> {
   const seen = () => readdirSync(folder).sort().join()
   let known = seen()

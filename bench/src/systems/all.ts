@@ -39,9 +39,9 @@ export async function systemNamed(name: string): Promise<System> {
 }
 
 /**
- * The systems of a run, in order: floor, gomq and the peers that were asked for.
- * @param peers  names, or the common beginning of several: `redis` means `redis-always` and `redis-everysec`
- * @throws Error  no peer has this name
+ * The systems of a run, in order: floor, gomq and the requested peers.
+ * @param peers  names or name prefixes: `redis` means `redis-always` and `redis-everysec`
+ * @throws Error  if a name matches no peer
  */
 export async function systemsFor(peers: readonly string[]): Promise<System[]> {
   const isMeant = (name: string, peer: string) => name === peer || name.startsWith(`${peer}-`)

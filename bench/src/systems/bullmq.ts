@@ -5,10 +5,7 @@ import { Redis } from 'ioredis'
 import { redisServer } from './redis.js'
 import { type Client, type ConsumeJob, GROUP, type PublishJob, type System } from './system.js'
 
-/**
- * Jobs of one bulk call, simultaneous bulk calls, and jobs that a worker handles at the same time. These values were
- * the fastest.
- */
+/** Jobs per bulk call, concurrent bulk calls, and concurrent jobs per worker. These values were the fastest. */
 const BULK = 1000
 const BULKS = 2
 const CONCURRENCY = 100

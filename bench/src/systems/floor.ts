@@ -5,10 +5,7 @@ import { ServerProcess } from '../servers/server-process.js'
 import { nodeArgs } from './gomq.js'
 import type { Client, ConsumeJob, PublishJob, System } from './system.js'
 
-/**
- * Largest number of messages and bytes in a blob, and number of unacknowledged blobs. A batching client reaches these
- * values under load.
- */
+/** Most messages and bytes per blob, and most unacknowledged blobs. A batching client reaches these under load. */
 const BLOB_MESSAGES = 1000
 const BLOB_BYTES: number = 256 * 1024
 const WINDOW_BLOBS = 16
@@ -127,7 +124,7 @@ class RelayClient implements Client {
   }
 }
 
-/** Splits the bytes of a socket into blobs, and these into messages. */
+/** Splits the bytes from a socket into blobs, and the blobs into messages. */
 class BlobCutter {
   readonly #messageBytes: number
   readonly #onMessage: (value: Uint8Array) => void

@@ -42,7 +42,7 @@ export const gomqUsers: System = {
     }),
 }
 
-/** Makes a self-signed certificate for this machine. @returns the file with the certificate and its key */
+/** Creates a self-signed certificate for 127.0.0.1. Returns the path of the file with the certificate and its key. */
 function makeCertificate(directory: string): string {
   const file = join(directory, 'broker.pem')
   const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', file]

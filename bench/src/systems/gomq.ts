@@ -15,17 +15,17 @@ import {
   TOPIC,
 } from './system.js'
 
-/** Number of messages in one `publishAll`, and number of simultaneous calls. */
+/** Messages per `publishAll` call, and the most calls in flight at the same time. */
 const PORTION = 20_000
 const PORTIONS_UNDER_WAY = 8
 
-/** The program of the built broker. */
+/** Path of the broker's built, bundled program. */
 const BROKER_MAIN: string = fileURLToPath(new URL('../bin/gomq.js', import.meta.resolve('@gomq/broker')))
 
-/** The same program in separate files, whose names a profile shows. */
+/** The unbundled program, used for profiling so that the profile shows the names of the source files. */
 const BROKER_UNBUNDLED = fileURLToPath(new URL('./node/main.js', import.meta.resolve('@gomq/broker')))
 
-/** Flags of Node.js with which the broker restarts itself where that is possible. */
+/** The Node.js flags that the broker normally adds by restarting itself, where that is possible. */
 const { NODE_FLAGS } = (await import(new URL('./node/node-flags.js', import.meta.resolve('@gomq/broker')).href)) as {
   readonly NODE_FLAGS: readonly string[]
 }
@@ -44,17 +44,17 @@ export const gomq: System = {
   connect: connectGomq,
 }
 
-/** Options of a broker beyond its defaults. */
+/** Extra command-line arguments for a broker, and the address that its clients then need. */
 export interface GomqSetup {
   readonly args: readonly string[]
   /**
-   * Computes the address for clients: URLs with commas between them and, after `#`, the file of the authority that they
-   * trust.
+   * Maps the listening address to the address for clients. The result is a comma-separated list of URLs, optionally
+   * followed by `#` and the path of the CA certificate.
    */
   readonly addressOf?: (listening: string) => string
 }
 
-/** Starts a broker without a cluster, for native clients unless `door` says otherwise. */
+/** Starts a single broker. `door` selects the protocol that it listens for: native (`tcp`) or MQTT. */
 export function startGomq(
   workDirectory: string,
   isProfiled = false,
@@ -75,19 +75,19 @@ export function startGomq(
   })
 }
 
-/** The arguments of Node.js for a broker, up to the broker's own. */
+/** The `node` arguments that start a broker: flags, then the program. The caller appends the broker's options. */
 export function brokerArgs(isProfiled: boolean): readonly string[] {
   return [...NODE_FLAGS, ...nodeArgs(isProfiled), isProfiled ? BROKER_UNBUNDLED : BROKER_MAIN]
 }
 
-/** Flags of Node.js for our servers: those of the environment variable, and those for profiling. */
+/** Node.js flags for our servers: those in `GOMQ_BENCH_NODE_ARGS`, plus the profiler's flags if `isProfiled`. */
 export function nodeArgs(isProfiled = false): readonly string[] {
   return [...(process.env['GOMQ_BENCH_NODE_ARGS']?.split(' ') ?? []), ...(isProfiled ? PROFILE_ARGS : [])]
 }
 
 /**
- * Connects and disconnects each subscriber once, to create its durable subscription. @param address  host:port, with
- * commas between several brokers
+ * Connects and disconnects each subscriber once, to create its durable subscription or its group.
+ * @param address  `host:port` or a URL, comma-separated for several brokers
  */
 export async function prepareGomq(
   address: string,
@@ -101,7 +101,7 @@ export async function prepareGomq(
   }
 }
 
-/** A connection to GoMQ. */
+/** Connects to GoMQ, and adapts the connection to the benchmark's {@link Client} interface. */
 export async function connectGomq(address: string, { clientId, compression }: ConnectOptions): Promise<Client> {
   const mq = await connectTo(address, { clientId, compression: compression ?? 'none' })
   return {
@@ -114,8 +114,8 @@ export async function connectGomq(address: string, { clientId, compression }: Co
 }
 
 /**
- * Publishes the messages with one promise for many of them, as the client's guide recommends. Each call publishes only
- * a part of them, so that progress can be shown.
+ * Publishes with `mq.publishAll`, which has one promise for many messages, as the client's guide recommends. The job is
+ * split into several calls, so that progress can be shown.
  */
 async function publishAll(mq: GomqClient, job: PublishJob): Promise<void> {
   const { qos } = job
@@ -131,7 +131,7 @@ async function publishAll(mq: GomqClient, job: PublishJob): Promise<void> {
   await Promise.all(underWay)
 }
 
-/** Publishes the messages one by one, as fast as `writable()` allows. */
+/** Calls `mq.publish` for each message, as fast as `writable()` allows. */
 async function publishEach(mq: GomqClient, job: PublishJob): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     let acked = 0

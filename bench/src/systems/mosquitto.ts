@@ -6,7 +6,7 @@ import { ServerProcess } from '../servers/server-process.js'
 import { mqttClient } from './mqtt.js'
 import type { System } from './system.js'
 
-/** Debian installs it in a folder that is not in the path of every user. */
+/** Debian installs Mosquitto in a folder that is not in every user's PATH. */
 const COMMAND = '/usr/sbin/mosquitto'
 
 /** Eclipse Mosquitto. */
@@ -29,7 +29,7 @@ export const mosquitto: System = {
         'max_queued_messages 0',
         'max_queued_bytes 0',
         'set_tcp_nodelay true',
-        // By default, root changes to another user, who cannot write to the directory.
+        // When started as root, Mosquitto would switch to a user who cannot write to the directory.
         ...(process.getuid?.() === 0 ? ['user root'] : []),
       ]
       writeFileSync(file, `${lines.join('\n')}\n`)

@@ -10,10 +10,7 @@ import {
 } from './system.js'
 import { publishInWindow } from './window.js'
 
-/**
- * Largest number of unacknowledged messages of a producer. Packet ids end at 65,535, and a larger number makes no
- * broker faster.
- */
+/** Most unacknowledged messages per producer. Packet ids end at 65,535, and a larger window makes no broker faster. */
 const WINDOW = 1000
 
 /** The client for all brokers that speak MQTT: MQTT.js with version 3.1.1, persistent sessions and QoS 1. */
@@ -35,7 +32,7 @@ class MqttConnection implements Client {
   readonly #client: MqttClient
   readonly #window: number
   #onMessage: ((value: Uint8Array) => void) | undefined
-  /** Messages that the broker of a session has sent before `consume` was called. */
+  /** Messages of a resumed session that arrived before `consume` was called. */
   #early: Uint8Array[] = []
   #isClosing = false
 

@@ -19,7 +19,7 @@ import {
 import { publishInWindow } from './window.js'
 
 const STREAM = 'bench'
-/** Unacknowledged publishes, messages in one request of a consumer, and messages for one acknowledgement. */
+/** Most unacknowledged publishes, messages per pull request, and messages per acknowledgement. */
 const WINDOW = 1000
 const PULL_MAX = 2000
 const ACK_EVERY = 200
@@ -89,7 +89,7 @@ class NatsClient implements Client {
   readonly #connection: NatsConnection
   readonly #messageBytes: number
   #unacked: JsMsg | undefined
-  /** The address for answers of the stream, and the publishes that wait for one, in order. */
+  /** The reply subject for the stream's answers, and the publishes that wait for an answer, in order. */
   #inbox: string | undefined
   readonly #waiting: { readonly resolve: () => void; readonly reject: (error: Error) => void }[] = []
 
@@ -142,8 +142,8 @@ class NatsClient implements Client {
   }
 
   /**
-   * Publishes with one inbox for all answers, because a stream answers a connection in the order of its messages. For
-   * the client this takes a tenth of the time of `publish` in its JetStream client.
+   * Publishes with one inbox for all answers. This works because a stream answers a connection's messages in order. It
+   * takes a tenth of the client time that the JetStream client's `publish` takes.
    */
   #publish(topic: string, value: Uint8Array): Promise<void> {
     if (this.#inbox === undefined) {

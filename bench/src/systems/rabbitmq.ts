@@ -19,12 +19,12 @@ import {
 import { publishInWindow } from './window.js'
 
 const EXCHANGE = 'bench'
-/** Unconfirmed publishes, unacknowledged messages, and messages for one acknowledgement. */
+/** Most unconfirmed publishes, most unacknowledged deliveries, and messages per acknowledgement. */
 const WINDOW = 1000
 const PREFETCH = 1000
 const ACK_EVERY = 200
 
-/** The program in /usr/sbin would change to another user. */
+/** The wrapper in /usr/sbin would switch to another user. */
 const COMMAND = '/usr/lib/rabbitmq/bin/rabbitmq-server'
 
 /** RabbitMQ with quorum queues on one node. */
@@ -45,7 +45,7 @@ export const rabbitmq: System = {
       writeFileSync(join(directory, 'environment'), '')
       const env = {
         HOME: directory,
-        // Its own epmd ends with the process group, and does not disturb one that already runs.
+        // A separate epmd ends with the process group, and does not disturb an epmd that is already running.
         ERL_EPMD_PORT: `${await freePort()}`,
         ERL_EPMD_ADDRESS: '127.0.0.1',
         RABBITMQ_NODENAME: `bench${port}@localhost`,

@@ -16,10 +16,7 @@ import {
 
 /** Largest number of entries in one read. */
 const READ_MAX = 1000
-/**
- * Commands of one pipeline, and simultaneous pipelines. A promise for each command would take three times as much of
- * the client's time.
- */
+/** Commands per pipeline, and concurrent pipelines. One promise per command would triple the client's time. */
 const PIPELINE = 250
 const PIPELINES = 4
 
@@ -46,7 +43,7 @@ function redis(name: string, appendfsync: string, durability: string): System {
   }
 }
 
-/** A Redis with an append-only file. @param appendfsync  when the file is synced, in the words of Redis */
+/** A Redis server with an append-only file. `appendfsync` is the Redis setting of that name. */
 export function redisServer(appendfsync: string): Pick<System, 'missing' | 'version' | 'start'> {
   return {
     missing: (mayInstall) => missingProgram('redis-server', 'redis-server', mayInstall),
@@ -72,7 +69,7 @@ async function prepare(address: string, { subscribers, filter }: Subscriptions):
   client.destroy()
 }
 
-/** Returns replies as bytes, without decoding them. */
+/** Opens a connection that returns replies as bytes, without decoding them. */
 function open(address: string) {
   const client = createClient({ url: `redis://${address}`, RESP: 2 }).withTypeMapping({
     [RESP_TYPES.BLOB_STRING]: Buffer,
@@ -145,7 +142,7 @@ class RedisConnection implements Client {
       if (reply === undefined || reply === null) return
       const entries = reply[0]![1]
       for (const [, fields] of entries) onMessage(fields[1]!)
-      // Sent before the next read, and answered before it.
+      // The XACK is sent and answered before the next read.
       this.#lastAck = this.#client.sendCommand(['XACK', TOPIC, group, ...entries.map(([id]) => id)])
     }
   }

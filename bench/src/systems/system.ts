@@ -7,8 +7,8 @@ export const TOPIC = 'bench/throughput'
 export const GROUP = 'bench-group'
 
 /**
- * A measured broker: how to start its server, and how to use its client in the fastest way. Only these adapters know
- * the broker.
+ * Adapter for a measured broker: how to start its server, and the fastest way to use its client. All code that is
+ * specific to a broker belongs in its adapter.
  */
 export interface System {
   readonly name: string
@@ -18,13 +18,13 @@ export interface System {
   readonly durability: string
   /** The settings of server and client that make it fast, in one line. */
   readonly setup: string
-  /** Workloads in which it takes part, in addition to those that name it; undefined: all. */
+  /** If set, the system runs only these workloads and those that list it in `systems`. */
   readonly only?: readonly string[]
   /** Workloads that it cannot do, with the reason. */
   readonly cannot?: Readonly<Record<string, string>>
   /**
-   * Why it cannot be measured here, and what to do about it; undefined if it can. Installs missing programs if that is
-   * allowed and possible.
+   * Returns why the system cannot be measured here and how to fix that, or undefined if it can. Installs missing
+   * programs if that is allowed and possible.
    */
   missing(mayInstall: boolean): string | undefined
   /** Name and version of the server program. */
@@ -36,10 +36,7 @@ export interface System {
    * @param isProfiled  whether {@link Server.profiler} will be used
    */
   start(workDirectory: string, isProfiled?: boolean): Promise<Server>
-  /**
-   * Creates durable subscriptions of subscribers that then disconnect, so that the broker keeps the following messages
-   * for them.
-   */
+  /** Creates durable subscriptions and disconnects, so that the broker keeps later messages for the subscribers. */
   prepare(address: string, subscriptions: Subscriptions): Promise<void>
   /** Opens a new connection. */
   connect(address: string, options: ConnectOptions): Promise<Client>
@@ -49,7 +46,7 @@ export interface System {
 export interface Server {
   /** Address for {@link System.connect}. */
   readonly address: string
-  /** What all processes have used so far. */
+  /** CPU time and memory that all processes have used so far. */
   usage(): Usage
   /** Bytes of the messages on disk; undefined if that is not measured. */
   readonly storedBytes?: number
@@ -62,10 +59,10 @@ export interface Server {
 /** Resources used by processes. */
 export interface Usage {
   readonly cpuSec: number
-  /** The part of the CPU time that the kernel has used for them. */
+  /** The part of `cpuSec` that was spent in the kernel. */
   readonly kernelSec: number
   readonly rssBytes: number
-  /** Sum of the largest resident memory of each process. */
+  /** Sum of each process's peak resident memory. */
   readonly rssBytesMax: number
 }
 
@@ -93,11 +90,9 @@ export interface ConnectOptions {
 
 /** One connection, which either publishes or consumes. */
 export interface Client {
-  /**
-   * Publishes as fast as possible, with the best number of unacknowledged messages. Settles when all are acknowledged.
-   */
+  /** Publishes as fast as possible, with the best window size. Settles when all messages are acknowledged. */
   publishAll(job: PublishJob): Promise<void>
-  /** The same with a call and a promise for each message. Only GoMQ has it. */
+  /** Like {@link publishAll}, but with one call and one promise per message. Only GoMQ implements it. */
   publishEach?(job: PublishJob): Promise<void>
   /** Publishes one durable message to {@link TOPIC}. Settles when it is acknowledged. */
   publish(value: Uint8Array): Promise<unknown>
@@ -116,7 +111,7 @@ export interface PublishJob {
   /** Whether all messages have the same topic. */
   readonly isOneTopic: boolean
   valueAt(index: number): Uint8Array
-  /** For clients that take objects: what {@link valueAt} has as JSON. Undefined: the values are bytes. */
+  /** For clients that accept objects: the object that {@link valueAt} encodes as JSON. Undefined for byte values. */
   readonly objectAt?: ((index: number) => object) | undefined
   /** Called with the number of messages acknowledged since the last call. */
   onAcked(count: number): void
@@ -124,24 +119,21 @@ export interface PublishJob {
 
 /** Options for consuming. Each message is acknowledged when `onMessage` returns. */
 export interface ConsumeJob {
-  /** With QoS 1 the prepared subscription with this name; with QoS 0 one that ends with the connection. */
+  /** With QoS 1, the name of a prepared subscription. With QoS 0, the subscription ends with the connection. */
   readonly subscriber: string
   readonly qos: 0 | 1
   /** Whether the messages are already stored, not published during the measurement. */
   readonly isStored: boolean
   /** Whether it is a member of {@link GROUP}, and acknowledges each message separately. */
   readonly isGroup: boolean
-  /** Whether a loop gets each message by itself, although the system could hand out many at once. */
+  /** Whether to read one message at a time, even if the system can deliver many at once. */
   readonly isLoop?: boolean | undefined
-  /** For a member of a group: messages that a handler works on at the same time; undefined: the fastest number. */
+  /** For a group member: how many messages the handler processes at once; undefined means the fastest setting. */
   readonly concurrency?: number | undefined
   onMessage(value: Uint8Array): void
 }
 
-/**
- * Number of unacknowledged messages for a client: `messagesMax`, or fewer if the messages are so large that these would
- * have more than 64 MiB.
- */
+/** A client's window size: `messagesMax`, or fewer if that many messages would exceed 64 MiB, but at least 8. */
 export function windowFor(messagesMax: number, messageBytes: number): number {
   return Math.max(8, Math.min(messagesMax, Math.floor((64 * 1024 * 1024) / messageBytes)))
 }

@@ -8,9 +8,9 @@ import { Tally } from './tally.js'
 import { dueUsOf, nowUs, slotOf, slotsFor } from './values.js'
 import { type ConsumeTask, type Orders, progressOf, type WorkerTask } from './worker-task.js'
 
-/** Milliseconds without a message, after publishing has ended, after which missing messages count as lost. By QoS. */
+/** After publishing has ended, missing messages count as lost after this time without a message. Indexed by QoS. */
 const LOST_AFTER_MS = [2_000, 20_000] as const
-/** The same for the end of the warm-up. */
+/** Like {@link LOST_AFTER_MS}, for the warm-up. */
 const LOST_WARM_AFTER_MS = [300, 20_000] as const
 const LOOK_EVERY_MS = 20
 
@@ -107,8 +107,8 @@ class Intake {
     const tally = new Tally(slotsFor(messageBytes))
     this.#tallies.push(tally)
     const onMessage = (value: Uint8Array) => {
-      // In the warm-up, or beside live messages, a reader of stored messages stops after the expected number and
-      // ignores the rest.
+      // A reader of stored messages ignores messages beyond the expected number. It gets extra ones in the warm-up, and
+      // when live messages are published meanwhile.
       if (stored !== undefined && tally.messages >= this.#each) return
       if (value.byteLength !== messageBytes) throw new Error(`a message has ${value.byteLength} bytes`)
       if (isTimed && this.#latenciesUs.length > 0) this.#time(dueUsOf(value))
@@ -121,7 +121,7 @@ class Intake {
     await client.consume({ subscriber, qos, isStored: stored !== undefined, isGroup: false, isLoop, onMessage })
   }
 
-  /** The measurement ends with the last message received so far. */
+  /** Sets the end of the measurement to now. A later call moves it. */
   stop(): void {
     this.#meter.stop()
   }
@@ -148,7 +148,8 @@ class Intake {
   }
 
   /**
-   * With a fixed rate, the measurement starts at the planned time of the first message, not with the order to start.
+   * Records a latency. At a fixed rate, the measurement starts at the first message's scheduled time, not at the start
+   * order.
    */
   #time(dueUs: number): void {
     if (this.#meter.seen === 0) this.#meter.start(BigInt(Math.round(1000 * dueUs)))
@@ -161,7 +162,7 @@ class Intake {
   }
 }
 
-/** Waits until no message has come for a while. The measurement ends with the last message. */
+/** Waits until no message has arrived for `ms`. The measurement ends with the last message. */
 async function silence(intake: Intake, ms: number): Promise<void> {
   let seen = -1
   let changedMs = 0

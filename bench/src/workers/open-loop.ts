@@ -1,13 +1,13 @@
-/** Part of the latencies, at the start, that is left out, because the code is not yet compiled. */
+/** Fraction of the latencies at the start that is discarded, because the JIT compiler is still warming up. */
 export const WARM_UP_SHARE = 0.2
 
-/** Shortest interval of a schedule, in microseconds. A Node.js process cannot keep a shorter one. */
+/** Shortest interval of a schedule, in microseconds. A Node.js process cannot keep to a shorter one. */
 const STEP_US_MIN = 500
 
 /**
- * Schedule of messages at a fixed rate. The times have equal distances; with a high rate, several messages are due at
- * the same time. Latency is measured from the planned time of a message, not from its sending. Otherwise the delays of
- * a broker that blocks the producer would not be visible (coordinated omission).
+ * Schedule of messages at a fixed rate. The times are evenly spaced; at a high rate, several messages are due at the
+ * same time. Latency is measured from a message's scheduled time, not from when it was sent. Otherwise a broker that
+ * blocks the producer would hide its delays (coordinated omission).
  *
  *     1,000/s:  one each millisecond        10,000/s:  five each half millisecond
  */
@@ -22,7 +22,7 @@ export class OpenLoop {
     this.#stepUs = (this.burst * 1e6) / ratePerSec
   }
 
-  /** Planned time of message `index`, in microseconds from the start. */
+  /** Scheduled time of message `index`, in microseconds from the start. */
   dueUs(index: number): number {
     return Math.floor(index / this.burst) * this.#stepUs
   }

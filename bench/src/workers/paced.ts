@@ -9,7 +9,7 @@ import { type Orders, type PacedTask, progressOf, type WorkerTask } from './work
 /** Time for the metronome's thread to start. */
 const LEAD_US = 100_000
 
-/** Publishes at a fixed rate. Measures the latency from the planned time of a message to its acknowledgement. */
+/** Publishes at a fixed rate. Measures the latency from a message's scheduled time to its acknowledgement. */
 export async function publishPaced(task: WorkerTask & PacedTask, orders: Orders): Promise<Measured> {
   const client = await connectTo(task, 'producer-0')
   const { ratePerSec } = task

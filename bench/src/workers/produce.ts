@@ -17,13 +17,13 @@ import {
 } from './worker-task.js'
 
 /**
- * Part of the time of the warm-up at full speed, for a producer that publishes one message at a time, and the largest
- * part of its messages. Without the second limit a quick system would use up all messages at full speed.
+ * A producer that publishes one message at a time first warms up at full speed. These are the fractions of the
+ * warm-up's time and messages for that phase. Without the second limit, a fast system would use up all messages in it.
  */
 const FULL_SPEED_SHARE = 1 / 8
 const FULL_SPEED_MESSAGES_SHARE = 1 / 2
 
-/** Unacknowledged publishes if each has its own promise, and the number of tasks that await each of their publishes. */
+/** Publishes in flight for the style `promises`, and number of tasks for the style `tasks`. */
 const PROMISES = 10_000
 const TASKS = 100
 
@@ -41,7 +41,7 @@ export async function connectTo(
   return system.connect(task.address, { clientId, isDurable, connections, messageBytes, compression })
 }
 
-/** Publishes on several connections. Each publishes its part of the messages, without waiting for single ones. */
+/** Publishes on several connections. Each publishes its share of the messages, without awaiting each one. */
 export async function produce(task: WorkerTask & ProduceTask, orders: Orders): Promise<Measured> {
   const { connections, messageBytes } = task
   const clients: Client[] = []
@@ -105,8 +105,8 @@ async function warmUpProducer(
 }
 
 /**
- * The warm-up of a producer that publishes one message at a time: first at full speed, then one by one, until the code
- * for both is compiled. Only one by one it would take a minute.
+ * Warms up a producer that publishes one message at a time: first at full speed, then one by one, until the code for
+ * both is compiled. Publishing only one by one would take a minute.
  */
 export async function warmUpAlone(client: Client, messageBytes: number, orders: Orders): Promise<Warmed> {
   const bounds = await orders.warmUp()

@@ -2,9 +2,9 @@
  * Measures a rate: all messages divided by the whole time, from when the first message could be sent or was requested
  * until the last one was done.
  *
- * No part of the time is left out. If messages are done in few large groups, a measurement that begins with the first
- * acknowledgement would leave out the time in which all messages in flight were sent. With 100 connections that is
- * nearly all of them. The warm-up comes before {@link start}, with other messages.
+ * Starting at the first acknowledgement would be wrong if messages complete in a few large groups. It would omit the
+ * time to send all messages in flight, and with 100 connections that is nearly all messages. The warm-up happens before
+ * {@link start}, with other messages.
  */
 export class RateMeter {
   readonly #nowNs: () => bigint

@@ -7,7 +7,7 @@ export class Tally {
     this.#counts = new Uint32Array(slots)
   }
 
-  /** Counts a message. @throws RangeError  no message has this slot */
+  /** Counts a message. Throws a RangeError if `slot` is out of range. */
   add(slot: number): void {
     if (slot >= this.#counts.length) throw new RangeError(`a message says that it is of slot ${slot}; it is not ours`)
     this.#counts[slot]!++
@@ -32,7 +32,7 @@ export class Tally {
     }
   }
 
-  /** Compares the counts with the messages 0 to `sent - 1`, each of which should have come once. */
+  /** Compares the counts with the messages 0 to `sent - 1`, each of which should have arrived once. */
   audit(sent: number): { readonly lost: number; readonly duplicated: number } {
     const slots = this.#counts.length
     let [lost, duplicated] = [0, 0]

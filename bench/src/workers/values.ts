@@ -1,10 +1,8 @@
-/**
- * Number of different messages. Each contains the number of its slot, and consumers count the messages of each slot.
- */
+/** Most different message values. Each value contains its slot number, and consumers count messages per slot. */
 const SLOTS_MAX = 4096
 const SLOTS_BYTES: number = 64 * 1024 * 1024
 
-/** A value begins with its slot (u32), four unused bytes, and the planned time of the message (f64, microseconds). */
+/** A value begins with its slot (u32), four unused bytes, and the message's scheduled time (f64, microseconds). */
 export const VALUE_BYTES_MIN = 16
 const DUE_AT = 8
 
@@ -33,7 +31,7 @@ export function makeObjects(messageBytes: number): (index: number) => object {
   return (index) => objects[index % objects.length]!
 }
 
-/** A value that contains its planned time, on the clock of {@link nowUs}. */
+/** A value that contains its scheduled time, on the clock of {@link nowUs}. */
 export function timedValue(messageBytes: number, index: number, dueUs: number): Uint8Array {
   const value = Buffer.alloc(messageBytes, 120)
   value.writeUInt32LE(index % slotsFor(messageBytes), 0)
@@ -46,7 +44,7 @@ export function slotOf(value: Uint8Array): number {
   return (value[0]! | (value[1]! << 8) | (value[2]! << 16) | (value[3]! << 24)) >>> 0
 }
 
-/** The planned time in a timed value. */
+/** The scheduled time in a value from {@link timedValue}. */
 export function dueUsOf(value: Uint8Array): number {
   return new DataView(value.buffer, value.byteOffset, value.byteLength).getFloat64(DUE_AT, true)
 }

@@ -3,14 +3,14 @@ import { windowFor } from '../systems/system.js'
 /** Largest number of messages in the first round, and largest factor from one round to the next. */
 const FIRST = 100
 const GROWTH = 8
-/** If less than this part of the time is left, there is no further round. */
+/** If less than this fraction of the time is left, only `messagesMin` can cause another round. */
 const REST_SHARE = 0.1
 
 /** Limits of a warm-up. The first one that is reached ends it. */
 export interface WarmUp {
   readonly messages: number
   readonly sec: number
-  /** Smallest number of messages, whatever the time: the first use of everything that the measurement uses. */
+  /** Messages to publish even if the time is up, so that everything the measurement needs has been used once. */
   readonly messagesMin?: number
 }
 
@@ -27,8 +27,8 @@ export interface Round {
 }
 
 /**
- * Number of messages of the next round; 0 ends the warm-up. It is chosen so that all rounds together take about the
- * allowed time, since the rate is not known before. There is at least one round.
+ * Number of messages in the next round; 0 ends the warm-up. The rate is not known in advance, so each round is sized to
+ * make all rounds together take about the allowed time. There is at least one round.
  */
 export function nextRound(bounds: WarmUp, messageBytes: number, rounds: readonly Round[]): number {
   const sum = (field: keyof Round) => rounds.reduce((total, round) => total + round[field], 0)

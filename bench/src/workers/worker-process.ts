@@ -39,33 +39,32 @@ export class WorkerProcess {
     this.done.catch(() => {})
   }
 
-  /** Waits until the worker is connected. @throws Error  it has ended before */
+  /** Waits until the worker is connected. Throws if the worker exits first. */
   async ready(): Promise<void> {
     await Promise.race([this.#ready, this.done])
   }
 
   /**
    * Makes the worker warm up.
-   * @param messages  the largest number for a producer, the exact number for a consumer
-   * @throws Error    it has ended before
+   * @param messages  the maximum for a producer, the exact number for a consumer
+   * @throws Error    if the worker exits first
    */
   async warmUp(messages: number, sec: number): Promise<Warmed> {
     this.#order({ kind: 'warm-up', messages, sec })
     return Promise.race([this.#warm, this.done])
   }
 
-  /** Starts the measurement of `messages` messages; for a consumer, of each subscriber. */
+  /** Starts the measurement of `messages` messages. For a consumer, that number is per subscriber. */
   start(messages: number): void {
     this.#order({ kind: 'start', messages })
   }
 
-  /** Tells a consumer that no more messages are published. @returns its result */
+  /** Tells a consumer that publishing has ended, and returns its result. */
   finish(): Promise<WorkerResult> {
     this.#order({ kind: 'finish' })
     return this.done
   }
 
-  /** Kills the process. */
   kill(): void {
     this.#child.kill('SIGKILL')
   }

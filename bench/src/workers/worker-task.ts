@@ -7,7 +7,7 @@ export type WorkerTask = {
   readonly system: string
   readonly address: string
   readonly messageBytes: number
-  /** Undefined: messages of one repeated byte. Otherwise JSON messages, with this compression by the client. */
+  /** If set, messages are JSON and the client uses this compression. Otherwise they are one repeated byte. */
   readonly compression?: 'none' | 'deflate' | undefined
   /** Whether to profile the worker. */
   readonly isProfiled: boolean
@@ -21,21 +21,22 @@ export interface ProduceTask {
   readonly kind: 'produce'
   /** Number of connections, each of which publishes a part of the messages. */
   readonly connections: number
-  /** 1: the topic that consumers read. More: this many topics in turn. */
+  /** Number of topics, which are used in turn. If 1, it is the topic that consumers read. */
   readonly topics: number
   readonly qos: 0 | 1
-  /** How a program publishes that is not optimized for speed; undefined: in the fastest way for the system. */
+  /** Imitates a program that is not optimized for speed; undefined means the system's fastest way. */
   readonly style?: PublishStyle
 }
 
 /**
- * `promises`: each message has a call and a promise of its own, and thousands are under way. `each`: the same, with as
- * many under way as the client recommends. `tasks`: a hundred tasks publish one message after the other, and await
- * each. `objects`: the values are objects.
+ * - `promises`: one call and one promise per message, with thousands in flight.
+ * - `each`: the same, with as many in flight as the client recommends.
+ * - `tasks`: 100 tasks each publish one message after another, and await each.
+ * - `objects`: the values are objects.
  */
 export type PublishStyle = 'promises' | 'tasks' | 'each' | 'objects'
 
-/** Consumes, and counts how often each message has come. */
+/** Consumes, and counts how often each message arrives. */
 export interface ConsumeTask {
   readonly kind: 'consume'
   readonly subscribers: readonly string[]
@@ -45,21 +46,21 @@ export interface ConsumeTask {
    */
   readonly stored?: { readonly warmUpAs: string }
   readonly qos: 0 | 1
-  /** Whether the messages contain their planned times. */
+  /** Whether the messages contain their scheduled times. */
   readonly isTimed: boolean
-  /** Whether a loop gets each message by itself, although the system could hand out many at once. */
+  /** Whether to read one message at a time, even if the system can deliver many at once. */
   readonly isLoop?: boolean
 }
 
-/** Works as one member of a group, and acknowledges each message separately, until no more come. */
+/** Works as one member of a group, and acknowledges each message separately, until no more arrive. */
 export interface ShareTask {
   readonly kind: 'share'
   readonly member: string
-  /** Messages that a handler works on at the same time; undefined: the fastest number for the system. */
+  /** How many messages the handler processes at once; undefined means the system's fastest setting. */
   readonly concurrency?: number
 }
 
-/** Opens as many connections as there are messages to measure, and keeps them. */
+/** Opens connections and keeps them open. The `messages` of the start order is their number. */
 export interface CrowdTask {
   readonly kind: 'crowd'
 }
@@ -77,13 +78,12 @@ export interface PacedTask {
 }
 
 /**
- * The orders of the harness to a worker, in this sequence:
+ * The orders that the harness sends to a worker, in this sequence:
  *
- * - `warm-up`: a producer publishes as fast as it can, with a limit of messages and an approximate limit of seconds. A
- *   consumer receives these messages.
- * - `start`: this number of messages is measured, for each subscriber. For a worker that awaits each message it is the
- *   limit.
- * - `finish`: no more messages are published; those that do not come soon are lost.
+ * - `warm-up`: a producer publishes as fast as it can, up to `messages` and for about `sec` at most. A consumer
+ *   receives these messages.
+ * - `start`: measure this number of messages per subscriber. For a worker that awaits each message, it is a maximum.
+ * - `finish`: publishing has ended. Messages that do not arrive soon count as lost.
  */
 export type WorkerOrder =
   | { readonly kind: 'warm-up'; readonly messages: number; readonly sec: number }
@@ -98,8 +98,8 @@ export interface Orders {
   /** Reports that the worker is connected, and waits for the order to warm up. */
   warmUp(): Promise<OrderOf<'warm-up'>>
   /**
-   * Reports that the warm-up has ended, and waits for the order to start. CPU time is counted from here.
-   * @param warmed  result of the warm-up; for a consumer without a rate
+   * Reports that the warm-up has ended, and waits for the order to start. CPU time is counted from that order.
+   * @param warmed  result of the warm-up; a consumer reports a rate of 0
    * @returns the number of messages to measure
    */
   start(warmed: Warmed): Promise<number>
@@ -115,10 +115,10 @@ export interface WorkerResult {
   /** CPU seconds since the order to start. */
   readonly cpuSec: number
   readonly latency?: LatencySummary
-  /** Only for consumers: messages that have not come, and duplicates. */
+  /** Only for consumers: numbers of lost and duplicated messages. */
   readonly lost?: number
   readonly duplicated?: number
-  /** Only for members of a group: how many messages of each slot they have got. */
+  /** Only for members of a group: how many messages of each slot the member received. */
   readonly counts?: readonly number[]
   /** Profile since the order to start. */
   readonly profile?: LoopProfile
@@ -139,10 +139,7 @@ export function report(message: WorkerReport): void {
 /** Number of progress reports in a measurement. */
 const REPORTS = 50
 
-/**
- * Reports the progress at intervals. @returns a function to call with the number of messages handled since its last
- * call
- */
+/** Returns a function to call with each number of newly handled messages. It reports the progress at intervals. */
 export function progressOf(total: number): (count: number) => void {
   const step = Math.ceil(total / REPORTS)
   let [seen, reportAt] = [0, step]

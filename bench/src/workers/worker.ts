@@ -42,7 +42,7 @@ function work(): Promise<Measured> {
   return consume(task, orders)
 }
 
-// Without the harness nobody needs the result.
+// Exit if the harness is gone, because nothing else needs the result.
 process.once('disconnect', () => process.exit(1))
 const measured = await work()
 const { user, system } = process.cpuUsage(usage)

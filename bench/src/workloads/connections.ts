@@ -4,7 +4,7 @@ import type { Workload } from './workload.js'
 
 const CONNECTIONS = 10_000
 
-/** What a broker needs for connected, idle clients. */
+/** Measures the memory and CPU time that a broker needs for idle connections. */
 export const connections: Workload = {
   name: 'connections',
   about: `${CONNECTIONS.toLocaleString('en-US')} clients connect, 100 at a time, and then say nothing. Shown are the connections a second, and the memory and CPU time of the server in the ${REST_SEC} s after the last one`,

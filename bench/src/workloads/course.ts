@@ -5,13 +5,13 @@ import type { ConsumeTask, ProduceTask, WorkerResult } from '../workers/worker-t
 import type { Case, Stage } from './measure.js'
 import type { WorkloadContext } from './workload.js'
 
-/** Approximate duration of a warm-up, and the largest part of the messages that it uses. */
+/** Approximate duration of a warm-up, and the largest fraction of the messages that it may use. */
 const WARM_UP_SEC = 1
 const WARM_UP_SHARE = 0.25
 
 /**
- * The same for workloads that take longer to become steady, because each message is published separately, or there are
- * many topics or processes.
+ * Warm-up duration for workloads that take longer to become steady, because each message is published separately, or
+ * there are many topics or processes.
  */
 export const WARM_UP_LONG_SEC = 8
 
@@ -28,7 +28,7 @@ export interface Warm {
   readonly messages: number
 }
 
-/** The receiver of a producer's warm-up messages. It has finished when all of them have come. */
+/** The receiver of a producer's warm-up messages. `warmUp` resolves when all of them have arrived. */
 export interface WarmingConsumer {
   warmUp(messages: number, sec: number): Promise<unknown>
 }
@@ -76,7 +76,7 @@ export async function flow(
   return { published, consumed: await consumer.finish() }
 }
 
-/** Stores messages for a disconnected reader. Its CPU and time are not measured. @returns the number of messages */
+/** Stores messages for a disconnected reader, without measuring. Returns the number of messages. */
 export async function fill(stage: Stage, what: Case, seconds: number): Promise<number> {
   await stage.prepare({ subscribers: [READER, READERS_WARM_UP], filter: TOPIC })
   const producer = await stage.worker(producing())
@@ -86,7 +86,7 @@ export async function fill(stage: Stage, what: Case, seconds: number): Promise<n
   return warmed + messages
 }
 
-/** A reader for the messages of {@link fill}, after its warm-up. */
+/** Starts and warms up a reader for the messages of {@link fill}. */
 export async function readingStored(
   stage: Stage,
   stored: number,

@@ -18,7 +18,7 @@ export const group: Workload = {
   run: async (system, context) => [await sharing(system, context, caseOf('group', context), MEMBERS)],
 }
 
-/** As {@link group}, by a program that is not made for speed. */
+/** Like {@link group}, with one worker that is not optimized for speed. */
 export const worker: Workload = {
   name: 'worker',
   about:
@@ -65,7 +65,7 @@ function sharing(
   })
 }
 
-/** Combines the results of the members. @param sent  messages since the group was created */
+/** Combines the members' results. `sent` is the number of messages since the group was created. */
 function together(shares: readonly WorkerResult[], sent: number, messageBytes: number): WorkerResult {
   const tally = new Tally(slotsFor(messageBytes))
   for (const { counts = [] } of shares) tally.merge(counts)

@@ -1,7 +1,7 @@
 import { measure, REST_SEC } from './measure.js'
 import type { Workload } from './workload.js'
 
-/** What an unused broker needs. */
+/** Measures the memory and CPU time of a broker without clients. */
 export const idle: Workload = {
   name: 'idle',
   about: `no client is connected. Shown are the memory of all server processes ${REST_SEC} s after their start, and their CPU time in these seconds`,

@@ -6,7 +6,7 @@ import { measure } from './measure.js'
 import type { Workload, WorkloadContext } from './workload.js'
 
 const RATES_PER_SEC = [1_000, 10_000]
-/** Largest number of messages for a producer that awaits each one; time may end the measurement before. */
+/** Most messages for a producer that awaits each one. The time limit may end the measurement earlier. */
 const AWAITED_MAX = 100_000
 /** Live messages a second while another consumer catches up. */
 const BESIDE_PER_SEC = 1_000
@@ -61,7 +61,7 @@ export const mixed: Workload = {
       const late = await readingStored(stage, stored)
       const flowing = flow(stage, producer, live, Math.ceil(BESIDE_PER_SEC * context.seconds))
       late.start(stored)
-      // Waits for both together, so that an early end of one is not overlooked.
+      // Awaits both together, so that an early failure of either is noticed.
       const [read, { published, consumed }] = await Promise.all([late.done, flowing])
       const figure = { ...read, ...(consumed.latency && { latency: consumed.latency }) }
       return { figure, all: [read, published, consumed], messages: stored, ...ackOf(published) }

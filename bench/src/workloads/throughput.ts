@@ -33,14 +33,14 @@ export const topics: Workload = {
   },
 }
 
-/** Like {@link publish}, by programs that are not made for speed. */
+/** Like {@link publish}, with one call and one promise per message. */
 export const promises: Workload = publishingAs(
   'promises',
   'as `publish`, but each message has a call and a promise of its own. 10,000 are under way',
   { style: 'promises' },
 )
 
-/** Like {@link promises}, with few under way. */
+/** Like {@link promises}, with only 100 publishes in flight. */
 export const tasks: Workload = publishingAs(
   'tasks',
   '100 tasks of one process publish durable messages one after the other over one connection, and await each',
@@ -110,7 +110,7 @@ export const catchUp: Workload = {
   run: async (system, context) => [await reading(system, context, caseOf('catch-up', context))],
 }
 
-/** As {@link catchUp}, by a program that is not made for speed. */
+/** Like {@link catchUp}, but reads one message at a time. */
 export const loop: Workload = {
   name: 'loop',
   about: 'as `catch-up`, but a `for await` loop gets one message at a time',
