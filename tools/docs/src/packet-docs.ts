@@ -1,4 +1,4 @@
-/** The comments of a packet in the source: that of the packet, and those of its fields. */
+/** The doc comments of a packet's interface and of its fields. */
 export interface PacketDoc {
   readonly summary: string
   readonly fields: ReadonlyMap<string, string>

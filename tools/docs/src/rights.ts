@@ -24,7 +24,7 @@ export function printRouteRights(): string {
   return markdownTable(['route', 'right'], rows)
 }
 
-/** Every packet of clients with the permission that it needs. */
+/** Every packet that clients send, with the permission that it needs. */
 export function printPacketRights(): string {
   return markdownTable(
     ['packet', 'right'],

@@ -2,9 +2,8 @@ import { randomInt } from 'node:crypto'
 import { createServer } from 'node:net'
 
 /**
- * The ports are below those that the system uses for outgoing connections (from 32,768 on Linux). Such a connection
- * could take the port while a server is restarted. With `TEST_PORTS=12000-22000`, tests that run at the same time can
- * have separate ranges.
+ * The range is below the ephemeral ports (from 32,768 on Linux), because an outgoing connection could take such a port
+ * while a server restarts. Concurrent test runs can use separate ranges, such as `TEST_PORTS=12000-22000`.
  */
 const [RANGE_MIN = 0, RANGE_END = 0] = (process.env['TEST_PORTS'] ?? '12000-32000').split('-').map(Number)
 /** Each vitest process uses its own part of the range. */

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect } from 'vitest'
 
-/** Files beside a test with the expected results. */
+/** Files with the expected results, stored next to a test. */
 export interface GoldenFiles {
   /**
    * Compares bytes with the file `<name>.bin`. If the file is missing, it is written; after that it never changes,

@@ -6,8 +6,8 @@ type Done = (error: Error | null, hash: Buffer) => void
 const { scrypt } = crypto
 
 /**
- * The hash of a password takes a fifth of a second of a core, and the unit tests compute hundreds of them. Theirs take
- * a fifth of that, which is still most of the work of a login. The end-to-end tests have real ones.
+ * A password hash takes 0.2 s of CPU time, and the unit tests compute hundreds. This version takes a fifth of that,
+ * which is still most of the work of a login. The end-to-end tests use the real cost.
  */
 function quickScrypt(password: string, salt: Uint8Array, bytes: number, _options: ScryptOptions, done: Done): void {
   scrypt(password, salt, bytes, { cost: 2 ** 14 }, done)

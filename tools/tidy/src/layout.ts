@@ -34,17 +34,17 @@ export const ALLOWED_IMPORTS: { readonly [home: string]: readonly string[] } = {
   // The cluster defines the log that it needs as an interface, which storage implements.
   'packages/cluster': ['@gomq/protocol'],
   'apps/broker': ['@gomq/protocol', '@gomq/storage', '@gomq/engine', '@gomq/cluster', '@gomq/mqtt', '@gomq/console'],
-  // Applications use it beside the client; its module for tests starts a broker.
+  // Applications use this package together with the client. Its testing module starts a broker.
   'packages/nestjs': ['@gomq/client', '@gomq/broker'],
-  // The console runs in browsers, and asks the broker over HTTP.
+  // The console runs in browsers, and calls the broker over HTTP.
   'apps/console': [],
   // The log commands work on a data directory without a broker, with the library in `storage/src/inspection`.
   'apps/gomqctl': ['@gomq/protocol', '@gomq/client', '@gomq/storage'],
 }
 
 /**
- * Dependencies that several files may import because they are a framework, and where. Other dependencies may be
- * imported by only one file.
+ * Frameworks that several files may import, each with the paths of those files. Any other dependency may be imported by
+ * only one file.
  */
 export const SHARED_DEPENDENCIES: { readonly [dependency: string]: RegExp } = {
   fastify: /^apps\/broker\/src\/node\/http\//,

@@ -88,7 +88,7 @@ export function mask(text: string): Masked {
   return { code: code.join(''), comments: comments.join('') }
 }
 
-/** Position after the closing `/`; the end of the line if there is none. */
+/** Position after the closing `/`; `start + 1` if the line has none. */
 function regexEnd(text: string, start: number): number {
   let inClass = false
   for (let i = start + 1; i < text.length && text[i] !== '\n'; i++) {

@@ -28,7 +28,7 @@ export interface SourceFile {
 
 const STATIC_IMPORT = /\b(import|export)\s+(type\s+)?(?:([\w$*{}\s,]*?)\s*\bfrom\s*)?(?=['"])|\bimport\s*\(\s*(?=['"])/g
 
-/** Extracts from a text what the rules need. */
+/** Extracts the code, comments and imports that the rules need. */
 export function sourceFile(path: string, text: string): SourceFile {
   const { code, comments } = mask(text)
   const depth = /^(packages|apps|tools)\//.test(path) ? 2 : 1

@@ -13,9 +13,7 @@ export interface Violation {
 /** Checks the whole tree and returns all violations. */
 export type Rule = (tree: Tree) => Violation[]
 
-/**
- * Returns a violation for every match of `pattern`, a global one, in the code. Comments and strings are not searched.
- */
+/** Returns a violation for every match in the code, ignoring comments and strings. `pattern` needs the `g` flag. */
 export function findInCode(file: SourceFile, pattern: RegExp, message: (found: string) => string): Violation[] {
   return [...file.code.matchAll(pattern)].map((match) => ({
     path: file.path,

@@ -1,12 +1,12 @@
 import type { Rule } from '../violation.js'
 
-/** The same width as that of the formatter for code. */
+/** The formatter's line width for code. */
 const COLUMNS = 120
 
 /** A line of text in a comment. Examples are indented by four more spaces, and may be longer. */
 const TEXT = /^ *(\/\/ |\/?\*\*? )(?! {4})/
 
-/** Comments are wrapped, too. The formatter wraps only code. */
+/** Comments must fit the line width too. The formatter wraps only code. */
 export const commentWidth: Rule = (tree) =>
   [...tree.values()].flatMap(({ path, text }) =>
     text.split('\n').flatMap((line, i) => {

@@ -3,8 +3,8 @@ import type { SourceFile } from '../source-file.js'
 import type { Rule, Violation } from '../violation.js'
 
 /**
- * Only one file of a package may import a dependency (for types: only its Node.js code), so that only this file changes
- * if the dependency is replaced.
+ * Only one file of a package may import a dependency, so that only this file changes if the dependency is replaced.
+ * Type-only imports and `SHARED_DEPENDENCIES` are exempt.
  */
 export const dependencies: Rule = (tree) => {
   const violations: Violation[] = []

@@ -5,7 +5,7 @@ import type { Rule, Violation } from '../violation.js'
 const EXPORT =
   /^export\s+(?:default\s+)?(?:declare\s+)?(?:abstract\s+)?(?:async\s+)?(function\*?|class|interface|type|const|let|enum)\s+([\w$]+)/gm
 
-/** From the end of a comment to an export. Only decorators may stand between. */
+/** Matches from the end of a comment to an export. Only decorators may be between them. */
 const DOCUMENTED = /^\*\/\s*(?:@(?:(?!\nexport )[\s\S])*)?$/
 
 /** Every export has a doc comment directly above it that says what it does. Overloads share the first comment. */
