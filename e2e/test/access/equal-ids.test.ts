@@ -146,7 +146,7 @@ function deliveredTo(peer: RawPeer): { readonly offset: number; readonly text: s
   })
 }
 
-/** Joins ranges that touch. */
+/** Merges adjacent ranges. */
 function joined(ranges: readonly number[]): number[] {
   const joint: number[] = []
   for (let i = 0; i < ranges.length; i += 2) {

@@ -12,7 +12,9 @@ const DEVICES = isLong ? 10_000 : 500
 const PEOPLE = isLong ? 200 : 6
 /** Devices that the test adds at the same time. */
 const DEVICES_AT_ONCE = 100
-/** The same for people. The broker hashes two passwords at a time, and closes connections that wait for a minute. */
+/**
+ * People added at the same time. The broker hashes two passwords at once, and closes connections that wait a minute.
+ */
 const PEOPLE_AT_ONCE = 2
 const FRAME_BYTES_MAX = 1024 * 1024
 
@@ -80,7 +82,7 @@ test(
     }))
     await broker.restart()
 
-    /** CPU time of the broker so far, and the longest time for which its event loop was held since the last call. */
+    /** The broker's CPU time so far, and the longest time that its event loop was blocked since the last call. */
     const usage = async () => {
       const text = await (await fetch(`${broker.httpUrl}/metrics`, { headers: { authorization } })).text()
       const secondsOf = (name: string) => Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(text)![1])

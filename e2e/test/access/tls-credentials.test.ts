@@ -19,7 +19,7 @@ test('certificates and keys can be read however editors and tools have saved the
     `\ufeff${chainFirst}`,
     chainFirst.replaceAll('\n', '\r\n'),
     Buffer.from(`\ufeff${chainFirst}`, 'utf16le'),
-    // As environment variables and JSON files hold them.
+    // The forms in which environment variables and JSON files hold them.
     JSON.stringify(`${ca}${key}${cert}`),
     `${ca}${key}${cert}`.replaceAll('\n', ' '),
   ]

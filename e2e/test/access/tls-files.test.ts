@@ -25,7 +25,7 @@ function authority(name?: string, signer?: CertificateAuthority): CertificateAut
   return made
 }
 
-/** Connects as a client that trusts the authorities in the file, and publishes. */
+/** Connects as a client that trusts the CA certificates in the file, and publishes. */
 async function speak(url: string, ca: string): Promise<void> {
   await using client = await connect(url, { tls: { ca: pem(ca) } })
   await client.publish('a', 'm', { qos: 1 })
@@ -81,11 +81,11 @@ test('if the broker cannot read a file, the error names the file and says what t
   }
 })
 
-/** A certificate and its key behind links, as programs that renew certificates store them. */
+/** A certificate and its key as symbolic links, the way that renewal programs store them. */
 interface Layout {
   /** Where the broker looks for the files. */
   readonly files: CertificateFiles
-  /** Replaces both files by others. */
+  /** Replaces both files with new ones. */
   renew(made: CertificateFiles): void
 }
 

@@ -21,7 +21,7 @@ const CLIENT = '192.0.2.7:56324'
 /** When the header arrives: by itself, in pieces, or in one write with the first bytes of the client. */
 type Delivery = 'before the client speaks' | 'in pieces' | 'with the first bytes'
 
-/** A load balancer that leaves TLS to the broker. @returns its port */
+/** Starts a load balancer that leaves TLS to the broker. Returns its port. */
 async function balance(target: string, header: Buffer, delivery: Delivery): Promise<number> {
   const [host = '', port] = target.split(':')
   const pass = async (client: Socket) => {

@@ -61,7 +61,7 @@ test('the commands of docs/operating/security.md also set up a cluster whose bro
   }
   for (const command of commands('openssl')) await shell(command)
   const [start] = commands('gomq --cluster-secret')
-  // Gives the test a port without TLS to look at the brokers.
+  // Gives the test a port without TLS to query the brokers.
   const args = [...optionsIn(start!, project.directory), '--http-plain', '127.0.0.1:0']
   await using cluster = await ClusterProcesses.start({ args })
   const leader = await cluster.leader()

@@ -58,7 +58,7 @@ test('no secret that was used appears in logs, errors, metrics, answers, the lis
   const leader = await cluster.leader()
   const door = cluster.others(leader)[0]!
   const seen: string[] = []
-  /** Sends a request to the member that passes it on, and keeps the answer. */
+  /** Sends a request to a member, which forwards it to the leader, and keeps the answer. */
   const ask = async (path: string, authorization?: string, body?: string) => {
     const answer = await fetch(`${door.httpPlainUrl}${path}`, {
       method: body === undefined ? 'GET' : 'POST',

@@ -8,7 +8,7 @@ const VALUE_BYTES = 16 * 1024
 const MIB = 2 ** 20
 
 /**
- * Publishes while its broker is away, and reports how its publishes settled and how much memory it took meanwhile. At
+ * Publishes while its broker is down, and reports how its publishes settled and how much memory it used meanwhile. At
  * the end it waits for the broker and publishes once more.
  */
 const PUBLISHER = `

@@ -2,7 +2,7 @@ import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { BrokerProcess } from '../support/broker-process.js'
 
-/** The flags of Node.js that the broker's program starts itself with, where that is possible. */
+/** The Node.js flags that the broker normally adds by restarting itself, where that is possible. */
 const { NODE_FLAGS } = (await import(new URL('./node/node-flags.js', import.meta.resolve('@gomq/broker')).href)) as {
   readonly NODE_FLAGS: readonly string[]
 }

@@ -114,7 +114,7 @@ test.each([
   3_600_000,
 )
 
-/** Numbered QoS 2 messages to several topics, so that several batches are under way at the same time. */
+/** Numbered QoS 2 messages to several topics, so that several batches are in flight at the same time. */
 class Load {
   readonly ledger = new Ledger()
   /** Messages published so far. */

@@ -21,7 +21,7 @@ test('a client continues undisturbed when a delayed CONNECT of an earlier attemp
   const work = await mq.subscribe('t', { name: 'work' })
   lossy.cut()
   await until('it connects the other way', async () => connections === 2)
-  // The next CONNECT goes into a network that has fallen silent. The one after it takes the other way.
+  // The next CONNECT goes into a black hole. The one after it uses the other proxy.
   lossy.treat(undefined, BLACK_HOLE)
   other.cut()
   await until('it has given one attempt up and connected', async () => connections === 3)

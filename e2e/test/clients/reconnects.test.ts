@@ -14,7 +14,7 @@ const seed = Number(process.env['GOMQ_SEED'] ?? 71_003)
 const RECONNECT = { minMs: 1, maxMs: 20 }
 const REQUEST_TIMEOUT_MS = 1_000
 const SETTLED_WITHIN_MS = 20_000
-/** Packets within which a connection is cut. Other cuts happen at random moments. */
+/** Packet types that are cut in the middle. Other cuts happen at random moments. */
 const TORN = [PacketType.PUBLISH, PacketType.PUBACK, PacketType.DELIVER, PacketType.ACK, PacketType.ACKED] as const
 
 test(`over ${ROUNDS} forced reconnects consumers continue, and every promise that a client has returned settles`, async () => {

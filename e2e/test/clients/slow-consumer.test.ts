@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { BrokerProcess } from '../support/broker-process.js'
 
 const UNREAD = process.env['GOMQ_LONG'] === undefined ? 400_000 : 1_000_000
-/** After so many messages every cache of the broker is full. */
+/** After this many messages, all of the broker's caches are full. */
 const WARM_UP = 300_000
 const VALUE_BYTES = 500
 const VALUE = new Uint8Array(VALUE_BYTES).fill(120)

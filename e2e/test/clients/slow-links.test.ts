@@ -4,9 +4,7 @@ import { BrokerProcess } from '../support/broker-process.js'
 import { FaultProxy } from '../support/fault-proxy.js'
 
 const LARGE = 'x'.repeat(3_900_000)
-/**
- * By default the transfer of the large message takes longer than a client with several brokers waits for a silent one.
- */
+/** At the default rate, the large message takes longer than a client with several brokers waits for a silent broker. */
 const SLOW = { bytesPerSecond: Number(process.env['GOMQ_LINK_BYTES_PER_SEC'] ?? 500_000) }
 const WITHIN_MS = 30_000 + (3 * 1000 * LARGE.length) / SLOW.bytesPerSecond
 

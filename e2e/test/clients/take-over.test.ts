@@ -35,7 +35,7 @@ test(`a client id that is taken over ${TAKE_OVERS} times has one session; the ol
     const will = { topic: 'wills/double', value: name, qos: 1, delaySec: willDelaySec } as const
     return { name, willDelaySec, mq: await connect(broker.url, { clientId: CLIENT_ID, will }) }
   }
-  /** Checks that `rival` has lost the client id, and notes its will if that is due at once. */
+  /** Checks that `rival` has lost the client id, and records its will if the will has no delay. */
   const lose = async (rival: Rival) => {
     expect(await lossOf(rival.mq), `${rival.name}; seed ${seed}`).toBe('SESSION_TAKEN_OVER')
     expect(rival.mq.isConnected).toBe(false)
@@ -113,7 +113,7 @@ async function lossOf(mq: GomqClient): Promise<string | undefined> {
     return undefined
   } catch (error) {
     if (!(error instanceof GomqError)) throw error
-    // A publish that was under way when the broker closed the connection has the reason as its cause.
+    // A publish that was in flight when the broker closed the connection has the reason as its cause.
     return error.cause instanceof GomqError ? error.cause.code : error.code
   }
 }

@@ -16,7 +16,9 @@ const BLOCKED_LOOP = `process.on('SIGUSR2', () => {
   const untilMs = performance.now() + ${BLOCKED_MS}
   while (performance.now() < untilMs);
 })`
-/** For `--import`: the wall clock is a tenth too fast, and SIGUSR2 sets it an hour on, or two back, by turns. */
+/**
+ * For `--import`: the wall clock runs 10% too fast, and SIGUSR2 sets it alternately an hour ahead and an hour behind.
+ */
 const BAD_CLOCK = `const now = Date.now, startMs = now()
 let jumpMs = 0
 Date.now = () => startMs + Math.floor((now() - startMs) * 1.1) + jumpMs
@@ -113,7 +115,7 @@ function imported(source: string): string[] {
   return ['--import', `data:text/javascript,${encodeURIComponent(source)}`]
 }
 
-/** How a leader is made to stand still. */
+/** A way to pause the leader. */
 interface Sleep {
   readonly forMs: number
   begin(leader: BrokerProcess): void
@@ -122,9 +124,9 @@ interface Sleep {
 }
 
 /**
- * The leader stands still past its lease while publishes wait for acknowledgements, and another broker leads. What the
- * old leader acknowledges when it continues must be in the new leader's log: only an answer that was on its way to the
- * socket before the stop may still leave. Mostly there is none.
+ * Pauses the leader beyond its lease while publishes wait for acknowledgements, so that another broker leads.
+ * Everything that the old leader acknowledges after the pause must be in the new leader's log. It may only send answers
+ * that were already on their way to the socket before the pause. Usually there are none.
  */
 async function sleepAndAckNothing({ cluster, note }: Surviving, sleep: Sleep): Promise<void> {
   const leader = await cluster.leader()
@@ -150,7 +152,7 @@ async function sleepAndAckNothing({ cluster, note }: Surviving, sleep: Sleep): P
   sleep.begin(leader)
   const next = await nextLeader(cluster.others(leader))
   const leadsMs = performance.now() - beganMs
-  // By then everything has arrived that the old leader sent before it stood still.
+  // By then, everything that the old leader sent before the pause has arrived.
   await delay(sleep.forMs - leadsMs)
   let hasAcked = false
   void way.cutAt({ type: PacketType.PUBACK, nth: 1, when: 'after' }).then(() => (hasAcked = true))

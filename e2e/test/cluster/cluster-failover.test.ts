@@ -45,7 +45,7 @@ describe('a cluster of three', () => {
   test('stops acknowledging when etcd is gone, and continues when etcd is back', async () => {
     await survive('etcd gone', { qos: 2, seed }, async ({ cluster, gaps }) => {
       await cluster.etcd.kill()
-      // After 6 s the lease of 5 s has run out, whenever it was last renewed.
+      // After 6 s the lease of 5 s has expired, whenever it was last renewed.
       await delay(6_000)
       const acked = gaps.count('acked')
       await delay(1_500)

@@ -34,8 +34,8 @@ test.each([
     const copy = await copyOf(old, isRunning)
     await cluster.settled()
     await publish(cluster, late)
-    // Each start marks the copy as older. A running broker also marks it while more messages commit, but more and more
-    // rarely.
+    // Each start of the broker writes a newer mark, which shows that the copy is old. A running broker also writes
+    // marks as messages commit, but less and less often.
     if (isRunning) {
       await old.kill()
       await old.restart()

@@ -12,8 +12,8 @@ const directory = mkdtempSync(join(tmpdir(), 'gomq-quick-syncs-'))
 afterAll(() => rmSync(directory, { recursive: true }))
 
 /**
- * For `--import`: for each write of the log that is synced on the event loop, notes whether batches have left over a
- * socket between the write and its sync. SIGUSR2 writes the counts into a file.
+ * For `--import`: for each log write that is synced on the event loop, records whether batches were sent over a socket
+ * between the write and its sync. SIGUSR2 writes the counts to a file.
  */
 const WATCH = `import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
@@ -42,7 +42,7 @@ test("a leader sends a batch to the members before the batch's own sync blocks t
   await expect.poll(() => readFile(file, 'utf8').catch(() => '')).toMatch(/\}$/)
   const { before, after } = JSON.parse(await readFile(file, 'utf8')) as { before: number; after: number }
   console.log(`syncs on the leader's loop: ${before} when the batch had left, ${after} when it had not`)
-  // On a slow disk no sync runs on the event loop, and both counts are 0. A batch may leave after its sync if there was
-  // no member yet, or while a member is behind.
+  // On a slow disk no sync runs on the event loop, and both counts are 0. A batch may be sent after its sync if there
+  // was no member yet, or while a member is behind.
   expect(after).toBeLessThanOrEqual(0.05 * (before + after))
 }, 120_000)

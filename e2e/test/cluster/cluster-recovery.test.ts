@@ -72,11 +72,11 @@ test('connected consumers get all new messages after --recover-at has named a co
   }
   const word = async (): Promise<string | undefined> => {
     await left.restart({ env: { GOMQ_RECOVER_AT: '0' } }).catch(() => undefined)
-    // A broker that sees no need for --recover-at yet continues to run.
+    // A broker that does not yet need --recover-at keeps running.
     await Promise.race([left.ended, delay(2_000)])
     return /give --recover-at (\d+@\d+)/.exec(left.stderr)?.[1]
   }
-  // Until the lease of the last leader has run out, the broker assumes that the leader is alive.
+  // Until the last leader's lease has expired, the broker assumes that the leader is alive.
   await expect.poll(word, { timeout: 40_000, interval: 500 }).toBeDefined()
   const said = /give --recover-at (\d+@\d+)/.exec(left.stderr)![1]!
   await left.restart({ env: { GOMQ_RECOVER_AT: said } })
@@ -122,7 +122,7 @@ test('a broker with a new name can replace one that is gone for good', async (co
   await gone.kill()
   const left = ['b1', 'b2', 'b3', 'b4'].filter((id) => id !== `b${1 + cluster.brokers.indexOf(gone)}`)
   await expect.poll(inSync, { timeout: 30_000 }).toEqual(left)
-  // The new broker counts: publishes continue when a second old broker is gone.
+  // The new broker counts as a replica: publishes continue when a second old broker is gone.
   await (await cluster.leader()).kill()
   await mq.publish('t', '50')
   expect(await readAll(await servingUrl([...cluster.brokers, spare]), 't')).toEqual(numbers(51))

@@ -15,7 +15,7 @@ beforeEach((context) => {
   if (etcdMissing !== undefined) context.skip(etcdMissing)
 })
 
-/** Sends a JSON request with a client's certificate. @returns the status of the answer */
+/** Sends a JSON request with a client certificate. Returns the status of the answer. */
 async function statusWith(url: URL, tls: object, body: object, headers: Record<string, string>): Promise<number> {
   const asked = request(url, { ...tls, method: 'POST', headers: { 'content-type': 'application/json', ...headers } })
   asked.end(JSON.stringify(body))

@@ -39,7 +39,7 @@ async function ask(broker: BrokerProcess, method: string, path: string, body?: o
   }
 }
 
-/** Waits until one of the brokers gives an answer that fits. */
+/** Waits until one of the brokers gives an answer that `isFit` accepts. */
 async function answerOf<T>(brokers: readonly BrokerProcess[], path: string, isFit: (json: T) => boolean): Promise<T> {
   for (const untilMs = Date.now() + 60_000; Date.now() < untilMs; await delay(100))
     for (const broker of brokers) {
@@ -51,7 +51,7 @@ async function answerOf<T>(brokers: readonly BrokerProcess[], path: string, isFi
   )
 }
 
-/** Adds, changes or removes a user, and updates `known` by the answer. */
+/** Adds, changes or removes a user, and updates `known` according to the answer. */
 async function change(broker: BrokerProcess, name: string, known: Known, random: SeededRandom): Promise<void> {
   const topic = `t/${random.below(1_000_000)}`
   const isThere = known.possible.at(-1) !== GONE

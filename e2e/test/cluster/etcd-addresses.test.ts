@@ -6,7 +6,10 @@ import { EtcdCoordinator } from '@gomq/cluster/node'
 import { expect, onTestFinished, test } from 'vitest'
 import { CertificateAuthority } from '../support/certificates.js'
 
-/** A broker asks a server for `hosts` at `host`, which ends the connection: the server name, and the broker's error. */
+/**
+ * Connects an etcd client via `host` to a TLS server that has a certificate for `hosts` and closes the connection.
+ * Returns the server name (SNI) that the server saw, and the client's error.
+ */
 async function ask(host: string, hosts: readonly string[]): Promise<{ name?: unknown; trouble: string | undefined }> {
   using authority = new CertificateAuthority()
   const { cert, key } = authority.issue('etcd', { hosts })

@@ -54,7 +54,7 @@ test('when etcd requires a user, the operator learns it', async (context) => {
     .toMatch(/^etcd at \S+ refuses: .*; its authentication is on: .* --etcd-user/)
 })
 
-// The next two tests wait most of the time, and do so together.
+// The next two tests mostly wait, so they run concurrently.
 test.concurrent('a leader signs in to etcd again and continues to lead when authentication is turned on and when users are added, with JWTs', async (context) => {
   if (etcdMissing !== undefined) context.skip(etcdMissing)
   const directory = mkdtempSync(join(tmpdir(), 'gomq-jwt-'))

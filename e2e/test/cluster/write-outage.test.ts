@@ -16,7 +16,7 @@ test('while nothing commits, a broker says so and why in its log, HTTP answers a
   await using cluster = await ClusterProcesses.start()
   const leader = await cluster.leader()
   const [one, two] = cluster.others(leader)
-  // A member learns a moment after the leader that it is in sync.
+  // A member learns that it is in sync a moment after the leader does.
   for (const broker of cluster.brokers) await expect.poll(() => saidBy(broker), WITHIN).toEqual(TAKEN)
   expect(await gomqctl(leader, ['--http', leader.httpUrl, 'cluster'])).toMatchObject({ code: 0, stderr: '' })
 
@@ -31,7 +31,7 @@ test('while nothing commits, a broker says so and why in its log, HTTP answers a
   await expect.poll(() => leader.stderr, WITHIN).toContain('publishes are stored again')
   expect(leader.stderr.match(/2 of 3 brokers must be in sync.*no publish is stored/g)).toHaveLength(1)
 
-  // The third broker must copy much first, and is not ready before that.
+  // The third broker must first copy a lot of data, and is not ready until then.
   const client = await connect(cluster.urls)
   const value = 'x'.repeat(1_000_000)
   await Promise.all(Array.from({ length: 60 }, () => client.publish('large', value, { qos: 1 })))

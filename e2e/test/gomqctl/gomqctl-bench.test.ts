@@ -190,7 +190,7 @@ test('in a cluster, gomqctl bench reports replicated acknowledgements, and asks 
     acknowledgement: { level: 'replicated', brokers: 3 },
     received: { consumers: [{ received: 200, missing: 0, doubled: 0 }] },
   })
-  // The HTTP address of a broker outside the cluster gives no number.
+  // With the HTTP address of a broker outside the cluster, the number of brokers is unknown.
   expect(reportOf((await run(broker.httpUrl)).stdout).acknowledgement).toMatchObject({ brokers: null })
 }, 60_000)
 

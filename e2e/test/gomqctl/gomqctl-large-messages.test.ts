@@ -11,7 +11,7 @@ beforeAll(async () => {
 
 afterAll(() => broker[Symbol.asyncDispose]())
 
-/** Bytes without repetitions nearby, so that a lost or doubled piece is noticed. */
+/** Bytes without nearby repetitions, so that a lost or duplicated piece is noticed. */
 function noise(bytes: number): Buffer {
   const words = new Uint32Array(Math.ceil(bytes / 4))
   let x = 1

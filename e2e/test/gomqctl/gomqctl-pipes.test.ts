@@ -7,8 +7,7 @@ import { gomqctl } from '../support/gomqctl.js'
 
 const MAIN = fileURLToPath(new URL('../../../apps/gomqctl/bin/gomqctl.js', import.meta.url))
 /**
- * Long enough for gomqctl to notice that its reader has gone, and still short for a test that waits for a message which
- * never arrives.
+ * Long enough for gomqctl to notice that its reader has gone, but short enough to fail soon if a message never arrives.
  */
 const PIPELINE_TIMEOUT_MS = 30_000
 
@@ -21,9 +20,7 @@ beforeAll(async () => {
 
 afterAll(() => broker[Symbol.asyncDispose]())
 
-/**
- * Runs a pipeline in a shell, with `gomqctl` as the built program. @returns what it prints. Rejects if it does not end
- */
+/** Runs a shell pipeline, with `gomqctl` as the built program. Returns its output, and rejects if it does not end. */
 async function pipeline(line: string): Promise<string> {
   const script = `set -o pipefail; gomqctl() { "${process.execPath}" "${MAIN}" "$@"; }; ${line}`
   const env = { ...process.env, XDG_CONFIG_HOME: '/nonexistent', GOMQ_CONNECT: broker.tcp }

@@ -16,8 +16,8 @@ const TIMEOUT_MS = isLong ? LONG_MS : 300_000
 const [PROCESSES, MEMBERS] = isLong ? [10, 10] : [2, 3]
 const MESSAGES = Number(process.env['GOMQ_MESSAGES'] ?? (isLong ? 1_000_000 : 2_000))
 /**
- * Fewer keys than messages in work at a time. So the order of a key is tested: without it, messages would overtake
- * others of the same key.
+ * Fewer keys than messages in progress. This tests ordering by key: without it, messages would overtake others with the
+ * same key.
  */
 const KEYS = isLong ? 1_000 : 50
 /** The first attempt fails for each message whose number is a multiple of this. */
@@ -42,7 +42,7 @@ const OPTIONS = {
 type Strike = (random: SeededRandom) => Promise<void>
 
 async function publishNumbers(urls: readonly string[], topic: string, count: number): Promise<void> {
-  // Brokers are sometimes away, and the machine may be busy, so publishes get much time.
+  // Brokers are sometimes down, and the machine may be busy, so publishes get a long timeout.
   await using mq = await connect(urls, { publishTimeoutMs: TIMEOUT_MS })
   for (let from = 0; from < count; from += PUBLISHED_AT_ONCE) {
     const length = Math.min(PUBLISHED_AT_ONCE, count - from)
@@ -99,7 +99,7 @@ async function workUnderKills(
   const tookMs = Date.now() - beganMs
   isOver = true
   await strikes
-  // Messages that the last killed members had must be handed out again first.
+  // The messages of the last killed members must be redelivered first.
   await until('the groups are done', async () =>
     (await Promise.all(names.map((name) => isDone(broker, name)))).every(Boolean),
   )

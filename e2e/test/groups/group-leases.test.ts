@@ -16,7 +16,7 @@ const JOB_MS_MAX = isLong ? 60_000 : 2_500
 const COMPUTING = 0.02
 const COMPUTING_MS_MAX = isLong ? 12_000 : 1_000
 
-/** Each version has other settings than the one before. */
+/** Each version has different settings from the one before. */
 const settingsOf = (version: number): WorkerOptions => ({
   ...{ group: 'g', from: 'earliest', concurrency: 3 },
   ...{ ackTimeoutMs: 30_000 - 1_000 * (version % 3), maxAttempts: 3 + (version % 4) },

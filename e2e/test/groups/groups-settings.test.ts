@@ -71,13 +71,13 @@ test('messages of a topic with a higher priority are delivered first, also when 
   const worker = (await client()).worker(['mail/+', 'mail/bill', 'mail/password'], options, async ({ topic }) => {
     seen.push(topic)
     if (seen.length === 5) {
-      // Together, so that the bill cannot be delivered before the password is there.
+      // In one transaction, so that the bill cannot be delivered before the password is stored.
       await shop.transaction().publish('mail/bill', 1).publish('mail/password', 1).commit()
     }
     await sleep(10)
   })
   await until('everything is done', async () => seen.length === 22)
-  // The consumer gets those messages first that it had already asked for.
+  // The consumer first gets the messages that it had already requested.
   const [password, bill] = [seen.indexOf('mail/password'), seen.indexOf('mail/bill')]
   expect(password).toBeLessThan(bill)
   expect(bill, seen.join(' ')).toBeLessThan(21)
@@ -183,7 +183,7 @@ test('consumers and metrics show that too many messages of a group are not done'
   const jobs = await mq.subscribe('jobs', { group: 'g', from: 'earliest', ackTimeoutMs: 600_000, prefetch })
   const loop = jobs.batches()
   const kept: GroupMessage[] = []
-  // Leaves every second message undone, until 100,000 are.
+  // Leaves every second message unfinished, until there are 100,000 of them.
   for (let taken = 0; windows.length === 0; ) {
     expect(taken).toBeLessThan(300_000)
     await mq.publishAll('jobs', numbers(20_000))

@@ -87,7 +87,7 @@ test('many messages can wait for a retry over a restart, and those that are due 
     if (dueMs.size === 0) break
   }
   lateMs.sort((a, b) => a - b)
-  // The milliseconds of the client's clock may begin earlier than the broker's.
+  // The client and the broker may round to different milliseconds.
   expect(lateMs[0]).toBeGreaterThanOrEqual(-2)
   await new Promise((resolve) => setTimeout(resolve, 300))
   const mib = (bytes: number) => `${(bytes / 1024 / 1024).toFixed(1)} MiB`

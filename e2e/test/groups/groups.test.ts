@@ -118,7 +118,7 @@ test('a slow message delays no other: another consumer gets the next one', async
   const [first, second] = [await client(), await client()]
   const slow = await first.subscribe('jobs', { group: 'g' })
   await first.publishAll('jobs', ['a', 'b'])
-  // The slow consumer asks for several messages, as a consumer does that has been fast.
+  // The slow consumer requests several messages, like a consumer that has been fast so far.
   expect((await slow.next()).value!.value).toBe('a')
   const other = await second.subscribe('jobs', { group: 'g' })
   expect((await other.next()).value).toMatchObject({ value: 'b', attempt: 1 })

@@ -20,7 +20,7 @@ test('users of Mosquitto keep their passwords, and a subscription to # brings th
     const args = ['--http', broker.httpUrl, ...line.split(' '), ...more]
     expect(await gomqctl(broker, args, { input: ROOT.password }), line).toMatchObject({ code: 0 })
   }
-  // As the guide says, the `acl_file` has become a role, and the `password_file` is imported.
+  // As in the guide, the `acl_file` is converted to a role, and the `password_file` is imported.
   const file = join(broker.dataDirectory, 'passwd')
   writeFileSync(file, 'ann:short\nbob:also short\n', { mode: 0o600 })
   expect(spawnSync('mosquitto_passwd', ['-U', file]).status).toBe(0)

@@ -13,7 +13,7 @@ import { until } from '../support/until.js'
 
 const PROGRAM = ['mosquitto', '/usr/sbin/mosquitto'].find((name) => spawnSync(name, ['-h']).error === undefined)
 
-/** Starts Mosquitto with this configuration. @returns its port */
+/** Starts Mosquitto with this configuration. Returns its port. */
 async function startMosquitto(configuration: string): Promise<number> {
   const port = await freePort()
   const directory = await mkdtemp(join(tmpdir(), 'mosquitto-'))

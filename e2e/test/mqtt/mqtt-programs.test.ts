@@ -4,7 +4,7 @@ import { embeddedBroker, portOf } from '../support/embedded-broker.js'
 import { MqttSubscriber, mqttPrograms, publishWith } from '../support/mqtt-programs.js'
 import { until } from '../support/until.js'
 
-/** Starts a broker for one test. @returns the flags that name it */
+/** Starts a broker for one test. Returns the flags that connect to it. */
 async function startBroker(options: Readonly<Record<string, string>> = {}): Promise<string[]> {
   const broker = await embeddedBroker({ mqtt: '127.0.0.1:0', ...options })
   return ['-h', '127.0.0.1', '-p', `${portOf(broker.mqttUrl!)}`]

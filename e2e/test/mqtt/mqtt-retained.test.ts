@@ -10,7 +10,7 @@ import { connectMqtt } from '../support/mqtt-client.js'
 
 const isLong = process.env['GOMQ_LONG'] !== undefined
 const TOPICS = isLong ? 1_000_000 : 5_000
-/** For how long another client publishes before anybody subscribes, to learn what is usual on this machine. */
+/** How long another client publishes before the subscription, to measure the usual latency on this machine. */
 const QUIET_MS = isLong ? 10_000 : 300
 /** How often the process checks whether it was suspended. */
 const TICK_MS = 5

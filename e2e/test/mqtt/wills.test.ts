@@ -27,7 +27,7 @@ async function end(child: ChildProcess): Promise<void> {
   await once(child, 'exit')
 }
 
-/** The clients whose wills have arrived. Waits for `count` of them, and then until none has come for `quietMs`. */
+/** The clients whose wills have arrived. Waits for `count` of them, and then until none arrives for `quietMs`. */
 async function deaths(mq: GomqClient, count: number, quietMs: number): Promise<unknown[]> {
   const subscription = await mq.subscribe('deaths', { qos: 1, from: 'earliest' })
   const values: unknown[] = []

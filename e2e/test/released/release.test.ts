@@ -10,8 +10,8 @@ import { finish } from '../support/packed-project.js'
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
 /**
- * Stands for npm, which takes seconds for each call: the registry has no package, and takes those that are not private.
- * `packed-install.test.ts` packs all of them with the real npm.
+ * A stub for npm, which takes seconds per call. Its registry has no packages, and accepts any that is not private.
+ * `packed-install.test.ts` packs all packages with the real npm.
  */
 const NPM = `#!/bin/sh
 [ "$1" = publish ] && ! grep -q '"private": true' "$2/package.json"

@@ -49,9 +49,7 @@ const STARTS: Readonly<Record<string, Start>> = {
   '--version': { args: '--version' },
 }
 
-/**
- * The exit code of a start that fails; else what the broker prints when it is ready, and its exit code after SIGTERM.
- */
+/** For a start that fails, its exit code. Otherwise the broker's output when ready, and its exit code after SIGTERM. */
 async function outcomeOf(main: string, { args = '', env = {}, toml, isWhole = false }: Start): Promise<unknown> {
   const folder = mkdtempSync(join(tmpdir(), 'gomq-start-'))
   try {

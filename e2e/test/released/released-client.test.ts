@@ -6,7 +6,7 @@ import { CARELESS_CALLS } from '../support/careless-calls.js'
 import { CLIENT_USES, type ClientModule } from '../support/client-uses.js'
 import { RELEASED, Release } from '../support/release.js'
 
-/** Runs one use with the client of some release and the broker of another. */
+/** Runs one use case with the client of one release and the broker of another. */
 async function use(name: string, client: ClientModule, broker: BrokerProcess): Promise<unknown> {
   const open: today.GomqClient[] = []
   const connect = async (options?: today.ConnectOptions) => {
@@ -35,15 +35,15 @@ async function outcomes(client: ClientModule, { url }: BrokerProcess): Promise<R
 }
 
 /**
- * Release 0.1.0 gives up a message with such a timeout when it next checks the clock. Whether the broker has answered
- * by then depends on the speed of the machine, so there is no fixed outcome to compare with.
+ * Release 0.1.0 rejects a publish with such a timeout when it next checks the clock. Whether the broker has answered by
+ * then depends on the speed of the machine, so there is no fixed outcome to compare with.
  */
 const BY_CHANCE: ReadonlySet<string> = new Set(['0.1.0 publish: timeoutMs: NaN', '0.1.0 publish: timeoutMs: 0'])
 
 describe.each(RELEASED)('release %s', (version) => {
   let release: Release
   let released: ClientModule
-  /** Each pair of client and broker has a broker of its own, because every use may use its topics only once. */
+  /** Each pair of versions has its own broker, because a use case can use its topics only once. */
   const brokers: BrokerProcess[] = []
   beforeAll(async () => {
     release = new Release(version)

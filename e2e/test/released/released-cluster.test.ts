@@ -6,9 +6,7 @@ import { etcdMissing } from '../support/etcd-process.js'
 import { RELEASED, Release } from '../support/release.js'
 import { type Surviving, survive } from '../support/survival.js'
 
-/**
- * Changes the program of each broker as the manual says: one after the other when all are in sync, and the leader last.
- */
+/** Switches the brokers to another program as the manual says: one by one when all are in sync, and the leader last. */
 async function bringTo(main: string, { cluster, gaps }: Surviving): Promise<void> {
   const leader = await cluster.leader()
   for (const broker of [...cluster.others(leader), leader]) {

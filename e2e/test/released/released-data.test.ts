@@ -51,7 +51,7 @@ async function writeDirectories(release: Release): Promise<void> {
 
 const withMqtt = async (): Promise<string[]> => [...EVERYTHING_ARGS, '--mqtt', `127.0.0.1:${await freePort()}`]
 
-/** A stopped broker of this version, and what is in its data directory. Each release gets a copy. */
+/** A stopped broker of this version, and the content of its data directory. Each release gets a copy. */
 let ofToday: Promise<{ broker: BrokerProcess; left: Everything }> | undefined
 afterAll(async () => (await ofToday)?.broker[Symbol.asyncDispose]())
 

@@ -121,13 +121,13 @@ describe.each(RELEASED)('release %s', (version) => {
     }
   }, 600_000)
 
-  /** The exit code of a call, and what it prints. @param main  the program; that of today by default */
+  /** The exit code and output of a call. `main` is the program; by default the current version. */
   async function outcomeOf({ args, input = '', isOther }: Call, broker: BrokerProcess, main?: string) {
     const folder = join(own, basename(broker.dataDirectory))
     const words = args.split(' ').map((word) => word.replace('DATA', broker.dataDirectory).replace('OWN', folder))
     const env = { GOMQ_HTTP: new URL(broker.httpUrl).host }
     const { code, stdout } = await gomqctl(broker, words, { ...(main !== undefined && { main }), input, env })
-    // The old `log verify` takes the folder of a later broker for a harmless file that it does not know.
+    // The old `log verify` reports a later broker's staging folder as an unknown but harmless file.
     const lines = stdout.split('\n').filter((line) => line !== '' && !/harmless.*staging\./.test(line))
     const printed = isOther ? lines.length > 0 : stdout.split('\n').map(readable)
     return code === 0 ? { code, printed } : { refused: code, isOfInput: code === 64, printed }

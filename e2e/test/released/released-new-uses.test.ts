@@ -40,7 +40,7 @@ test.each(RELEASED)(
         nodeArgs: soonAfter(left),
       })
     await using broker = await start(data)
-    // This check takes a while, and another test makes it, too.
+    // This check is slow, and another test also makes it.
     if (process.env['GOMQ_LONG'] !== undefined) await expectEverything(broker, connect, left)
     await useGroup(broker)
     await useMqtt(broker)

@@ -12,8 +12,8 @@ import { RELEASED, unpack } from '../support/release.js'
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
 /**
- * The old tests that a user could have written, by the beginnings of their file names. Release 0.2.0 has the tests of
- * 0.1.0 unchanged, except for accepted differences, so most of them run only once.
+ * The old tests that a user could have written, by file name prefix. Release 0.2.0 has the tests of 0.1.0 unchanged,
+ * except for accepted differences, so most of them run only once.
  */
 const OLD_TESTS: Readonly<Record<string, readonly string[]>> = {
   '0.1.0': ['gomqctl-connection', 'gomqctl-terminal'],
@@ -23,11 +23,11 @@ const OLD_TESTS: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 
-/** Of the examples on old pages, those for programs that publish and consume run each time. */
+/** Matches the examples of old pages that are not about publishing and consuming. The others always run. */
 const OTHER_PAGES = " in '(?!README|packages/client|docs/guides/(client|work-queues))"
 
 /**
- * More tests, for every release that has them. They take minutes. Some of them run each time as today's tests, and
+ * More tests, for every release that has them. They take minutes. The current versions of some always run, and
  * `released-gomqctl.test.ts` compares exit codes.
  */
 const LONG_TESTS = [
@@ -51,7 +51,7 @@ const CONFIGURATION = `export default {
   },
 }`
 
-/** Makes a folder with the tests and pages of a release around the current build. */
+/** Creates a folder that combines the tests and pages of a release with the current build. */
 function layOut(version: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'gomq-usage-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { BrokerProcess } from '../support/broker-process.js'
 
-/** More than the broker writes to in one turn of its event loop. */
+/** More clients than the broker writes to in one turn of its event loop. */
 const CLIENTS = 300
 /** First bytes of MQTT packets. */
 const [CONNACK, DISCONNECT] = [0x20, 0xe0]
@@ -34,7 +34,7 @@ test('a broker whose log has failed tells every client before it ends', async ()
   for (let i = 0; i < CLIENTS; i++) clients.push(await open(i))
   const folder = join(broker.dataDirectory, 'log')
   for (const file of readdirSync(folder)) if (file.endsWith('.log')) truncateSync(join(folder, file), 10)
-  // A message with QoS 1, whose write finds that the file was cut.
+  // A QoS 1 message. Its write detects that the file was truncated.
   clients[0]!.write(Buffer.from([0x32, 7, 0, 1, 0x61, 0, 1, 0, 0x78]))
   await broker.ended
   await Promise.all(closed)

@@ -15,22 +15,20 @@ import { readAll, readMessages } from '../support/read-all.js'
 
 const isLong = process.env['GOMQ_LONG'] !== undefined
 const ROUNDS = Number(process.env['GOMQ_ROUNDS'] ?? (isLong ? 200 : 3))
-/** The test runs more rounds until so many messages are acknowledged. */
+/** The test runs more rounds until this many messages are acknowledged. */
 const ACKED_MIN = ROUNDS * (isLong ? 5_000 : 500)
 const seed = Number(process.env['GOMQ_SEED'] ?? 20_262)
 const MAX_COUNT = 500
 const RETAINED = 10
-/** The cleaner keeps or removes whole batches, so a batch that reaches above the floor stays. */
+/** The cleaner keeps or removes whole batches, so a batch that extends above the floor stays. */
 const BATCH_MAX = 200
-/** How long the cleaner may take until it has removed everything that the policies say. */
+/** How long the cleaner may take to remove everything that the policies allow. */
 const SETTLED_WITHIN_MS = 120_000
-/** Now and then a round waits until the log has no more than so many segments. */
+/** Some rounds wait until the log has at most this many segments. */
 const SEGMENTS_MAX = 40
 /** How long a kill waits for the operation that it should hit. */
 const AIMED_WITHIN_MS = 10_000
-/**
- * Makes the broker clean, roll segments and write snapshots as often as possible, so that each round has some of all.
- */
+/** Makes the broker clean, roll segments and write snapshots as often as possible, so that each round has all three. */
 const ARGS = ['--segment-bytes', '64KiB', '--snapshot-interval-bytes', '64KiB', '--clean-interval-ms', '10']
 /** The operations that the kills of the rounds should hit, in turn. `undefined` kills at any moment. */
 const ROUND_AIMS = ['swap', 'snapshot', undefined, 'rewrite', 'removal', 'roll', undefined, 'checkpoint'] as const
@@ -42,7 +40,7 @@ test(`after kill -9 at ${ROUNDS} moments of appends, cleaning, snapshots, rolls 
   await putPolicy(broker, { filter: 'counts/#', maxCount: MAX_COUNT })
   await putPolicy(broker, { filter: 'kept/#', maxCount: 1 })
   await putPolicy(broker, { filter: 'keys/#', isCompacted: true, tombstoneMs: 200 })
-  // Other policies cover these topics, too, so that the start of the log can move.
+  // These topics need a policy too, so that the log start offset can advance.
   for (const filter of ['jobs/#', 'load/#']) await putPolicy(broker, { filter, isAckedRemoved: true })
 
   const ledger = new Ledger()
@@ -97,8 +95,8 @@ test(`after kill -9 at ${ROUNDS} moments of appends, cleaning, snapshots, rolls 
     expect(jobs.lost(await readAll(url, 'jobs/#'), pending), `jobs ${when}`).toBe(0)
     const lastAcked = keyed.lastAcked()
     const found = keyed.audit(await readMessages(url, 'keys/#'), lastAcked)
-    // The reader may have passed an old value just before the cleaner removed it, and its tombstone just after. A
-    // second read does not see the old value.
+    // The reader may have read an old value just before the cleaner removed it, and reached its tombstone just after
+    // that was removed too. A second read does not see the old value.
     if (found.stale > 0) racedTombstones++
     const again = found.stale > 0 ? keyed.audit(await readMessages(url, 'keys/#'), lastAcked) : found
     expect(again, `keys ${when}`).toEqual({ stale: 0, lost: 0, outOfOrder: 0 })
@@ -111,7 +109,7 @@ test(`after kill -9 at ${ROUNDS} moments of appends, cleaning, snapshots, rolls 
     [ledger.count('acked'), counted.acked, keyed.acked, jobs.published].every((count) => count > 0) &&
     existsSync(join(broker.dataDirectory, 'snapshots'))
   while (!isWorking()) await delay(5)
-  /** Holds the publishers until the cleaner has caught up, so that starts and checks of the files stay quick. */
+  /** Pauses the publishers until the cleaner has caught up, so that starts and file checks stay fast. */
   const catchUp = async () => {
     gate.isClosed = true
     const count = () => segmentNames(broker.dataDirectory).length
@@ -122,8 +120,8 @@ test(`after kill -9 at ${ROUNDS} moments of appends, cleaning, snapshots, rolls 
     gate.isClosed = false
   }
   /**
-   * Kills the broker as soon as the start of the log has moved. Until then the publishers pause every other second:
-   * they replace what is at the beginning of the log, and then let the cleaner and the consumers catch up.
+   * Kills the broker as soon as the log start offset has advanced. Until then the publishers pause every other second:
+   * they supersede the messages at the start of the log, and then let the cleaner and the consumers catch up.
    */
   const killAtMove = async () => {
     await retained.publish(url)

@@ -113,7 +113,7 @@ async function endure(
   expect(load.acked, 'a run that hardly publishes proves nothing').toBeGreaterThan(1_000)
 }
 
-/** Half of the messages that can be published and delivered on this machine in a second. */
+/** Half of the rate at which this machine can publish and deliver messages. */
 async function halfOf(load: SteadyLoad): Promise<number> {
   await load.passed(STUCK_MS)
   const before = load.delivered

@@ -14,7 +14,7 @@ import { until } from '../support/until.js'
 
 const isLong = process.env['GOMQ_LONG'] !== undefined
 const seed = Number(process.env['GOMQ_SEED'] ?? 20_264)
-/** How long readers, appends and the cleaner run against each other. */
+/** How long readers, appends and the cleaner run concurrently. */
 const RACE_MS = isLong ? 120_000 : 3_000
 const KIB = 1024
 const MIB = 1024 * KIB
@@ -222,7 +222,7 @@ test("with maxBytes the messages' disk space stays bounded when ten times as muc
   const left = await readMessages(broker.url, 'dry/#')
   expect(left.map(({ offset }) => offset)).toEqual(kept.filter((offset) => offset >= left[0]!.offset))
   expect(left.length).toBeGreaterThanOrEqual(150)
-  // A batch that reaches above the floor stays whole.
+  // A batch that extends above the floor is kept whole.
   expect(kept.filter((offset) => offset >= before).length).toBeLessThanOrEqual(left.length)
   expect(Math.abs(liveBytes / (deadBytes + liveBytes) - left.length / kept.length), 'bytes as messages').toBeLessThan(
     0.02,

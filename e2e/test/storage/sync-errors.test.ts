@@ -8,12 +8,12 @@ import { straceMissing, TracedRun } from '../support/strace.js'
 const isLong = process.env['GOMQ_LONG'] !== undefined
 const numbers = (count: number) => Array.from({ length: count }, (_, i) => i + 1)
 /**
- * How many publishes of a producer may wait. 400 fill the writes that the thread pool syncs. With 1 the writes are
- * small, and a quick disk syncs them on the event loop.
+ * How many publishes of a producer may be in flight. With 400 the writes are large, and the thread pool syncs them.
+ * With 1 they are small, and on a fast disk they are synced on the event loop.
  */
 const [MANY, ONE] = [400, 1]
 /**
- * Which sync fails. Files are synced with `fdatasync`, and directories with `fsync`; a start has three of the latter.
+ * Which sync fails. Files are synced with `fdatasync`, and directories with `fsync`. A start calls `fsync` three times.
  */
 const FAULTS: readonly (readonly ['fdatasync' | 'fsync', number, number])[] = [
   ...(isLong ? numbers(50) : [4, 17]).map((n) => ['fdatasync', n, MANY] as const),
@@ -34,7 +34,7 @@ test('after EIO on the nth sync, n up to 50, the broker acknowledges nothing mor
   }
   for (const [call, n, window] of FAULTS) {
     using trace = new TracedRun(`${call}:error=EIO:when=${n}`)
-    // strace counts the calls of each thread separately, so one thread makes all syncs of the pool.
+    // strace counts the calls of each thread separately, so the pool gets only one thread.
     const options = { under: trace.command, env: { UV_THREADPOOL_SIZE: '1' } }
     await using broker = BrokerProcess.prepare(options)
     const ledger = new Ledger()

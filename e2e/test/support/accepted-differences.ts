@@ -9,8 +9,8 @@ export interface Refusal {
 }
 
 /**
- * Compares the outcome in this version with that in a release. This version may add fields and may accept input that
- * the release refused, but nothing else may differ. A difference on the list of accepted ones must still exist.
+ * Compares a call's outcome in this version with its outcome in a release. This version may add fields and may accept
+ * input that the release refused, but nothing else may differ. An accepted difference must still exist.
  * @param name  the call's name, as in {@link ACCEPTED_DIFFERENCES}
  */
 export function expectAsReleased(version: string, name: string, expected: unknown, actual: unknown): void {

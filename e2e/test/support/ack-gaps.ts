@@ -1,6 +1,6 @@
 import { Ledger } from './ledger.js'
 
-/** Acks that arrive so soon after a fault were sent before it. */
+/** Acks that arrive within this time after a fault were sent before the fault. */
 const ON_THEIR_WAY_MS = 150
 
 /** A ledger that also measures how long no message was acknowledged. */
@@ -25,8 +25,8 @@ export class AckGaps extends Ledger {
   }
 
   /**
-   * Notes the time from the start of a fault to the first ack after it. Resolves when the fault is over and that ack is
-   * there.
+   * Records the time from the start of a fault to the first ack after it. Resolves when the fault is over and that ack
+   * has arrived.
    */
   async across(fault: () => Promise<void>): Promise<void> {
     const startedMs = performance.now()

@@ -11,7 +11,7 @@ const program = installed() ?? install()
 export const browserMissing: string | undefined =
   program === undefined ? "there is no Chromium ('apt-get install chromium')" : undefined
 
-/** Starts a browser without a window. */
+/** Starts a headless browser. */
 export function launchBrowser(): Promise<Browser> {
   return chromium.launch({ executablePath: program!, args: ['--no-sandbox'] })
 }

@@ -1,7 +1,7 @@
 import { beforeEach } from 'vitest'
 import { etcdMissing } from './etcd-process.js'
 
-/** Whether each fault of a cluster is tried as often as its test asks for. */
+/** Whether this is a long campaign, in which each fault is repeated as often as its test specifies. */
 export const isLong = process.env['GOMQ_LONG'] !== undefined
 export const seed = Number(process.env['GOMQ_SEED'] ?? 20_262)
 /** Time limit for a fault that is tried many times. */
@@ -15,10 +15,7 @@ export function rounds(long: number, short = 1): number {
   return Number(process.env['GOMQ_ROUNDS'] ?? (isLong ? long : short))
 }
 
-/**
- * Skips the tests of this file if there is no etcd. Without `GOMQ_LONG=1` it also skips all tests that `short` does not
- * name.
- */
+/** Skips the tests of this file if there is no etcd. Without `GOMQ_LONG=1`, runs only the tests named in `short`. */
 export function skipUnlessCampaign(short: readonly string[] = []): void {
   beforeEach((context) => {
     if (etcdMissing !== undefined) context.skip(etcdMissing)

@@ -89,7 +89,7 @@ const CLOSE_OPTIONS: Readonly<Record<string, unknown>> = {
   },
 }
 
-/** Calls of the client with mistakes, by name. */
+/** Incorrect calls of the client, by name. */
 export const CARELESS_CALLS: Readonly<Record<string, Call>> = {
   ...each('value', VALUES, async (value, mq, topic) => {
     await mq.publish(topic, value)

@@ -4,7 +4,7 @@ import { isIPv4, isIPv6 } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
-/** What a certificate states. */
+/** The contents of a certificate to issue. */
 export interface CertificateRequest {
   /** Days from now at which its validity begins and ends; -1 and 1 by default. */
   readonly fromDays?: number
@@ -24,15 +24,15 @@ export interface CertificateFiles {
 const DAY_MS = 86_400_000
 const PURPOSES = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' }
 
-/** An authority that signs certificates. Its files are in a temporary directory, which {@link dispose} removes. */
+/** A CA that signs certificates. Its files are in a temporary directory, which {@link dispose} removes. */
 export class CertificateAuthority implements Disposable {
   readonly directory: string = mkdtempSync(join(tmpdir(), 'gomq-ca-'))
-  /** Path of the authority's own certificate. */
+  /** Path of the CA certificate. */
   readonly ca: string = join(this.directory, 'ca.pem')
   readonly #name: string
   readonly #key: KeyObject
 
-  /** @param signer  another authority, which makes this one an intermediate authority */
+  /** @param signer  the parent CA, which makes this an intermediate CA */
   constructor(name = 'Test CA', signer?: CertificateAuthority) {
     const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
     this.#name = name
@@ -61,7 +61,7 @@ export class CertificateAuthority implements Disposable {
     rmSync(this.directory, { recursive: true, force: true })
   }
 
-  /** Signs a certificate of version 3 (RFC 5280, 4.1). @returns it in PEM */
+  /** Signs a version 3 certificate (RFC 5280, 4.1), and returns it in PEM. */
   #signed(name: string, key: KeyObject, request: CertificateRequest, extensions: readonly Buffer[]): string {
     const { fromDays = -1, untilDays = 1 } = request
     const algorithm = sequence(objectId('1.2.840.10045.4.3.2'))

@@ -6,14 +6,14 @@ import { type Gate, RECONNECT } from './killed-load.js'
 import { type Missed, readMessages } from './read-all.js'
 
 const WINDOW = 200
-/** Makes the messages that are removed most of the log, so that the cleaner has something to do. */
+/** Makes removable messages the largest part of the log, so that the cleaner has work to do. */
 const PADDING = '.'.repeat(300)
 const KEYS = 100
 const TOMBSTONE_SHARE = 0.2
 /** Long, because a broker that is killed so often on a busy machine is up for a small part of this time. */
 const PUBLISHED_WITHIN_MS = 600_000
 const RETAINED_WITHIN_MS = 10_000
-/** One of so many jobs is acknowledged late, and keeps all later ones in the log. */
+/** One in this many jobs is acknowledged late, which keeps all later jobs in the log. */
 const LATE_JOB = 500
 const LATE_JOB_MS = 700
 
@@ -77,7 +77,7 @@ class Pauses {
   }
 }
 
-/** A publisher to `counts/#`, where a policy keeps the newest messages, and what the broker acknowledged to it. */
+/** Publishes to `counts/#`, where a policy keeps the newest messages, and records the acknowledgements. */
 export class CountedTopics {
   readonly #pauses = new Pauses()
   /** Sequence of each acknowledged message, by offset. */
@@ -119,8 +119,8 @@ export class CountedTopics {
 }
 
 /**
- * Counts of what went wrong. `newestLost` counts the newest messages, which the policy keeps. `lost` counts all after
- * the first message that was read, except for those that the reader was told it had missed.
+ * Counts of errors. `newestLost` counts losses among the newest messages, which the policy keeps. `lost` counts all
+ * losses after the first message read, except those that the broker reported as missed.
  */
 interface CountedAudit {
   readonly newestLost: number
@@ -128,7 +128,7 @@ interface CountedAudit {
   readonly doubled: number
 }
 
-/** A publisher to `keys/#`, where a policy keeps the last value of each key, and its history of each key. */
+/** Publishes to `keys/#`, where a policy keeps the last value of each key, and records each key's history. */
 export class KeyedTopics {
   readonly #random: SeededRandom
   readonly #tombstones = new Map<string, number[]>()
@@ -183,8 +183,8 @@ export class KeyedTopics {
 }
 
 /**
- * Counts of what went wrong. `stale`: the last stored value of a key is older than the last acknowledged one. If that
- * one was a tombstone, the key has come back.
+ * Counts of errors. `stale` counts keys whose last stored value is older than the last acknowledged one. If that was a
+ * tombstone, a deleted key has reappeared.
  */
 interface KeyedAudit {
   readonly stale: number
@@ -231,7 +231,7 @@ export class JobTopics {
     return [...this.#stored].filter((job) => !this.#acked.has(job))
   }
 
-  /** How many of `pending` are missing in `stored`, although they are not acknowledged by now either. */
+  /** How many jobs of `pending` are missing from `stored` although they are still unacknowledged. */
   lost(stored: readonly string[], pending: readonly string[]): number {
     const there = new Set(stored.map((text) => text.split(' ')[0]!))
     return pending.filter((job) => !this.#acked.has(job) && !there.has(job)).length
@@ -266,7 +266,7 @@ export class JobTopics {
 
 /**
  * Retained messages in `kept/0`, `kept/1`, ..., which are replaced from time to time. Other messages follow them, so
- * that they are soon below the floor of the policy. The broker must keep them all the same.
+ * that they are soon below the floor of the policy. The broker must still keep them.
  */
 export class RetainedTopics {
   readonly #count: number

@@ -9,7 +9,7 @@ export interface CleaningReport {
   readonly removedBytes: number
   readonly segmentsDropped: number
   readonly segmentsRewritten: number
-  /** Segments in the directory now that the cleaner has written. */
+  /** Number of segments now in the directory that the cleaner wrote. */
   readonly cleanedSegments: number
 }
 

@@ -4,12 +4,12 @@ import type { ConnectOptions, GomqClient, Message, PublishOptions, StandardSchem
 /** The client module of some release. */
 export type ClientModule = typeof import('@gomq/client')
 
-/** Connects a client of that release to the broker of the test. It is closed when the use is over. */
+/** Connects a client of that release to the test's broker. The client is closed when the use case ends. */
 export type ConnectFor = (options?: ConnectOptions) => Promise<GomqClient>
 
 /**
- * What programs do with the client. Each use has its own topics and ids, and returns its outcome, which must be the
- * same with every client and broker.
+ * Use cases of the client. Each has its own topics and ids, and returns its outcome, which must be the same with every
+ * client and broker.
  */
 export const CLIENT_USES: Readonly<Record<string, (client: ClientModule, connect: ConnectFor) => Promise<unknown>>> = {
   'publishes of each QoS reach who listens': async (_, connect) => {

@@ -2,8 +2,8 @@ import type { BrokerProcess } from './broker-process.js'
 import { BLACK_HOLE, FaultProxy, type Passages } from './fault-proxy.js'
 
 /**
- * The connections between the brokers of a cluster, and from each of them to etcd. They lead through proxies that can
- * fail on demand.
+ * The connections between the brokers of a cluster, and from each broker to etcd. They go through proxies that can fail
+ * on demand.
  */
 export class ClusterNetwork implements AsyncDisposable {
   /** The proxy from the n-th broker to etcd. */
@@ -12,7 +12,7 @@ export class ClusterNetwork implements AsyncDisposable {
   readonly #toBroker: FaultProxy[] = []
   #brokers: readonly BrokerProcess[] = []
 
-  /** Adds a broker. @returns the flags that lead its connections through the proxies */
+  /** Adds a broker. Returns the flags that route its connections through the proxies. */
   async join(etcdUrl: string, replication: string): Promise<string[]> {
     const toEtcd = await FaultProxy.start(new URL(etcdUrl).host)
     const toBroker = await FaultProxy.start(replication, () => this.#brokers.map(({ pid }) => pid))
@@ -21,7 +21,7 @@ export class ClusterNetwork implements AsyncDisposable {
     return ['--etcd', `http://${toEtcd.address}`, '--advertise-replication', toBroker.address]
   }
 
-  /** Takes the brokers that have joined, in that order. */
+  /** Sets the broker processes, in the order of their {@link join} calls. */
   handleStarting(brokers: readonly BrokerProcess[]): void {
     this.#brokers = brokers
   }
@@ -36,26 +36,26 @@ export class ClusterNetwork implements AsyncDisposable {
     return this.#toBroker[this.#brokers.indexOf(broker)]!
   }
 
-  /** Stops everything from `a` to `b`, and from `b` to `a` unless `isOneWay`. */
+  /** Blocks all traffic from `a` to `b`, and from `b` to `a` unless `isOneWay`. */
   part(a: BrokerProcess, b: BrokerProcess, isOneWay = false): void {
     const held = { isHeld: true }
     this.toBroker(b).treat(a.pid, isOneWay ? { toTarget: held } : BLACK_HOLE)
     this.toBroker(a).treat(b.pid, isOneWay ? { fromTarget: held } : BLACK_HOLE)
   }
 
-  /** Ends what {@link part} has done to two brokers. */
+  /** Undoes {@link part} for two brokers. */
   reunite(a: BrokerProcess, b: BrokerProcess): void {
     this.toBroker(b).treat(a.pid, {})
     this.toBroker(a).treat(b.pid, {})
   }
 
-  /** Treats all connections between this broker and the other brokers in the same way. */
+  /** Applies `passages` to all connections between this broker and the other brokers. */
   treat(broker: BrokerProcess, passages: Passages): void {
     for (const proxy of this.#toBroker) if (proxy !== this.toBroker(broker)) proxy.treat(broker.pid, passages)
     this.toBroker(broker).treat(undefined, passages)
   }
 
-  /** Lets everything pass again. */
+  /** Removes all faults. */
   heal(): void {
     for (const proxy of [...this.#toEtcd, ...this.#toBroker]) proxy.heal()
   }

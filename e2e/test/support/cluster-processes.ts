@@ -8,9 +8,9 @@ import { EtcdProcess } from './etcd-process.js'
 export interface ClusterOptions {
   /** Brokers, 3 by default. */
   readonly brokers?: number
-  /** Replicas of the log; as many as there are brokers by default. More brokers than replicas are spares. */
+  /** Replicas of the log; by default as many as there are brokers. Any extra brokers are spares. */
   readonly replicas?: number
-  /** Another program for each broker than the one in this repository. */
+  /** Path of the broker program; by default the one in this repository. */
   readonly main?: string
   /** More flags of each broker. */
   readonly args?: readonly string[]
@@ -67,7 +67,7 @@ export class ClusterProcesses {
       const ports = [await freePort(), await freePort(), await freePort()]
       const args = [
         ...['--etcd', etcdUrls, '--cluster', 'test', '--node-id', `b${i}`, '--replicas', String(replicas)],
-        // If a flag is given twice, the later one counts.
+        // If a flag is given twice, the later one wins.
         ...['--tcp', `127.0.0.1:${ports[0]}`, '--http', `127.0.0.1:${ports[1]}`],
         ...['--replication', `127.0.0.1:${ports[2]}`],
         ...((await options.network?.join(etcds[0]!.url, `127.0.0.1:${ports[2]}`)) ?? []),
@@ -104,7 +104,7 @@ export class ClusterProcesses {
     return this.brokers.map((broker) => broker.url)
   }
 
-  /** The broker that a majority of the answering brokers calls the leader. Waits until there is one. */
+  /** The first broker that reports itself as the leader. Waits until there is one. */
   async leader(withinMs = 30_000): Promise<BrokerProcess> {
     const untilMs = Date.now() + withinMs
     while (Date.now() < untilMs) {
@@ -114,7 +114,7 @@ export class ClusterProcesses {
     throw new Error(`nobody leads; the brokers said:\n${this.brokers.map(({ stderr }) => stderr).join('\n---\n')}`)
   }
 
-  /** Waits until so many brokers are in sync; by default as many as there are replicas. */
+  /** Waits until `count` brokers are in sync; by default as many as there are replicas. */
   async settled(withinMs = 60_000, count: number = this.#replicas): Promise<ClusterAnswer> {
     const untilMs = Date.now() + withinMs
     let last: ClusterAnswer | undefined
@@ -139,7 +139,7 @@ export class ClusterProcesses {
   }
 }
 
-/** What a broker says about the cluster; undefined if it does not answer. */
+/** A broker's view of the cluster; undefined if it does not answer. */
 export async function statusOf(broker: BrokerProcess): Promise<ClusterAnswer | undefined> {
   try {
     const url = broker.httpPlainUrl ?? broker.httpUrl
@@ -150,12 +150,12 @@ export async function statusOf(broker: BrokerProcess): Promise<ClusterAnswer | u
   }
 }
 
-/** How many brokers are in sync, as this one says; undefined if it does not answer. */
+/** How many brokers are in sync according to this broker; undefined if it does not answer. */
 export async function inSyncCount(broker: BrokerProcess): Promise<number | undefined> {
   return (await statusOf(broker))?.brokers.filter(({ isInSync }) => isInSync).length
 }
 
-/** Waits until one of these brokers leads. @returns that broker */
+/** Waits until one of these brokers leads, and returns it. */
 export async function nextLeader(brokers: readonly BrokerProcess[]): Promise<BrokerProcess> {
   const untilMs = Date.now() + 30_000
   while (Date.now() < untilMs) {

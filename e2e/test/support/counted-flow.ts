@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { IClientOptions, MqttClient } from 'mqtt'
 
-/** Messages under way at the same time. */
+/** Messages in flight at the same time. */
 const AT_ONCE = 20
-/** If nothing has arrived for so long after the last publish, the missing messages are lost. */
+/** If nothing arrives for this long after the last publish, the missing messages count as lost. */
 const SILENT_MS = 10_000
 
 /**
@@ -37,8 +37,8 @@ export class CountedFlow {
   }
 
   /**
-   * Stops publishing.
-   * @returns when all messages have arrived and duplicates have had time to arrive, or when nothing arrives any more
+   * Stops publishing. Resolves when all messages have arrived and duplicates have had time to arrive, or when nothing
+   * arrives any more.
    */
   async finish(): Promise<void> {
     this.#isOver = true
@@ -66,8 +66,8 @@ export class CountedFlow {
 }
 
 /**
- * Publishes one message. While MQTT.js sends older messages again, it holds new ones back. If the connection closes
- * then, it drops them without having sent them, so they are published again here.
+ * Publishes one message. While MQTT.js resends older messages, it queues new ones. If the connection closes then, it
+ * drops the new ones unsent, so this function publishes them again.
  */
 async function publish(publisher: MqttClient, text: string): Promise<void> {
   for (;;) {

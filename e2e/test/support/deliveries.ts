@@ -1,7 +1,4 @@
-/**
- * The messages that a consumer received, one by one, as texts of the form `producer:sequence`, which a {@link Ledger}
- * uses, too.
- */
+/** The messages that a consumer received, as texts of the form `producer:sequence`, like those of a {@link Ledger}. */
 export class Deliveries {
   readonly #times = new Map<string, number>()
   readonly #received: string[] = []
@@ -39,7 +36,7 @@ export class Deliveries {
     return this.#times.size
   }
 
-  /** Deliveries of a message after its first. */
+  /** Number of duplicate deliveries. */
   get doubled(): number {
     return this.#doubled
   }

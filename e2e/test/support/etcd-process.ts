@@ -45,7 +45,7 @@ export class EtcdProcess {
     return etcd!
   }
 
-  /** Starts one etcd of several members. */
+  /** Starts an etcd cluster of `count` members. */
   static async startMembers(
     count: number,
     args: readonly string[] = [],
@@ -60,7 +60,7 @@ export class EtcdProcess {
     return etcds
   }
 
-  /** Starts the process again at the same address, with its data. @returns when it knows etcd's leader */
+  /** Starts the process at the same address, with its existing data. Resolves when it knows etcd's leader. */
   async start(): Promise<void> {
     this.#process = spawn(
       'etcd',
@@ -114,7 +114,7 @@ export class EtcdProcess {
     cpSync(join(this.#directory, 'data'), join(this.#directory, 'copy'), { recursive: true })
   }
 
-  /** Kills the process, and puts back the data that {@link backUp} has kept. */
+  /** Kills the process, and restores the data that {@link backUp} saved. */
   async restore(): Promise<void> {
     await this.wipe()
     cpSync(join(this.#directory, 'copy'), join(this.#directory, 'data'), { recursive: true })

@@ -2,13 +2,13 @@ import type { Socket } from 'node:net'
 
 /** How bytes travel in one direction. */
 export interface Passage {
-  /** Nothing passes, and bytes that arrive wait. */
+  /** Whether bytes are held back: nothing passes, and arriving bytes are queued. */
   readonly isHeld?: boolean
   readonly delayMs?: number
   readonly bytesPerSecond?: number
 }
 
-/** When so many bytes wait, the proxy stops reading, so the sender's socket fills as with a silent network. */
+/** When this many bytes are queued, the proxy stops reading, so the sender's socket fills as on a silent network. */
 const HELD_BYTES_MAX = 256 * 1024
 
 /** One direction of a proxied connection. */
@@ -18,7 +18,7 @@ export class Flow {
   readonly #queue: { readonly chunk: Buffer; atMs: number }[] = []
   #queuedBytes = 0
   #passage: Passage = {}
-  /** When the line is free for the next bytes. */
+  /** When the link is free for the next bytes. */
   #freeAtMs = 0
   #timer: NodeJS.Timeout | undefined
   #onEnd: (() => void) | undefined
@@ -29,7 +29,7 @@ export class Flow {
     to.on('drain', () => this.#pump())
   }
 
-  /** Changes how bytes travel, also for those under way. */
+  /** Changes how bytes travel, including those in transit. */
   treat(passage: Passage): void {
     this.#passage = passage
     this.#freeAtMs = 0
@@ -37,14 +37,14 @@ export class Flow {
     this.#pump()
   }
 
-  /** Takes bytes from the sender. */
+  /** Queues bytes from the sender. */
   push(chunk: Buffer): void {
     this.#queue.push({ chunk, atMs: this.#arrivalMs(chunk) })
     this.#queuedBytes += chunk.byteLength
     this.#pump()
   }
 
-  /** Called when the sender has closed. @param then  called when all bytes have passed */
+  /** Called when the sender has closed. `then` is called when all bytes have been forwarded. */
   end(then: () => void): void {
     this.#onEnd = then
     this.#pump()

@@ -8,7 +8,7 @@ export interface Passages {
   readonly fromTarget?: Passage
 }
 
-/** Nothing passes in either direction, and neither side learns it. */
+/** Nothing passes in either direction, and neither side is notified. */
 export const BLACK_HOLE: Passages = { toTarget: { isHeld: true }, fromTarget: { isHeld: true } }
 
 interface Pair {
@@ -23,8 +23,8 @@ interface Pair {
 const LOST_AFTER_MS = 2_500
 
 /**
- * A TCP proxy on loopback that can treat the connections of each process differently. It can hold bytes as a silent
- * network does and pass them on later, slow them down, cut connections, or lose the reply to a certain request.
+ * A TCP proxy on loopback that can treat the connections of each process differently. It can hold bytes back like a
+ * silent network and forward them later, slow them down, cut connections, or lose the reply to a chosen request.
  */
 export class FaultProxy {
   readonly #server: Server
@@ -62,7 +62,7 @@ export class FaultProxy {
     for (const pair of this.#pairs) if (this.#passagesOf(pair.source) === passages) this.#apply(pair, passages)
   }
 
-  /** Lets everything pass again. */
+  /** Removes all faults. */
   heal(): void {
     this.#passages.clear()
     for (const pair of this.#pairs) this.#apply(pair, {})
@@ -74,8 +74,8 @@ export class FaultProxy {
   }
 
   /**
-   * Loses the reply to the next request that fits: the request arrives, and a while later its connection breaks.
-   * Resolves then.
+   * Loses the reply to the next matching request: the request arrives, and a while later its connection breaks.
+   * Resolves when the connection has broken.
    */
   loseReplyTo(isRequest: (chunk: Buffer) => boolean): Promise<void> {
     return new Promise((onLost) => (this.#losing = { isRequest, onLost }))

@@ -55,19 +55,19 @@ export class FrameProxy {
     return this.#pairs.size
   }
 
-  /** Cuts a connection once, at the place that `cut` names. Resolves when it has. */
+  /** Cuts a connection once, at the point that `cut` specifies. Resolves after the cut. */
   cutAt(cut: Cut): Promise<void> {
     this.#cut = cut
     this.#seen = 0
     return new Promise((resolve) => (this.#onCut = resolve))
   }
 
-  /** Cuts every connection now, whatever is under way. */
+  /** Cuts every connection now, whatever is in transit. */
   drop(): void {
     for (const pair of this.#pairs) this.#break(pair)
   }
 
-  /** Cuts one connection now. @param at  its index, from 0 to below {@link connections} */
+  /** Cuts one connection now. `at` is its index, from 0 to below {@link connections}. */
   dropOne(at: number): void {
     const pair = [...this.#pairs][at]
     if (pair !== undefined) this.#break(pair)

@@ -6,7 +6,7 @@ const COLUMNS = 100
 const { env } = process
 let calls = 0
 
-/** Replaces standard output or standard error by a stream that collects the text. @returns what is written there */
+/** Replaces standard output or standard error with a stream that collects what is written. */
 function collect(name, isTerminal) {
   const chunks = []
   const write = (chunk, _encoding, done) => {

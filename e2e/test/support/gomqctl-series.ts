@@ -8,7 +8,7 @@ const MAIN = fileURLToPath(new URL('../../../apps/gomqctl/dist/main.js', import.
 
 /** Options for running gomqctl, in addition to its arguments. */
 export interface GomqctlOptions {
-  /** Another program than the one in this repository. */
+  /** Path of the gomqctl program; by default the one in this repository. */
   readonly main?: string
   /** All of standard input; empty by default. */
   readonly input?: string | Uint8Array

@@ -83,7 +83,7 @@ export class GomqctlProcess {
     this.#child.stdin!.write(text)
   }
 
-  /** Closes standard input, after what is given. */
+  /** Writes `input`, if given, and closes standard input. */
   end(input?: string | Uint8Array): void {
     this.#child.stdin!.end(input)
   }

@@ -7,8 +7,8 @@ import type { WorkerOptions } from '@gomq/client'
 import type { SeededRandom } from '@gomq/protocol/testing'
 
 /**
- * A program with some members of a group, each with a connection of its own. Every member writes what it does with a
- * message into the process's file before it tells the broker, so that a kill loses no note:
+ * A program with some members of a group, each with its own connection. Every member logs its actions to the process's
+ * file before it tells the broker, so that a kill loses no line:
  *
  *     h 17 2 5031   got message 17 as its second attempt, 5,031 ms after the test began
  *     a 17 5032     will now acknowledge it                d 17 5040   the broker has confirmed the acknowledgement
@@ -68,7 +68,7 @@ export interface CrewOptions {
   readonly members: number
   readonly topic: string
   readonly options: WorkerOptions & { readonly group: string }
-  /** The first attempt fails for every message whose number is a multiple of this; with 0, for none. */
+  /** The first attempt fails for every message whose number is a multiple of this; 0 means no failures. */
   readonly failEvery?: number
   /** The number of a message at which every attempt fails. */
   readonly poison?: number
@@ -76,7 +76,7 @@ export interface CrewOptions {
   readonly results?: string
 }
 
-/** Members of a group, in processes that can be killed and added, and the files in which they note what they do. */
+/** Members of a group, in processes that can be killed and added, and the files to which they log their actions. */
 export class GroupCrew {
   readonly beganMs: number = Date.now()
   /** Processes that were killed. */
@@ -84,7 +84,7 @@ export class GroupCrew {
   readonly #options: CrewOptions
   readonly #directory = mkdtempSync(join(tmpdir(), 'gomq-crew-'))
   readonly #processes = new Set<ChildProcess>()
-  /** Reasons why processes ended that should not have. */
+  /** Error texts of processes that ended unexpectedly. */
   readonly #failures: string[] = []
   #started = 0
 
@@ -97,7 +97,7 @@ export class GroupCrew {
     return this.#options.options.group
   }
 
-  /** The files of all processes, also of those that have ended. */
+  /** The files of all processes, including those that have ended. */
   get files(): string[] {
     return readdirSync(this.#directory).map((name) => join(this.#directory, name))
   }
@@ -115,7 +115,7 @@ export class GroupCrew {
     child.kill('SIGKILL')
   }
 
-  /** Lets all members finish their messages and end. @throws Error  if a process has ended by itself */
+  /** Lets all members finish their messages and exit. Throws if a process has ended unexpectedly. */
   async close(): Promise<void> {
     const ended = [...this.#processes].map(async (child) => {
       const exit = once(child, 'exit')

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 
-/** What went wrong by the notes of the members, compared with what a group promises. Each count must be 0. */
+/** Violations of a group's guarantees, found in the members' logs. Each count must be 0. */
 export interface GroupAudit {
   /** Messages that no member finished. */
   readonly lost: number
@@ -22,11 +22,11 @@ const SPACE = 32
 const DIGIT_ZERO = 48
 
 /**
- * The notes of a `GroupCrew`, by message. Messages are numbered from 0, and every `keys`-th one has the same key. Times
- * are milliseconds since the crew began.
+ * The logs of a `GroupCrew`, by message. Messages are numbered from 0, and every `keys`-th one has the same key. Times
+ * are milliseconds since the crew started.
  */
 export class GroupLedger {
-  /** Deliveries of all messages, with repetitions. */
+  /** Deliveries of all messages, including redeliveries. */
   handouts = 0
   readonly #keys: number
   readonly #firstMs: Float64Array
@@ -74,7 +74,7 @@ export class GroupLedger {
   }
 
   /**
-   * How late the retries of failed messages came, in milliseconds, in ascending order.
+   * How late the retries of failed messages arrived, in milliseconds, in ascending order.
    * @param delayMs  how long a message had to wait for its retry
    */
   lateness(delayMs: number): number[] {
@@ -84,7 +84,7 @@ export class GroupLedger {
     return late.sort((a, b) => a - b)
   }
 
-  /** Reads the notes of one process. A process that was killed may have left half a line at the end. */
+  /** Reads the log of one process. A process that was killed may have left half a line at the end. */
   #read(bytes: Uint8Array): void {
     for (let at = 0; at < bytes.length; ) {
       const end = bytes.indexOf(LINE_FEED, at)

@@ -2,14 +2,14 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import type { WorkerOptions } from '@gomq/client'
 
-/** A job: for how long it waits, and for how long it computes and so blocks its process. */
+/** A job: how long it waits, and how long it computes, which blocks its process. */
 export interface Job {
   readonly id: number
   readonly waitsMs: number
   readonly computesMs: number
 }
 
-/** Stands in place of a job's number for events of the process itself. */
+/** Used instead of a job number for events of the process itself. */
 const NO_JOB = -1
 
 /** A process with some workers, each with a connection of its own. */
@@ -44,10 +44,7 @@ process.on('message', async (what) => {
 process.send(['ready'])
 `
 
-/**
- * Processes with workers of a group, which are replaced by newer versions, and a record of what they do with their
- * jobs.
- */
+/** Processes with workers of a group, which get replaced by newer versions, and a record of their jobs. */
 export class JobCrew {
   /** Jobs that a handler has finished. */
   readonly ended: Set<number> = new Set()
@@ -97,7 +94,7 @@ export class JobCrew {
     this.#processes[index]!.send('cut')
   }
 
-  /** The workers of the oldest process finish what they have, and end. */
+  /** Makes the workers of the oldest process finish their current jobs and exit. */
   closeOldest(): void {
     const child = this.#processes.shift()!
     this.#closing.push(once(child, 'exit'))
@@ -117,7 +114,7 @@ export class JobCrew {
     await Promise.all(this.#closing)
   }
 
-  /** Lists the events of jobs that were begun again although their process was alive, and of workers that crashed. */
+  /** Lists the events of jobs that were started again although their process was alive, and of workers that crashed. */
   faults(): string[] {
     const repeated = [...this.#begun].filter(([, processes]) =>
       processes.slice(0, -1).some((each) => !this.#killed.has(each)),

@@ -21,8 +21,8 @@ export const AIMS = {
 } as const
 
 /**
- * Kills a broker with SIGKILL as soon as a file that fits `aim` appears or disappears, or `laterMs` after that.
- * @returns whether there was such a file within `withinMs`; the broker is killed in any case
+ * Kills a broker with SIGKILL `laterMs` after a file that matches `aim` appears or disappears.
+ * @returns whether that happened within `withinMs`; the broker is killed in any case
  */
 export async function killAt(broker: BrokerProcess, aim: RegExp, laterMs: number, withinMs: number): Promise<boolean> {
   const watchers: { close(): void }[] = []

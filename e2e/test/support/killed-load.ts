@@ -8,7 +8,7 @@ import { readAll } from './read-all.js'
 
 /** How many publishes of one producer may wait for their ack, by default. */
 const WINDOW = 400
-/** So quick that a client finds a broker which is up for only a tenth of a second. */
+/** Fast enough that a client finds a broker that is up for only 100 ms. */
 export const RECONNECT = { minMs: 10, maxMs: 100 }
 /**
  * Errors of a first connection to a broker that is failing, starting or stopping. The client itself only retries later
@@ -21,7 +21,7 @@ const CONNECT_AGAIN: ReadonlySet<string> = new Set([
   'NO_LEADER',
   'NOT_LEADER',
 ])
-/** A consumer that has received nothing for so long counts as stalled. */
+/** A consumer that has received nothing for this long counts as stalled. */
 const STALLED_MS = 15_000
 
 /** Pauses publishers while it is closed. */
@@ -91,10 +91,7 @@ export async function produce(
   await Promise.all(waiting)
 }
 
-/**
- * Connects to a broker that may be failing or starting. Tries again until it succeeds, or returns null when it is
- * stopped.
- */
+/** Connects to a broker that may be failing or starting. Retries until it succeeds. Returns null if stopped first. */
 async function connectAtLast(
   url: string | readonly string[],
   clientId: string,
@@ -118,8 +115,8 @@ export interface DurableConsumer {
   /** Resolves when the broker has the subscription. */
   readonly ready: Promise<void>
   /**
-   * Ends the subscriber when `isComplete`, or when nothing more arrives. @returns how often it was told that it missed
-   * messages
+   * Ends the subscriber when `isComplete` returns true, or when nothing more arrives.
+   * @returns how often the broker reported missed messages
    */
   finish(isComplete: () => boolean): Promise<{ missedEvents: number }>
 }
@@ -199,7 +196,7 @@ export async function killUnderLoad(
   return { ledger, deliveries, stored }
 }
 
-/** What a rejected publish says about its message: that it was refused and is not stored, or that this is unknown. */
+/** The fate of a message whose publish was rejected: either it is certainly not stored, or that is unknown. */
 export function fateOf(error: unknown): 'refused' | 'unknown' {
   return error instanceof GomqError && ['TIMEOUT', 'CONNECTION_LOST', 'OUTCOME_UNKNOWN', 'CLOSED'].includes(error.code)
     ? 'unknown'

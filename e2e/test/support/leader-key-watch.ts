@@ -21,10 +21,7 @@ export class LeaderKeyWatch implements AsyncDisposable {
     return watch
   }
 
-  /**
-   * Resolves when the current key is gone, with the last moment at which it surely existed, in ms of
-   * `performance.now()`.
-   */
+  /** Resolves when the current key is gone, with the last `performance.now()` at which it certainly existed. */
   gone(): Promise<{ readonly goneMs: number }> {
     return new Promise((resolve) => this.#waiters.push(resolve))
   }

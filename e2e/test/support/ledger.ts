@@ -55,7 +55,7 @@ export interface LedgerAudit {
   readonly firstLost: string
 }
 
-/** The audit of a broker that lost, doubled, reordered and invented nothing, however many messages it stored. */
+/** The audit of a broker that lost, duplicated, reordered and invented nothing, however many messages it stored. */
 export const NOTHING_WRONG: Omit<LedgerAudit, 'stored'> = {
   lost: 0,
   duplicated: 0,

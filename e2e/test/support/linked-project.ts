@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
-/** The packages that a reader of the documentation installs, and the folders that stand for them here. */
+/** The packages that a reader of the documentation installs, each with its folder in this repository. */
 const INSTALLED = {
   gomq: '.',
   '@gomq/broker': 'apps/broker',

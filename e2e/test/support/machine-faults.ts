@@ -25,7 +25,7 @@ export interface MachineFault {
   end(): unknown
 }
 
-/** What can go wrong on the machine of a broker. @param disk  where its data is; if missing, no fault fills the disk */
+/** The faults of a broker's machine. `disk` holds the broker's data; without it, no fault fills the disk. */
 export function machineFaults(broker: BrokerProcess, disk: SmallDisk | undefined): MachineFault[] {
   const limit = descriptorLimit(broker.pid)
   return [
@@ -58,7 +58,7 @@ export function machineFaults(broker: BrokerProcess, disk: SmallDisk | undefined
   ]
 }
 
-/** What can go wrong on the connection between clients and a broker. */
+/** The faults of the connection between clients and a broker. */
 export function linkFaults(link: FaultProxy): MachineFault[] {
   const slow = { bytesPerSecond: SLOW_BYTES_PER_SECOND, delayMs: 50 }
   return [
@@ -72,7 +72,7 @@ export function linkFaults(link: FaultProxy): MachineFault[] {
   ]
 }
 
-/** What can go wrong with the etcd of a cluster. */
+/** The faults of a cluster's etcd. */
 export function etcdFaults(etcd: EtcdProcess): MachineFault[] {
   return [
     { name: 'etcd has ended', begin: () => etcd.kill(), end: () => etcd.start() },
@@ -96,14 +96,14 @@ export async function fillLog({ httpUrl }: BrokerProcess): Promise<void> {
   await Promise.all(Array.from({ length: 50 }, lane))
 }
 
-/** The current limit of descriptors of a process. */
+/** A process's current limit of file descriptors. */
 export function descriptorLimit(pid: number): string {
   return execFileSync('prlimit', ['--pid', String(pid), '--nofile', '--noheadings', '--output=SOFT'], {
     encoding: 'utf8',
   }).trim()
 }
 
-/** Sets the limit of descriptors of a process. It keeps those that are already open. */
+/** Sets a process's limit of file descriptors. Descriptors that are already open stay open. */
 export function setDescriptorLimit(pid: number, descriptors: string): void {
   execFileSync('prlimit', ['--pid', String(pid), `--nofile=${descriptors}:`])
 }

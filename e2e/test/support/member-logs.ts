@@ -47,9 +47,7 @@ async function read(directory: string, to: number): Promise<HeldBatch[]> {
   return held
 }
 
-/**
- * A batch without the header fields that each log writes itself: how far the log was synced, and the header's checksum.
- */
+/** A batch without the header fields that differ between logs: the synced offset and the header's checksum. */
 function sharedBytesOf(batch: Uint8Array): Uint8Array {
   const shared = Uint8Array.from(batch)
   shared.fill(0, 4, 8)

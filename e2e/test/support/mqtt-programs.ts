@@ -6,9 +6,7 @@ import { onTestFinished } from 'vitest'
 
 const PAHO_CLIENT = fileURLToPath(new URL('paho-client.py', import.meta.url))
 
-/**
- * What a subscriber prints for each message. The sign `>` marks it, because the program also prints traces of packets.
- */
+/** Matches the line that a subscriber prints for each message. `>` distinguishes it from packet traces. */
 const MESSAGE = /^> (.*)$/
 
 /**
@@ -26,7 +24,7 @@ export interface MqttPrograms {
   readonly haveWebSocket: boolean
 }
 
-/** All clients that the tests know, also those that are not installed here. */
+/** All clients that the tests know, including those that are not installed here. */
 export const mqttPrograms: readonly MqttPrograms[] = [mosquittoClients(), pahoClient()]
 
 /** A subscriber in a process of its own. It ends with the test at the latest. */
@@ -52,7 +50,7 @@ export class MqttSubscriber {
     })
   }
 
-  /** @returns when the broker has granted the subscription */
+  /** Resolves when the broker has granted the subscription. */
   static async start({ subscriber: command }: MqttPrograms, args: readonly string[]): Promise<MqttSubscriber> {
     return await new Promise((resolve, reject) => {
       const subscriber = new MqttSubscriber([...command, ...args], () => resolve(subscriber))
@@ -68,8 +66,8 @@ export class MqttSubscriber {
 }
 
 /**
- * Publishes one message.
- * @returns when the program has exited without an error, so the broker has acknowledged a message of QoS 1 or 2
+ * Publishes one message. Resolves when the program has exited without an error. With QoS 1 or 2, the broker has then
+ * acknowledged the message.
  */
 export async function publishWith({ publisher }: MqttPrograms, args: readonly string[]): Promise<void> {
   const [program, ...first] = publisher
@@ -94,7 +92,7 @@ function mosquittoClients(): MqttPrograms {
 }
 
 function pahoClient(): MqttPrograms {
-  // Debian installs the package for the system's Python, which need not be the first one in the path.
+  // Debian installs the package for the system's Python, which may not be the first one in PATH.
   const python = ['python3', '/usr/bin/python3'].find(
     (program) => spawnSync(program, ['-c', 'import paho.mqtt.client']).status === 0,
   )

@@ -13,8 +13,8 @@ const PHONE: IClientOptions = { clientId: 'phone', clean: false, reconnectPeriod
 const TASKS = Array.from({ length: 10 }, (_, i) => i)
 
 /**
- * Leaves a group in which tasks 0 to 2 are done, task 3 has a result from a transaction, task 4 has failed for good,
- * and the member left while it had the others.
+ * Creates a group in which tasks 0 to 2 are done, task 3 has a result from a transaction, and task 4 has failed
+ * permanently. The member disconnects while it holds the other tasks.
  */
 export async function useGroup({ url }: BrokerProcess, connect: Connect = today): Promise<void> {
   await using mq = await connect(url)
@@ -30,7 +30,7 @@ export async function useGroup({ url }: BrokerProcess, connect: Connect = today)
   await (await take()).nack({ reason: 'no tools' })
 }
 
-/** Leaves an MQTT session for which three messages wait. */
+/** Creates an MQTT session with three queued messages. */
 export async function useMqtt({ url, mqttUrl }: BrokerProcess, connect: Connect = today): Promise<void> {
   const phone = mqtt.connect(mqttUrl, PHONE)
   await once(phone as unknown as NodeJS.EventEmitter, 'connect')
@@ -58,7 +58,7 @@ export async function newUsesOf({ httpUrl }: BrokerProcess): Promise<unknown> {
   }
 }
 
-/** Continues as consumer of all that, with new messages: none may be missing, and none may arrive again. */
+/** Resumes the group and the session, with new messages too. None may be missing, and none may arrive again. */
 export async function finishNewUses({ url, mqttUrl, httpUrl }: BrokerProcess): Promise<void> {
   const texts: string[] = []
   const phone = mqtt.connect(mqttUrl, { ...PHONE, ...AS_ROOT } as IClientOptions)
@@ -83,9 +83,9 @@ export async function finishNewUses({ url, mqttUrl, httpUrl }: BrokerProcess): P
   await phone.endAsync()
 }
 
-/** What {@link leaveUses} left, as operators saw it. */
+/** The state that {@link leaveUses} created, as operators saw it. */
 export interface LeftUses {
-  /** Time of the wall clock of the broker that wrote the data. */
+  /** Wall-clock time of the broker that wrote the data. */
   readonly writtenAtMs: number
   readonly answers: Readonly<Record<string, unknown>>
   readonly token: string
@@ -94,10 +94,9 @@ export interface LeftUses {
 const STATES = ['/v1/groups', '/v1/groups/dead?name=crew', '/v1/users', '/v1/roles', '/v1/subscriptions']
 
 /**
- * Leaves groups in every state, dead letters, a transaction, an MQTT session with queued messages, users, a role and a
+ * Creates groups in every state, dead letters, a transaction, an MQTT session with queued messages, users, a role and a
  * token.
  * @param connect  from the release that writes the data
- * @param connect  of the release that writes
  */
 export async function leaveUses(broker: BrokerProcess, connect: Connect): Promise<LeftUses> {
   const ask = async (method: string, path: string, body: object, as: typeof ROOT | null = ROOT) => {
@@ -127,7 +126,7 @@ export async function leaveUses(broker: BrokerProcess, connect: Connect): Promis
   return { writtenAtMs: Date.now(), answers: await answersTo(broker), token: token as string }
 }
 
-/** Compares a broker on the data of {@link leaveUses} with what was left, and continues to use all of it. */
+/** Checks that a broker still has the state that {@link leaveUses} created, and continues to use all of it. */
 export async function expectUses(broker: BrokerProcess, { answers, token }: LeftUses): Promise<void> {
   const now = await answersTo(broker)
   for (const path of STATES) expect(now[path], path).toMatchObject(answers[path] as object)
@@ -147,7 +146,7 @@ async function answersTo({ httpUrl }: BrokerProcess): Promise<Record<string, unk
   return Object.fromEntries(await Promise.all(answers))
 }
 
-/** Leaves out fields that change when consumers leave, or with time. */
+/** Omits fields that change over time or when consumers leave. */
 function withoutMoment(name: string, value: unknown): unknown {
   return /^(connected|attached|members|consumers|inWork|waiting|lag|isLagExact|position|.*(At|AtMs|Sec))$/.test(name)
     ? undefined

@@ -3,8 +3,7 @@ import type { BrokerProcess } from './broker-process.js'
 
 /**
  * Copies a broker's data directory as it is at one moment. The broker continues afterwards.
- * @param isRunning  copies while the broker runs, as a snapshot of its volume would; otherwise kills the broker for the
- * copy and starts it again
+ * @param isRunning  if true, pauses the broker for the copy, like a volume snapshot; otherwise kills and restarts it
  * @returns the folder of the copy, for {@link putBack}
  */
 export async function copyOf(broker: BrokerProcess, isRunning: boolean): Promise<string> {

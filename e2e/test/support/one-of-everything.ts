@@ -21,14 +21,14 @@ const ROOMS = 5
 const READINGS = 1_500
 const JOBS = 20
 const PADDING = '.'.repeat(200)
-/** The orders, of ten, that the consumer has acknowledged. */
+/** Which of the ten orders the consumer has acknowledged. */
 const ACKED = [0, 1, 2, 5]
 const SENSOR_WILL = { topic: 'wills/sensor', value: 'the sensor is gone', qos: 1 } as const
 const NATIVE_PRODUCER = 5_550_123 as ProducerId
 
 /** What a data directory must contain, as JSON. */
 export interface Everything {
-  /** Time of the wall clock of the broker that wrote the directory. */
+  /** Wall-clock time of the broker that wrote the directory. */
   readonly writtenAtMs: number
   /** Answers of that broker, by path. */
   readonly answers: Readonly<Record<string, unknown>>
@@ -37,11 +37,11 @@ export interface Everything {
 }
 
 /**
- * Leaves everything that outlives a broker: retained messages, kept and cleared; policies, kept and removed; compacted
- * and compressed segments; snapshots; a durable subscription with some acknowledged messages; sessions; a will;
- * messages that producers may send again.
+ * Creates every kind of state that outlives a broker: retained messages, kept and cleared; policies, kept and removed;
+ * compacted and compressed segments; snapshots; a durable subscription with some acknowledged messages; sessions; a
+ * will; messages that producers may send again. Then calls `end` while a client with a will is connected.
  * @param connect  from the release that writes the data
- * @returns what the directory must contain. The broker was ended by `end` while a client with a will was connected.
+ * @returns what the directory must contain
  */
 export async function leaveEverything(
   broker: BrokerProcess,
@@ -74,8 +74,8 @@ export async function leaveEverything(
 }
 
 /**
- * Flags of Node.js that make a broker believe that the directory was written ten minutes ago. After some days the
- * broker would remove old sessions and producers.
+ * Node.js flags that make a broker believe that the directory was written ten minutes ago. With the real time, the
+ * broker would remove sessions and producers that are some days old.
  */
 export function soonAfter({ writtenAtMs }: Pick<Everything, 'writtenAtMs'>): string[] {
   const source = `const now = Date.now, by = ${writtenAtMs + 600_000} - now(); Date.now = () => now() + by`
@@ -83,7 +83,7 @@ export function soonAfter({ writtenAtMs }: Pick<Everything, 'writtenAtMs'>): str
 }
 
 /**
- * Compares a broker on a copy of the directory with what was left there.
+ * Checks that a broker on a copy of the directory has the state that {@link leaveEverything} created.
  * @param connect  from any release
  */
 export async function expectEverything(broker: BrokerProcess, connect: Connect, left: Everything): Promise<void> {
@@ -178,7 +178,7 @@ async function acknowledgeSome(broker: BrokerProcess, connect: Connect, mq: Gomq
   await billing.close()
 }
 
-/** Publishes with an idempotency key. @returns the message's offset, which is the same each time */
+/** Publishes with an idempotency key. Returns the message's offset, which is the same each time. */
 async function publishWithKey(broker: BrokerProcess): Promise<number> {
   const answer = await fetch(`${broker.httpUrl}/v1/publish`, {
     method: 'POST',
@@ -188,7 +188,7 @@ async function publishWithKey(broker: BrokerProcess): Promise<number> {
   return ((await answer.json()) as { offset: number }).offset
 }
 
-/** Publishes three batches of one producer. @returns their offsets, which are the same each time */
+/** Publishes three batches of one producer. Returns their offsets, which are the same each time. */
 async function publishNatively(broker: BrokerProcess): Promise<number[]> {
   const peer = await RawPeer.connect(broker.tcp, 'native')
   const acks = () => peer.of<PubackPacket>(PacketType.PUBACK)
@@ -204,7 +204,7 @@ async function publishNatively(broker: BrokerProcess): Promise<number[]> {
   return acks().map(({ baseOffset }) => baseOffset)
 }
 
-/** Everything that HTTP shows of what a broker keeps. */
+/** The broker's stored state, as far as the HTTP API shows it. */
 async function answersOf(broker: BrokerProcess): Promise<Record<string, unknown>> {
   const topics = STEADY.map((topic) => `/v1/messages?topic=${topic}&limit=1000`)
   const paths = ['/v1/policies', '/v1/sessions', '/v1/subscriptions', ...topics]
@@ -217,9 +217,7 @@ async function getJson(broker: BrokerProcess, path: string): Promise<unknown> {
   return answer.json()
 }
 
-/**
- * Who is connected and how long the log is, which changes from moment to moment; and what earlier releases do not say.
- */
+/** Fields that change over time, such as connections and lag, and fields that earlier releases do not have. */
 const LEFT_OUT = ['connected', 'closedAt', 'attached', 'lag', 'isLagExact', 'position', 'before', 'mayChange']
 
 function withoutMoment(answer: unknown): unknown {

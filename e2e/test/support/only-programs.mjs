@@ -15,7 +15,7 @@ function isProgram(file) {
       closeSync(descriptor)
       return start.toString('latin1') === '\x7fELF'
     } catch {
-      // The program may be in another folder of the path.
+      // The program may be in another folder of PATH.
     }
   }
   return false

@@ -1,5 +1,5 @@
 // Loaded into Node.js on Linux before a program (--import), with LIKE_SYSTEM=darwin or win32. It makes system calls
-// behave as on that system, by its documentation and the source of libuv. Calls that fail only there fail here, too.
+// behave as on that system, according to its documentation and libuv's source. Calls that fail there fail here too.
 import { ChildProcess } from 'node:child_process'
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
@@ -31,7 +31,7 @@ const readOnly = new WeakSet()
 fs.promises.open = async (path, flags = 'r', mode = 0o666) => {
   checkName(path)
   const isSole = typeof flags === 'number' && (flags & SOLE) === SOLE
-  // The system also frees such a name when its process ends.
+  // An abstract socket name acts as the lock: like a real lock, it is released when its process ends.
   const taken = isSole
     ? await take(`\0gomq-test ${real.realpathSync(resolve(path, '..'))}/${basename(path)}`)
     : undefined

@@ -1,8 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 
-/**
- * Finds out which of the processes has the loopback socket with this local port; undefined if none has. Works on Linux.
- */
+/** Which of the processes has the loopback socket with this local port; undefined if none has. Linux only. */
 export function ownerOfPort(port: number, processes: readonly number[]): number | undefined {
   const socket = `socket:[${inodeOf(port)}]`
   return processes.find((pid) => {

@@ -1,14 +1,14 @@
 import { BrokerProcess } from './broker-process.js'
 import { until } from './until.js'
 
-/** The flags of Node.js that the broker's program starts itself with, where that is possible. */
+/** The Node.js flags that the broker normally adds by restarting itself, where that is possible. */
 const { NODE_FLAGS } = (await import(new URL('./node/node-flags.js', import.meta.resolve('@gomq/broker')).href)) as {
   readonly NODE_FLAGS: readonly string[]
 }
 
 /**
- * Runs in the broker. Four times a second it prints for how long the event loop was blocked at most, without the time
- * in which other processes had the processor. After SIGUSR2 it collects garbage and prints how much memory is in use.
+ * Runs in the broker. Four times a second it prints the longest time that the event loop was blocked, excluding time
+ * spent waiting for a core. After SIGUSR2 it collects garbage and prints how much memory is in use.
  */
 const PROBE = `
 import { readFileSync } from 'node:fs'
@@ -46,7 +46,7 @@ export class ProbedBroker {
     return new ProbedBroker(await BrokerProcess.start({ nodeArgs }))
   }
 
-  /** Asks for a full collection. @returns the bytes that are still in use */
+  /** Requests a full garbage collection. Returns the bytes that are still in use. */
   async usedBytes(): Promise<number> {
     const { printed, pid } = this.process
     const from = printed.length
@@ -60,9 +60,7 @@ export class ProbedBroker {
     this.#watchedFrom = this.process.printed.length
   }
 
-  /**
-   * For how many milliseconds the event loop was blocked at most since {@link watch}, up to a quarter of a second ago.
-   */
+  /** The longest time that the event loop was blocked since {@link watch}. The last 250 ms may be missing. */
   get heldMs(): number {
     return Math.max(0, ...this.#numbers('held', this.#watchedFrom))
   }

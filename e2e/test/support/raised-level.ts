@@ -6,8 +6,7 @@ import { nodeFileSystem } from '@gomq/storage/node'
 const MIB = 1024 * 1024
 
 /**
- * Raises the feature level of the log in a data directory to that of this version, as the first use of a new feature
- * would.
+ * Raises the feature level of a data directory's log to this version's level, as the first use of a new feature would.
  */
 export async function raiseFeatureLevel(directory: string): Promise<void> {
   const broker = await Broker.open({

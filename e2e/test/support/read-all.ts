@@ -5,7 +5,7 @@ export async function readAll(url: string | readonly string[], filter: string): 
   return (await readMessages(url, filter)).map((message) => message.text)
 }
 
-/** Offsets, half-open, that retention removed before a reader arrived there. */
+/** A half-open range of offsets that retention removed before a reader reached them. */
 export interface Missed {
   readonly from: number
   readonly to: number
@@ -13,7 +13,7 @@ export interface Missed {
 
 /**
  * Reads all stored messages that match the filter, in the order of offsets.
- * @param missed  receives the ranges that the reader was told it had missed
+ * @param missed  receives the ranges that the broker reported as missed
  */
 export async function readMessages(
   url: string | readonly string[],

@@ -13,7 +13,7 @@ export class SmallDisk {
     this.path = path
   }
 
-  /** Mounts a disk of `mib` MiB. @returns the disk, or why none can be mounted here */
+  /** Mounts a disk of `mib` MiB. Returns the disk, or the reason why none can be mounted here. */
   static mount(mib: number): SmallDisk | string {
     if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'only root on Linux can mount a small disk'
     const path = mkdtempSync(join(tmpdir(), 'gomq-disk-'))

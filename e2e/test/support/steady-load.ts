@@ -5,7 +5,7 @@ import { fateOf } from './killed-load.js'
 const TICK_MS = 10
 /** How many publishes of a producer may wait for their ack. */
 const WINDOW = 5_000
-/** Timeout of a publish, so long that no fault makes one fail. */
+/** Timeout of a publish; long enough that no fault makes a publish fail. */
 const PUBLISHED_WITHIN_MS = 120_000
 
 /** What went wrong with a load. The result should be {@link AS_PROMISED}. */
@@ -18,7 +18,7 @@ export interface SteadyAudit {
   readonly refusedButStored: number
 }
 
-/** The result if nothing was lost, doubled, reordered or invented. */
+/** The result if nothing was lost, duplicated, reordered or invented. */
 export const AS_PROMISED: SteadyAudit = { lost: 0, doubled: 0, outOfOrder: 0, refusedButStored: 0 }
 
 /**
@@ -61,7 +61,7 @@ class Line {
 
 /**
  * Producers that publish at a steady rate, and a durable consumer that acknowledges what it gets. Each message is
- * followed from `publish` to the consumer. If producers fall behind the rate, they do not catch up later.
+ * tracked from `publish` to the consumer. If producers fall behind the rate, they do not catch up later.
  */
 export class SteadyLoad {
   readonly #lines: readonly Line[]
@@ -103,8 +103,8 @@ export class SteadyLoad {
   }
 
   /**
-   * Resolves when a message that each producer published after this call has been delivered.
-   * @returns the time that took, ms
+   * Waits until, for each producer, a message published after this call has been delivered.
+   * @returns the time that this took, in ms
    */
   async passed(withinMs: number): Promise<number> {
     const startMs = performance.now()
@@ -120,8 +120,8 @@ export class SteadyLoad {
   }
 
   /**
-   * Ends the load when every publish has settled and been delivered, or when nothing more arrives. @returns what went
-   * wrong
+   * Ends the load when every publish has settled and been delivered, or when nothing more arrives.
+   * @returns what went wrong
    */
   async finish(): Promise<SteadyAudit> {
     this.#stop.abort()

@@ -14,7 +14,7 @@ interface Seen {
   readonly text: string
 }
 
-/** What a reader saw, and between which offsets it looked. */
+/** The messages that a reader received, and the range of offsets that it read. */
 export interface Reading {
   /** Name of the reader for error messages. */
   readonly reader: string
@@ -27,7 +27,7 @@ export interface Reading {
    */
   readonly to: number
   readonly messages: readonly Seen[]
-  /** Ranges that the reader was told it had missed, half-open; undefined if this kind of reader is not told. */
+  /** Half-open ranges that the broker reported as missed; undefined if this kind of reader gets no such reports. */
   readonly missed: readonly Missed[] | undefined
   /** When the reader ended, retention may have removed messages below this offset. */
   readonly floor: number
@@ -35,13 +35,13 @@ export interface Reading {
 
 /** Counts of what is wrong with readings; all are zero if nothing is. */
 export interface ReadingsAudit {
-  /** The reader saw another text or topic than was stored at the offset. */
+  /** The reader saw a different text or topic than was stored at the offset. */
   readonly wrong: number
   /** The offset was not higher than the one before. */
   readonly outOfOrder: number
   /** The message was not seen, although it was not removed. */
   readonly lost: number
-  /** Retention removed the message after the reader had seen an earlier one, and the reader was not told. */
+  /** Retention removed the message after the reader had seen an earlier one, and the broker did not report it. */
   readonly untold: number
   readonly first: string
 }
@@ -63,7 +63,7 @@ export class StoredTruth {
     this.end = Math.max(this.end, message.offset + 1)
   }
 
-  /** Offsets of the messages acknowledged so far whose topic fits `wants`. */
+  /** Offsets of the messages acknowledged so far whose topic `wants` accepts. */
   offsets(wants: (topic: string) => boolean): number[] {
     return [...this.#stored.values()].filter(({ topic }) => wants(topic)).map(({ offset }) => offset)
   }

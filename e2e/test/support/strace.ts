@@ -5,13 +5,13 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { AUDITED_CALLS, SyncAudit } from './sync-audit.js'
 
-/** Why nothing can be traced here; undefined if it can. */
+/** Why strace cannot be used here; undefined if it can. */
 export const straceMissing: string | undefined = missing()
 
 /** A run of the broker under strace. Its trace is audited when it has ended. */
 export class TracedRun {
   readonly #directory = mkdtempSync(join(tmpdir(), 'gomq-strace-'))
-  /** The command for `under` of a broker process. */
+  /** The value for the `under` option of a broker process. */
   readonly command: readonly string[]
 
   /** @param injection  the faults that strace injects, for its option `-e` */

@@ -30,7 +30,7 @@ export interface Surviving {
 /** Options of a run of {@link survive}. */
 export interface SurvivalOptions {
   readonly qos: 1 | 2
-  /** Whether the connections between the processes lead through proxies. */
+  /** Whether the connections between the processes go through proxies. */
   readonly hasNetwork?: boolean
   readonly seed?: number
   /** Options of the cluster. By default it has three brokers and one etcd. */
@@ -38,7 +38,7 @@ export interface SurvivalOptions {
 }
 
 /**
- * Puts load on a cluster while `faults` happen. Afterwards it checks all promises: what was acknowledged is stored once
+ * Puts load on a cluster while `faults` happen. Then checks the guarantees: every acknowledged message is stored once
  * and in order, a durable consumer received it once and in order, and all members have the same log. If a check fails,
  * the logs and histories are kept.
  */

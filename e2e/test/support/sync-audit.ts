@@ -11,8 +11,8 @@ export const AUDITED_CALLS = 'openat,rename,write,writev,pwrite64,pwritev,fdatas
 
 interface SegmentFile {
   /**
-   * Number of the trace line from which the file survives a power failure: 0 if it existed before the trace, else the
-   * first sync of its directory after it was made.
+   * Number of the trace line from which the file survives a power failure. It is 0 if the file existed before the
+   * trace, otherwise the line of the first directory sync after the file was created.
    */
   durableAt: number
   /** Batches, by base offset, whose write has ended and that no sync has covered yet. */
@@ -37,21 +37,21 @@ interface Call {
 }
 
 /**
- * Audits the trace of a broker, which `strace -f -y -s 1048576` has written into a file, with or without times. For
- * each PUBACK that left, it checks what was on disk by then: the batch was written, a sync of the file began after that
- * and succeeded, and if the file was new, so did a sync of its directory. The order of the lines counts: strace writes
- * a line when a call begins or has ended.
+ * Audits a broker's trace, which `strace -f -y -s 1048576` wrote to a file, with or without timestamps. Before each
+ * PUBACK was sent, the batch must have been written, and a sync of the file must have begun after that and succeeded.
+ * For a new file, the same goes for a sync of its directory. The audit relies on the order of the lines: strace writes
+ * a line when a call begins or ends.
  */
 export class SyncAudit {
   /** PUBACKs that left the broker. */
   acks = 0
   /** Successful syncs of segment files. */
   syncs = 0
-  /** Those of them that the first thread of the process made, whose event loop waited for them. */
+  /** Successful segment syncs on the main thread, which block the event loop. */
   syncsOnLoop = 0
-  /** Failed syncs on that thread. */
+  /** Failed syncs on the main thread. */
   failedOnLoop = 0
-  /** Segment files that were made. */
+  /** Segment files that were created. */
   segmentsMade = 0
   /** PUBACKs that left after a sync had failed. */
   acksAfterFailure = 0
@@ -65,10 +65,10 @@ export class SyncAudit {
   /** Calls that have begun and not ended, by thread. */
   readonly #unfinished = new Map<string, Call>()
   #lines = 0
-  /** Id of the first thread. */
+  /** Id of the main thread. */
   #loop: string | undefined
 
-  /** Takes the next line of the trace. */
+  /** Processes the next line of the trace. */
   line(text: string): void {
     this.#lines++
     const [, thread, rest] = /^(\d+) +(?:\d+\.\d+ )?(.*)$/s.exec(text) ?? []
@@ -90,7 +90,7 @@ export class SyncAudit {
 
   #begin(text: string, isOnLoop: boolean): Call | undefined {
     const [, name, fd, target = '', args] = /^(\w+)\((?:(\w+)(?:<([^>]*)>)?)?,? ?(.*)$/s.exec(text) ?? []
-    // What the broker prints can go through a socket, too.
+    // The broker's standard output and standard error can be sockets too.
     if (name === undefined || args === undefined || fd === '1' || fd === '2') return undefined
     const call = (finish: Call['finish']): Call => ({ name, target, args, finish })
     if (name === 'openat') return call(this.#open(args))
@@ -113,8 +113,8 @@ export class SyncAudit {
   }
 
   /**
-   * A new segment is made in the folder of its owner, and then moved to its place. It survives a power failure when the
-   * folder at that place has been synced.
+   * A new segment is created in its owner's staging folder and then renamed. It survives a power failure once the
+   * destination folder has been synced.
    */
   #rename(args: string): Call['finish'] {
     const [, from = '', to = ''] = /"([^"]*)", "([^"]*)"/.exec(args) ?? []

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 
-/** Waits until the condition holds. @param what  names the condition in the error if it does not hold in time */
+/** Waits until the condition holds. `what` names the condition in the timeout error. */
 export async function until(what: string, condition: () => Promise<boolean>, withinMs = 60_000): Promise<void> {
   const endMs = Date.now() + withinMs
   while (!(await condition())) {

@@ -6,7 +6,7 @@ export function authorizationOf({ name, password }: { readonly name: string; rea
   return `Basic ${Buffer.from(`${name}:${password}`).toString('base64')}`
 }
 
-/** Adds a user over HTTP. @returns its password */
+/** Adds a user over HTTP, and returns the user's password. */
 export async function addUser(
   httpUrl: string,
   user: { readonly name: string; readonly password?: string; readonly [field: string]: unknown },
