@@ -252,7 +252,7 @@ test('the first call that settles a message counts, and errors name the option t
   await a.fail('no such customer')
   await a.ack()
   await expect(first.subscribe('jobs', { group: 'g', maxAttempts: 0 })).rejects.toThrow(
-    /maxAttempts is 0; it is a whole number from 1 to 1000/,
+    /maxAttempts is 0; it must be a whole number from 1 to 1000/,
   )
   await expect(first.subscribe('jobs', { group: 'a/b' })).rejects.toThrow(/'-', '_' and '\.'/)
   const warned = once(process, 'warning')

@@ -28,7 +28,7 @@ export function dedupeFrom(
     return undefined
   }
   if (isReplacing && (dedupeMs ?? null) !== null)
-    refuse('a message with replace has no dedupeMs; maxWaitMs limits how long it may wait')
+    refuse('a message with replace cannot have dedupeMs; maxWaitMs limits how long it may wait')
   if (!isReplacing && (maxWaitMs ?? null) !== null) refuse('maxWaitMs belongs to replace: true')
   const windowMs = isReplacing ? (maxWaitMs ?? DEDUPE_MS_MAX) : (dedupeMs ?? DEDUPE_MS_DEFAULT)
   return { dedupeId: dedupeId!, dedupeMs: windowMs, isReplacing }

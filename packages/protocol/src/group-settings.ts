@@ -190,7 +190,7 @@ export function validateRetryDelay(delayMs: number): void {
   if (isWithin(delayMs, 0, GROUP_DELAY_MS_MAX)) return
   throw new GomqError(
     'INVALID_ARGUMENT',
-    `the delay is ${shown(delayMs)} ms; it is a whole number from 0 to ${GROUP_DELAY_MS_MAX}, which is 366 days`,
+    `the delay is ${shown(delayMs)} ms; it must be a whole number from 0 to ${GROUP_DELAY_MS_MAX}, which is 366 days`,
   )
 }
 
@@ -267,5 +267,5 @@ function shown(value: unknown): string {
 }
 
 function refuse(name: string, value: unknown, expected: string): never {
-  throw new GomqError('INVALID_ARGUMENT', `the group's ${name} is ${shown(value)}; it is ${expected}`)
+  throw new GomqError('INVALID_ARGUMENT', `the group's ${name} is ${shown(value)}; it must be ${expected}`)
 }

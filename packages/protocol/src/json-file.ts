@@ -18,7 +18,7 @@ export function parseJsonFile(text: string): unknown {
   const value = parseJsonText(text)
   const at = repeatedNameIn(text)
   if (at === undefined) return value
-  throw new GomqError('INVALID_ARGUMENT', `has a field twice, in ${placeOf(text, at)}; put the two together`)
+  throw new GomqError('INVALID_ARGUMENT', `has a field twice, in ${placeOf(text, at)}; merge the two`)
 }
 
 /**
@@ -113,10 +113,10 @@ function missingBefore(last: string, isName: boolean, inside: string | undefined
 function reasonFor(rest: string, open: readonly string[], last: string): string {
   if (rest === '') return last === '' ? 'it is empty' : `it ends before the last "${CLOSED_BY[open.at(-1) ?? '{']}"`
   if (/^(\/[/*]|#)/.test(rest)) return 'JSON has no comments; remove this one'
-  if (/^['‘’‚“”„«»`]/.test(rest)) return 'text stands between two ", and not between other quotation marks'
+  if (/^['‘’‚“”„«»`]/.test(rest)) return 'text needs straight double quotes ("), not other quotation marks'
   if (rest.startsWith('"'))
     return /^"(?:[^"\\\n]|\\.)*"/.test(rest)
       ? 'a "\\" in this text has no meaning; write "\\\\" for a backslash, and "/" in the name of a file'
       : 'this text has no " at its end'
-  return 'this is no value; text needs " around it'
+  return 'this is not a value; text needs " around it'
 }

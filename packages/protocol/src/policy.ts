@@ -61,17 +61,17 @@ export const RETENTION_DEFAULTS: Omit<RetentionPolicy, 'filter'> = {
  */
 export function validatePolicy(policy: RetentionPolicy): void {
   if (typeof policy.filter !== 'string')
-    refuse(`filter is ${shown(policy.filter)}; it is a topic filter, as in 'orders/#'`)
+    refuse(`filter is ${shown(policy.filter)}; it must be a topic filter, as in 'orders/#'`)
   validateTopicFilter(policy.filter)
   for (const name of ['maxAgeMs', 'maxBytes', 'maxCount'] as const) {
     const value = policy[name]
     if (value !== null && !(Number.isSafeInteger(value) && value >= 1))
-      refuse(`${name} is ${shown(value)}; it is a whole number from 1 to 2^53 - 1, or null for no bound`)
+      refuse(`${name} is ${shown(value)}; it must be a whole number from 1 to 2^53 - 1, or null for no bound`)
   }
   for (const name of ['isAckedRemoved', 'isCompacted'] as const)
-    if (typeof policy[name] !== 'boolean') refuse(`${name} is ${shown(policy[name])}; it is true or false`)
+    if (typeof policy[name] !== 'boolean') refuse(`${name} is ${shown(policy[name])}; it must be true or false`)
   if (!Number.isSafeInteger(policy.tombstoneMs) || policy.tombstoneMs < 0)
-    refuse(`tombstoneMs is ${shown(policy.tombstoneMs)}; it is a whole number of milliseconds from 0 to 2^53 - 1`)
+    refuse(`tombstoneMs is ${shown(policy.tombstoneMs)}; it must be a whole number of milliseconds from 0 to 2^53 - 1`)
 }
 
 /**

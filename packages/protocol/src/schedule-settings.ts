@@ -66,21 +66,21 @@ export function completeScheduleSettings(part: ScheduleSettingsPart): ScheduleSe
     refuse(
       `a schedule needs either cron, as in { cron: '0 2 * * *' }, or everyMs, as in { everyMs: 60000 }; it has ${cron === null ? 'neither' : 'both'}`,
     )
-  if (cron !== null && typeof cron !== 'string') refuse(`cron is ${shown(cron)}; it is text, as in '0 2 * * *'`)
+  if (cron !== null && typeof cron !== 'string') refuse(`cron is ${shown(cron)}; it must be text, as in '0 2 * * *'`)
   if (timeZone !== null && typeof timeZone !== 'string')
-    refuse(`timeZone is ${shown(timeZone)}; it is text, as in 'Europe/Berlin'`)
+    refuse(`timeZone is ${shown(timeZone)}; it must be text, as in 'Europe/Berlin'`)
   if (everyMs !== null) {
     if (!isWithin(everyMs, SCHEDULE_EVERY_MS_MIN, SCHEDULE_EVERY_MS_MAX))
       refuse(
-        `everyMs is ${shown(everyMs)}; it is a whole number of milliseconds from ${SCHEDULE_EVERY_MS_MIN} to ${SCHEDULE_EVERY_MS_MAX}, which is 366 days`,
+        `everyMs is ${shown(everyMs)}; it must be a whole number of milliseconds from ${SCHEDULE_EVERY_MS_MIN} to ${SCHEDULE_EVERY_MS_MAX}, which is 366 days`,
       )
-    if (timeZone !== null) refuse('timeZone says what the times of cron mean; leave it out beside everyMs')
+    if (timeZone !== null) refuse('timeZone applies only to cron; leave it out with everyMs')
   }
-  if (!MISSED.includes(missed)) refuse(`missed is ${shown(missed)}; it is 'last', 'skip' or 'all'`)
+  if (!MISSED.includes(missed)) refuse(`missed is ${shown(missed)}; it must be 'last', 'skip' or 'all'`)
   if (skipWhileOpen !== null && (typeof skipWhileOpen !== 'string' || skipWhileOpen === ''))
-    refuse(`skipWhileOpen is ${shown(skipWhileOpen)}; it is the name of a consumer group`)
+    refuse(`skipWhileOpen is ${shown(skipWhileOpen)}; it must be the name of a consumer group`)
   if (!isWithin(version, 0, Number.MAX_SAFE_INTEGER))
-    refuse(`version is ${shown(version)}; it is a whole number from 0, greater for newer programs`)
+    refuse(`version is ${shown(version)}; it must be a whole number from 0, greater for newer programs`)
   return {
     cron: cron?.trim().replace(/\s+/g, ' ') ?? null,
     timeZone: cron === null ? null : (timeZone?.trim() ?? 'UTC'),

@@ -27,7 +27,7 @@ export function validateTopicFilter(filter: string): void {
   if (filter.startsWith('$delayed/'))
     refuse(
       'INVALID_FILTER',
-      `messages in ${quote(filter)} wait for their time; name the topic that they are published to, without '$delayed/'`,
+      `messages in ${quote(filter)} wait until they are due; name the topic that they are published to, without '$delayed/'`,
     )
   if (!filter.includes('+') && !filter.includes('#')) return
   const levels = filter.split('/')
@@ -116,7 +116,7 @@ function checkText(text: string, code: 'INVALID_TOPIC' | 'INVALID_FILTER', what:
     else if (unit >= 0xd800 && unit < 0xe000) {
       const isPair = unit < 0xdc00 && (text.charCodeAt(i + 1) & 0xfc00) === 0xdc00
       if (!isPair)
-        refuse(code, `the ${what} ${quote(text)} holds a lone surrogate at position ${i}; it is no valid Unicode`)
+        refuse(code, `the ${what} ${quote(text)} holds a lone surrogate at position ${i}; it is not valid Unicode`)
       i++
     }
   }

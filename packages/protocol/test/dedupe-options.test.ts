@@ -6,7 +6,7 @@ test.each<[DedupeOptions, RegExp]>([
   [{ dedupeMs: 5 }, /dedupeMs needs a dedupeId/],
   [{ maxWaitMs: 5 }, /maxWaitMs needs a dedupeId/],
   [{ dedupeId: 'a', maxWaitMs: 5 }, /belongs to replace/],
-  [{ dedupeId: 'a', replace: true, dedupeMs: 5 }, /has no dedupeMs; maxWaitMs/],
+  [{ dedupeId: 'a', replace: true, dedupeMs: 5 }, /cannot have dedupeMs; maxWaitMs/],
 ])('%j is refused, with what to write', (options, reason) => {
   expect(() => dedupeFrom(options)).toThrow(reason)
 })

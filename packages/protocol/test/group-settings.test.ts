@@ -55,14 +55,14 @@ describe('the settings of a group', () => {
   })
 
   const bad: [string, GroupSettingsPart, string][] = [
-    ['no attempt at all', { maxAttempts: 0 }, "the group's maxAttempts is 0; it is a whole number from 1 to 1000"],
+    ['no attempt at all', { maxAttempts: 0 }, "the group's maxAttempts is 0; it must be a whole number from 1 to 1000"],
     ['a delay beyond a year', { retry: { delaysMs: [400 * 86_400_000] } }, 'in milliseconds up to 366 days'],
     ['delays that shrink', { retry: { firstMs: 10, maxMs: 5 } }, '{ firstMs, maxMs }'],
     ['no delays', { retry: { delaysMs: [] } }, '1 to 100 delays'],
     ['a priority too many', { priorities: [1, 2] }, 'for each of the 1 filters'],
     ['a text for a number', { ackTimeoutMs: '5s' as never }, `the group's ackTimeoutMs is "5s"`],
     ['a fraction', { inWorkMax: 1.5 }, 'inWorkMax is 1.5'],
-    ['another order', { orderBy: 'time' as never }, `orderBy is "time"; it is 'none' or 'key'`],
+    ['another order', { orderBy: 'time' as never }, `orderBy is "time"; it must be 'none' or 'key'`],
     ['dead letters to a filter', { deadLetterTopic: 'dead/#' }, 'holds a wildcard'],
     ['dead letters to the broker', { deadLetterTopic: '$dead' }, "does not begin with '$'"],
     ['dead letters to a topic of the group', { filters: ['a', 'b'], deadLetterTopic: 'b' }, 'does not work on'],

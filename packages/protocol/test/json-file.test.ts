@@ -10,9 +10,9 @@ test.each([
   ['{ "a": 1, }', 'line 1, column 9: nothing follows this comma but "}"'],
   ['{\r\n  "a": 1\r\n  "b": 2\r\n}', 'line 3, column 3: a comma is missing before this'],
   ['// our users\n{}', 'line 1, column 1: JSON has no comments'],
-  ["{ 'a': 1 }", 'column 3: text stands between two "'],
-  ['{ “a”: 1 }', 'column 3: text stands between two "'],
-  ['{ a: 1 }', 'column 3: this is no value; text needs " around it'],
+  ["{ 'a': 1 }", 'column 3: text needs straight double quotes (")'],
+  ['{ “a”: 1 }', 'column 3: text needs straight double quotes (")'],
+  ['{ a: 1 }', 'column 3: this is not a value; text needs " around it'],
   ['{ 1: 1 }', 'column 3: the name of a field needs " around it'],
   ['{ "a" 1 }', 'column 7: a ":" is missing'],
   ['{ "a": "secrets\\ann" }', 'column 8: a "\\" in this text has no meaning'],
@@ -27,7 +27,7 @@ test.each([
 
 test('a configuration file with a field twice in an object is refused, while a message is read as JSON.parse does', () => {
   const twice = '{ "users": [{ "name": "ann" }],\n  "roles": [],\n  "us\\u0065rs": [] }'
-  expect(() => parseJsonFile(twice)).toThrow('has a field twice, in line 3, column 3; put the two together')
+  expect(() => parseJsonFile(twice)).toThrow('has a field twice, in line 3, column 3; merge the two')
   expect(parseJsonText(twice)).toEqual({ users: [], roles: [] })
   const once = '{ "a": { "a": 1, "b": "a" }, "b": [{ "a": "{\\"a\\":" }, { "a": 2 }] }'
   expect(parseJsonFile(once)).toEqual(JSON.parse(once))

@@ -59,13 +59,13 @@ describe('validatePolicy', () => {
   ])('a policy may have %s', (_, changed) => validatePolicy(policy(changed)))
 
   test.each<[string, Record<string, unknown>, string]>([
-    ['an age of 0', { maxAgeMs: 0 }, 'maxAgeMs is 0; it is a whole number from 1'],
+    ['an age of 0', { maxAgeMs: 0 }, 'maxAgeMs is 0; it must be a whole number from 1'],
     ['half a byte', { maxBytes: 0.5 }, 'maxBytes is 0.5'],
     ['a count below 0', { maxCount: -1 }, 'maxCount is -1'],
     ['a count above 2^53 - 1', { maxCount: 2 ** 53 }, 'maxCount is 9007199254740992'],
     ['an age as text', { maxAgeMs: '1d' }, 'maxAgeMs is "1d"'],
     ['no age at all', { maxAgeMs: undefined }, 'maxAgeMs is undefined'],
-    ['a number for a choice', { isCompacted: 1 }, 'isCompacted is 1; it is true or false'],
+    ['a number for a choice', { isCompacted: 1 }, 'isCompacted is 1; it must be true or false'],
     ['a time for tombstones below 0', { tombstoneMs: -1 }, 'tombstoneMs is -1'],
     ['no time for tombstones', { tombstoneMs: null }, 'tombstoneMs is null'],
     ['no filter', { filter: undefined }, 'filter is undefined'],

@@ -25,15 +25,15 @@ test('missing settings have defaults, and additional spaces do not change a cron
 test.each<[ScheduleSettingsPart | Record<string, unknown>, string]>([
   [{}, 'it has neither'],
   [{ cron: '0 2 * * *', everyMs: 1000 }, 'it has both'],
-  [{ cron: 5 }, 'cron is 5; it is text'],
-  [{ everyMs: 999 }, 'everyMs is 999; it is a whole number of milliseconds from 1000 to'],
-  [{ everyMs: 1e12 }, 'everyMs is 1000000000000; it is'],
-  [{ everyMs: Number.NaN }, 'everyMs is NaN; it is'],
-  [{ everyMs: '1000' }, 'everyMs is "1000"; it is a whole number'],
-  [{ everyMs: 1000, timeZone: 'UTC' }, 'leave it out beside everyMs'],
-  [{ everyMs: 1000, missed: 'none' }, `missed is "none"; it is 'last', 'skip' or 'all'`],
-  [{ everyMs: 1000, skipWhileOpen: '' }, 'skipWhileOpen is ""; it is the name of a consumer group'],
-  [{ everyMs: 1000, version: -1 }, 'version is -1; it is a whole number from 0'],
+  [{ cron: 5 }, 'cron is 5; it must be text'],
+  [{ everyMs: 999 }, 'everyMs is 999; it must be a whole number of milliseconds from 1000 to'],
+  [{ everyMs: 1e12 }, 'everyMs is 1000000000000; it must be'],
+  [{ everyMs: Number.NaN }, 'everyMs is NaN; it must be'],
+  [{ everyMs: '1000' }, 'everyMs is "1000"; it must be a whole number'],
+  [{ everyMs: 1000, timeZone: 'UTC' }, 'leave it out with everyMs'],
+  [{ everyMs: 1000, missed: 'none' }, `missed is "none"; it must be 'last', 'skip' or 'all'`],
+  [{ everyMs: 1000, skipWhileOpen: '' }, 'skipWhileOpen is ""; it must be the name of a consumer group'],
+  [{ everyMs: 1000, version: -1 }, 'version is -1; it must be a whole number from 0'],
 ])('the settings %j are refused: %s', (part, message) => {
   expect(refusalOf(() => completeScheduleSettings(part as ScheduleSettingsPart))).toContain(message)
 })

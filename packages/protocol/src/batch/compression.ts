@@ -78,7 +78,7 @@ export function inflatedRecords(batch: Uint8Array, inflate: Inflate): Uint8Array
   try {
     records = inflate(compressed, length)
   } catch (cause) {
-    const message = `the records cannot be decompressed: ${compressed.byteLength} bytes are no stream of ${length} bytes`
+    const message = `the records cannot be decompressed: ${compressed.byteLength} bytes are not a stream of ${length} bytes`
     throw new GomqError('BAD_RECORD', message, { cause })
   }
   invariant(records.byteLength === length, `inflate gave ${records.byteLength} bytes instead of ${length}`)
@@ -127,7 +127,7 @@ export function whyNotInflated(batch: Uint8Array): string | undefined {
   if (compressedBytes >= length)
     return `its ${length} bytes of records take ${compressedBytes} compressed, which is no gain`
   if (length > compressedBytes * DEFLATE_RATIO_MAX)
-    return `its records are to have ${length} bytes and ${compressedBytes} bytes of deflate make at most ${compressedBytes * DEFLATE_RATIO_MAX}`
+    return `its records should have ${length} bytes and ${compressedBytes} bytes of deflate make at most ${compressedBytes * DEFLATE_RATIO_MAX}`
   return undefined
 }
 

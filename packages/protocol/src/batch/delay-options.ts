@@ -32,7 +32,7 @@ export function delayFrom({ delayMs, deliverAt }: DelayOptions): number | undefi
   if ((deliverAt ?? null) !== null) return timeOf(deliverAt!)
   if ((delayMs ?? null) === null) return undefined
   if (typeof delayMs !== 'number' || !(delayMs >= 0))
-    refuse(`delayMs is ${shown(delayMs)}; it is a number of milliseconds from 0`)
+    refuse(`delayMs is ${shown(delayMs)}; it must be a number of milliseconds from 0`)
   if (delayMs > DELAY_MS_MAX)
     refuse(
       `delayMs is ${delayMs}, more than ${DELAY_MS_MAX} (ten years); it counts milliseconds from now${hintOf(delayMs)}`,
@@ -49,7 +49,7 @@ function timeOf(deliverAt: Date | number | string): number {
   const ms = deliverAt instanceof Date ? deliverAt.getTime() : deliverAt
   if (typeof ms !== 'number' || !Number.isFinite(ms))
     refuse(
-      `deliverAt is ${shown(deliverAt)}; it is a Date, milliseconds since 1970, or a time such as 2027-03-01T09:00:00Z`,
+      `deliverAt is ${shown(deliverAt)}; it must be a Date, milliseconds since 1970, or a time such as 2027-03-01T09:00:00Z`,
     )
   if (ms >= DELIVER_AT_MIN) {
     if (ms > Number.MAX_SAFE_INTEGER) refuse(`deliverAt is ${ms}; it counts milliseconds since 1970`)

@@ -158,7 +158,7 @@ export class DeliveredRecords {
     if (header.byteLength < HEADER_BYTES || header.byteLength !== HEADER_BYTES + topicBytesOf(header))
       malformed('its header has the wrong length')
     if (magicOf(header) !== BATCH_MAGIC || versionOf(header) !== BATCH_VERSION)
-      malformed(`its header is none of version ${BATCH_VERSION}`)
+      malformed(`its header is not of version ${BATCH_VERSION}`)
     checkReadable(header, Compression.NONE)
     const count = recordsIn(ranges, recordCountOf(header))
     if (payload.byteLength < 4 * count) malformed('its payload is shorter than its table')
@@ -272,7 +272,7 @@ function checkTable(bytes: Uint8Array, tableStart: number, count: number, availa
  * @throws GomqError MALFORMED_BATCH  the ranges do not fit a batch of `total` records
  */
 function recordsIn(ranges: readonly number[], total: number): number {
-  if (ranges.length === 0 || ranges.length % 2 !== 0) malformed('its ranges are no pairs')
+  if (ranges.length === 0 || ranges.length % 2 !== 0) malformed('its ranges are not pairs')
   let count = 0
   let last = 0
   for (let i = 0; i < ranges.length; i += 2) {

@@ -223,7 +223,7 @@ const claims: Field<number[]> = {
 }
 
 const settings: Field<GroupSettingsPart> = {
-  description: 'array of settings, nil for what is not said',
+  description: 'array of settings, nil for those that are not given',
   encode: toGroupFields,
   decode: (values, where) => {
     const part = Array.isArray(values) ? fromGroupFields(values) : refuseField(where, settings.description, values)

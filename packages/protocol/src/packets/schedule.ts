@@ -57,7 +57,7 @@ export interface SchedrespPacket {
 const name = text(SCHEDULE_NAME_BYTES_MAX)
 
 const settings: Field<ScheduleSettingsPart> = {
-  description: '[cron, time zone, interval in ms, missed, skip while open, version], each nil if it is not said',
+  description: '[cron, time zone, interval in ms, missed, skip while open, version], each nil if it is not given',
   encode: toScheduleFields,
   // The settings are checked later, as a whole.
   decode: (value, where) =>

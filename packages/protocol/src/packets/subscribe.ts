@@ -83,7 +83,7 @@ export const startPosition: Field<StartPosition> = {
         if (kind === 3) return { kind: 'time', timeMs: argument as number }
       }
     }
-    throw new GomqError('MALFORMED_FRAME', `${where} is no start position; expected ${startPosition.description}`)
+    throw new GomqError('MALFORMED_FRAME', `${where} is not a start position; expected ${startPosition.description}`)
   },
 }
 

@@ -440,7 +440,7 @@ class ValueWriter {
   }
 
   #refuseSurrogate(): never {
-    return this.#refuse('holds half a surrogate pair, which is no valid Unicode')
+    return this.#refuse('holds half a surrogate pair, which is not valid Unicode')
   }
 
   #refuseSize(): never {

@@ -22,7 +22,7 @@ describe('a delay', () => {
   })
 
   test.each<[string, object, RegExp]>([
-    ['negative', { delayMs: -1 }, /delayMs is -1; it is a number of milliseconds from 0/],
+    ['negative', { delayMs: -1 }, /delayMs is -1; it must be a number of milliseconds from 0/],
     ['no number', { delayMs: Number.NaN }, /delayMs is NaN/],
     ['text', { delayMs: '10m' }, /delayMs is "10m"/],
     ['endless', { delayMs: Number.POSITIVE_INFINITY }, /more than .* \(ten years\)/],

@@ -66,7 +66,7 @@ function chainOf(certificate: DetailedPeerCertificate): DetailedPeerCertificate[
 function missingLinkOf(certificate: DetailedPeerCertificate): string {
   const { issuer, subject, issuerCertificate } = certificate
   if (issuerCertificate !== undefined || JSON.stringify(issuer) === JSON.stringify(subject)) return ''
-  return `; if ${issuerOf(certificate)} is an intermediate authority, its certificate belongs into the file of that certificate, behind it`
+  return `; if ${issuerOf(certificate)} is an intermediate authority, its certificate belongs into the file of that certificate, after it`
 }
 
 function nameOf({ subject }: PeerCertificate): string {

@@ -68,7 +68,7 @@ function certificatesIn(source: PemSource): PemBlock[] {
   const certificates = blocks.filter(isCertificate)
   if (certificates.length === 0)
     return refuse(
-      `${source.name} holds no certificate, but ${nounOf(blocks[0]!)}; ${/REQUEST/.test(blocks[0]!.label) ? 'have it signed, and give what comes back' : 'were two files exchanged?'}`,
+      `${source.name} holds no certificate, but ${nounOf(blocks[0]!)}; ${/REQUEST/.test(blocks[0]!.label) ? 'have it signed, and use the signed certificate' : 'were two files swapped?'}`,
     )
   certificates.forEach(({ text }, i) => {
     try {
@@ -87,7 +87,7 @@ function keyIn(source: PemSource): { readonly text: string; readonly object: Key
     return refuse(`${source.name} holds no private key, but ${nounOf(blocks[0]!)}; name the file with the key`)
   if (block.label.startsWith('ENCRYPTED') || /^Proc-Type:.*ENCRYPTED/m.test(block.text))
     return refuse(
-      `the key in ${source.name} is encrypted, and nobody is there to type its passphrase; write it without one with "openssl pkey -in <file> -out <new file>", and let nobody else read that`,
+      `the key in ${source.name} is encrypted, and GoMQ cannot ask for its passphrase; write it without one with "openssl pkey -in <file> -out <new file>", and keep the new file private`,
     )
   try {
     return { text: block.text, object: createPrivateKey(block.text) }
@@ -124,7 +124,7 @@ function adviceOnBinary(bytes: Uint8Array): string {
     isReadBy(() => createPrivateKey({ key: Buffer.from(bytes), format: 'der', type })),
   )
   if (isKey) return `a key in DER; ${write('pkey -inform der')}`
-  return `it may be PKCS #12 (.p12, .pfx), which holds certificate and key; ${write('pkcs12 -nodes')}, and let nobody else read that`
+  return `it may be PKCS #12 (.p12, .pfx), which holds certificate and key; ${write('pkcs12 -nodes')}, and keep the new file private`
 }
 
 function textIn(name: string, content: string | Uint8Array): string {
