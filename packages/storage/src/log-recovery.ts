@@ -227,7 +227,7 @@ async function openActive(
       if (writtenBytes > goodBytes) throw corruptAt(path, goodBytes, index.endOffset)
       throw new GomqError(
         'CORRUPT_LOG',
-        `the log in ${folder} ends at offset ${index.endOffset}, and its checkpoint says that it was complete up to ${checkpoint.syncedOffset}; something was lost or an old copy was put back; ${remedyOf(path)}`,
+        `the log in ${folder} ends at offset ${index.endOffset}, and its checkpoint says that it was complete up to ${checkpoint.syncedOffset}; data was lost or an old copy was put back; ${remedyOf(path)}`,
       )
     }
     if (known === undefined) await cutUnfinishedUnit(fs, directory, file, index, checkpoint, crc32)

@@ -152,8 +152,9 @@ function isNext({ mayHaveGaps, endOffset }: SegmentWalk, batch: Uint8Array, expe
 }
 
 function disorderOf(batch: Uint8Array, { epoch, timeMs }: { epoch: number; timeMs: number }): string | undefined {
-  if (epochOf(batch) < epoch) return `its epoch is ${epochOf(batch)} behind one of ${epoch}`
-  if (appendTimeMsOf(batch) < timeMs) return `it was appended at ${appendTimeMsOf(batch)}, behind one of ${timeMs}`
+  if (epochOf(batch) < epoch) return `its epoch is ${epochOf(batch)} after a batch of epoch ${epoch}`
+  if (appendTimeMsOf(batch) < timeMs)
+    return `it was appended at ${appendTimeMsOf(batch)}, after a batch appended at ${timeMs}`
   return undefined
 }
 

@@ -73,7 +73,7 @@ export function replicaRecordStore(location: {
       const bytes = encodeSealed(MAGIC, VERSION, [...value, ...said.map((element) => element ?? null)], crc32)
       return orDiskFull(
         directory,
-        'the broker cannot save what it promises to its cluster until there is room',
+        'the broker cannot save its promises to the cluster until there is room',
         replaceFile(fs, directory, REPLICA_RECORD, (file) => file.writev([bytes], 0)),
       )
     },

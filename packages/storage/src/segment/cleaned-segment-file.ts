@@ -58,6 +58,6 @@ export async function scanCleanedSegment(
 export function corruptCleanedAt(path: string, position: number, offset: Offset): GomqError {
   return new GomqError(
     'CORRUPT_LOG',
-    `the log is damaged: ${path}, at byte ${position}, where offset ${offset} should begin, or a later one, is not as it was written: the file lost or changed something after it had been synced as a whole; ${remedyOf(path)}`,
+    `the log is damaged: ${path}, at byte ${position}, where offset ${offset} should begin, or a later one, has changed since it was written: the file lost or changed something after it had been synced as a whole; ${remedyOf(path)}`,
   )
 }

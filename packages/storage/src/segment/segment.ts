@@ -117,13 +117,13 @@ export class Segment {
 /** Returns the advice, for an error message, on how to deal with damage in a file of the log. */
 export function remedyOf(path: string): string {
   const directory = path.replace(/\/log(\/[^/]*)?$/, '')
-  return `see all of it with 'gomqctl log verify ${directory}', then restore a backup with 'gomqctl log restore', or give up what is damaged, and nothing else, with 'gomqctl log repair ${directory}'`
+  return `list all damage with 'gomqctl log verify ${directory}', then restore a backup with 'gomqctl log restore', or discard only the damaged data with 'gomqctl log repair ${directory}'`
 }
 
 /** The error for a damaged batch that was once synced. It names file, byte and offset, and what to do. */
 export function corruptAt(path: string, position: number, offset: Offset): GomqError {
   return new GomqError(
     'CORRUPT_LOG',
-    `the log is damaged: ${path}, at byte ${position}, where offset ${offset} should begin, holds no intact batch, and what is known of the log shows that it was once complete; ${remedyOf(path)}`,
+    `the log is damaged: ${path}, at byte ${position}, where offset ${offset} should begin, holds no intact batch, and other data of the log shows that it was once complete; ${remedyOf(path)}`,
   )
 }

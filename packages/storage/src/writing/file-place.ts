@@ -81,13 +81,13 @@ export class FilePlace {
 function wasCut(path: string, foundBytes: number, bytes: number): GomqError {
   return new GomqError(
     'STORAGE_FAILED',
-    `${path} has ${foundBytes} bytes and had ${bytes}: another program has cut it, and what it held is lost; nothing more is acknowledged; keep other programs (log rotation, clean-up jobs) away from the data directory, and restore a backup or see 'gomqctl log verify'`,
+    `${path} has ${foundBytes} bytes and had ${bytes}: another program has truncated it, and its data is lost; nothing more is acknowledged; keep other programs (log rotation, clean-up jobs) away from the data directory, and restore a backup or see 'gomqctl log verify'`,
   )
 }
 
 function wasReplaced(path: string): GomqError {
   return new GomqError(
     'STORAGE_FAILED',
-    `${path} is another file than the one that this broker writes; nothing more is acknowledged`,
+    `${path} is no longer the file that this broker writes; nothing more is acknowledged`,
   )
 }

@@ -56,7 +56,7 @@ export class FullDisk {
    * from a sync means that written data was lost.
    */
   async needRoom(operation: Promise<void>): Promise<void> {
-    await orDiskFull(this.#context.directory, 'what was appended waits and is written when there is room', operation)
+    await orDiskFull(this.#context.directory, 'appended data waits and is written when there is room', operation)
   }
 
   /**
@@ -70,7 +70,7 @@ export class FullDisk {
     if (pause === undefined || this.#leftMs <= 0)
       throw diskFull(
         this.#context.directory,
-        'what was acknowledged is safe and nothing more is; make room and start again',
+        'acknowledged data is safe, and nothing more is acknowledged; make room and start again',
         error.cause,
       )
     this.#roundBytesMax = 1

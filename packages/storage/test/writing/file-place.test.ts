@@ -57,7 +57,7 @@ describe('the file of the active segment', () => {
     await storeBatches(log, 5)
     expect(synced()).toBe(10)
     expect(failure()).toMatchObject({ code: 'STORAGE_FAILED' })
-    expect(failure()!.message).toMatch(/has 0 bytes and had \d+: another program has cut it/)
+    expect(failure()!.message).toMatch(/has 0 bytes and had \d+: another program has truncated it/)
   })
 
   test('removed with the whole directory: the broker has lost its lock', async () => {
