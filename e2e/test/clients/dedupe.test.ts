@@ -40,7 +40,9 @@ test('the broker stores messages with equal ids once, whether they come from a p
   const last = { dedupeId: 'index', delayMs: 60_000, replace: true }
   for (const text of ['1', '2']) await mq.publish('hooks', text, last)
   await expect(mq.publish('hooks', 'x', { replace: true })).rejects.toThrow(/replace needs a dedupeId/)
-  await expect(mq.publish('hooks', 'x', { dedupeId: 'i', replace: true })).rejects.toThrow(/give it a delay/)
+  await expect(mq.publish('hooks', 'x', { dedupeId: 'i', replace: true })).rejects.toThrow(
+    /replaces a waiting one needs a delay/,
+  )
   broker.moveClock(60_000)
   await until('the last one is delivered', async () => (await stored()).length === 3)
   expect(await stored()).toEqual(['paid', 'other', '2'])

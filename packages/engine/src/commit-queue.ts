@@ -326,6 +326,6 @@ export function checkUnitBytes(batches: readonly Uint8Array[]): void {
   if (bytes > ATOMIC_UNIT_BYTES_MAX)
     throw new GomqError(
       'LIMIT_EXCEEDED',
-      `what is to be stored all or nothing has ${bytes} bytes, and ${ATOMIC_UNIT_BYTES_MAX} is the limit; put fewer or smaller messages into one transaction`,
+      `the transaction has ${bytes} bytes, and ${ATOMIC_UNIT_BYTES_MAX} is the limit; put fewer or smaller messages into one transaction`,
     )
 }

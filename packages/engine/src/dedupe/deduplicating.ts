@@ -133,7 +133,7 @@ export class Deduplicating {
     if (!isDelayed(batch))
       throw new GomqError(
         'INVALID_ARGUMENT',
-        'a message replaces one that waits; give it a delay as well, with delayMs',
+        'a message that replaces a waiting one needs a delay; give it one with delayMs',
       )
     if (dueMsOf(batch, nowMs) > untilMs) changeDelay(batch, Math.max(1, untilMs - nowMs), this.#context.options.crc32)
   }

@@ -118,7 +118,7 @@ export class Acknowledging {
   drop(subscription: Subscription): void {
     this.#dirty.delete(subscription)
     // The cursor had not reached these acknowledgements, so they are not stored and their messages are delivered again.
-    const message = 'the subscription ended before the acknowledgement could be kept; what it is for is delivered again'
+    const message = 'the subscription ended before the acknowledgement could be kept; the messages are delivered again'
     for (const { requestId } of subscription.ackRequests.splice(0))
       this.#context.send(subscription.connection.id, {
         type: PacketType.ERROR,

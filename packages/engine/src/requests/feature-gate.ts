@@ -2,7 +2,7 @@ import { FEATURE_LEVEL_MAX, GomqError, type ReadableLevel } from '@gomq/protocol
 import type { EngineContext } from '../engine-context.js'
 
 /** A broker without a cluster can read everything that it writes itself. */
-const OWN: ReadableLevel = { level: FEATURE_LEVEL_MAX, reason: 'this version reads no more' }
+const OWN: ReadableLevel = { level: FEATURE_LEVEL_MAX, reason: 'this version reads no higher level' }
 
 /**
  * Raises the log's feature level to `level` if it is lower, with a record that older versions cannot skip. The level is

@@ -231,7 +231,7 @@ export class Publishing {
     const retained = new Set<string>()
     const checked = batches.map((batch) => ({ batch, topic: this.check(connection, batch, retained) }))
     checkUnitBytes(batches)
-    this.#context.needFeatureLevel(ATOMIC_UNIT_LEVEL, 'storing messages all or nothing', nowMs)
+    this.#context.needFeatureLevel(ATOMIC_UNIT_LEVEL, 'storing messages atomically', nowMs)
     return checked
   }
 
@@ -248,7 +248,7 @@ export class Publishing {
     if (producerIdOf(batch) !== 0 || (attributesOf(batch) & Attribute.QOS_MASK) === 0)
       throw new GomqError(
         'INVALID_ARGUMENT',
-        `a message of a transaction, of a schedule or with a dedupeId ${producerIdOf(batch) === 0 ? 'is stored; give it QoS 1 or 2' : 'has no producer'}`,
+        `a message of a transaction, of a schedule or with a dedupeId ${producerIdOf(batch) === 0 ? 'must be stored; give it QoS 1 or 2' : 'has no producer'}`,
       )
     if (compressionOf(batch) !== Compression.NONE && connection?.readsDeflate === false)
       throw new GomqError('UNSUPPORTED_FEATURE', NOT_GRANTED)
@@ -283,7 +283,7 @@ export class Publishing {
     connection.doubted = { producerId, epoch }
     throw new GomqError(
       'OUTCOME_UNKNOWN',
-      `the broker has forgotten producers of the time when the batch was made, and does not know ${producerId}; whether it was stored before cannot be told`,
+      `the broker has forgotten the producers from the time when the batch was made, and does not know ${producerId}; it cannot tell whether the batch was stored before`,
     )
   }
 
@@ -455,7 +455,7 @@ export class Publishing {
       if (refusal !== undefined)
         return new GomqError(
           refusal.code,
-          `the message asks for an answer where its sender has no rights: ${refusal.message}`,
+          `the message asks for an answer on a topic for which its sender has no rights: ${refusal.message}`,
         )
     }
     return undefined

@@ -411,7 +411,7 @@ export class SessionKeeper {
     const { options, authorizer } = this.#context
     const topic = checkBatch(will, options.limits, options.crc32)
     if (recordCountOf(will) !== 1)
-      throw new GomqError('MALFORMED_BATCH', `the will holds ${recordCountOf(will)} records; it is one message`)
+      throw new GomqError('MALFORMED_BATCH', `the will holds ${recordCountOf(will)} records; it must be one message`)
     if (compressionOf(will) !== Compression.NONE)
       throw new GomqError('MALFORMED_BATCH', 'the will is compressed; send it uncompressed')
     const { value } = decodeRecord(will, recordsStartOf(will), will.byteLength)

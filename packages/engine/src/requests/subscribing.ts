@@ -19,7 +19,7 @@ import type { Acknowledging } from './acknowledging.js'
 import { answerErrors } from './late-errors.js'
 import type { SessionKeeper } from './session-keeper.js'
 
-const ENDED_EARLY = 'the subscription was ended before it stood'
+const ENDED_EARLY = 'the subscription was ended before it became active'
 
 /** A SUBSCRIBE that waits until the offset for its start time is found. */
 interface TimeSearch {

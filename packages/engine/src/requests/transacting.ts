@@ -115,7 +115,7 @@ export class Transacting {
     if (!isSure)
       throw new GomqError(
         'OUTCOME_UNKNOWN',
-        'the messages of the transaction are done; whether it is stored, or another consumer was done with them, only the last leader knew',
+        'the messages of the transaction are done; only the previous leader knew whether the transaction was stored or another consumer finished them',
       )
     const { queue } = this.#context
     const answer = () => this.#answer(connection, requestId, Array<Offset>(batchCount).fill(NO_OFFSET))

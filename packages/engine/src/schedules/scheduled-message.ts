@@ -44,11 +44,11 @@ export interface Run {
 export function scheduledMessage(batch: Uint8Array, crc32: Crc32): Uint8Array {
   const attributes = attributesOf(batch)
   if (recordCountOf(batch) !== 1 || compressionOf(batch) !== Compression.NONE)
-    throw new GomqError('INVALID_ARGUMENT', 'a schedule has one message, not compressed')
+    throw new GomqError('INVALID_ARGUMENT', 'a schedule must have one message, not compressed')
   if (attributes & Attribute.RETAIN)
     throw new GomqError('INVALID_ARGUMENT', 'the message of a schedule cannot be retained; leave out retain')
   if ((attributes & Attribute.QOS_MASK) === 0)
-    throw new GomqError('INVALID_ARGUMENT', 'the message of a schedule is stored; use QoS 1 or 2')
+    throw new GomqError('INVALID_ARGUMENT', 'the message of a schedule must be stored; use QoS 1 or 2')
   if (batch.byteLength > SCHEDULE_MESSAGE_BYTES_MAX)
     throw new GomqError(
       'LIMIT_EXCEEDED',

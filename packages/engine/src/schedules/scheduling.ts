@@ -108,7 +108,7 @@ export class Scheduling {
     if (isDelayed(batch))
       throw new GomqError(
         'INVALID_ARGUMENT',
-        'the message of a schedule has no delay; choose the time with cron or everyMs',
+        'the message of a schedule cannot have a delay; choose the time with cron or everyMs',
       )
     this.#port.publishing.check(connection, batch)
     const message = scheduledMessage(batch, options.crc32)

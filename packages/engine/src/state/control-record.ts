@@ -95,7 +95,10 @@ function toArray(record: ControlRecord): unknown[] {
 
 function fromArray(value: unknown): ControlRecord | undefined {
   if (!Array.isArray(value))
-    throw new GomqError('UNSUPPORTED_FORMAT', 'a control record is no array; the log was written by another program')
+    throw new GomqError(
+      'UNSUPPORTED_FORMAT',
+      'a control record is not an array; the log was written by another program',
+    )
   const [type, version, ...body] = value as [number, number, ...unknown[]]
   const format = FORMATS_BY_TYPE.get(type)
   if (format !== undefined && version === VERSION)

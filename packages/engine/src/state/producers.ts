@@ -125,13 +125,13 @@ export class Producers implements Feature {
       if (first === 0) return { kind: 'new' }
       throw new GomqError(
         'OUTCOME_UNKNOWN',
-        `the broker does not know producer ${id} any more, and its batch begins with sequence ${first}; whether it was stored cannot be told; connect as a new producer`,
+        `the broker does not know producer ${id} any more, and its batch begins with sequence ${first}; the broker cannot tell whether the batch was stored; connect as a new producer`,
       )
     }
     if (epoch < producer.epoch) {
       throw new GomqError(
         'PRODUCER_FENCED',
-        `producer ${id} publishes with epoch ${epoch} and epoch ${producer.epoch} is at work; stop the older one`,
+        `producer ${id} publishes with epoch ${epoch} and epoch ${producer.epoch} is active; stop the older one`,
       )
     }
     if (epoch > producer.epoch) {

@@ -9,10 +9,10 @@ const OWN: Identity = { user: null }
 /** The identity of all clients while there are no users. */
 const ANYBODY: Identity = { user: null }
 
-const NOBODY = 'there are users, and the client has not said who it is; connect with a user name and its password'
+const NOBODY = 'there are users, and the client has not logged in; connect with a user name and its password'
 
 /** A retriable error: the client reconnects, and learns which subscriptions it may not have. */
-const RIGHTS_CHANGED = new GomqError('CONNECTION_LOST', 'what the user may read has changed; connect again')
+const RIGHTS_CHANGED = new GomqError('CONNECTION_LOST', 'the read permissions of the user have changed; connect again')
 
 /** A subscription as the client has requested it. */
 export interface AskedSubscription {
@@ -134,7 +134,7 @@ export class UserAuthorizer implements Authorizer {
     if (this.#mayAll(identity) || this.#knownOf(identity).mayMonitor) return undefined
     return new GomqError(
       'NOT_AUTHORIZED',
-      `the user ${JSON.stringify(identity.user)} may not see how the broker is; an administrator can give it the role ${MONITOR_ROLE}`,
+      `the user ${JSON.stringify(identity.user)} may not see the status of the broker; an administrator can give it the role ${MONITOR_ROLE}`,
     )
   }
 
@@ -190,7 +190,7 @@ function refusalOf(identity: Identity, what: string, filter: string): GomqError 
   const taken = identity instanceof KnownIdentity ? identity.rights?.takenLevel : undefined
   const remedy =
     taken !== undefined && filter.split('/', 1)[0] === taken
-      ? `%c does not stand for ${JSON.stringify(taken)}, because other permissions name it; choose another client id, or put %c behind a level of its own, as in clients/%c/#`
+      ? `%c does not stand for ${JSON.stringify(taken)}, because other permissions name it; choose another client id, or put %c after a level of its own, as in clients/%c/#`
       : 'an administrator can allow it with gomqctl users'
   return new GomqError('NOT_AUTHORIZED', `${who} may not ${what} ${shown}; ${remedy}`)
 }

@@ -16,7 +16,7 @@ export function checkRole(role: Role): void {
   if (role.name === MONITOR_ROLE)
     throw new GomqError(
       'INVALID_ARGUMENT',
-      `the role ${MONITOR_ROLE} is built in: it lets users see how the broker is; choose another name`,
+      `the role ${MONITOR_ROLE} is built in: it lets users see the status of the broker; choose another name`,
     )
   checkPermissions(role, 0)
 }

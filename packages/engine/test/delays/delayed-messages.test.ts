@@ -159,7 +159,7 @@ describe('a delayed message', () => {
     delay(bench, 'x', 1000)
     bench.sendSubscribe(2, 2, ['$delayed/#'])
     expect(bench.takeRefusal(2)).toBe('INVALID_FILTER')
-    expect(() => bench.putPolicy('$delayed/#')).toThrow(/wait for their time/)
+    expect(() => bench.putPolicy('$delayed/#')).toThrow(/wait until they are due/)
   })
 
   test('needs the rights to its own topic', () => {

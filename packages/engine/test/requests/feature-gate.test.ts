@@ -77,7 +77,7 @@ test('while a broker cannot read the level, its features are refused with the re
 
 test('the level cannot rise above what this version can read', () => {
   const bench = new EngineBench()
-  expect(() => need(bench, FEATURE_LEVEL_MAX + 1)).toThrow(/this version reads no more/)
+  expect(() => need(bench, FEATURE_LEVEL_MAX + 1)).toThrow(/this version reads no higher level/)
 })
 
 test('an older version stops at the record, and at a snapshot, and names the release that it needs', () => {
