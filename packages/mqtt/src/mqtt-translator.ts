@@ -420,7 +420,7 @@ export class MqttTranslator {
     if (bufferedBytes > EARLY_BYTES_MAX)
       throw new GomqError(
         'LIMIT_EXCEEDED',
-        `${bufferedBytes} bytes came before the client was let in; the limit is ${EARLY_BYTES_MAX}; wait for CONNACK`,
+        `${bufferedBytes} bytes came before the client was accepted; the limit is ${EARLY_BYTES_MAX}; wait for CONNACK`,
       )
   }
 

@@ -45,7 +45,7 @@ export class FieldReader {
     for (let i = 0; i < 4; i++) {
       const byte = this.u8(what)
       value += (byte & 0x7f) * 0x80 ** i
-      if (byte === 0 && i > 0) return malformed(`${what} has more bytes than it takes`)
+      if (byte === 0 && i > 0) return malformed(`${what} is encoded in more bytes than it needs`)
       if (byte < 0x80) return value
     }
     return malformed(`${what} has more than 4 bytes`)
@@ -68,7 +68,7 @@ export class FieldReader {
     try {
       return decodeUtf8(bytes)
     } catch {
-      return malformed(`${what} is no valid UTF-8`)
+      return malformed(`${what} is not valid UTF-8`)
     }
   }
 
@@ -86,7 +86,7 @@ export class FieldReader {
   /** Skips `length` bytes and returns the position of the first one. */
   #skip(length: number, what: string): number {
     const at = this.#at
-    if (at + length > this.#end) malformed(`${what} is not whole`)
+    if (at + length > this.#end) malformed(`${what} is incomplete`)
     this.#at = at + length
     return at
   }

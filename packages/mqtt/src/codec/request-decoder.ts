@@ -128,7 +128,7 @@ function decodePublish(bytes: Uint8Array, protocolVersion: number): MqttPublish 
   const topicEnd = topicStart + (bytes[at]! << 8) + bytes[at + 1]!
   const start = qos > 0 ? topicEnd + 2 : topicEnd
   // If the topic's length is cut off, `start` is NaN.
-  if (!(start <= bytes.byteLength)) return malformed('its topic or packet id is not whole')
+  if (!(start <= bytes.byteLength)) return malformed('its topic or packet id is incomplete')
   if (qos > 2) return malformed('it has QoS 3 [MQTT-3.3.1-4]')
   if (qos === 0 && dup) return malformed('it has QoS 0 and is marked as sent again [MQTT-3.3.1-2]')
   const topic = readTopic(bytes, topicStart, topicEnd)
@@ -157,7 +157,7 @@ function decodeConfirmation(
 ): MqttConfirmation {
   const messageId = (bytes[2]! << 8) | bytes[3]!
   if (bytes.byteLength === 4 && messageId !== 0) return { cmd, messageId }
-  if (protocolVersion < 5 || bytes.byteLength < 4) return malformed(`${cmd} is no packet id from 1 on`)
+  if (protocolVersion < 5 || bytes.byteLength < 4) return malformed(`${cmd} is not a packet id of 1 or more`)
   const reader = new FieldReader(bytes, fieldsStart(bytes))
   const packetId = readPacketId(reader)
   const reasonCode = reader.u8('its reason code')
@@ -171,7 +171,7 @@ function readTopic(bytes: Uint8Array, start: number, end: number): string {
   try {
     topic = topics.decode(bytes, start, end)
   } catch {
-    return malformed('its topic is no valid UTF-8')
+    return malformed('its topic is not valid UTF-8')
   }
   return topic.includes('\0') ? malformed('its topic holds a NUL character') : topic
 }
@@ -222,7 +222,7 @@ function readWill(reader: FieldReader, flags: number, protocolVersion: number): 
   const qos = (flags & ConnectFlag.WILL_QOS) >>> 3
   const retain = (flags & ConnectFlag.WILL_RETAIN) !== 0
   if (!(flags & ConnectFlag.WILL)) {
-    if (qos !== 0 || retain) malformed('it has options of a will and none [MQTT-3.1.2-11]')
+    if (qos !== 0 || retain) malformed('it has will options but no will [MQTT-3.1.2-11]')
     return undefined
   }
   if (qos > 2) malformed('its will has QoS 3')

@@ -29,7 +29,7 @@ export function startOf(filter: string, nowMs: number): StartPosition {
   if (timeMs >= 0) return { kind: 'time', timeMs }
   throw new GomqError(
     'INVALID_FILTER',
-    `${JSON.stringify(from.slice(0, 80))} is no place to replay from; use 'earliest', an offset, 10m for the last ten minutes, or a time such as 2026-01-31T12:00:00Z`,
+    `${JSON.stringify(from.slice(0, 80))} is not a position to replay from; use 'earliest', an offset, 10m for the last ten minutes, or a time such as 2026-01-31T12:00:00Z`,
   )
 }
 

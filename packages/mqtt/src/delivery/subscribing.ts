@@ -102,7 +102,7 @@ export class Subscribing {
     for (const { topic, noLocal } of subscriptions) {
       if (!isTooDeep(topic)) validateFilter(topic)
       if (noLocal && sharedParts(topic) !== undefined)
-        forbidden('a shared subscription is to leave out what the client publishes [MQTT-3.8.3-4]')
+        forbidden('a shared subscription has the No Local option [MQTT-3.8.3-4]')
     }
     const granted = subscriptions.map(({ topic, qos }): number => grantedQos(topic, qos))
     let reasonString: string | undefined

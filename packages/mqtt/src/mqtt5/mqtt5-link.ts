@@ -73,7 +73,7 @@ export class Mqtt5Link {
     if (this.#unanswered + this.#unfinished.size > RECEIVE_MAXIMUM)
       throw new MqttError(
         ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
-        `more than ${RECEIVE_MAXIMUM} messages of QoS 1 and 2 are under way, the receive maximum`,
+        `more than ${RECEIVE_MAXIMUM} messages of QoS 1 and 2 are in flight, the receive maximum`,
       )
     const { topicAlias, responseTopic } = properties!
     if (responseTopic !== undefined) validateTopicName(responseTopic)
@@ -85,7 +85,10 @@ export class Mqtt5Link {
   /** @throws MqttError  the payload is marked as text but is not UTF-8; the connection may stay open */
   check({ payload, properties }: MqttPublish): void {
     if (properties!.payloadFormat === 1 && !isUtf8(payload, 0, payload.byteLength))
-      throw new MqttError(ReasonCode.PAYLOAD_FORMAT_INVALID, 'the payload is no valid UTF-8, although it is said to be')
+      throw new MqttError(
+        ReasonCode.PAYLOAD_FORMAT_INVALID,
+        'the payload is not valid UTF-8, although its format indicator says so',
+      )
   }
 
   /** Whether the message fits into the client's maximum packet size [MQTT-3.1.2-24, MQTT-3.1.2-25]. */

@@ -14,7 +14,7 @@ export class ReceivedAliases {
     if (alias === 0 || alias > TOPIC_ALIASES_MAX)
       throw new MqttError(
         ReasonCode.TOPIC_ALIAS_INVALID,
-        `the topic alias ${alias} is none; CONNACK allows 1 to ${TOPIC_ALIASES_MAX}`,
+        `the topic alias ${alias} is out of range; CONNACK allows 1 to ${TOPIC_ALIASES_MAX}`,
       )
     if (topic !== '') {
       this.#topics.set(alias, topic)

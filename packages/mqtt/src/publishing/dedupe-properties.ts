@@ -19,9 +19,9 @@ export function dedupeOf({ userProperties = [] }: Properties): DedupeOptions | u
   if (dedupeId === undefined) return undefined
   const dedupeMs = Number(textOf('dedupe-ms') ?? DEDUPE_MS_DEFAULT)
   if (dedupeId === '' || dedupeId.length > DEDUPE_ID_LENGTH_MAX)
-    refuse(`dedupe-id has ${dedupeId.length} characters; it has 1 to ${DEDUPE_ID_LENGTH_MAX}`)
+    refuse(`dedupe-id has ${dedupeId.length} characters; it must have 1 to ${DEDUPE_ID_LENGTH_MAX}`)
   if (!Number.isSafeInteger(dedupeMs) || dedupeMs < 1 || dedupeMs > DEDUPE_MS_MAX)
-    refuse(`dedupe-ms is no whole number of milliseconds from 1 to ${DEDUPE_MS_MAX}, which is 366 days`)
+    refuse(`dedupe-ms is not a whole number of milliseconds from 1 to ${DEDUPE_MS_MAX}, which is 366 days`)
   return { dedupeId, dedupeMs }
 }
 

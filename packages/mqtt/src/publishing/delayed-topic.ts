@@ -28,7 +28,7 @@ export function delayedTopic(name: string): DelayedTopic {
   if (end < 0 || Number.isNaN(seconds))
     throw new GomqError(
       'INVALID_TOPIC',
-      `${JSON.stringify(name.slice(0, 80))} has no whole seconds and topic behind '$delayed/'; publish to a topic such as $delayed/600/orders`,
+      `${JSON.stringify(name.slice(0, 80))} has no whole seconds and topic after '$delayed/'; publish to a topic such as $delayed/600/orders`,
     )
   const topic = name.slice(end + 1)
   validateTopicName(topic)
