@@ -133,12 +133,12 @@ function reasonAgainst(
   const { cluster, inSync } = view
   if (log.logEndOffset === 0) return 'this data directory is empty, there is nothing in it to recover from'
   const clusterUuid = record?.clusterUuid ?? ''
-  if (record?.isFilling) return 'this copy was being filled anew and has no state; recover from another one'
+  if (record?.isFilling) return 'this copy was being filled again and has no state; recover from another one'
   if (cluster !== undefined && clusterUuid !== '' && cluster.uuid !== clusterUuid)
-    return `the coordinator has another cluster of that name, ${cluster.uuid}, and this copy is of ${clusterUuid}: choose another --cluster`
+    return `the coordinator has another cluster of that name, ${cluster.uuid}, and this copy belongs to ${clusterUuid}: choose another --cluster`
   // If this copy is the only member of the set, an earlier recovery did not finish, and nothing was acknowledged since.
   if (word.end === log.logEndOffset && (isAlone(view, self) || word.epoch === (inSync?.epoch ?? 0))) return undefined
-  return `this log ends at ${log.logEndOffset} with epoch ${log.epochStarts.at(-1)?.epoch ?? 0}, and everything below ${Math.max(log.highWatermark, record?.highWatermark ?? 0)} was known to be committed; to go on with it, give --recover-at ${log.logEndOffset}@${inSync?.epoch ?? 0}`
+  return `this log ends at ${log.logEndOffset} with epoch ${log.epochStarts.at(-1)?.epoch ?? 0}, and everything below ${Math.max(log.highWatermark, record?.highWatermark ?? 0)} was known to be committed; to continue with it, give --recover-at ${log.logEndOffset}@${inSync?.epoch ?? 0}`
 }
 
 function refuse(reason: string | undefined): void {

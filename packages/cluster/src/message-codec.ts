@@ -72,7 +72,7 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
   if (crc32(head) !== readU32(frame, CHECKSUM_AT))
     throw malformed('its head fails its checksum; it was damaged on the way')
   const values = decodeMsgpack(head)
-  if (!Array.isArray(values)) throw malformed('its head is no list')
+  if (!Array.isArray(values)) throw malformed('its head is not a list')
   const fields = new Fields(values)
   const body = frame.subarray(bodyAt)
   switch (fields.number('type')) {
@@ -203,7 +203,7 @@ class Fields {
 
   number(name: string): number {
     const value = this.#values[this.#at++]
-    if (!Number.isSafeInteger(value) || (value as number) < 0) throw malformed(`its ${name} is no whole number`)
+    if (!Number.isSafeInteger(value) || (value as number) < 0) throw malformed(`its ${name} is not a whole number`)
     return value as number
   }
 
@@ -213,7 +213,7 @@ class Fields {
 
   text(name: string): string {
     const value = this.#values[this.#at++]
-    if (typeof value !== 'string') throw malformed(`its ${name} is no text`)
+    if (typeof value !== 'string') throw malformed(`its ${name} is not text`)
     return value
   }
 
@@ -234,7 +234,7 @@ class Fields {
 
   #list(name: string): readonly unknown[] {
     const value = this.#values[this.#at++]
-    if (!Array.isArray(value)) throw malformed(`its ${name} are no list`)
+    if (!Array.isArray(value)) throw malformed(`its ${name} are not a list`)
     return value
   }
 }

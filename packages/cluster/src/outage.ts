@@ -67,7 +67,7 @@ function outageOfLeader(
   const { id, ownOutage, replica } = facts
   if (replica!.role === 'suspended')
     return waiting(
-      `nothing commits: ${id} leads, and cannot renew its lease. ${coordinatorTroubleOf(facts) ?? 'The lease has run out'}. Publishes go on by themselves when more than half of etcd's members run and ${id} reaches them`,
+      `nothing commits: ${id} leads, and cannot renew its lease. ${coordinatorTroubleOf(facts) ?? 'The lease has run out'}. Publishes continue automatically when more than half of etcd's members run and ${id} reaches them`,
     )
   const confirming = leadership.confirming(nowMs)
   if (confirming.length < copiesMin(replicas))
@@ -82,7 +82,7 @@ function withoutLeader(replica: Replica, { brokers, inSync }: ClusterView): stri
   if (replica.trouble !== undefined) return `nobody leads: ${replica.trouble}`
   const able = inSync?.members ?? []
   if (able.some((copy) => isSameReplica(copy, replica.self) || includesReplica(brokers, copy))) return 'nobody leads'
-  return `nobody leads: only a broker that is in sync can, and none of them runs. Start ${able.map(({ id }) => id).join(' or ')}`
+  return `no broker leads: only a broker that is in sync can, and none of them runs. Start ${able.map(({ id }) => id).join(' or ')}`
 }
 
 function waiting(reason: string): Outage {

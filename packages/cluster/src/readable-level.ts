@@ -8,7 +8,10 @@ import type { ClusterStatus } from './replication.js'
 export function readableLevelOf({ brokers, replicas }: ClusterStatus): ReadableLevel {
   const gone = brokers.filter(({ role }) => role === 'gone')
   if (gone.length > 0)
-    return { level: FEATURE_LEVEL_MIN, reason: `${gone.map(({ id }) => id).join(', ')} cannot be asked, being away` }
+    return {
+      level: FEATURE_LEVEL_MIN,
+      reason: `${gone.map(({ id }) => id).join(', ')} cannot be asked (not running or not reachable)`,
+    }
   if (brokers.length < replicas)
     return { level: FEATURE_LEVEL_MIN, reason: `only ${brokers.length} of ${replicas} brokers are there` }
   const levels = brokers.map(({ featureLevelMax = FEATURE_LEVEL_MIN }) => featureLevelMax)

@@ -83,7 +83,7 @@ export class SnapshotReceipt {
 
   async *#chunks(): AsyncGenerator<Uint8Array> {
     for (;;) {
-      if (this.#isAbandoned) throw new Error('the link ended before the snapshot was whole')
+      if (this.#isAbandoned) throw new Error('the link ended before the snapshot was complete')
       const piece = this.#pieces.shift()
       if (piece !== undefined) {
         yield piece

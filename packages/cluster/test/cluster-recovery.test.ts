@@ -230,7 +230,7 @@ describe('the log of a single broker', () => {
     const { clock, start, failures, inSync } = await cluster()
     start('d', disk, recoveryAt(disk.log.entries.length))
     await clock.run(3000)
-    expect(failures).toEqual([expect.stringMatching(/was alone.*start this broker with an empty one/)])
+    expect(failures).toEqual([expect.stringMatching(/ran without a cluster.*start this broker with an empty one/)])
     expect(inSync()).toEqual(['a', 'b', 'c'])
   })
 })

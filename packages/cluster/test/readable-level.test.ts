@@ -12,7 +12,7 @@ test('a cluster can read the feature level that all its brokers can read, which 
   await clock.run(10_000)
   expect(readable()).toEqual({
     level: 1,
-    reason: expect.stringMatching(/only 2 of 3 brokers are there|is away|being away/),
+    reason: expect.stringMatching(/only 2 of 3 brokers are there|is away|not running or not reachable/),
   })
   const back = start(older!.node.id, disk, undefined, 1)
   await clock.run(5000)

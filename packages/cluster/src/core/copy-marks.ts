@@ -44,7 +44,7 @@ export class CopyMarks {
   /** Current pause between two marks. */
   #restMs = MARK_MS_MIN
   #notedMs = Number.NEGATIVE_INFINITY
-  #lack = 'a leader had not yet filled it up when the process before ended'
+  #lack = 'a leader had not yet brought it up to date when the previous process ended'
 
   constructor(context: CopyMarksContext) {
     this.#context = context
@@ -53,7 +53,7 @@ export class CopyMarks {
   /** Why this copy may not lead, as text for the operator; undefined if nothing is missing. */
   get trouble(): string | undefined {
     if (this.#context.records.current.isBehind !== true) return undefined
-    return `the data directory of ${this.#context.self.id} is an older copy (${this.#lack}): it does not lead, and a broker that has everything fills it up; if there is none, see docs/operating/backup.md, "in a cluster"`
+    return `the data directory of ${this.#context.self.id} is an older copy (${this.#lack}): it does not lead, and a broker that has everything brings it up to date; if there is none, see docs/operating/backup.md, "in a cluster"`
   }
 
   /**
@@ -80,7 +80,7 @@ export class CopyMarks {
     const { id } = this.#context.self
     return new GomqError(
       'CONFIG_INVALID',
-      `another process was started as ${id} with this data directory, or with a copy of it, and goes on in this one's place; stop one of the two for good, and give it an empty data directory and another --node-id if it is to be a broker of its own`,
+      `another process was started as ${id} with this data directory, or with a copy of it, and replaces this process; stop one of the two permanently, and give it an empty data directory and another --node-id if it should be a separate broker`,
     )
   }
 
@@ -100,7 +100,7 @@ export class CopyMarks {
     const { records, emit, self } = this.#context
     if (records.current.isBehind !== true) return
     records.update({ isBehind: false })
-    emit({ kind: 'warn', reason: `${self.id} has everything again that has committed, and may lead` })
+    emit({ kind: 'warn', reason: `${self.id} has everything again that was committed, and may lead` })
   }
 
   /** Saves the committed offset and sets a mark when each is due. A step begins only when the previous one is done. */

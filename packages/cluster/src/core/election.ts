@@ -16,7 +16,7 @@ export function mismatchOf(record: ReplicaRecord, log: LogView, view: ClusterVie
   if (view.revision < record.coordinatorRevision)
     return `the coordinator went back to revision ${view.revision}, ${record.coordinatorRevision} was seen: etcd was restored; ${way}`
   if (record.clusterUuid !== '' && view.cluster === undefined)
-    return `the coordinator does not know the cluster ${record.clusterUuid} of this data directory: etcd was wiped, or the cluster's name is another; ${way}`
+    return `the coordinator does not know the cluster ${record.clusterUuid} of this data directory: etcd was wiped, or the cluster's name is different; ${way}`
   if (view.cluster === undefined) return undefined
   if (record.clusterUuid !== '' && record.clusterUuid !== view.cluster.uuid)
     return `the data directory belongs to the cluster ${record.clusterUuid}, the coordinator has ${view.cluster.uuid}; ${way}`
@@ -25,7 +25,7 @@ export function mismatchOf(record: ReplicaRecord, log: LogView, view: ClusterVie
   if (view.inSync !== undefined && view.inSync.modRevision < record.coordinatorRevision)
     return `the coordinator's in-sync set is of revision ${view.inSync.modRevision}, one of ${record.coordinatorRevision} was seen: etcd was restored; ${way}`
   if (record.clusterUuid === '' && log.logEndOffset > 0)
-    return 'the data directory holds messages of a broker that was alone, or of a restored backup; start this broker with an empty one, or begin a cluster with these messages: see docs/operating/cluster.md, "from one broker to a cluster"'
+    return 'the data directory holds messages of a broker that ran without a cluster, or of a restored backup; start this broker with an empty one, or begin a cluster with these messages: see docs/operating/cluster.md, "from one broker to a cluster"'
   return undefined
 }
 

@@ -100,7 +100,7 @@ export class MemberProgress {
     const { logEndOffset } = this.#log
     const { kind, offset } = alignmentOf(this.#log, welcome, counts)
     if (highWatermark <= logEndOffset && (kind === 'reset' || offset >= highWatermark)) return undefined
-    return `the log ends at ${logEndOffset}, or is another one from ${offset} on, and ${id} has committed up to ${highWatermark}`
+    return `the log ends at ${logEndOffset}, or differs from ${offset} on, and ${id} has committed up to ${highWatermark}`
   }
 
   /**

@@ -258,7 +258,7 @@ export class Member {
   /** Refuses to remove committed records, whichever leader asks for it (R24). */
   #refuse(offset: Offset): void {
     const { highWatermark } = this.#context.log
-    const reason = `everything up to ${highWatermark} has committed here, and the leader's log is another one from ${offset} on`
+    const reason = `everything up to ${highWatermark} has committed here, and the leader's log differs from ${offset} on`
     this.#send({ kind: 'refuse', epoch: this.#epoch, reason })
     this.#context.onRefused(this.#epoch, reason)
     this.leave()

@@ -65,7 +65,7 @@ export async function shakeHands(
     socket.write(Buffer.concat([MAGICS[side === 'opener' ? purpose : 'replication'], Buffer.of(VERSION), mine]))
     const hello = await input.take(HELLO_BYTES)
     const told = purposeOf(hello.subarray(0, MAGIC_BYTES))
-    if (told === undefined) throw new Error('what connected is no broker')
+    if (told === undefined) throw new Error('the other end is not a broker')
     if (hello[MAGIC_BYTES] !== VERSION)
       throw new Error(`the other broker speaks version ${hello[MAGIC_BYTES]} of replication, this one ${VERSION}`)
     const agreed = side === 'opener' ? purpose : told

@@ -56,7 +56,7 @@ export class LinkSecurity {
   async accept(socket: Socket): Promise<Socket> {
     if ((await firstByteOf(socket, this.#timeoutMs)) === HANDSHAKE_RECORD) return this.#shakeHands(socket)
     if (this.#tls.mode === 'both') return socket
-    throw new Error('what connected speaks no TLS, and --replication-tls asks for it')
+    throw new Error('the other end does not use TLS, but --replication-tls requires it')
   }
 
   #shakeHands(socket: Socket): Promise<Socket> {

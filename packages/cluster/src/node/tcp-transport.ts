@@ -172,7 +172,7 @@ export class TcpTransport implements Transport {
       socket.setKeepAlive(true, KEEP_ALIVE_MS)
       if (purpose === 'client') {
         if (this.#takeClient === undefined)
-          throw new Error('it brings a client, and this broker takes none from others')
+          throw new Error('it forwards a client, but this broker does not accept forwarded clients')
         if (first.byteLength > 0) socket.unshift(first)
         return this.#takeClient(socket)
       }

@@ -57,7 +57,12 @@ describe('[R2] a broker refuses', () => {
     ],
     ['a coordinator that has lost the cluster', record, { ...view, cluster: undefined }, /does not know the cluster u/],
     ['another cluster', { ...record, clusterUuid: 'x' }, view, /belongs to the cluster x/],
-    ['a cluster, with the log of a broker that was alone', { ...record, clusterUuid: '' }, view, /was alone/],
+    [
+      'a cluster, with the log of a broker that was alone',
+      { ...record, clusterUuid: '' },
+      view,
+      /ran without a cluster/,
+    ],
   ])('%s', (_, known, seen, message) => {
     expect(mismatchOf(known, log(), seen)).toMatch(message)
   })
