@@ -165,7 +165,7 @@ test('a file that is missing or cannot be loaded ends the worker, and its messag
     'syntax.mjs': [`export default (`, /syntax.mjs cannot be loaded: SyntaxError/],
     'nothing.mjs': [
       `export const handler = () => {}`,
-      /nothing.mjs cannot be loaded: Error: its default export is no function/,
+      /nothing.mjs cannot be loaded: Error: its default export is not a function/,
     ],
     'imports.mjs': [
       `import './none.mjs'; export default () => {}`,

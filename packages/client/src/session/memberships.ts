@@ -189,7 +189,7 @@ export class Memberships {
     const asked = this.#asked.get(requestId)
     if (asked?.what !== 'settle') return
     this.#asked.delete(requestId)
-    const error = late === null ? null : reassigned('its time was over')
+    const error = late === null ? null : reassigned('its time limit passed')
     const ranges = new OffsetRanges()
     for (let i = 0; i < (late?.length ?? 0); i += 2) ranges.add(late![i]!, late![i + 1]!)
     asked.settlement.finish((offset) => (error !== null && ranges.has(offset) ? error : null))

@@ -16,7 +16,7 @@ import type { Waiter } from './waiter.js'
 const NAME_BYTES_MAX = 27
 
 const NO_TRANSACTIONS = 'the broker has no transactions; they came with GoMQ 0.2.0'
-const NOT_HERE = 'its time was over, or something was said of it'
+const NOT_HERE = 'its time limit passed, or it was already settled'
 const OTHER_CLIENT =
   'the transaction acknowledges a message that came to another client; commit it with the client that received the message'
 const NO_CONNECTION =

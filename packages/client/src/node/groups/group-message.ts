@@ -182,7 +182,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * @throws GomqError INVALID_ARGUMENT    `ms` is not above 0
    */
   extend(ms?: number): Promise<void> {
-    const refusal = this.lostBy ?? (this.isSettled ? reassigned('something was said of it already') : undefined)
+    const refusal = this.lostBy ?? (this.isSettled ? reassigned('it was already settled') : undefined)
     return refusal === undefined ? this.#extend(ms) : silent(Promise.reject(refusal))
   }
 

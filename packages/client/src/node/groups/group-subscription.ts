@@ -77,7 +77,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         const settlement = held.handout.membership.settle(held, outcome, details)
         owner.flushSoon()
         if (settlement === undefined)
-          return silent(Promise.reject(reassigned('its time was over, or the connection was lost')))
+          return silent(Promise.reject(reassigned('its time limit passed, or the connection was lost')))
         const settled: Promise<void> = this.#answerTo(settlement).then((answer) => {
           const error = answer(held.offset)
           if (error === null) return

@@ -63,10 +63,10 @@ export class Transaction {
   publish(topic: string, value: unknown, options: PublishOptions = {}): this {
     this.#checkOpen()
     if (options?.dedupeId != null)
-      throw new GomqError('INVALID_ARGUMENT', 'a message of a transaction has no dedupeId; publish it by itself')
+      throw new GomqError('INVALID_ARGUMENT', 'a message of a transaction cannot have a dedupeId; publish it by itself')
     const request = this.#owner.encode(topic, value, options)
     if ((request.attributes & Attribute.QOS_MASK) === 0)
-      throw new GomqError('INVALID_ARGUMENT', 'a message of a transaction is stored; publish it with QoS 1 or 2')
+      throw new GomqError('INVALID_ARGUMENT', 'a message of a transaction must be stored; publish it with QoS 1 or 2')
     this.#add(request)
     return this
   }

@@ -76,7 +76,7 @@ function workOn({ id, attempt, batch }: Extract<ToThread, { kind: 'work' }>): Wo
 async function load(): Promise<(message: GroupMessage) => unknown> {
   const { default: exported } = (await import(file)) as { default?: { default?: unknown } }
   const handler = typeof exported === 'function' ? exported : exported?.default
-  if (typeof handler !== 'function') throw new Error('its default export is no function')
+  if (typeof handler !== 'function') throw new Error('its default export is not a function')
   return handler as (message: GroupMessage) => unknown
 }
 
