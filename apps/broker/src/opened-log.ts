@@ -35,7 +35,7 @@ export async function openBrokerLog(
   if (await isUnusedBackup(fs, directory, crc32))
     throw new GomqError(
       'CONFIG_INVALID',
-      `${directory} is a backup, and could not be restored again if a broker wrote to it; make a data directory of it: gomqctl log restore ${directory} <new directory>`,
+      `${directory} is a backup, and could not be restored again if a broker wrote to it; make a data directory from it: gomqctl log restore ${directory} <new directory>`,
     )
   const startedMs = monotonicMsOf(scheduler)
   let sealedMs = startedMs
@@ -56,13 +56,16 @@ export async function openBrokerLog(
     onFileRestored: (path) =>
       brokerLog.error(
         { path },
-        'another program removed or replaced a file of the log while it was written; it is written anew and nothing is lost; keep log rotation and clean-up jobs away from the data directory',
+        'another program removed or replaced a file of the log while it was written; it is written again and nothing is lost; keep log rotation and clean-up jobs away from the data directory',
       ),
     pause: (ms) => new Promise((resolve) => scheduler.schedule(ms, resolve)),
     ...events,
   })
   if (log.tornTail !== undefined)
-    brokerLog.warn({ ...log.tornTail }, 'the end of the log was torn and is cut; nothing of it was acknowledged')
+    brokerLog.warn(
+      { ...log.tornTail },
+      'the end of the log was torn by an incomplete write and is cut off; none of that data was acknowledged',
+    )
   if (cluster === undefined) log.setHighWatermark(log.syncedOffset)
   return { log, times: { segmentsMs: sealedMs - startedMs, activeMs: openedMs - sealedMs } }
 }

@@ -46,7 +46,7 @@ test('a program can list, pause, resume, run and remove schedules', async () => 
   expect(await mq.schedules.resume('s7')).toMatchObject({ isPaused: false, lastOffset, lastRun: expect.any(Date) })
   expect(await mq.schedules.remove('s7')).toMatchObject({ name: 's7' })
   await expect(mq.schedules.remove('s7')).rejects.toMatchObject({ code: 'NO_SUCH_SCHEDULE' })
-  await expect(mq.schedule('x', { cron: '0 2 30 2 *' }, 't', 1)).rejects.toThrow(/names no day that exists/)
+  await expect(mq.schedule('x', { cron: '0 2 30 2 *' }, 't', 1)).rejects.toThrow(/names a day that does not exist/)
   await expect(mq.schedule('x', { everyMs: 10 }, 't', 1)).rejects.toThrow(/everyMs is 10/)
   const texts: unknown[] = []
   for await (const { value } of await mq.subscribe('t/7', { from: 'earliest', untilEnd: true })) texts.push(value)

@@ -44,7 +44,7 @@ export class ConnectionSweep {
       if (nowMs < connection.startedMs + CONNECT_TIMEOUT_MS) break
       connection.refuse(
         'CONNECT_TIMEOUT',
-        `no complete CONNECT within ${CONNECT_TIMEOUT_MS / 1000} s; send it as soon as the connection stands`,
+        `no complete CONNECT within ${CONNECT_TIMEOUT_MS / 1000} s; send it as soon as the connection is open`,
       )
     }
     for (const connection of [...this.#blocked]) {

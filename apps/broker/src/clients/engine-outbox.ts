@@ -117,7 +117,7 @@ export class EngineOutbox implements Outbox {
   stalled(clientId: string, name: string, unackedRanges: number): void {
     this.#parts.brokerLog.warn(
       { clientId: printable(clientId), subscription: printable(name), unackedRanges },
-      'a subscription gets nothing more until it acknowledges some of its messages; the consumer should acknowledge what it gives up',
+      'a subscription gets nothing more until it acknowledges some of its messages; the consumer should acknowledge the messages that it gives up',
     )
   }
 
@@ -128,7 +128,7 @@ export class EngineOutbox implements Outbox {
     if (change === 'made' && passedOver !== null)
       brokerLog.warn(
         { ...group, storedOffset: passedOver },
-        "the new group gets no messages that were stored before; 'gomqctl groups seek <group> earliest' hands them out, and from: 'earliest' in the program",
+        "the new group gets no messages that were stored before; 'gomqctl groups seek <group> earliest' hands them out, and so does from: 'earliest' in the program",
       )
   }
 

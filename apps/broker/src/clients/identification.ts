@@ -76,7 +76,7 @@ function credentialsOf({ authMethod, authData }: ConnectPacket): PlainCredential
   if (authMethod !== PLAIN_METHOD || authData === null)
     throw new GomqError(
       'AUTH_FAILED',
-      'the client shows who it is in a way that the broker does not know; use a password',
+      'the client uses an authentication method that the broker does not know; use a password',
     )
   return decodePlainCredentials(authData)
 }

@@ -103,7 +103,7 @@ export class LocalPublisher extends LocalClient {
   /** Batches already passed to the engine get OUTCOME_UNKNOWN: they may be stored here or on another broker. */
   #end(code: ErrorCode, message: string): void {
     this.#refuse(code, message)
-    const unknown = `the message was taken and not confirmed, so that it may be stored or not (${message}); look whether it is there before you send it again, or send each message with an idempotency key`
+    const unknown = `the message was accepted but not confirmed, so it may or may not be stored (${message}); check whether it is stored before you send it again, or send each message with an idempotency key`
     for (const waiter of this.#waiters.values()) waiter.reject(new GomqError('OUTCOME_UNKNOWN', unknown))
     this.#waiters.clear()
   }

@@ -314,7 +314,7 @@ export class BrokerProcess {
     const deadline = setTimeout(() => {
       this.#log.warn(
         { timeoutMs: this.#configuration.shutdownTimeoutMs },
-        'stopping took too long; cutting what is left',
+        'stopping took too long; closing the remaining connections',
       )
       this.#clients.destroyConnections()
       this.#http?.closeAllConnections()
@@ -360,7 +360,10 @@ function tellWhoIsServed(configuration: Configuration, users: number | undefined
   if (insecure && users !== 0) log.warn({}, '--insecure is for a broker without users; with users it changes nothing')
   if (users !== 0 || !isReachable) return
   if (insecure)
-    log.warn({}, 'there are no users, and --insecure is set: whoever reaches the broker can read and write everything')
+    log.warn(
+      {},
+      'there are no users, and --insecure is set: any client that reaches the broker can read and write everything',
+    )
   else
     log.warn(
       {},

@@ -44,7 +44,7 @@ export class ClientListeners {
       } catch (error) {
         if (!isOptional) throw error
         this.#listeners = this.#listeners.filter((other) => other.listener !== listener)
-        this.#log.warn({ reason: GomqError.from(error).message }, `the broker goes on without --${flag}`)
+        this.#log.warn({ reason: GomqError.from(error).message }, `the broker continues without --${flag}`)
       }
     }
   }

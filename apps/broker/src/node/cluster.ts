@@ -123,7 +123,7 @@ export async function joinCluster(
                   wasNeeded
                     ? log.warn(
                         { ...recoverAt },
-                        'the cluster was recovered from this copy by --recover-at; what only others have is lost, and they start with empty data directories',
+                        'the cluster was recovered from this copy by --recover-at; data that only other brokers have is lost, and those brokers start with empty data directories',
                       )
                     : log.warn({}, '--recover-at was not needed: leave it out'),
               },

@@ -20,7 +20,7 @@ export async function listenOn(flag: string, endpoint: Endpoint, run: () => Prom
 }
 
 function adviceFor(reason: string): string {
-  if (reason === 'EADDRINUSE') return 'stop what uses it, or choose another address'
+  if (reason === 'EADDRINUSE') return 'stop the program that uses it, or choose another address'
   if (reason === 'EACCES') return 'ports below 1024 are for privileged users: choose a higher one'
   return 'choose an address of this machine'
 }

@@ -68,7 +68,7 @@ async function run({ configuration, emptyFile, unknownVariables }: LoadedConfigu
   if (unknownVariables.length > 0) {
     log.warn(
       { variables: unknownVariables },
-      'environment variables begin with GOMQ_ and are no options; they are ignored',
+      'environment variables begin with GOMQ_ and are not options; they are ignored',
     )
   }
   const readyFile = new ReadyFile(configuration.readyFile, log)

@@ -25,14 +25,17 @@ export function nextRun(cron: string, timeZone: string, afterMs: number): number
   for (let fromMs = afterMs; ; fromMs += 1000) {
     const next = job.nextRun(new Date(fromMs))?.getTime()
     if (next === undefined)
-      throw refusal(cron, 'names no day that exists, as 30 February would; correct the day of month or the month')
+      throw refusal(cron, 'names a day that does not exist, such as 30 February; correct the day of month or the month')
     if (next > afterMs) return next
   }
 }
 
 function parse(cron: string, timeZone: string): Cron {
   if (/^\s*\d{4}-|:/.test(cron))
-    throw refusal(cron, 'is a date and no cron expression; to send one message at a time, publish it with deliverAt')
+    throw refusal(
+      cron,
+      'is a date, not a cron expression; to send one message at a given time, publish it with deliverAt',
+    )
   const fields = cron.trim().split(/\s+/)
   if (/^@(every|reboot)$/i.test(fields[0]!))
     throw refusal(cron, 'is not known here; for a fixed interval, give everyMs in place of cron')

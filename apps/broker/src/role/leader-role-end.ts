@@ -35,7 +35,7 @@ export async function endLeaderRole(
     await committed()
     await replication.resign(HANDOVER_TIMEOUT_MS)
     // Disconnects the clients that could not be notified before, because the broker was suspended.
-    leader.end(new GomqError('SHUTTING_DOWN', 'the broker is stopping; connect to another of its cluster'), null)
+    leader.end(new GomqError('SHUTTING_DOWN', 'the broker is stopping; connect to another broker of its cluster'), null)
   }
   await driver.wiresClosed()
   await committed()

@@ -152,10 +152,10 @@ export class Roles implements ReplicationHandler {
     if (this.#isSuspended)
       return new GomqError(
         'NO_LEADER',
-        'the broker that leads cannot reach etcd, which may have named another; try again in a moment',
+        'the broker that leads cannot reach etcd, which may have elected another leader; try again in a moment',
       )
     if (this.#leader === undefined)
-      return new GomqError('NO_LEADER', 'nobody leads the cluster at the moment; connect again in a moment')
+      return new GomqError('NO_LEADER', 'no broker leads the cluster at the moment; connect again in a moment')
     const { outside, inside } = this.leaderAddress!
     const places = inside === outside ? outside : `${outside}, or at ${inside} from the brokers' own network`
     return new GomqError('NOT_LEADER', `broker ${this.#leader.id} leads; connect to it at ${places}`)

@@ -236,7 +236,7 @@ export class CleaningTurns {
       if (!this.#damaged.has(file))
         this.#options.brokerLog.error(
           { file, byte, offset, reason: message },
-          'a segment of the log is damaged: cleaning leaves it alone and goes on with the others',
+          'a segment of the log is damaged: cleaning skips it and continues with the others',
         )
     this.#damaged = new Set(damages.map(({ file }) => file))
   }

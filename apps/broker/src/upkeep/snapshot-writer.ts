@@ -138,7 +138,7 @@ export class SnapshotWriter {
     const beginOffset = state.appliedOffset
     const generation = this.#generation
     const check = (): void => {
-      if (generation !== this.#generation) throw new Abandoned('the state is no longer that of this broker')
+      if (generation !== this.#generation) throw new Abandoned('this broker no longer uses that state')
     }
     try {
       await writeSnapshot({
@@ -157,7 +157,7 @@ export class SnapshotWriter {
       await this.look()
       brokerLog.debug({ beginOffset }, 'a snapshot of the state was written')
     } catch (error) {
-      if (error instanceof Abandoned) return brokerLog.debug({ beginOffset }, 'a snapshot of the state was given up')
+      if (error instanceof Abandoned) return brokerLog.debug({ beginOffset }, 'a snapshot of the state was abandoned')
       brokerLog.error(
         { err: error, beginOffset },
         'a snapshot of the state could not be written; the next start replays more',

@@ -82,15 +82,15 @@ test('names and common spellings in expressions have their usual meaning', () =>
 })
 
 test.each([
-  ['0 0 30 2 *', 'names no day that exists'],
-  ['0 0 31 4,6,9,11 *', 'names no day that exists'],
+  ['0 0 30 2 *', 'names a day that does not exist'],
+  ['0 0 31 4,6,9,11 *', 'names a day that does not exist'],
   ['0 0 2 * * *', 'has 6 fields; it needs five: minute, hour, day of month, month, day of week. If the first one'],
   ['0 2 * *', 'has 4 fields'],
   ['', 'has 0 fields'],
   ['daily', 'has 1 field; it needs five: minute, hour, day of month, month, day of week, or the name @daily'],
-  ['2026-12-24', 'is a date and no cron expression'],
-  ['2026-12-24T10:00:00', 'is a date and no cron expression'],
-  ['10:30', 'is a date and no cron expression'],
+  ['2026-12-24', 'is a date, not a cron expression'],
+  ['2026-12-24T10:00:00', 'is a date, not a cron expression'],
+  ['10:30', 'is a date, not a cron expression'],
   ['@every 5m', 'is not known here; for a fixed interval, give everyMs'],
   ['@reboot', 'is not known here'],
   ['@nightly', 'is not valid'],

@@ -28,7 +28,7 @@ test('the log names the position and size of an incomplete end that was removed'
   expect(warnings).toEqual([
     {
       fields: { path: ACTIVE, position: whole.byteLength, bytes: 77 },
-      message: 'the end of the log was torn and is cut; nothing of it was acknowledged',
+      message: 'the end of the log was torn by an incomplete write and is cut off; none of that data was acknowledged',
     },
   ])
   await second.shutdown()

@@ -86,7 +86,7 @@ function readConfigurationFile(file: string, sources: ConfigurationSources): [st
     // The rest of the message and the cause both quote the file, which may contain a secret, so both are left out.
     const reason = error.message.split('\n', 1)[0]!.replace('Invalid TOML document: ', '')
     throw invalid(
-      `the configuration file ${file} is no TOML in line ${error.line}, column ${error.column}: ${reason}${adviceOnToml(text, error, reason)}`,
+      `the configuration file ${file} is not valid TOML in line ${error.line}, column ${error.column}: ${reason}${adviceOnToml(text, error, reason)}`,
     )
   }
 }
@@ -94,11 +94,11 @@ function readConfigurationFile(file: string, sources: ConfigurationSources): [st
 /** @param reason  the first line of the parser's message, which does not quote the file */
 function adviceOnToml(text: string, { line, column }: TomlError, reason: string): string {
   const written = text.split('\n')[line - 1] ?? ''
-  if (reason.includes('escape')) return "; a path with \\ stands between two ', as in data-dir = 'C:\\data'"
+  if (reason.includes('escape')) return "; a path with \\ needs single quotes, as in data-dir = 'C:\\data'"
   if (/^[“”„‟‘’‚‛«»]/.test(written.slice(column - 1)))
-    return '; text stands between two ", and not between other quotation marks'
+    return '; text needs straight double quotes ("), not other quotation marks'
   if (/^[^"'#]*[^\P{White_Space}\t\r ]/u.test(written))
-    return '; the line has a no-break space or the like outside of quotation marks, write a usual one'
+    return '; the line has a no-break space or a similar character outside of quotation marks; use a normal space'
   if (/^\s*[\w-]+(\s*:|\s+[^\s=])/.test(written))
     return '; write = between an option and its value, as in log-level = "info"'
   return reason === 'invalid value' ? '; text needs quotation marks, as in log-level = "info"' : ''
@@ -122,7 +122,7 @@ function check(values: ReadonlyMap<string, unknown>, origins: ReadonlyMap<string
   const flags = new Set(OPTION_KEYS.map(flagOf))
   for (const [flag, value] of values)
     if (!flags.has(flag))
-      problems.push(`'${flag}' (${origins.get(flag)}) is no option; ${adviceOn(flag, value, flags)}`)
+      problems.push(`'${flag}' (${origins.get(flag)}) is not an option; ${adviceOn(flag, value, flags)}`)
   if (problems.length > 0) throw invalid(problems.join('\n'))
   return checked as Configuration
 }
@@ -139,7 +139,7 @@ function adviceOn(flag: string, value: unknown, flags: ReadonlySet<string>): str
     .replace(/^-+|^gomq-/, '')
   if (flags.has(name)) return `write ${name}`
   return typeof value === 'object' && !Array.isArray(value)
-    ? `options stand in no table: leave out [${flag}] and '${flag}.'`
+    ? `options do not belong in a table: leave out [${flag}] and '${flag}.'`
     : "'gomq --help' shows every option"
 }
 
@@ -156,8 +156,7 @@ function checkTls(configuration: Configuration): void {
     'http-plain': httpPlain,
   }
   for (const [flag, value] of Object.entries(needy))
-    if (value !== undefined)
-      throw invalid(`--${flag} is of use with TLS only, and there is no certificate; add --tls-cert`)
+    if (value !== undefined) throw invalid(`--${flag} works only with TLS, and there is no certificate; add --tls-cert`)
 }
 
 /**

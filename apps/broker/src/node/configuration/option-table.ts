@@ -140,7 +140,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   messageBytesMax: {
     placeholder: 'size',
     fallback: '4MiB',
-    description: 'Greatest value of one message, up to 64MiB.',
+    description: 'Maximum size of the value of one message, up to 64MiB.',
     schema: sizeBytes(1, MESSAGE_BYTES_LIMIT),
   },
   retainedTopicsMax: {
@@ -246,7 +246,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     placeholder: 'off|both|only',
     fallback: 'off',
     description:
-      'Whether the brokers of a cluster speak TLS with each other, with the certificate of --tls-cert. both also takes brokers that speak none yet: for the change from off to only, one broker after the other.',
+      'Whether the brokers of a cluster speak TLS with each other, with the certificate of --tls-cert. both also accepts brokers without TLS: use it to change from off to only, one broker at a time.',
     schema: oneOf('off', 'both', 'only'),
   },
   clusterCa: {
@@ -277,7 +277,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   },
   etcdPassword: {
     placeholder: 'text|@file',
-    description: 'Password of that user: the text, or @ and the file that it stands in.',
+    description: 'Password of that user: the text, or @ and the name of a file that contains it.',
     schema: password,
   },
   leaseMs: {
@@ -357,7 +357,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   usersFile: {
     placeholder: 'file',
     description:
-      'File in JSON that declares users and roles, read at the start and on SIGHUP: see docs/operating/security.md. Those that it does not name stay.',
+      'File in JSON that declares users and roles, read at the start and on SIGHUP: see docs/operating/security.md. Users and roles that it does not name are kept.',
     schema: pathOrNone,
   },
   insecure: {

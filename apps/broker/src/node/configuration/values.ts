@@ -44,9 +44,9 @@ export function sizeBytes(min: number, max: number): Schema<number> {
   return (value) => {
     const bytes = typeof value === 'number' ? value : parseSize(String(value))
     if (/\d\s*[kmgt]b?\s*$/i.test(String(value)))
-      return refuse("counts in 1000s for some and in 1024s for others; write KiB, MiB or GiB, as in '16MiB'")
+      return refuse("has a unit that can count in 1000s or in 1024s; write KiB, MiB or GiB, as in '16MiB'")
     if (bytes === undefined || !Number.isSafeInteger(bytes)) {
-      return refuse("is no size; write an integer with B, KiB, MiB or GiB, as in '16MiB'")
+      return refuse("is not a size; write an integer with B, KiB, MiB or GiB, as in '16MiB'")
     }
     if (bytes < min || bytes > max) {
       return refuse(`is ${bytes} bytes; write a size from ${formatSize(min)} to ${formatSize(max)}`)
@@ -68,7 +68,7 @@ export function integer(min: number, max: number): Schema<number> {
   return (value) => {
     const number = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value
     if (typeof number !== 'number' || !Number.isSafeInteger(number) || number < min || number > max) {
-      return refuse(`is no integer from ${min} to ${max}`)
+      return refuse(`is not an integer from ${min} to ${max}`)
     }
     return number
   }
@@ -84,7 +84,8 @@ export interface RecoverAt {
 export const recoverAtOrNone: Schema<RecoverAt | undefined> = (value) => {
   if (value === '') return undefined
   const match = /^(\d{1,15})(?:@(\d{1,9}))?$/.exec(String(value))
-  if (match === null) return refuse("is no offset and epoch; write them as the refusal shows them, as in '51200@7'")
+  if (match === null)
+    return refuse("is not an offset and an epoch; write them as the refusal shows them, as in '51200@7'")
   return { end: Number(match[1]) as Offset, epoch: match[2] === undefined ? undefined : Number(match[2]) }
 }
 
@@ -99,7 +100,7 @@ export const boolean: Schema<boolean> = (value) => {
 /** Text of 1 to 256 characters without control characters. */
 export const name: Schema<string> = (value) => {
   if (typeof value !== 'string' || value.length === 0 || value.length > 256 || /\p{Cc}/u.test(value)) {
-    return refuse('is no text of 1 to 256 characters without control characters')
+    return refuse('is not a text of 1 to 256 characters without control characters')
   }
   return value
 }
@@ -113,7 +114,7 @@ export const nameOrNone: Schema<string | undefined> = (value) => (value === '' ?
  */
 export const path: Schema<string> = (value, given = value) => {
   if (typeof given !== 'string' || value === '' || given.includes('\0')) {
-    return refuse('is no path; write the name of a directory')
+    return refuse('is not a path; write the name of a directory')
   }
   const found = homePath(given)
   if (/\p{Cc}/u.test(found) && !existsSync(found))
@@ -132,7 +133,7 @@ export const endpoint: Schema<Endpoint> = (value) => {
   const host = match?.[1] ?? match?.[2]
   const port = Number(match?.[3])
   if (host === undefined || port > 65_535 || (match?.[1] !== undefined && isIP(host) !== 6)) {
-    return refuse("is no address; write host:port, as in '127.0.0.1:9000' or '[::1]:9000'")
+    return refuse("is not an address; write host:port, as in '127.0.0.1:9000' or '[::1]:9000'")
   }
   return { host, port }
 }
@@ -171,7 +172,7 @@ export const mqttEndpoint: Schema<OptionalEndpoint | undefined> = (value) => {
 export const urls: Schema<readonly string[]> = (value) => {
   const given = entriesOf(value)
   if (given.some((entry) => !/^https?:\/\/[^\s/]+\/?$/.test(entry)))
-    return refuse("is no list of URLs; write them as in 'http://127.0.0.1:2379,http://127.0.0.1:2479'")
+    return refuse("is not a list of URLs; write them as in 'http://127.0.0.1:2379,http://127.0.0.1:2479'")
   if (given.some((entry) => entry.includes('@')))
     return refuse('holds a user of etcd; leave it out, and name it with --etcd-user and --etcd-password')
   return given.map((entry) => entry.replace(/\/$/, ''))
@@ -180,7 +181,7 @@ export const urls: Schema<readonly string[]> = (value) => {
 /** A name that can be part of an etcd key: 1 to 64 letters, digits, dots, hyphens and underscores. */
 export const identifier: Schema<string> = (value) => {
   if (typeof value !== 'string' || !/^[A-Za-z0-9._-]{1,64}$/.test(value))
-    return refuse('is no name of 1 to 64 letters, digits, dots, hyphens and underscores')
+    return refuse('is not a name of 1 to 64 letters, digits, dots, hyphens and underscores')
   return value
 }
 
@@ -234,7 +235,7 @@ export const httpEndpointOrOff: Schema<Endpoint | undefined> = (value) =>
 export const hostNames: Schema<readonly string[]> = (value) => {
   const cleaned = entriesOf(value).map((entry) => entry.toLowerCase())
   if (cleaned.some((entry) => !/^[a-z0-9._-]{1,253}$/.test(entry))) {
-    return refuse("is no list of host names; write names without ports, as in 'gomq,broker.example'")
+    return refuse("is not a list of host names; write names without ports, as in 'gomq,broker.example'")
   }
   return cleaned
 }
@@ -251,7 +252,7 @@ export const topicFilters: Schema<readonly string[]> = (value) => {
     try {
       validateTopicFilter(filter)
     } catch (error) {
-      return refuse(`is no list of topic filters: ${(error as Error).message}`)
+      return refuse(`is not a list of topic filters: ${(error as Error).message}`)
     }
   return [...new Set(given)]
 }
@@ -260,7 +261,7 @@ export const topicFilters: Schema<readonly string[]> = (value) => {
 export const origins: Schema<readonly string[]> = (value) => {
   const given = entriesOf(value).map((entry) => entry.toLowerCase())
   if (!given.every((entry) => URL.canParse(entry) && new URL(entry).origin === entry))
-    return refuse("is no list of origins; write them as in 'https://app.example,http://localhost:3000'")
+    return refuse("is not a list of origins; write them as in 'https://app.example,http://localhost:3000'")
   return given
 }
 
@@ -272,7 +273,7 @@ export const networks: Schema<readonly string[]> = (value) => {
     const bits = { 4: 32, 6: 128 }[isIP(address)]
     return bits !== undefined && /^\d{1,3}$/.test(prefix) && Number(prefix) <= bits && rest.length === 0
   }
-  if (!given.every(isNetwork)) return refuse("is no list of IP addresses; write them as in '10.0.0.7,10.1.0.0/16'")
+  if (!given.every(isNetwork)) return refuse("is not a list of IP addresses; write them as in '10.0.0.7,10.1.0.0/16'")
   return given
 }
 
@@ -280,7 +281,7 @@ export const networks: Schema<readonly string[]> = (value) => {
 export function oneOf<T extends string>(...names: T[]): Schema<T> {
   return (value) => {
     const known = names.find((candidate) => candidate === String(value).trim().toLowerCase())
-    return known ?? refuse(`is none of ${names.join(', ')}`)
+    return known ?? refuse(`is not one of ${names.join(', ')}`)
   }
 }
 

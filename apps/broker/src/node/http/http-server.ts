@@ -154,7 +154,12 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
       return sendProblem(reply, 'INVALID_ARGUMENT', `there is no such resource; there are ${resources}`, 404)
     const allowed = methods.join(', ')
     reply.header('allow', allowed)
-    return sendProblem(reply, 'INVALID_ARGUMENT', `${request.method} is not for this resource; use ${allowed}`, 405)
+    return sendProblem(
+      reply,
+      'INVALID_ARGUMENT',
+      `${request.method} is not allowed for this resource; use ${allowed}`,
+      405,
+    )
   })
   for (const route of routes) {
     const exposeHeadRoute = hasHead(route)

@@ -95,7 +95,7 @@ export function leaderProxy(
         sendProblem(
           reply,
           'OUTCOME_UNKNOWN',
-          `${lost}: whether the message was stored is not known; look whether it is there before you send it again, or send each message with an Idempotency-Key`,
+          `${lost}: whether the message was stored is not known; check whether it is stored before you send it again, or send each message with an Idempotency-Key`,
         )
     })
   }

@@ -56,7 +56,7 @@ export function openApiDocument(routes: readonly Route[]): JsonSchema {
       responses: {
         Unauthorized: {
           description:
-            'The request comes from no user, or its password or token is wrong. A problem document (RFC 9457).',
+            'The request has no credentials, or its password or token is wrong. A problem document (RFC 9457).',
           headers: { 'WWW-Authenticate': { schema: { type: 'string' } } },
           content: { [PROBLEM_TYPE]: { schema: { $ref: '#/components/schemas/Problem' } } },
         },
@@ -73,7 +73,7 @@ export function openApiDocument(routes: readonly Route[]): JsonSchema {
 const TAGS: readonly (readonly [name: string, description: string, path: RegExp])[] = [
   ['messages', 'Publishing and reading.', /\/(pub|publish|messages|subscribe)\b/],
   ['state', 'What the broker keeps, and how long.', /\/(topics|sessions|subscriptions|groups|policies)\b/],
-  ['operation', 'How the broker is.', /^/],
+  ['operation', 'The status of the broker.', /^/],
 ]
 
 function descriptionOf(answers: Route['answers']): string {

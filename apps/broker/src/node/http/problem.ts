@@ -96,7 +96,7 @@ function detailOf({ code, message }: FastifyError, { headers }: FastifyRequest):
     case 'FST_ERR_CTP_EMPTY_JSON_BODY':
       return 'the body is empty; send a JSON object'
     case 'FST_ERR_CTP_INVALID_JSON_BODY':
-      return 'the body is not valid JSON; names and texts stand in double quotes, and no comma before a closing bracket'
+      return 'the body is not valid JSON; put names and texts in double quotes, and put no comma before a closing bracket'
     default:
       return message
   }

@@ -95,7 +95,7 @@ function parseBinary(bytes: Buffer): ProxyHeader | undefined {
   const [command, family] = bytes.subarray(SIGNATURE.byteLength)
   const byteLength = FIXED_BYTES + bytes.readUInt16BE(FIXED_BYTES - 2)
   if (byteLength > HEADER_BYTES_MAX) throw refused(`has ${byteLength} bytes; the limit is ${HEADER_BYTES_MAX}`)
-  if (command !== COMMAND.PROXY && command !== COMMAND.LOCAL) throw refused('is of another version than 1 and 2')
+  if (command !== COMMAND.PROXY && command !== COMMAND.LOCAL) throw refused('has a version other than 1 or 2')
   if (bytes.byteLength < byteLength) return undefined
   const addressBytes = family === FAMILY.IPV4 ? 4 : family === FAMILY.IPV6 ? 16 : undefined
   if (command === COMMAND.LOCAL || addressBytes === undefined) return { origin: undefined, byteLength }

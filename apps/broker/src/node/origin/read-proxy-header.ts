@@ -24,7 +24,7 @@ export function readProxyHeader(
     }
     const fail = () => {
       end()
-      reject(new GomqError('TIMEOUT', 'the header of the PROXY protocol did not come whole in time'))
+      reject(new GomqError('TIMEOUT', 'the header of the PROXY protocol did not arrive completely in time'))
     }
     const take = () => {
       try {

@@ -17,7 +17,10 @@ export class HashingTurns {
   /** @throws GomqError UNAVAILABLE  too many passwords wait */
   async run<T>(hash: () => Promise<T>): Promise<T> {
     if (this.#waiting.length >= WAITING_MAX)
-      throw new GomqError('UNAVAILABLE', 'the broker is busy with the passwords of others; connect again in a moment')
+      throw new GomqError(
+        'UNAVAILABLE',
+        'the broker is busy checking the passwords of other clients; connect again in a moment',
+      )
     if (this.#running >= AT_ONCE_MAX) await new Promise<void>((resolve) => this.#waiting.push(resolve))
     else this.#running++
     try {

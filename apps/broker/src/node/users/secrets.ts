@@ -49,7 +49,7 @@ export async function secretOfMosquittoHash(hash: string): Promise<string> {
   if (digest === undefined || Number(rounds) > PBKDF2_ROUNDS_MAX)
     throw new GomqError(
       'INVALID_ARGUMENT',
-      `the hash is none of mosquitto_passwd with at most ${PBKDF2_ROUNDS_MAX} rounds, such as $7$101$<salt>$<hash>`,
+      `the hash is not a mosquitto_passwd hash with at most ${PBKDF2_ROUNDS_MAX} rounds, such as $7$101$<salt>$<hash>`,
     )
   return `mosquitto$${Number(rounds)}$${salt}$${await secretOfPassword(digest)}`
 }

@@ -73,7 +73,7 @@ async function entriesOf<T extends { readonly name: string }>(
     const which = typeof name === 'string' ? `the ${what} ${JSON.stringify(name)}` : `${what} ${i + 1}`
     try {
       const one = await parse(entry)
-      if (parsed.has(one.name)) refuse('it is there twice; put the two together')
+      if (parsed.has(one.name)) refuse('it is declared twice; merge the two entries')
       parsed.set(one.name, one)
     } catch (cause) {
       refuse(`cannot be used: ${which}: ${(cause as Error).message}`)

@@ -74,7 +74,7 @@ describe('configuration', () => {
     expect(load({ file: 'message-bytes-max = 65_536' }).messageBytesMax).toBe(65_536)
     expect(load({ environment: { GOMQ_SEGMENT_BYTES: '1 gib' } }).segmentBytes).toBe(1024 ** 3)
     for (const text of ['16MB', '16m', '16 kb'])
-      expect(refusal({ args: ['--message-bytes-max', text] })).toContain('in 1000s for some and in 1024s for others')
+      expect(refusal({ args: ['--message-bytes-max', text] })).toContain('can count in 1000s or in 1024s')
     expect(refusal({ args: ['--message-bytes-max', '65MiB'] })).toContain('write a size from 1B to 64MiB')
   })
 
@@ -111,8 +111,10 @@ describe('configuration', () => {
     expect(refusal({ args: ['--no-such-option', '1'] })).toContain('--no-such-option')
     expect(refusal({ args: ['stray'] })).toContain("'gomq --help'")
     for (const name of ['segment_bytes', 'segmentBytes', '--segment-bytes', 'Segment-Bytes', 'GOMQ_SEGMENT_BYTES'])
-      expect(refusal({ file: `${name} = 1` })).toContain(`'${name}' (file gomq.toml) is no option; write segment-bytes`)
-    expect(refusal({ file: '__proto__ = 1' })).toContain('no option')
+      expect(refusal({ file: `${name} = 1` })).toContain(
+        `'${name}' (file gomq.toml) is not an option; write segment-bytes`,
+      )
+    expect(refusal({ file: '__proto__ = 1' })).toContain('is not an option')
     const commandLine = parseCommandLine([], '1.2.3')
     if (commandLine.kind !== 'run') throw new Error('unexpected')
     const environment = { GOMQ_SEGMENT_BYTE: '1', GOMQ_CONNECT: 'b1:9000', PATH: '/bin', GOMQ_CONFIG: 'gomq.toml' }
@@ -193,13 +195,13 @@ describe('configuration', () => {
   })
 
   test('names curly quotation marks, colons and tables in the file', () => {
-    expect(refusal({ file: 'insecure = false\nlog-level = “info”' })).toContain('not between other quotation marks')
+    expect(refusal({ file: 'insecure = false\nlog-level = “info”' })).toContain('not other quotation marks')
     expect(refusal({ file: 'node-id\u00a0= "b1"' })).toContain('no-break space')
     expect(load({ file: 'node-id = "b1"\rinsecure = true\r' })).toMatchObject({ nodeId: 'b1', insecure: true })
     for (const line of ['log-level: info', 'log-level info'])
       expect(refusal({ file: line }), line).toContain('write = between an option and its value')
     expect(refusal({ file: '[gomq]\nlog-level = "info"' })).toContain('leave out [gomq]')
-    expect(refusal({ file: 'log.level = "info"' })).toContain('options stand in no table')
+    expect(refusal({ file: 'log.level = "info"' })).toContain('options do not belong in a table')
   })
 
   test('reads the same cluster secret however its file was saved, and also as older releases read it', () => {
@@ -221,8 +223,8 @@ describe('configuration', () => {
 
   test('names each wrong value and where it came from, all at once', () => {
     const message = refusal({ file: 'connections-max = 0', environment: { GOMQ_LOG_LEVEL: 'loud' } })
-    expect(message).toContain('connections-max = 0 (file gomq.toml) is no integer from 1 to 1000000')
-    expect(message).toContain('log-level = "loud" (environment variable GOMQ_LOG_LEVEL) is none of trace, debug')
+    expect(message).toContain('connections-max = 0 (file gomq.toml) is not an integer from 1 to 1000000')
+    expect(message).toContain('log-level = "loud" (environment variable GOMQ_LOG_LEVEL) is not one of trace, debug')
   })
 
   test('never repeats a secret in an error', () => {
@@ -235,7 +237,9 @@ describe('configuration', () => {
 
   test('refuses a missing file and one that is not TOML', () => {
     expect(refusal({ file: 'node-id = b1' })).toContain('; text needs quotation marks')
-    expect(refusal({ file: 'cluster-secret = s3cret' })).toMatch(/is no TOML in line 1, column \d+: [^\n]+"info"$/)
+    expect(refusal({ file: 'cluster-secret = s3cret' })).toMatch(
+      /is not valid TOML in line 1, column \d+: [^\n]+"info"$/,
+    )
     const commandLine = parseCommandLine(['--config', 'missing.toml'], '1.2.3')
     if (commandLine.kind !== 'run') throw new Error('unexpected')
     const readFile = (): string => {
@@ -291,8 +295,8 @@ describe('configuration', () => {
     const { clusterSecret } = load({ args: [...etcd, '--replication', '0.0.0.0:9100', '--cluster-secret', 's3'] })
     expect(clusterSecret).toEqual(['s3'])
     expect(refusal({ args: [...etcd, '--node-id', 'a b'] })).toContain('--node-id')
-    expect(refusal({ args: ['--etcd', '127.0.0.1:2379'] })).toContain('no list of URLs')
-    expect(refusal({ args: ['--cluster', 'a/b'] })).toContain('no name')
+    expect(refusal({ args: ['--etcd', '127.0.0.1:2379'] })).toContain('not a list of URLs')
+    expect(refusal({ args: ['--cluster', 'a/b'] })).toContain('not a name')
   })
 
   test('accepts a password file for etcd that was saved on Windows', () => {

@@ -52,7 +52,7 @@ describe('the start is refused, and the error names the mistake', () => {
     [{ users: { ann: {} } }, 'has no list in "users"'],
     [{ users: [ANN, { name: 'd7', role: 'device' }] }, 'the user "d7": the field "role" is unknown'],
     [{ users: [ANN, { roles: [] }] }, 'user 2: the field name is missing'],
-    [{ users: [ANN, { ...ANN, administer: [] }] }, 'the user "ann": it is there twice'],
+    [{ users: [ANN, { ...ANN, administer: [] }] }, 'the user "ann": it is declared twice'],
     [{ roles: [{ name: 'a', publish: ['#/a'] }] }, 'the role "a": topic filter'],
     [{ users: [ANN, { name: 'd7', login: 'certificate', roles: ['Device'] }] }, '"d7": there is no role "Device"'],
     [{ users: [ANN, { name: 'd7' }] }, 'the user "d7" is new, and needs a "passwordFile"'],

@@ -73,7 +73,7 @@ test.each([
   // Neither another password nor the hash itself is accepted.
   for (const password of ['lang', hash, hash.slice(-88)])
     await expect(authentication.identify(users, claim('bob', password))).rejects.toThrow('is wrong')
-  await expect(authentication.secretOfMosquittoHash(hash.slice(0, -3))).rejects.toThrow('none of mosquitto_passwd')
+  await expect(authentication.secretOfMosquittoHash(hash.slice(0, -3))).rejects.toThrow('not a mosquitto_passwd hash')
 })
 
 test('a client without a password learns that it is missing, whatever name it gives', () => {

@@ -67,7 +67,7 @@ export async function admit(
   if (users.count === 0) return letIn(request, new Requester(authorizer))
   const identity = name === undefined ? (hasAnonymous ? NOBODY : undefined) : authorizer.identify(name, null)
   if (identity === undefined)
-    throw new GomqError('AUTH_FAILED', 'the broker has users, and the request comes from none')
+    throw new GomqError('AUTH_FAILED', 'the broker has users, and the request has no credentials')
   const recheck = claim.token === undefined ? undefined : () => authentication?.identify(users, claim)
   const requester = new Requester(authorizer, identity, recheck)
   if (identity === NOBODY && BEYOND_TOKENS.has(right))

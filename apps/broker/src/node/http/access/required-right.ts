@@ -24,13 +24,13 @@ export type RequiredRight =
 
 /** Descriptions of the rights for the documentation. */
 export const RIGHT_WORDS: Readonly<Record<RequiredRight, string>> = {
-  open: 'none; strangers may ask',
-  user: 'to be a user; shows and changes what is your own',
+  open: 'none; no login is needed',
+  user: 'any user; shows and changes only your own data',
   publish: 'publish to the topic',
   subscribe: 'subscribe to the topics',
   manage: 'administer the topics',
   administer: 'administer `#`',
   monitor: 'the role `monitor`, or administer `#`',
-  login: 'to be that user by its password, or administer `#`; no token',
+  login: 'log in as that user with its password, or administer `#`; no token',
   users: 'administer `#`; no token',
 }

@@ -27,7 +27,7 @@ export function clientErrorHandler(headerBytesMax: number) {
 /** Refuses the requests that Node.js does not route normally: CONNECT, and an Expect header other than 100-continue. */
 export function answerTunnels(server: Server): void {
   server.on('connect', (_request: IncomingMessage, socket: Duplex) => {
-    const detail = 'CONNECT is for proxies, and this is none; leave the proxy out for this address'
+    const detail = 'CONNECT is for proxies, and the broker is not a proxy; do not use a proxy for this address'
     refuseOn(socket, { status: 405, reason: 'Method Not Allowed', detail })
   })
   server.on('checkExpectation', (_request: IncomingMessage, response: ServerResponse) => {
@@ -59,7 +59,7 @@ function refusalOf(error: ParserError, headerBytesMax: number): Refusal {
       return {
         status: 431,
         reason: 'Request Header Fields Too Large',
-        detail: `the address and the headers have more than ${headerBytesMax} bytes together; send less there, and what is long in a body`,
+        detail: `the address and the headers have more than ${headerBytesMax} bytes together; make them shorter, and send long data in the body`,
       }
     case 'HPE_CHUNK_EXTENSIONS_OVERFLOW':
       return {
@@ -71,7 +71,7 @@ function refusalOf(error: ParserError, headerBytesMax: number): Refusal {
       return {
         status: 408,
         reason: 'Request Timeout',
-        detail: 'the request did not come whole in time; send it again',
+        detail: 'the request did not arrive completely in time; send it again',
         code: 'TIMEOUT',
       }
     default:
@@ -86,5 +86,5 @@ function detailOf(error: ParserError): string {
   if (line.some((byte) => byte > 0x7e) && /^[A-Z]+ /.test(Buffer.from(line.subarray(0, 16)).toString('latin1')))
     return "the address holds a character beyond ASCII; write it percent-encoded, as in %C3%BC for 'ü'"
   const why = error.message.replace(/^Parse Error: /, '')
-  return `this is no valid HTTP request (${why}); is a space or another character in the address not percent-encoded?`
+  return `this is not a valid HTTP request (${why}); is a space or another character in the address not percent-encoded?`
 }

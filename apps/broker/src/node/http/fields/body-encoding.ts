@@ -24,7 +24,7 @@ export class UnsupportedEncoding extends Error {
   readonly statusCode = 415
 
   constructor(encoding: string) {
-    super(`the body is encoded as ${JSON.stringify(encoding.slice(0, 40))}; send it as it is, or in gzip`)
+    super(`the body is encoded as ${JSON.stringify(encoding.slice(0, 40))}; send it uncompressed, or in gzip`)
   }
 }
 
@@ -38,7 +38,7 @@ function inflated(payload: RequestPayload, bytesMax: number): RequestPayload {
     bounded.destroy(error)
   }
   gunzip.on('error', () =>
-    stop(new GomqError('INVALID_ARGUMENT', 'the body says that it is gzip and is not, or not whole')),
+    stop(new GomqError('INVALID_ARGUMENT', 'the body is declared as gzip, but it is not gzip or is incomplete')),
   )
   bounded.on('error', stop)
   payload.on('error', stop)

@@ -45,7 +45,7 @@ export function parseFields<Table extends FieldTable>(
     if (!Object.hasOwn(table, name)) {
       const allowed = Object.keys(table).join(', ')
       refuse(
-        `the ${what} ${JSON.stringify(name.slice(0, NAME_SHOWN_MAX))} is unknown; ${allowed === '' ? 'none is taken here' : `allowed are ${allowed}`}`,
+        `the ${what} ${JSON.stringify(name.slice(0, NAME_SHOWN_MAX))} is unknown; ${allowed === '' ? 'none is accepted here' : `allowed are ${allowed}`}`,
       )
     }
   const parsed: Record<string, unknown> = {}
@@ -73,10 +73,10 @@ export function topicName(description: string): Field<string> {
     schema: { type: 'string', minLength: 1, description },
     isRequired: true,
     parse: (value, name) => {
-      if (typeof value !== 'string') return refuse(`${name} is no text; name one topic`)
+      if (typeof value !== 'string') return refuse(`${name} is not text; name one topic`)
       validateTopicName(value)
       if (value.startsWith(DELAYED_PREFIX))
-        refuse(`messages in ${DELAYED_PREFIX}... wait for their time; name the topic that they are published to`)
+        refuse(`messages in ${DELAYED_PREFIX}... wait until they are due; name the topic that they are published to`)
       return value
     },
   }
@@ -87,7 +87,7 @@ export function topicFilter(description: string): Field<string> {
   return {
     schema: { type: 'string', minLength: 1, description },
     parse: (value, name) => {
-      if (typeof value !== 'string') return refuse(`${name} is no text; name one topic filter`)
+      if (typeof value !== 'string') return refuse(`${name} is not text; name one topic filter`)
       validateTopicFilter(value)
       return value
     },
@@ -115,7 +115,7 @@ export function wholeNumber(min: number, max: number, description: string): Fiel
     parse: (value, name) =>
       Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max
         ? (value as number)
-        : refuse(`${name} is no integer from ${min} to ${max}`),
+        : refuse(`${name} is not an integer from ${min} to ${max}`),
   }
 }
 
@@ -128,7 +128,7 @@ export function digits(min: number, max: number, description: string, byDefault?
       const value = typeof text === 'string' && /^\d{1,16}$/.test(text) ? Number(text) : Number.NaN
       return value >= min && value <= max
         ? value
-        : refuse(`the query parameter ${name} is no integer from ${min} to ${max}`)
+        : refuse(`the query parameter ${name} is not an integer from ${min} to ${max}`)
     },
   }
 }
@@ -141,7 +141,7 @@ export function oneOf<const T>(values: readonly T[], description: string, byDefa
     parse: (value, name) =>
       values.includes(value as T)
         ? (value as T)
-        : refuse(`${name} is none of ${values.map((one) => JSON.stringify(one)).join(', ')}`),
+        : refuse(`${name} is not one of ${values.map((one) => JSON.stringify(one)).join(', ')}`),
   }
 }
 
@@ -150,9 +150,9 @@ export function text(lengthMax: number, description: string): Field<string> {
   return {
     schema: { type: 'string', maxLength: lengthMax, description },
     parse: (value, name) => {
-      if (typeof value !== 'string') return refuse(`${name} is no text`)
+      if (typeof value !== 'string') return refuse(`${name} is not text`)
       if (value.length > lengthMax) return refuse(`${name} has ${value.length} characters; at most ${lengthMax}`)
-      return isUnicode(value) ? value : refuse(`${name} holds a lone surrogate; it is no valid Unicode`)
+      return isUnicode(value) ? value : refuse(`${name} holds a lone surrogate; it is not valid Unicode`)
     },
   }
 }

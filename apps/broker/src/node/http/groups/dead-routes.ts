@@ -28,12 +28,12 @@ const offsets: Field<Offset[]> = {
     type: 'array',
     items: { type: 'integer', minimum: 0 },
     maxItems: OFFSETS_MAX,
-    description: 'Offsets of the messages; all of the kind by default. Others are passed over.',
+    description: 'Offsets of the messages; by default all messages in this state. Other offsets are ignored.',
   },
   parse: (value, name) =>
     Array.isArray(value) && value.length <= OFFSETS_MAX && value.every((one) => Number.isSafeInteger(one) && one >= 0)
       ? (value as Offset[])
-      : refuse(`${name} is no list of up to ${OFFSETS_MAX} offsets`),
+      : refuse(`${name} is not a list of up to ${OFFSETS_MAX} offsets`),
 }
 const CHANGE_FIELDS = { name: ONE_GROUP, offsets }
 
@@ -53,7 +53,7 @@ const CHANGES = {
     command: 'redrive',
     kind: 'dead',
     summary:
-      'Hands dead messages of a consumer group out again, as if they were new. Answers when the change is committed.',
+      'Hands out dead messages of a consumer group again, as if they were new. Answers when the change is committed.',
     count: 'Messages that are handed out again, or would be.',
   },
   discarded: {
@@ -61,15 +61,15 @@ const CHANGES = {
     command: 'discard',
     kind: 'dead',
     summary:
-      'Gives dead messages of a consumer group up for good: they cannot be handed out again, and retention may remove them. Answers when the change is committed.',
-    count: 'Messages that are given up, or would be.',
+      'Discards dead messages of a consumer group permanently: they cannot be handed out again, and retention may remove them. Answers when the change is committed.',
+    count: 'Messages that are discarded, or would be.',
   },
   retried: {
     path: '/v1/groups/retry',
     command: 'retryNow',
     kind: 'waiting',
     summary:
-      'Hands messages of a consumer group that wait for a retry out at once. Answers when the change is committed.',
+      'Immediately hands out the messages of a consumer group that wait for a retry. Answers when the change is committed.',
     count: 'Messages that are handed out, or would be.',
   },
   cancelled: {
@@ -77,7 +77,7 @@ const CHANGES = {
     command: 'cancel',
     kind: 'waiting',
     summary:
-      'Cancels messages of a consumer group that wait for a retry: they do not come again, and become no dead letters. Answers when the change is committed.',
+      'Cancels messages of a consumer group that wait for a retry: they are not delivered again, and do not become dead letters. Answers when the change is committed.',
     count: 'Messages that are cancelled, or would be.',
   },
 } as const

@@ -44,7 +44,7 @@ export const GROUP_SETTINGS_SCHEMAS: { readonly [K in keyof GroupSettings]: Json
   ackTimeoutMs: whole(
     GROUP_ACK_TIMEOUT_MS_MIN,
     GROUP_ACK_TIMEOUT_MS_MAX,
-    'Milliseconds that a consumer may have a message without a word.',
+    'Milliseconds that a consumer may hold a message without answering or reporting progress.',
   ),
   maxAttempts: whole(1, GROUP_ATTEMPTS_MAX, 'Deliveries of a message before it is dead.'),
   retry: {
@@ -53,7 +53,7 @@ export const GROUP_SETTINGS_SCHEMAS: { readonly [K in keyof GroupSettings]: Json
       objectSchema({ delaysMs: { type: 'array', items: delay, minItems: 1, maxItems: GROUP_DELAYS_MAX } }),
     ],
     description:
-      'Milliseconds that a failed message waits: from `firstMs` on twice as long each time up to `maxMs`, or each of `delaysMs` in turn.',
+      'Milliseconds that a failed message waits: `firstMs` at first, then twice as long each time up to `maxMs`, or each of `delaysMs` in turn.',
   },
   deadLetterTopic: { type: 'string', minLength: 1, description: 'Where dead messages are published.' },
   orderBy: { enum: ['none', 'key'], description: '`key`: messages with one key go one after the other.' },

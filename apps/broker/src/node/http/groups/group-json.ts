@@ -30,7 +30,7 @@ export interface GroupJson extends GroupSettings, Backlog {
 /** Schemas of {@link Backlog}. */
 export const BACKLOG_SCHEMAS: { readonly [K in keyof Backlog]: JsonSchema } = {
   lag: countSchema('Messages of its topics that wait for a consumer; an upper bound if `isLagExact` is false.'),
-  lagMin: countSchema('Messages that wait for certain: the same as `lag`, or fewer if `isLagExact` is false.'),
+  lagMin: countSchema('Lower bound of the messages that wait: the same as `lag`, or fewer if `isLagExact` is false.'),
   lagSec: countSchema('Seconds since the first of them was stored; an upper bound if `isLagExact` is false.'),
   isLagExact: {
     type: 'boolean',
@@ -47,7 +47,7 @@ const PROPERTIES: Record<Exclude<keyof GroupJson, 'memberList'>, JsonSchema> = {
   inWork: countSchema('Messages that consumers have.'),
   inWorkSince: {
     type: ['integer', 'null'],
-    description: 'Since when a consumer has had the first of them, ms since 1970; null without any.',
+    description: 'When a consumer received the first of them, ms since 1970; null without any.',
   },
   waiting: countSchema('Messages that failed and wait for their next delivery.'),
   dead: countSchema('Dead messages that can be handed out again.'),
@@ -63,7 +63,7 @@ const PROPERTIES: Record<Exclude<keyof GroupJson, 'memberList'>, JsonSchema> = {
     description:
       'When the settings changed last, ms since 1970. Null here and below: an earlier version made the group.',
   },
-  changedBy: { type: ['string', 'null'], description: 'Who changed them.' },
+  changedBy: { type: ['string', 'null'], description: 'The user or client that changed them.' },
   change: { type: ['string', 'null'], description: 'What was changed.' },
   passedOver: {
     type: ['integer', 'null'],
@@ -80,7 +80,7 @@ export const GROUP_SCHEMA: JsonSchema = objectSchema(
     ...PROPERTIES,
     memberList: {
       type: 'array',
-      description: `There if a group was asked for by name: its consumers, ${MEMBERS_MAX} at most; without the right to administer its topics, your own.`,
+      description: `Present if the request names a group: its consumers, ${MEMBERS_MAX} at most; without the right to administer its topics, only your own.`,
       items: objectSchema({
         clientId: { type: 'string' },
         remote: { type: 'string', description: 'Address of the other end.' },

@@ -33,7 +33,7 @@ export function startField(description: string, byDefault?: 'new'): Field<StartP
         if (unit === 'offset') return { kind: 'offset', offset: number as Offset }
         if (unit === 'time') return { kind: 'time', timeMs: number as number }
       }
-      return refuse(`${name} is none of ${EXPECTED}`)
+      return refuse(`${name} is not one of ${EXPECTED}`)
     },
   }
 }

@@ -12,12 +12,12 @@ import { BACKLOG_SCHEMAS } from './group-json.js'
 import { offsetOf, startField } from './group-start.js'
 import { groupOf, managesGroup } from './groups-routes.js'
 
-const FIELDS = { name: ONE_GROUP, to: { ...startField('Where the group goes on.'), isRequired: true } }
-const QUERY = { dryRun: oneOf(['true', 'false'], 'Whether to say only where the group would go on.', 'false') }
+const FIELDS = { name: ONE_GROUP, to: { ...startField('Where the group continues.'), isRequired: true } }
+const QUERY = { dryRun: oneOf(['true', 'false'], 'Whether to say only where the group would continue.', 'false') }
 const SOUGHT_SCHEMA: JsonSchema = objectSchema(
   {
     name: { type: 'string' },
-    position: countSchema('Where the group goes on, or would.'),
+    position: countSchema('Where the group continues, or would continue.'),
     ...BACKLOG_SCHEMAS,
     dryRun: { const: true, description: 'Present for a dry run, which changes nothing.' },
   },
@@ -31,7 +31,7 @@ export function seekRoute(broker: Broker): Route {
     paths: ['/v1/groups/seek'],
     right: 'manage',
     summary:
-      'Moves a consumer group to another place: every message from there on is handed out, again if it was before. Answers when the change is committed.',
+      'Moves a consumer group to another place: every message from there on is handed out, even if it was handed out before. Answers when the change is committed.',
     query: QUERY,
     body: FIELDS,
     answers: {

@@ -16,7 +16,7 @@ const TOPIC = topicName('The topic that the messages were published to.')
 
 const ONE_QUERY = {
   topic: TOPIC,
-  offset: { ...digits(0, Number.MAX_SAFE_INTEGER, 'Offset that publishing answered.'), isRequired: true },
+  offset: { ...digits(0, Number.MAX_SAFE_INTEGER, 'Offset that the publish request returned.'), isRequired: true },
 }
 
 const DELAYED_SCHEMA: JsonSchema = objectSchema({
@@ -56,7 +56,7 @@ function changeRoute(broker: Broker, method: 'DELETE' | 'PUT', path: string, sum
     right: 'publish',
     summary,
     query: ONE_QUERY,
-    answers: { 200: { description: 'How many messages that were.', schema: CHANGED_SCHEMA } },
+    answers: { 200: { description: 'How many messages were affected.', schema: CHANGED_SCHEMA } },
     handle: async (request) => {
       const { topic, offset } = parseQuery(request, ONE_QUERY)
       requesterOf(request).publishes(topic!)

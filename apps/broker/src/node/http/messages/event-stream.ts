@@ -173,5 +173,8 @@ export function placeAfter(lastEventId: string): { readonly offset: Offset; read
   const match = /^(\d{1,16})(:retained)?$/.exec(lastEventId)
   if (match !== null && Number(match[1]) < Number.MAX_SAFE_INTEGER)
     return { offset: (Number(match[1]) + 1) as Offset, retained: match[2] !== undefined }
-  throw new GomqError('INVALID_ARGUMENT', 'the header Last-Event-ID is no id of an event of this broker; leave it out')
+  throw new GomqError(
+    'INVALID_ARGUMENT',
+    'the header Last-Event-ID is not the id of an event of this broker; leave it out',
+  )
 }

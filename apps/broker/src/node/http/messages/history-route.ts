@@ -44,7 +44,7 @@ const GROUP_SCHEMA: JsonSchema = objectSchema(
     state: {
       enum: ['ahead', 'inWork', 'waiting', 'returned', 'dead', 'cancelled', 'done', 'passedOver'],
       description:
-        '`ahead`: the group has not reached the message. `inWork`: a consumer has it. `waiting`: it comes again at `dueAt`, because it failed, or was postponed if `attempts` is 0. `returned`: the next free consumer gets it. `cancelled`: it had failed, and an operator has given it up for good. `done`: no consumer gets it again; if it has expired, perhaps none ever got it. `passedOver`: the group started after the message, or was moved past it.',
+        '`ahead`: the group has not reached the message. `inWork`: a consumer has it. `waiting`: it comes again at `dueAt`, because it failed, or was postponed if `attempts` is 0. `returned`: the next free consumer gets it. `cancelled`: it had failed, and an operator has given it up permanently. `done`: no consumer gets it again; if it has expired, perhaps none ever got it. `passedOver`: the group started after the message, or was moved past it.',
     },
     isPaused: { type: 'boolean', description: 'Whether the group hands out nothing.' },
     members: countSchema('Consumers of the group that are connected.'),
@@ -54,7 +54,7 @@ const GROUP_SCHEMA: JsonSchema = objectSchema(
     },
     since: time('When the consumer got it, or when it became a dead letter or was cancelled, ms since 1970.'),
     dueAt: countSchema('When it is handed out again, ms since 1970.'),
-    error: orNull('Why it failed last; null: that is not known any more, or not for you.'),
+    error: orNull('Why it failed last; null: that is not known any more, or you may not see it.'),
     clientId: orNull('Consumer that has it; null: you may not administer the topics of the group.'),
     failures: {
       type: 'array',
@@ -74,7 +74,7 @@ const GROUP_SCHEMA: JsonSchema = objectSchema(
 const SUBSCRIPTION_SCHEMA: JsonSchema = objectSchema(
   {
     clientId: { type: 'string' },
-    user: { type: 'string', description: 'The user that the client id belongs to; missing: nobody in particular.' },
+    user: { type: 'string', description: 'The user that the client id belongs to; missing: it belongs to no user.' },
     name: { type: 'string' },
     state: {
       enum: ['ahead', 'inWork', 'done'],
@@ -104,8 +104,8 @@ const SCHEMA: JsonSchema = objectSchema({
   publishedAt: time("The publisher's time, ms since 1970; null here and below: unknown."),
   storedAt: time("The broker's time, ms since 1970."),
   expiresAt: time('When it is no longer delivered, ms since 1970; null: never.'),
-  user: orNull('Who published it.'),
-  clientId: orNull('Client that published it; null: unknown, or you are no monitor.'),
+  user: orNull('The publisher of the message.'),
+  clientId: orNull('Client that published it; null: unknown, or you are not a monitor.'),
   schedule: orNull('Schedule that published it; null: none.'),
   mayChange: { type: 'boolean', description: 'Whether you may cancel the message while it is delayed.' },
   groups: { type: 'array', items: GROUP_SCHEMA, description: 'Consumer groups that the topic is for.' },
@@ -123,9 +123,9 @@ export function historyRoute(broker: Broker): Route {
     method: 'GET',
     paths: ['/v1/messages/history'],
     right: 'subscribe',
-    summary: 'What has become of a message in each consumer group and durable subscription, and what happens next.',
+    summary: 'What has happened to a message in each consumer group and durable subscription, and what happens next.',
     query: QUERY,
-    answers: { 200: { description: 'The message and who has read it.', schema: SCHEMA } },
+    answers: { 200: { description: 'The message, and its state in each group and subscription.', schema: SCHEMA } },
     problems: [416],
     handle: async (request) => {
       const query = parseQuery(request, QUERY)

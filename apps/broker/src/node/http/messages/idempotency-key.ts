@@ -66,11 +66,12 @@ export async function publishOnce(broker: Broker, batch: Uint8Array): ReturnType
   const ack = await broker.localPublisher.publish(batch).catch((error: unknown) => {
     // The producer of a key has only one batch. This error means that the new batch starts at the same sequence number,
     // but has more messages.
-    if (error instanceof GomqError && error.code === 'OUT_OF_SEQUENCE') throw reused('fewer were published with it')
+    if (error instanceof GomqError && error.code === 'OUT_OF_SEQUENCE')
+      throw reused('fewer messages were published with it')
     if (error instanceof GomqError && error.code === 'OUTCOME_UNKNOWN')
       throw new GomqError(
         'UNAVAILABLE',
-        'the broker ceased to serve before the message was confirmed, so that it may be stored or not; send the request again with the same Idempotency-Key: it is stored once',
+        'the broker stopped serving before the message was confirmed, so it may or may not be stored; send the request again with the same Idempotency-Key: it is stored once',
       )
     throw error
   })

@@ -43,7 +43,7 @@ export const MESSAGE_SCHEMA: JsonSchema = objectSchema(
     },
     qos: { enum: [0, 1, 2] },
     retain: { type: 'boolean' },
-    ttlMs: { type: 'integer', minimum: 1, description: 'After so many ms it is no longer shown; missing: never.' },
+    ttlMs: { type: 'integer', minimum: 1, description: 'After this many ms it is no longer shown; missing: never.' },
     timestamp: { type: 'integer', description: "The producer's time, ms since 1970." },
     value: {
       description:
@@ -53,7 +53,7 @@ export const MESSAGE_SCHEMA: JsonSchema = objectSchema(
     length: {
       type: 'integer',
       description:
-        'There if the value was longer than `valueLength`: the characters of the whole value as text, of which `value` is the beginning.',
+        'Present if the value was longer than `valueLength`: the characters of the whole value as text, of which `value` is the beginning.',
     },
     key: { type: 'string', description: 'Text, or bytes in base64; missing: none.' },
     headers: {

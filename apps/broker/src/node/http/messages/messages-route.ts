@@ -36,7 +36,7 @@ const QUERY = {
   topic: topicName('A topic name, no wildcards.'),
   from: digits(0, Number.MAX_SAFE_INTEGER, 'First offset; below the log, and by default, the oldest stored message.'),
   limit: digits(1, LIMIT_MAX, 'Messages; an answer also ends after about 8 MiB.', LIMIT_DEFAULT),
-  valueLength: digits(1, Number.MAX_SAFE_INTEGER, 'Longer values are cut to so many characters.'),
+  valueLength: digits(1, Number.MAX_SAFE_INTEGER, 'Longer values are cut to this many characters.'),
 }
 
 const PAGE_SCHEMA: JsonSchema = objectSchema(

@@ -51,16 +51,17 @@ const headers: Field<Headers | null> = {
     type: 'object',
     additionalProperties: { type: 'string' },
     maxProperties: RECORD_HEADERS_MAX,
-    description: `At most ${RECORD_HEADERS_MAX} names with text. The name content-type says how a base64 body is to be read; a body that is no text gets its own.`,
+    description: `At most ${RECORD_HEADERS_MAX} names with text. The name content-type says how a base64 body is to be read; a body that is not text gets its own content type.`,
   },
   parse: (value, name) => {
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) return refuse(`${name} is no JSON object`)
+    if (typeof value !== 'object' || value === null || Array.isArray(value))
+      return refuse(`${name} is not a JSON object`)
     const entries = Object.entries(value)
     if (entries.length > RECORD_HEADERS_MAX)
       return refuse(`${name} holds ${entries.length} names; at most ${RECORD_HEADERS_MAX} are allowed`)
     for (const [header, entry] of entries)
       if (typeof entry !== 'string' || !isUnicode(entry) || !isUnicode(header))
-        return refuse(`${name} holds a value that is no text, or no valid Unicode`)
+        return refuse(`${name} holds a value that is not text, or not valid Unicode`)
     return entries.length === 0 ? null : (value as Headers)
   },
 }
@@ -90,7 +91,7 @@ const TOPIC_FIELDS: {
   readonly deliverAt: Field<unknown>
 } = {
   topic: topicName('A topic name.'),
-  qos: oneOf([0, 1, 2], '0 answers at once; 1 and 2 answer when what was published is safe.', 1),
+  qos: oneOf([0, 1, 2], '0 answers at once; 1 and 2 answer when the published messages are safe.', 1),
   ttlMs: wholeNumber(1, Number.MAX_SAFE_INTEGER, 'Milliseconds after which it is no longer delivered.'),
   delayMs: {
     schema: { type: 'number', minimum: 0, maximum: DELAY_MS_MAX, description: 'Milliseconds until it is delivered.' },
@@ -150,10 +151,10 @@ const messages: Field<readonly Content[]> = {
   isRequired: true,
   parse: (value, name) => {
     if (!Array.isArray(value) || value.length === 0 || value.length > BATCH_RECORDS_MAX)
-      return refuse(`${name} is no list of 1 to ${BATCH_RECORDS_MAX} messages`)
+      return refuse(`${name} is not a list of 1 to ${BATCH_RECORDS_MAX} messages`)
     return value.map((message, i) => {
       if (typeof message !== 'object' || message === null || Array.isArray(message))
-        return refuse(`message ${i} is no JSON object; send {"body": ...}`)
+        return refuse(`message ${i} is not a JSON object; send {"body": ...}`)
       try {
         return contentOf(parseFields(MESSAGE_FIELDS, message as Record<string, unknown>, 'field'))
       } catch (error) {
@@ -252,15 +253,17 @@ function contentOf(fields: Parsed<typeof MESSAGE_FIELDS>): Content {
     // Most programs that write base64 add line breaks.
     const digits = typeof value === 'string' ? value.replace(/[ \t\r\n]+/g, '') : '-'
     if (!/^[A-Za-z0-9+/]*={0,2}$/.test(digits) || digits.length % 4 !== 0)
-      return refuse('body is no base64 although encoding says so')
+      return refuse('body is not base64 although encoding says so')
     return { key, value: new Uint8Array(Buffer.from(digits, 'base64')), headers }
   }
   if (typeof value === 'string') {
-    if (!isUnicode(value)) return refuse('body holds a lone surrogate; it is no valid Unicode')
+    if (!isUnicode(value)) return refuse('body holds a lone surrogate; it is not valid Unicode')
     return { key, value, headers }
   }
   if (headers !== null && CONTENT_TYPE_HEADER in headers)
-    return refuse('headers holds content-type and body is a JSON value, which has its own; leave it out')
+    return refuse(
+      'headers holds content-type and body is a JSON value, which has its own content type; leave the header out',
+    )
   const typed = headers === null ? MSGPACK_HEADERS : { ...headers, ...MSGPACK_HEADERS }
   return { key, value: packValue(value, { name: 'body' }), headers: typed }
 }

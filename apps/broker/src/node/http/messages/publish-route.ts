@@ -170,7 +170,7 @@ async function store(
   if (publish.qos === 0 && !publish.retain) {
     throw new GomqError(
       'INVALID_ARGUMENT',
-      'QoS 0 without retain is stored nowhere, so that an idempotency key could not be recognised; use QoS 1 or leave the key out',
+      'QoS 0 without retain is not stored, so an idempotency key cannot be recognised; use QoS 1 or leave the key out',
     )
   }
   const stored = storedAt(await publishOnce(broker, batchOf(producer)))

@@ -22,12 +22,12 @@ const SETTINGS_FIELDS: { readonly [Name in keyof ScheduleSettings]: Field<Schedu
     description:
       'Five fields: minute, hour, day of month, month and day of week; or a name such as `@daily`. This or `everyMs`.',
   }),
-  timeZone: said({ type: ['string', 'null'], description: 'Where the times of `cron` are meant; `UTC` by default.' }),
+  timeZone: said({ type: ['string', 'null'], description: 'Time zone of `cron`; `UTC` by default.' }),
   everyMs: amount(1, durationMs, "a duration such as '10m', or milliseconds", 'Time from one run to the next.'),
   missed: said({
     enum: ['last', 'skip', 'all'],
     description:
-      'What becomes of runs that were due while no broker could publish them: the last one comes late for all, none does, or each does, up to 1,000. `last` by default.',
+      'What happens to runs that were due while no broker could publish them: `last` publishes only the last one late, `skip` publishes none, and `all` publishes each, up to 1,000. `last` by default.',
   }),
   skipWhileOpen: said({
     type: ['string', 'null'],
@@ -68,8 +68,8 @@ function said<T>(schema: JsonSchema): Field<T> {
 
 /** Actions on a schedule. Each is a separate resource. */
 const CHANGES = {
-  pause: { method: 'PUT', summary: 'Pauses a schedule. Runs until it goes on are not missed ones.' },
-  resume: { method: 'PUT', summary: 'Lets a paused schedule go on with its next run.' },
+  pause: { method: 'PUT', summary: 'Pauses a schedule. Runs during the pause do not count as missed.' },
+  resume: { method: 'PUT', summary: 'Resumes a paused schedule with its next run.' },
   run: { method: 'POST', summary: 'Publishes the message of a schedule now. The next run does not change.' },
 } as const
 
@@ -142,7 +142,7 @@ export function schedulesRoutes(broker: Broker, held: HeldBytes, messageBytesMax
       method: 'DELETE',
       paths,
       right: 'publish',
-      summary: 'Removes a schedule. What it has published stays.',
+      summary: 'Removes a schedule. The messages that it has published stay.',
       query: ONE,
       answers: { 200: { description: 'The schedule as it was.', schema: SCHEDULE_SCHEMA } },
       problems: [404, 507],

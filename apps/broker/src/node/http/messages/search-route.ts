@@ -28,7 +28,7 @@ const QUERY = {
   offset: digits(0, Number.MAX_SAFE_INTEGER, 'The offset, if you do not know the topic.'),
   delayed: oneOf(['true', 'false'], 'Whether to find only delayed messages that wait.', 'false'),
   before: digits(0, Number.MAX_SAFE_INTEGER, 'Searches below this offset: `next` of the answer before.'),
-  limit: digits(1, LIMIT_MAX, 'Ends after so many messages.', LIMIT_DEFAULT),
+  limit: digits(1, LIMIT_MAX, 'Ends after this many messages.', LIMIT_DEFAULT),
   timeoutMs: digits(1, TIMEOUT_MS_MAX, 'Ends after this time.', TIMEOUT_MS_DEFAULT),
 }
 
@@ -40,7 +40,7 @@ const FOUND_SCHEMA: JsonSchema = objectSchema({
   key: { type: ['string', 'null'], description: 'Text, or bytes in base64; null: none.' },
   preview: {
     type: ['string', 'null'],
-    description: 'A part of the value, with the text that was found; null: the value is no text.',
+    description: 'A part of the value, with the text that was found; null: the value is not text.',
   },
   bytes: countSchema('Size of the value.'),
 })
@@ -52,7 +52,10 @@ const SCHEMA: JsonSchema = objectSchema(
       type: 'integer',
       description: 'All messages that were stored since then are searched, ms since 1970. Missing: all were searched.',
     },
-    next: { type: 'integer', description: 'Pass it as `before` to search on. Missing: all messages were searched.' },
+    next: {
+      type: 'integer',
+      description: 'Pass it as `before` to continue the search. Missing: all messages were searched.',
+    },
   },
   ['since', 'next'],
 )
@@ -66,7 +69,7 @@ export function searchRoute(broker: Broker, held: HeldBytes): Route {
     right: 'user',
     summary: 'Stored messages that contain a text, key or header, the newest first. Says how far it has searched.',
     query: QUERY,
-    answers: { 200: { description: 'What was found, in topics that you may read.', schema: SCHEMA } },
+    answers: { 200: { description: 'The messages that were found, in topics that you may read.', schema: SCHEMA } },
     handle: async (request) => {
       const query = parseQuery(request, QUERY)
       const requester = requesterOf(request)

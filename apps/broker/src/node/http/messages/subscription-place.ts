@@ -20,7 +20,7 @@ export function encodePlace({ clientId, name }: SubscriptionPlace): string {
 export function decodePlace(place: string): SubscriptionPlace {
   const bytes = Uint8Array.from(Buffer.from(place, 'base64url'))
   if (Buffer.from(bytes).toString('base64url') !== place || !bytes.includes(0))
-    return refuse('after is not a position in this list; pass next of the page before')
+    return refuse('after is not a position in this list; pass the value of next from the previous page')
   try {
     const text = decodeUtf8(bytes)
     const end = text.indexOf('\0', text.indexOf('\0') + 1)
@@ -28,5 +28,5 @@ export function decodePlace(place: string): SubscriptionPlace {
   } catch {
     // The error is thrown below.
   }
-  return refuse('after is not a position in this list; pass next of the page before')
+  return refuse('after is not a position in this list; pass the value of next from the previous page')
 }

@@ -21,7 +21,7 @@ const BROKER: JsonSchema = objectSchema({
   role: { enum: [...ROLES, 'gone'] },
   addresses: {
     type: ['object', 'null'],
-    description: 'Null for a broker that is gone, and for one alone.',
+    description: 'Null for a broker that is gone, and for a broker without a cluster.',
     properties: { tcp: { type: 'string' }, http: { type: 'string' }, replication: { type: 'string' } },
     required: ['tcp', 'http', 'replication'],
     additionalProperties: false,
@@ -45,7 +45,10 @@ const BROKER: JsonSchema = objectSchema({
 
 const SCHEMA = objectSchema({
   id: { type: 'string', description: 'Of the broker that answers.' },
-  clusterUuid: { type: 'string', description: 'Empty until it belongs to a cluster, and for a broker alone.' },
+  clusterUuid: {
+    type: 'string',
+    description: 'Empty until it belongs to a cluster, and for a broker without a cluster.',
+  },
   replicas: { type: 'integer' },
   epoch: { type: 'integer' },
   role: { enum: ROLES },
@@ -58,7 +61,7 @@ const SCHEMA = objectSchema({
   },
   publishes: {
     enum: ['taken', 'refused', 'waiting'],
-    description: 'Whether publishes are stored; `waiting`: publishers get no answer before they can be.',
+    description: 'Whether publishes are stored; `waiting`: publishers get no answer until they can be stored.',
   },
   trouble: { ...TEXT_OR_NULL, description: 'Why they are not, or what else is wrong; null if all is well.' },
   brokers: { type: 'array', items: BROKER },
@@ -82,11 +85,12 @@ export function clusterRoutes(broker: Broker): Route[] {
       method: 'GET',
       paths: ['/v1/cluster'],
       right: 'monitor',
-      summary: 'The cluster as its leader sees it, or this broker if nobody leads; of a broker alone, itself.',
+      summary:
+        'The cluster as its leader sees it, or this broker if there is no leader. A broker without a cluster describes itself.',
       query: QUERY,
       answers: {
         200: {
-          description: 'Who leads, who is in sync, and how far each has come, as far as this broker knows.',
+          description: 'The leader, the brokers in sync, and the progress of each, as far as this broker knows.',
           schema: SCHEMA,
         },
       },

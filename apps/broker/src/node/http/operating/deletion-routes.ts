@@ -22,7 +22,7 @@ const LOOK_BYTES = 64 * 1024
 /** Largest length of a client id or subscription name. */
 const NAME_LENGTH_MAX = 65_535
 
-const CLIENT_ID: Field<string> = { ...text(NAME_LENGTH_MAX, 'Whose session it is.'), isRequired: true }
+const CLIENT_ID: Field<string> = { ...text(NAME_LENGTH_MAX, 'The user that the session belongs to.'), isRequired: true }
 const TOPIC_QUERY = {
   topic: topicName('The topic, no wildcards.'),
   dryRun: oneOf(['true', 'false'], 'Whether to say only what would be removed.', 'false'),
@@ -51,7 +51,7 @@ export function deletionRoutes(broker: Broker, dryRun: PolicyDryRun | undefined)
       method: 'DELETE',
       paths: ['/v1/topics'],
       right: 'manage',
-      summary: 'Removes all that is stored of a topic, for every reader at once. Answers when it is gone.',
+      summary: 'Removes all stored messages of a topic, for every reader at once. Answers when they are gone.',
       query: TOPIC_QUERY,
       answers: { 200: { description: 'What is removed, or would be.', schema: DELETED_TOPIC_SCHEMA } },
       problems: [404, 501, 507],
@@ -63,7 +63,7 @@ export function deletionRoutes(broker: Broker, dryRun: PolicyDryRun | undefined)
           return sendProblem(
             reply,
             'INVALID_ARGUMENT',
-            `nothing is stored of the topic ${JSON.stringify(topic.slice(0, 80))}`,
+            `nothing is stored for the topic ${JSON.stringify(topic.slice(0, 80))}`,
             404,
           )
         if (query.dryRun === 'true') return { topic, dryRun: true, ...(await whatWouldGo(topic, dryRun, broker)) }
@@ -75,7 +75,7 @@ export function deletionRoutes(broker: Broker, dryRun: PolicyDryRun | undefined)
       method: 'DELETE',
       paths: ['/v1/sessions'],
       right: 'user',
-      summary: 'Forgets what is kept for a client that is not connected: its session and durable subscriptions.',
+      summary: 'Removes the state of a client that is not connected: its session and durable subscriptions.',
       query: SESSION_QUERY,
       answers: {
         200: { description: 'They are gone.', schema: objectSchema({ clientId: { type: 'string' } }) },

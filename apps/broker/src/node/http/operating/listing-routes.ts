@@ -20,7 +20,7 @@ const TOPIC_SCHEMA: JsonSchema = objectSchema({
 const SESSION_SCHEMA: JsonSchema = objectSchema(
   {
     clientId: { type: 'string' },
-    user: { type: 'string', description: 'The user that the client id belongs to; missing: nobody in particular.' },
+    user: { type: 'string', description: 'The user that the client id belongs to; missing: it belongs to no user.' },
     connected: { type: 'boolean' },
     expirySec: countSchema('Seconds that the session outlives its connection.'),
     closedAt: {
@@ -39,11 +39,11 @@ const SESSION_SCHEMA: JsonSchema = objectSchema(
 const SUBSCRIPTION_SCHEMA: JsonSchema = objectSchema(
   {
     clientId: { type: 'string' },
-    user: { type: 'string', description: 'The user that the client id belongs to; missing: nobody in particular.' },
+    user: { type: 'string', description: 'The user that the client id belongs to; missing: it belongs to no user.' },
     name: { type: 'string' },
     filters: { type: 'array', items: { type: 'string' } },
     qos: { enum: [0, 1, 2] },
-    position: countSchema('Offset from which on nothing was looked at yet.'),
+    position: countSchema('First offset that the subscription has not read yet.'),
     unacked: countSchema('Messages below the position that are not acknowledged.'),
     lag: countSchema(
       'Messages of its topics from the position to the end of what is committed; an upper bound if `isLagExact` is false.',
@@ -61,7 +61,7 @@ const SUBSCRIPTION_SCHEMA: JsonSchema = objectSchema(
 const CLIENT_SCHEMA: JsonSchema = objectSchema(
   {
     clientId: { type: 'string' },
-    user: { type: 'string', description: 'Missing: none in particular.' },
+    user: { type: 'string', description: 'Missing: the client has no user.' },
     remote: { type: 'string', description: 'Address of the other end.' },
     connectedAt: countSchema('When it has connected, ms since 1970.'),
     subscriptions: countSchema('Subscriptions of the connection, without consumer groups.'),
@@ -102,7 +102,7 @@ export function listingRoutes(broker: Broker, held: HeldBytes): Route[] {
     }),
     listingRoute(held, {
       path: '/v1/sessions',
-      summary: 'What is kept for client ids, by client id.',
+      summary: 'Sessions that the broker keeps, by client id.',
       description: 'A page of sessions.',
       schema: SESSION_SCHEMA,
       find: async ({ requester, after, countMax }) => {

@@ -37,7 +37,7 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   clients: { name: 'gomq_clients', help: 'Clients that are connected.', isByProtocol: true },
   acceptedConnections: {
     name: 'gomq_accepted_connections_total',
-    help: 'Connections of clients that were let in.',
+    help: 'Connections of clients that were accepted.',
     isByProtocol: true,
   },
   publishedMessages: {
@@ -178,7 +178,7 @@ export const MEASURED_METRICS: readonly MeasuredMetric[] = [
   },
   {
     name: 'gomq_clients_lost_total',
-    help: 'Clients that ended without a goodbye: gone, silent, too slow, replaced by a newer connection, or refused.',
+    help: 'Clients that ended without a clean disconnect: gone, silent, too slow, replaced by a newer connection, or refused.',
     label: 'reason',
     valuesOf: ({ clients }) => clients?.lost,
   },

@@ -24,7 +24,7 @@ export const POLICY_FIELDS: {
     'Bytes kept, of all topics of the policy together.',
   ),
   maxCount: amount(1, () => undefined, 'a whole number', 'Messages kept, of all topics of the policy together.'),
-  isAckedRemoved: oneOf([true, false], 'Whether messages go once every durable subscription has them.', false),
+  isAckedRemoved: oneOf([true, false], 'Whether messages are removed once every durable subscription has them.', false),
   isCompacted: oneOf([true, false], 'Whether only the last message of each topic and key is kept.', false),
   tombstoneMs: amount(
     0,

@@ -23,12 +23,13 @@ const SCHEMA = objectSchema({
   times: {
     type: 'array',
     items: { type: 'integer' },
-    description: 'When the broker measured, ms since 1970; oldest first. It begins anew when the broker starts.',
+    description:
+      'When the broker measured, ms since 1970; oldest first. The history starts again when the broker starts.',
   },
   series: {
     ...objectSchema(series),
     description:
-      'For each of `times` a value; null: not known, such as rates while another broker led. Of a minute it is the mean, or the worst value: the most connections and the longest delays, the least free space.',
+      'For each of `times` a value; null: not known, such as rates while another broker led. For a minute it is the mean, or the worst value: the most connections and the longest delays, the least free space.',
   },
 })
 

@@ -7,7 +7,7 @@ import { type JsonSchema, objectSchema } from '../fields/json-schema.js'
 import { sendProblem } from '../problem.js'
 import type { Route } from '../route.js'
 
-const REASON: JsonSchema = { type: 'string', description: 'Why publishes are not taken, and what to do.' }
+const REASON: JsonSchema = { type: 'string', description: 'Why publishes are not accepted, and what to do.' }
 
 /** `GET /version`: the broker's version, and that of the gomqctl released with it. */
 export function versionRoute(): Route {
@@ -37,15 +37,15 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients): R
       paths: ['/healthz'],
       right: 'open',
       summary:
-        'Whether the process is worth keeping; with counts of the moment for those who may read the metrics, once there are users.',
+        'Whether the process is alive, with current counts. Once there are users, only those who may read the metrics get the counts.',
       answers: {
         200: {
-          description: 'It is, also while no publish can be stored: a restart would not help.',
+          description: 'The process is alive, also while no publish can be stored: a restart would not help.',
           schema: {
             type: 'object',
             properties: {
               status: { const: 'ok' },
-              publishes: { enum: ['refused', 'waiting'], description: 'Only there while no publish is stored.' },
+              publishes: { enum: ['refused', 'waiting'], description: 'Present only while no publish is stored.' },
               reason: REASON,
             },
             required: ['status'],
@@ -71,7 +71,7 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients): R
       answers: {
         200: {
           description:
-            'They may: the broker leads, or is in sync with the one that does. Publishes may be refused all the same, while the disk is nearly full: consumers can go on.',
+            'The broker is ready: it leads, or is in sync with the leader. Publishes may still be refused while the disk is nearly full, but consumers can continue.',
           schema: objectSchema(
             { status: { const: 'ready' }, publishes: { enum: ['taken', 'refused'] }, reason: REASON },
             ['reason'],

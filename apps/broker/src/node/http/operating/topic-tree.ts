@@ -18,7 +18,7 @@ const [IS_TOPIC, HAS_LEVELS] = ['\0', '\u0001']
 const LEVEL_SCHEMA: JsonSchema = objectSchema({
   name: { type: 'string', description: 'The level, without slashes; it may be empty.' },
   topic: { type: 'string', description: 'The topic name that ends with this level.' },
-  isTopic: { type: 'boolean', description: 'Whether there are messages of this very topic.' },
+  isTopic: { type: 'boolean', description: 'Whether there are messages of exactly this topic.' },
   hasLevels: {
     type: 'boolean',
     description: 'Whether there are topics below it: pass its `topic` and `/` as `under`.',

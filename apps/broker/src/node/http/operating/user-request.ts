@@ -38,11 +38,13 @@ const password: Field<string> = {
     description: 'The password. Left out: the broker makes one.',
   },
   parse: (value) => {
-    if (typeof value !== 'string' || value.includes('\0')) return refuse('password is no text without NUL')
+    if (typeof value !== 'string' || value.includes('\0')) return refuse('password is not text without NUL')
     if (value.length < PASSWORD_LENGTH_MIN || utf8Bytes(value) > CREDENTIAL_BYTES_MAX)
-      return refuse(`password has not ${PASSWORD_LENGTH_MIN} characters to ${CREDENTIAL_BYTES_MAX} bytes`)
+      return refuse(
+        `password must have at least ${PASSWORD_LENGTH_MIN} characters and at most ${CREDENTIAL_BYTES_MAX} bytes`,
+      )
     // White space around a password in a file is ignored, so such a password could not be read from a file.
-    if (value.trim() !== value) return refuse('password has a space at an end; leave it out')
+    if (value.trim() !== value) return refuse('password begins or ends with a space; leave it out')
     return value
   },
 }
@@ -62,7 +64,7 @@ const names: Field<string[]> = {
   parse: (value, name) =>
     Array.isArray(value) && value.length <= FILTERS_MAX && value.every((each) => typeof each === 'string')
       ? (value as string[])
-      : refuse(`${name} is no list of at most ${FILTERS_MAX} names`),
+      : refuse(`${name} is not a list of at most ${FILTERS_MAX} names`),
 }
 
 /** The fields of a user in a JSON body. */
@@ -106,7 +108,7 @@ export const USER_CHANGE_FIELDS: typeof USER_FIELDS & { readonly keepOldFor: Fie
     1,
     durationMs,
     "a duration such as '24h', or milliseconds",
-    'Time for which the password before a new one is still accepted.',
+    'Time for which the previous password is still accepted after a change.',
   ),
 }
 
@@ -123,7 +125,7 @@ export const TOKEN_FIELDS: {
   readonly lifetimeMs: Field<number | null>
 } = {
   name: nameField('What the token is for; it is revoked by this name.'),
-  user: { ...text(NAME_LENGTH_MAX, 'The user whose rights the token has; by default the one who makes it.') },
+  user: { ...text(NAME_LENGTH_MAX, 'The user whose rights the token has; by default the user that makes it.') },
   lifetimeMs: amount(1, durationMs, "a duration such as '90d', or milliseconds", 'Time after which the token expires.'),
 }
 

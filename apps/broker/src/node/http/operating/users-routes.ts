@@ -36,7 +36,7 @@ const PERMISSIONS_SCHEMA = {
   publish: TEXTS,
   subscribe: TEXTS,
   administer: TEXTS,
-  deny: { ...TEXTS, description: 'There if something is denied.' },
+  deny: { ...TEXTS, description: 'Present if something is denied.' },
 }
 const USER_SCHEMA: JsonSchema = objectSchema(
   {
@@ -80,7 +80,7 @@ const TOKEN_QUERY = {
   ...NAME_QUERY,
   user: {
     ...TOKEN_FIELDS.user,
-    schema: { type: 'string', description: 'Whose token; by default one of the requester.' },
+    schema: { type: 'string', description: 'The user that owns the token; by default the user of the request.' },
   },
 }
 
@@ -110,7 +110,13 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
       placeOf,
     })
   return [
-    list('/v1/users', 'Users by name; others than administrators see themselves.', USER_SCHEMA, usersFor, nameOf),
+    list(
+      '/v1/users',
+      'Users by name; users who are not administrators see only themselves.',
+      USER_SCHEMA,
+      usersFor,
+      nameOf,
+    ),
     {
       method: 'POST',
       paths: ['/v1/users'],
@@ -200,7 +206,13 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
         return user && userJson(user)
       },
     },
-    list('/v1/roles', 'Roles by name; others than administrators see their own.', ROLE_SCHEMA, rolesFor, nameOf),
+    list(
+      '/v1/roles',
+      'Roles by name; users who are not administrators see only their own.',
+      ROLE_SCHEMA,
+      rolesFor,
+      nameOf,
+    ),
     {
       method: 'PUT',
       paths: ['/v1/roles'],
@@ -233,7 +245,7 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
     },
     list(
       '/v1/tokens',
-      'Tokens by user and name; others than administrators see their own.',
+      'Tokens by user and name; users who are not administrators see only their own.',
       TOKEN_SCHEMA,
       tokensFor,
       placeOfToken,

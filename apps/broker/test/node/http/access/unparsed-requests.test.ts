@@ -22,7 +22,7 @@ test.each([
     'percent-encoded, as in %C3%BC',
   ],
   ['a raw space in the address', 'GET /messages?topic=a b HTTP/1.1\r\nHost: localhost\r\n\r\n', 400, 'is a space'],
-  ['what is no HTTP', 'hello\r\n\r\n', 400, 'no valid HTTP request'],
+  ['what is no HTTP', 'hello\r\n\r\n', 400, 'not a valid HTTP request'],
   [
     'too many headers',
     `GET /version HTTP/1.1\r\nHost: localhost\r\nx: ${'x'.repeat(20_000)}\r\n\r\n`,

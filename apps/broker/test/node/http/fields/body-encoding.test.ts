@@ -13,9 +13,9 @@ test('a body in gzip is unpacked before it is published', async () => {
 })
 
 test.each([
-  ['another encoding', 'br', brotliCompressSync(MESSAGE), 415, 'send it as it is, or in gzip'],
-  ['what is no gzip', 'gzip', Buffer.from(MESSAGE), 400, 'says that it is gzip and is not'],
-  ['half a gzip', 'gzip', gzipSync(MESSAGE).subarray(0, 20), 400, 'or not whole'],
+  ['another encoding', 'br', brotliCompressSync(MESSAGE), 415, 'send it uncompressed, or in gzip'],
+  ['what is no gzip', 'gzip', Buffer.from(MESSAGE), 400, 'is declared as gzip, but it is not gzip'],
+  ['half a gzip', 'gzip', gzipSync(MESSAGE).subarray(0, 20), 400, 'or is incomplete'],
   ['a small body that is a great one', 'gzip', gzipSync(Buffer.alloc(50_000_000, 'a')), 413, 'when it is inflated'],
 ])('%s is refused', async (_, encoding, body, status, detail) => {
   const broker = await startBroker()

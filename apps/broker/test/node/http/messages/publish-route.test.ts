@@ -187,9 +187,9 @@ describe('POST /v1/publish/batch', () => {
   })
 
   test.each([
-    ['no list', { topic: 'A', messages: {} }, 400, /messages is no list of 1 to/],
-    ['an empty one', { topic: 'A', messages: [] }, 400, /messages is no list of 1 to/],
-    ['a text in it', { topic: 'A', messages: ['x'] }, 400, /message 0 is no JSON object/],
+    ['no list', { topic: 'A', messages: {} }, 400, /messages is not a list of 1 to/],
+    ['an empty one', { topic: 'A', messages: [] }, 400, /messages is not a list of 1 to/],
+    ['a text in it', { topic: 'A', messages: ['x'] }, 400, /message 0 is not a JSON object/],
     [
       'a field that belongs to all',
       { topic: 'A', messages: [{ body: 'x' }, { body: 'y', qos: 1 }] },

@@ -49,12 +49,12 @@ test('a schedule can be paused, resumed and run on demand', async () => {
 test('an invalid request is refused with the reason', async () => {
   const broker = await startBroker()
   for (const [wrong, reason] of [
-    [{ cron: '0 2 30 2 *' }, 'names no day that exists'],
+    [{ cron: '0 2 30 2 *' }, 'names a day that does not exist'],
     [{ cron: '0 0 2 * * *' }, 'has 6 fields'],
     [{ timeZone: 'Berlin' }, 'give a name such as Europe/Berlin'],
     [{ everyMs: 1000 }, 'either cron'],
-    [{ cron: null, timeZone: null, everyMs: 5 }, 'everyMs is 5; it is a whole number of milliseconds from 1000'],
-    [{ missed: 'no' }, "it is 'last', 'skip' or 'all'"],
+    [{ cron: null, timeZone: null, everyMs: 5 }, 'everyMs is 5; it must be a whole number of milliseconds from 1000'],
+    [{ missed: 'no' }, "it must be 'last', 'skip' or 'all'"],
     [{ qos: 0 }, 'QoS 1 or 2'],
     [{ retain: true }, 'retain'],
     [{ name: '' }, 'needs a name'],
