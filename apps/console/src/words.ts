@@ -142,7 +142,9 @@ export interface Redriven {
 /** The question that confirms a redrive of dead messages. */
 export function redriveQuestion({ redriven, gone = 0 }: Redriven): string {
   const rest =
-    gone === 0 ? '' : ` ${messagesText(gone)} cannot be: the time to live has ended, or the topic was deleted.`
+    gone === 0
+      ? ''
+      : ` ${messagesText(gone)} cannot be handed out: the time to live has ended, or the topic was deleted.`
   return `Hand out ${messagesText(redriven)} again?${rest}`
 }
 

@@ -94,7 +94,7 @@ function DeadCause({ group, cause: { cause, messages }, onDone }: DeadProps & { 
           <Change
             label="Forget"
             about={cause}
-            question={`Forget ${messagesText(offsets.length)} for good?`}
+            question={`Forget ${messagesText(offsets.length)} permanently?`}
             request={{ url: '/v1/groups/discard', body: { name, offsets } }}
             done={() => `${messagesText(offsets.length)} ${offsets.length === 1 ? 'is' : 'are'} forgotten.`}
             onDone={onDone}

@@ -59,11 +59,11 @@ function About({ group, onDone }: { readonly group: Group; readonly onDone: () =
             label={isPaused ? 'Resume' : 'Pause'}
             question={
               isPaused
-                ? `Go on, with ${toDo} to do?`
-                : `Hand out nothing more? Consumers finish the ${messagesText(inWork)} that they have. What is to do waits: ${toDo}.`
+                ? `Resume, with ${toDo} to do?`
+                : `Stop handing out messages? Consumers finish the ${messagesText(inWork)} that they have. The remaining work waits: ${toDo}.`
             }
             request={{ url: '/v1/groups', body: { name, isPaused: !isPaused } }}
-            done={() => `${name} ${isPaused ? 'goes on' : 'is paused'}.`}
+            done={() => `${name} ${isPaused ? 'is resumed' : 'is paused'}.`}
             onDone={onDone}
           />
           <MoveGroup group={group} onDone={onDone} />

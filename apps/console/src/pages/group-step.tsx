@@ -28,14 +28,14 @@ export function GroupStep(props: {
       return (
         <li class="w">
           {since != null && <time>{momentText(since, nowMs)}</time>}
-          {link} does not try it again: somebody has cancelled it.
+          {link} does not try it again: an operator has cancelled it.
           <Attempts failures={failures} />
         </li>
       )
     case 'passedOver':
       return (
         <li class="w">
-          {link} never got it: the group began behind it, or was moved past it.
+          {link} never got it: the group started after it, or was moved past it.
           <p class="dim">To hand out everything from this message on, move the group to offset {offset}.</p>
         </li>
       )
@@ -96,7 +96,7 @@ export function GroupStep(props: {
               />
             </div>
           ) : (
-            <p class="dim">Somebody who may administer the topics of {group} can hand it out again.</p>
+            <p class="dim">A user who may administer the topics of {group} can hand it out again.</p>
           )}
         </li>
       )

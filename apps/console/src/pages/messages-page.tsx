@@ -39,7 +39,7 @@ export function MessagesPage({ hash }: { readonly hash: string }): JSX.Element {
       {text !== undefined && <Places text={text} />}
       <FoundMessages
         query={{ ...query, limit: 50 }}
-        empty={isNewest ? 'No message is stored.' : 'No stored message is like that.'}
+        empty={isNewest ? 'No message is stored.' : 'No stored message matches.'}
         hasTopics
         everyMs={isNewest ? 5000 : 0}
       />

@@ -34,13 +34,13 @@ export function MoveGroup({ group, onDone }: { readonly group: Group; readonly o
     place === 'offset' ? { offset: Number(value) } : place === 'time' ? { time: new Date(value).getTime() } : place
   const isMissing = (place === 'offset' || place === 'time') && value === ''
   const dryRun = ({ position, lag, isLagExact }: Moved) =>
-    `Go on at offset ${countText(position)}? ${isLagExact ? '' : 'Up to '}${messagesText(lag)} ${lag === 1 ? 'is' : 'are'} handed out from there, also if they were done before.${
-      waiting + inWork > 0 ? ` What has failed or is in work below it does not come again.` : ''
+    `Continue at offset ${countText(position)}? ${isLagExact ? '' : 'Up to '}${messagesText(lag)} ${lag === 1 ? 'is' : 'are'} handed out from there, even if they were done before.${
+      waiting + inWork > 0 ? ` Messages below it that have failed or are in work are not delivered again.` : ''
     }`
   return (
     <div class="fields">
       <label>
-        Go on with
+        Continue with
         <select value={place} onChange={(event) => setPlace(event.currentTarget.value as keyof typeof PLACES)}>
           {Object.entries(PLACES).map(([key, label]) => (
             <option key={key} value={key}>
@@ -70,7 +70,7 @@ export function MoveGroup({ group, onDone }: { readonly group: Group; readonly o
           label="Preview"
           question={{ dryRun }}
           request={{ url: '/v1/groups/seek', body: { name, to } }}
-          done={({ position }) => `${name} goes on at offset ${countText(position)}.`}
+          done={({ position }) => `${name} continues at offset ${countText(position)}.`}
           onDone={() => {
             setOpen(false)
             onDone()

@@ -83,13 +83,8 @@ function Buttons(props: { readonly schedule: Schedule; readonly onDone: () => vo
         `${name} has run.`,
       )}
       {isPaused
-        ? button('Resume', 'Go on with the next run?', { url: '/v1/schedules/resume', body }, `${name} goes on.`)
-        : button(
-            'Pause',
-            'Leave out all runs from now on?',
-            { url: '/v1/schedules/pause', body },
-            `${name} is paused.`,
-          )}
+        ? button('Resume', 'Resume with the next run?', { url: '/v1/schedules/resume', body }, `${name} is resumed.`)
+        : button('Pause', 'Skip all runs from now on?', { url: '/v1/schedules/pause', body }, `${name} is paused.`)}
     </div>
   )
 }

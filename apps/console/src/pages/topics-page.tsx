@@ -55,7 +55,7 @@ export function TopicsPage(): JSX.Element {
         empty={
           from === ''
             ? 'Nothing is stored yet. A program publishes with mq.publish(), and you with gomqctl pub.'
-            : 'No topic comes behind this name.'
+            : 'No topic comes after this name.'
         }
       />
     </>

@@ -42,8 +42,8 @@ export function UsersPage(): JSX.Element {
           <>
             {items.length === 0 && (
               <p class="sub">
-                The broker has no users: whoever reaches it may do everything. When you add the first one, every client
-                has to log in from then on.
+                The broker has no users: any client that reaches it may do everything. When you add the first one, every
+                client has to log in from then on.
               </p>
             )}
             {items.length > 0 && (
