@@ -105,7 +105,7 @@ function settingRows(settings: BenchReport['settings']): (readonly [string, stri
     ['from', from === undefined ? undefined : typeof from === 'string' ? from : JSON.stringify(from)],
     ['QoS', String(qos)],
     ['payload', payloadBytes === undefined ? undefined : `${payloadBytes} B`],
-    ['producers', producers === undefined ? undefined : `${producers}, ${window} unacknowledged at most of each`],
+    ['producers', producers === undefined ? undefined : `${producers}, ${window} unacknowledged at most per producer`],
     ['consumers', String(consumers)],
     ['rate', ratePerSec === undefined ? undefined : ratePerSec === 0 ? 'as fast as acknowledged' : `${ratePerSec}/s`],
     ['compression', compression === undefined || compression === 'none' ? undefined : String(compression)],

@@ -196,9 +196,9 @@ function doneText(request: GroupRequest, answer: ListEntry): string {
     case 'set':
       return groupWords(answer)
     case 'pause':
-      return `${name} is paused: its consumers finish what they have and get nothing new`
+      return `${name} is paused: its consumers finish their current messages and get no new ones`
     case 'resume':
-      return `${name} goes on`
+      return `${name} is resumed`
     case 'delete':
       return `the group ${name} is removed; its messages stay in their topics`
     case 'seek': {
@@ -215,14 +215,14 @@ function doneText(request: GroupRequest, answer: ListEntry): string {
 const DONE = {
   retry: ['retried', 'handed out now'],
   cancel: ['cancelled', 'cancelled'],
-  discard: ['discarded', 'given up for good'],
+  discard: ['discarded', 'given up permanently'],
   redrive: ['redriven', 'handed out again'],
 } as const
 
 function offsetsText({ action, dryRun }: { action: OffsetsAction; dryRun: boolean }, answer: ListEntry): string {
   const [field, done] = DONE[action]
   const { [field]: count, name, gone = 0 } = answer
-  const others = gone === 0 ? '' : `; ${messagesText(gone)} cannot be: expired, or the topic was deleted`
+  const others = gone === 0 ? '' : `; ${messagesText(gone)} cannot be handed out: expired, or the topic was deleted`
   const isDone = dryRun ? 'would be' : count === 1 ? 'is' : 'are'
   return `${dryRun ? 'nothing is changed; ' : ''}${messagesText(count)} of ${name} ${isDone} ${done}${others}`
 }

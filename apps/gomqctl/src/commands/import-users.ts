@@ -22,7 +22,7 @@ export async function importUsers(file: string, grants: Grants, globals: GlobalO
         throw new GomqError(code, `${message} (the user ${JSON.stringify(name)}; ${added} were added before)`, {
           cause,
         })
-      notes.warn(`the user ${printable(name)} is there already, and stays as it is`)
+      notes.warn(`the user ${printable(name)} already exists, and is not changed`)
     }
   }
   notes.report(added === 1 ? '1 user is added' : `${added} users are added`)

@@ -169,7 +169,7 @@ export async function printPages(
   for (const { filter, keptFor } of kept) {
     const group = printable(String(keptFor))
     notes.hint(
-      `messages of ${printable(String(filter))} are kept for the group ${group}, which has no consumers; if nobody needs it, 'gomqctl groups delete ${group}' ends that`,
+      `messages of ${printable(String(filter))} are kept for the group ${group}, which has no consumers; if the group is not needed, 'gomqctl groups delete ${group}' releases the messages`,
     )
   }
 }
@@ -179,7 +179,7 @@ export function hintPassedOver(groups: readonly ListEntry[], notes: Notes): void
   for (const { name, passedOver } of groups)
     if (typeof passedOver === 'number')
       notes.hint(
-        `${printable(String(name))} began behind messages that were stored before, from offset ${passedOver} on; 'gomqctl groups seek ${printable(String(name))} ${passedOver}' hands them out`,
+        `${printable(String(name))} started after messages that were already stored, from offset ${passedOver} on; 'gomqctl groups seek ${printable(String(name))} ${passedOver}' hands them out`,
       )
 }
 

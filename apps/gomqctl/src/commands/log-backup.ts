@@ -23,7 +23,9 @@ export async function backup(
     const { manifest, sharedBytes, previous, damaged, removed } = next
     await report(manifest, options, { directory: next.directory, sharedBytes, removed })
     for (const name of damaged)
-      notes.warn(`the backup ${previous} is damaged: ${name} is not as it was written; the new backup has it anew`)
+      notes.warn(
+        `the backup ${previous} is damaged: ${name} has changed since it was written; the new backup has a fresh copy`,
+      )
     const shared = previous === undefined ? '' : `, ${sharedBytes} of them shared with ${previous}`
     notes.report(`${text(manifest)}${shared}, in ${next.directory}${verify ? ' and read again' : ''}`)
     if (removed.length > 0) notes.report(`removed: ${removed.join(', ')}`)

@@ -79,6 +79,6 @@ function textOf(line: Uint8Array): string {
 
 function atLine(line: number, failure: unknown): GomqError {
   const error = GomqError.from(failure)
-  const rest = line > 1 ? `; everything before that line is stored: go on with 'tail -n +${line}'` : ''
+  const rest = line > 1 ? `; everything before that line is stored: continue with 'tail -n +${line}'` : ''
   return new GomqError(error.code, `line ${line}: ${error.message}${rest}`, { cause: error })
 }

@@ -58,7 +58,8 @@ export function doneText(
   { name, topic, isPaused, nextRunAt, lastOffset }: ListEntry,
 ): string {
   const next = isPaused === true ? 'it is paused' : `it runs next at ${timeText(Number(nextRunAt))}`
-  if (action === 'delete') return `the schedule ${name} is removed; a program that makes it at its start makes it again`
+  if (action === 'delete')
+    return `the schedule ${name} is removed; a program that creates it at startup will create it again`
   if (action === 'run') return `${name} has published to ${topic}, at offset ${lastOffset}; ${next}`
   return `${name}: ${next}`
 }

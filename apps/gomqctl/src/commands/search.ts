@@ -60,5 +60,5 @@ export async function search(text: string | undefined, options: SearchOptions, g
   await printPages('found messages', pages(), globals, 'no such message was found')
   if (last?.next === undefined) return
   const notes = new Notes(process.stderr, globals.quiet)
-  notes.report(`searched back to ${timeText(last.since!)}; add --before ${last.next} to search on`)
+  notes.report(`searched back to ${timeText(last.since!)}; add --before ${last.next} to continue the search`)
 }

@@ -94,7 +94,7 @@ function check(options: SubOptions, globals: GlobalOptions): void {
     throw usageError("no topic is given; name one with --topic or GOMQ_TOPIC, '#' for all")
   if (options.group !== undefined && (options.name !== undefined || options.exitAtEnd === true))
     throw usageError(
-      `--group does not go with ${options.name === undefined ? '--exit-at-end: the messages of a group go to whoever is there; use --count or --timeout' : '--name: a group is durable by itself'}`,
+      `--group cannot be used with ${options.name === undefined ? '--exit-at-end: the messages of a group go to any connected consumer; use --count or --timeout' : '--name: a group is durable by itself'}`,
     )
   if (options.name !== undefined && globals.clientId === undefined)
     throw usageError('--name makes the subscription durable, which needs a client id; give one with --client-id')

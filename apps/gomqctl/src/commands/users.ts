@@ -77,7 +77,7 @@ export async function users(request: UserRequest, globals: GlobalOptions): Promi
   if (request.action === 'add' && globals.username === undefined)
     notes.hint(
       request.options.keepAnonymous === true
-        ? "clients without a user go on until you remove the user anonymous; 'gomqctl users anonymous' lists them"
+        ? "clients without a user can connect until you remove the user anonymous; 'gomqctl users anonymous' lists them"
         : `from now on every client must log in: gomqctl --username ${printable(name)} ...`,
     )
   if (made === undefined && !globals.json) return
@@ -154,7 +154,7 @@ function doneText({ action, name }: UserRequest, answer: ListEntry): string {
     case 'removeRole':
       return `the role ${name} is removed`
     case 'addToken':
-      return `the token ${name} is made; whoever has it can act as ${String(answer['user'])}, and it is shown only this once`
+      return `the token ${name} is made; any program that has it can act as ${String(answer['user'])}, and it is shown only this once`
     case 'revokeToken':
       return `the token ${name} is revoked`
   }

@@ -82,7 +82,7 @@ function* aboutMessage(history: MessageHistory, nowMs: number): Generator<string
   else if (gone === 'removed') yield 'removed by a policy or an operator: only groups that have begun it still get it'
   else if (gone === 'delivered' && deliveredOffset != null) {
     yield `it was delayed, and delivered as message ${deliveredOffset}`
-    yield `  gomqctl why ${shellWord(topic)} ${deliveredOffset}   shows what became of it`
+    yield `  gomqctl why ${shellWord(topic)} ${deliveredOffset}   shows what happened to it`
   } else if (gone === 'delivered') yield 'it was delayed, and was cancelled, or delivered and removed since'
   else if (gone === 'unknown') yield 'not in the log any more, if there ever was such a message'
   else if (deliverAt !== null) {

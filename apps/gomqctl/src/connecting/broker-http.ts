@@ -37,7 +37,7 @@ export async function askBroker(broker: BrokerHttp, path: string, request?: Brok
   const { http: base, username } = broker
   if (base === NO_HTTP)
     throw usageError(
-      "this command asks the broker's HTTP, and GOMQ_HTTP or --http says that there is none; name one with --http host:port",
+      "this command needs the broker's HTTP address, but GOMQ_HTTP or --http says that there is none; name one with --http host:port",
     )
   const headers = {
     accept: 'application/json',

@@ -132,7 +132,7 @@ function parseContexts(text: string, file: string): Contexts {
     if (!isObject(settings)) throw damaged(`context '${name}' contains no object`)
     for (const [option, value] of Object.entries(settings))
       if (typeof value !== 'string' && !isTexts(value))
-        throw damaged(`context '${name}': ${JSON.stringify(option)} is no text`)
+        throw damaged(`context '${name}': ${JSON.stringify(option)} is not text`)
     byName.set(name, settings as ContextSettings)
   }
   if (current !== undefined && (typeof current !== 'string' || !byName.has(current)))

@@ -108,7 +108,7 @@ function textOf(name: string, value: unknown): string | readonly string[] {
 /** @throws GomqError  made by `damaged` */
 function parsedValue(option: Option, text: string | readonly string[], damaged: (why: string) => GomqError): unknown {
   const isList = typeof text !== 'string'
-  if (isList !== (option.attributeName() === 'topic')) throw damaged(isList ? 'is a list' : 'is no list')
+  if (isList !== (option.attributeName() === 'topic')) throw damaged(isList ? 'is a list' : 'is not a list')
   if (option.parseArg === undefined) return text
   try {
     let value: unknown

@@ -87,7 +87,7 @@ function parsed(line: string): ExportedMessage {
   } catch {
     // The error is thrown below.
   }
-  throw usageError("it is no message of 'gomqctl log export'")
+  throw usageError("it is not a message from 'gomqctl log export'")
 }
 
 function isExported(value: unknown): value is ExportedBytes {

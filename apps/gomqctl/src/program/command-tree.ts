@@ -39,7 +39,7 @@ export function addListCommand(
     .action((_options: object, command: Command) => {
       const [word] = command.args
       if (word !== undefined && word !== 'list' && word !== 'ls')
-        command.error(`error: '${printable(word)}' is no command of ${name}; ${advice}`)
+        command.error(`error: '${printable(word)}' is not a command of ${name}; ${advice}`)
       return list()
     })
 }

@@ -64,7 +64,7 @@ function connectionOptions(): readonly Option[] {
     new Option('--keep-alive <s>', 'seconds between signs of life; 0: none (default: 10)').argParser(parseKeepAlive),
     new Option(
       '--clean-session <0|1>',
-      '1: discard the session of this client; 0: keep it, with the place of sub, named or not',
+      '1: discard the session of this client; 0: keep it, with the position of sub, with or without --name',
     ).argParser(parseFlag),
     new Option('--no-clean-session', 'the same as --clean-session 0; needs --client-id'),
     new Option(

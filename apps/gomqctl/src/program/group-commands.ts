@@ -14,7 +14,7 @@ export function addGroupCommands(
   const groups = addListCommand(
     program,
     'groups',
-    'print the consumer groups and how far each is, from the HTTP of the broker',
+    'print the consumer groups and how far each is, over HTTP',
     "see 'gomqctl help groups'",
     list,
   )
@@ -29,11 +29,11 @@ export function addGroupCommands(
     (name: string) => run({ action: 'show', name }),
   )
   addSet(add, run)
-  add('pause', 'hand out nothing more; consumers finish what they have').action((name: string) =>
+  add('pause', 'stop handing out messages; consumers finish their current ones').action((name: string) =>
     run({ action: 'pause', name }),
   )
-  add('resume', 'go on handing out messages').action((name: string) => run({ action: 'resume', name }))
-  add('seek', 'move a group: every message from there on is handed out, again if it was before')
+  add('resume', 'continue handing out messages').action((name: string) => run({ action: 'resume', name }))
+  add('seek', 'move a group: every message from there on is handed out, even if it was handed out before')
     .argument(
       '<start>',
       "'new', 'earliest', an offset, a time such as 2026-01-31T12:00:00Z, or 1h: an hour ago",
@@ -45,15 +45,15 @@ export function addGroupCommands(
     )
   add('dead', 'print the dead messages of a group').action((name: string) => run({ action: 'dead', name }))
   for (const [action, description] of [
-    ['retry', 'hand messages that wait for a retry out at once; all of them without offsets'],
+    ['retry', 'immediately hand out messages that wait for a retry; all of them without offsets'],
     ['cancel', 'cancel messages that wait for a retry: they never come again; all of them without offsets'],
-    ['redrive', 'hand dead messages out again, as if they were new; all of them without offsets'],
-    ['discard', 'give dead messages up for good; all of them without offsets'],
+    ['redrive', 'hand out dead messages again, as if they were new; all of them without offsets'],
+    ['discard', 'discard dead messages permanently; all of them without offsets'],
   ] as const)
     add(action, description)
       .argument(
         '[offsets...]',
-        'offsets of messages, as the commands show and dead have them',
+        'offsets of messages, as the commands show and dead print them',
         (text: string, before: readonly number[] | undefined) => [...(before ?? []), parseOffset(text)],
       )
       .addOption(dryRun('say how many there are'))
@@ -66,7 +66,7 @@ export function addGroupCommands(
 }
 
 function addSet(add: (word: string, description: string) => Command, run: (request: GroupRequest) => Promise<void>) {
-  add('set', 'make a group, or change what is given of one')
+  add('set', 'make a group, or change the given settings of a group')
     .alias('create')
     .argument(
       '[filters...]',
@@ -74,7 +74,7 @@ function addSet(add: (word: string, description: string) => Command, run: (reque
       (text: string, before: readonly string[] | undefined) => [...(before ?? []), parseFilter(text)],
     )
     .option('-f, --from <start>', "where a new group begins, as for 'seek' (default: new)", parseFrom)
-    .option('--ack-timeout <time>', 'a consumer may have a message so long (default: 30s)', parseAgeMs)
+    .option('--ack-timeout <time>', 'how long a consumer may hold a message (default: 30s)', parseAgeMs)
     .option('--max-attempts <n>', 'deliveries before a message is dead (default: 10)', parseCount)
     .option(
       '--retry <delays>',
@@ -92,7 +92,7 @@ function addSet(add: (word: string, description: string) => Command, run: (reque
     )
     .option('--in-work-max <n>', 'messages that all consumers work on at a time; 0: any number', parseLimit)
     .option('--rate-max <n>', 'messages handed out a second; 0: any number', parseLimit)
-    .option('--idle-expiry <time>', 'remove the group when it had no consumer for so long; 0: never', parseIdleExpiry)
+    .option('--idle-expiry <time>', 'remove the group after this time without a consumer; 0: never', parseIdleExpiry)
     .action((name: string, filters: readonly string[], options: GroupOptions) =>
       run({ action: 'set', name, filters, options }),
     )

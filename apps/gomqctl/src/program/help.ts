@@ -6,11 +6,11 @@ Examples:
   gomqctl --topic 'orders/#' sub
   gomqctl help pub
 
-Options may stand before or after the command. Results go to stdout, all else to stderr.
+Options may come before or after the command. Results go to stdout, all else to stderr.
 Exit codes: 0 success, 64 usage, 65 bad data, 69 no broker, 74 output or disk failed, 75 try again,
 77 refused, 78 damaged contexts, 130 Ctrl-C.
 gomqctl uses an option if you give it, then its environment variable, then the context in use,
-then the default. A context that you name with --context counts before the environment.
+then the default. A context that you name with --context overrides the environment.
 `
 
 /** The line in each command's help that points to the global options. */
@@ -70,8 +70,8 @@ Examples:
   gomqctl topics delete orders/eu --dry-run               how much it would remove
   gomqctl topics delete orders/eu
 
-The broker removes all stored messages of the topic for good, the retained one too. From then on the
-topic has a policy of its own, with the limits that applied to it before.
+The broker removes all stored messages of the topic permanently, the retained one too. From then on
+the topic has a policy of its own, with the limits that applied to it before.
 `,
   'sessions delete': `
 Example:
@@ -104,7 +104,7 @@ Examples:
   gomqctl search --offset 48213                           of which topic is this message?
 
 The broker searches from the newest message backwards. When the time is over, stderr says how far it
-got. 'gomqctl why' tells what has become of a message.
+got. 'gomqctl why' tells what has happened to a message.
 `,
   why: `
 Examples:
@@ -124,7 +124,7 @@ Examples:
   gomqctl schedules set nightly jobs/report full --cron '0 2 * * *' --time-zone Europe/Berlin
   gomqctl schedules set beat jobs/check --every 10m
 
-What is not given has its default. Whether the schedule is paused stays as it is.
+Options that you leave out get their defaults. A paused schedule stays paused.
 `,
   'schedules pause': `
 Example:
@@ -146,7 +146,7 @@ Example:
 `,
   groups: `
 Examples:
-  gomqctl groups                                          who lags behind, and by how much
+  gomqctl groups                                          which groups lag, and by how much
   gomqctl groups --json | jq 'select(.lagSec > 60) | .name'
   gomqctl groups show billing
 
@@ -167,11 +167,11 @@ Ends with 65 if there is none.
   'groups set': `
 Examples:
   gomqctl groups set billing 'orders/#'                   make it, before its workers start
-  gomqctl groups set billing 'orders/#' --from earliest   with what is stored already
+  gomqctl groups set billing 'orders/#' --from earliest   including the stored messages
   gomqctl groups set billing --max-attempts 3 --retry 10s,1m,1h
   gomqctl groups set mail mail/urgent 'mail/#' --priorities 9,0
 
-What is not given stays as it is. --from counts only when the group is made. A worker that starts
+Other settings do not change. --from counts only when the group is made. A worker that starts
 and names other settings changes the group again.
 `,
   'groups pause': `
@@ -186,9 +186,9 @@ Example:
 Examples:
   gomqctl groups seek billing 1h --dry-run                how many messages would come again
   gomqctl groups seek billing 2026-01-31T12:00:00Z
-  gomqctl groups seek billing new                         skip what is there
+  gomqctl groups seek billing new                         skip the stored messages
 
-Retries that wait are forgotten, and what consumers say of messages that they have does not count.
+Waiting retries are dropped. Answers of consumers for messages that they still hold are ignored.
 `,
   'groups dead': `
 Examples:
@@ -211,7 +211,7 @@ Examples:
   gomqctl groups cancel billing                           all of them
   gomqctl groups cancel billing 812 815                   these two
 
-For the group they are done: they do not come again, and become no dead letters.
+For the group they are done: they are not delivered again, and do not become dead letters.
 `,
   'groups redrive': `
 Examples:
@@ -285,26 +285,26 @@ GOMQ_USERNAME and GOMQ_PASSWORD_FILE.
   'users add': `
 Examples:
   gomqctl users add ann --admin
-  gomqctl users add ann --admin --keep-anonymous          clients without a user go on for now
+  gomqctl users add ann --admin --keep-anonymous          clients without a user can still connect
   gomqctl users add billing --subscribe 'orders/#' --publish 'invoices/#' < password.txt
   gomqctl users add device-7 --generate --role device     prints the password that it made
-  gomqctl users add gateway --certificate --publish '#'   comes in by its certificate alone
+  gomqctl users add gateway --certificate --publish '#'   logs in with its certificate only
 
 The password is asked for, or read from standard input.
 `,
   'users set': `
 Example:
   gomqctl users set billing --subscribe 'orders/#' --subscribe 'refunds/#'
-  gomqctl users set billing --deny 'orders/private/#'     of what its roles allow, too
+  gomqctl users set billing --deny 'orders/private/#'     even if its roles allow it
   gomqctl users set anonymous --subscribe 'news/#' --no-publish --no-administer
 
-What is withdrawn is not used any more within a second.
+Removing a permission takes effect within a second.
 `,
   'users import': `
 Example:
   gomqctl users import /etc/mosquitto/passwd --role device
 
-All users get the same permissions. A user who is there already stays as it is.
+All users get the same permissions. A user that already exists is not changed.
 `,
   'users passwd': `
 Examples:
@@ -338,8 +338,8 @@ says why. Exits with 75 if no publish is stored.
 Examples:
   gomqctl cluster set --replicas 5
 
-Start the new brokers first, and wait until each has the LAG 0. If fewer brokers are to keep
-the log, stop those that are too many afterwards.
+Start the new brokers first, and wait until each has the LAG 0. If fewer brokers should keep
+the log, stop the extra brokers afterwards.
 `,
   bench: `
 Examples:
@@ -397,7 +397,7 @@ Examples:
   gomqctl --context test list
 
 Contexts are in $XDG_CONFIG_HOME/gomqctl/contexts.json (default: ~/.config). Only you can read it.
-An option counts before a context. The environment counts before a context too, unless you name the
+An option overrides a context. The environment overrides a context too, unless you name the
 context with --context. gomqctl sends the user and password of a context only to its own broker.
 `,
   'context add': `
@@ -459,7 +459,7 @@ Examples:
   gomqctl log export gomq-data --live --from 1h           stored in the last hour
   gomqctl log export gomq-data --to 2026-01-31T12:00:00Z | gomqctl -c new:9000 log import
 
-Prints one JSON object for each message. A time is that at which the broker stored a message.
+Prints one JSON object for each message. Times refer to when the broker stored a message.
 Messages are there until cleaning removes them, also if a policy no longer shows them.
 `,
   'log import': `
@@ -468,7 +468,7 @@ Examples:
   gomqctl -c new:9000 -t 'orders/#' log import all.jsonl   these topics only
 
 Topics, keys, headers, timestamps and bytes stay the same. Offsets are new. Messages that have
-expired are left out. If it fails, it prints the line to go on with.
+expired are left out. If it fails, it prints the line to continue from.
 `,
   'log repair': `
 Examples:

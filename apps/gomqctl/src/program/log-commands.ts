@@ -40,9 +40,9 @@ export function addLogCommands(
     )
   log
     .command('export')
-    .description('print messages of a data directory or a backup, with all that belongs to them, for import')
+    .description('print messages of a data directory or a backup, with all their fields, for import')
     .argument('<directory>', '', userPath)
-    .option('-f, --from <start>', 'first offset, or time from which on', parsePlace)
+    .option('-f, --from <start>', 'offset or time to start from', parsePlace)
     .option('--to <end>', 'offset or time to stop before', parsePlace)
     .option('--live', 'read while a broker uses the directory; its newest messages may be missing')
     .action((directory: string, flags: ExportFlags) =>
@@ -51,7 +51,7 @@ export function addLogCommands(
   log
     .command('import')
     .description('publish the messages that export has printed')
-    .argument('[file]', 'where they are; standard input by default', userPath)
+    .argument('[file]', 'file with the messages; standard input by default', userPath)
     .action((file: string | undefined) => runImport(file))
   log
     .command('repair')

@@ -68,7 +68,7 @@ function complaintOfAddress(address: string): string {
   const scheme = /^(\w+):\/\//.exec(address)?.[1]
   if (scheme === 'http' || scheme === 'https') return `'${address}' is for --http`
   return scheme === undefined || /^gomqs?$/.test(scheme)
-    ? `'${address}' is no address`
+    ? `'${address}' is not an address`
     : `'${address}' is for programs that speak ${scheme}`
 }
 
@@ -237,7 +237,7 @@ export function parseSizeBytes(text: string): number {
   const [, digits = '', unit = '?'] = /^\s*(\d{1,15}(?:\.\d{1,6})?)\s*([a-z]*)\s*$/i.exec(text) ?? []
   if (/^[kmgt]b?$/i.test(unit))
     throw new InvalidArgumentError(
-      `Use ${digits}${unit[0]!.toUpperCase()}iB, or bytes; ${unit} counts in 1000s for some and in 1024s for others.`,
+      `Use ${digits}${unit[0]!.toUpperCase()}iB, or bytes; ${unit} can count in 1000s or in 1024s.`,
     )
   const bytes = Number(digits) * (UNIT_BYTES[unit.toLowerCase()] ?? 0)
   if (bytes < 1 || !Number.isSafeInteger(bytes))

@@ -466,5 +466,5 @@ function errorText(text: string, command: Command): string {
 
 /** Advice for a word that begins with a dash, which commander mistakes for an option. */
 function adviceOnWord(word: string, command: Command): string {
-  return command.name() === 'pub' ? `If '${word}' is a message, put it behind --: pub -- ${word}\n` : ''
+  return command.name() === 'pub' ? `If '${word}' is a message, put it after --: pub -- ${word}\n` : ''
 }

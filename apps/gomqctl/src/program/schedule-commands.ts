@@ -12,16 +12,16 @@ export function addScheduleCommands(
   const schedules = addListCommand(
     program,
     'schedules',
-    'print the schedules and when each runs next, from the HTTP of the broker',
+    'print the schedules and when each runs next, over HTTP',
     "see 'gomqctl help schedules'",
     list,
   )
   addSet(schedules, run)
   for (const [action, description] of [
     ['pause', 'stop the runs of a schedule'],
-    ['resume', 'go on with the next run after now; runs since the pause are not made up for'],
+    ['resume', 'continue with the next run after now; runs that were due during the pause are skipped'],
     ['run', 'publish the message of a schedule now; its next run does not change'],
-    ['delete', 'remove a schedule; what it has published stays'],
+    ['delete', 'remove a schedule; the messages that it has published stay'],
   ] as const) {
     const command = schedules
       .command(action)
@@ -50,16 +50,20 @@ export function withScheduleVersion(args: readonly string[]): readonly string[] 
 function addSet(schedules: Command, run: (request: ScheduleRequest) => Promise<void>): void {
   schedules
     .command('set')
-    .description('make a schedule, or put this in the place of what it does')
+    .description('make a schedule, or replace its settings and its message')
     .allowExcessArguments(false)
     .argument('<name>', 'name of the schedule')
     .argument('<topic>', 'where it publishes', parseTopicName)
     .addArgument(new Argument('[text]', 'what it publishes').default(''))
     .option('--cron <expression>', "minute, hour, day of month, month and day of week, such as '0 2 * * *'")
-    .option('--time-zone <name>', 'where these times are meant, such as Europe/Berlin (default: UTC)')
+    .option('--time-zone <name>', 'time zone of --cron, such as Europe/Berlin (default: UTC)')
     .option('--every <time>', 'an interval in place of --cron: 10s, 5m, 1h', parseMaxAgeMs)
     .addOption(
-      new Option('--missed <what>', 'which missed runs come late (default: last)').choices(['last', 'skip', 'all']),
+      new Option('--missed <what>', 'which missed runs are published late (default: last)').choices([
+        'last',
+        'skip',
+        'all',
+      ]),
     )
     .option('--skip-while-open <group>', 'leave a run out while this group is not done with the one before')
     .option('-k, --key <key>', 'key of its messages (default: the name of the schedule)')

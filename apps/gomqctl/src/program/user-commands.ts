@@ -13,9 +13,7 @@ export interface UserActions {
 
 /** Adds `users`, `roles` and `tokens`. */
 export function addUserCommands(program: Command, actions: UserActions): void {
-  const users = program
-    .command('users')
-    .description('say who may connect and what they may do, over the HTTP of the broker')
+  const users = program.command('users').description('manage users and their permissions, over HTTP')
   users
     .command('list')
     .alias('ls')
@@ -31,12 +29,12 @@ export function addUserCommands(program: Command, actions: UserActions): void {
     .option('--admin', 'an administrator, who may do everything')
     .option(
       '--keep-anonymous',
-      'clients that name no user go on as before, until you remove the user anonymous, which is added too',
+      'clients that name no user can connect as before, until you remove the user anonymous, which is added too',
     )
     .addOption(role())
     .action((name: string, options: AddOptions) => actions.users({ action: 'add', name, options }))
   withGrants(users.command('set'))
-    .description('change what a user may do; what is named is replaced, all else stays')
+    .description('change what a user may do; only the given settings are replaced')
     .argument('<user>')
     // Added before `--no-role`. Otherwise commander would make the value true when neither option is given.
     .addOption(role())
@@ -80,7 +78,7 @@ export function addUserCommands(program: Command, actions: UserActions): void {
     .description('print the roles')
     .action(() => actions.lists('roles'))
   withGrants(roles.command('set'))
-    .description('set what a role may do, in place of what it was')
+    .description('set what a role may do, replacing its previous permissions')
     .argument('<role>')
     .action((name: string, options: Grants) => actions.users({ action: 'setRole', name, options }))
   roles
@@ -90,7 +88,7 @@ export function addUserCommands(program: Command, actions: UserActions): void {
     .argument('<role>')
     .action((name: string) => actions.users({ action: 'removeRole', name }))
 
-  const tokens = program.command('tokens').description('let programs in over HTTP without a password')
+  const tokens = program.command('tokens').description('let programs log in over HTTP without a password')
   tokens
     .command('list')
     .alias('ls')
@@ -139,10 +137,10 @@ function withLogin(command: Command): Command {
 function role(): Option {
   return new Option(
     '--role <role>',
-    'role of the user, may be repeated; monitor is there by itself, and allows to see metrics, cluster, groups and subscriptions',
+    'role of the user, may be repeated; monitor is built in, and allows reading metrics, cluster, groups and subscriptions',
   ).argParser((text: string, others: string[] | false = []) => [...(others || []), text])
 }
 
 function owner(): Option {
-  return new Option('--user <user>', 'whose token it is (default: yours)')
+  return new Option('--user <user>', 'user that owns the token (default: you)')
 }

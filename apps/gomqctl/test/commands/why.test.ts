@@ -62,7 +62,7 @@ test('a delayed message is shown with the time when consumers get it', () => {
 test('a message that was delayed leads to where it was delivered', () => {
   expect(textOf({ gone: 'delivered', deliveredOffset: 900 }).slice(2)).toEqual([
     'it was delayed, and delivered as message 900',
-    '  gomqctl why orders/eu 900   shows what became of it',
+    '  gomqctl why orders/eu 900   shows what happened to it',
   ])
   expect(textOf({ gone: 'delivered', deliveredOffset: null }).slice(2)).toEqual([
     'it was delayed, and was cancelled, or delivered and removed since',

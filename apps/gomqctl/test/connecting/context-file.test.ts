@@ -75,7 +75,7 @@ describe('a damaged file is refused, and never read as empty', () => {
   test.each([
     ['', /is no JSON in line 1, column 1: it is empty/],
     ['{"version":1,"contexts":{"a":{"password":"secret"', /it ends before the last "}"/],
-    ['secret', /this is no value/],
+    ['secret', /this is not a value/],
     ['[]', /it contains no object/],
     ['{}', /its version is not 1/],
     ['{"version":2,"contexts":{}}', /its version is not 1/],
@@ -84,8 +84,8 @@ describe('a damaged file is refused, and never read as empty', () => {
     ['{"version":1,"contexts":{"a":1}}', /context 'a' contains no object/],
     ['{"version":1,"contexts":{"a b":{}}}', /a name that is not valid/],
     ['{"version":1,"contexts":{"__proto__":{}}}', /a name that is not valid/],
-    ['{"version":1,"contexts":{"a":{"qos":1}}}', /context 'a': "qos" is no text/],
-    ['{"version":1,"contexts":{"a":{"topic":[1]}}}', /context 'a': "topic" is no text/],
+    ['{"version":1,"contexts":{"a":{"qos":1}}}', /context 'a': "qos" is not text/],
+    ['{"version":1,"contexts":{"a":{"topic":[1]}}}', /context 'a': "topic" is not text/],
     ['{"version":1,"contexts":{},"current":"a"}', /'current' names none/],
     ['{"version":1,"contexts":{},"current":null}', /'current' names none/],
   ])('%s', (text, said) => {

@@ -51,7 +51,7 @@ test.each([
   [{ context: 'c' }, '"context" is not an option that a context can store'],
   [{ 'no-clean-session': '' }, '"no-clean-session" is not an option'],
   [{ json: '1' }, '"json" is not an option'],
-  [{ topic: 'A' }, '"topic" is no list'],
+  [{ topic: 'A' }, '"topic" is not a list'],
   [{ qos: ['1'] }, '"qos" is a list'],
   [{ connect: 'a b' }, '"connect" is not valid. '],
 ] as [ContextSettings, string][])('a context with %j is refused', (settings, said) => {

@@ -46,7 +46,7 @@ test('with --json-value the value that the JSON stands for is published, from wo
     'message 1 is no JSON in line 1, column 19: nothing follows this comma but "]"; remove the comma',
   )
   await expect(values({ words: ['1', '{id:7}'] })).rejects.toThrow(
-    'message 2 is no JSON in line 1, column 2: this is no value; text needs " around it',
+    'message 2 is no JSON in line 1, column 2: this is not a value; text needs " around it',
   )
 })
 

@@ -202,7 +202,7 @@ const CASES: readonly Case[] = [
       ['1.5 gib', 1.5 * 1024 ** 3],
     ],
     refused: {
-      'Use 10MiB, or bytes; MB counts in 1000s for some and in 1024s for others.': ['10MB'],
+      'Use 10MiB, or bytes; MB can count in 1000s or in 1024s.': ['10MB'],
       'Use 1GiB': ['1g'],
       'Use a size with a unit': ['10,000', '0', '1.5', ''],
     },

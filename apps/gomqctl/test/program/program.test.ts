@@ -236,7 +236,7 @@ describe('other commands', () => {
   })
 
   test.each([
-    ['topics A', "'A' is no command of topics; there is 'gomqctl topics delete'"],
+    ['topics A', "'A' is not a command of topics; there is 'gomqctl topics delete'"],
     ['topics delete A B', 'Put quotes around a value with spaces'],
     ['help lst', "unknown command 'lst'"],
     ['lst --help', "unknown command 'lst'"],
@@ -520,7 +520,7 @@ describe('wrong arguments', () => {
     ['-t A pub --qos 3 x', 'Use 0, 1 or 2.'],
     ['-t A pub --retain maybe x', 'Use 0 or 1.'],
     ['-t A pub x --key', "'-k, --key <key>' argument missing"],
-    ['-t A pub -x', "If '-x' is a message, put it behind --: pub -- -x"],
+    ['-t A pub -x', "If '-x' is a message, put it after --: pub -- -x"],
     ['-t A pub --ttl 0 x', 'at least 1ms'],
     ['-t A pub --count 0 x', 'Use a whole number from 1.'],
     ['-t A pub --interval often x', 'Use a number with a unit'],
@@ -541,7 +541,7 @@ describe('wrong arguments', () => {
     ['context ad', "unknown command 'ad'\n(Did you mean add?)"],
     ['context add', "missing required argument 'name'"],
     ['ls A', 'list takes topics as an option: gomqctl list --topic A'],
-    ['--connect nonsense:99999 list', "'nonsense:99999' is no address; use host:port"],
+    ['--connect nonsense:99999 list', "'nonsense:99999' is not an address; use host:port"],
     ['--http host:x topics', 'Use host:port, such as 127.0.0.1:8000.'],
     ['--from 3 list', "unknown option '--from'\n--from is an option of sub, groups set, bench sub.\n"],
   ])("'gomqctl %s' ends with 64 and says: %s", async (line, text) => {
