@@ -29,12 +29,14 @@ export interface AddressCredentials {
 export function parseAddress(text: string): Address {
   if (typeof text !== 'string') refuse('an address', text, "text such as 'gomq://127.0.0.1:9000'")
   // Error messages must not contain the password: it may end up in a log.
-  const shown = text.replace(/^([^/]*:\/\/)?[^/]*@/, '$1')
+  const shown = text.replace(/^(\w+:\/\/)?.*@/s, '$1')
   let url: URL
   try {
     url = new URL(text.includes('://') ? text : `gomq://${text}`)
-  } catch (cause) {
-    throw new GomqError('INVALID_ARGUMENT', `'${shown}' is not an address; expected gomq://host:port`, { cause })
+  } catch {
+    // The error of `URL` is not kept as the cause, because it contains the whole text.
+    const advice = shown === text ? '' : '; in a user or a password write / ? # as %2F %3F %23'
+    throw new GomqError('INVALID_ARGUMENT', `'${shown}' is not an address; expected gomq://host:port${advice}`)
   }
   if ((url.protocol !== 'gomq:' && url.protocol !== 'gomqs:') || url.hostname === '') {
     throw new GomqError(
@@ -46,7 +48,8 @@ export function parseAddress(text: string): Address {
     host: url.hostname.replace(/^\[(.*)\]$/, '$1'),
     port: url.port === '' ? DEFAULT_PORT : Number(url.port),
     isTls: url.protocol === 'gomqs:',
-    text: shown,
+    // After an `@` in the path, `shown` would name another host than the one that the client connects to.
+    text: `${url.pathname}${url.search}${url.hash}`.includes('@') ? `${url.protocol}//${url.host}` : shown,
     ...(url.username !== '' && { credentials: credentialsOf(url) }),
   }
 }

@@ -1,3 +1,4 @@
+import { inspect } from 'node:util'
 import { expect, test } from 'vitest'
 import { parseAddress } from '../../../src/node/connecting/address.js'
 
@@ -28,4 +29,16 @@ test('the error about an invalid address does not repeat its password', () => {
 
 test.each(['', 'http://h', 'gomq://', 'gomq://h:99999', 'a b'])("'%s' is not an address", (text) => {
   expect(() => parseAddress(text)).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }))
+})
+
+test.each(['se/cret', 'se?cret', 'se#cret', 'se@/cret', '12/cret'])('the password %s is not shown', (password) => {
+  for (const scheme of ['gomq://', 'http://', '']) {
+    let shown: string
+    try {
+      shown = parseAddress(`${scheme}ann:${password}@h`).text
+    } catch (error) {
+      shown = inspect(error)
+    }
+    expect(shown).not.toContain('cret')
+  }
 })
