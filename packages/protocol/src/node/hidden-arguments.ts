@@ -25,7 +25,13 @@ export function shownArguments(given: readonly string[], flags: readonly string[
   })
 }
 
+/** `://user:password@`. A password may contain `/` and `@`, so it ends at the last `@` before the next address. */
+const AFTER_SCHEME = /(:\/\/[^/:]*):(?:(?!:\/\/).)*@/gs
+
+/** `user:password@` at the start of a value. */
+const WITHOUT_SCHEME = /((?:^|[=,'"])[\w.@-]+):(?!\/\/)[^\s'"]*@/g
+
 /** Replaces passwords in addresses by `...`. */
 export function withoutPasswords(text: string): string {
-  return text.replace(/(:\/\/[^/@:]*):[^/@]*@/g, '$1:...@')
+  return text.replace(AFTER_SCHEME, '$1:...@').replace(WITHOUT_SCHEME, '$1:...@')
 }

@@ -12,3 +12,11 @@ test('secrets in arguments are hidden, and everything else is shown', () => {
     '--connect=gomq://ann:...@a:1,gomqs://bob:...@b:2',
   ])
 })
+
+test.each([
+  ['http://a:1,http://ann:s/e?c#r@e,t@b:2', 'http://a:1,http://ann:...@b:2'],
+  ['gomq://ann@example.org:secret@h', 'gomq://ann@example.org:...@h'],
+  ['--connect=ann:se/cret@h:1', '--connect=ann:...@h:1'],
+])('the password in %s is hidden', (given, shown) => {
+  expect(shownArguments([given], [])).toEqual([shown])
+})
