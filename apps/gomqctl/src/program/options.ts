@@ -51,6 +51,11 @@ const ADDRESS = /^(?:(gomqs?):\/\/)?(\[[0-9a-fA-F:.]+\]|[^\s:/@[\]]+)(?::(\d{1,5
 
 /** Parses addresses with commas between them into URLs. Each is `host`, `host:port`, `gomq://…` or `gomqs://…`. */
 export function parseAddresses(text: string): readonly string[] {
+  // Checked before the text is split, because a password may contain a comma.
+  if (text.includes('@'))
+    throw new InvalidArgumentError(
+      `It holds a user; use host:port, such as ${DEFAULT_ADDRESS}, and name the user with --username and --password.`,
+    )
   return text.split(',').map((each) => {
     const address = each.trim()
     const match = ADDRESS.exec(address)

@@ -1,4 +1,5 @@
 import { optionText, withoutLineEnd } from '@gomq/protocol'
+import { withoutPasswords } from '@gomq/protocol/node'
 import { Argument, Command, Option } from 'commander'
 import type { BenchFlags, BenchKind } from '../bench/bench-flags.js'
 import { type BenchGlobals, bench } from '../commands/bench.js'
@@ -180,7 +181,7 @@ export function buildProgram(
     .addArgument(new Argument('<shell>').choices(SHELLS))
     .action((shell: Shell) => actions.completion(shell, program))
   for (const command of [program, ...descendantsOf(program)]) {
-    command.configureOutput({ outputError: (text, write) => write(errorText(text, command)) })
+    command.configureOutput({ outputError: (text, write) => write(errorText(withoutPasswords(text), command)) })
     for (const option of command.options) ignoreWhiteSpace(option)
   }
   for (const command of descendantsOf(program)) {

@@ -247,6 +247,15 @@ describe('other commands', () => {
     expect(stderr).toContain(message)
   })
 
+  test.each(['--connect gomq://ann:se/cret@h', '--connect ann:cret,x@h', '--http http://ann:secret@h'])(
+    "the error for '%s' does not repeat the password",
+    async (line) => {
+      const { exitCode, stderr } = await run(words(`${line} list`))
+      expect(exitCode).toBe(64)
+      expect(stderr).not.toContain('cret')
+    },
+  )
+
   test('the name of the shell is passed to the command completion', async () => {
     expect((await run(words('completion bash'))).calls[0]!.slice(0, 2)).toEqual(['completion', 'bash'])
   })
