@@ -27,7 +27,8 @@ export class PublishEncoder {
   /** Whether the broker accepts delayed messages. True until the client knows that it does not. */
   takesDelayed = true
   readonly #timeoutMs: number
-  #lastTopic = ''
+  /** A topic that needs no check. So the initial value must be a valid topic too. */
+  #lastTopic = 'a'
 
   /** @param timeoutMs  for messages without a timeout of their own */
   constructor(timeoutMs: number) {

@@ -28,3 +28,10 @@ test('a key is text or bytes', () => {
       expect.objectContaining({ code: 'INVALID_ARGUMENT' }),
     )
 })
+
+test('the first topic is checked like every other', () => {
+  const encode = (topic: unknown) => () => new PublishEncoder(1).encode(topic as string, 'x', {}, 0)
+  expect(encode('')).toThrow(expect.objectContaining({ code: 'INVALID_TOPIC' }))
+  for (const topic of [undefined, null])
+    expect(encode(topic)).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }))
+})
