@@ -22,7 +22,7 @@ import { DiskFullWait } from './disk-full-wait.js'
 import { BATCH_RESTAMPS_MAX, IDLE_BUILDERS_BYTES_MAX, SMALL_BATCH_BYTES, SMALL_BATCHES_BUFFER_SHARE } from './limits.js'
 import { ParkedPublishes } from './parked-publishes.js'
 import { type BatchTail, type PublishAck, PublishBatch } from './publish-batch.js'
-import type { PublishRequest } from './publish-request.js'
+import { type PublishRequest, withOwnBytes } from './publish-request.js'
 import type { Waiter } from './waiter.js'
 
 /** What the producer needs from its session. */
@@ -519,13 +519,6 @@ export class Producer {
 function tooLargeError({ bytes }: PublishBatch, bytesMax: number, isUnknown: boolean): GomqError {
   const message = `the message has ${bytes.byteLength} bytes, and since its restart the broker accepts at most ${bytesMax}; send less or raise --message-bytes-max`
   return new GomqError('MESSAGE_TOO_LARGE', isUnknown ? `${message}. The message may still be stored` : message)
-}
-
-/**
- * Copies the bytes of a waiting message, because the program may change its buffer as soon as `publish` has returned.
- */
-function withOwnBytes(request: PublishRequest): PublishRequest {
-  return typeof request.value === 'string' ? request : { ...request, value: new Uint8Array(request.value) }
 }
 
 /** @param isUnknown  whether the message may be stored */

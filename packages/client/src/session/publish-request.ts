@@ -19,3 +19,29 @@ export interface PublishRequest extends RecordInput {
   /** Milliseconds after which the publish fails with TIMEOUT. */
   readonly timeoutMs: number
 }
+
+/**
+ * Copies the bytes of a message that is kept for later, because the program may change its buffers as soon as its call
+ * has returned.
+ */
+export function withOwnBytes(request: PublishRequest): PublishRequest {
+  const { key, value, headers } = request
+  const hasHeaderBytes = headers !== null && Object.values(headers).some(isBytes)
+  if (!hasHeaderBytes && !isBytes(key) && !isBytes(value)) return request
+  return {
+    ...request,
+    key: key === null ? null : copyOf(key),
+    value: copyOf(value),
+    headers: hasHeaderBytes
+      ? Object.fromEntries(Object.entries(headers).map(([name, each]) => [name, copyOf(each)]))
+      : headers,
+  }
+}
+
+function isBytes(part: string | Uint8Array | null): boolean {
+  return part !== null && typeof part !== 'string'
+}
+
+function copyOf(part: string | Uint8Array): string | Uint8Array {
+  return typeof part === 'string' ? part : new Uint8Array(part)
+}

@@ -405,7 +405,8 @@ test('a program may reuse its bytes as soon as publish has returned, also if the
   const buffer = Buffer.from('x'.repeat(90))
   const outcomes = [1, 2, 3].map(() => {
     const outcome = new Outcome<PublishAck>()
-    if (producer.publish({ ...message('t', ''), value: buffer }, outcome, 1000)) producer.flush()
+    const request = { ...message('t', ''), value: buffer, key: buffer, headers: { h: buffer } }
+    if (producer.publish(request, outcome, 1000)) producer.flush()
     return outcome
   })
   buffer.fill('!')

@@ -16,6 +16,7 @@ import {
   SESSION_EXPIRY_SEC_DEFAULT,
   WILL_BYTES_MAX,
 } from '../../session/limits.js'
+import { withOwnBytes } from '../../session/publish-request.js'
 import { type ClientHook, HOOKS_RULE } from '../hooks.js'
 import {
   abortSignal,
@@ -264,5 +265,5 @@ function resolveWill(will: WillOptions): Will {
     const message = `the will has ${byteLength} bytes with topic, key and headers; at most ${WILL_BYTES_MAX} are allowed`
     throw new GomqError('MESSAGE_TOO_LARGE', message)
   }
-  return { request, delaySec: will.delaySec ?? 0 }
+  return { request: withOwnBytes(request), delaySec: will.delaySec ?? 0 }
 }

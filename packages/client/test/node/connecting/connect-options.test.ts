@@ -81,3 +81,10 @@ test('a will is checked like a publish, and must fit into the first frame', () =
   expect(code('a', 'x'.repeat(61_000))).toBe('none')
   expect(code('a', 'x'.repeat(62_000))).toBe('MESSAGE_TOO_LARGE')
 })
+
+test('a program may reuse the bytes of its will', () => {
+  const bytes = Uint8Array.of(1)
+  const { will } = resolveConnectOptions({ will: { topic: 't', value: bytes } })
+  bytes[0] = 2
+  expect(will?.request.value).toEqual(Uint8Array.of(1))
+})
