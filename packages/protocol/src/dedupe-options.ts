@@ -18,7 +18,8 @@ export function dedupeFrom(
   options: DedupeOptions,
 ): Pick<PubidPacket, 'dedupeId' | 'dedupeMs' | 'isReplacing'> | undefined {
   const { dedupeId, dedupeMs, replace, maxWaitMs } = options
-  const isReplacing = replace === true
+  // The client accepts 1 for true, as in all its flags.
+  const isReplacing = Boolean(replace)
   if ((dedupeId ?? null) === null) {
     if (isReplacing) refuse('replace needs a dedupeId: the message replaces one with the same id')
     if ((dedupeMs ?? maxWaitMs ?? null) !== null)

@@ -15,3 +15,8 @@ test('a message without these options has no id', () => {
   for (const options of [{}, { dedupeId: null, dedupeMs: undefined, replace: false }])
     expect(dedupeFrom(options)).toBeUndefined()
 })
+
+test('replace may be 1 or 0, like every flag of the client', () => {
+  expect(dedupeFrom({ dedupeId: 'a', replace: 1 as never })?.isReplacing).toBe(true)
+  expect(dedupeFrom({ dedupeId: 'a', replace: 0 as never })?.isReplacing).toBe(false)
+})
