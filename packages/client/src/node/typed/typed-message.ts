@@ -95,6 +95,11 @@ export class TypedGroupMessage<T> extends TypedMessage<T, GroupMessage> {
     return this.source.release()
   }
 
+  /** See {@link GroupMessage.postpone}. */
+  postpone(ms: number): Promise<void> {
+    return this.source.postpone(ms)
+  }
+
   /** See {@link GroupMessage.extend}. */
   extend(ms?: number): Promise<void> {
     return this.source.extend(ms)

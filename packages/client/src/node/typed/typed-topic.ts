@@ -251,6 +251,11 @@ export class TypedGroupSubscription<T> implements AsyncIterable<TypedGroupMessag
     return this.#direct.next()
   }
 
+  /** See {@link GroupSubscription.stop}. */
+  stop(): void {
+    this.source.stop()
+  }
+
   /** See {@link GroupSubscription.close}. */
   close(): Promise<void> {
     return this.source.close()

@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest'
-import { InvalidMessageError, InvalidValueError } from '../../../src/node/typed/typed-message.js'
+import { InvalidMessageError, InvalidValueError, TypedGroupMessage } from '../../../src/node/typed/typed-message.js'
+import { TypedGroupSubscription } from '../../../src/node/typed/typed-topic.js'
 
 test('instanceof recognizes errors from another copy of the client', async () => {
   vi.resetModules()
@@ -10,4 +11,12 @@ test('instanceof recognizes errors from another copy of the client', async () =>
   expect([value instanceof InvalidValueError, value instanceof InvalidMessageError]).toEqual([true, false])
   expect([message instanceof InvalidMessageError, message instanceof InvalidValueError]).toEqual([true, false])
   expect(new Error('x') instanceof InvalidValueError).toBe(false)
+})
+
+test('a typed message of a group can be postponed, and its subscription stopped', async () => {
+  const source = { postpone: vi.fn(), stop: vi.fn() }
+  await new TypedGroupMessage(source as never, 1).postpone(500)
+  new TypedGroupSubscription(source as never, undefined as never).stop()
+  expect(source.postpone).toHaveBeenCalledWith(500)
+  expect(source.stop).toHaveBeenCalledOnce()
 })
