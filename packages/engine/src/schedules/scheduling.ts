@@ -47,8 +47,11 @@ export class Scheduling {
   readonly #port: SchedulingPort
   /** Times of the next runs, by schedule name. */
   readonly #due = new Deadlines<string>()
-  /** Schedules with pending records, in their future state; undefined: removed. */
-  readonly #coming = new Map<string, Schedule | undefined>()
+  /**
+   * Schedules with pending records, in their future state; undefined: removed. Each record has an entry object of its
+   * own, so that two pending removals can be told apart.
+   */
+  readonly #coming = new Map<string, { readonly schedule: Schedule | undefined }>()
   /** Number of consecutive missed runs that were published late, by schedule name. */
   readonly #caughtUp = new Map<string, number>()
   /** Schedules whose runs cannot be published at the moment. */
@@ -272,7 +275,9 @@ export class Scheduling {
     const { kind, ...change } = record
     const { name } = change
     this.#failing.delete(name)
-    const coming = kind === 'removeSchedule' ? undefined : ({ ...this.#find(name), ...change } as Schedule)
+    const coming = {
+      schedule: kind === 'removeSchedule' ? undefined : ({ ...this.#find(name), ...change } as Schedule),
+    }
     this.#coming.set(name, coming)
     this.#due.delete(name)
     const handleCommitted = () => {
@@ -281,7 +286,7 @@ export class Scheduling {
         this.#coming.delete(name)
         if (schedule !== undefined && !schedule.isPaused) this.#setDue(schedule)
       }
-      onCommitted?.(schedule ?? coming!)
+      onCommitted?.(schedule ?? coming.schedule!)
     }
     const batches = batch === undefined ? [] : [{ batch, topic: topicOf(batch) }]
     queue.appendAtomic(batches, [record], nowMs, handleCommitted)
@@ -307,7 +312,8 @@ export class Scheduling {
 
   /** The schedule as it will be when all pending records have committed. */
   #find(name: string): Schedule | undefined {
-    return this.#coming.has(name) ? this.#coming.get(name) : this.#context.state.schedules.get(name)
+    const coming = this.#coming.get(name)
+    return coming !== undefined ? coming.schedule : this.#context.state.schedules.get(name)
   }
 
   /** @throws GomqError NO_SUCH_SCHEDULE, NOT_AUTHORIZED */
@@ -325,8 +331,8 @@ export class Scheduling {
 
   #checkLimit(): void {
     let count = this.#context.state.schedules.count
-    for (const [name, coming] of this.#coming)
-      count += Number(coming !== undefined) - Number(this.#context.state.schedules.get(name) !== undefined)
+    for (const [name, { schedule }] of this.#coming)
+      count += Number(schedule !== undefined) - Number(this.#context.state.schedules.get(name) !== undefined)
     if (count >= SCHEDULES_MAX)
       throw new GomqError('LIMIT_EXCEEDED', `there are ${SCHEDULES_MAX} schedules, the limit; remove one first`)
   }

@@ -106,6 +106,16 @@ test('a schedule that is removed and created again at once runs', () => {
   expect(b.schedule('s')).toBeUndefined()
 })
 
+test('a schedule that is set while the second of two removals is pending exists afterwards', () => {
+  const b = new ScheduleBench()
+  b.keep('s', { everyMs: MINUTE_MS })
+  b.engine.commands.schedules.remove('s', anywhere, b.nowMs)
+  b.put('s', { everyMs: MINUTE_MS })
+  b.engine.commands.schedules.remove('s', anywhere, b.nowMs)
+  b.commit(b.log.length - 1)
+  expect(b.keep('s', { everyMs: MINUTE_MS })).toBeDefined()
+})
+
 test('deployments that are more frequent than the interval do not stop a schedule, even if its message changes', () => {
   const b = new ScheduleBench()
   for (let i = 0; i < 30; i++) {
