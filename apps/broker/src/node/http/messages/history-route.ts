@@ -32,7 +32,7 @@ const SUBSCRIBERS_MAX = 100
 
 const QUERY = {
   topic: topicName('The topic of the message.'),
-  offset: digits(0, Number.MAX_SAFE_INTEGER, 'Offset of the message in the log.'),
+  offset: { ...digits(0, Number.MAX_SAFE_INTEGER, 'Offset of the message in the log.'), isRequired: true },
 }
 
 const time = (description: string): JsonSchema => ({ type: ['integer', 'null'], description })

@@ -44,6 +44,12 @@ test('the history of a message says what each group has done with it, and what h
   expect(await history(1_000_000)).toMatchObject({ code: 'OFFSET_OUT_OF_RANGE' })
 })
 
+test('a request without an offset is refused', async () => {
+  const broker = await startBroker()
+  const { json } = await call(broker, 'GET', '/v1/messages/history?topic=jobs')
+  expect(JSON.stringify(json)).toContain('the query parameter offset is missing')
+})
+
 test('a group that is moved back gets messages that it never reached, and one that is moved forward skips messages', async () => {
   const broker = await startBroker()
   const [first, second] = await publishEach(broker, 'jobs', '1', '2')
