@@ -62,11 +62,11 @@ export class DeclaredUsers {
   async renew(): Promise<void> {
     try {
       this.#declaration = await readUsersFile(this.#options.file)
-      this.#saidIn = undefined
-      await this.#say()
     } catch (error) {
-      this.#tell(error as Error)
+      return this.#tell(error as Error, 'nothing was changed')
     }
+    this.#saidIn = undefined
+    await this.#say().catch((error) => this.#tell(error))
   }
 
   /** Stops applying the file. */
@@ -75,12 +75,9 @@ export class DeclaredUsers {
   }
 
   /** Logs why the file could not be applied. Retriable errors are not logged, because the broker tries again. */
-  #tell(error: Error): void {
+  #tell(error: Error, effect = 'changes before the error stay, and the rest were not made'): void {
     if (error instanceof GomqError && error.retriable) return
-    this.#options.log.warn(
-      { reason: error.message },
-      'the users in --users-file cannot be applied; nothing was changed for the others',
-    )
+    this.#options.log.warn({ reason: error.message }, `the users in --users-file cannot be applied; ${effect}`)
   }
 
   async #say(): Promise<void> {
