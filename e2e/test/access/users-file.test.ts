@@ -42,7 +42,11 @@ test('users and roles from a file exist from the start, change with the file on 
   await using _bob = await connect(broker.url, { username: 'bob', password: 'added by hand' })
   writeFileSync(file, '{')
   process.kill(broker.pid, 'SIGHUP')
-  await vi.waitFor(() => expect(broker.stderr).toContain('cannot be applied'), 10_000)
+  await vi.waitFor(() => expect(broker.stderr).toContain('cannot be applied; nothing was changed'), 10_000)
+  writeFileSync(file, JSON.stringify({ roles: [{ name: 'device', publish: ['third'] }], users: [{ name: 'new' }] }))
+  process.kill(broker.pid, 'SIGHUP')
+  await vi.waitFor(() => expect(broker.stderr).toContain('changes before the error stay'), 10_000)
+  await device.publish('third', 'on', { qos: 1 })
 
   const lines = broker.stderr
     .trim()

@@ -85,6 +85,7 @@ export class DeclaredUsers {
     const { epoch } = broker.cluster
     if (this.#isSaying || broker.state !== 'serving' || this.#saidIn === epoch) return
     this.#isSaying = true
+    const declaration = this.#declaration
     try {
       let count = 0
       for await (const change of this.#changes()) {
@@ -103,6 +104,8 @@ export class DeclaredUsers {
       throw error
     } finally {
       this.#isSaying = false
+      // The file was read again meanwhile. The timer applies the new content.
+      if (this.#declaration !== declaration) this.#saidIn = undefined
     }
   }
 
