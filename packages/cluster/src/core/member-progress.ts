@@ -126,7 +126,8 @@ export class MemberProgress {
   /** Closes the link, even if the transport has closed it already. */
   close(): void {
     if (this.#link === undefined) return
-    if (this.#snapshot !== undefined) this.#emit({ kind: 'closeSnapshot', link: this.#link })
+    // Also if the snapshot is still being opened.
+    if (this.#state === 'snapshot') this.#emit({ kind: 'closeSnapshot', link: this.#link })
     this.#emit({ kind: 'closeLink', link: this.#link })
     this.#link = undefined
     this.#state = 'closed'

@@ -251,3 +251,14 @@ describe('[R4, R5] a record that is written and not yet synced by the leader', (
     expect(committed()).toBe(50)
   })
 })
+
+describe('a link that closes while its snapshot is being opened', () => {
+  it('closes the snapshot too', () => {
+    const { log, leadership, take, follow } = lead()
+    log.snapshotNeededFrom = 10 as Offset
+    follow(c, 0)
+    const { link } = take('openSnapshot')[0]!
+    leadership.handleLinkClosed(link)
+    expect(take('closeSnapshot')).toEqual([{ kind: 'closeSnapshot', link }])
+  })
+})
