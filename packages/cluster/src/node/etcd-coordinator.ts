@@ -90,6 +90,7 @@ export class EtcdCoordinator implements Coordinator {
   }
 
   get trouble(): string | undefined {
+    if (this.#foreignValue !== undefined) return this.#foreignValue.message
     const [failure] = this.#failures.values()
     return failure === undefined ? undefined : describeTrouble(failure, this.#options.endpoints, this.#keys.prefix)
   }
@@ -258,6 +259,12 @@ export class EtcdCoordinator implements Coordinator {
     return Promise.resolve()
   }
 
+  /** The error of the last read, if it found a value that no broker wrote. Waiting does not help against that. */
+  get #foreignValue(): GomqError | undefined {
+    const failure = this.#failures.get('read')
+    return failure instanceof GomqError ? failure : undefined
+  }
+
   get #client(): Etcd3 {
     return this.#endpoints[this.#current]!.client
   }
@@ -354,6 +361,7 @@ export class EtcdCoordinator implements Coordinator {
       this.#handleOutcome(kind, undefined)
       return answer
     } catch (error) {
+      if (error instanceof GomqError && !this.#isClosed) this.#handleOutcome(kind, error)
       const isTheirs = error instanceof GomqError || error instanceof EtcdLeaseInvalidError
       if (!isTheirs && !this.#isClosed) {
         if (this.#current === mine) this.#current = (mine + 1) % this.#endpoints.length
@@ -398,9 +406,10 @@ export class EtcdCoordinator implements Coordinator {
 
   #handleOutcome(kind: CallKind, failure: unknown): void {
     const hadTrouble = this.#failures.size > 0
+    const isNewCause = failure instanceof GomqError && this.#foreignValue === undefined
     if (failure === undefined) this.#failures.delete(kind)
     else if (kind !== 'revoke') this.#failures.set(kind, failure)
-    if (hadTrouble !== this.#failures.size > 0) this.#options.onTrouble?.(this.trouble)
+    if (isNewCause || hadTrouble !== this.#failures.size > 0) this.#options.onTrouble?.(this.trouble)
   }
 }
 
