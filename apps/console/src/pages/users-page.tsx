@@ -145,6 +145,8 @@ function UserForm({ isFirst, onDone }: { readonly isFirst: boolean; readonly onD
     const data = new FormData(form)
     const text = (name: string) => String(data.get(name) ?? '').trim()
     const name = text('name')
+    // Not trimmed: spaces are part of a password wherever it is checked.
+    const password = String(data.get('password') ?? '')
     const user = signedInUser()
     const headers = user === undefined ? {} : passwordHeader(user, String(data.get('own')))
     const topics = (field: string) => text(field).split(/\s+/).filter(Boolean)
@@ -160,7 +162,7 @@ function UserForm({ isFirst, onDone }: { readonly isFirst: boolean; readonly onD
           headers,
           body: {
             name,
-            ...(text('password') === '' ? { login: 'generated' } : { password: text('password') }),
+            ...(password === '' ? { login: 'generated' } : { password }),
             ...permissions,
           },
         }
