@@ -175,3 +175,13 @@ test('every command is refused and changes nothing without its right, and succee
     expect(await gomqctl(broker, line, root), name).toMatchObject({ code: 0 })
   }
 })
+
+test('bench sub needs only the right to subscribe, and says so', async () => {
+  const broker = await startBroker()
+  await call(broker, 'POST', '/pub', JSON.stringify({ topic: 'a', body: 'm' }))
+  const reader = { name: 'reader', password: 'correct horse' }
+  await call(broker, 'POST', '/v1/users', JSON.stringify({ ...reader, subscribe: ['a'], administer: ['#'] }))
+  expect(await gomqctl(broker, SAMPLES['bench pub']!.line, reader)).toMatchObject({ code: REFUSED })
+  expect(await gomqctl(broker, SAMPLES['bench sub']!.line, reader)).toMatchObject({ code: 0 })
+  expect(COMMAND_RIGHTS['bench sub']).toBe(COMMAND_RIGHTS['sub'])
+})

@@ -64,7 +64,7 @@ export const COMMAND_RIGHTS: Readonly<Record<string, string | null>> = {
   'cluster set': 'administer #',
   bench: null,
   'bench pub': 'publish to the topic',
-  'bench sub': 'publish and subscribe to the topic',
+  'bench sub': 'subscribe to the topics',
   'bench e2e': 'publish and subscribe to the topic',
   'bench latency': 'publish and subscribe to the topic',
   version: 'to be a user',
