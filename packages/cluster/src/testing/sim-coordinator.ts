@@ -158,7 +158,7 @@ export class SimCoordinatorClient implements Coordinator {
     return new Promise((resolve, reject) => {
       if (this.#isClosed) return
       const deadline = this.#clock.schedule(DEADLINE_MS, () =>
-        reject(new GomqError('UNAVAILABLE', 'the coordinator does not answer')),
+        reject(new GomqError('COORDINATOR_UNAVAILABLE', 'the coordinator does not answer')),
       )
       if (this.#isCut(this.faults.lostRequests)) return
       const isLate = this.#random.next() < this.faults.lateRequests

@@ -102,7 +102,8 @@ describe('the coordinator in memory', () => {
   it('cannot be reached through a cut, and has a new identity after it was wiped', async () => {
     const { clock, coordinator, client } = await formed()
     client.faults.isUnreachable = true
-    expect(await within(clock, client.read())).toBe('failed')
+    const failure = client.read().catch((error: unknown) => error)
+    expect(await within(clock, failure)).toMatchObject({ code: 'COORDINATOR_UNAVAILABLE' })
     client.faults.isUnreachable = false
     const before = coordinator.store.view()
     coordinator.wipe()
