@@ -82,8 +82,11 @@ async function* dumpListed(
   const wanted = places.filter(
     ({ baseOffset, endOffset = Number.POSITIVE_INFINITY }) => baseOffset < to && endOffset > from,
   )
+  const totalBytes = wanted.reduce((sum, { fileBytes }) => sum + fileBytes, 0)
+  let doneBytes = 0
   let reached = from
-  for (const [i, place] of wanted.entries()) {
+  for (const place of wanted) {
+    doneBytes += place.fileBytes
     const walk = await unlessGone(() => openWalkFrom(fs, crc32, place, reached))
     if (walk === undefined) {
       if (isLive) return reached
@@ -112,7 +115,7 @@ async function* dumpListed(
     } finally {
       await walk.window.file.close()
     }
-    onProgress?.(i + 1, wanted.length)
+    onProgress?.(doneBytes, totalBytes)
   }
   return undefined
 }

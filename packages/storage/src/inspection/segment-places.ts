@@ -9,6 +9,8 @@ import { type DataFiles, type SegmentFile, unlessGone } from './data-files.js'
 /** What is known about a segment from the names of the files and from its head. */
 export interface SegmentPlace {
   readonly file: SegmentFile
+  /** Size of the file when it was listed; 0 if it was gone by then. */
+  readonly fileBytes: number
   readonly isActive: boolean
   /** Only for a cleaned segment; undefined if the head is damaged. */
   readonly head: CleanedHead | undefined
@@ -60,12 +62,14 @@ export async function placeSegments(options: {
   for (const [i, { path, head, baseOffset, generation }] of chosen.entries()) {
     const file = byPath.get(path)!
     const next = chosen[i + 1]
-    totalBytes += (await unlessGone(() => sizeOf(fs, path))) ?? 0
+    const fileBytes = (await unlessGone(() => sizeOf(fs, path))) ?? 0
+    totalBytes += fileBytes
     const endOffset = head?.endOffset ?? next?.baseOffset
     if (next !== undefined && (endOffset! > next.baseOffset || baseOffset === next.baseOffset))
       overlaps.push(byPath.get(next.path)!)
     places.push({
       file,
+      fileBytes,
       isActive: next === undefined && generation === 0,
       head,
       headBytes: head?.headBytes ?? 0,

@@ -33,6 +33,14 @@ describe('a dump', () => {
     }
   })
 
+  test('reports its progress in bytes', async () => {
+    const { files } = await storedLog()
+    const totalBytes = segmentPaths(files).reduce((sum, path) => sum + files.get(path)!.byteLength, 0)
+    const seen: number[][] = []
+    await dumped(files, { onProgress: (...bytes) => void seen.push(bytes) })
+    expect(seen.at(-1)).toEqual([totalBytes, totalBytes])
+  })
+
   test('continues after damage and says what is missing', async () => {
     const { files } = await storedLog()
     const damaged = withFlippedBit(files, segmentPaths(files)[0]!, 150)
