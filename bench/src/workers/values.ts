@@ -57,7 +57,8 @@ export function nowUs(): number {
 function randomBelow(): (bound: number) => number {
   let seed = 1
   return (bound) => {
-    seed = (seed * 1_103_515_245 + 12_345) % 0x8000_0000
+    // An ordinary product would exceed 2^53 and lose its low bits.
+    seed = (Math.imul(seed, 1_103_515_245) + 12_345) & 0x7fff_ffff
     return Math.floor((seed / 0x8000_0000) * bound)
   }
 }
