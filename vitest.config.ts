@@ -29,6 +29,15 @@ const EVERYWHERE = [
   'wills',
 ]
 
+/**
+ * Node.js reads the file in NODE_EXTRA_CA_CERTS at every start, which can take longer than the rest of the start. The
+ * tests start a thousand processes, and only npm needs these certificates: see `e2e/test/support/registry.ts`.
+ */
+const withoutExtraCertificates = {
+  NODE_EXTRA_CA_CERTS: '',
+  TEST_REGISTRY_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '',
+}
+
 /** The e2e tests that take longest, longest first. They start first, so that none of them runs alone at the end. */
 const LONGEST = [
   'packed-install',
@@ -89,6 +98,7 @@ export default defineConfig({
           // As with unit tests; environment variables go back by themselves.
           isolate: false,
           unstubEnvs: true,
+          env: withoutExtraCertificates,
           // Node.js loads what is built, as it does for users.
           server: { deps: { external: [/\/dist\//] } },
           // Most wait for other processes most of the time. More at once would disturb those that measure time.

@@ -236,7 +236,16 @@ describe('in a project of CommonJS', () => {
       'main.ts',
       "import { connect } from '@gomq/client'\nexport const offset = async (): Promise<number> => (await (await connect('gomq://x')).publish('a', 1, { qos: 1 })).offset\n",
     )
-    const tsc = ['node_modules/typescript-4/bin/tsc', '--noEmit', '--strict', '--target', 'es2022', '--types', 'node']
+    const tsc = [
+      'node_modules/typescript-4/bin/tsc',
+      '--noEmit',
+      '--strict',
+      '--skipDefaultLibCheck',
+      '--target',
+      'es2022',
+      '--types',
+      'node',
+    ]
     const resolution = ['--module', 'commonjs', '--moduleResolution', 'node']
     expect(await project.run(process.execPath, [...tsc, ...resolution, 'main.ts'])).toMatchObject({
       code: 0,

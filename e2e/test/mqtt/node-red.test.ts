@@ -7,6 +7,7 @@ import { freePort } from '@gomq/test-support'
 import mqtt from 'mqtt'
 import { expect, onTestFinished, test } from 'vitest'
 import { embeddedBroker, portOf } from '../support/embedded-broker.js'
+import { registryEnvironment } from '../support/registry.js'
 import { until } from '../support/until.js'
 
 const NODE_RED = 'node-red@4'
@@ -16,7 +17,10 @@ const isInstalled = spawnSync('node-red', ['--help'], { stdio: 'ignore' }).error
 async function nodeRed(directory: string): Promise<[string, ...string[]]> {
   if (isInstalled) return ['node-red']
   await writeFile(join(directory, 'package.json'), '{"private":true}')
-  execFileSync('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', NODE_RED], { cwd: directory })
+  execFileSync('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', NODE_RED], {
+    cwd: directory,
+    env: registryEnvironment(),
+  })
   return [process.execPath, join(directory, 'node_modules/node-red/red.js')]
 }
 

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { registryEnvironment } from './registry.js'
 
 const CACHE = fileURLToPath(new URL('../../../node_modules/.cache/gomq-node/', import.meta.url))
 
@@ -16,6 +17,9 @@ export function nodeOfVersion(version: string): string {
   if (existsSync(program)) return program
   mkdirSync(directory, { recursive: true })
   const flags = ['--no-audit', '--no-fund', '--no-package-lock', '--prefer-offline', '--loglevel=error']
-  execFileSync('npm', ['install', '--prefix', directory, ...flags, `${name}@${version}`], { stdio: 'inherit' })
+  execFileSync('npm', ['install', '--prefix', directory, ...flags, `${name}@${version}`], {
+    stdio: 'inherit',
+    env: registryEnvironment(),
+  })
   return program
 }

@@ -3,6 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { registryEnvironment } from './registry.js'
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -40,9 +41,15 @@ export interface PackedFiles {
 }
 
 /** Runs a program until it ends, whatever its exit code. */
-export function finish(file: string, args: readonly string[], cwd: string, input = ''): Promise<Finished> {
+export function finish(
+  file: string,
+  args: readonly string[],
+  cwd: string,
+  input = '',
+  env = process.env,
+): Promise<Finished> {
   return new Promise((resolve, reject) => {
-    const child = execFile(file, args, { cwd, maxBuffer: 64 << 20 }, (error, stdout, stderr) => {
+    const child = execFile(file, args, { cwd, env, maxBuffer: 64 << 20 }, (error, stdout, stderr) => {
       if (error !== null && typeof error.code !== 'number') reject(error)
       else resolve({ code: error === null ? 0 : Number(error.code), stdout, stderr })
     })
@@ -91,7 +98,13 @@ export class PackedProject {
   /** Installs packages and their dependencies. If tarballs of ours depend on each other, all of them must be given. */
   async install(packages: readonly string[]): Promise<void> {
     const flags = ['--no-audit', '--no-fund', '--prefer-offline', '--loglevel=error']
-    const { code, stderr } = await finish('npm', ['install', ...flags, ...packages], this.directory)
+    const { code, stderr } = await finish(
+      'npm',
+      ['install', ...flags, ...packages],
+      this.directory,
+      '',
+      registryEnvironment(),
+    )
     if (code !== 0) throw new Error(`npm install failed:\n${stderr}`)
   }
 
