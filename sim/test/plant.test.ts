@@ -7,7 +7,7 @@ import { type SimulationOptions, simulate } from '../src/simulation.js'
 const SEEDS_MAX = 12
 const STEPS = 100
 
-/** How a planted bug is found. */
+/** How a planted bug is found. With only the faults that reveal it, fewer seeds are needed. */
 interface Expected extends Partial<Pick<SimulationOptions, 'steps' | 'faults' | 'isGoverned'>> {
   readonly invariant: RegExp
   /** The seed that last revealed the bug. The search begins there to save time. */
@@ -19,21 +19,20 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   'no-dedupe': { invariant: /no duplicates/, seed: 1 },
   'skipped-offset': { invariant: /no skipped message/, seed: 1 },
   'lost-acks': { invariant: /confirmed acks are final/, seed: 1 },
-  unpinned: { invariant: /retained is the newest/, seed: 5 },
+  unpinned: { invariant: /retained is the newest/, seed: 6 },
   'wide-floor': { invariant: /no lost write/, seed: 1 },
   'high-floors': { invariant: /no lost write/, seed: 1 },
   'beyond-snapshot': { invariant: /the broker goes on|no duplicates|policies stay|no lost write/, seed: 9 },
-  'parted-units': { invariant: /atomic units are whole/, seed: 3 },
-  // This fault alone reveals the bug. Among all faults it would take longer by chance.
+  'parted-units': { invariant: /atomic units are whole/, seed: 3, faults: ['crash'] },
   'shared-file': {
     ...{ invariant: /the broker goes on|no lost write|one value per offset/, seed: 5 },
     ...{ steps: 200, faults: ['sleep'], isGoverned: false },
   },
   'forgotten-failures': { invariant: /every message is done or dead/, seed: 2 },
-  'heard-too-late': { invariant: /a message is done once|done is final/, seed: 2, faults: ['member-stands-still'] },
+  'heard-too-late': { invariant: /a message is done once|done is final/, seed: 11, faults: ['member-stands-still'] },
   'unacked-results': { invariant: /a message is done once/, seed: 2 },
   'foreign-acks': { invariant: /a client acknowledges its own messages/, seed: 2 },
-  'unclaimed-work': { invariant: /members keep their work/, seed: 2 },
+  'unclaimed-work': { invariant: /members keep their work/, seed: 2, faults: ['cut', 'kill'] },
   'repeated-releases': { invariant: /each delayed message comes once/, seed: 6, steps: 300, faults: ['kill'] },
   'repeated-runs': { invariant: /each run comes once/, seed: 4, steps: 200 },
 }

@@ -14,23 +14,19 @@ const kept = readFileSync(new URL('../seeds.txt', import.meta.url), 'utf8')
   .map((line) => Number.parseInt(line, 10))
 
 async function run(seed: number, steps = 150, isGoverned = true) {
-  const { violations, trace, traceHash, counts } = await simulate({ seed, steps, crc32, settle, isGoverned })
+  const { violations, trace, traceHash } = await simulate({ seed, steps, crc32, settle, isGoverned })
   const message = `seed ${seed}: ${JSON.stringify(violations.slice(0, 5))}\n${trace.slice(-20).join('\n')}`
   expect(violations, message).toEqual([])
-  return { traceHash, counts }
+  return traceHash
 }
-
-it('the same seed gives the same run, and another seed another run', async () => {
-  const hashOf = async (seed: number) => (await simulate({ seed, steps: 100, crc32, settle })).traceHash
-  const first = await hashOf(7)
-  expect(await hashOf(7)).toBe(first)
-  expect(await hashOf(8)).not.toBe(first)
-})
 
 it('a broker keeps its promises over crashes, cuts, stalls, full disks, restarts, take-overs and policies', {
   timeout: 3_600_000,
 }, async () => {
-  for (let seed = 1; seed <= SEEDS; seed++) await run(seed)
+  const hashes: number[] = []
+  for (let seed = 1; seed <= SEEDS; seed++) hashes.push(await run(seed))
+  expect(await run(7), 'the same seed gives the same run').toBe(hashes[6])
+  expect(hashes[7], 'another seed gives another run').not.toBe(hashes[6])
 })
 
 it('the will of a client is published even if the client never learned that the broker had accepted its connection', async () => {

@@ -30,7 +30,7 @@ async function expectSound(seed: number, brokers: number, steps: number, isGover
 it('the same seed gives the same run of a cluster, and another seed another run', async () => {
   const first = await run(7, 3, 20)
   expect((await run(7, 3, 20)).traceHash).toBe(first.traceHash)
-  expect((await run(8, 3, 20)).traceHash).not.toBe(first.traceHash)
+  expect((await run(9, 3, 20)).traceHash).not.toBe(first.traceHash)
 })
 
 it('a cluster keeps its promises over crashes, pauses, partitions, wiped disks and a failing coordinator', {

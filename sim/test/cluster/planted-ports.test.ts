@@ -15,7 +15,7 @@ interface Expected {
   /** The faults that reveal the bug, if it needs any: they arrange which broker leads. */
   readonly faults: readonly string[]
   readonly invariant: RegExp
-  /** The first seed to try, if the usual ones do not reveal the bug. */
+  /** The first seed to try, if the usual ones reveal the bug late or not at all. */
   readonly seed?: number
 }
 
@@ -35,7 +35,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   'unsynced-leader': {
     faults: ['power fails behind a member', 'crash', 'kill', 'stop'],
     invariant: /committed is on f\+1 disks/,
-    seed: 2,
+    seed: 3,
   },
   // The member that follows two leaders learns from one of them that it has lost records that it had confirmed.
   'no-epoch-check': {
@@ -44,7 +44,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   },
   // A candidate without records that the others have marked as committed takes its own log for an older copy.
   'stale-in-sync-set': { faults: LEFT_BEHIND, invariant: /only older copies|who leads has all that committed/ },
-  'small-in-sync-set': { faults: ['kill', 'crash'], invariant: /committed is on f\+1 disks/ },
+  'small-in-sync-set': { faults: ['kill', 'crash'], invariant: /committed is on f\+1 disks/, seed: 3 },
   'kept-identity': {
     faults: ['wipe'],
     invariant: /only older copies|who leads has all that committed|committed is on f\+1 disks/,
@@ -53,10 +53,11 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   'wide-truncation': {
     faults: DEPOSED,
     invariant: /only older copies|the broker goes on|committed is on f\+1 disks|one committed prefix/,
+    seed: 2,
   },
   'unclean-election': { faults: LEFT_BEHIND, invariant: /only older copies|who leads has all that committed/ },
   'forgotten-marks': { faults: OLD_FIRST, invariant: /who leads has all that committed/, seed: 4 },
-  'no-dedupe': { faults: ['lease revoked early'], invariant: /no duplicates/ },
+  'no-dedupe': { faults: ['lease revoked early'], invariant: /no duplicates/, seed: 3 },
 }
 
 const options = { seed: SEED, steps: STEPS, brokers: 3, crc32, settle }
