@@ -7,6 +7,9 @@ import { licences } from '../../tools/licences.mjs'
 const dir = 'dist/program'
 const commonjs = 'dist/commonjs'
 
+/** Libraries that fastify loads only for schemas and for `inject()`. The broker uses neither. */
+const unused = ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request']
+
 /** What a broker in one file, for tests, has instead of some modules. */
 const forTests = {
   // etcd's library takes longer to load than all the rest.
@@ -34,10 +37,10 @@ export default defineConfig([
       // The cleaner looks for its thread beside itself.
       'cleaning-thread': fileURLToPath(new URL('node/cleaning-thread.js', import.meta.resolve('@gomq/storage'))),
     },
-    external: ['etcd3'],
+    external: ['etcd3', ...unused],
     platform: 'node',
     plugins: [licences(), buildId()],
-    output: { dir, format: 'esm', chunkFileNames: '[name].js', cleanDir: true },
+    output: { dir, format: 'esm', chunkFileNames: '[name].js', comments: { jsdoc: false }, cleanDir: true },
   },
   // The broker for tests, as Jest loads it by default: in one file, since it has no `import()` there.
   {

@@ -6,5 +6,11 @@ export default defineConfig({
   input: 'dist/main.js',
   platform: 'node',
   plugins: [licences()],
-  output: { dir: 'dist', format: 'esm', entryFileNames: 'gomqctl.js', codeSplitting: false },
+  output: {
+    dir: 'dist',
+    format: 'esm',
+    entryFileNames: 'gomqctl.js',
+    codeSplitting: false,
+    comments: { jsdoc: false },
+  },
 })
