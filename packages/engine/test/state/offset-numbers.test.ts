@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { OffsetNumbers } from '../../src/state/offset-numbers.js'
@@ -16,15 +17,18 @@ test.each([1, 2, 3, 4])(
       const at = offset()
       const isFilling = step % 10_000 < 5_000
       if (random.chance(isFilling ? 0.8 : 0.1)) {
-        expect(numbers.set(at, step)).toBe(!plain.has(at))
+        assert.equal(numbers.set(at, step), !plain.has(at))
         plain.set(at, step)
-      } else expect(numbers.delete(at)).toBe(plain.delete(at))
+      } else assert.equal(numbers.delete(at), plain.delete(at))
       if (numbers.get(at) !== plain.get(at) || numbers.size !== plain.size)
         throw new Error(`step ${step}, offset ${at}`)
       if (step % 100 > 0) continue
-      expect(sorted(numbers)).toEqual(sorted(plain))
+      assert.deepEqual(sorted(numbers), sorted(plain))
       const from = offset()
-      expect([...numbers.ascendingFrom(from)]).toEqual(sorted(plain).filter(([one]) => one >= from))
+      assert.deepEqual(
+        [...numbers.ascendingFrom(from)],
+        sorted(plain).filter(([one]) => one >= from),
+      )
     }
     numbers.clear()
     expect([numbers.size, [...numbers.keys()]]).toEqual([0, []])

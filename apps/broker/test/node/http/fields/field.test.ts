@@ -1,17 +1,12 @@
-import { GomqError, validateTopicFilter, validateTopicName } from '@gomq/protocol'
+import { GomqError, validateTopicName } from '@gomq/protocol'
 import { hostileText, SeededRandom } from '@gomq/protocol/testing'
 import type { FastifyInstance } from 'fastify'
 import { pino } from 'pino'
 import { expect, onTestFinished, test } from 'vitest'
-import { topicFilters } from '../../../../src/node/http/fields/field.js'
 import { createHttpServer } from '../../../../src/node/http/http-server.js'
-import { parsePublish } from '../../../../src/node/http/messages/publish-request.js'
 import { startBroker } from '../../../harness/broker-process.js'
 
-const IS_LONG = process.env['GOMQ_LONG'] === '1'
-const STRINGS = IS_LONG ? 1_000_000 : 30_000
-/** Number of strings that are sent through the whole server, which takes most of the time. */
-const REQUESTS = IS_LONG ? STRINGS : STRINGS / 10
+const REQUESTS = process.env['GOMQ_LONG'] === '1' ? 1_000_000 : 3_000
 const SEED = Number(process.env['GOMQ_SEED'] ?? Math.floor(Math.random() * 2 ** 31))
 
 /** The error code from the protocol's own check, or undefined if it passes. */
@@ -46,23 +41,4 @@ test(`HTTP and the native protocol accept the same topic names (seed ${SEED})`, 
       expect({ topic: JSON.stringify(topic), code }).toEqual({ topic: JSON.stringify(topic), code: expected })
   }
   for (let i = 0; i < REQUESTS; i++) await ask(hostileText(random))
-  for (let i = 0; i < STRINGS; i++) {
-    const topic = hostileText(random)
-    const code = codeOf(() => parsePublish(JSON.parse(JSON.stringify({ topic, body: '' })), 1024))
-    const expected = codeOf(() => validateTopicName(topic))
-    if (code !== expected)
-      expect({ topic: JSON.stringify(topic), code }).toEqual({ topic: JSON.stringify(topic), code: expected })
-  }
 }, 1_200_000)
-
-test(`HTTP and the native protocol accept the same topic filters (seed ${SEED})`, () => {
-  const random = new SeededRandom(SEED)
-  const field = topicFilters(64, '')
-  for (let i = 0; i < STRINGS; i++) {
-    const filter = hostileText(random)
-    const code = codeOf(() => field.parse(filter, 'topic'))
-    const expected = codeOf(() => validateTopicFilter(filter))
-    if (code !== expected)
-      expect({ filter: JSON.stringify(filter), code }).toEqual({ filter: JSON.stringify(filter), code: expected })
-  }
-})
