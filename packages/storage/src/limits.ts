@@ -156,6 +156,12 @@ export const SNAPSHOT_FLUSH_BYTES: number = 1024 * 1024
 export const ZERO_AHEAD_BYTES_DEFAULT: number = 128 * 1024
 
 /**
+ * Longest time for which the active segment's file is checked without `stat`. Only `stat` notices that the path leads
+ * to a copy of the data directory, because a symbolic link or a mount has changed.
+ */
+export const STAT_INTERVAL_MS = 100
+
+/**
  * Largest round that counts as small: 16 KiB. After a larger round no zeros are written ahead, because its bytes would
  * be written twice. A larger round is not synced on the event loop either, because it would block the loop.
  */
@@ -186,8 +192,11 @@ export const FULL_ROUND_BATCHES = 3
 /** Small syncs on the event loop between two measurements of how busy it is. */
 export const QUICK_SYNCS_A_LOOK = 64
 
-/** If a sync on the event loop takes this long, the next ones go to the thread pool: 2 ms. */
+/** A sync on the event loop is slow if it takes longer than this: 2 ms. */
 export const SLOW_SYNC_MS_MIN = 2
+
+/** Syncs move to the thread pool if the slow ones among {@link QUICK_SYNCS_A_LOOK} take longer together: 10 ms. */
+export const SLOW_SYNCS_MS_MAX = 10
 
 /** Bytes that the cleaner reads at once from a segment: 256 KiB. It skips the bodies of larger batches. */
 export const WALK_CHUNK_BYTES: number = 256 * 1024

@@ -3,6 +3,7 @@ import { performance } from 'node:perf_hooks'
 import { GomqError } from '@gomq/protocol'
 import type { FileHandle } from '../file-system.js'
 import { SMALL_ROUND_BYTES_MAX } from '../limits.js'
+import { FileWatch } from './file-watch.js'
 import { QuickSyncs } from './quick-syncs.js'
 
 /** Maximum number of chunks in one `writev` (IOV_MAX of the kernel). */
@@ -18,8 +19,7 @@ export class NodeFileHandle implements FileHandle {
   readonly #handle: fs.promises.FileHandle
   readonly #fd: number
   readonly #syncs: QuickSyncs
-  /** Device and inode number, which identify the file; read when they are first needed. */
-  #identity: fs.BigIntStats | undefined
+  readonly #watch: FileWatch
   #unsyncedBytes = 0
   #unsyncedBatches = 0
   /** When the load of the event loop was last measured, and the time of synchronous syncs since. */
@@ -30,9 +30,10 @@ export class NodeFileHandle implements FileHandle {
     this.#handle = handle
     this.#fd = handle.fd
     this.#syncs = syncs
+    this.#watch = new FileWatch(handle.fd)
   }
 
-  /** Opens a file like {@link FileSystem.open}. @param fileMode  permissions of a new file */
+  /** Opens a file like {@link FileSystem.open}. A new file gets the permissions `fileMode`. */
   static async open(
     path: string,
     mode: 'read' | 'write' | 'create',
@@ -55,7 +56,9 @@ export class NodeFileHandle implements FileHandle {
   }
 
   writev(chunks: readonly Uint8Array[], position: number): Promise<void> {
-    for (const chunk of chunks) this.#unsyncedBytes += chunk.byteLength
+    const bytes = chunks.reduce((sum, chunk) => sum + chunk.byteLength, 0)
+    this.#watch.handleWrite(position + bytes)
+    this.#unsyncedBytes += bytes
     this.#unsyncedBatches += chunks.length
     if (this.#isQuick) return settled(() => this.#writeNow(chunks, position))
     return new Promise((resolve, reject) => {
@@ -113,11 +116,7 @@ export class NodeFileHandle implements FileHandle {
   }
 
   sizeAt(path: string): number | undefined {
-    const found = fs.statSync(path, { bigint: true, throwIfNoEntry: false })
-    if (found === undefined) return undefined
-    this.#identity ??= fs.fstatSync(this.#fd, { bigint: true })
-    const { ino, dev } = this.#identity
-    return found.ino === ino && found.dev === dev ? Number(found.size) : undefined
+    return this.#watch.sizeAt(path)
   }
 
   close(): Promise<void> {

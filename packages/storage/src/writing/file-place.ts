@@ -14,8 +14,8 @@ export class FilePlace {
   readonly #lock: DirectoryLock
   readonly #forgetReaders: (path: string) => Promise<void>
   /**
-   * Path of the file that leads through the owner's staging directory, so that one call checks both. Undefined if the
-   * system cannot tell files apart.
+   * Path of the file. With a fence it has the form `<staging>/../<file>`, so that the check also fails if this process
+   * has lost its staging directory. Undefined if the file system cannot tell whether a path names an open file.
    */
   #path: string | undefined
 
@@ -26,7 +26,7 @@ export class FilePlace {
     this.#forgetReaders = forgetReaders
   }
 
-  /** Watches another file from now on. It must be in its place. */
+  /** Watches `file` instead of the previous file. `path` must name `file` at this moment. */
   watch(file: FileHandle, path: string): void {
     const { fence } = this.#lock
     const through = fence === undefined ? path : `${fence.staging}/..${path.slice(fence.directory.length)}`
@@ -34,7 +34,7 @@ export class FilePlace {
     this.#path = file.sizeAt?.(through) === undefined ? undefined : through
   }
 
-  /** Whether the file is in its place and is at least `bytes` long. Costs one system call. */
+  /** Whether the file is in its place and is at least `bytes` long. */
   holds(file: FileHandle, bytes: number): boolean {
     if (this.#path === undefined) return true
     const found = file.sizeAt?.(this.#path)
@@ -42,12 +42,12 @@ export class FilePlace {
   }
 
   /**
-   * Writes the file to its place again, from the open file, which still has all bytes. If another file is there, it is
-   * renamed to `<name>.replaced`.
+   * Creates the file at the segment's path again from the open file, which still has all bytes. A different file at
+   * that path is renamed to `<name>.replaced`.
    *
    * @returns the new file, open for writing
    * @throws GomqError DATA_DIR_LOCKED  another broker has the directory, or the directory is gone
-   * @throws GomqError STORAGE_FAILED   the open file was truncated, so its content is lost
+   * @throws GomqError STORAGE_FAILED   the open file was truncated, or was replaced while there is no fence
    */
   async restore(file: FileHandle, segment: Segment, bytes: number): Promise<FileHandle> {
     const { fs, folder, onFileRestored } = this.#context
