@@ -6,6 +6,7 @@ import {
   QUICK_SYNC_SAMPLES,
   QUICK_SYNCS_A_LOOK,
   SLOW_SYNC_MS_MIN,
+  SLOW_SYNCS_MS_MAX,
 } from '../limits.js'
 
 /**
@@ -13,11 +14,11 @@ import {
  * a sync to another thread and back takes as long as the sync itself (docs/decisions/0027).
  *
  *     in the pool   8 syncs, the shortest of them under 0.5 ms, and an idle enough event loop   -> on the loop
- *     on the loop   one sync of more than 2 ms, or 64 syncs with few batches each while the     -> in the pool
- *                   loop has much other work
+ *     on the loop   among 64 syncs, those of more than 2 ms take 10 ms together; or the syncs   -> in the pool
+ *                   have few batches each while the loop has much other work
  *
- * The shortest of the 8 syncs counts, because a busy machine makes syncs seem slower than the disk is. If the disk
- * becomes slow, it blocks the event loop for one sync only. If syncs have many batches each, they are rare, so they may
+ * The shortest of the 8 syncs counts, because a busy machine makes syncs seem slower than the disk is. For the same
+ * reason one sync of a few milliseconds changes nothing. If syncs have many batches each, they are rare, so they may
  * stay on the loop even if it is busy.
  */
 export class QuickSyncs {
@@ -25,6 +26,7 @@ export class QuickSyncs {
   #count = 0
   #batches = 0
   #shortestMs = Number.POSITIVE_INFINITY
+  #slowMs = 0
 
   /** Whether the next small sync should be done on the event loop. False at first. */
   get isQuick(): boolean {
@@ -42,7 +44,8 @@ export class QuickSyncs {
     this.#batches += batches
     this.#shortestMs = Math.min(this.#shortestMs, tookMs)
     if (this.#isQuick) {
-      if (tookMs > SLOW_SYNC_MS_MIN) this.#decide(false)
+      if (tookMs > SLOW_SYNC_MS_MIN) this.#slowMs += tookMs
+      if (this.#slowMs > SLOW_SYNCS_MS_MAX) this.#decide(false)
       else if (this.#count === QUICK_SYNCS_A_LOOK) {
         const areLonely = this.#batches < FULL_ROUND_BATCHES * QUICK_SYNCS_A_LOOK
         this.#decide(busyShare() <= LONELY_BUSY_SHARE_MAX || !areLonely)
@@ -55,6 +58,7 @@ export class QuickSyncs {
     this.#isQuick = isQuick
     this.#count = 0
     this.#batches = 0
+    this.#slowMs = 0
     this.#shortestMs = Number.POSITIVE_INFINITY
   }
 }

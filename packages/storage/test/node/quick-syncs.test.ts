@@ -34,16 +34,27 @@ test('a disk with only slow syncs never counts as quick', () => {
   expect(measured(...repeated(100 * QUICK_SYNC_SAMPLES, 0.6)).isQuick).toBe(false)
 })
 
-test('after one slow sync on the event loop the next ones run in the thread pool, until the disk is quick again', () => {
-  const syncs = measured(...repeated(QUICK_SYNC_SAMPLES, 0.1), 1.9)
-  expect(syncs.isQuick).toBe(true)
-  syncs.handleSynced(2.1, 1, IDLE)
-  expect(syncs.isQuick).toBe(false)
-  for (const ms of repeated(QUICK_SYNC_SAMPLES, 20)) syncs.handleSynced(ms, 1, IDLE)
-  expect(syncs.isQuick, 'a disk that stayed slow').toBe(false)
-  for (const ms of repeated(QUICK_SYNC_SAMPLES, 0.1)) syncs.handleSynced(ms, 1, IDLE)
-  expect(syncs.isQuick).toBe(true)
+test('a rare sync of a few milliseconds leaves the next ones on the event loop', () => {
+  const syncs = measured(...repeated(QUICK_SYNC_SAMPLES, 0.1))
+  for (let i = 0; i < 10 * QUICK_SYNCS_A_LOOK; i++) {
+    syncs.handleSynced(i % QUICK_SYNCS_A_LOOK === 0 ? 9 : 1.9, 1, IDLE)
+    expect(syncs.isQuick).toBe(true)
+  }
 })
+
+test.each([[[]], [[4, 0.1, 4]]])(
+  'after slow syncs the next ones run in the pool, until the disk is quick: %j',
+  (before) => {
+    const syncs = measured(...repeated(QUICK_SYNC_SAMPLES, 0.1), ...before)
+    expect(syncs.isQuick).toBe(true)
+    syncs.handleSynced(before.length === 0 ? 10.1 : 2.1, 1, IDLE)
+    expect(syncs.isQuick).toBe(false)
+    for (const ms of repeated(QUICK_SYNC_SAMPLES, 20)) syncs.handleSynced(ms, 1, IDLE)
+    expect(syncs.isQuick, 'a disk that stayed slow').toBe(false)
+    for (const ms of repeated(QUICK_SYNC_SAMPLES, 0.1)) syncs.handleSynced(ms, 1, IDLE)
+    expect(syncs.isQuick).toBe(true)
+  },
+)
 
 test('a busy event loop leaves syncs to the thread pool, which runs them at the same time', () => {
   const syncs = new QuickSyncs()
