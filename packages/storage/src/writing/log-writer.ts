@@ -156,7 +156,7 @@ export class LogWriter {
   }
 
   /**
-   * Removes the zeros behind the log's end and syncs the file, before the active segment is sealed. No round may be
+   * Removes the zeros after the log's end and syncs the file, before the active segment is sealed. No round may be
    * under way.
    */
   trim(): Promise<void> {
@@ -254,7 +254,12 @@ export class LogWriter {
   async #run(): Promise<void> {
     try {
       await this.#gather()
-      while (this.#queue.length > 0 && this.#failure === undefined) await this.#next()
+      while (this.#queue.length > 0 && this.#failure === undefined) {
+        const round = await this.#next()
+        // A commit may cause further batches, such as the next delayed messages. On a quick disk a small round ends in
+        // the turn in which it begins, so without this wait no client would be served until the last one is written.
+        if (round !== undefined && round.bytes <= SMALL_ROUND_BYTES_MAX && this.#queue.length > 0) await this.#gather()
+      }
       this.#full.handleWritten(true)
     } catch (error) {
       await this.fail(error)
@@ -277,20 +282,23 @@ export class LogWriter {
   /**
    * Writes one round, or begins a new segment for it. On a full disk it makes one attempt and waits until the next one
    * is due.
+   * @returns the round, if one was written
    */
-  async #next(): Promise<void> {
+  async #next(): Promise<Round | undefined> {
     try {
       // If another broker has taken over the directory, it may have written where this log ends. While this awaits, a
       // truncation may drop the queued batches.
       const confirmed = this.#lock.confirm()
       if (confirmed !== undefined) await confirmed
-      if (this.#failure !== undefined || this.#queue.length === 0) return
+      if (this.#failure !== undefined || this.#queue.length === 0) return undefined
       const round = this.#takeRound()
       if (round === undefined) await this.#roll()
       else await this.#commit(round)
+      return round
     } catch (error) {
       if (!isDiskFull(error)) throw error
       if (this.#failure === undefined) await this.#full.wait(error)
+      return undefined
     }
   }
 
@@ -340,9 +348,6 @@ export class LogWriter {
     this.#bytesSinceCheckpoint += bytes
     if (this.#bytesSinceCheckpoint >= CHECKPOINT_INTERVAL_BYTES) await this.checkpointIfRoom()
     if (this.#queue.length === 0) await this.#zeroed.handleSynced(this.#file, index.bytes, bytes, segmentBytes)
-    // What was committed may cause further batches, such as the next delayed messages. On a quick disk a small round
-    // ends in the turn in which it begins, so without this no client would be served until the last of them is written.
-    else if (bytes <= SMALL_ROUND_BYTES_MAX) await this.#gather()
   }
 
   /**

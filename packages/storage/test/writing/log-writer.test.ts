@@ -222,23 +222,27 @@ test('a round contains everything appended until `gather` resolves, with one syn
   await log.close()
 })
 
-test('what a round causes to be appended waits for the next turn, so that clients are served in between', async () => {
-  const turns: (() => void)[] = []
-  const gather = () => new Promise<void>((resolve) => turns.push(resolve))
-  let left = 3
-  const onSynced = () => {
-    if (left-- > 0) appendBatches(log, 1)
-  }
-  const { log } = await openSimLog(disk, { gather, onSynced })
-  const before = disk.syncs
-  appendBatches(log, 1)
-  for (let turn = 1; turn <= 4; turn++) {
-    await settle()
-    expect([disk.syncs - before, turns.length]).toEqual([turn - 1, turn])
-    turns.at(-1)!()
-  }
-  await log.close()
-})
+test.each([0, 1, 2, 3, 4, 5, 6])(
+  'a batch that a round causes after %i microtasks waits for the next turn',
+  async (microtasks) => {
+    const turns: (() => void)[] = []
+    const gather = () => new Promise<void>((resolve) => turns.push(resolve))
+    let left = 3
+    const onSynced = async () => {
+      for (let i = 0; i < microtasks; i++) await undefined
+      if (left-- > 0) appendBatches(log, 1)
+    }
+    const { log } = await openSimLog(disk, { gather, onSynced })
+    const before = disk.syncs
+    appendBatches(log, 1)
+    for (let turn = 1; turn <= 4; turn++) {
+      await settle()
+      expect([disk.syncs - before, turns.length]).toEqual([turn - 1, turn])
+      turns.at(-1)!()
+    }
+    await log.close()
+  },
+)
 
 test('a write is reported before its sync begins, and the sync waits for what the listener returns', async () => {
   const order: string[] = []
