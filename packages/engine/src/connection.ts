@@ -82,6 +82,8 @@ export class Connection {
   isBlocked: boolean = false
   readonly subscriptions: Map<number, Subscription> = new Map()
   filterCount: number = 0
+  /** Number of its durable subscriptions whose records have not committed. */
+  pendingSubscriptions: number = 0
 
   constructor(id: number, { remote, isShared = false, isOwn = false, user }: ConnectionPeer, nowMs: number) {
     this.id = id

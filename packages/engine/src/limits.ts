@@ -187,6 +187,15 @@ export const CLIENTS_LOST_GRACE_MS = 5_000
  */
 export const ENDED_PER_TURN = 500
 
+/**
+ * Number of durable subscriptions of one connection that are stored together. This takes a few milliseconds. A client
+ * may send ten thousand at once.
+ */
+export const PENDING_SUBSCRIPTIONS_MAX = 250
+
+/** Number of delayed messages of deleted topics that are removed with one record. This takes a few milliseconds. */
+export const DELAYED_REMOVED_MAX = 2_000
+
 /** Number of records in a control batch, if many things change at once. */
 export const RECORDS_PER_BATCH = 1000
 

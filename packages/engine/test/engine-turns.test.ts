@@ -1,5 +1,6 @@
+import { PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import { ENDED_PER_TURN } from '../src/limits.js'
+import { ENDED_PER_TURN, PENDING_SUBSCRIPTIONS_MAX } from '../src/limits.js'
 import { EngineBench } from './support/engine-bench.js'
 
 test('the positions of all subscriptions of a client that leaves are stored together', () => {
@@ -13,6 +14,18 @@ test('the positions of all subscriptions of a client that leaves are stored toge
   // One batch for the subscriptions, and one for the session.
   expect(bench.log.length - batches).toBe(2)
   expect(bench.controlRecords().filter(({ kind }) => kind === 'cursor')).toHaveLength(50)
+})
+
+test('very many durable subscriptions of a client are stored in portions, and answered in order', () => {
+  const bench = new EngineBench()
+  bench.connect(1, 'c')
+  const ids = Array.from({ length: 2 * PENDING_SUBSCRIPTIONS_MAX + 10 }, (_, i) => i + 1)
+  for (const id of ids) bench.sendSubscribe(1, id, ['a'], { name: `s${id}` })
+  const batches = bench.log.length
+  bench.commit(batches)
+  expect(bench.log.length - batches).toBe(PENDING_SUBSCRIPTIONS_MAX)
+  bench.commitAll()
+  expect(bench.take(1).flatMap((each) => (each.type === PacketType.SUBACK ? [each.subscriptionId] : []))).toEqual(ids)
 })
 
 test('very many clients that are silent at once are disconnected in several turns', () => {

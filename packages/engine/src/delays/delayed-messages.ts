@@ -26,6 +26,7 @@ import {
   DELAYED_BYTES_AT_ONCE,
   DELAYED_LOOK_MS,
   DELAYED_PASSED_MAX,
+  DELAYED_REMOVED_MAX,
   DELAYED_RETRY_MS,
   KEYS_READ_BYTES_MAX,
   READ_BYTES_MAX,
@@ -284,7 +285,6 @@ export class DelayedMessages implements Timed {
         if (this.#removals.length > 0) this.#removeDeleted()
         return
       }
-      // The messages that one read finds, up to a few thousand small ones, are removed in one step.
       this.#reads.read(from, KEYS_READ_BYTES_MAX, [...topics.keys()], (result) => {
         if ('error' in result) {
           if ((result.logStartOffset ?? 0) > from) return goOn(result.logStartOffset!)
@@ -295,14 +295,15 @@ export class DelayedMessages implements Timed {
         const offsets: number[] = []
         for (const batch of result.batches) {
           const to = Math.min(nextOffsetOf(batch), topics.get(topicOf(batch))!)
-          for (let offset: number = baseOffsetOf(batch); offset < to; offset++)
+          for (let offset = Math.max(from, baseOffsetOf(batch)); offset < to; offset++)
             if (state.delays.dueMsOf(offset) !== undefined && !this.#leaving.has(offset)) offsets.push(offset)
         }
         if (offsets.length === 0) return goOn(result.nextOffset)
+        const [next = result.nextOffset] = offsets.splice(DELAYED_REMOVED_MAX)
         for (const offset of offsets) this.#leaving.add(offset)
         queue.appendControl([{ kind: 'delays', due: settled(offsets) }], delivery.nowMs, () => {
           this.#free(offsets)
-          goOn(result.nextOffset)
+          goOn(next)
         })
       })
     }

@@ -12,7 +12,7 @@ import type { Readable } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import { Subscription } from '../delivery/subscription.js'
 import type { EngineContext } from '../engine-context.js'
-import { RETAINED_PER_DURABLE_MAX, SUBSCRIPTIONS_PER_CLIENT_MAX } from '../limits.js'
+import { PENDING_SUBSCRIPTIONS_MAX, RETAINED_PER_DURABLE_MAX, SUBSCRIPTIONS_PER_CLIENT_MAX } from '../limits.js'
 import type { DurableSubscription } from '../state/durable-subscriptions.js'
 import { partsOfSessionKey } from '../state/session-key.js'
 import type { Acknowledging } from './acknowledging.js'
@@ -207,7 +207,10 @@ export class Subscribing {
 
   /** Continues after all pending records of the client have committed. */
   #openDurable(connection: Connection, packet: SessionSubscribePacket, nowMs: number): void {
-    const { state } = this.#context
+    const { state, queue } = this.#context
+    // Thousands of requests may have waited for the same commit. The later ones wait for the next.
+    if (connection.pendingSubscriptions >= PENDING_SUBSCRIPTIONS_MAX)
+      return queue.whenSettled(connection.clientId, () => this.#openDurable(connection, packet, nowMs))
     answerErrors(this.#context, connection.id, packet.requestId, () => {
       const readable = this.#check(connection, packet)
       const { clientId } = connection
@@ -312,6 +315,7 @@ export class Subscribing {
     const { asked, qos } = subscription
     const { queue, delivery } = this.#context
     const recordOffset = queue.logEndOffset
+    connection.pendingSubscriptions++
     queue.appendControl(
       [
         ...this.#sessions.recordsToKeep(connection),
@@ -328,6 +332,7 @@ export class Subscribing {
       ],
       nowMs,
       () => {
+        connection.pendingSubscriptions--
         // If only this record was appended since, there is nothing to read. The subscription then gets the next batch
         // directly.
         if (subscription.position === recordOffset) subscription.position = delivery.highWatermark

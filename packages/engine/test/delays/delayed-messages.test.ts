@@ -2,6 +2,7 @@ import { GomqError, type Packet, PacketType } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { allowAll } from '../../src/authorizer.js'
+import { DELAYED_REMOVED_MAX } from '../../src/limits.js'
 import { type BatchShape, batchOf } from '../support/client-batch.js'
 import { EngineBench } from '../support/engine-bench.js'
 
@@ -268,6 +269,19 @@ describe('delayed messages survive', () => {
     bench.command(({ policies }, nowMs) => policies.remove('jobs', nowMs))
     bench.pass(1000)
     expect(bench.takeTexts(2)).toEqual(['other', 'new'])
+  })
+
+  test('of a deleted topic are removed in portions, also from the middle of a batch', () => {
+    const bench = started()
+    bench.publish(1, 'jobs', Array(2 * DELAYED_REMOVED_MAX + 1).fill('x'), { delay: 1000 })
+    const before = bench.controlRecords().length
+    bench.command(({ policies }, nowMs) => policies.deleteTopic('jobs', nowMs))
+    const removed = bench
+      .controlRecords()
+      .slice(before)
+      .flatMap((record) => (record.kind === 'delays' ? [record.due[1]! - record.due[0]!] : []))
+    expect(removed).toEqual([DELAYED_REMOVED_MAX, DELAYED_REMOVED_MAX, 1])
+    expect(bench.engine.stats['delayedMessages']).toBe(0)
   })
 
   test('do not include those that are being stored while their topic is deleted', () => {
