@@ -18,15 +18,23 @@ export interface Failure {
   readonly atMs: number
 }
 
+/** The member has given the message back at this time, which does not count as a failure. */
+export interface GivenBack {
+  readonly givenBackMs: number
+}
+
 interface FailedTogether {
   next: number
   /** The offsets after {@link next}. */
   readonly others: Iterator<number>
-  readonly failure: Failure
+  readonly failure: Failure | GivenBack
   readonly onTaken: (() => void) | undefined
 }
 
-/** Failed deliveries that no record names yet. Many may fail at once, and a record has room for a limited number. */
+/**
+ * Deliveries that have failed or were given back, and that no record names yet. Very many may end at once, and a record
+ * has room for a limited number.
+ */
 export class FailedDeliveries {
   #failed: FailedTogether[] = []
 
@@ -38,7 +46,7 @@ export class FailedDeliveries {
    * @param ranges   half-open ranges of offsets
    * @param onTaken  called when the last of these was taken, or when they are dropped
    */
-  add(ranges: readonly number[], failure: Failure, onTaken?: () => void): void {
+  add(ranges: readonly number[], failure: Failure | GivenBack, onTaken?: () => void): void {
     const others = offsetsOf(ranges)
     const { done, value: next } = others.next()
     if (done) onTaken?.()
@@ -46,7 +54,7 @@ export class FailedDeliveries {
   }
 
   /** Takes out the next delivery, in the order in which they were added; undefined if none is left. */
-  take(): { readonly offset: number; readonly failure: Failure } | undefined {
+  take(): { readonly offset: number; readonly failure: Failure | GivenBack } | undefined {
     const first = this.#failed[0]
     if (first === undefined) return undefined
     const { next: offset, failure } = first

@@ -3,9 +3,11 @@ import {
   GIVEN_BACK_DUE,
   type Group,
   NEVER_DUE,
+  packedWaiting,
   type WaitingMessage,
   waitingOf,
 } from '../state/groups.js'
+import { OffsetNumbers } from '../state/offset-numbers.js'
 
 /**
  * Counts the failed deliveries of each message. The committed counts, perhaps a million, are in the group. Only newer
@@ -14,7 +16,7 @@ import {
 export class Failures {
   readonly #waiting: Group['waiting']
   /** Messages that have failed or were sent back from the dead ones, and whose record may not have committed. */
-  readonly #recent = new Map<number, WaitingMessage>()
+  readonly #recent = new OffsetNumbers()
   /** Messages whose member was lost, with the attempt that counts as failed only for this reason. */
   readonly #presumed = new Map<number, number>()
   /** Messages that a member still processes, although another member has already failed in the same attempt. */
@@ -57,7 +59,7 @@ export class Failures {
 
   /** @param dueMs  when the message is due again, if it waits for a retry */
   set(offset: number, failures: number, dueMs: number = NEVER_DUE): void {
-    this.#recent.set(offset, { failures, dueMs })
+    this.#recent.set(offset, packedWaiting(failures, dueMs))
   }
 
   /** Notes whether the last failure of the message counts only because its member was lost. */
@@ -97,14 +99,13 @@ export class Failures {
   handleCommitted(retries: readonly number[], leased: Pick<ReadonlySet<number>, 'has'>): void {
     for (let i = 0; i < retries.length; i += 3) {
       const offset = retries[i]!
-      if (this.#recent.get(offset)?.failures === retries[i + 1] && !leased.has(offset)) this.#recent.delete(offset)
+      if (this.#recent.has(offset) && this.of(offset) === retries[i + 1] && !leased.has(offset))
+        this.#recent.delete(offset)
     }
   }
 
   #of(offset: number): WaitingMessage | undefined {
-    const recent = this.#recent.get(offset)
-    if (recent !== undefined) return recent
-    const waiting = this.#waiting.get(offset)
+    const waiting = this.#recent.get(offset) ?? this.#waiting.get(offset)
     return waiting === undefined ? undefined : waitingOf(waiting)
   }
 }

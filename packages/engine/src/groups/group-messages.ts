@@ -5,6 +5,7 @@ import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
 import { GROUP_ERRORS_MAX, GROUP_MESSAGES_PER_TURN, KEYS_READ_BYTES_MAX } from '../limits.js'
 import type { GroupProgress } from '../state/group-records.js'
 import { deleteOffsets, GIVEN_BACK_DUE, type Group, NEVER_DUE, SENT_BACK_DUE, waitingOf } from '../state/groups.js'
+import { OffsetNumbers } from '../state/offset-numbers.js'
 import { DoomedMessages } from './doomed-messages.js'
 import { DueTimes } from './due-times.js'
 import { FailedDeliveries, type Failure } from './failed-deliveries.js'
@@ -74,12 +75,12 @@ export class GroupMessages {
   readonly #failed = new FailedDeliveries()
   readonly #notes = new ProgressNotes()
   /**
-   * Messages that a member has although the log says that they have failed; see {@link lease}. The value is what {@link
-   * Failures.endsInLetter} returned before.
+   * Messages that a member has although the log says that they have failed; see {@link lease}. The value is 1 if {@link
+   * Failures.endsInLetter} was true before, otherwise 0.
    */
-  readonly #leased: Map<number, boolean>
-  /** Messages that were given back although the log says that they have failed. */
-  readonly #givenBack = new Set<number>()
+  readonly #leased: OffsetNumbers
+  /** Messages that were given back although the log says that they have failed. The values are not used. */
+  readonly #givenBack = new OffsetNumbers()
   /** Undefined: the group does not keep the order of keys. */
   readonly #keyOrder: KeyOrder | undefined
   readonly #unclaimed: UnclaimedKeys
@@ -103,7 +104,7 @@ export class GroupMessages {
     this.#group = group
     this.#beganMs = before ? before.messages.#beganMs : delivery.nowMs
     this.#failures = before ? before.messages.#failures : new Failures(group)
-    this.#leased = before ? before.messages.#leased : new Map()
+    this.#leased = before ? before.messages.#leased : new OffsetNumbers()
     this.#keyOrder = port.settings().orderBy === 'key' ? new KeyOrder() : undefined
     this.#unclaimed = new UnclaimedKeys(readable)
     this.doomed = new DoomedMessages(readable)
@@ -187,7 +188,7 @@ export class GroupMessages {
       // Its consumer was lost together with an earlier leader.
       if (this.#failures.of(offset) >= maxAttempts) this.#doom(offset, LOST)
       else this.stock.redeliveries.add(offset, offset + 1)
-      if (this.#failures.dueMsOf(offset) === GIVEN_BACK_DUE) this.#givenBack.add(offset)
+      if (this.#failures.dueMsOf(offset) === GIVEN_BACK_DUE) this.#givenBack.set(offset, 0)
     }
     if (due.length === this.#perTurn) this.#goOnLater()
   }
@@ -259,18 +260,16 @@ export class GroupMessages {
    * failure.
    */
   giveBack(ranges: readonly number[], nowMs: number): void {
+    // Each leased message needs an entry in a record, so very many are taken back in several turns.
+    if (Math.min(this.#leased.size, countOf(ranges)) > this.#perTurn) {
+      this.#failed.add(ranges, { givenBackMs: nowMs })
+      return this.#noteFailed()
+    }
     for (const [from, to] of pairsOf(ranges)) this.stock.redeliveries.add(from, to)
     if (this.#leased.size === 0) return
-    for (const offset of offsetsOf(ranges)) {
-      const endsInLetter = this.#leased.get(offset)
-      if (endsInLetter === undefined) continue
-      this.#leased.delete(offset)
-      this.#failures.setOvertaken(offset, false)
-      const [failures, dueMs] = [this.#failures.of(offset), endsInLetter ? nowMs : GIVEN_BACK_DUE]
-      this.#failures.set(offset, failures, dueMs)
-      this.#notes.retry(offset, failures, dueMs)
-      if (!endsInLetter) this.#givenBack.add(offset)
-    }
+    for (const [from, to] of pairsOf(ranges))
+      if (this.#leased.countIn(from, to) > 0)
+        for (let offset = from; offset < to; offset++) this.#endLease(offset, nowMs)
     this.#port.handleProgress()
   }
 
@@ -282,7 +281,7 @@ export class GroupMessages {
   lease(ranges: readonly number[], untilMs: number): void {
     for (const offset of offsetsOf(ranges)) {
       if (this.#notes.retryCount >= this.#perTurn) break
-      this.#leased.set(offset, this.#leased.get(offset) ?? this.#failures.endsInLetter(offset))
+      this.#leased.set(offset, this.#leased.get(offset) ?? Number(this.#failures.endsInLetter(offset)))
       // With a higher count than the member's attempt, the next leader would refuse its claim.
       this.#notes.retry(offset, this.#failures.attemptOf(offset), untilMs)
       this.#failures.set(offset, this.#failures.of(offset))
@@ -312,7 +311,7 @@ export class GroupMessages {
       const isOvertaken = failures === attempt && this.hasRecordedFailure(offset, attempt)
       this.#failures.setOvertaken(offset, isOvertaken)
       if (failures !== attempt - 1 && !isOvertaken) this.#failures.set(offset, attempt - 1)
-      this.#leased.set(offset, true)
+      this.#leased.set(offset, 1)
       return 'held'
     }
     const { open, dead } = this.#group
@@ -445,12 +444,30 @@ export class GroupMessages {
 
   /** Notes as many failures as one record may name. The others follow when it was taken. */
   #noteFailed(): void {
-    while (this.#notes.retryCount < this.#perTurn) {
-      const next = this.#failed.take()
-      if (next === undefined) break
-      this.#fail(next.offset, next.failure)
+    for (let left = this.#perTurn; this.#notes.retryCount < this.#perTurn && !this.#failed.isEmpty; left--) {
+      if (left === 0) {
+        this.#goOnLater()
+        break
+      }
+      const { offset, failure } = this.#failed.take()!
+      if ('givenBackMs' in failure) {
+        this.stock.redeliveries.add(offset, offset + 1)
+        this.#endLease(offset, failure.givenBackMs)
+      } else this.#fail(offset, failure)
     }
     this.#port.handleProgress()
+  }
+
+  /** If a message that was given back has a lease, notes that the failure in that lease does not count. */
+  #endLease(offset: number, nowMs: number): void {
+    const endsInLetter = this.#leased.get(offset)
+    if (endsInLetter === undefined) return
+    this.#leased.delete(offset)
+    this.#failures.setOvertaken(offset, false)
+    const [failures, dueMs] = [this.#failures.of(offset), endsInLetter ? nowMs : GIVEN_BACK_DUE]
+    this.#failures.set(offset, failures, dueMs)
+    this.#notes.retry(offset, failures, dueMs)
+    if (!endsInLetter) this.#givenBack.set(offset, 0)
   }
 
   /** Notes for people that an operator has given these messages up. More would be forgotten at once. */

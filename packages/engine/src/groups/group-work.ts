@@ -10,7 +10,7 @@ import { mayRead } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
-import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
+import { countOf, pairsOf } from '../flat-ranges.js'
 import { SETTLE_DOUBT_MS, SPARSE_READ_BYTES_MAX } from '../limits.js'
 import { type Group, lanePriorities, unfinished } from '../state/groups.js'
 import { partsOfSessionKey } from '../state/session-key.js'
@@ -208,7 +208,7 @@ export class GroupWork {
   get waitingUnheld(): number {
     const { waiting } = this.#group
     let count = waiting.size - this.#messages.givenBack
-    if (count > 0) for (const offset of offsetsOf(this.held.toArray())) if (waiting.has(offset)) count--
+    if (count > 0) for (const [from, to] of pairsOf(this.held.toArray())) count -= waiting.countIn(from, to)
     return Math.max(0, count)
   }
 

@@ -1,7 +1,7 @@
 import { OffsetRanges, type SessionJoinPacket, topicMatches } from '@gomq/protocol'
 import type { Connection } from '../connection.js'
-import { countOf, pairsOf } from '../flat-ranges.js'
-import { LEASE_AFTER_MS_MAX } from '../limits.js'
+import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
+import { GROUP_MESSAGES_PER_TURN, LEASE_AFTER_MS_MAX } from '../limits.js'
 
 /** A member of a group. With a key from its client, it stays the same member on later connections. Volatile state. */
 export class Member {
@@ -44,6 +44,8 @@ export class Member {
   isAnswerSure: boolean = true
   /** The held messages, by handout number. A member may get the same message again in a later handout. */
   readonly #handouts = new Map<number, OffsetRanges>()
+  /** The messages of all handouts together. A million handouts often form a single range. */
+  readonly #held = new OffsetRanges()
   /** When the member got each handout, in ms. */
   readonly #handedMs = new Map<number, number>()
   #nextHandout = 1
@@ -109,20 +111,28 @@ export class Member {
     this.creditBytes = Math.min(this.creditBytes + bytes, 0xffff_ffff)
   }
 
-  /** The held messages, as half-open ranges that ascend within a handout. */
+  /** The held messages, as ascending half-open ranges. */
   get held(): number[] {
-    return [...this.#handouts.values()].flatMap((held) => held.toArray())
+    return this.#held.toArray()
   }
 
-  /**
-   * The held messages from an offset on, with the time at which the member got them.
-   * @returns one entry for each half-open range
-   */
-  heldFrom(from: number): { readonly ranges: readonly number[]; readonly sinceMs: number }[] {
-    return [...this.#handouts].flatMap(([handout, held]) => {
+  /** The first `countMax` held messages from an offset on, with the time at which the member got each. */
+  heldFrom(from: number, countMax: number): { readonly offset: number; readonly sinceMs: number }[] {
+    let count = 0
+    let end = from
+    for (const offset of offsetsOf(this.#held.within(from, Number.POSITIVE_INFINITY))) {
+      if (count === countMax) break
+      count++
+      end = offset + 1
+    }
+    const found: { offset: number; sinceMs: number }[] = []
+    for (const [handout, held] of this.#handouts) {
+      if (found.length === count) break
+      if ((held.firstFrom(from) ?? end) >= end) continue
       const sinceMs = this.handedMsOf(handout)
-      return [...pairsOf(held.within(from, Number.POSITIVE_INFINITY))].map((ranges) => ({ ranges, sinceMs }))
-    })
+      for (const offset of offsetsOf(held.within(from, end))) found.push({ offset, sinceMs })
+    }
+    return found
   }
 
   /** When the member got its oldest unsettled message, in ms; undefined: it holds none. */
@@ -140,7 +150,10 @@ export class Member {
   /** Records that the member gets the messages in these half-open ranges. @returns the number of the handout */
   hold(ranges: readonly number[], count: number): number {
     const held = new OffsetRanges()
-    for (let i = 0; i < ranges.length; i += 2) held.add(ranges[i]!, ranges[i + 1]!)
+    for (let i = 0; i < ranges.length; i += 2) {
+      held.add(ranges[i]!, ranges[i + 1]!)
+      this.#held.add(ranges[i]!, ranges[i + 1]!)
+    }
     this.heldCount += count
     this.#handouts.set(this.#nextHandout, held)
     return this.#nextHandout++
@@ -158,6 +171,7 @@ export class Member {
     if (held === undefined) return []
     const ranges = held.within(from, to)
     this.heldCount -= held.remove(from, to)
+    for (let i = 0; i < ranges.length; i += 2) this.#held.remove(ranges[i]!, ranges[i + 1]!)
     if (held.isEmpty) {
       this.#handouts.delete(handout)
       this.#handedMs.delete(handout)
@@ -183,27 +197,28 @@ export class Member {
    */
   lose(): { readonly begun: number[]; readonly waiting: number[]; readonly all: number[] } {
     const begun: number[] = []
-    const waiting: number[] = []
     for (const [handout, held] of this.#handouts) {
       const before = handout < this.#begunTo.handout
       const border = before ? Number.POSITIVE_INFINITY : handout === this.#begunTo.handout ? this.#begunTo.offset : 0
       for (const bound of held.within(0, border)) begun.push(bound)
-      for (const bound of held.within(border, Number.POSITIVE_INFINITY)) waiting.push(bound)
+      const next = held.firstFrom(border)
+      if (next === undefined) continue
+      // The next message counts as started, too. So a message that crashes its consumer every time eventually becomes a
+      // dead letter.
+      begun.push(next, next + 1)
+      break
     }
-    // The next message counts as started, too. So a message that crashes its consumer every time eventually becomes a
-    // dead letter.
-    const first = waiting[0]
-    if (first !== undefined) {
-      begun.push(first, first + 1)
-      waiting[0] = first + 1
-      if (waiting[0] === waiting[1]) waiting.splice(0, 2)
-    }
-    return { begun, waiting, all: this.forgetAll() }
+    const all = this.forgetAll()
+    const waiting = new OffsetRanges()
+    for (const [from, to] of pairsOf(all)) waiting.add(from, to)
+    for (const [from, to] of pairsOf(begun)) waiting.remove(from, to)
+    return { begun, waiting: waiting.toArray(), all }
   }
 
-  /** Takes all messages from a member that gives them up. @returns half-open ranges, ascending within a handout */
+  /** Takes all messages from a member that gives them up. @returns half-open ranges, ascending */
   releaseAll(): number[] {
     const ranges = this.held
+    this.#held.clear()
     this.#handouts.clear()
     this.#handedMs.clear()
     this.heldCount = 0
@@ -288,7 +303,7 @@ export class Member {
   /**
    * Returns the messages that need a lease in the log, because the member has held them for `afterMs`. Returns all
    * leased messages again after each half of `ackTimeoutMs`, to renew their leases.
-   * @returns half-open ranges
+   * @returns half-open ranges of the oldest handouts, at most a little more than one record can name
    */
   takeLongHeld(afterMs: number, ackTimeoutMs: number, nowMs: number): number[] {
     let leasedTo = this.#leasedTo
@@ -296,19 +311,31 @@ export class Member {
     const isRenewal = leasedTo > 0 && nowMs >= this.#renewMs
     if (isRenewal) this.#renewMs = nowMs + ackTimeoutMs / 2
     const ranges: number[] = []
-    if (isRenewal || leasedTo > this.#leasedTo)
-      for (const [handout, held] of this.#handouts) {
-        if (handout > leasedTo) break
-        if (isRenewal || handout > this.#leasedTo) for (const bound of held.toArray()) ranges.push(bound)
-      }
+    for (const held of this.#handoutsIn(isRenewal ? 0 : this.#leasedTo, leasedTo)) {
+      if (ranges.length >= 2 * GROUP_MESSAGES_PER_TURN) break
+      for (const bound of held.toArray()) ranges.push(bound)
+    }
     this.#leasedTo = leasedTo
     return ranges
+  }
+
+  /** The handouts numbered above `after`, up to `last`. Visits these numbers or all handouts, whichever is less. */
+  *#handoutsIn(after: number, last: number): Generator<OffsetRanges> {
+    if (last - after < this.#handouts.size)
+      for (let handout = after + 1; handout <= last; handout++) {
+        const held = this.#handouts.get(handout)
+        if (held !== undefined) yield held
+      }
+    else for (const [handout, held] of this.#handouts) if (handout > after && handout <= last) yield held
   }
 
   /** Records messages that the member got from an earlier leader. @param ranges  half-open ranges, not empty */
   restore(handout: number, ranges: readonly number[]): void {
     const held = this.#handouts.get(handout) ?? new OffsetRanges()
-    for (const [from, to] of pairsOf(ranges)) held.add(from, to)
+    for (const [from, to] of pairsOf(ranges)) {
+      held.add(from, to)
+      this.#held.add(from, to)
+    }
     this.#handouts.set(handout, held)
     this.heldCount += countOf(ranges)
     this.#nextHandout = Math.max(this.#nextHandout, handout + 1)

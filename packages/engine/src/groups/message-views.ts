@@ -1,5 +1,4 @@
 import type { Offset } from '@gomq/protocol'
-import { offsetsOf } from '../flat-ranges.js'
 import { GIVEN_BACK_DUE, type Group, waitingOf } from '../state/groups.js'
 import { partsOfSessionKey } from '../state/session-key.js'
 import type { GroupWork } from './group-work.js'
@@ -29,21 +28,18 @@ export interface MessageWaiting {
 
 /** Up to `countMax` messages that consumers of a group hold, ordered by offset, from `from` on. */
 export function messagesInWork(work: GroupWork | undefined, from: number, countMax: number): MessageInWork[] {
-  const found: MessageInWork[] = []
-  const held = (work?.holders ?? []).flatMap((member) => member.heldFrom(from).map((part) => ({ member, ...part })))
-  for (const { member, ranges, sinceMs } of held.sort((a, b) => a.ranges[0]! - b.ranges[0]!))
-    for (const offset of offsetsOf(ranges)) {
-      if (found.length === countMax) return found
-      const { clientId, remote } = member.connection
-      found.push({
-        offset: offset as Offset,
-        attempt: work!.messages.failuresOf(offset) + 1,
-        sinceMs,
-        clientId: partsOfSessionKey(clientId).clientId,
-        remote,
-      })
-    }
-  return found
+  if (work === undefined) return []
+  return work.holders
+    .flatMap((member) => member.heldFrom(from, countMax).map((message) => ({ member, ...message })))
+    .sort((a, b) => a.offset - b.offset)
+    .slice(0, countMax)
+    .map(({ member: { connection }, offset, sinceMs }) => ({
+      offset: offset as Offset,
+      attempt: work.messages.failuresOf(offset) + 1,
+      sinceMs,
+      clientId: partsOfSessionKey(connection.clientId).clientId,
+      remote: connection.remote,
+    }))
 }
 
 /** Up to `countMax` messages of a group that wait for a retry, ordered by offset, from `from` on. */

@@ -83,7 +83,7 @@ export class Roster {
     return ranges
   }
 
-  /** Takes all messages from a member that gives them up. @returns half-open ranges, ascending within a handout */
+  /** Takes all messages from a member that gives them up. @returns half-open ranges, ascending */
   releaseAll(member: Member): number[] {
     this.inWork -= member.heldCount
     const ranges = member.releaseAll()

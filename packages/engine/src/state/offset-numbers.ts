@@ -48,6 +48,19 @@ export class OffsetNumbers {
     return this.get(offset) !== undefined
   }
 
+  /** Number of entries from `from` to `to` (exclusive). Whole pages are counted in one step. */
+  countIn(from: number, to: number): number {
+    let count = 0
+    for (let start = pageStartOf(from); start < to; start += PAGE_OFFSETS) {
+      const page = this.#pageOf(start)
+      if (page === undefined) continue
+      const [first, end] = [Math.max(from, start), Math.min(to, start + PAGE_OFFSETS)]
+      if (end - first === PAGE_OFFSETS) count += page.count
+      else for (let offset = first; offset < end; offset++) if (valueIn(page, offset) !== undefined) count++
+    }
+    return count
+  }
+
   /** @returns whether the offset is new */
   set(offset: number, value: number): boolean {
     const volumeNumber = Math.floor(offset / VOLUME_OFFSETS)

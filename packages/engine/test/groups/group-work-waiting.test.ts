@@ -157,6 +157,28 @@ test('the messages that a lost member had begun are recorded in steps, and all a
   expect(again.map(({ text, attempt }) => text + attempt).sort()).toEqual('a2 b2 c2 d2 e2 f2 g2 h2 i2'.split(' '))
 })
 
+test('the leases of a member that leaves end in steps, and count as no failure, also after a crash', () => {
+  const bench = new GroupBench({ groupMessagesPerTurn: 3 })
+  bench.join(1, 'g', { member: 1 })
+  const texts = [...'abcdefgh']
+  for (const text of texts) {
+    bench.publishFrom('jobs/a', [text])
+    bench.pass(1000)
+  }
+  const from = bench.controlRecords().length
+  bench.leave(1)
+  expect(failuresNoted(bench, from)).toEqual([3, 3, 2])
+  bench.crash()
+  bench.join(2, 'g')
+  bench.pass(100)
+  expect(
+    bench
+      .takeHanded(2)
+      .map(({ text, attempt }) => text + attempt)
+      .sort(),
+  ).toEqual(texts.map((text) => `${text}1`))
+})
+
 test('a member that reports many messages as failed at once gets the answer when all of that has committed', () => {
   const { bench, handed, from } = tenHeld()
   const requestId = bench.sendSettle(1, handed, 'dead')

@@ -25,6 +25,8 @@ test.each([1, 2, 3, 4])(
       if (step % 100 > 0) continue
       assert.deepEqual(sorted(numbers), sorted(plain))
       const from = offset()
+      const to = from + random.below(3000)
+      assert.equal(numbers.countIn(from, to), [...plain.keys()].filter((one) => one >= from && one < to).length)
       assert.deepEqual(
         [...numbers.ascendingFrom(from)],
         sorted(plain).filter(([one]) => one >= from),
