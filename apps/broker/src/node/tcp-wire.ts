@@ -52,14 +52,14 @@ export class TcpWire implements Wire {
 
   /**
    * Starts to pass events to `handler`. Call it once.
-   * @param inTurn  runs the last event, the end of the connection, now or later
+   * @param inTurn  runs the work for the end of the connection, now or later
    */
   start(handler: WireHandler, inTurn: (work: () => void) => void = (work) => work()): void {
     this.#handler = handler
     this.#socket.on('data', (chunk) => handler.handleBytes(chunk))
     // 'close' follows every error. Resets by the client are normal.
     this.#socket.on('error', () => undefined)
-    this.#socket.on('end', () => this.end())
+    this.#socket.on('end', () => inTurn(() => this.end()))
     this.#socket.on('close', () => {
       this.#isClosed = true
       this.#queue = []
