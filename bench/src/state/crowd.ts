@@ -48,6 +48,8 @@ async function perform(address: string, task: Task): Promise<void> {
     const subscription = await (await open()).subscribe(topic, {
       group,
       from: 'earliest',
+      // No message may time out before the client is lost.
+      ackTimeoutMs: 3_600_000,
       prefetch,
     })
     const batches = subscription.batches()[Symbol.asyncIterator]()

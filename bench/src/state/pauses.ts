@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { connect, type GomqClient } from '@gomq/client'
 import { toTenths } from '../statistics.js'
 import { BrokerRun } from './broker-run.js'
@@ -67,10 +68,12 @@ export async function pauses(context: StateContext): Promise<Row[]> {
 
 async function measured(broker: BrokerRun, what: string, run: () => Promise<unknown>): Promise<Row> {
   await broker.ask('watch')
+  // The histogram of pauses begins with the first tick of its timer.
+  await sleep(10)
   const startedMs = performance.now()
   await run()
   const seconds = (performance.now() - startedMs) / 1000
-  await new Promise((resolve) => setTimeout(resolve, AFTER_MS))
+  await sleep(AFTER_MS)
   const { maxMs, ownMaxMs, gcMaxMs } = await broker.ask('watched')
   return {
     while: what,
@@ -84,9 +87,14 @@ async function measured(broker: BrokerRun, what: string, run: () => Promise<unkn
 async function messagesOfGroup({ broker, mq, entries, fill, request, measure }: Stage): Promise<void> {
   await fill('jobs')
   const holder = await Crowd.start(broker.address, { kind: 'hold', topic: 'jobs', group: 'jobs', messages: entries })
+  await measure(`a group with ${entries} messages in work is listed`, async () => {
+    await request('GET', '/v1/groups')
+    await request('GET', '/v1/groups/in-work?name=jobs')
+  })
   const other = await mq.subscribe('jobs', { group: 'jobs' })
   await measure(`a consumer that has ${entries} messages is lost`, async () => {
     await holder.lose()
+    // The group hands the messages to another consumer when the lost one has had some seconds to return.
     await other.batches()[Symbol.asyncIterator]().next()
   })
   await other.close()
