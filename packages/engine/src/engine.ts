@@ -443,7 +443,7 @@ export class Engine {
     for (const connection of [...this.#context.connections.values()])
       this.#disconnect(connection, 'SHUTTING_DOWN', message, 'stopped', nowMs)
     this.#acknowledging.flush(nowMs)
-    this.#sharing.records.flush(nowMs)
+    this.#sharing.shutdown(nowMs)
   }
 
   #connect(connection: Connection, packet: EngineRequest, nowMs: number): void {

@@ -18,23 +18,15 @@ export interface Failure {
   readonly atMs: number
 }
 
-/** The member has given the message back at this time, which does not count as a failure. */
-export interface GivenBack {
-  readonly givenBackMs: number
-}
-
 interface FailedTogether {
   next: number
   /** The offsets after {@link next}. */
   readonly others: Iterator<number>
-  readonly failure: Failure | GivenBack
+  readonly failure: Failure
   readonly onTaken: (() => void) | undefined
 }
 
-/**
- * Deliveries that have failed or were given back, and that no record names yet. Very many may end at once, and a record
- * has room for a limited number.
- */
+/** Failed deliveries that no record names yet. Many may fail at once, and a record has room for a limited number. */
 export class FailedDeliveries {
   #failed: FailedTogether[] = []
 
@@ -46,7 +38,7 @@ export class FailedDeliveries {
    * @param ranges   half-open ranges of offsets
    * @param onTaken  called when the last of these was taken, or when they are dropped
    */
-  add(ranges: readonly number[], failure: Failure | GivenBack, onTaken?: () => void): void {
+  add(ranges: readonly number[], failure: Failure, onTaken?: () => void): void {
     const others = offsetsOf(ranges)
     const { done, value: next } = others.next()
     if (done) onTaken?.()
@@ -54,7 +46,7 @@ export class FailedDeliveries {
   }
 
   /** Takes out the next delivery, in the order in which they were added; undefined if none is left. */
-  take(): { readonly offset: number; readonly failure: Failure | GivenBack } | undefined {
+  take(): { readonly offset: number; readonly failure: Failure } | undefined {
     const first = this.#failed[0]
     if (first === undefined) return undefined
     const { next: offset, failure } = first

@@ -79,6 +79,13 @@ export class GroupMessages {
    * Failures.endsInLetter} was true before, otherwise 0.
    */
   readonly #leased: OffsetNumbers
+  /**
+   * Messages that are free again, but whose lease has not ended yet. The lease must end before anything else happens to
+   * such a message.
+   */
+  readonly #released = new OffsetRanges()
+  /** Number of leases in the next record. */
+  #leasesNoted = 0
   /** Messages that were given back although the log says that they have failed. The values are not used. */
   readonly #givenBack = new OffsetNumbers()
   /** Undefined: the group does not keep the order of keys. */
@@ -178,6 +185,7 @@ export class GroupMessages {
     if (this.#beginning !== undefined) return this.#goOnBeginning()
     this.takeDue(nowMs)
     if (!this.#failed.isEmpty) this.#noteFailed()
+    this.#endSomeLeases(nowMs)
   }
 
   /** Makes retries that are due available again. */
@@ -226,7 +234,10 @@ export class GroupMessages {
   handleTaken(source: Lane | Redeliveries, batch: Uint8Array, taken: number[]): number[] {
     const base = baseOffsetOf(batch)
     source.handleTaken(countOf(taken))
-    for (const [from, to] of pairsOf(taken)) deleteOffsets(this.#givenBack, base + from, base + to)
+    for (const [from, to] of pairsOf(taken)) {
+      this.#endLeases(base + from, base + to, this.#port.context.delivery.nowMs)
+      deleteOffsets(this.#givenBack, base + from, base + to)
+    }
     if (source instanceof Lane) for (const [from, to] of pairsOf(taken)) this.#notes.open(base + from, base + to)
     return this.#keyOrder?.admit(batch, taken) ?? taken
   }
@@ -260,17 +271,22 @@ export class GroupMessages {
    * failure.
    */
   giveBack(ranges: readonly number[], nowMs: number): void {
-    // Each leased message needs an entry in a record, so very many are taken back in several turns.
-    if (Math.min(this.#leased.size, countOf(ranges)) > this.#perTurn) {
-      this.#failed.add(ranges, { givenBackMs: nowMs })
-      return this.#noteFailed()
-    }
-    for (const [from, to] of pairsOf(ranges)) this.stock.redeliveries.add(from, to)
-    if (this.#leased.size === 0) return
-    for (const [from, to] of pairsOf(ranges))
-      if (this.#leased.countIn(from, to) > 0)
-        for (let offset = from; offset < to; offset++) this.#endLease(offset, nowMs)
-    this.#port.handleProgress()
+    this.#release(ranges)
+    for (const [from, to] of pairsOf(ranges)) this.#endLeases(from, to, nowMs)
+  }
+
+  /**
+   * Like {@link giveBack}, for a lost member, which waits for no answer. Its messages are free at once. It may have had
+   * a million, so their leases end in several turns.
+   */
+  takeBack(ranges: readonly number[], nowMs: number): void {
+    this.#release(ranges)
+    this.#endSomeLeases(nowMs)
+  }
+
+  /** Ends all leases that {@link takeBack} has left. Must be called before the group changes or the broker stops. */
+  endAllLeases(nowMs: number): void {
+    this.#endLeases(0, Number.POSITIVE_INFINITY, nowMs)
   }
 
   /**
@@ -280,7 +296,8 @@ export class GroupMessages {
    */
   lease(ranges: readonly number[], untilMs: number): void {
     for (const offset of offsetsOf(ranges)) {
-      if (this.#notes.retryCount >= this.#perTurn) break
+      if (this.#leasesNoted === this.#perTurn) break
+      this.#leasesNoted++
       this.#leased.set(offset, this.#leased.get(offset) ?? Number(this.#failures.endsInLetter(offset)))
       // With a higher count than the member's attempt, the next leader would refuse its claim.
       this.#notes.retry(offset, this.#failures.attemptOf(offset), untilMs)
@@ -298,11 +315,13 @@ export class GroupMessages {
    */
   claim(offset: number, attempt: number): 'held' | 'done' | 'lost' {
     const { redeliveries, positions } = this.stock
+    this.#endLeases(offset, offset + 1, this.#port.context.delivery.nowMs)
     // Messages that were read for other members, but not handed to them, can still be claimed.
     if (redeliveries.count > 0) redeliveries.release()
     const failures = this.#failures.of(offset)
     // The log may count fewer failures than the member, or one more where it keeps the message for the member.
     const isFree =
+      attempt > 0 &&
       failures <= attempt &&
       (redeliveries.unread.has(offset) || this.#unschedule(offset) || this.#keyOrder?.claim(offset))
     if (isFree) {
@@ -417,7 +436,8 @@ export class GroupMessages {
 
   /** Takes out what has changed since the last record, for the next one. */
   takeNotes(): GroupProgress {
-    if (!this.#failed.isEmpty) this.#goOnLater()
+    if (!this.#failed.isEmpty || !this.#released.isEmpty) this.#goOnLater()
+    this.#leasesNoted = 0
     return this.#notes.take(this.stock.positions)
   }
 
@@ -434,7 +454,7 @@ export class GroupMessages {
 
   #goOnBeginning(): void {
     if (this.#beginning!.next().done) this.#beginning = undefined
-    else this.#goOnLater()
+    if (this.isBeginning || !this.#failed.isEmpty || !this.#released.isEmpty) this.#goOnLater()
   }
 
   #goOnLater(): void {
@@ -444,30 +464,47 @@ export class GroupMessages {
 
   /** Notes as many failures as one record may name. The others follow when it was taken. */
   #noteFailed(): void {
-    for (let left = this.#perTurn; this.#notes.retryCount < this.#perTurn && !this.#failed.isEmpty; left--) {
-      if (left === 0) {
-        this.#goOnLater()
-        break
-      }
-      const { offset, failure } = this.#failed.take()!
-      if ('givenBackMs' in failure) {
-        this.stock.redeliveries.add(offset, offset + 1)
-        this.#endLease(offset, failure.givenBackMs)
-      } else this.#fail(offset, failure)
+    while (this.#notes.retryCount < this.#perTurn) {
+      const next = this.#failed.take()
+      if (next === undefined) break
+      this.#fail(next.offset, next.failure)
     }
     this.#port.handleProgress()
   }
 
-  /** If a message that was given back has a lease, notes that the failure in that lease does not count. */
-  #endLease(offset: number, nowMs: number): void {
-    const endsInLetter = this.#leased.get(offset)
-    if (endsInLetter === undefined) return
-    this.#leased.delete(offset)
-    this.#failures.setOvertaken(offset, false)
-    const [failures, dueMs] = [this.#failures.of(offset), endsInLetter ? nowMs : GIVEN_BACK_DUE]
-    this.#failures.set(offset, failures, dueMs)
-    this.#notes.retry(offset, failures, dueMs)
-    if (!endsInLetter) this.#givenBack.set(offset, 0)
+  /** Makes messages available again. Those with a lease are in {@link #released} until it has ended. */
+  #release(ranges: readonly number[]): void {
+    for (const [from, to] of pairsOf(ranges)) {
+      this.stock.redeliveries.add(from, to)
+      if (this.#leased.size > 0 && this.#leased.countIn(from, to) > 0) this.#released.add(from, to)
+    }
+  }
+
+  /** Ends as many leases as the next record may name. The others follow when it was taken. */
+  #endSomeLeases(nowMs: number): void {
+    let left = this.#perTurn - this.#notes.retryCount
+    for (const [from, to] of pairsOf(this.#released.toArray())) {
+      if (left <= 0) break
+      this.#endLeases(from, Math.min(to, from + left), nowMs)
+      left -= to - from
+    }
+  }
+
+  /** Notes for the released messages in [from, to) that the failure in their lease does not count. */
+  #endLeases(from: number, to: number, nowMs: number): void {
+    if (this.#released.isEmpty) return
+    for (const offset of offsetsOf(this.#released.within(from, to))) {
+      const endsInLetter = this.#leased.get(offset)
+      if (endsInLetter === undefined) continue
+      this.#leased.delete(offset)
+      this.#failures.setOvertaken(offset, false)
+      const [failures, dueMs] = [this.#failures.of(offset), endsInLetter ? nowMs : GIVEN_BACK_DUE]
+      this.#failures.set(offset, failures, dueMs)
+      this.#notes.retry(offset, failures, dueMs)
+      if (!endsInLetter) this.#givenBack.set(offset, 0)
+    }
+    this.#released.remove(from, to)
+    this.#port.handleProgress()
   }
 
   /** Notes for people that an operator has given these messages up. More would be forgotten at once. */
@@ -507,6 +544,7 @@ export class GroupMessages {
     const isDeleted = this.#port.context.state.isDeleted(topic, batch)
     const hasExpired = isExpired(batch, nowMs)
     if (!isDeleted && !hasExpired && this.#port.mayRead(topic)) return false
+    for (const [from, to] of pairsOf(offsets)) this.#endLeases(from, to, nowMs)
     for (const offset of offsetsOf(offsets))
       if (isDeleted || (hasExpired && !this.#failures.endsInLetter(offset))) this.finish([offset, offset + 1])
       else this.#doom(offset, hasExpired ? EXPIRED : NOT_READABLE)

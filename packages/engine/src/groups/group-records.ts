@@ -152,6 +152,7 @@ export class GroupRecords {
     // The progress so far must come before the change in the log.
     const work = this.#port.workOf(name)
     if (work !== undefined) this.dirty.add(work)
+    work?.messages.endAllLeases(nowMs)
     this.flush(nowMs)
     const waiting: (() => void)[] = []
     this.changing.set(name, waiting)

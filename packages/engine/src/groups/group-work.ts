@@ -503,7 +503,7 @@ export class GroupWork {
     this.counts.failed += countOf(begun)
     // They are retried at once, because the cause of this failure may affect only this member.
     this.#messages.fail(begun, { cause, clientId, isPresumed: true, isFinal: false, delayMs: 0, atMs: nowMs })
-    this.#messages.giveBack(waiting, nowMs)
+    this.#messages.takeBack(waiting, nowMs)
     return all
   }
 

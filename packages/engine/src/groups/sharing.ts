@@ -334,6 +334,12 @@ export class Sharing {
     this.records.flushIfIdle(nowMs)
   }
 
+  /** Records all progress, because the broker stops. */
+  shutdown(nowMs: number): void {
+    for (const { messages } of this.#works.values()) messages.endAllLeases(nowMs)
+    this.records.flush(nowMs)
+  }
+
   /** Called in another turn of the event loop. Continues the work of one group. */
   handleWake(nowMs: number): void {
     const [work] = this.#turns

@@ -1,6 +1,6 @@
-import type { Offset } from '@gomq/protocol'
+import { type Offset, PacketType } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { countOf } from '../../src/flat-ranges.js'
 import { GROUP_MESSAGES_PER_TURN } from '../../src/limits.js'
 import { GroupBench, type Handed } from '../support/group-bench.js'
@@ -157,26 +157,98 @@ test('the messages that a lost member had begun are recorded in steps, and all a
   expect(again.map(({ text, attempt }) => text + attempt).sort()).toEqual('a2 b2 c2 d2 e2 f2 g2 h2 i2'.split(' '))
 })
 
-test('the leases of a member that leaves end in steps, and count as no failure, also after a crash', () => {
-  const bench = new GroupBench({ groupMessagesPerTurn: 3 })
-  bench.join(1, 'g', { member: 1 })
-  const texts = [...'abcdefgh']
-  for (const text of texts) {
-    bench.publishFrom('jobs/a', [text])
-    bench.pass(1000)
+describe('a lost member with more leases than one record can name', () => {
+  const TEXTS = [...'abcdefghijkl']
+
+  /** The group has just taken the member's messages back, and has handed the first one to another member. */
+  function takenBack() {
+    const bench = new GroupBench({ groupMessagesPerTurn: 3, groupReturnMs: 2000 })
+    bench.silentMs = 0
+    bench.join(1, 'g', { member: 1, messages: TEXTS.length })
+    for (const text of TEXTS) {
+      bench.publishFrom('jobs/a', [text])
+      bench.pass(300)
+    }
+    const handed = bench.takeHanded(1)
+    bench.lose(1)
+    bench.join(2, 'g', { member: 2, messages: 1 })
+    const from = bench.controlRecords().length
+    bench.nowMs += 8000
+    bench.engine.handleTick(bench.nowMs)
+    while (bench.reads.length > 0) bench.answerRead()
+    expect(bench.takeHanded(2)).toMatchObject([{ text: 'a', attempt: 2 }])
+    return { bench, handed, from }
   }
-  const from = bench.controlRecords().length
-  bench.leave(1)
-  expect(failuresNoted(bench, from)).toEqual([3, 3, 2])
-  bench.crash()
-  bench.join(2, 'g')
-  bench.pass(100)
-  expect(
-    bench
-      .takeHanded(2)
-      .map(({ text, attempt }) => text + attempt)
-      .sort(),
-  ).toEqual(texts.map((text) => `${text}1`))
+
+  /** Expects that a new member soon gets these messages, and that none of them has failed. */
+  function expectFree(bench: GroupBench, texts = TEXTS.slice(1)): void {
+    bench.join(9, 'g', { settings: {} })
+    bench.pass(3000)
+    const again = bench.takeHanded(9).map(({ text, attempt }) => text + attempt)
+    expect(again.sort()).toEqual(texts.map((text) => `${text}1`))
+  }
+
+  test('has them ended in steps', () => {
+    const { bench, from } = takenBack()
+    bench.commitAll()
+    expect(failuresNoted(bench, from)).toEqual([3, 3, 3, 3])
+    bench.pass(300)
+    bench.crash()
+    expectFree(bench)
+  })
+
+  test('has all of them ended before the broker stops', () => {
+    const { bench } = takenBack()
+    bench.engine.shutdown(bench.nowMs)
+    bench.commit(Number.POSITIVE_INFINITY)
+    bench.crash()
+    expectFree(bench)
+  })
+
+  test('has all of them ended before the group changes', () => {
+    const { bench } = takenBack()
+    bench.command(({ groups }, nowMs) => groups.put('g', { orderBy: 'key' }, undefined, nowMs))
+    expectFree(bench)
+  })
+
+  test('can claim its messages meanwhile', () => {
+    const { bench, handed } = takenBack()
+    bench.sendConnect(3, null)
+    bench.sendJoin(3, 'g', { member: 1, messages: 0, claims: handed.slice(-2) })
+    bench.nowMs += 300
+    bench.engine.handleTick(bench.nowMs)
+    bench.commitAll()
+    expect(bench.take(3).filter(({ type }) => type === PacketType.JOINED)).toMatchObject([{ lost: null }])
+    bench.crash()
+    expectFree(bench, TEXTS.slice(1, -2))
+  })
+
+  test('does not keep another member from getting a lease meanwhile', () => {
+    const { bench } = takenBack()
+    bench.wake()
+    bench.nowMs += 300
+    bench.engine.handleTick(bench.nowMs)
+    bench.commitAll()
+    bench.crash()
+    expectFree(bench)
+  })
+})
+
+test('many failures are all recorded if the group is still taking up its messages after a change', () => {
+  const bench = new GroupBench({ groupMessagesPerTurn: 3 })
+  bench.join(1, 'g')
+  bench.publishFrom('jobs/a', Array(60).fill('m'))
+  const handed = bench.takeHanded(1)
+  bench.settle(1, handed.slice(0, 48), 'retry', { delayMs: DELAY_MS })
+  bench.take(1)
+  bench.engine.commands.groups.put('g', { orderBy: 'key' }, undefined, bench.nowMs)
+  bench.commit(Number.POSITIVE_INFINITY)
+  bench.sendSettle(1, handed.slice(48), 'retry', { delayMs: DELAY_MS })
+  for (let turn = 0; turn < 40; turn++) {
+    bench.commit(Number.POSITIVE_INFINITY)
+    bench.wake()
+  }
+  expect(bench.takeSettled(1)).toHaveLength(1)
 })
 
 test('a member that reports many messages as failed at once gets the answer when all of that has committed', () => {
