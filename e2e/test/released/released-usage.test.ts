@@ -63,7 +63,7 @@ function layOut(version: string): string {
       for (const entry of readdirSync(join(ROOT, parent, name)))
         if (entry !== 'README.md') link(join(parent, name, entry))
   // The current test harness starts gomqctl faster.
-  for (const name of ['gomqctl.ts', 'gomqctl-series.ts', 'gomqctl-runner.mjs', 'node-program.ts'])
+  for (const name of ['gomqctl.ts', 'gomqctl-series.ts', 'gomqctl-runner.mjs', 'node-program.ts', 'registry.ts'])
     cpSync(join(ROOT, 'e2e/test/support', name), join(folder, 'e2e/test/support', name))
   writeFileSync(join(folder, 'vitest.config.js'), CONFIGURATION)
   cpSync(join(ROOT, 'tsconfig.base.json'), join(folder, 'tsconfig.base.json'))
