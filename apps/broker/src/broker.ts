@@ -1,5 +1,5 @@
-// Import only types: the cluster code is loaded on demand. Importing a value would bundle that code into this file's
-// chunk, and the dynamic import would deadlock.
+// Import only types from `@gomq/cluster`: the cluster code is loaded on demand. Importing a value would bundle that
+// code into this file's chunk, and the dynamic import would deadlock.
 import type { ClusterStatus, Outage, Replication } from '@gomq/cluster'
 import { type Commands, type Listing, type RetentionRules, retentionRulesOf, type Users } from '@gomq/engine'
 import { GomqError, type Offset } from '@gomq/protocol'
@@ -149,7 +149,10 @@ export class Broker extends ReleasedCommands {
     }
   }
 
-  /** What clients do, by protocol and reason; undefined: the broker does not lead. */
+  /**
+   * Metrics of the clients: traffic by protocol, refusals and lost connections by reason. Undefined if the broker does
+   * not lead.
+   */
   get clientMeasures(): ClientMeasures | undefined {
     return this.#roles.leaderRole?.driver.measures
   }
@@ -170,7 +173,8 @@ export class Broker extends ReleasedCommands {
   }
 
   /**
-   * The client inside the broker through which HTTP publishes. Throws, and does not wait, if this broker may not lead.
+   * The client inside the broker that publishes for HTTP requests. If this broker does not lead, or is not sure that it
+   * leads, the getter throws at once and does not wait.
    * @throws GomqError NOT_LEADER  another broker leads
    * @throws GomqError NO_LEADER   no broker leads, or this one must first ask etcd whether it still leads
    */
@@ -186,7 +190,7 @@ export class Broker extends ReleasedCommands {
   }
 
   /**
-   * Lists of topics, sessions and clients, for people.
+   * Lists of topics, sessions and clients, to show to operators.
    * @throws GomqError NOT_LEADER, NO_LEADER  the broker does not lead
    */
   get listing(): Listing {
@@ -267,7 +271,7 @@ export class Broker extends ReleasedCommands {
    *
    * @param run  called once, in a step of the engine; it must not wait
    * @throws GomqError  the error of the command; SHUTTING_DOWN, NOT_LEADER or NO_LEADER if the broker does not serve,
-   *   or stops meanwhile: then the command may have been carried out
+   *   or stops serving meanwhile. If it stops meanwhile, the command may have been carried out
    */
   override async command<T>(run: (commands: Commands, nowMs: number) => T): Promise<T> {
     return await this.#serving().command(run)

@@ -22,7 +22,7 @@ import type { Outbox } from './outbox.js'
 import { type CommittedState, isClearing } from './state/committed-state.js'
 import { type ControlRecord, decodeControlBatch, encodeControlBatch, levelOf } from './state/control-record.js'
 
-/** An appended batch that has not committed, and what must happen then. */
+/** An appended batch that has not committed, and what must happen when it commits. */
 export interface PendingBatch {
   readonly batch: Uint8Array
   /** Empty for a control batch. */
@@ -56,7 +56,7 @@ export class CommitQueue {
   #pending: PendingBatch[] = []
   #first = 0
   #waiters: CommitWaiter[] = []
-  /** By client with pending control records, the end offset of the last one. Sorted by end offset. */
+  /** For each client with pending control records: the end offset of the last one. Sorted by end offset. */
   readonly #recordEnds = new Map<string, number>()
   readonly #comingRetained = new Set<string>()
   /** By topic, the base offset of the newest pending message that will be retained. */
@@ -129,12 +129,12 @@ export class CommitQueue {
 
   /**
    * Appends batches and then control records as one atomic unit: either all of them commit, or none. The log's feature
-   * level must be at least {@link ATOMIC_UNIT_LEVEL} and that of each record. A further record says when delayed
-   * batches are due.
+   * level must be at least {@link ATOMIC_UNIT_LEVEL}, and at least the level of each record. If there are delayed
+   * batches, this method adds a `delays` record with their due times.
    *
    * @param batches      checked data batches; they are changed in place
    * @param records      may be empty if there are batches
-   * @param onCommitted  called once, when everything has committed; not called if this broker stops leading before
+   * @param onCommitted  called once, when everything has committed; not called if this broker stops leading first
    * @returns base offset of each data batch
    * @throws GomqError LIMIT_EXCEEDED  several data batches have more than {@link ATOMIC_UNIT_BYTES_MAX} bytes together;
    *   nothing was appended or changed
@@ -154,8 +154,8 @@ export class CommitQueue {
       count === 1 || this.featureLevel >= ATOMIC_UNIT_LEVEL,
       `an atomic unit needs feature level ${ATOMIC_UNIT_LEVEL}, and the log has ${this.featureLevel}`,
     )
-    // The control records are not counted. Their callers have already changed their state, so they must not be refused
-    // now.
+    // Control records do not count towards the size limit. The caller has already changed its state for them, so they
+    // must not be refused now.
     if (batches.length > 1) checkUnitBytes(batches.map(({ batch }) => batch))
     const offsets = batches.map(({ batch, topic }, i) => {
       const isLast = i === count - 1
@@ -197,7 +197,7 @@ export class CommitQueue {
     return this.#pending.slice(this.#first).some(isRetained)
   }
 
-  /** Calls `run` when everything below `endOffset` has committed. The offset must be pending. */
+  /** Calls `run` when everything below `endOffset` has committed. `endOffset` must be above the high watermark. */
   waitFor(endOffset: number, run: () => void): void {
     this.#waiters.push({ endOffset, run })
   }
@@ -240,7 +240,7 @@ export class CommitQueue {
     for (const { run } of ready) run()
   }
 
-  /** Drops the batches from `toOffset` on, and everyone who waits. Earlier batches can still commit. */
+  /** Drops the batches from `toOffset` on, and all callbacks and expected answers. Earlier batches can still commit. */
   truncate(toOffset: Offset): void {
     const kept = this.#pending.slice(this.#first).filter((pending) => nextOffsetOf(pending.batch) <= toOffset)
     const forgotten = { connectionId: 0, requestId: 0, onCommitted: undefined, followers: undefined }
@@ -308,7 +308,10 @@ export class CommitQueue {
   }
 }
 
-/** When the messages of delayed batches are due, as a `delays` record has it; `offset` is that of the first batch. */
+/**
+ * The due times of the delayed batches, for a `delays` record: three numbers for each batch (from, to, due time).
+ * `offset` is the base offset of the first of `batches`.
+ */
 function dueTimesOf(batches: readonly { readonly batch: Uint8Array }[], offset: number, nowMs: number): number[] {
   const due: number[] = []
   let from = offset

@@ -12,7 +12,7 @@ import { type LeaderAddress, leaderFor } from './leader-address.js'
 import { PauseReason, type Peer } from './peer.js'
 import type { Wire, WireHandler } from './wire.js'
 
-/** What a connection needs from the broker. Methods named `handle*` pass events on to the engine. */
+/** What a connection needs from the broker. Methods named `handle*` report events of the connection to the broker. */
 export interface ConnectionHost {
   /** Bytes of incomplete frames of all connections. Each connection keeps its own part of the sum up to date. */
   partialFrameBytes: number
@@ -25,7 +25,10 @@ export interface ConnectionHost {
   handlePacket(connection: ClientConnection, packet: EngineRequest, nowMs: number): void
   /** A request of the connection was refused. The protocol may have no way to tell the client. */
   handleRefusal(connection: ClientConnection, refusal: Pick<GomqError, 'code' | 'message'>): void
-  /** The connection has output that does not answer a packet of the client. Called within a step. */
+  /**
+   * The connection has output that did not come from the engine, such as the translator's own answer. Called within a
+   * step.
+   */
   handleDirty(connection: ClientConnection): void
   /** Called after each chunk. Pauses the connection if publishers must wait for the disk. */
   handleRead(connection: ClientConnection): void
@@ -49,7 +52,7 @@ const ALL_REASONS: number = Object.values(PauseReason).reduce<number>((all, reas
 export class ClientConnection implements Peer, WireHandler {
   readonly connectionId: number
   readonly traffic: Traffic
-  /** All times of this class are of the monotonic clock. */
+  /** When the connection began. This time and all others that this class stores are from the monotonic clock. */
   readonly startedMs: number
   readonly #wire: Wire
   readonly #host: ConnectionHost
@@ -110,7 +113,7 @@ export class ClientConnection implements Peer, WireHandler {
     return this.#progressMs
   }
 
-  /** Bytes that the client has not read yet. */
+  /** Bytes that were written to the wire and not sent yet. They grow if the client does not read. */
   get pendingBytes(): number {
     return this.#wire.pendingBytes
   }
@@ -254,8 +257,8 @@ export class ClientConnection implements Peer, WireHandler {
   }
 
   /**
-   * Must be called when more of a large request has arrived, while other requests of the client wait behind it. Tells
-   * the client about the progress, because it can only see which bytes it has sent.
+   * Must be called when more of a large request has arrived. The client's other requests wait behind that request.
+   * Tells the client about the progress, because the client sees only which bytes it has sent, not which have arrived.
    */
   #handleGrowth(): void {
     this.#heardMs = this.#host.monotonicMs()

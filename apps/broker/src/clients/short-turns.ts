@@ -15,7 +15,7 @@ export class ShortTurns {
   readonly #waiting: (() => void)[] = []
   /** Milliseconds spent in this turn. */
   #spentMs = 0
-  /** The start of the next turn; undefined if no time was spent in this one. */
+  /** The timer that begins the next turn; undefined if no time was spent in this one. */
   #next: Timer | undefined
 
   constructor(scheduler: Pick<Scheduler, 'nowMs' | 'monotonicMs' | 'schedule'>) {

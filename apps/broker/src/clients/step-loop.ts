@@ -2,11 +2,11 @@ import type { Peer } from './peer.js'
 
 /** Callbacks of a step loop. */
 export interface StepLoopOptions {
-  /** Called when no input waits any more. */
+  /** Called at the end of each step. No input waits then, unless the loop was suspended during the step. */
   afterStep(): void
   /** An input has thrown an error, which is a bug. No further input runs. */
   onError(error: unknown): void
-  /** Whether output may be sent now; called before peers are flushed. Without it, always. */
+  /** Whether output may be sent now; called before peers are flushed. By default, output may always be sent. */
   mayFlush?(): boolean
   /** Output may not be sent: the loop is suspended until {@link StepLoop.resume}. */
   onSuspended?(): void

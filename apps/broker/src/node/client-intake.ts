@@ -35,15 +35,15 @@ export interface ClientIntakeOptions {
 }
 
 /**
- * Handles new connections, whether this broker or another one has accepted them: counts them, adds TLS, and passes the
- * clients to the broker or tells them why they are refused.
+ * Handles new connections, both those that this broker has accepted and those that another broker forwards. Counts
+ * them, adds TLS, and passes the clients to the broker or tells them why they are refused.
  */
 export class ClientIntake {
   readonly #options: ClientIntakeOptions
   readonly #begin: (socket: Socket) => void
   /**
-   * Handles the begin and end of connections in the order in which they happen, because a client may reconnect as soon
-   * as its connection has ended.
+   * One queue for both new and ended connections, which keeps their order. A client may reconnect as soon as its
+   * connection has ended, and the broker must see the end first.
    */
   readonly #turns = new ShortTurns(LOOP)
   /** By socket, the stream that the client uses instead of the socket itself. */
@@ -71,7 +71,7 @@ export class ClientIntake {
     const refusal = this.#options.connections.add(socket, place.address)
     if (refusal !== undefined) this.#refusals.set(socket, refusal)
     if (stream !== socket) this.#streams.set(socket, stream)
-    // The client may disconnect before its turn comes.
+    // Ignore socket errors: the client may disconnect while the connection waits in `#turns`.
     socket.on('error', () => undefined)
     this.#turns.run(() => {
       if (!stream.destroyed) this.#begin(socket)

@@ -4,7 +4,7 @@ import type { Wire, WireHandler } from '../clients/wire.js'
 import { originOf, remoteOf } from './origin/client-origin.js'
 import { WriteTurns } from './write-turns.js'
 
-/** Largest write to the socket. Between two writes, {@link TcpWire} notices that the client reads. */
+/** Largest write to the socket. Each finished write shows {@link TcpWire} that the client still reads. */
 const WRITE_BYTES_MAX = 256 * 1024
 
 const WRITES = new WriteTurns()
@@ -17,8 +17,8 @@ export type Entrance = { readonly [K in 'isInside' | 'isPlain']?: boolean | unde
 
 /**
  * A TCP socket as a {@link Wire}, with or without TLS or WebSocket. There is only one write at a time, of at most 256
- * KiB. Chunks that come meanwhile are written together with the next `writev`. So {@link pendingBytes} is exact, and a
- * slow client can be told from one that has stopped reading.
+ * KiB. Chunks that come meanwhile are written together with the next `writev`. So {@link pendingBytes} is exact, and
+ * the broker can distinguish a slow client from one that has stopped reading.
  */
 export class TcpWire implements Wire {
   readonly remote: string
@@ -52,7 +52,7 @@ export class TcpWire implements Wire {
 
   /**
    * Starts to pass events to `handler`. Call it once.
-   * @param inTurn  runs the work for the end of the connection, now or later
+   * @param inTurn  runs the handling of 'end' and 'close', now or in a later turn of the event loop
    */
   start(handler: WireHandler, inTurn: (work: () => void) => void = (work) => work()): void {
     this.#handler = handler
@@ -83,7 +83,7 @@ export class TcpWire implements Wire {
 
   end(): void {
     if (this.#isEnding || this.#isClosed) return
-    // The process may end in this turn.
+    // Start a postponed write now, because the process may exit before the next turn.
     this.#begin()
     this.#isEnding = true
     // If there were unread bytes, closing would reset the connection, and the client could lose the last data.

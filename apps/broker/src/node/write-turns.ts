@@ -1,13 +1,17 @@
-/** Writes in one turn of the event loop, which take a few milliseconds. */
+/** Limit of new writes in one turn of the event loop, and also of postponed ones. This many take a few milliseconds. */
 const WRITES_PER_TURN = 250
 
 /**
  * Spreads the writes to very many sockets over several turns of the event loop. Otherwise a message for ten thousand
- * subscribers would delay all other clients. New writes do not wait behind earlier ones that are late.
+ * subscribers would delay all other clients. Each turn has a separate limit for new writes, so they can overtake
+ * postponed ones.
  */
 export class WriteTurns {
   readonly #inNextTurn: (run: () => void) => void
-  /** Writes in this turn, without late ones. May also count those of earlier turns, if they were few. */
+  /**
+   * Number of new writes, not counting those postponed from earlier turns. It is reset only in a scheduled turn, so it
+   * may include the writes of earlier turns that stayed below the limit.
+   */
   #count = 0
   readonly #late: (() => void)[] = []
   #isScheduled = false

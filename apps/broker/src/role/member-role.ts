@@ -13,8 +13,8 @@ export interface MemberRoleOptions {
   readonly state: CommittedState
   /**
    * Fills an empty state.
-   * @returns the offset of the state, and the offset from which on the state is consistent. They can differ, because a
-   *   snapshot may contain changes made after it began.
+   * @returns `appliedOffset`: the log is applied up to here. `wholeFrom`: the state is consistent once the log is
+   *   applied up to here. They can differ, because a snapshot may contain changes made after it began.
    */
   load(state: CommittedState): Promise<{ readonly appliedOffset: Offset; readonly wholeFrom: Offset }>
   /** Called after each part of the log that was replayed. */

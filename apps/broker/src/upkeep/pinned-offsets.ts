@@ -7,15 +7,15 @@ import type { Scheduler } from '../scheduler.js'
 const STEPS_PER_LOOK = 64
 
 /**
- * Collects the offsets of the messages below `before` that are pinned, that is, kept even below the floors. Works in
- * slices of a millisecond, between which other tasks run, because a million offsets at once would delay everything. The
- * result is unordered, in memory that can be shared with a worker.
+ * Collects the offsets of the pinned messages below `before`. A pinned message is kept even below the floor of its
+ * policy. Works in slices of a millisecond, and other tasks run in between, because a million offsets at once would
+ * delay everything. The result is unordered, in memory that can be shared with a worker.
  *
  * The result contains every offset that was pinned at the call and is still pinned at the end. It may also contain
- * others, and duplicates, which do no harm. A message that becomes retained meanwhile is above everything committed at
- * the call, and thus at or above `before`.
+ * others, and duplicates, which do no harm. A message that becomes retained meanwhile is not needed in the result: it
+ * commits after the call, so its offset is at or above `before`.
  *
- * @param before   must be committed at the call; nothing that ends above it is cleaned
+ * @param before   must be committed at the call; no batch that ends above this offset is cleaned
  * @param isEnded  called between slices; whether to stop, because the result is no longer needed
  * @returns undefined if it was stopped
  */

@@ -5,7 +5,7 @@ import type { Scheduler } from '../scheduler.js'
 
 /** A state from which a snapshot can be written. */
 export interface SnapshotState {
-  /** The offset of the state. */
+  /** The offset up to which the log is applied to the state. */
   readonly appliedOffset: Offset
   /** All committed entries. Reads the state while it is iterated. */
   snapshotEntries(): Iterable<Uint8Array>
@@ -87,8 +87,9 @@ export class SnapshotWriter {
   }
 
   /**
-   * Begins a snapshot now, unless one is being written. If it fails, the error is logged, and the next one is written
-   * after the next interval. Nothing is lost, because the log still has everything.
+   * Begins a snapshot now, unless one is being written, {@link quietly} is running, or there is no state. If the
+   * snapshot fails, the error is logged, and the next one is written after the next interval. Nothing is lost, because
+   * the log still has everything.
    */
   begin(): void {
     const state = this.#options.state()
@@ -123,7 +124,9 @@ export class SnapshotWriter {
     }
   }
 
-  /** Writes the current snapshot without pauses, because no other task needs the time. */
+  /**
+   * Writes the current snapshot and all later ones without pauses. For the shutdown, when no other task needs the time.
+   */
   hurry(): void {
     this.#isHurried = true
   }

@@ -10,8 +10,8 @@ const SUBSTITUTE = 0x1a
  * An empty line is an empty message, and a last line without an end counts as a line. Yields, for each chunk, the lines
  * that it completes.
  *
- * @param bytesMax  longest line; bounds the memory
- * @throws GomqError MESSAGE_TOO_LARGE  a line is longer; the lines before it were yielded
+ * @param bytesMax  bounds the memory for an unfinished line. A line that is yielded may be longer, by up to one chunk
+ * @throws GomqError MESSAGE_TOO_LARGE  an unfinished line is longer; the lines before it were yielded
  */
 export async function* splitLines(chunks: AsyncIterable<Uint8Array>, bytesMax: number): AsyncGenerator<Uint8Array[]> {
   let parts: Uint8Array[] = []

@@ -15,7 +15,7 @@ export interface TransactedMessage {
   /**
    * Reserves the message, so that only the transaction can settle it.
    *
-   * @returns false if the message is no longer with the program, or is delivered again
+   * @returns false if the program no longer holds the message, or if the broker will deliver it again
    */
   reserve(): boolean
   /** Called when the transaction is stored. */

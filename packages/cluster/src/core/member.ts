@@ -38,7 +38,7 @@ export class Member {
   #isBusy = false
   /** The link over which this change was requested. */
   #changedFor: LinkId | undefined
-  /** The step to run when the disk has finished or the record is saved. */
+  /** The step to run when the disk has finished, or when the replica's record ({@link RecordKeeper}) is saved. */
   #waiting:
     | { readonly for: 'disk' | 'record'; readonly then: () => void; readonly link: LinkId | undefined }
     | undefined
@@ -83,8 +83,8 @@ export class Member {
   }
 
   /**
-   * Follows the leader of a new link. The caller has accepted this leader: `epoch` is in the record (R3). Messages over
-   * the old link are ignored.
+   * Follows the leader of a new link. The caller has accepted this leader and has put `epoch` into the replica's record
+   * (R3). Messages over the old link are ignored.
    */
   follow(link: LinkId, epoch: Epoch): void {
     this.leave()
@@ -242,8 +242,9 @@ export class Member {
 
   #reset(offset: Offset): void {
     const { log, records } = this.#context
-    // A leader with all committed records would not reset this log below its high watermark: the leader's log would
-    // begin after this log's end, or the two logs would share an epoch.
+    // A leader with all committed records never resets this log below its high watermark. Either the leader's log
+    // begins after this log's end, and the reset goes to there. Or the two logs share an epoch, and the leader sends a
+    // cut.
     if (offset < log.highWatermark && !records.current.isFilling) return this.#refuse(offset)
     records.update({ isFilling: true, highWatermark: 0 as Offset })
     this.#whenSaved(() =>
@@ -284,8 +285,8 @@ export class Member {
   #append(message: Of<'append'>): void {
     if (this.#fill !== undefined && this.#fill.target === undefined) {
       const begin = this.#fill.begin
-      // The state from the snapshot is complete at the offset that the leader had committed when the snapshot had
-      // arrived.
+      // The first append after the snapshot sets the target. The snapshot's state is complete when this log has reached
+      // the leader's high watermark in that append.
       this.#fill = { begin, target: Math.max(begin, message.highWatermark) as Offset }
     }
     if (!this.#takes(message.batches)) return this.leave()
@@ -371,8 +372,8 @@ export class Member {
 
   /**
    * The offset that this copy can confirm: everything below is on its disk (R4). A restart discards a log that is still
-   * being filled. Until the record says that the log is complete, this copy confirms less than it needs to join the
-   * in-sync set.
+   * being filled. So this copy confirms too little to join the in-sync set, until the replica's saved record says that
+   * the log is complete.
    */
   #confirmable(): Offset {
     const { log, records } = this.#context

@@ -16,9 +16,9 @@ interface AwayMember {
 }
 
 /**
- * Members whose connection has ended. They keep their messages for a while, because their client may still live and
- * connect again. Members from the time of an earlier leader come back, too. This leader only knows what they claim. Not
- * stored.
+ * Members whose connection has ended. They keep their messages for a while, because their client may still be alive and
+ * connect again. Members that joined under an earlier leader come back, too; this leader knows only the messages that
+ * they claim. This state is not stored in the log.
  */
 export class AwayMembers {
   #returnUntilMs: number
@@ -29,7 +29,7 @@ export class AwayMembers {
   readonly #messages: () => GroupMessages
   readonly #byKey = new Map<number, AwayMember>()
   #nextMs = Number.POSITIVE_INFINITY
-  /** JOINs that wait for {@link knowsClaimed}. */
+  /** JOINs that wait in {@link knowsClaimed} or {@link waitsForReturn}. */
   readonly #waiting: (() => void)[] = []
 
   /** @param messages  returns the current messages of the group */
@@ -56,7 +56,8 @@ export class AwayMembers {
   }
 
   /**
-   * Lets members from the time of an earlier leader come back until `untilMs`, because they could not connect before.
+   * Gives the members of an earlier leader time until `untilMs` to come back. They could not connect while the broker's
+   * ports were closed.
    */
   extendReturn(untilMs: number): void {
     if (this.#returnUntilMs > 0) this.#returnUntilMs = untilMs
@@ -66,18 +67,18 @@ export class AwayMembers {
     return [...this.#byKey.values()].map(({ member }) => member)
   }
 
-  /** When {@link takeDue} finds the next member, or earlier; infinity: never. Costs nothing. */
+  /** Lower bound of the time at which {@link takeDue} returns the next member; infinity: never. Cheap to read. */
   get nextMs(): number {
     return this.#nextMs
   }
 
   /**
-   * Adds a member with a key whose connection has ended without a DISCONNECT.
+   * Adds a member whose connection has ended without a DISCONNECT. The member must have a `key`.
    * @param silentMs  for how long the client had sent nothing
    */
   add(member: Member, silentMs: number, ackTimeoutMs: number, nowMs: number): void {
     const awayMs = Math.min(GROUP_AWAY_MS, Math.max(ackTimeoutMs, GROUP_SILENCE_MS_MIN))
-    // The process of the client was busy, and cannot connect before it has finished.
+    // After a long silence, the client's process is probably busy, and cannot connect until it has finished.
     const untilMs = nowMs + (silentMs >= GROUP_BUSY_MS ? Math.max(awayMs, ackTimeoutMs - silentMs) : awayMs)
     this.#byKey.set(member.key!, { member, untilMs })
     this.#nextMs = Math.min(this.#nextMs, untilMs)
@@ -98,8 +99,9 @@ export class AwayMembers {
   }
 
   /**
-   * Whether {@link admit} can tell which member has the claimed messages. For this the group must have taken up
-   * everything that an earlier leader has left unfinished. If not, `again` is called when it has.
+   * Whether {@link admit} can decide which member gets the claimed messages. For this the group must have loaded all
+   * messages that an earlier leader has left unfinished. If the result is false, `again` is called when they are
+   * loaded.
    */
   knowsClaimed(packet: SessionJoinPacket, again: () => void): boolean {
     const { member, claims, givenUp, done } = packet
@@ -107,7 +109,7 @@ export class AwayMembers {
     const messages = this.#messages()
     const { highWatermark } = this.#context.delivery
     let newTo = 0
-    // After the group has moved, what members had before no longer says how far it is.
+    // After the group has moved, the members' old messages no longer show the group's position.
     const lists = this.#hasMoved ? [] : [claims, done, givenUp]
     for (const [, , from, end] of lists.flatMap((list) => [...claimsOf(list)])) {
       if (end > highWatermark) continue
@@ -127,7 +129,10 @@ export class AwayMembers {
     return true
   }
 
-  /** Continues the JOINs that waited for {@link knowsClaimed}, because the group has taken up everything. */
+  /**
+   * Continues the JOINs that wait in {@link knowsClaimed} or {@link waitsForReturn}. Called when the group has loaded
+   * its unfinished messages, or was deleted.
+   */
   runWaiting(): void {
     for (const run of this.#waiting.splice(0)) run()
   }
@@ -176,11 +181,11 @@ export class AwayMembers {
       if (to > highWatermark || left < 0) return lost.add(from, to)
       const held = new OffsetRanges()
       for (let offset = from; offset < to; offset++) {
-        // Another member may have got the message in the same attempt, and its failure stays.
+        // Another member may have got the message with the same attempt number. That member's failure still counts.
         const hasFailed = what === 'given up' && this.#messages().hasRecordedFailure(offset, attempt)
         const state = own.has(offset) ? 'own' : hasFailed ? 'lost' : this.#claim(offset, attempt, nowMs)
         if (state === 'held') held.add(offset, offset + 1)
-        // A member that still processes the message has not settled it, so another member has.
+        // 'done' for a message 'in work' means that another member has settled it, so this member has lost it.
         else if (state === 'own' || (state === 'done' && what !== 'in work')) member.handleAnswered(offset, offset + 1)
         else if (what !== 'given up') lost.add(offset, offset + 1)
         else if (this.#messages().hasCounted(offset, attempt)) member.handleAnswered(offset, offset + 1)
@@ -190,7 +195,7 @@ export class AwayMembers {
       for (const [heldFrom, heldTo] of pairsOf(ranges)) own.add(heldFrom, heldTo)
       restored.push({ handout, ranges })
     }
-    // The latest claim first: after a failure without a record, the member may have got the same message again.
+    // The latest claim comes first. If a failure was not recorded, the member may have got the same message twice.
     for (const claim of [...claimsOf(claims)].reverse()) restore(claim, 'in work')
     for (const claim of [...claimsOf(done)].reverse()) restore(claim, 'done')
     for (const claim of [...claimsOf(givenUp)].reverse()) restore(claim, 'given up')
@@ -201,7 +206,8 @@ export class AwayMembers {
   }
 
   /**
-   * Like {@link GroupMessages.claim}, but also takes the message from a member that has claimed it only to give it up.
+   * Like {@link GroupMessages.claim}. But if another member has claimed the message only to report that it gave up,
+   * takes the message from that member.
    */
   #claim(offset: number, attempt: number, nowMs: number): 'held' | 'done' | 'lost' {
     const messages = this.#messages()
@@ -214,7 +220,7 @@ export class AwayMembers {
         if (free.length === 0) continue
         other.handleAnswered(offset, offset + 1)
         messages.giveBack(free, nowMs)
-        // The failures before the later of the two attempts count.
+        // Claim with the higher of the two attempt numbers, so that all earlier failures count.
         return messages.claim(offset, Math.max(attempt, otherAttempt))
       }
     return state

@@ -15,7 +15,10 @@ import { OffsetNumbers } from '../state/offset-numbers.js'
  */
 export class Failures {
   readonly #waiting: Group['waiting']
-  /** Messages that have failed or were sent back from the dead ones, and whose record may not have committed. */
+  /**
+   * Counts and due times that are newer than the committed ones: of messages that have failed, were given back or were
+   * redriven. The entry of a leased message has the true count, and stays after the lease has committed.
+   */
   readonly #recent = new OffsetNumbers()
   /** Messages whose member was lost, with the attempt that counts as failed only for this reason. */
   readonly #presumed = new Map<number, number>()
@@ -38,7 +41,10 @@ export class Failures {
     return this.#of(offset)?.dueMs
   }
 
-  /** Whether a record, committed or pending, says that the message is to be handed out again. */
+  /**
+   * Whether a record, committed or pending, lists the message as waiting: for a retry, for the end of its lease, or for
+   * its dead letter.
+   */
   has(offset: number): boolean {
     return this.#recent.has(offset) || this.#waiting.has(offset)
   }
@@ -73,13 +79,16 @@ export class Failures {
     return this.#presumed.get(offset) === attempt
   }
 
-  /** Notes whether the count of the message already includes the attempt that its member processes. */
+  /**
+   * Notes whether another member has already failed in the attempt that the message's member is processing. Then the
+   * failure count already includes this attempt.
+   */
   setOvertaken(offset: number, isOvertaken: boolean): void {
     if (isOvertaken) this.#overtaken.add(offset)
     else this.#overtaken.delete(offset)
   }
 
-  /** The attempt that the member with this message processes. */
+  /** Number of the attempt that is being processed by the member that holds the message. */
   attemptOf(offset: number): number {
     return this.of(offset) + (this.#overtaken.has(offset) ? 0 : 1)
   }

@@ -21,7 +21,7 @@ import { Stock } from './stock.js'
 import { takeUp } from './taking-up.js'
 import { UnclaimedKeys } from './unclaimed-keys.js'
 
-/** Characters of an error that the log keeps of each failed delivery. A dead letter has the whole error. */
+/** Most characters of an error text that the log keeps for a failed delivery. A dead letter has the whole text. */
 const ERROR_LENGTH_MAX = 256
 
 const LOST = 'the consumer was lost, and did not come back in time'
@@ -37,7 +37,7 @@ export interface GroupMessagesPort {
   settings(): GroupSettings
   /** The lane of a topic; -1: it is not for the group. */
   laneOf(topic: string): number
-  /** Whether every member may read the topic, which the group has or had before. */
+  /** Whether every member may read the topic. It is one of the group's current or former topics. */
   mayRead(topic: string): boolean
   /** Whether new messages have to wait. */
   isWindowFull(): boolean
@@ -53,8 +53,8 @@ export interface GroupMessagesPort {
 }
 
 /**
- * The messages of a group that no member has. Created from the committed group, and created again when the group moves
- * to another position.
+ * The messages of a group that no member holds. Created from the committed group. Created again when the group moves to
+ * another position, when `orderBy` changes, or when a change brings all priorities to the same position.
  *
  *     stock --> a member --> done
  *       ^          |
@@ -75,8 +75,9 @@ export class GroupMessages {
   readonly #failed = new FailedDeliveries()
   readonly #notes = new ProgressNotes()
   /**
-   * Messages that a member has although the log says that they have failed; see {@link lease}. The value is 1 if {@link
-   * Failures.endsInLetter} was true before, otherwise 0.
+   * Messages that a member holds, while the log counts one failure too many for them; see {@link lease}. The value is 1
+   * if {@link Failures.endsInLetter} was true before the lease, or if the member got the message by {@link claim}.
+   * Otherwise it is 0.
    */
   readonly #leased: OffsetNumbers
   /**
@@ -86,19 +87,26 @@ export class GroupMessages {
   readonly #released = new OffsetRanges()
   /** Number of leases in the next record. */
   #leasesNoted = 0
-  /** Messages that were given back although the log says that they have failed. The values are not used. */
+  /**
+   * Messages that a member gave back without a failure, but that the log lists as waiting for a retry, because they had
+   * a lease. The values are not used.
+   */
   readonly #givenBack = new OffsetNumbers()
   /** Undefined: the group does not keep the order of keys. */
   readonly #keyOrder: KeyOrder | undefined
   readonly #unclaimed: UnclaimedKeys
-  /** Takes up what an earlier leader has left unfinished; undefined: finished. */
+  /**
+   * Loads the group's unfinished messages, for example those that an earlier leader has left. Undefined when all are
+   * loaded.
+   */
   #beginning: Generator<void> | undefined
   /** Whether more is to be done in {@link handleTurn}, because it did not fit into this turn. */
   #hasMore = false
 
   /**
-   * @param before  the messages before a change of the order of keys, and those that members keep. Other messages need
-   *   not wait for the latter, whatever their keys are
+   * @param before  passed if the group is set up again without a move, for example after a change of `orderBy`.
+   *   `messages` is the previous instance. `held` has the messages that members keep; other messages do not wait for
+   *   these, even if they have the same key
    */
   constructor(
     port: GroupMessagesPort,
@@ -143,8 +151,8 @@ export class GroupMessages {
   }
 
   /**
-   * Whether the group is still taking up what an earlier leader has left unfinished. Nothing is handed out before that
-   * is finished.
+   * Whether the group is still loading its unfinished messages, for example those of an earlier leader. Nothing is
+   * handed out until all are loaded.
    */
   get isBeginning(): boolean {
     return this.#beginning !== undefined
@@ -165,7 +173,9 @@ export class GroupMessages {
     return this.#notes.openRanges
   }
 
-  /** Number of messages that were only given back although the log says that they have failed. */
+  /**
+   * Number of messages that the log lists as waiting for a retry, but that a member only gave back without a failure.
+   */
   get givenBack(): number {
     return this.#givenBack.size
   }
@@ -193,7 +203,7 @@ export class GroupMessages {
     const due = this.#dueTimes.takeDue(nowMs, this.#perTurn)
     const { maxAttempts } = this.#port.settings()
     for (const offset of due) {
-      // Its consumer was lost together with an earlier leader.
+      // The message has had its last attempt. The consumer of that attempt was lost together with an earlier leader.
       if (this.#failures.of(offset) >= maxAttempts) this.#doom(offset, LOST)
       else this.stock.redeliveries.add(offset, offset + 1)
       if (this.#failures.dueMsOf(offset) === GIVEN_BACK_DUE) this.#givenBack.set(offset, 0)
@@ -202,8 +212,8 @@ export class GroupMessages {
   }
 
   /**
-   * Finds out whose turn it is among the messages that were unfinished when this leader began.
-   * @returns whether this is known
+   * Reads the keys of the messages that were unfinished when this leader began, to find the first message of each key.
+   * @returns whether all these keys are known
    */
   claimKeys(): boolean {
     const keyOrder = this.#keyOrder
@@ -215,7 +225,7 @@ export class GroupMessages {
     }
     port.reads.readAgain(this.#unclaimed, KEYS_READ_BYTES_MAX, own, (batches, from, nextOffset) => {
       const { parked, free } = this.#unclaimed.take(batches, from, nextOffset, keyOrder)
-      // A parked message continues when its turn comes, also if it is due earlier.
+      // A parked message waits for the earlier messages with its key, even if its retry is due sooner.
       for (const [at, to] of pairsOf(parked)) this.stock.redeliveries.remove(at, to)
       for (const offset of free) {
         const packed = this.#group.waiting.get(offset)
@@ -226,10 +236,10 @@ export class GroupMessages {
   }
 
   /**
-   * Takes out messages that a member is to get.
-   * @param source  where they come from
-   * @param taken   half-open ranges of record positions in the batch
-   * @returns those that the member gets, also as ranges; the others wait for an earlier one with their key
+   * Removes messages from `source`, to hand them to a member.
+   * @param taken  half-open ranges of record positions in the batch
+   * @returns the positions that the member gets, also as ranges; the other messages wait for an earlier one with their
+   *   key
    */
   handleTaken(source: Lane | Redeliveries, batch: Uint8Array, taken: number[]): number[] {
     const base = baseOffsetOf(batch)
@@ -276,30 +286,33 @@ export class GroupMessages {
   }
 
   /**
-   * Like {@link giveBack}, for a lost member, which waits for no answer. Its messages are free at once. It may have had
-   * a million, so their leases end in several turns.
+   * Like {@link giveBack}, but for a lost member. The messages are free at once. The member may have held a million, so
+   * their leases end over several turns. This is possible because a lost member waits for no answer.
    */
   takeBack(ranges: readonly number[], nowMs: number): void {
     this.#release(ranges)
     this.#endSomeLeases(nowMs)
   }
 
-  /** Ends all leases that {@link takeBack} has left. Must be called before the group changes or the broker stops. */
+  /**
+   * Ends all leases that are still open after {@link takeBack}. Must be called before the group changes or the broker
+   * stops.
+   */
   endAllLeases(nowMs: number): void {
     this.#endLeases(0, Number.POSITIVE_INFINITY, nowMs)
   }
 
   /**
-   * Records messages that a member has processed for a while. The log says from now on that they have failed once more
-   * and are due at `untilMs`. So if this broker is lost, the next leader hands them out then, unless their member comes
-   * back before. Records only as many as one record may name.
+   * Records a lease for messages that a member has held for a while. From now on the log counts one more failure for
+   * them, and says that they are due at `untilMs`. So if this broker is lost, the next leader hands them out at
+   * `untilMs`, unless their member comes back before that. Leases only as many messages as fit into one record.
    */
   lease(ranges: readonly number[], untilMs: number): void {
     for (const offset of offsetsOf(ranges)) {
       if (this.#leasesNoted === this.#perTurn) break
       this.#leasesNoted++
       this.#leased.set(offset, this.#leased.get(offset) ?? Number(this.#failures.endsInLetter(offset)))
-      // With a higher count than the member's attempt, the next leader would refuse its claim.
+      // The count must not exceed the member's attempt, or the next leader would refuse the member's claim.
       this.#notes.retry(offset, this.#failures.attemptOf(offset), untilMs)
       this.#failures.set(offset, this.#failures.of(offset))
     }
@@ -319,7 +332,8 @@ export class GroupMessages {
     // Messages that were read for other members, but not handed to them, can still be claimed.
     if (redeliveries.count > 0) redeliveries.release()
     const failures = this.#failures.of(offset)
-    // The log may count fewer failures than the member, or one more where it keeps the message for the member.
+    // The log may count fewer failures than the member has seen. With a lease it counts one more, which equals
+    // `attempt`.
     const isFree =
       attempt > 0 &&
       failures <= attempt &&
@@ -334,7 +348,7 @@ export class GroupMessages {
       return 'held'
     }
     const { open, dead } = this.#group
-    // Perhaps no record names it yet, because a member has claimed it, or because it has failed since.
+    // Perhaps no committed record lists the message yet, because a member has just claimed it, or it has just failed.
     const isRecent = this.#leased.has(offset) || this.#failures.has(offset)
     const isKnown = isRecent || dead.has(offset) || open.has(offset)
     return isKnown || offset >= Math.min(...positions) ? 'lost' : 'done'
@@ -346,8 +360,9 @@ export class GroupMessages {
   }
 
   /**
-   * Whether a member has failed in this attempt since this leader began, and a committed record says so. This may be
-   * another member than the one that returns with the attempt.
+   * Whether a committed record says that this attempt has failed since this leader began. The member that failed need
+   * not be the member that now returns with this attempt. A failure that counts only because a member was lost is
+   * ignored.
    */
   hasRecordedFailure(offset: number, attempt: number): boolean {
     if (this.#failures.isPresumed(offset, attempt)) return false
@@ -360,12 +375,13 @@ export class GroupMessages {
   }
 
   /**
-   * Handles that another leader has handed out new messages below `to` without a record.
-   * @returns as {@link Stock.passOver}
+   * Called when an earlier leader has handed out new messages below `to` without recording it. Treats these messages as
+   * redeliveries.
+   * @returns whether it is finished; see {@link Stock.passOver}
    */
   inherit(to: number): boolean {
     if (to <= Math.min(...this.stock.positions)) return true
-    // Also brings the places of the lanes up to date.
+    // Also updates the `nextOffset` of each lane.
     this.stock.forgetRead()
     return this.stock.passOver(to, (from, end) => {
       this.#notes.open(from, end)
@@ -375,8 +391,7 @@ export class GroupMessages {
 
   /**
    * Handles failed deliveries.
-   * @param onNoted  called when the next record names all of them, or when the group has moved, so that they no longer
-   *   matter
+   * @param onNoted  called when the last of them is noted for the next record, or when {@link close} drops them
    */
   fail(ranges: readonly number[], failure: Failure, onNoted?: () => void): void {
     this.#failed.add(ranges, failure, onNoted)
@@ -386,7 +401,7 @@ export class GroupMessages {
   /** Hands out dead messages again as if they were new. */
   revive(offsets: readonly number[]): void {
     for (const offset of offsets) {
-      // This was already asked for, and has not committed yet.
+      // An earlier request has revived this message, and its record has not committed yet.
       if (this.#failures.isRecent(offset)) continue
       this.#notes.retry(offset, 0, SENT_BACK_DUE)
       this.#failures.set(offset, 0)
@@ -395,7 +410,7 @@ export class GroupMessages {
     this.#port.handleProgress()
   }
 
-  /** Hands out messages that wait for a retry at once. Ignores others. */
+  /** Makes messages that wait for a retry available at once. Ignores other messages. */
   retryNow(offsets: readonly number[], nowMs: number): void {
     for (const offset of offsets)
       if (this.#unschedule(offset)) {
@@ -446,7 +461,7 @@ export class GroupMessages {
     this.#failures.handleCommitted(retries, this.#leased)
   }
 
-  /** Drops everything, because the group has moved to another position. */
+  /** Drops the failures that are not noted yet. Called before a new instance replaces this one. */
   close(): void {
     this.#failed.clear()
     this.#port.handleProgress()
@@ -462,7 +477,10 @@ export class GroupMessages {
     this.#port.wake()
   }
 
-  /** Notes as many failures as one record may name. The others follow when it was taken. */
+  /**
+   * Notes as many failures as fit into the next record. The rest are noted after {@link takeNotes} has taken that
+   * record.
+   */
   #noteFailed(): void {
     while (this.#notes.retryCount < this.#perTurn) {
       const next = this.#failed.take()
@@ -472,7 +490,7 @@ export class GroupMessages {
     this.#port.handleProgress()
   }
 
-  /** Makes messages available again. Those with a lease are in {@link #released} until it has ended. */
+  /** Makes messages available again. A message with a lease stays in {@link #released} until its lease has ended. */
   #release(ranges: readonly number[]): void {
     for (const [from, to] of pairsOf(ranges)) {
       this.stock.redeliveries.add(from, to)
@@ -480,7 +498,7 @@ export class GroupMessages {
     }
   }
 
-  /** Ends as many leases as the next record may name. The others follow when it was taken. */
+  /** Ends as many leases as fit into the next record. The rest end after {@link takeNotes} has taken that record. */
   #endSomeLeases(nowMs: number): void {
     let left = this.#perTurn - this.#notes.retryCount
     for (const [from, to] of pairsOf(this.#released.toArray())) {
@@ -490,7 +508,10 @@ export class GroupMessages {
     }
   }
 
-  /** Notes for the released messages in [from, to) that the failure in their lease does not count. */
+  /**
+   * Ends the leases of the released messages in [from, to). The next record takes back the failure that each lease
+   * added.
+   */
   #endLeases(from: number, to: number, nowMs: number): void {
     if (this.#released.isEmpty) return
     for (const offset of offsetsOf(this.#released.within(from, to))) {
@@ -507,7 +528,10 @@ export class GroupMessages {
     this.#port.handleProgress()
   }
 
-  /** Notes for people that an operator has given these messages up. More would be forgotten at once. */
+  /**
+   * Notes in the group's list of errors that an operator has given up these messages. Notes only the last
+   * {@link GROUP_ERRORS_MAX}, because the list keeps no more.
+   */
   #noteCancelled(offsets: readonly number[], atMs: number): void {
     for (const offset of offsets.slice(-GROUP_ERRORS_MAX))
       this.#notes.fail({ offset, attempt: 0, atMs, clientId: '', error: '', isWithheld: false, isCancelled: true })

@@ -147,7 +147,10 @@ function addProperty(userProperties: UserProperty[], name: string, value: string
   if (fitsField(name) && fitsField(text)) userProperties.push([name, text])
 }
 
-/** The user properties as the publisher sent them; undefined if the headers hold all of them. */
+/**
+ * The user properties from the JSON header, as the publisher sent them. Undefined if that header is missing or invalid;
+ * then the plain headers are the user properties.
+ */
 function listedProperties(headers: Headers): readonly UserProperty[] | undefined {
   const list = headers[USER_PROPERTIES_HEADER]
   if (typeof list !== 'string') return undefined

@@ -1,6 +1,6 @@
 /**
- * Headers of a message: names with text or bytes. Objects from GoMQ have no prototype, so that names such as
- * `__proto__` and `constructor` have no special meaning.
+ * Headers of a message: names with text or bytes. Decoded headers have no prototype, so that names such as `__proto__`
+ * and `constructor` have no special meaning.
  */
 export type Headers = { readonly [name: string]: string | Uint8Array }
 
@@ -22,7 +22,10 @@ export interface RecordInput {
   readonly key: string | Uint8Array | null
   /** Text is stored as msgpack `str`, bytes as `bin`. */
   readonly value: string | Uint8Array
-  /** Whether a value in bytes is stored as text. The bytes must be valid UTF-8; this saves decoding them. */
+  /**
+   * Whether to store a `Uint8Array` value as text, so that the caller need not decode it to a string first. The bytes
+   * must be valid UTF-8.
+   */
   readonly isText?: boolean
   readonly headers: Headers | null
 }

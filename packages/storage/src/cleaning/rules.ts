@@ -17,7 +17,7 @@ export interface RetentionRule {
   readonly before: Offset
   /**
    * Topics with a lower floor; none by default. If several filters match a topic, the lowest floor applies. At most 32
-   * entries, because each takes a bit in a column of integers.
+   * entries, because the cleaner stores the matching entries as the bits of one integer.
    */
   readonly kept?: readonly KeptTopics[]
   /**
@@ -28,8 +28,8 @@ export interface RetentionRule {
 }
 
 /**
- * The rules for a survey. They come from committed state, so they are the same on every broker. Plain values, so that
- * they can be sent to a worker.
+ * The input of a survey. `rules` comes from committed state, so it is the same on every broker; the other fields are
+ * this broker's own. Plain values, so that they can be sent to a worker.
  */
 export interface SurveyRules {
   /** In any order. The most specific filter that matches a topic decides. */
@@ -66,7 +66,7 @@ export class RuleBook {
   readonly #sorted: Float64Array | undefined
   readonly #table: PolicyTable<{ readonly filter: string; readonly index: number }>
 
-  /** @param from  without pinned offsets (in a survey), the methods about pinned messages must not be called */
+  /** @param from  a survey passes no `pinned`; then the methods about pinned messages must not be called */
   constructor(from: SurveyRules | CleaningRules) {
     const { rules, cleanableTo, nowMs } = from
     this.rules = rules

@@ -22,7 +22,7 @@ export class NodeFileHandle implements FileHandle {
   readonly #watch: FileWatch
   #unsyncedBytes = 0
   #unsyncedBatches = 0
-  /** When the load of the event loop was last measured, and the time of synchronous syncs since. */
+  /** The last measurement of the event loop's load. `#syncsMs` is the time spent in synchronous syncs since then. */
   #looked = performance.eventLoopUtilization()
   #syncsMs = 0
 

@@ -19,8 +19,8 @@ import { ZeroedAhead } from './zeroed-ahead.js'
 
 /**
  * The group commit. While one round is being written and synced, appended batches wait in a queue. The next round takes
- * all of them, or half if there are very many ({@link RoundQueue}). So one sync serves all batches that arrived during
- * the previous one.
+ * all of them, or only a part if they have many bytes ({@link RoundQueue}). So one sync usually serves all batches that
+ * arrived during the previous one.
  *
  *     append a   append b c d          append e
  *     |          |                     |
@@ -91,8 +91,8 @@ export class LogWriter {
   }
 
   /**
-   * Queues a batch for the next round. A batch that keeps a much larger buffer in memory is copied, unless its
-   * neighbours use the same buffer.
+   * Queues a batch for the next round. If the batch is a small part of a much larger buffer, it is copied, so that the
+   * buffer can be freed. With `sharesBuffer` it is not copied, because the neighbouring batches use the same buffer.
    */
   append(batch: Uint8Array, sharesBuffer: boolean): void {
     this.#queue.push(sharesBuffer ? batch : unpinned(batch))
@@ -125,8 +125,8 @@ export class LogWriter {
   }
 
   /**
-   * Limits how long the writer waits for room on a full disk. Then the log fails with DISK_FULL. Calling it again
-   * changes nothing.
+   * Limits how long the writer waits for room on a full disk. When that time is over, the log fails with DISK_FULL.
+   * Calling it again changes nothing.
    */
   hurry(): void {
     this.#full.hurry()
@@ -216,8 +216,8 @@ export class LogWriter {
   }
 
   /**
-   * Handles the error of a change to the log. The log continues after a bug of the caller, a rejected file or a full
-   * disk; these errors are only thrown. For any other error the log fails first.
+   * Handles an error from a change to the log, and always throws. The log continues if the cause is a bug of the
+   * caller, a rejected file or a full disk. Any other error makes the log fail before this method throws.
    */
   async failUnlessRefused(error: unknown): Promise<never> {
     const isRefused = error instanceof GomqError && error.code !== 'STORAGE_FAILED'
@@ -256,8 +256,9 @@ export class LogWriter {
       await this.#gather()
       while (this.#queue.length > 0 && this.#failure === undefined) {
         const round = await this.#next()
-        // A commit may cause further batches, such as the next delayed messages. On a quick disk a small round ends in
-        // the turn in which it begins, so without this wait no client would be served until the last one is written.
+        // Let the event loop run between small rounds. A commit may append further batches, such as the next delayed
+        // messages. On a quick disk a small round ends in the turn in which it begins. So without this wait, no client
+        // would be served until the last of these batches is written.
         if (round !== undefined && round.bytes <= SMALL_ROUND_BYTES_MAX && this.#queue.length > 0) await this.#gather()
       }
       this.#full.handleWritten(true)
@@ -335,8 +336,8 @@ export class LogWriter {
       // be acknowledged.
       const confirmed = this.#lock.confirm(true)
       if (confirmed !== undefined) await confirmed
-      // No clock shows how long a suspended machine slept. The file shows whether another broker has taken over: that
-      // broker has replaced it.
+      // No clock shows how long a suspended machine slept, so check the file, too. If another broker has taken over the
+      // directory, that broker has replaced the file.
       const restored = this.#keptPlace()
       if (restored !== undefined) await restored
       if (this.#failure !== undefined) return
@@ -414,7 +415,10 @@ export class LogWriter {
     await writeCheckpoint(fs, directory, checkpoint, crc32)
   }
 
-  /** Creates the next segment's file before it is needed, so that a full disk is not mistaken for a failed sync. */
+  /**
+   * Creates the next segment's file before `createSegment` syncs it. So a full disk is reported here, and is not
+   * mistaken for a failed sync.
+   */
   async #createFile(path: string): Promise<void> {
     const file = await this.#context.fs.open(path, 'create')
     await file.close()
@@ -448,8 +452,8 @@ export class LogWriter {
     try {
       await putSyncMarker(fs, directory)
     } catch {
-      // The disk is failing. Then the marker is at least in the page cache. That is enough, because it is only needed
-      // as long as the unsynced pages are there, too.
+      // The disk is failing, but the marker is at least in the page cache. That is enough: the marker is only needed
+      // while the page cache still holds the log's unsynced pages.
     }
   }
 }

@@ -41,7 +41,10 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
   readonly #source: MessageSource<Message<T>>
   readonly #messageOwner: MessageOwner
   readonly #hooks: HookedDeliveries | undefined
-  /** Undefined until {@link attach}: the client may refuse the subscription at once. */
+  /**
+   * Undefined until {@link attach}. The client may refuse the subscription at once, and then calls {@link listener}
+   * before `attach`.
+   */
   #state!: SubscriptionState
   readonly #readers = new ReaderQueue<Message<T>>()
   #tailWaiters: { resolve(offset: Offset): void; reject(error: GomqError): void }[] = []
