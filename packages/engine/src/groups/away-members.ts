@@ -186,9 +186,9 @@ export class AwayMembers {
         const state = own.has(offset) ? 'own' : hasFailed ? 'lost' : this.#claim(offset, attempt, nowMs)
         if (state === 'held') held.add(offset, offset + 1)
         // 'done' for a message 'in work' means that another member has settled it, so this member has lost it.
-        else if (state === 'own' || (state === 'done' && what !== 'in work')) member.handleAnswered(offset, offset + 1)
+        else if (state === 'own' || (state === 'done' && what === 'done')) member.handleAnswered(offset, offset + 1)
         else if (what !== 'given up') lost.add(offset, offset + 1)
-        else if (this.#messages().hasCounted(offset, attempt)) member.handleAnswered(offset, offset + 1)
+        else if (this.#hasCounted(offset, attempt, state === 'done')) member.handleAnswered(offset, offset + 1)
       }
       if (held.isEmpty) return
       const ranges = held.toArray()
@@ -203,6 +203,15 @@ export class AwayMembers {
     for (const { handout, ranges } of restored) this.#roster.restore(member, handout, ranges)
     if (member.heldCount > 0) this.#leases.handleServed(member, nowMs)
     return lost.toArray()
+  }
+
+  /**
+   * Whether an attempt that a member has given up counts as failed. A done message is no proof: the group may
+   * have taken it back without counting the attempt, and skipped it when it expired.
+   */
+  #hasCounted(offset: number, attempt: number, isDone: boolean): boolean {
+    const messages = this.#messages()
+    return isDone ? messages.hadCounted(offset, attempt) : messages.hasCounted(offset, attempt)
   }
 
   /**

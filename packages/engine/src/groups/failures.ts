@@ -1,3 +1,4 @@
+import { GROUP_CLAIMED_MAX } from '../limits.js'
 import {
   deleteOffsets,
   GIVEN_BACK_DUE,
@@ -24,6 +25,11 @@ export class Failures {
   readonly #presumed = new Map<number, number>()
   /** Messages that a member still processes, although another member has already failed in the same attempt. */
   readonly #overtaken = new Set<number>()
+  /**
+   * Failure counts that are known only from a member's claim, because the previous leader's last records were lost.
+   * They stay when the message is done, because the member that failed may return later.
+   */
+  readonly #unrecorded = new Map<number, number>()
 
   constructor({ waiting }: Group) {
     this.#waiting = waiting
@@ -86,6 +92,16 @@ export class Failures {
   setOvertaken(offset: number, isOvertaken: boolean): void {
     if (isOvertaken) this.#overtaken.add(offset)
     else this.#overtaken.delete(offset)
+  }
+
+  /** Notes that a claim shows more failures than the log does. */
+  setUnrecorded(offset: number, failures: number): void {
+    if (this.#unrecorded.size < GROUP_CLAIMED_MAX) this.#unrecorded.set(offset, failures)
+  }
+
+  /** The count of {@link setUnrecorded}, also if the message is done; 0: there is none. */
+  unrecordedOf(offset: number): number {
+    return this.#unrecorded.get(offset) ?? 0
   }
 
   /** Number of the attempt that is being processed by the member that holds the message. */

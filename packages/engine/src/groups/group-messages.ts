@@ -344,6 +344,7 @@ export class GroupMessages {
       const isOvertaken = failures === attempt && this.hasRecordedFailure(offset, attempt)
       this.#failures.setOvertaken(offset, isOvertaken)
       if (failures !== attempt - 1 && !isOvertaken) this.#failures.set(offset, attempt - 1)
+      if (failures < attempt - 1) this.#failures.setUnrecorded(offset, attempt - 1)
       this.#leased.set(offset, 1)
       return 'held'
     }
@@ -357,6 +358,12 @@ export class GroupMessages {
   /** Whether the attempt counts as failed or the message is dead. */
   hasCounted(offset: number, attempt: number): boolean {
     return this.#failures.of(offset) >= attempt || this.#group.dead.has(offset)
+  }
+
+  /** Like {@link hasCounted}, for a message that is done. False if the group no longer remembers its failures. */
+  hadCounted(offset: number, attempt: number): boolean {
+    if (this.#failures.unrecordedOf(offset) >= attempt) return true
+    return this.#group.failed.of(offset).some((each) => each.attempt >= attempt)
   }
 
   /**

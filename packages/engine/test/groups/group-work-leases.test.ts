@@ -462,6 +462,36 @@ describe('after a crash of the broker', () => {
     expect(settled(bench, 3, handed, 'retry')).toEqual([hasCommitted ? null : [offset, offset + 1]])
   })
 
+  test.each(['retry', 'dead'] as const)('a report is late if the message has expired without it: %s', (outcome) => {
+    const bench = new GroupBench({ groupReturnMs: 2_000 })
+    bench.join(1, 'g', { member: KEY, settings: { filters: ['jobs/#'], ackTimeoutMs: 5_000 } })
+    bench.publishFrom('jobs/a', ['a', 'b'], { ttlMs: 1_000 })
+    const b = bench.takeHanded(1)[1]!
+    bench.cut(1)
+    bench.join(2, 'g', { member: 2, settings: {} })
+    live(bench, 20_000)
+    expect(bench.stored('dead/g'), 'only the first one counts as begun').toMatchObject([{ text: 'a' }])
+    bench.crash()
+    bench.join(3, 'g', { ...options, claims: [], givenUp: [b] })
+    expect(settled(bench, 3, [b], outcome)).toEqual([[b.offset, b.offset + 1]])
+  })
+
+  test.each([true, false])('a failure is not late if the next attempt is done; committed: %s', (hasCommitted) => {
+    const { bench, handed } = withLostMember({}, 1)
+    bench.join(2, 'g', { member: 2 })
+    bench.sendSettle(1, handed, 'retry', { delayMs: 0 })
+    bench.answerRead()
+    const again = bench.takeHanded(2)
+    if (hasCommitted) bench.settle(2, again)
+    // Otherwise the failure would seem to be from the time of the next leader.
+    bench.nowMs += 1
+    bench.crash()
+    bench.join(4, 'g', { member: 2, claims: [], done: again })
+    expect(settled(bench, 4, again)).toEqual([null])
+    bench.join(3, 'g', { ...options, claims: [], givenUp: handed })
+    expect(settled(bench, 3, handed, 'retry')).toEqual([null])
+  })
+
   test('a failed attempt of a member that has returned counts once', () => {
     const { bench, handed } = withLostMember()
     live(bench, 500)
