@@ -20,10 +20,10 @@ import { Delivery } from './delivery/delivery.js'
 import { ReadableBatches } from './delivery/readable-batches.js'
 import type { EngineContext } from './engine-context.js'
 import type { EngineOptions } from './engine-options.js'
+import { ConsumerGroups } from './groups/consumer-groups.js'
 import { GroupCommands } from './groups/group-commands.js'
 import { Inquiring } from './groups/inquiring.js'
 import { Joining } from './groups/joining.js'
-import { Sharing } from './groups/sharing.js'
 import { ENDED_PER_TURN } from './limits.js'
 import { Listing } from './listing.js'
 import type { EngineReadResult } from './outbox.js'
@@ -32,9 +32,9 @@ import { needFeatureLevel } from './requests/feature-gate.js'
 import { NamingPublishers } from './requests/naming-publishers.js'
 import { ProducerSweep } from './requests/producer-sweep.js'
 import { Publishing } from './requests/publishing.js'
-import { Resuming } from './requests/resuming.js'
 import { Retention } from './requests/retention.js'
 import { SessionKeeper } from './requests/session-keeper.js'
+import { SessionStore } from './requests/session-store.js'
 import { Subscribing } from './requests/subscribing.js'
 import { Transacting } from './requests/transacting.js'
 import { isOpenIn } from './schedules/open-message.js'
@@ -71,13 +71,13 @@ export class Engine {
   readonly #acknowledging: Acknowledging
   readonly #subscribing: Subscribing
   readonly #retention: Retention
-  readonly #sharing: Sharing
+  readonly #consumerGroups: ConsumerGroups
   readonly #joining: Joining
   readonly #transacting: Transacting
   readonly #inquiring: Inquiring
   readonly #commands: Commands
   readonly #users: UserKeeper
-  readonly #resuming: Resuming
+  readonly #sessionStore: SessionStore
   readonly #producerSweep: ProducerSweep
   readonly #delayed: DelayedMessages
   /** The parts that need {@link handleTick} while this broker leads, in this order. */
@@ -113,7 +113,7 @@ export class Engine {
         if (connections.get(connectionId) !== undefined) outbox.send(connectionId, packet)
       },
       isRemoved: (topic, batch) => this.#retention.isRemoved(topic, batch),
-      shareUnlogged: (batch, topic) => this.#sharing.handleUnlogged(batch, topic),
+      shareUnlogged: (batch, topic) => this.#consumerGroups.handleUnlogged(batch, topic),
       disconnect: (connection, code, message, nowMs) => this.#disconnect(connection, code, message, 'lost', nowMs),
     }
     this.#naming = new NamingPublishers(this.#context)
@@ -121,30 +121,38 @@ export class Engine {
     this.#sessions = new SessionKeeper(this.#context, this.#publishing)
     this.#acknowledging = new Acknowledging(this.#context)
     this.#subscribing = new Subscribing(this.#context, this.#sessions, this.#acknowledging)
-    this.#sharing = new Sharing(this.#context)
-    this.#joining = new Joining(this.#context, this.#sharing)
+    this.#consumerGroups = new ConsumerGroups(this.#context)
+    this.#joining = new Joining(this.#context, this.#consumerGroups)
     this.#delayed = new DelayedMessages(this.#context, this.#publishing, this.#naming)
-    this.#retention = new Retention(this.#context, this.#acknowledging, this.#sharing, this.#delayed)
+    this.#retention = new Retention(this.#context, this.#acknowledging, this.#consumerGroups, this.#delayed)
     this.#transacting = new Transacting(
       this.#context,
       this.#publishing,
       this.#acknowledging,
-      this.#sharing,
+      this.#consumerGroups,
       this.#naming,
     )
-    this.listing = new Listing(this.#context, this.#naming, (group) => this.#sharing.workOf(group))
-    const groups = new GroupCommands(this.#context, this.#sharing)
+    this.listing = new Listing(this.#context, this.#naming, (group) => this.#consumerGroups.workOf(group))
+    const groups = new GroupCommands(this.#context, this.#consumerGroups)
     this.#inquiring = new Inquiring(this.#context, this.listing, groups)
-    this.#users = new UserKeeper(this.#context, this.#sharing)
+    this.#users = new UserKeeper(this.#context, this.#consumerGroups)
     this.#producerSweep = new ProducerSweep(this.#context)
     this.#deduplicating = new Deduplicating(this.#context, this.#publishing, this.#delayed, this.#naming)
-    this.#resuming = new Resuming(this.#context, this.#sessions, this.#publishing, this.#deduplicating)
+    this.#sessionStore = new SessionStore(this.#context, this.#sessions, this.#publishing, this.#deduplicating)
     this.#scheduling = new Scheduling(this.#context, {
       publishing: this.#publishing,
-      isOpen: (group, topic, offset) => isOpenIn(state.groups.get(group), this.#sharing.workOf(group), topic, offset),
+      isOpen: (group, topic, offset) =>
+        isOpenIn(state.groups.get(group), this.#consumerGroups.workOf(group), topic, offset),
     })
     this.#scheduleRequests = new ScheduleRequests(this.#context, this.#scheduling)
-    this.#timed = [this.#sessions, this.#sharing, this.#delayed, this.#producerSweep, this.#scheduling, this.#naming]
+    this.#timed = [
+      this.#sessions,
+      this.#consumerGroups,
+      this.#delayed,
+      this.#producerSweep,
+      this.#scheduling,
+      this.#naming,
+    ]
     this.#commands = {
       policies: this.#retention,
       users: this.#users,
@@ -213,7 +221,7 @@ export class Engine {
     const { epoch, brokerId } = options
     queue.appendControl([{ kind: 'epochStart', epoch, brokerId }], nowMs, () => {
       this.#role = 'leading'
-      this.#sharing.start(this.#context.delivery.nowMs)
+      this.#consumerGroups.start(this.#context.delivery.nowMs)
       this.#scheduling.start(this.#context.delivery.nowMs)
     })
     this.#sessions.start(nowMs)
@@ -235,7 +243,7 @@ export class Engine {
    * in which group members may return after a restart.
    */
   handleListening(nowMs: number): void {
-    this.#sharing.handleListening(nowMs)
+    this.#consumerGroups.handleListening(nowMs)
   }
 
   /** A connection was opened. Its first packet must be CONNECT. */
@@ -284,7 +292,7 @@ export class Engine {
     connection.isBlocked = false
     delivery.nowMs = nowMs
     for (const subscription of connection.subscriptions.values()) delivery.pump(subscription)
-    this.#sharing.handleWritable(connection, nowMs)
+    this.#consumerGroups.handleWritable(connection, nowMs)
   }
 
   /** A publisher was paused for the longest allowed time. */
@@ -307,7 +315,7 @@ export class Engine {
       if (isControl(batch)) delivery.handleSkipped(nextOffsetOf(batch))
       else {
         delivery.handleCommitted(batch, topic)
-        this.#sharing.handleCommitted(batch, topic, nowMs)
+        this.#consumerGroups.handleCommitted(batch, topic, nowMs)
         this.#publishing.acknowledge(pending.connectionId, pending.requestId, baseOffsetOf(batch))
       }
       pending.onCommitted?.()
@@ -316,8 +324,8 @@ export class Engine {
     queue.runWaiters(highWatermark)
     this.#users.handleCommitted(nowMs)
     this.#acknowledging.flush(nowMs)
-    this.#sharing.records.flush(nowMs)
-    this.#sharing.handOut(nowMs)
+    this.#consumerGroups.records.flush(nowMs)
+    this.#consumerGroups.handOut(nowMs)
   }
 
   /**
@@ -330,7 +338,7 @@ export class Engine {
     queue.truncate(toOffset)
     state.producers.truncate(toOffset)
     this.#acknowledging.clear()
-    this.#sharing.clear()
+    this.#consumerGroups.clear()
     this.#scheduling.clear()
     this.#deduplicating.clear()
     this.#delayed.clear()
@@ -344,7 +352,7 @@ export class Engine {
     const { connections, delivery } = this.#context
     delivery.nowMs = nowMs
     if (this.#delayed.handleRead(token, result)) return
-    if (this.#sharing.handleRead(token, result)) return this.#sharing.records.flushIfIdle(nowMs)
+    if (this.#consumerGroups.handleRead(token, result)) return this.#consumerGroups.records.flushIfIdle(nowMs)
     const failed = delivery.handleRead(token, result)
     this.#acknowledging.flushIfIdle(nowMs)
     if (failed === undefined) return
@@ -356,7 +364,7 @@ export class Engine {
   /** Handles the result of `Outbox.findOffset`. */
   handleOffset(token: number, result: { readonly offset: Offset } | { readonly error: unknown }, nowMs: number): void {
     this.#context.delivery.nowMs = nowMs
-    if (this.#sharing.handleOffset(token, result)) return
+    if (this.#consumerGroups.handleOffset(token, result)) return
     this.#subscribing.handleOffset(token, result, nowMs)
   }
 
@@ -366,7 +374,7 @@ export class Engine {
     delivery.nowMs = nowMs
     turns.handleWake()
     delivery.searches.handleWake(nowMs)
-    this.#sharing.handleWake(nowMs)
+    this.#consumerGroups.handleWake(nowMs)
     if (this.#role === 'leading') this.#scheduling.handleWake(nowMs)
   }
 
@@ -419,7 +427,7 @@ export class Engine {
     const silentMsOf = outbox.silentMs && ((connectionId: number) => outbox.silentMs!(connectionId))
     delivery.nowMs = nowMs
     for (let left = ENDED_PER_TURN; left > 0; left--) {
-      const connection = connections.takeSilent(nowMs, silentMsOf, (each) => this.#sharing.silenceMsMax(each))
+      const connection = connections.takeSilent(nowMs, silentMsOf, (each) => this.#consumerGroups.silenceMsMax(each))
       if (connection === undefined) break
       const silentSec = Math.round((nowMs - connection.lastHeardMs) / 1000)
       this.#disconnect(connection, 'KEEP_ALIVE_TIMEOUT', `nothing was heard for ${silentSec} s`, 'lost', nowMs)
@@ -443,7 +451,7 @@ export class Engine {
     for (const connection of [...this.#context.connections.values()])
       this.#disconnect(connection, 'SHUTTING_DOWN', message, 'stopped', nowMs)
     this.#acknowledging.flush(nowMs)
-    this.#sharing.shutdown(nowMs)
+    this.#consumerGroups.shutdown(nowMs)
   }
 
   #connect(connection: Connection, packet: EngineRequest, nowMs: number): void {
@@ -491,14 +499,14 @@ export class Engine {
       case PacketType.SCHEDREQ:
         return this.#scheduleRequests.handle(connection, packet, nowMs)
       case PacketType.SETTLE:
-        return this.#sharing.settle(connection, packet, nowMs)
+        return this.#consumerGroups.settle(connection, packet, nowMs)
       case PacketType.UNSUBSCRIBE:
-        if (this.#sharing.leave(connection, packet, nowMs)) return
+        if (this.#consumerGroups.leave(connection, packet, nowMs)) return
         return this.#subscribing.unsubscribe(connection, packet, nowMs)
       case PacketType.ACK:
         return this.#acknowledging.ack(this.#subscribing.of(connection, packet.subscriptionId), packet, nowMs)
       case PacketType.CREDIT:
-        return this.#sharing.credit(connection, packet, nowMs) ? undefined : this.#credit(connection, packet)
+        return this.#consumerGroups.credit(connection, packet, nowMs) ? undefined : this.#credit(connection, packet)
       case PacketType.LAGREQ:
         return this.#subscribing.lag(connection, packet)
       case PacketType.PINGREQ:
@@ -509,7 +517,7 @@ export class Engine {
       case SessionPacketType.RESUME:
       case SessionPacketType.PUBLISH_ONCE:
       case SessionPacketType.KEEP_PACKET_IDS:
-        return this.#resuming.handle(connection, packet, nowMs)
+        return this.#sessionStore.handle(connection, packet, nowMs)
       case SessionPacketType.SET_EXPIRY:
         return this.#sessions.setExpiry(connection, packet.sessionExpirySec, nowMs)
       case PacketType.CONNECT:
@@ -546,7 +554,7 @@ export class Engine {
     const subscriptions = [...connection.subscriptions.values()]
     if (isDeposed) for (const subscription of subscriptions) this.#context.delivery.detach(subscription)
     else this.#subscribing.detach(connection, subscriptions, nowMs)
-    if (!isDeposed) this.#sharing.handleClosed(connection, end, nowMs)
+    if (!isDeposed) this.#consumerGroups.handleClosed(connection, end, nowMs)
     if (end !== 'stopped') this.#sessions.handleEnded(connection, end === 'left', nowMs)
   }
 }

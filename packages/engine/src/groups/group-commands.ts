@@ -12,8 +12,8 @@ import type { ControlRecord } from '../state/control-record.js'
 import { historyOf, type KnownGroup } from '../state/group-history.js'
 import { GROUPS_LEVEL } from '../state/group-records.js'
 import type { Group } from '../state/groups.js'
+import type { ConsumerGroups } from './consumer-groups.js'
 import { newGroupRecords } from './group-records.js'
-import type { Sharing } from './sharing.js'
 
 /** Changes to a group. Missing fields stay as they are. */
 export interface GroupChange extends GroupSettingsPart {
@@ -28,11 +28,11 @@ export interface GroupChange extends GroupSettingsPart {
 /** The commands of operators for groups. Each takes effect when its record has committed. */
 export class GroupCommands {
   readonly #context: EngineContext
-  readonly #sharing: Sharing
+  readonly #consumerGroups: ConsumerGroups
 
-  constructor(context: EngineContext, sharing: Sharing) {
+  constructor(context: EngineContext, consumerGroups: ConsumerGroups) {
     this.#context = context
-    this.#sharing = sharing
+    this.#consumerGroups = consumerGroups
   }
 
   /**
@@ -57,13 +57,13 @@ export class GroupCommands {
         ? newGroupRecords(name, group, position ?? delivery.highWatermark)
         : [{ kind: 'group', name, ...group }]
     needFeatureLevel(GROUPS_LEVEL, 'a consumer group', nowMs)
-    this.#sharing.records.change(name, records, nowMs, onCommitted)
+    this.#consumerGroups.records.change(name, records, nowMs, onCommitted)
   }
 
   /** Pauses or resumes a group. Its consumers stay members. @throws GomqError NO_SUCH_GROUP */
   pause(name: string, isPaused: boolean, nowMs: number, onCommitted?: () => void): void {
     const { settings } = this.#coming(name) ?? this.#of(name)
-    this.#sharing.records.change(name, [{ kind: 'group', name, settings, isPaused }], nowMs, onCommitted)
+    this.#consumerGroups.records.change(name, [{ kind: 'group', name, settings, isPaused }], nowMs, onCommitted)
   }
 
   /**
@@ -78,16 +78,16 @@ export class GroupCommands {
         'OFFSET_OUT_OF_RANGE',
         `offset ${position} is outside the log, ${logStartOffset} to ${highWatermark}`,
       )
-    this.#sharing.records.change(name, [{ kind: 'seekGroup', name, position }], nowMs, onCommitted)
+    this.#consumerGroups.records.change(name, [{ kind: 'seekGroup', name, position }], nowMs, onCommitted)
   }
 
   /** Deletes a group. @throws GomqError NO_SUCH_GROUP; SUBSCRIPTION_IN_USE  it has consumers */
   remove(name: string, nowMs: number, onCommitted?: () => void): void {
     this.#of(name)
-    const members = this.#sharing.workOf(name)?.members.size ?? 0
+    const members = this.#consumerGroups.workOf(name)?.members.size ?? 0
     if (members > 0)
       throw new GomqError('SUBSCRIPTION_IN_USE', `the group has ${members} consumers; stop them first, then remove it`)
-    this.#sharing.records.change(name, [{ kind: 'forgetGroup', name }], nowMs, onCommitted)
+    this.#consumerGroups.records.change(name, [{ kind: 'forgetGroup', name }], nowMs, onCommitted)
   }
 
   /**
@@ -138,9 +138,9 @@ export class GroupCommands {
     const group = this.#of(name)
     const areDead = change === 'revive' || change === 'discard'
     const messages = areDead ? group.dead : group.waiting
-    const passedOver = areDead ? this.#comingBack(name) : this.#sharing.workOf(name)?.held
+    const passedOver = areDead ? this.#comingBack(name) : this.#consumerGroups.workOf(name)?.held
     const found = [...offsets].filter((offset) => messages.has(offset) && !passedOver?.has(offset))
-    this.#sharing.changeMessages(group, change, found, nowMs, onCommitted)
+    this.#consumerGroups.changeMessages(group, change, found, nowMs, onCommitted)
     return found.length
   }
 
@@ -178,7 +178,8 @@ export class GroupCommands {
    * be lost, or handed out twice.
    */
   #checkLanes(name: string): void {
-    const positions = this.#sharing.workOf(name)?.positions ?? this.#context.state.groups.get(name)?.positions ?? []
+    const positions =
+      this.#consumerGroups.workOf(name)?.positions ?? this.#context.state.groups.get(name)?.positions ?? []
     if (new Set(positions).size > 1)
       throw new GomqError(
         'INVALID_ARGUMENT',

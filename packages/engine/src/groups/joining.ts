@@ -24,10 +24,10 @@ import { historyOf } from '../state/group-history.js'
 import { GROUPS_LEVEL } from '../state/group-records.js'
 import type { Group } from '../state/groups.js'
 import { partsOfSessionKey } from '../state/session-key.js'
+import type { ConsumerGroups } from './consumer-groups.js'
 import { newGroupRecords } from './group-records.js'
 import { GroupTopics } from './group-topics.js'
 import { joinedSettings } from './joined-settings.js'
-import type { Sharing } from './sharing.js'
 
 /** The steps that a deferred JOIN has already completed. */
 interface JoinProgress {
@@ -43,11 +43,11 @@ interface JoinProgress {
  */
 export class Joining {
   readonly #context: EngineContext
-  readonly #sharing: Sharing
+  readonly #consumerGroups: ConsumerGroups
 
-  constructor(context: EngineContext, sharing: Sharing) {
+  constructor(context: EngineContext, consumerGroups: ConsumerGroups) {
     this.#context = context
-    this.#sharing = sharing
+    this.#consumerGroups = consumerGroups
   }
 
   /**
@@ -57,13 +57,13 @@ export class Joining {
   join(connection: Connection, packet: SessionJoinPacket, nowMs: number, progress: JoinProgress = {}): void {
     const { group: name, subscriptionId } = packet
     validateGroupName(name)
-    const membership = this.#sharing.membershipOf(connection, subscriptionId)
+    const membership = this.#consumerGroups.membershipOf(connection, subscriptionId)
     if (membership !== undefined || connection.subscriptions.has(subscriptionId))
       throw new GomqError(
         'SUBSCRIPTION_IN_USE',
         `subscription ${subscriptionId} exists on this connection; choose another number`,
       )
-    if (this.#sharing.records.defers(name, this.#later(connection, packet, progress))) return
+    if (this.#consumerGroups.records.defers(name, this.#later(connection, packet, progress))) return
     const known = this.#context.state.groups.get(name)
     if (known === undefined) this.#create(connection, packet, nowMs, progress)
     else this.#enter(connection, packet, known, nowMs, progress)
@@ -78,13 +78,13 @@ export class Joining {
   #create(connection: Connection, packet: SessionJoinPacket, nowMs: number, progress: JoinProgress): void {
     const { group: name, from, requestId, isSubscriber } = packet
     const { state, delivery, needFeatureLevel } = this.#context
-    const { records } = this.#sharing
+    const { records } = this.#consumerGroups
     const settings = completeGroupSettings(name, packet.settings)
     this.#checkRights(connection, settings, deadLetterTopicOf(name))
     if (state.groups.count + records.changing.size >= GROUPS_MAX)
       throw new GomqError('LIMIT_EXCEEDED', `there are ${GROUPS_MAX} groups, the limit; remove one first`)
     if (from.kind === 'time') {
-      this.#sharing.findOffset(from.timeMs, (result) =>
+      this.#consumerGroups.findOffset(from.timeMs, (result) =>
         answerErrors(this.#context, connection.id, requestId, () => {
           if ('error' in result) throw GomqError.from(result.error)
           this.join(connection, { ...packet, from: { kind: 'offset', offset: result.offset } }, delivery.nowMs)
@@ -121,13 +121,13 @@ export class Joining {
       )
     if (packet.isSubscriber) checkAgreement(name, settings, packet.settings)
     else if (!progress.isAdopted && this.#adopt(connection, packet, group, nowMs)) return
-    const work = this.#sharing.workOf(name) ?? this.#sharing.begin(group, nowMs)
+    const work = this.#consumerGroups.workOf(name) ?? this.#consumerGroups.begin(group, nowMs)
     const older = work.connectionOf(packet.member)
     if (older !== undefined && older !== connection)
       this.#context.disconnect(older, 'CONNECTION_LOST', 'the client has connected again', nowMs)
     if (!work.away.knowsClaimed(packet, this.#later(connection, packet, { isAdopted: true }))) return
     const { member, lost } = work.away.admit(connection, packet, nowMs)
-    this.#sharing.enroll(connection, subscriptionId, { member, work })
+    this.#consumerGroups.enroll(connection, subscriptionId, { member, work })
     this.#context.send(connection.id, {
       type: PacketType.JOINED,
       requestId,
@@ -147,8 +147,8 @@ export class Joining {
    */
   #adopt(connection: Connection, packet: SessionJoinPacket, group: Group, nowMs: number): boolean {
     const { name, settings, isPaused } = group
-    const { records } = this.#sharing
-    const work = this.#sharing.workOf(name)
+    const { records } = this.#consumerGroups
+    const work = this.#consumerGroups.workOf(name)
     const wanted = joinedSettings(name, settings, packet.settings, [...(work?.members ?? [])])
     const history = historyOf(group, { settings: wanted, isPaused }, { by: nameOf(connection), atMs: nowMs })
     if (history === undefined) return false
@@ -156,7 +156,7 @@ export class Joining {
     // Members of an earlier leader may return and still need these topics.
     const losesTopics = packet.claims == null && settings.filters.some((filter) => !wanted.filters.includes(filter))
     const again = this.#later(connection, packet, {})
-    if (losesTopics && (work ?? this.#sharing.begin(group, nowMs)).waitsForReturn(nowMs, again)) return true
+    if (losesTopics && (work ?? this.#consumerGroups.begin(group, nowMs)).waitsForReturn(nowMs, again)) return true
     const record = { kind: 'group', name, settings: wanted, isPaused, history } as const
     const join = this.#later(connection, packet, { isAdopted: true })
     const { filters, priorities } = wanted
@@ -197,7 +197,7 @@ export class Joining {
   ): void {
     if (from >= end || readsLeft === 0) return then(null)
     const { state, delivery } = this.#context
-    this.#sharing.read(from, SPARSE_READ_BYTES_MAX, wants, (result) => {
+    this.#consumerGroups.read(from, SPARSE_READ_BYTES_MAX, wants, (result) => {
       // The start of the log may have moved. In that case the messages are gone.
       if ('error' in result) return then(null)
       const found = result.batches.find(

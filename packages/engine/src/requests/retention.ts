@@ -13,7 +13,7 @@ import {
 } from '@gomq/protocol'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
-import type { Sharing } from '../groups/sharing.js'
+import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { ACKED_CURSOR_OFFSETS, DELETION_POLICIES_KEPT, DELETION_POLICIES_MAX, POLICIES_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Group } from '../state/groups.js'
@@ -38,18 +38,23 @@ export interface WantedFloor {
 export class Retention {
   readonly #context: EngineContext
   readonly #acknowledging: Acknowledging
-  readonly #sharing: Sharing
+  readonly #consumerGroups: ConsumerGroups
   readonly #delayed: DelayedMessages
   /** Floors whose records are pending, by filter. */
   readonly #coming = new Map<string, PolicyFloor>()
   /** The positions of all subscriptions and groups at the last survey. */
   #lastPlaces: LowestPlaces = new Map()
 
-  constructor(context: EngineContext, acknowledging: Acknowledging, sharing: Sharing, delayed: DelayedMessages) {
+  constructor(
+    context: EngineContext,
+    acknowledging: Acknowledging,
+    consumerGroups: ConsumerGroups,
+    delayed: DelayedMessages,
+  ) {
     this.#context = context
     this.#delayed = delayed
     this.#acknowledging = acknowledging
-    this.#sharing = sharing
+    this.#consumerGroups = consumerGroups
   }
 
   /**
@@ -73,7 +78,7 @@ export class Retention {
   handleSurvey(wanted: readonly WantedFloor[], version: number, nowMs: number): Offset | undefined {
     const { queue } = this.#context
     const end = queue.logEndOffset
-    this.#sharing.keepWork(nowMs)
+    this.#consumerGroups.keepWork(nowMs)
     const isWorkWritten = queue.logEndOffset > end
     const records = this.#recordsFor(wanted, version, nowMs)
     if (records.length > 0) this.#appendFloors(records, nowMs)
@@ -82,7 +87,7 @@ export class Retention {
 
   #recordsFor(wanted: readonly WantedFloor[], version: number, nowMs: number): ControlRecord[] {
     // Consumers may work on messages that an earlier leader handed out without recording it.
-    if (this.#sharing.awaitsMembers(nowMs)) return []
+    if (this.#consumerGroups.awaitsMembers(nowMs)) return []
     const { state, queue, delivery } = this.#context
     const risen = new Map<string, PolicyFloor>()
     const places: AckedPlace[] = []

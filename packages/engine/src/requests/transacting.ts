@@ -3,7 +3,7 @@ import type { Connection } from '../connection.js'
 import type { Subscription } from '../delivery/subscription.js'
 import type { EngineContext } from '../engine-context.js'
 import { countOf } from '../flat-ranges.js'
-import type { Membership, Sharing } from '../groups/sharing.js'
+import type { ConsumerGroups, Membership } from '../groups/consumer-groups.js'
 import type { Acknowledging } from './acknowledging.js'
 import { answerErrors } from './late-errors.js'
 import type { NamingPublishers } from './naming-publishers.js'
@@ -17,20 +17,20 @@ export class Transacting {
   readonly #context: EngineContext
   readonly #publishing: Publishing
   readonly #acknowledging: Acknowledging
-  readonly #sharing: Sharing
+  readonly #consumerGroups: ConsumerGroups
   readonly #naming: NamingPublishers
 
   constructor(
     context: EngineContext,
     publishing: Publishing,
     acknowledging: Acknowledging,
-    sharing: Sharing,
+    consumerGroups: ConsumerGroups,
     naming: NamingPublishers,
   ) {
     this.#context = context
     this.#publishing = publishing
     this.#acknowledging = acknowledging
-    this.#sharing = sharing
+    this.#consumerGroups = consumerGroups
     this.#naming = naming
   }
 
@@ -54,7 +54,7 @@ export class Transacting {
     const done = ofGroups.map((ack) => this.#checkHeld(connection, ack))
     for (const [subscription, ranges] of own) this.#acknowledging.checkTransacted(subscription, ranges)
     for (const { batch } of batches) this.#naming.sign(batch, connection, nowMs)
-    const { records } = this.#sharing
+    const { records } = this.#consumerGroups
     records.flush(nowMs)
     for (const { work, member, messages } of done) {
       const settled = { outcome: 'done', messages, delayMs: null, reason: null, requestId: 0 } as const
@@ -70,8 +70,8 @@ export class Transacting {
   #defers(connection: Connection, { requestId, acks }: TransactPacket, again: () => void): boolean {
     const later = () => answerErrors(this.#context, connection.id, requestId, again)
     return acks.some(({ subscriptionId }) => {
-      const work = this.#sharing.membershipOf(connection, subscriptionId)?.work
-      return work !== undefined && this.#sharing.records.defers(work.name, later)
+      const work = this.#consumerGroups.membershipOf(connection, subscriptionId)?.work
+      return work !== undefined && this.#consumerGroups.records.defers(work.name, later)
     })
   }
 
@@ -80,7 +80,7 @@ export class Transacting {
    * @throws GomqError NO_SUCH_SUBSCRIPTION, MESSAGE_REASSIGNED
    */
   #checkHeld(connection: Connection, { subscriptionId, messages }: TransactionAck): TransactionAck & Membership {
-    const membership = this.#sharing.membershipOf(connection, subscriptionId)
+    const membership = this.#consumerGroups.membershipOf(connection, subscriptionId)
     if (membership === undefined)
       throw new GomqError(
         'NO_SUCH_SUBSCRIPTION',
@@ -105,7 +105,7 @@ export class Transacting {
     if (acks.length === 0) return false
     let isSure = true
     for (const { subscriptionId, messages } of acks) {
-      const member = this.#sharing.membershipOf(connection, subscriptionId)?.member
+      const member = this.#consumerGroups.membershipOf(connection, subscriptionId)?.member
       for (let i = 0; i < messages.length; i += 3) {
         const [from, to] = [messages[i + 1]!, messages[i + 2]!]
         if (member === undefined || countOf(member.answeredWithin(from, to)) < to - from) return false

@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
-import type { Sharing } from '../groups/sharing.js'
+import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { RECORDS_PER_BATCH } from '../limits.js'
 import { type ControlRecord, levelOf } from '../state/control-record.js'
 import { partsOfSessionKey } from '../state/session-key.js'
@@ -36,15 +36,15 @@ export type UserChange =
 /** The leader's commands for users. Each appends control records, and takes effect when they have committed. */
 export class UserKeeper {
   readonly #context: EngineContext
-  readonly #sharing: Sharing
+  readonly #consumerGroups: ConsumerGroups
   /** The users as they will be when all pending records have committed. Created when it is first needed. */
   #ahead: Users | undefined
   /** Version of the committed users at the last check of the connections. */
   #version: number
 
-  constructor(context: EngineContext, sharing: Sharing) {
+  constructor(context: EngineContext, consumerGroups: ConsumerGroups) {
     this.#context = context
-    this.#sharing = sharing
+    this.#consumerGroups = consumerGroups
     this.#version = context.state.users.version
   }
 
@@ -90,7 +90,7 @@ export class UserKeeper {
       if (connection.state === 'new') continue
       const { identity } = connection
       const refusal =
-        authorizer.refusalToStay(identity, this.#sharing.filtersOf(connection)) ??
+        authorizer.refusalToStay(identity, this.#consumerGroups.filtersOf(connection)) ??
         authorizer.reasonToReturn(identity, connection.subscriptions.values()) ??
         authorizer.reasonToReturn(identity, connection.refused.values())
       if (refusal === undefined) continue

@@ -18,7 +18,7 @@ import type { SessionKeeper } from './session-keeper.js'
  * Keeps session state for protocols whose clients do not send it again when they reconnect: subscriptions, and packet
  * ids of QoS 2.
  */
-export class Resuming {
+export class SessionStore {
   readonly #context: EngineContext
   readonly #sessions: SessionKeeper
   readonly #publishing: Publishing

@@ -45,7 +45,7 @@ export interface Membership {
  * The entry point of consumer groups. Knows the members of each connection and handles their packets. {@link GroupWork}
  * decides which member gets which message.
  */
-export class Sharing {
+export class ConsumerGroups {
   readonly records: GroupRecords
   readonly #context: EngineContext
   readonly #port: GroupPort
