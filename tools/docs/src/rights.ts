@@ -7,7 +7,7 @@ import { PACKET_RIGHTS } from '../../../packages/engine/src/users/packet-rights.
 import { markdownTable } from './printed-block.js'
 
 const PACKET_WORDS: Readonly<Record<(typeof PACKET_RIGHTS)[keyof typeof PACKET_RIGHTS], string>> = {
-  user: 'to be a user; for a will, publish to its topic',
+  user: 'a user account; for a will, publish to its topic',
   publish: 'publish to the topic',
   subscribe: 'subscribe to the topics',
   administer: 'administer the topics',
