@@ -2,7 +2,7 @@ import { baseOffsetOf, type GroupSettings, isExpired, OffsetRanges } from '@gomq
 import type { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
 import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
-import { GROUP_ERRORS_MAX, GROUP_MESSAGES_PER_TURN, KEYS_READ_BYTES_MAX } from '../limits.js'
+import { GROUP_ERRORS_MAX, KEYS_READ_BYTES_MAX } from '../limits.js'
 import type { GroupProgress } from '../state/group-records.js'
 import { deleteOffsets, GIVEN_BACK_DUE, type Group, NEVER_DUE, SENT_BACK_DUE, waitingOf } from '../state/groups.js'
 import { OffsetNumbers } from '../state/offset-numbers.js'
@@ -13,6 +13,7 @@ import { Failures } from './failures.js'
 import type { GroupReads } from './group-reads.js'
 import { KeyOrder } from './key-order.js'
 import { Lane } from './lane.js'
+import { Leases } from './leases.js'
 import type { Portion } from './portion.js'
 import { ProgressNotes } from './progress-notes.js'
 import type { Redeliveries } from './redeliveries.js'
@@ -33,6 +34,8 @@ export interface GroupMessagesPort {
   readonly context: EngineContext
   readonly readable: ReadableBatches | undefined
   readonly reads: GroupReads
+  /** Most messages whose state changes in one turn of the event loop, or in one record. */
+  readonly perTurn: number
   /** The current settings. */
   settings(): GroupSettings
   /** The lane of a topic; -1: it is not for the group. */
@@ -74,19 +77,7 @@ export class GroupMessages {
   readonly #failures: Failures
   readonly #failed = new FailedDeliveries()
   readonly #notes = new ProgressNotes()
-  /**
-   * Messages that a member holds, while the log counts one failure too many for them; see {@link lease}. The value is 1
-   * if {@link Failures.endsInLetter} was true before the lease, or if the member got the message by {@link claim}.
-   * Otherwise it is 0.
-   */
-  readonly #leased: OffsetNumbers
-  /**
-   * Messages that are free again, but whose lease has not ended yet. The lease must end before anything else happens to
-   * such a message.
-   */
-  readonly #released = new OffsetRanges()
-  /** Number of leases in the next record. */
-  #leasesNoted = 0
+  readonly #leases: Leases
   /**
    * Messages that a member gave back without a failure, but that the log lists as waiting for a retry, because they had
    * a lease. The values are not used.
@@ -119,7 +110,16 @@ export class GroupMessages {
     this.#group = group
     this.#beganMs = before ? before.messages.#beganMs : delivery.nowMs
     this.#failures = before ? before.messages.#failures : new Failures(group)
-    this.#leased = before ? before.messages.#leased : new OffsetNumbers()
+    this.#leases = new Leases(
+      {
+        failures: this.#failures,
+        notes: this.#notes,
+        perRecord: port.perTurn,
+        handleGivenBack: (offset) => void this.#givenBack.set(offset, 0),
+        handleProgress: () => port.handleProgress(),
+      },
+      before ? before.messages.#leases : undefined,
+    )
     this.#keyOrder = port.settings().orderBy === 'key' ? new KeyOrder() : undefined
     this.#unclaimed = new UnclaimedKeys(readable)
     this.doomed = new DoomedMessages(readable)
@@ -146,7 +146,7 @@ export class GroupMessages {
       doomed: this.doomed,
       unclaimed: this.#keyOrder && this.#unclaimed,
     }
-    this.#beginning = takeUp(group, places, before?.held ?? new OffsetRanges(), this.#perTurn)
+    this.#beginning = takeUp(group, places, before?.held ?? new OffsetRanges(), port.perTurn)
     this.#goOnBeginning()
   }
 
@@ -185,22 +185,18 @@ export class GroupMessages {
     return this.#notes.openMessages
   }
 
-  get #perTurn(): number {
-    return this.#port.context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
-  }
-
   /** Continues what did not fit into an earlier turn. */
   handleTurn(nowMs: number): void {
     this.#hasMore = false
     if (this.#beginning !== undefined) return this.#goOnBeginning()
     this.takeDue(nowMs)
     if (!this.#failed.isEmpty) this.#noteFailed()
-    this.#endSomeLeases(nowMs)
+    this.#leases.endSome(nowMs)
   }
 
   /** Makes retries that are due available again. */
   takeDue(nowMs: number): void {
-    const due = this.#dueTimes.takeDue(nowMs, this.#perTurn)
+    const due = this.#dueTimes.takeDue(nowMs, this.#port.perTurn)
     const { maxAttempts } = this.#port.settings()
     for (const offset of due) {
       // The message has had its last attempt. The consumer of that attempt was lost together with an earlier leader.
@@ -208,7 +204,7 @@ export class GroupMessages {
       else this.stock.redeliveries.add(offset, offset + 1)
       if (this.#failures.dueMsOf(offset) === GIVEN_BACK_DUE) this.#givenBack.set(offset, 0)
     }
-    if (due.length === this.#perTurn) this.#goOnLater()
+    if (due.length === this.#port.perTurn) this.#goOnLater()
   }
 
   /**
@@ -245,7 +241,7 @@ export class GroupMessages {
     const base = baseOffsetOf(batch)
     source.handleTaken(countOf(taken))
     for (const [from, to] of pairsOf(taken)) {
-      this.#endLeases(base + from, base + to, this.#port.context.delivery.nowMs)
+      this.#leases.end(base + from, base + to, this.#port.context.delivery.nowMs)
       deleteOffsets(this.#givenBack, base + from, base + to)
     }
     if (source instanceof Lane) for (const [from, to] of pairsOf(taken)) this.#notes.open(base + from, base + to)
@@ -269,7 +265,7 @@ export class GroupMessages {
     for (const [from, to] of pairsOf(ranges)) {
       this.#notes.finish(from, to)
       this.#failures.finish(from, to)
-      deleteOffsets(this.#leased, from, to)
+      this.#leases.forget(from, to)
       deleteOffsets(this.#givenBack, from, to)
     }
     if (this.#keyOrder !== undefined) for (const offset of offsetsOf(ranges)) this.#releaseKey(offset)
@@ -282,16 +278,16 @@ export class GroupMessages {
    */
   giveBack(ranges: readonly number[], nowMs: number): void {
     this.#release(ranges)
-    for (const [from, to] of pairsOf(ranges)) this.#endLeases(from, to, nowMs)
+    for (const [from, to] of pairsOf(ranges)) this.#leases.end(from, to, nowMs)
   }
 
   /**
-   * Like {@link giveBack}, but for a lost member. The messages are free at once. The member may have held a million, so
-   * their leases end over several turns. This is possible because a lost member waits for no answer.
+   * Like {@link giveBack}, but for a member that has left or is lost. The messages are free at once. The member may
+   * have held a million, so their leases end over several turns. No answer waits for these records.
    */
   takeBack(ranges: readonly number[], nowMs: number): void {
     this.#release(ranges)
-    this.#endSomeLeases(nowMs)
+    this.#leases.endSome(nowMs)
   }
 
   /**
@@ -299,24 +295,12 @@ export class GroupMessages {
    * stops.
    */
   endAllLeases(nowMs: number): void {
-    this.#endLeases(0, Number.POSITIVE_INFINITY, nowMs)
+    this.#leases.end(0, Number.POSITIVE_INFINITY, nowMs)
   }
 
-  /**
-   * Records a lease for messages that a member has held for a while. From now on the log counts one more failure for
-   * them, and says that they are due at `untilMs`. So if this broker is lost, the next leader hands them out at
-   * `untilMs`, unless their member comes back before that. Leases only as many messages as fit into one record.
-   */
+  /** Records a lease until `untilMs` for messages that a member has held for a while; see {@link Leases}. */
   lease(ranges: readonly number[], untilMs: number): void {
-    for (const offset of offsetsOf(ranges)) {
-      if (this.#leasesNoted === this.#perTurn) break
-      this.#leasesNoted++
-      this.#leased.set(offset, this.#leased.get(offset) ?? Number(this.#failures.endsInLetter(offset)))
-      // The count must not exceed the member's attempt, or the next leader would refuse the member's claim.
-      this.#notes.retry(offset, this.#failures.attemptOf(offset), untilMs)
-      this.#failures.set(offset, this.#failures.of(offset))
-    }
-    this.#port.handleProgress()
+    this.#leases.grant(ranges, untilMs)
   }
 
   /**
@@ -328,7 +312,7 @@ export class GroupMessages {
    */
   claim(offset: number, attempt: number): 'held' | 'done' | 'lost' {
     const { redeliveries, positions } = this.stock
-    this.#endLeases(offset, offset + 1, this.#port.context.delivery.nowMs)
+    this.#leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
     // Messages that were read for other members, but not handed to them, can still be claimed.
     if (redeliveries.count > 0) redeliveries.release()
     const failures = this.#failures.of(offset)
@@ -345,12 +329,12 @@ export class GroupMessages {
       this.#failures.setOvertaken(offset, isOvertaken)
       if (failures !== attempt - 1 && !isOvertaken) this.#failures.set(offset, attempt - 1)
       if (failures < attempt - 1) this.#failures.setUnrecorded(offset, attempt - 1)
-      this.#leased.set(offset, 1)
+      this.#leases.handleClaimed(offset)
       return 'held'
     }
     const { open, dead } = this.#group
     // Perhaps no committed record lists the message yet, because a member has just claimed it, or it has just failed.
-    const isRecent = this.#leased.has(offset) || this.#failures.has(offset)
+    const isRecent = this.#leases.has(offset) || this.#failures.has(offset)
     const isKnown = isRecent || dead.has(offset) || open.has(offset)
     return isKnown || offset >= Math.min(...positions) ? 'lost' : 'done'
   }
@@ -458,14 +442,14 @@ export class GroupMessages {
 
   /** Takes out what has changed since the last record, for the next one. */
   takeNotes(): GroupProgress {
-    if (!this.#failed.isEmpty || !this.#released.isEmpty) this.#goOnLater()
-    this.#leasesNoted = 0
+    if (!this.#failed.isEmpty || this.#leases.hasReleased) this.#goOnLater()
+    this.#leases.handleNotesTaken()
     return this.#notes.take(this.stock.positions)
   }
 
   /** Must be called when the record has committed. */
   handleWritten({ retries }: GroupProgress): void {
-    this.#failures.handleCommitted(retries, this.#leased)
+    this.#failures.handleCommitted(retries, this.#leases)
   }
 
   /** Drops the failures that are not noted yet. Called before a new instance replaces this one. */
@@ -476,7 +460,7 @@ export class GroupMessages {
 
   #goOnBeginning(): void {
     if (this.#beginning!.next().done) this.#beginning = undefined
-    if (this.isBeginning || !this.#failed.isEmpty || !this.#released.isEmpty) this.#goOnLater()
+    if (this.isBeginning || !this.#failed.isEmpty || this.#leases.hasReleased) this.#goOnLater()
   }
 
   #goOnLater(): void {
@@ -489,7 +473,7 @@ export class GroupMessages {
    * record.
    */
   #noteFailed(): void {
-    while (this.#notes.retryCount < this.#perTurn) {
+    while (this.#notes.retryCount < this.#port.perTurn) {
       const next = this.#failed.take()
       if (next === undefined) break
       this.#fail(next.offset, next.failure)
@@ -497,42 +481,11 @@ export class GroupMessages {
     this.#port.handleProgress()
   }
 
-  /** Makes messages available again. A message with a lease stays in {@link #released} until its lease has ended. */
   #release(ranges: readonly number[]): void {
     for (const [from, to] of pairsOf(ranges)) {
       this.stock.redeliveries.add(from, to)
-      if (this.#leased.size > 0 && this.#leased.countIn(from, to) > 0) this.#released.add(from, to)
+      this.#leases.release(from, to)
     }
-  }
-
-  /** Ends as many leases as fit into the next record. The rest end after {@link takeNotes} has taken that record. */
-  #endSomeLeases(nowMs: number): void {
-    let left = this.#perTurn - this.#notes.retryCount
-    for (const [from, to] of pairsOf(this.#released.toArray())) {
-      if (left <= 0) break
-      this.#endLeases(from, Math.min(to, from + left), nowMs)
-      left -= to - from
-    }
-  }
-
-  /**
-   * Ends the leases of the released messages in [from, to). The next record takes back the failure that each lease
-   * added.
-   */
-  #endLeases(from: number, to: number, nowMs: number): void {
-    if (this.#released.isEmpty) return
-    for (const offset of offsetsOf(this.#released.within(from, to))) {
-      const endsInLetter = this.#leased.get(offset)
-      if (endsInLetter === undefined) continue
-      this.#leased.delete(offset)
-      this.#failures.setOvertaken(offset, false)
-      const [failures, dueMs] = [this.#failures.of(offset), endsInLetter ? nowMs : GIVEN_BACK_DUE]
-      this.#failures.set(offset, failures, dueMs)
-      this.#notes.retry(offset, failures, dueMs)
-      if (!endsInLetter) this.#givenBack.set(offset, 0)
-    }
-    this.#released.remove(from, to)
-    this.#port.handleProgress()
   }
 
   /**
@@ -550,7 +503,7 @@ export class GroupMessages {
     const failures = this.#failures.of(offset) + (isPostponed ? 0 : 1)
     this.#failures.set(offset, failures)
     this.#failures.setOvertaken(offset, false)
-    this.#leased.delete(offset)
+    this.#leases.forget(offset, offset + 1)
     if (!isPostponed) this.#failures.setPresumed(offset, failure.isPresumed === true)
     if (!isPostponed) {
       const isWithheld = letterCause !== undefined
@@ -575,7 +528,7 @@ export class GroupMessages {
     const isDeleted = this.#port.context.state.isDeleted(topic, batch)
     const hasExpired = isExpired(batch, nowMs)
     if (!isDeleted && !hasExpired && this.#port.mayRead(topic)) return false
-    for (const [from, to] of pairsOf(offsets)) this.#endLeases(from, to, nowMs)
+    for (const [from, to] of pairsOf(offsets)) this.#leases.end(from, to, nowMs)
     for (const offset of offsetsOf(offsets))
       if (isDeleted || (hasExpired && !this.#failures.endsInLetter(offset))) this.finish([offset, offset + 1])
       else this.#doom(offset, hasExpired ? EXPIRED : NOT_READABLE)

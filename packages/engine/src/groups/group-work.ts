@@ -11,7 +11,7 @@ import type { Connection } from '../connection.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
 import { countOf, pairsOf } from '../flat-ranges.js'
-import { SETTLE_DOUBT_MS, SPARSE_READ_BYTES_MAX } from '../limits.js'
+import { GROUP_MESSAGES_PER_TURN, SETTLE_DOUBT_MS, SPARSE_READ_BYTES_MAX } from '../limits.js'
 import { type Group, lanePriorities, unfinished } from '../state/groups.js'
 import { partsOfSessionKey } from '../state/session-key.js'
 import { AwayMembers } from './away-members.js'
@@ -107,7 +107,7 @@ export class GroupWork {
   readonly #partial = new Set<Member>()
   readonly #aside = new SetAside()
   readonly #watch: MemberWatch
-  readonly #leases = new LeaseWatch(this.#roster)
+  readonly #leases: LeaseWatch
   readonly #handouts: Handouts
   readonly #burials: Burials
   readonly #window = new Window()
@@ -125,6 +125,8 @@ export class GroupWork {
     this.#topics = new GroupTopics(group.settings)
     this.#pace = new Pace(group.settings.ratePerSec)
     this.#watch = new MemberWatch(context, this.#roster)
+    const perTurn = context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
+    this.#leases = new LeaseWatch(this.#roster, perTurn)
     this.#handouts = new Handouts(context.options.outbox, readable, this.#roster)
     this.#reads = new GroupReads({
       read: port.read,
@@ -151,6 +153,7 @@ export class GroupWork {
     this.#messagesPort = {
       ...shared,
       readable,
+      perTurn,
       laneOf: (topic) => this.#topics.laneOf(topic),
       mayRead: (topic) =>
         this.wants(topic) ||
@@ -300,7 +303,7 @@ export class GroupWork {
     if (end === 'lost' && isKept) this.away.add(member, this.#watch.silentMsOf(member, nowMs), ackTimeoutMs, nowMs)
     else if (end === 'lost') this.#takeBack(member, 'the connection to the consumer was lost', nowMs)
     else if (end === 'stopped' && isKept) this.#messages.lease(member.held, nowMs + ackTimeoutMs)
-    else this.#messages.giveBack(this.#roster.releaseAll(member), nowMs)
+    else this.#messages.takeBack(this.#roster.releaseAll(member), nowMs)
     if (this.members.size === 0) {
       this.emptySinceMs = nowMs
       // No member needs these messages now, and there may be many groups.

@@ -52,7 +52,7 @@ export class Handouts {
     member.creditMessages -= count
     for (const [from, to] of pairsOf(ranges)) member.creditBytes -= recordsBytesOf(batch, from, to)
     const offsets = ranges.map((position) => base + position)
-    const handout = this.#roster.hold(member, offsets, count)
+    const handout = this.#roster.hold(member, offsets)
     const part = isWhole ? { header: null, ranges: null, payload: batch } : partOfBatch(batch, ranges)
     this.#send(member, { handout, attempt, ...part })
     return count

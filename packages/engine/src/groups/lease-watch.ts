@@ -5,11 +5,14 @@ import type { Roster } from './roster.js'
 /** Finds the messages that members have held for so long that the log should record a lease for them. */
 export class LeaseWatch {
   readonly #roster: Roster
+  readonly #perRecord: number
   /** When {@link look} must be called; infinity: not before a member gets messages. */
   nextMs: number = Number.POSITIVE_INFINITY
 
-  constructor(roster: Roster) {
+  /** @param perRecord  most leases that one record starts */
+  constructor(roster: Roster, perRecord: number) {
     this.#roster = roster
+    this.#perRecord = perRecord
   }
 
   /** Must be called when a member has got messages. */
@@ -30,7 +33,7 @@ export class LeaseWatch {
     const afterMs = this.#afterMs
     for (const member of this.#roster.members) {
       if (member.key === undefined) continue
-      const ranges = member.takeLongHeld(afterMs, Math.max(ackTimeoutMs, LEASE_MS_MIN), nowMs)
+      const ranges = member.takeLongHeld(afterMs, Math.max(ackTimeoutMs, LEASE_MS_MIN), this.#perRecord, nowMs)
       if (ranges.length > 0 && ackTimeoutMs >= LEASE_MS_MIN) onLongHeld(ranges)
       this.nextMs = Math.min(this.nextMs, member.nextLeaseMs(afterMs))
     }

@@ -1,7 +1,8 @@
 import { OffsetRanges, type SessionJoinPacket, topicMatches } from '@gomq/protocol'
 import type { Connection } from '../connection.js'
-import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
-import { GROUP_MESSAGES_PER_TURN, LEASE_AFTER_MS_MAX } from '../limits.js'
+import { offsetsOf, pairsOf } from '../flat-ranges.js'
+import { LEASE_AFTER_MS_MAX } from '../limits.js'
+import { HeldMessages } from './held-messages.js'
 
 /** A member of a group. With a key from its client, it stays the same member on later connections. Volatile state. */
 export class Member {
@@ -21,8 +22,6 @@ export class Member {
   readonly givenUp: readonly Claim[]
   creditMessages: number
   creditBytes: number
-  /** Number of messages that the member holds and has not settled. */
-  heldCount: number = 0
   /**
    * Whether the member lost its messages because it was silent for too long. It gets no new ones until its client sends
    * a packet.
@@ -42,12 +41,7 @@ export class Member {
    * settled them under an earlier leader.
    */
   isAnswerSure: boolean = true
-  /** The held messages, by handout number. A member may get the same message again in a later handout. */
-  readonly #handouts = new Map<number, OffsetRanges>()
-  /** The messages of all handouts together. A million handouts often form a single range. */
-  readonly #held = new OffsetRanges()
-  /** When the member got each handout, in ms. */
-  readonly #handedMs = new Map<number, number>()
+  readonly #held = new HeldMessages()
   #nextHandout = 1
   /**
    * The end of the last settled message. Members process messages in order, so the member has started all earlier
@@ -111,72 +105,66 @@ export class Member {
     this.creditBytes = Math.min(this.creditBytes + bytes, 0xffff_ffff)
   }
 
+  /** Number of messages that the member holds and has not settled. */
+  get heldCount(): number {
+    return this.#held.count
+  }
+
   /** The held messages, as ascending half-open ranges. */
   get held(): number[] {
-    return this.#held.toArray()
+    return this.#held.rangesFrom(0)
   }
 
   /** The first `countMax` held messages from an offset on, with the time at which the member got each. */
   heldFrom(from: number, countMax: number): { readonly offset: number; readonly sinceMs: number }[] {
     let count = 0
     let end = from
-    for (const offset of offsetsOf(this.#held.within(from, Number.POSITIVE_INFINITY))) {
+    for (const offset of offsetsOf(this.#held.rangesFrom(from))) {
       if (count === countMax) break
       count++
       end = offset + 1
     }
     const found: { offset: number; sinceMs: number }[] = []
-    for (const [handout, held] of this.#handouts) {
+    for (const { offsets, handedMs = this.servedMs } of this.#held) {
       if (found.length === count) break
-      if ((held.firstFrom(from) ?? end) >= end) continue
-      const sinceMs = this.handedMsOf(handout)
-      for (const offset of offsetsOf(held.within(from, end))) found.push({ offset, sinceMs })
+      if ((offsets.firstFrom(from) ?? end) >= end) continue
+      for (const offset of offsetsOf(offsets.within(from, end))) found.push({ offset, sinceMs: handedMs })
     }
     return found
   }
 
   /** When the member got its oldest unsettled message, in ms; undefined: it holds none. */
   get heldSinceMs(): number | undefined {
-    if (this.heldCount === 0) return undefined
-    const [first] = this.#handedMs.values()
-    return first ?? this.servedMs
+    for (const { handedMs } of this.#held) if (handedMs !== undefined) return handedMs
+    return this.heldCount === 0 ? undefined : this.servedMs
   }
 
   /** When the member got a handout that it has not fully settled, in ms. */
   handedMsOf(handout: number): number {
-    return this.#handedMs.get(handout) ?? this.servedMs
+    return this.#held.get(handout)?.handedMs ?? this.servedMs
   }
 
-  /** Records that the member gets the messages in these half-open ranges. @returns the number of the handout */
-  hold(ranges: readonly number[], count: number): number {
-    const held = new OffsetRanges()
-    for (let i = 0; i < ranges.length; i += 2) {
-      held.add(ranges[i]!, ranges[i + 1]!)
-      this.#held.add(ranges[i]!, ranges[i + 1]!)
-    }
-    this.heldCount += count
-    this.#handouts.set(this.#nextHandout, held)
-    return this.#nextHandout++
+  /**
+   * Records that the member gets messages.
+   * @param ranges   half-open ranges, at least one
+   * @param handout  only for messages that the member got from an earlier leader: the number of their handout
+   * @returns the number of the handout
+   */
+  hold(ranges: readonly number[], handout: number = this.#nextHandout): number {
+    this.#held.add(handout, ranges)
+    this.#nextHandout = Math.max(this.#nextHandout, handout + 1)
+    return handout
   }
 
   /** Whether the member holds all messages in [from, to) of a handout. */
   holds(handout: number, from: number, to: number): boolean {
-    const ranges = this.#handouts.get(handout)?.within(from, to)
+    const ranges = this.#held.get(handout)?.offsets.within(from, to)
     return ranges?.length === 2 && ranges[0] === from && ranges[1] === to
   }
 
   /** Removes the messages in [from, to) of a handout. @returns those that the member held, as half-open ranges */
   release(handout: number, from: number, to: number): number[] {
-    const held = this.#handouts.get(handout)
-    if (held === undefined) return []
-    const ranges = held.within(from, to)
-    this.heldCount -= held.remove(from, to)
-    for (let i = 0; i < ranges.length; i += 2) this.#held.remove(ranges[i]!, ranges[i + 1]!)
-    if (held.isEmpty) {
-      this.#handouts.delete(handout)
-      this.#handedMs.delete(handout)
-    }
-    return ranges
+    return this.#held.remove(handout, from, to)
   }
 
   /**
@@ -197,7 +185,7 @@ export class Member {
    */
   lose(): { readonly begun: number[]; readonly waiting: number[]; readonly all: number[] } {
     const begun: number[] = []
-    for (const [handout, held] of this.#handouts) {
+    for (const { number: handout, offsets: held } of this.#held) {
       const before = handout < this.#begunTo.handout
       const border = before ? Number.POSITIVE_INFINITY : handout === this.#begunTo.handout ? this.#begunTo.offset : 0
       for (const bound of held.within(0, border)) begun.push(bound)
@@ -219,9 +207,6 @@ export class Member {
   releaseAll(): number[] {
     const ranges = this.held
     this.#held.clear()
-    this.#handouts.clear()
-    this.#handedMs.clear()
-    this.heldCount = 0
     return ranges
   }
 
@@ -261,7 +246,7 @@ export class Member {
       const ranges = claimed.get(handout) ?? new OffsetRanges()
       ranges.add(from, to)
       claimed.set(handout, ranges)
-      const held = this.#handouts.get(handout)?.within(from, to) ?? []
+      const held = this.#held.get(handout)?.offsets.within(from, to) ?? []
       // A claimed message that is no longer held was either settled by the member or taken from it.
       this.#answered.add(from, to)
       for (const [heldFrom, heldTo] of pairsOf(held)) this.#answered.remove(heldFrom, heldTo)
@@ -272,8 +257,8 @@ export class Member {
     }
     this.#lost.clear()
     const free: number[] = []
-    for (const [handout, held] of [...this.#handouts])
-      for (const [from, to] of pairsOf(held.toArray()))
+    for (const { number: handout, offsets } of [...this.#held])
+      for (const [from, to] of pairsOf(offsets.toArray()))
         for (const [freeFrom, freeTo] of pairsOf(claimed.get(handout)?.gaps(from, to) ?? [from, to]))
           for (const bound of this.release(handout, freeFrom, freeTo)) free.push(bound)
     return { free, lost: lost.toArray() }
@@ -284,7 +269,8 @@ export class Member {
     this.servedMs = nowMs
     // The member may have got nothing, if all messages wait for earlier ones with the same key.
     const handout = this.#nextHandout - 1
-    if (this.#handouts.has(handout) && !this.#handedMs.has(handout)) this.#handedMs.set(handout, nowMs)
+    const newest = this.#held.get(handout)
+    if (newest !== undefined) newest.handedMs ??= nowMs
     // A member without a key cannot claim its messages after a crash, so the log need not record them.
     if (this.key === undefined) return
     const last = this.#served.at(-1)
@@ -303,42 +289,20 @@ export class Member {
   /**
    * Returns the messages that need a lease in the log, because the member has held them for `afterMs`. Returns all
    * leased messages again after each half of `ackTimeoutMs`, to renew their leases.
-   * @returns half-open ranges of the oldest handouts, at most a little more than one record can name
+   * @returns half-open ranges of the oldest handouts. The list ends with the handout that reaches `rangesMax`
    */
-  takeLongHeld(afterMs: number, ackTimeoutMs: number, nowMs: number): number[] {
+  takeLongHeld(afterMs: number, ackTimeoutMs: number, rangesMax: number, nowMs: number): number[] {
     let leasedTo = this.#leasedTo
     while (this.#served.length > 0 && this.#served[0]!.atMs <= nowMs - afterMs) leasedTo = this.#served.shift()!.handout
     const isRenewal = leasedTo > 0 && nowMs >= this.#renewMs
     if (isRenewal) this.#renewMs = nowMs + ackTimeoutMs / 2
     const ranges: number[] = []
-    for (const held of this.#handoutsIn(isRenewal ? 0 : this.#leasedTo, leasedTo)) {
-      if (ranges.length >= 2 * GROUP_MESSAGES_PER_TURN) break
-      for (const bound of held.toArray()) ranges.push(bound)
+    for (const { offsets } of this.#held.between(isRenewal ? 0 : this.#leasedTo, leasedTo)) {
+      if (ranges.length >= 2 * rangesMax) break
+      for (const bound of offsets.toArray()) ranges.push(bound)
     }
     this.#leasedTo = leasedTo
     return ranges
-  }
-
-  /** The handouts numbered above `after`, up to `last`. Visits these numbers or all handouts, whichever is less. */
-  *#handoutsIn(after: number, last: number): Generator<OffsetRanges> {
-    if (last - after < this.#handouts.size)
-      for (let handout = after + 1; handout <= last; handout++) {
-        const held = this.#handouts.get(handout)
-        if (held !== undefined) yield held
-      }
-    else for (const [handout, held] of this.#handouts) if (handout > after && handout <= last) yield held
-  }
-
-  /** Records messages that the member got from an earlier leader. @param ranges  half-open ranges, not empty */
-  restore(handout: number, ranges: readonly number[]): void {
-    const held = this.#handouts.get(handout) ?? new OffsetRanges()
-    for (const [from, to] of pairsOf(ranges)) {
-      held.add(from, to)
-      this.#held.add(from, to)
-    }
-    this.#handouts.set(handout, held)
-    this.heldCount += countOf(ranges)
-    this.#nextHandout = Math.max(this.#nextHandout, handout + 1)
   }
 
   /** Records that these messages were done before this broker became the leader. The member may report them again. */

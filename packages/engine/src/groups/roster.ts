@@ -68,9 +68,9 @@ export class Roster {
   }
 
   /** Records that the member gets messages. @returns the number of the handout */
-  hold(member: Member, ranges: readonly number[], count: number): number {
-    const handout = member.hold(ranges, count)
-    this.inWork += count
+  hold(member: Member, ranges: readonly number[]): number {
+    const handout = member.hold(ranges)
+    this.inWork += countOf(ranges)
     this.#serve(member)
     return handout
   }
@@ -104,7 +104,7 @@ export class Roster {
 
   /** Records messages that the member got from an earlier leader. */
   restore(member: Member, handout: number, ranges: readonly number[]): void {
-    member.restore(handout, ranges)
+    member.hold(ranges, handout)
     this.inWork += countOf(ranges)
   }
 

@@ -157,11 +157,11 @@ test('the messages that a lost member had begun are recorded in steps, and all a
   expect(again.map(({ text, attempt }) => text + attempt).sort()).toEqual('a2 b2 c2 d2 e2 f2 g2 h2 i2'.split(' '))
 })
 
-describe('a lost member with more leases than one record can name', () => {
+describe('a member with more leases than one record can name', () => {
   const TEXTS = [...'abcdefghijkl']
 
-  /** The group has just taken the member's messages back, and has handed the first one to another member. */
-  function takenBack() {
+  /** Member 1 holds all messages, each with a lease. */
+  function leased() {
     const bench = new GroupBench({ groupMessagesPerTurn: 3, groupReturnMs: 2000 })
     bench.silentMs = 0
     bench.join(1, 'g', { member: 1, messages: TEXTS.length })
@@ -169,7 +169,12 @@ describe('a lost member with more leases than one record can name', () => {
       bench.publishFrom('jobs/a', [text])
       bench.pass(300)
     }
-    const handed = bench.takeHanded(1)
+    return { bench, handed: bench.takeHanded(1) }
+  }
+
+  /** The group has just taken the lost member's messages back, and has handed the first one to another member. */
+  function takenBack() {
+    const { bench, handed } = leased()
     bench.lose(1)
     bench.join(2, 'g', { member: 2, messages: 1 })
     const from = bench.controlRecords().length
@@ -188,7 +193,32 @@ describe('a lost member with more leases than one record can name', () => {
     expect(again.sort()).toEqual(texts.map((text) => `${text}1`))
   }
 
-  test('has them ended in steps', () => {
+  test('has them ended in steps when it leaves', () => {
+    const { bench } = leased()
+    const from = bench.controlRecords().length
+    bench.leave(1)
+    bench.commitAll()
+    expect(failuresNoted(bench, from)).toEqual([3, 3, 3, 3])
+    bench.crash()
+    expectFree(bench, TEXTS)
+  })
+
+  test('does not end the lease of the next member that gets a message', () => {
+    const { bench } = leased()
+    bench.join(2, 'g', { member: 2, messages: TEXTS.length })
+    bench.sendLeave(1)
+    while (bench.reads.length > 0) bench.answerRead()
+    const handed = bench.takeHanded(2)
+    expect(handed).toHaveLength(TEXTS.length)
+    bench.sendSettle(2, handed.slice(0, -1))
+    bench.nowMs += 300
+    bench.engine.handleTick(bench.nowMs)
+    bench.commitAll()
+    bench.crash()
+    expectFree(bench, [])
+  })
+
+  test('has them ended in steps when it is lost', () => {
     const { bench, from } = takenBack()
     bench.commitAll()
     expect(failuresNoted(bench, from)).toEqual([3, 3, 3, 3])

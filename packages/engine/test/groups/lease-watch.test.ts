@@ -16,11 +16,11 @@ function workQuickly(key: number | null, ackTimeoutMs: number): number[] {
     ...{ subscriptionId: 1, creditMessages: 1000, creditBytes: 1000, settings: {}, member: key },
   })
   roster.add(member)
-  const leases = new LeaseWatch(roster)
+  const leases = new LeaseWatch(roster, 5_000)
   const named: number[] = []
   for (let nowMs = 0; nowMs < 2000; nowMs += 100) {
     leases.look(ackTimeoutMs, nowMs, (ranges) => named.push(...ranges))
-    const handout = roster.hold(member, [nowMs, nowMs + 1], 1)
+    const handout = roster.hold(member, [nowMs, nowMs + 1])
     leases.handleServed(member, nowMs)
     // If earlier messages were remembered, they would be due.
     expect(member.nextLeaseMs(LEASE_AFTER_MS)).toBeGreaterThan(nowMs)

@@ -22,7 +22,7 @@ function serve(roster: Roster, offset: number): Member | undefined {
   const member = roster.next
   if (member === undefined) return undefined
   member.creditMessages--
-  roster.hold(member, [offset, offset + 1], 1)
+  roster.hold(member, [offset, offset + 1])
   return member
 }
 
