@@ -1,6 +1,6 @@
 import type { Deduplicating } from './dedupe/deduplicating.js'
 import type { DelayedMessages } from './delays/delayed-messages.js'
-import type { GroupCommands } from './groups/group-commands.js'
+import type { GroupCommands } from './groups/operating/group-commands.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
 import type { Publishing } from './requests/publishing.js'
 import type { Retention } from './requests/retention.js'

@@ -21,9 +21,9 @@ import { ReadableBatches } from './delivery/readable-batches.js'
 import type { EngineContext } from './engine-context.js'
 import type { EngineOptions } from './engine-options.js'
 import { ConsumerGroups } from './groups/consumer-groups.js'
-import { GroupCommands } from './groups/group-commands.js'
-import { Inquiring } from './groups/inquiring.js'
-import { Joining } from './groups/joining.js'
+import { Joining } from './groups/members/joining.js'
+import { GroupCommands } from './groups/operating/group-commands.js'
+import { Inquiring } from './groups/operating/inquiring.js'
 import { ENDED_PER_TURN } from './limits.js'
 import { Listing } from './listing.js'
 import type { EngineReadResult } from './outbox.js'
@@ -41,8 +41,13 @@ import { isOpenIn } from './schedules/open-message.js'
 import { ScheduleRequests } from './schedules/schedule-requests.js'
 import { Scheduling } from './schedules/scheduling.js'
 import { CommittedState } from './state/committed-state.js'
-import { type PinnedOffsets, pinnedOffsetsOf, type RetentionRules, retentionRulesOf } from './state/retention-rules.js'
-import type { Users } from './state/users.js'
+import {
+  type PinnedOffsets,
+  pinnedOffsetsOf,
+  type RetentionRules,
+  retentionRulesOf,
+} from './state/retention/retention-rules.js'
+import type { Users } from './state/users/users.js'
 import type { Timed } from './timed.js'
 import { Turns } from './turns.js'
 import { UserAuthorizer } from './users/user-authorizer.js'

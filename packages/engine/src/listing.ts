@@ -2,15 +2,20 @@ import { filtersOverlap, type Offset, producerIdOf, type RetentionPolicy, topicM
 import type { Subscription } from './delivery/subscription.js'
 import type { EngineContext } from './engine-context.js'
 import { countOf, isWithin } from './flat-ranges.js'
-import { type GroupView, groupView, placesOf } from './groups/group-view.js'
 import type { GroupWork } from './groups/group-work.js'
-import { type MessageStanding, messageStanding } from './groups/message-standing.js'
-import { type MessageInWork, type MessageWaiting, messagesInWork, messagesWaiting } from './groups/message-views.js'
+import { type GroupView, groupView, placesOf } from './groups/operating/group-view.js'
+import { type MessageStanding, messageStanding } from './groups/operating/message-standing.js'
+import {
+  type MessageInWork,
+  type MessageWaiting,
+  messagesInWork,
+  messagesWaiting,
+} from './groups/operating/message-views.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
-import type { FailedAttempt } from './state/failed-attempts.js'
-import type { PolicyFloor } from './state/policy-floor.js'
-import type { Schedule } from './state/schedules.js'
-import { partsOfSessionKey } from './state/session-key.js'
+import type { Schedule } from './state/delays/schedules.js'
+import type { FailedAttempt } from './state/groups/failed-attempts.js'
+import type { PolicyFloor } from './state/retention/policy-floor.js'
+import { partsOfSessionKey } from './state/sessions/session-key.js'
 
 /** A client that is connected. */
 export interface ClientView {

@@ -1,5 +1,5 @@
 import type { EngineAnswer, GomqError, Offset } from '@gomq/protocol'
-import type { GroupHistory } from './state/group-history.js'
+import type { GroupHistory } from './state/groups/group-history.js'
 
 /** A request to read stored batches. */
 export interface EngineRead {

@@ -13,7 +13,7 @@ import {
 import { crc32 } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
 import { CommitQueue } from '../src/commit-queue.js'
-import { RetainedMessages } from '../src/state/retained-messages.js'
+import { RetainedMessages } from '../src/state/retained/retained-messages.js'
 import { batchOf } from './support/client-batch.js'
 
 function setup(): { queue: CommitQueue; log: Uint8Array[]; append: (count?: number, nowMs?: number) => number } {

@@ -18,7 +18,7 @@ import { DEDUPE_IDS_MAX, DEDUPE_LOOK_MS, DEDUPE_TEXT_MAX } from '../limits.js'
 import type { NamingPublishers } from '../requests/naming-publishers.js'
 import type { Publishing } from '../requests/publishing.js'
 import type { ControlRecord } from '../state/control-record.js'
-import { DEDUPE_LEVEL, type KnownId } from '../state/dedupe-ids.js'
+import { DEDUPE_LEVEL, type KnownId } from '../state/producers/dedupe-ids.js'
 
 /** A message with an id. */
 export type IdentifiedMessage = Omit<PubidPacket, 'type' | 'requestId'>

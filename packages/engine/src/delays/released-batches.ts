@@ -10,7 +10,7 @@ import {
   topicOfDelayed,
   ttlMsOf,
 } from '@gomq/protocol'
-import { publisherNumberOf } from '../state/publisher-names.js'
+import { publisherNumberOf } from '../state/producers/publisher-names.js'
 import { storedRecord } from '../stored-record.js'
 
 /** A delayed message that is due. */

@@ -1,7 +1,7 @@
 import { nextOffsetOf, type Offset, PacketType, topicOf } from '@gomq/protocol'
 import type { Outbox } from '../outbox.js'
-import { type Policies, type ThinnedBounds, thinnedBounds } from '../state/policies.js'
-import { floorFor } from '../state/policy-floor.js'
+import { type Policies, type ThinnedBounds, thinnedBounds } from '../state/retention/policies.js'
+import { floorFor } from '../state/retention/policy-floor.js'
 import type { SkippedOffsets } from '../state/skipped-offsets.js'
 import type { Subscription } from './subscription.js'
 

@@ -1,5 +1,5 @@
 import type { Offset, OffsetRanges } from '@gomq/protocol'
-import type { RetainedMessages } from '../state/retained-messages.js'
+import type { RetainedMessages } from '../state/retained/retained-messages.js'
 
 /** Number of offsets that are sorted together. */
 const RUN_OFFSETS = 4096

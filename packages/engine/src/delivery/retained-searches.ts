@@ -1,5 +1,5 @@
 import { RETAINED_FOUND_AT_ONCE, RETAINED_SEARCH_STEPS } from '../limits.js'
-import type { RetainedMessages } from '../state/retained-messages.js'
+import type { RetainedMessages } from '../state/retained/retained-messages.js'
 import type { Turns } from '../turns.js'
 import { RetainedSearch } from './retained-search.js'
 import type { Subscription } from './subscription.js'

@@ -1,7 +1,7 @@
 import { baseOffsetOf, type Offset, OffsetRanges, recordCountOf, topicMatches } from '@gomq/protocol'
 import type { Readable } from '../authorizer.js'
 import { SHORT_CREDIT_SHARE } from '../limits.js'
-import type { Floors, ThinnedBounds } from '../state/policies.js'
+import type { Floors, ThinnedBounds } from '../state/retention/policies.js'
 import { HoldBudget } from './hold-budget.js'
 import type { Subscriber } from './subscriber.js'
 

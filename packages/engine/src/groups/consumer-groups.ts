@@ -22,11 +22,11 @@ import {
 import type { EngineReadResult } from '../outbox.js'
 import { answerErrors } from '../requests/late-errors.js'
 import type { ControlRecord } from '../state/control-record.js'
-import type { Group } from '../state/groups.js'
+import type { Group } from '../state/groups/groups.js'
 import type { GroupReadsPort } from './group-reads.js'
 import { GroupRecords } from './group-records.js'
 import { type GroupPort, GroupWork } from './group-work.js'
-import type { Member } from './member.js'
+import type { Member } from './members/member.js'
 
 /** Number of topics whose groups are cached until a group changes. */
 const MATCHES_MAX = 10_000

@@ -1,5 +1,5 @@
 import { type GroupSettings, topicMatches } from '@gomq/protocol'
-import { lanePriorities } from '../state/groups.js'
+import { lanePriorities } from '../state/groups/groups.js'
 
 /** Number of topics whose lane is cached. */
 const REMEMBERED_MAX = 1024

@@ -11,11 +11,11 @@ import {
 import type { ReadableBatches } from '../delivery/readable-batches.js'
 import { countOf, pairsOf } from '../flat-ranges.js'
 import type { Outbox } from '../outbox.js'
-import type { GroupMessages } from './group-messages.js'
-import type { Lane } from './lane.js'
-import type { Member } from './member.js'
-import type { Redeliveries } from './redeliveries.js'
-import type { Roster } from './roster.js'
+import type { Member } from './members/member.js'
+import type { Roster } from './members/roster.js'
+import type { GroupMessages } from './messages/group-messages.js'
+import type { Lane } from './messages/lane.js'
+import type { Redeliveries } from './messages/redeliveries.js'
 
 /**
  * Sends messages to members. If possible, a batch is sent as a whole. Otherwise its records are cut out without

@@ -1,10 +1,10 @@
 import { type GroupSettings, OffsetRanges, type SettlePacket } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
 import { countOf, pairsOf } from '../flat-ranges.js'
-import { partsOfSessionKey } from '../state/session-key.js'
-import type { GroupMessages } from './group-messages.js'
-import type { Member } from './member.js'
-import type { Roster } from './roster.js'
+import { partsOfSessionKey } from '../state/sessions/session-key.js'
+import type { Member } from './members/member.js'
+import type { Roster } from './members/roster.js'
+import type { GroupMessages } from './messages/group-messages.js'
 
 /** The answer to a SETTLE. It is sent when the changes have committed. */
 export interface SettleAnswer {

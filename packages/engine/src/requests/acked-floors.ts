@@ -1,6 +1,6 @@
 import { filtersOverlap, type Offset } from '@gomq/protocol'
 import { POLICY_KEPT_TOPICS_MAX } from '../limits.js'
-import type { KeptTopics, PolicyFloor } from '../state/policy-floor.js'
+import type { KeptTopics, PolicyFloor } from '../state/retention/policy-floor.js'
 
 /** The acknowledgements of a durable subscription. */
 export interface AckedPlace {

@@ -1,4 +1,4 @@
-import { partsOfSessionKey } from '../state/session-key.js'
+import { partsOfSessionKey } from '../state/sessions/session-key.js'
 
 /**
  * Whether this is the client's own bridge state topic. The client may publish there regardless of its permissions,

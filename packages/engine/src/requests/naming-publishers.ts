@@ -10,7 +10,7 @@ import {
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
 import { PUBLISHERS_NAMED_AT_ONCE, PUBLISHERS_NAMED_MS } from '../limits.js'
-import { publisherNumberOf } from '../state/publisher-names.js'
+import { publisherNumberOf } from '../state/producers/publisher-names.js'
 import type { Timed } from '../timed.js'
 
 /**

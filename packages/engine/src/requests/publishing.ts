@@ -41,9 +41,9 @@ import {
 } from '../limits.js'
 import { isClearing } from '../state/committed-state.js'
 import type { ControlRecord } from '../state/control-record.js'
-import { DELAYS_LEVEL } from '../state/delays.js'
-import { hasReservedEpoch, isOfKey, WILL_PRODUCER_EPOCH } from '../state/producers.js'
-import { USERS_FEATURE_LEVEL } from '../state/user-records.js'
+import { DELAYS_LEVEL } from '../state/delays/delays.js'
+import { hasReservedEpoch, isOfKey, WILL_PRODUCER_EPOCH } from '../state/producers/producers.js'
+import { USERS_FEATURE_LEVEL } from '../state/users/user-records.js'
 import { isBridgeState } from './bridge-state.js'
 import type { NamingPublishers } from './naming-publishers.js'
 

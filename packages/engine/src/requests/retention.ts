@@ -16,10 +16,18 @@ import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { ACKED_CURSOR_OFFSETS, DELETION_POLICIES_KEPT, DELETION_POLICIES_MAX, POLICIES_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
-import type { Group } from '../state/groups.js'
-import type { PolicyEntry } from '../state/policies.js'
-import { floorFor, isSameFloor, keeping, lowestOf, NO_FLOOR, type PolicyFloor, raise } from '../state/policy-floor.js'
-import type { PolicyRecord } from '../state/policy-records.js'
+import type { Group } from '../state/groups/groups.js'
+import type { PolicyEntry } from '../state/retention/policies.js'
+import {
+  floorFor,
+  isSameFloor,
+  keeping,
+  lowestOf,
+  NO_FLOOR,
+  type PolicyFloor,
+  raise,
+} from '../state/retention/policy-floor.js'
+import type { PolicyRecord } from '../state/retention/policy-records.js'
 import { type AckedPlace, ackedFloor, type LowestPlaces, lowestPlaces } from './acked-floors.js'
 import type { Acknowledging } from './acknowledging.js'
 

@@ -36,8 +36,8 @@ import {
   SESSIONS_MAX,
 } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
-import { partsOfSessionKey, sessionKeyOf } from '../state/session-key.js'
-import type { Session } from '../state/sessions.js'
+import { partsOfSessionKey, sessionKeyOf } from '../state/sessions/session-key.js'
+import type { Session } from '../state/sessions/sessions.js'
 import { lastLossEnd } from '../state/skipped-offsets.js'
 import { isBridgeState } from './bridge-state.js'
 import { ClientInstances } from './client-instances.js'

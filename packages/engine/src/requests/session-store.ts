@@ -9,7 +9,7 @@ import {
 import type { Connection } from '../connection.js'
 import type { Deduplicating } from '../dedupe/deduplicating.js'
 import type { EngineContext } from '../engine-context.js'
-import { PACKET_IDS_LEVEL } from '../state/packet-ids.js'
+import { PACKET_IDS_LEVEL } from '../state/sessions/packet-ids.js'
 import { lastLossEnd } from '../state/skipped-offsets.js'
 import type { Publishing } from './publishing.js'
 import type { SessionKeeper } from './session-keeper.js'

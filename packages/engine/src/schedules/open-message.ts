@@ -1,7 +1,7 @@
 import type { Offset } from '@gomq/protocol'
 import type { GroupWork } from '../groups/group-work.js'
-import { type MessageStanding, messageStanding } from '../groups/message-standing.js'
-import type { Group } from '../state/groups.js'
+import { type MessageStanding, messageStanding } from '../groups/operating/message-standing.js'
+import type { Group } from '../state/groups/groups.js'
 
 const OPEN: ReadonlySet<MessageStanding['state'] | undefined> = new Set(['ahead', 'inWork', 'waiting', 'returned'])
 

@@ -9,7 +9,7 @@ import {
 } from '@gomq/protocol'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
-import type { Schedule } from '../state/schedules.js'
+import type { Schedule } from '../state/delays/schedules.js'
 import type { Scheduling } from './scheduling.js'
 
 /** Handles the requests of clients about schedules. */

@@ -1,7 +1,7 @@
 import { commonFilter, sharedParts } from '@gomq/protocol'
 import type { Readable } from '../authorizer.js'
 import { TopicTrie } from '../delivery/topic-trie.js'
-import type { Permissions } from '../state/user.js'
+import type { Permissions } from '../state/users/user.js'
 
 /** Number of topics for which the answer is cached. Keeps a client with many topics from filling the memory. */
 const REMEMBERED_MAX = 256

@@ -1,7 +1,7 @@
 import { GomqError } from '@gomq/protocol'
 import type { Authorizer, Credentials, Identity, Readable } from '../authorizer.js'
-import { ANONYMOUS, MONITOR_ROLE, type User } from '../state/user.js'
-import type { Users } from '../state/users.js'
+import { ANONYMOUS, MONITOR_ROLE, type User } from '../state/users/user.js'
+import type { Users } from '../state/users/users.js'
 import { Rights } from './rights.js'
 
 /** The identity of clients inside the broker, whose requests were checked before. */

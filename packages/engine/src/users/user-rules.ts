@@ -1,7 +1,7 @@
 import { GomqError, utf8Bytes, validateTopicFilter } from '@gomq/protocol'
 import { PERMISSIONS_PER_USER_MAX, USER_NAME_BYTES_MAX, USERS_MAX } from '../limits.js'
-import { MONITOR_ROLE, type Permissions, type Role, type Token, type User } from '../state/user.js'
-import type { Users } from '../state/users.js'
+import { MONITOR_ROLE, type Permissions, type Role, type Token, type User } from '../state/users/user.js'
+import type { Users } from '../state/users/users.js'
 
 /** Checks a user. @throws GomqError INVALID_ARGUMENT, INVALID_FILTER, LIMIT_EXCEEDED */
 export function checkUser(user: User): void {

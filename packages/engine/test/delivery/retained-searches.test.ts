@@ -1,7 +1,7 @@
 import { encodeMsgpack, OffsetRanges, PacketType } from '@gomq/protocol'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { RETAINED_FOUND_AT_ONCE, RETAINED_SEARCH_STEPS } from '../../src/limits.js'
-import { RetainedMessages } from '../../src/state/retained-messages.js'
+import { RetainedMessages } from '../../src/state/retained/retained-messages.js'
 import { EngineBench } from '../support/engine-bench.js'
 
 /** More topics than one search returns. The messages are at every second offset, so that no two form one range. */

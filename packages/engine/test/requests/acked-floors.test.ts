@@ -2,7 +2,7 @@ import { filtersOverlap, topicMatches } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { type AckedPlace, ackedFloor, lowestPlaces } from '../../src/requests/acked-floors.js'
-import { floorFor } from '../../src/state/policy-floor.js'
+import { floorFor } from '../../src/state/retention/policy-floor.js'
 
 const place = (filters: string[], position: number, unacked: number[] = []): AckedPlace => ({
   filters,

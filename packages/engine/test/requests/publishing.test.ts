@@ -9,7 +9,7 @@ import {
   PRODUCERS_LIMIT,
   PRODUCERS_MAX,
 } from '../../src/limits.js'
-import { KEY_PRODUCER_EPOCH, WILL_PRODUCER_EPOCH } from '../../src/state/producers.js'
+import { KEY_PRODUCER_EPOCH, WILL_PRODUCER_EPOCH } from '../../src/state/producers/producers.js'
 import { batchOf } from '../support/client-batch.js'
 import { EngineBench } from '../support/engine-bench.js'
 

@@ -1,7 +1,7 @@
 import { DeliveredRecords, type ErrorCode, GomqError, type ScheduleSettingsPart, topicOf } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
-import type { Schedule } from '../../src/state/schedules.js'
+import type { Schedule } from '../../src/state/delays/schedules.js'
 import { type BatchShape, batchOf } from '../support/client-batch.js'
 import { EngineBench } from '../support/engine-bench.js'
 

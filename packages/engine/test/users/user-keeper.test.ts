@@ -7,9 +7,9 @@ import {
   SessionPacketType,
 } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
-import type { User } from '../../src/state/user.js'
-import { isUserRecord } from '../../src/state/user-records.js'
-import { Users } from '../../src/state/users.js'
+import type { User } from '../../src/state/users/user.js'
+import { isUserRecord } from '../../src/state/users/user-records.js'
+import { Users } from '../../src/state/users/users.js'
 import type { UserChange } from '../../src/users/user-keeper.js'
 import { batchOf } from '../support/client-batch.js'
 import { connected, EngineBench, restoredFrom } from '../support/engine-bench.js'

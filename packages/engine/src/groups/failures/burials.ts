@@ -1,0 +1,80 @@
+import { baseOffsetOf, deadLetterTopicOf, type GroupSettings } from '@gomq/protocol'
+import type { EngineContext } from '../../engine-context.js'
+import { SPARSE_READ_BYTES_MAX } from '../../limits.js'
+import type { GroupReads } from '../group-reads.js'
+import type { GroupMessages } from '../messages/group-messages.js'
+import { authorOf, type DeadMessage, deadLetterBatches } from './dead-letter.js'
+
+/** What {@link Burials} needs from the group. */
+export interface BurialsPort {
+  readonly context: EngineContext
+  readonly reads: GroupReads
+  readonly name: string
+  /** The current settings. */
+  settings(): GroupSettings
+  /** Whether the group gets messages of the topic. */
+  wants(topic: string): boolean
+  /** Whether a change of the group is pending. Until it has committed, no message becomes a dead letter. */
+  isChanging(): boolean
+  /** Appends a progress record with all changes so far. */
+  flush(nowMs: number): void
+  /** Appends dead letters and, in the same atomic unit, the record that marks their messages as dead. */
+  post(topic: string, letters: readonly Uint8Array[], nowMs: number): void
+  /** Must be called when `count` messages have become dead. */
+  handleDead(count: number): void
+}
+
+/** Turns the messages that a group has given up into dead letters. They are read from the log again for this. */
+export class Burials {
+  readonly #port: BurialsPort
+
+  constructor(port: BurialsPort) {
+    this.#port = port
+  }
+
+  /** Reads the next messages that the group has given up, if there are any, and appends their dead letters. */
+  goOn(messages: GroupMessages): void {
+    const { doomed } = messages
+    const port = this.#port
+    const { state } = port.context
+    const own = { wants: (topic: string) => port.wants(topic), isKnown: () => true }
+    port.reads.readAgain(doomed, SPARSE_READ_BYTES_MAX, own, (batches, from, nextOffset) => {
+      if (port.isChanging()) return
+      const kept = batches.filter(({ batch, topic }) => !state.isDeleted(topic, batch))
+      const { dead, gone } = doomed.take(kept, from, nextOffset, (offset) => messages.failuresOf(offset))
+      if (gone.length > 0) messages.finish(gone)
+      if (dead.length > 0) this.#post(messages, dead)
+    })
+  }
+
+  /**
+   * Appends dead letters, and records the letter of each message. A message that is itself the dead letter of another
+   * group gets no new letter. Otherwise groups that read each other's letters would write new ones forever.
+   */
+  #post(messages: GroupMessages, dead: readonly DeadMessage[]): void {
+    const { context, name, settings, flush, post, handleDead } = this.#port
+    const { queue, options } = context
+    const { nowMs } = context.delivery
+    const { deadLetterTopic } = settings()
+    // A separate record, because many retries together with the letters may not fit into one atomic unit.
+    flush(nowMs)
+    let letterOffset: number = queue.logEndOffset
+    const others = new Set(dead.filter((message) => !this.#isLetter(message)))
+    for (const message of dead) {
+      const offset = baseOffsetOf(message.batch) + message.index
+      messages.bury(offset, others.has(message) ? letterOffset++ : offset)
+    }
+    handleDead(dead.length)
+    const [{ topic, batch, index, attempts, cause }] = dead as [DeadMessage]
+    const first = { topic, offset: baseOffsetOf(batch) + index, attempts, cause }
+    options.outbox.messagesDied?.(name, { messages: dead.length, first })
+    post(deadLetterTopic, deadLetterBatches(deadLetterTopic, name, [...others], nowMs, options.crc32), nowMs)
+  }
+
+  #isLetter(message: DeadMessage): boolean {
+    const author = authorOf(message)
+    if (author === undefined) return false
+    const { groups } = this.#port.context.state
+    return message.topic === (groups.get(author)?.settings.deadLetterTopic ?? deadLetterTopicOf(author))
+  }
+}

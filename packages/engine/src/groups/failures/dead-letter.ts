@@ -1,0 +1,96 @@
+import {
+  Attribute,
+  appendTimeMsOf,
+  BatchBuilder,
+  baseOffsetOf,
+  type Crc32,
+  decodeUtf8,
+  type Headers,
+  type ProducerId,
+  RECORD_HEADERS_MAX,
+} from '@gomq/protocol'
+import { storedRecord } from '../../stored-record.js'
+
+/** A message that a group has given up. */
+export interface DeadMessage {
+  /** The uncompressed batch that contains the message. */
+  readonly batch: Uint8Array
+  readonly topic: string
+  /** Index of the message's record in the batch. */
+  readonly index: number
+  readonly attempts: number
+  readonly cause: string
+}
+
+/** QoS of dead letters. */
+const QOS = 1
+
+/** Names of the headers that a dead letter has besides those of its message. */
+export const DEAD_LETTER_HEADERS = {
+  group: 'dead-group',
+  cause: 'dead-cause',
+  attempts: 'dead-attempts',
+  topic: 'dead-topic',
+  offset: 'dead-offset',
+  time: 'dead-time',
+} as const
+
+/**
+ * Makes dead letters for `messages`, in the same order. A letter has the value, key and headers of its message, and
+ * headers that say where it comes from.
+ */
+export function deadLetterBatches(
+  deadLetterTopic: string,
+  group: string,
+  messages: readonly DeadMessage[],
+  nowMs: number,
+  crc32: Crc32,
+): Uint8Array[] {
+  const batches: Uint8Array[] = []
+  const producer = { baseTimestampMs: nowMs, producerId: 0 as ProducerId, producerEpoch: 0, firstSequence: 0 }
+  const builder = new BatchBuilder(deadLetterTopic, 0)
+  const finish = () => {
+    if (builder.recordCount > 0) batches.push(builder.finish(producer, crc32))
+  }
+  for (const message of messages) {
+    const record = storedRecord(message.batch, message.index)
+    // Either all records of a batch have keys, or none has.
+    const attributes = QOS | (record.key === null ? 0 : Attribute.KEYED)
+    if (attributes !== builder.attributes) {
+      finish()
+      builder.begin(deadLetterTopic, attributes)
+    }
+    // The origin headers are spread twice: first, so that the limit does not cut them off, and last, so that they
+    // replace the values of an earlier letter.
+    const origin = originOf(group, message)
+    const headers = { ...origin, ...record.headers, ...origin }
+    builder.append({
+      timestampDeltaMs: 0,
+      key: record.key,
+      value: record.isText ? decodeUtf8(record.value) : record.value,
+      headers: Object.fromEntries(Object.entries(headers).slice(0, RECORD_HEADERS_MAX)),
+    })
+  }
+  finish()
+  return batches
+}
+
+/**
+ * The group that wrote this message as a dead letter, according to its headers. This is no proof: the headers may have
+ * been copied to another topic.
+ */
+export function authorOf(message: DeadMessage): string | undefined {
+  const group = storedRecord(message.batch, message.index).headers?.[DEAD_LETTER_HEADERS.group]
+  return group instanceof Uint8Array ? decodeUtf8(group) : group
+}
+
+function originOf(group: string, { batch, topic, index, attempts, cause }: DeadMessage): Headers {
+  return {
+    [DEAD_LETTER_HEADERS.group]: group,
+    [DEAD_LETTER_HEADERS.cause]: cause,
+    [DEAD_LETTER_HEADERS.attempts]: String(attempts),
+    [DEAD_LETTER_HEADERS.topic]: topic,
+    [DEAD_LETTER_HEADERS.offset]: String(baseOffsetOf(batch) + index),
+    [DEAD_LETTER_HEADERS.time]: new Date(appendTimeMsOf(batch)).toISOString(),
+  }
+}

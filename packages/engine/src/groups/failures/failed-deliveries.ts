@@ -1,0 +1,68 @@
+import { offsetsOf } from '../../flat-ranges.js'
+
+/** Why and how a delivery has failed. */
+export interface Failure {
+  readonly cause: string
+  /** Consumer that had the message. */
+  readonly clientId: string
+  /** The text for a dead letter, if its readers may not see {@link cause}. */
+  readonly letterCause?: string | undefined
+  /** Whether the member has only postponed the message: the attempt does not count. */
+  readonly isPostponed?: boolean
+  /** Whether the member was only lost. If it returns to the message in time, it has not failed. */
+  readonly isPresumed?: boolean
+  /** Whether there is no further attempt. */
+  readonly isFinal: boolean
+  /** Milliseconds from {@link atMs} until the next attempt; null: according to the settings. */
+  readonly delayMs: number | null
+  readonly atMs: number
+}
+
+interface FailedTogether {
+  next: number
+  /** The offsets after {@link next}. */
+  readonly others: Iterator<number>
+  readonly failure: Failure
+  readonly onTaken: (() => void) | undefined
+}
+
+/** Failed deliveries that no record names yet. Many may fail at once, and a record has room for a limited number. */
+export class FailedDeliveries {
+  #failed: FailedTogether[] = []
+
+  get isEmpty(): boolean {
+    return this.#failed.length === 0
+  }
+
+  /**
+   * @param ranges   half-open ranges of offsets
+   * @param onTaken  called when the last of these was taken, or when they are dropped
+   */
+  add(ranges: readonly number[], failure: Failure, onTaken?: () => void): void {
+    const others = offsetsOf(ranges)
+    const { done, value: next } = others.next()
+    if (done) onTaken?.()
+    else this.#failed.push({ next, others, failure, onTaken })
+  }
+
+  /** Takes out the next delivery, in the order in which they were added; undefined if none is left. */
+  take(): { readonly offset: number; readonly failure: Failure } | undefined {
+    const first = this.#failed[0]
+    if (first === undefined) return undefined
+    const { next: offset, failure } = first
+    const { done, value } = first.others.next()
+    if (!done) first.next = value
+    else {
+      this.#failed.shift()
+      first.onTaken?.()
+    }
+    return { offset, failure }
+  }
+
+  /** Drops what is left. */
+  clear(): void {
+    const failed = this.#failed
+    this.#failed = []
+    for (const { onTaken } of failed) onTaken?.()
+  }
+}

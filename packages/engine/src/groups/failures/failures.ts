@@ -1,0 +1,136 @@
+import { GROUP_CLAIMED_MAX } from '../../limits.js'
+import {
+  deleteOffsets,
+  GIVEN_BACK_DUE,
+  type Group,
+  NEVER_DUE,
+  packedWaiting,
+  type WaitingMessage,
+  waitingOf,
+} from '../../state/groups/groups.js'
+import { OffsetNumbers } from '../../state/offset-numbers.js'
+
+/**
+ * Counts the failed deliveries of each message. The committed counts, perhaps a million, are in the group. Only newer
+ * ones are stored here.
+ */
+export class Failures {
+  readonly #waiting: Group['waiting']
+  /**
+   * Counts and due times that are newer than the committed ones: of messages that have failed, were given back or were
+   * redriven. The entry of a leased message has the true count, and stays after the lease has committed.
+   */
+  readonly #recent = new OffsetNumbers()
+  /** Messages whose member was lost, with the attempt that counts as failed only for this reason. */
+  readonly #presumed = new Map<number, number>()
+  /** Messages that a member still processes, although another member has already failed in the same attempt. */
+  readonly #overtaken = new Set<number>()
+  /**
+   * Failure counts that are known only from a member's claim, because the previous leader's last records were lost.
+   * They stay when the message is done, because the member that failed may return later.
+   */
+  readonly #unrecorded = new Map<number, number>()
+
+  constructor({ waiting }: Group) {
+    this.#waiting = waiting
+  }
+
+  /** Number of failed deliveries of a message. */
+  of(offset: number): number {
+    return this.#of(offset)?.failures ?? 0
+  }
+
+  /**
+   * When the message is due again, as in {@link WaitingMessage}; undefined if no record, committed or pending, says so.
+   */
+  dueMsOf(offset: number): number | undefined {
+    return this.#of(offset)?.dueMs
+  }
+
+  /**
+   * Whether a record, committed or pending, lists the message as waiting: for a retry, for the end of its lease, or for
+   * its dead letter.
+   */
+  has(offset: number): boolean {
+    return this.#recent.has(offset) || this.#waiting.has(offset)
+  }
+
+  /**
+   * Whether the message becomes a dead letter if it cannot be handed out again: it has failed, was postponed, or was
+   * dead and sent back.
+   */
+  endsInLetter(offset: number): boolean {
+    const known = this.#of(offset)
+    return known !== undefined && (known.failures > 0 || known.dueMs !== GIVEN_BACK_DUE)
+  }
+
+  /** Whether the message was {@link set} and its record may not have committed. */
+  isRecent(offset: number): boolean {
+    return this.#recent.has(offset)
+  }
+
+  /** @param dueMs  when the message is due again, if it waits for a retry */
+  set(offset: number, failures: number, dueMs: number = NEVER_DUE): void {
+    this.#recent.set(offset, packedWaiting(failures, dueMs))
+  }
+
+  /** Notes whether the last failure of the message counts only because its member was lost. */
+  setPresumed(offset: number, isPresumed: boolean): void {
+    if (isPresumed) this.#presumed.set(offset, this.of(offset))
+    else this.#presumed.delete(offset)
+  }
+
+  /** Whether this attempt counts as failed only because its member was lost. */
+  isPresumed(offset: number, attempt: number): boolean {
+    return this.#presumed.get(offset) === attempt
+  }
+
+  /**
+   * Notes whether another member has already failed in the attempt that the message's member is processing. Then the
+   * failure count already includes this attempt.
+   */
+  setOvertaken(offset: number, isOvertaken: boolean): void {
+    if (isOvertaken) this.#overtaken.add(offset)
+    else this.#overtaken.delete(offset)
+  }
+
+  /** Notes that a claim shows more failures than the log does. */
+  setUnrecorded(offset: number, failures: number): void {
+    if (this.#unrecorded.size < GROUP_CLAIMED_MAX) this.#unrecorded.set(offset, failures)
+  }
+
+  /** The count of {@link setUnrecorded}, also if the message is done; 0: there is none. */
+  unrecordedOf(offset: number): number {
+    return this.#unrecorded.get(offset) ?? 0
+  }
+
+  /** Number of the attempt that is being processed by the member that holds the message. */
+  attemptOf(offset: number): number {
+    return this.of(offset) + (this.#overtaken.has(offset) ? 0 : 1)
+  }
+
+  /** Forgets the messages in [from, to), because they are done or dead. */
+  finish(from: number, to: number): void {
+    deleteOffsets(this.#recent, from, to)
+    deleteOffsets(this.#presumed, from, to)
+    deleteOffsets(this.#overtaken, from, to)
+  }
+
+  /**
+   * Called when a record has committed.
+   * @param retries  as in `groupProgress`
+   * @param leased   messages for which a record, committed or pending, counts one failure more than they have had
+   */
+  handleCommitted(retries: readonly number[], leased: Pick<ReadonlySet<number>, 'has'>): void {
+    for (let i = 0; i < retries.length; i += 3) {
+      const offset = retries[i]!
+      if (this.#recent.has(offset) && this.of(offset) === retries[i + 1] && !leased.has(offset))
+        this.#recent.delete(offset)
+    }
+  }
+
+  #of(offset: number): WaitingMessage | undefined {
+    const waiting = this.#recent.get(offset) ?? this.#waiting.get(offset)
+    return waiting === undefined ? undefined : waitingOf(waiting)
+  }
+}

@@ -1,0 +1,237 @@
+import { OffsetRanges, type SessionJoinPacket } from '@gomq/protocol'
+import type { Connection } from '../../connection.js'
+import type { EngineContext } from '../../engine-context.js'
+import { pairsOf } from '../../flat-ranges.js'
+import { GROUP_AWAY_MS, GROUP_BUSY_MS, GROUP_CLAIMED_MAX, GROUP_SILENCE_MS_MIN } from '../../limits.js'
+import type { GroupMessages } from '../messages/group-messages.js'
+import type { LeaseWatch } from './lease-watch.js'
+import { type Claim, claimsOf, Member } from './member.js'
+import type { Roster } from './roster.js'
+
+/** A member whose connection has ended. */
+interface AwayMember {
+  readonly member: Member
+  /** When its messages may go to others, in ms. */
+  readonly untilMs: number
+}
+
+/**
+ * Members whose connection has ended. They keep their messages for a while, because their client may still be alive and
+ * connect again. Members that joined under an earlier leader come back, too; this leader knows only the messages that
+ * they claim. This state is not stored in the log.
+ */
+export class AwayMembers {
+  #returnUntilMs: number
+  #hasMoved = false
+  readonly #context: EngineContext
+  readonly #roster: Roster
+  readonly #leases: LeaseWatch
+  readonly #messages: () => GroupMessages
+  readonly #byKey = new Map<number, AwayMember>()
+  #nextMs = Number.POSITIVE_INFINITY
+  /** JOINs that wait in {@link knowsClaimed} or {@link waitsForReturn}. */
+  readonly #waiting: (() => void)[] = []
+
+  /** @param messages  returns the current messages of the group */
+  constructor(
+    context: EngineContext,
+    roster: Roster,
+    leases: LeaseWatch,
+    messages: () => GroupMessages,
+    returnUntilMs: number,
+  ) {
+    this.#context = context
+    this.#roster = roster
+    this.#leases = leases
+    this.#messages = messages
+    this.#returnUntilMs = returnUntilMs
+  }
+
+  /**
+   * Until when members from the time of an earlier leader may come back, in ms. Nothing is handed out before. 0: there
+   * were none.
+   */
+  get returnUntilMs(): number {
+    return this.#returnUntilMs
+  }
+
+  /**
+   * Gives the members of an earlier leader time until `untilMs` to come back. They could not connect while the broker's
+   * ports were closed.
+   */
+  extendReturn(untilMs: number): void {
+    if (this.#returnUntilMs > 0) this.#returnUntilMs = untilMs
+  }
+
+  get members(): Iterable<Member> {
+    return [...this.#byKey.values()].map(({ member }) => member)
+  }
+
+  /** Lower bound of the time at which {@link takeDue} returns the next member; infinity: never. Cheap to read. */
+  get nextMs(): number {
+    return this.#nextMs
+  }
+
+  /**
+   * Adds a member whose connection has ended without a DISCONNECT. The member must have a `key`.
+   * @param silentMs  for how long the client had sent nothing
+   */
+  add(member: Member, silentMs: number, ackTimeoutMs: number, nowMs: number): void {
+    const awayMs = Math.min(GROUP_AWAY_MS, Math.max(ackTimeoutMs, GROUP_SILENCE_MS_MIN))
+    // After a long silence, the client's process is probably busy, and cannot connect until it has finished.
+    const untilMs = nowMs + (silentMs >= GROUP_BUSY_MS ? Math.max(awayMs, ackTimeoutMs - silentMs) : awayMs)
+    this.#byKey.set(member.key!, { member, untilMs })
+    this.#nextMs = Math.min(this.#nextMs, untilMs)
+  }
+
+  /** An operator has moved the group to another position. */
+  handleMoved(): void {
+    this.#hasMoved = true
+  }
+
+  /** Takes out the members that were away for too long. */
+  takeDue(nowMs: number): Member[] {
+    const due = [...this.#byKey.values()].filter(({ untilMs }) => untilMs <= nowMs).map(({ member }) => member)
+    for (const { key } of due) this.#byKey.delete(key!)
+    this.#nextMs = Number.POSITIVE_INFINITY
+    for (const { untilMs } of this.#byKey.values()) this.#nextMs = Math.min(this.#nextMs, untilMs)
+    return due
+  }
+
+  /**
+   * Whether {@link admit} can decide which member gets the claimed messages. For this the group must have loaded all
+   * messages that an earlier leader has left unfinished. If the result is false, `again` is called when they are
+   * loaded.
+   */
+  knowsClaimed(packet: SessionJoinPacket, again: () => void): boolean {
+    const { member, claims, givenUp, done } = packet
+    if (claims == null || (member != null && this.#byKey.has(member))) return true
+    const messages = this.#messages()
+    const { highWatermark } = this.#context.delivery
+    let newTo = 0
+    // After the group has moved, the members' old messages no longer show the group's position.
+    const lists = this.#hasMoved ? [] : [claims, done, givenUp]
+    for (const [, , from, end] of lists.flatMap((list) => [...claimsOf(list)])) {
+      if (end > highWatermark) continue
+      let to = end
+      while (to > from && messages.isNoted(to - 1)) to--
+      if (to > from) newTo = Math.max(newTo, to)
+    }
+    if (!messages.isBeginning && messages.inherit(newTo) && messages.claimKeys()) return true
+    this.#waiting.push(again)
+    return false
+  }
+
+  /** Whether members from the time of an earlier leader may still come back. If so, `again` is called later. */
+  waitsForReturn(nowMs: number, again: () => void): boolean {
+    if (nowMs >= this.returnUntilMs) return false
+    this.#waiting.push(again)
+    return true
+  }
+
+  /**
+   * Continues the JOINs that wait in {@link knowsClaimed} or {@link waitsForReturn}. Called when the group has loaded
+   * its unfinished messages, or was deleted.
+   */
+  runWaiting(): void {
+    for (const run of this.#waiting.splice(0)) run()
+  }
+
+  /**
+   * Creates a member for a client that joins, or finds its member if it joins again on another connection. Call {@link
+   * GroupWork.join} afterwards.
+   * @returns `lost`: half-open ranges of the claimed messages that the member no longer has
+   */
+  admit(
+    connection: Connection,
+    packet: SessionJoinPacket,
+    nowMs: number,
+  ): { readonly member: Member; readonly lost: readonly number[] } {
+    const away = this.#take(packet.member)
+    if (away !== undefined) {
+      const { free, lost } = this.#roster.handleReturn(away, connection, packet)
+      this.#messages().giveBack(free, nowMs)
+      this.#leases.handleReturned(away)
+      return { member: away, lost }
+    }
+    const member = new Member(connection, packet)
+    return { member, lost: this.#restore(member, packet, nowMs) }
+  }
+
+  /** Takes out the member with this key, unless it was away for too long. */
+  #take(key: number | null | undefined): Member | undefined {
+    const away = key == null ? undefined : this.#byKey.get(key)
+    if (away !== undefined) this.#byKey.delete(key!)
+    if (this.#byKey.size === 0) this.#nextMs = Number.POSITIVE_INFINITY
+    return away?.member
+  }
+
+  /**
+   * Gives a member from the time of an earlier leader the messages that it claims.
+   * @returns half-open ranges of the messages that it has lost
+   */
+  #restore(member: Member, { claims, givenUp, done }: SessionJoinPacket, nowMs: number): readonly number[] {
+    const { highWatermark } = this.#context.delivery
+    const lost = new OffsetRanges()
+    let left = GROUP_CLAIMED_MAX
+    const restored: { readonly handout: number; readonly ranges: readonly number[] }[] = []
+    const own = new OffsetRanges()
+    const restore = ([handout, attempt, from, to]: Claim, what: 'in work' | 'done' | 'given up') => {
+      left -= to - from
+      if (to > highWatermark || left < 0) return lost.add(from, to)
+      const held = new OffsetRanges()
+      for (let offset = from; offset < to; offset++) {
+        // Another member may have got the message with the same attempt number. That member's failure still counts.
+        const hasFailed = what === 'given up' && this.#messages().hasRecordedFailure(offset, attempt)
+        const state = own.has(offset) ? 'own' : hasFailed ? 'lost' : this.#claim(offset, attempt, nowMs)
+        if (state === 'held') held.add(offset, offset + 1)
+        // 'done' for a message 'in work' means that another member has settled it, so this member has lost it.
+        else if (state === 'own' || (state === 'done' && what === 'done')) member.handleAnswered(offset, offset + 1)
+        else if (what !== 'given up') lost.add(offset, offset + 1)
+        else if (this.#hasCounted(offset, attempt, state === 'done')) member.handleAnswered(offset, offset + 1)
+      }
+      if (held.isEmpty) return
+      const ranges = held.toArray()
+      for (const [heldFrom, heldTo] of pairsOf(ranges)) own.add(heldFrom, heldTo)
+      restored.push({ handout, ranges })
+    }
+    // The latest claim comes first. If a failure was not recorded, the member may have got the same message twice.
+    for (const claim of [...claimsOf(claims)].reverse()) restore(claim, 'in work')
+    for (const claim of [...claimsOf(done)].reverse()) restore(claim, 'done')
+    for (const claim of [...claimsOf(givenUp)].reverse()) restore(claim, 'given up')
+    restored.sort((a, b) => a.handout - b.handout)
+    for (const { handout, ranges } of restored) this.#roster.restore(member, handout, ranges)
+    if (member.heldCount > 0) this.#leases.handleServed(member, nowMs)
+    return lost.toArray()
+  }
+
+  /**
+   * Whether an attempt that a member has given up counts as failed. A done message is no proof: the group may
+   * have taken it back without counting the attempt, and skipped it when it expired.
+   */
+  #hasCounted(offset: number, attempt: number, isDone: boolean): boolean {
+    const messages = this.#messages()
+    return isDone ? messages.hadCounted(offset, attempt) : messages.hasCounted(offset, attempt)
+  }
+
+  /**
+   * Like {@link GroupMessages.claim}. But if another member has claimed the message only to report that it gave up,
+   * takes the message from that member.
+   */
+  #claim(offset: number, attempt: number, nowMs: number): 'held' | 'done' | 'lost' {
+    const messages = this.#messages()
+    const state = messages.claim(offset, attempt)
+    if (state !== 'lost') return state
+    for (const other of [...this.#roster.members, ...this.members])
+      for (const [handout, otherAttempt, from, to] of other.givenUp) {
+        if (offset < from || offset >= to) continue
+        const free = this.#roster.release(other, handout, offset, offset + 1)
+        if (free.length === 0) continue
+        other.handleAnswered(offset, offset + 1)
+        messages.giveBack(free, nowMs)
+        // Claim with the higher of the two attempt numbers, so that all earlier failures count.
+        return messages.claim(offset, Math.max(attempt, otherAttempt))
+      }
+    return state
+  }
+}

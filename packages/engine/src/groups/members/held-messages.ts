@@ -1,0 +1,101 @@
+import { OffsetRanges } from '@gomq/protocol'
+import { countOf, pairsOf } from '../../flat-ranges.js'
+
+/** Number of handouts in a page. One map for a million handouts would stop the event loop for 200 ms when it grows. */
+const PAGE_HANDOUTS = 4096
+
+/** Messages that a member got in one packet. */
+export interface Handout {
+  readonly number: number
+  /** The messages that the member has not settled. Never empty. */
+  readonly offsets: OffsetRanges
+  /** When the member got the messages, in ms; undefined: not known. */
+  handedMs: number | undefined
+}
+
+/** The messages that one member holds, by handout. A member may get the same message again in a later handout. */
+export class HeldMessages {
+  /** Handouts by page number, then by their own number. No page is empty. */
+  readonly #pages = new Map<number, Map<number, Handout>>()
+  /** The messages of all handouts together. A million handouts often form a single range. */
+  readonly #all = new OffsetRanges()
+  #count = 0
+  #handoutCount = 0
+
+  /** Number of messages. */
+  get count(): number {
+    return this.#count
+  }
+
+  /** The messages from an offset on, as ascending half-open ranges. */
+  rangesFrom(offset: number): number[] {
+    return this.#all.within(offset, Number.POSITIVE_INFINITY)
+  }
+
+  /** The handout with this number; undefined: the member holds none of its messages. */
+  get(number: number): Handout | undefined {
+    return this.#pages.get(pageNumberOf(number))?.get(number)
+  }
+
+  /** Adds messages to a handout. @param ranges  half-open ranges of messages that are not held yet, at least one */
+  add(number: number, ranges: readonly number[]): void {
+    const { offsets } = this.get(number) ?? this.#create(number)
+    for (let i = 0; i < ranges.length; i += 2) {
+      offsets.add(ranges[i]!, ranges[i + 1]!)
+      this.#all.add(ranges[i]!, ranges[i + 1]!)
+    }
+    this.#count += countOf(ranges)
+  }
+
+  /** Removes the messages in [from, to) of a handout. @returns those that were held, as half-open ranges */
+  remove(number: number, from: number, to: number): number[] {
+    const offsets = this.get(number)?.offsets
+    if (offsets === undefined) return []
+    const ranges = offsets.within(from, to)
+    this.#count -= offsets.remove(from, to)
+    for (const [heldFrom, heldTo] of pairsOf(ranges)) this.#all.remove(heldFrom, heldTo)
+    if (offsets.isEmpty) this.#delete(number)
+    return ranges
+  }
+
+  clear(): void {
+    this.#pages.clear()
+    this.#all.clear()
+    this.#count = this.#handoutCount = 0
+  }
+
+  /** All handouts, oldest first. */
+  *[Symbol.iterator](): Generator<Handout> {
+    for (const page of this.#pages.values()) yield* page.values()
+  }
+
+  /** The handouts numbered above `after`, up to `last`. Visits these numbers or all handouts, whichever is less. */
+  *between(after: number, last: number): Generator<Handout> {
+    if (last - after < this.#handoutCount)
+      for (let number = after + 1; number <= last; number++) {
+        const handout = this.get(number)
+        if (handout !== undefined) yield handout
+      }
+    else for (const handout of this) if (handout.number > after && handout.number <= last) yield handout
+  }
+
+  #create(number: number): Handout {
+    const handout: Handout = { number, offsets: new OffsetRanges(), handedMs: undefined }
+    let page = this.#pages.get(pageNumberOf(number))
+    if (page === undefined) this.#pages.set(pageNumberOf(number), (page = new Map()))
+    page.set(number, handout)
+    this.#handoutCount++
+    return handout
+  }
+
+  #delete(number: number): void {
+    const page = this.#pages.get(pageNumberOf(number))!
+    page.delete(number)
+    if (page.size === 0) this.#pages.delete(pageNumberOf(number))
+    this.#handoutCount--
+  }
+}
+
+function pageNumberOf(handout: number): number {
+  return Math.floor(handout / PAGE_HANDOUTS)
+}

@@ -1,0 +1,240 @@
+import {
+  ACK_RANGES_MAX,
+  baseOffsetOf,
+  completeGroupSettings,
+  deadLetterTopicOf,
+  differingSetting,
+  GomqError,
+  type GroupSettings,
+  type GroupSettingsPart,
+  isExpired,
+  type Offset,
+  PacketType,
+  type SessionJoinPacket,
+  type StartPosition,
+  topicOf,
+  validateGroupName,
+} from '@gomq/protocol'
+import { mayRead } from '../../authorizer.js'
+import type { Connection } from '../../connection.js'
+import type { EngineContext } from '../../engine-context.js'
+import { GROUPS_MAX, SPARSE_READ_BYTES_MAX, STORED_READS_MAX } from '../../limits.js'
+import { answerErrors } from '../../requests/late-errors.js'
+import { historyOf } from '../../state/groups/group-history.js'
+import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
+import type { Group } from '../../state/groups/groups.js'
+import { partsOfSessionKey } from '../../state/sessions/session-key.js'
+import type { ConsumerGroups } from '../consumer-groups.js'
+import { newGroupRecords } from '../group-records.js'
+import { GroupTopics } from '../group-topics.js'
+import { joinedSettings } from './joined-settings.js'
+
+/** The steps that a deferred JOIN has already completed. */
+interface JoinProgress {
+  /** A stored message before the start of the group; null: there is none; undefined: not searched for yet. */
+  readonly passedOver?: number | null
+  /** Whether the group has already adopted the program's settings. Another program may have changed them since. */
+  readonly isAdopted?: boolean
+}
+
+/**
+ * Handles JOIN: makes clients members of groups. The first member creates the group, and new programs change its
+ * settings.
+ */
+export class Joining {
+  readonly #context: EngineContext
+  readonly #consumerGroups: ConsumerGroups
+
+  constructor(context: EngineContext, consumerGroups: ConsumerGroups) {
+    this.#context = context
+    this.#consumerGroups = consumerGroups
+  }
+
+  /**
+   * Handles JOIN. If the program has not been a member before, the group adopts its settings.
+   * @throws GomqError  the client does not become a member
+   */
+  join(connection: Connection, packet: SessionJoinPacket, nowMs: number, progress: JoinProgress = {}): void {
+    const { group: name, subscriptionId } = packet
+    validateGroupName(name)
+    const membership = this.#consumerGroups.membershipOf(connection, subscriptionId)
+    if (membership !== undefined || connection.subscriptions.has(subscriptionId))
+      throw new GomqError(
+        'SUBSCRIPTION_IN_USE',
+        `subscription ${subscriptionId} exists on this connection; choose another number`,
+      )
+    if (this.#consumerGroups.records.defers(name, this.#later(connection, packet, progress))) return
+    const known = this.#context.state.groups.get(name)
+    if (known === undefined) this.#create(connection, packet, nowMs, progress)
+    else this.#enter(connection, packet, known, nowMs, progress)
+  }
+
+  /** Returns a function that continues the JOIN, if the connection still exists. */
+  #later(connection: Connection, packet: SessionJoinPacket, progress: JoinProgress): () => void {
+    const join = () => this.join(connection, packet, this.#context.delivery.nowMs, progress)
+    return () => answerErrors(this.#context, connection.id, packet.requestId, join)
+  }
+
+  #create(connection: Connection, packet: SessionJoinPacket, nowMs: number, progress: JoinProgress): void {
+    const { group: name, from, requestId, isSubscriber } = packet
+    const { state, delivery, needFeatureLevel } = this.#context
+    const { records } = this.#consumerGroups
+    const settings = completeGroupSettings(name, packet.settings)
+    this.#checkRights(connection, settings, deadLetterTopicOf(name))
+    if (state.groups.count + records.changing.size >= GROUPS_MAX)
+      throw new GomqError('LIMIT_EXCEEDED', `there are ${GROUPS_MAX} groups, the limit; remove one first`)
+    if (from.kind === 'time') {
+      this.#consumerGroups.findOffset(from.timeMs, (result) =>
+        answerErrors(this.#context, connection.id, requestId, () => {
+          if ('error' in result) throw GomqError.from(result.error)
+          this.join(connection, { ...packet, from: { kind: 'offset', offset: result.offset } }, delivery.nowMs)
+        }),
+      )
+      return
+    }
+    needFeatureLevel(GROUPS_LEVEL, 'a consumer group', nowMs)
+    const position = startOffset(from, delivery)
+    // An MQTT subscription always begins with new messages: its client needs no hint about stored ones.
+    if (from.kind === 'new' && !isSubscriber) {
+      const topics = new GroupTopics(settings)
+      const wants = (topic: string) => topics.laneOf(topic) >= 0
+      const exact: SessionJoinPacket = { ...packet, from: { kind: 'offset', offset: position as Offset } }
+      this.#findStored(wants, delivery.logStartOffset as Offset, position as Offset, (passedOver) =>
+        this.#later(connection, exact, { passedOver })(),
+      )
+      return
+    }
+    const made = { settings, isPaused: false }
+    const history = historyOf(undefined, made, { by: nameOf(connection), atMs: nowMs }, progress.passedOver)
+    const join = this.#later(connection, packet, progress)
+    records.change(name, newGroupRecords(name, { ...made, history }, position), nowMs, join)
+  }
+
+  #enter(connection: Connection, packet: SessionJoinPacket, group: Group, nowMs: number, progress: JoinProgress): void {
+    const { group: name, subscriptionId, requestId } = packet
+    const { settings } = group
+    // Checked first, and the error names no topic: only clients that may read the topics may learn their names.
+    if (!mayRead(this.#context.authorizer, connection.identity, settings.filters))
+      throw new GomqError(
+        'NOT_AUTHORIZED',
+        `the client may not subscribe to all topics of the group ${JSON.stringify(name)}; an administrator can allow it with gomqctl users`,
+      )
+    if (packet.isSubscriber) checkAgreement(name, settings, packet.settings)
+    else if (!progress.isAdopted && this.#adopt(connection, packet, group, nowMs)) return
+    const work = this.#consumerGroups.workOf(name) ?? this.#consumerGroups.begin(group, nowMs)
+    const older = work.connectionOf(packet.member)
+    if (older !== undefined && older !== connection)
+      this.#context.disconnect(older, 'CONNECTION_LOST', 'the client has connected again', nowMs)
+    if (!work.away.knowsClaimed(packet, this.#later(connection, packet, { isAdopted: true }))) return
+    const { member, lost } = work.away.admit(connection, packet, nowMs)
+    this.#consumerGroups.enroll(connection, subscriptionId, { member, work })
+    this.#context.send(connection.id, {
+      type: PacketType.JOINED,
+      requestId,
+      subscriptionId,
+      settings,
+      isKept: member.key !== undefined,
+      // A client cannot claim more ranges than fit here.
+      lost: lost.length === 0 ? null : lost.slice(0, 2 * ACK_RANGES_MAX),
+      passedOver: (progress.passedOver ?? null) as Offset | null,
+    })
+    work.join(member, nowMs)
+  }
+
+  /**
+   * Applies the settings of the joining program to the group.
+   * @returns whether the settings change; if so, the program joins when the change has committed
+   */
+  #adopt(connection: Connection, packet: SessionJoinPacket, group: Group, nowMs: number): boolean {
+    const { name, settings, isPaused } = group
+    const { records } = this.#consumerGroups
+    const work = this.#consumerGroups.workOf(name)
+    const wanted = joinedSettings(name, settings, packet.settings, [...(work?.members ?? [])])
+    const history = historyOf(group, { settings: wanted, isPaused }, { by: nameOf(connection), atMs: nowMs })
+    if (history === undefined) return false
+    this.#checkRights(connection, wanted, settings.deadLetterTopic)
+    // Members of an earlier leader may return and still need these topics.
+    const losesTopics = packet.claims == null && settings.filters.some((filter) => !wanted.filters.includes(filter))
+    const again = this.#later(connection, packet, {})
+    if (losesTopics && (work ?? this.#consumerGroups.begin(group, nowMs)).waitsForReturn(nowMs, again)) return true
+    const record = { kind: 'group', name, settings: wanted, isPaused, history } as const
+    const join = this.#later(connection, packet, { isAdopted: true })
+    const { filters, priorities } = wanted
+    const areTopicsNew = differingSetting(settings, { filters, priorities }) !== undefined
+    const positions = work?.positions ?? group.positions
+    if (areTopicsNew && new Set(positions).size > 1) records.changeTopics(group, record, nowMs, join)
+    else records.change(name, [record], nowMs, join)
+    return true
+  }
+
+  /**
+   * Checks whether the client may create or change a group with these settings.
+   * @param deadLetterTopic  the topic to which the group may always publish
+   * @throws GomqError NOT_AUTHORIZED, or the error of the authorizer
+   */
+  #checkRights({ identity }: Connection, settings: GroupSettings, deadLetterTopic: string): void {
+    const { authorizer } = this.#context
+    for (const filter of settings.filters) {
+      const refusal = authorizer.maySubscribe(identity, filter)
+      if (refusal !== undefined) throw refusal
+    }
+    if (settings.deadLetterTopic === deadLetterTopic) return
+    // Otherwise the client could publish anything there through the group.
+    const refusal = authorizer.mayPublish(identity, settings.deadLetterTopic)
+    if (refusal !== undefined) throw refusal
+  }
+
+  /**
+   * Searches for a stored message of the wanted topics in [from, end).
+   * @param then  gets its offset; null: there is none, or the search would take too long
+   */
+  #findStored(
+    wants: (topic: string) => boolean,
+    from: Offset,
+    end: Offset,
+    then: (offset: number | null) => void,
+    readsLeft: number = STORED_READS_MAX,
+  ): void {
+    if (from >= end || readsLeft === 0) return then(null)
+    const { state, delivery } = this.#context
+    this.#consumerGroups.read(from, SPARSE_READ_BYTES_MAX, wants, (result) => {
+      // The start of the log may have moved. In that case the messages are gone.
+      if ('error' in result) return then(null)
+      const found = result.batches.find(
+        (batch) => !isExpired(batch, delivery.nowMs) && !state.isDead(topicOf(batch), batch),
+      )
+      if (found === undefined) this.#findStored(wants, result.nextOffset, end, then, readsLeft - 1)
+      else then(baseOffsetOf(found) < end ? baseOffsetOf(found) : null)
+    })
+  }
+}
+
+/** Names a client in texts for people. */
+function nameOf({ clientId, remote }: Connection): string {
+  const { user, clientId: id } = partsOfSessionKey(clientId)
+  return `client ${id}${user === null ? '' : ` of ${user}`} at ${remote}`
+}
+
+/** @throws GomqError INVALID_ARGUMENT  the client's settings differ from the group's */
+function checkAgreement(name: string, settings: GroupSettings, said: GroupSettingsPart): void {
+  const differing = differingSetting(settings, said)
+  if (differing !== undefined)
+    throw new GomqError(
+      'INVALID_ARGUMENT',
+      `the group ${JSON.stringify(name)} has the ${differing} ${JSON.stringify(settings[differing])}, and this consumer says ${JSON.stringify(said[differing])}; leave it out, or change the group`,
+    )
+}
+
+/**
+ * The offset at which a new group begins, never below the start of the log.
+ * @throws GomqError OFFSET_OUT_OF_RANGE
+ */
+function startOffset(from: StartPosition, { highWatermark, logStartOffset }: EngineContext['delivery']): number {
+  if (from.kind === 'earliest') return logStartOffset
+  if (from.kind !== 'offset') return highWatermark
+  if (from.offset <= highWatermark) return Math.max(from.offset, logStartOffset)
+  throw new GomqError(
+    'OFFSET_OUT_OF_RANGE',
+    `offset ${from.offset} is outside the log, ${logStartOffset} to ${highWatermark}; start from one in it, from 'earliest' or from 'new'`,
+  )
+}

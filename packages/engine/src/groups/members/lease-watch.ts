@@ -1,0 +1,46 @@
+import { LEASE_AFTER_MS, LEASE_AFTER_MS_MAX, LEASE_MS_MIN, LEASED_SOON_MAX } from '../../limits.js'
+import type { Member } from './member.js'
+import type { Roster } from './roster.js'
+
+/** Finds the messages that members have held for so long that the log should record a lease for them. */
+export class LeaseWatch {
+  readonly #roster: Roster
+  readonly #perRecord: number
+  /** When {@link look} must be called; infinity: not before a member gets messages. */
+  nextMs: number = Number.POSITIVE_INFINITY
+
+  /** @param perRecord  most leases that one record starts */
+  constructor(roster: Roster, perRecord: number) {
+    this.#roster = roster
+    this.#perRecord = perRecord
+  }
+
+  /** Must be called when a member has got messages. */
+  handleServed(member: Member, nowMs: number): void {
+    member.handleServed(nowMs)
+    this.handleReturned(member)
+  }
+
+  /** Must be called when a member has come back with its messages. */
+  handleReturned(member: Member): void {
+    if (member.key !== undefined) this.nextMs = Math.min(this.nextMs, member.nextLeaseMs(this.#afterMs))
+  }
+
+  /** @param onLongHeld  gets half-open ranges of offsets of one member */
+  look(ackTimeoutMs: number, nowMs: number, onLongHeld: (ranges: readonly number[]) => void): void {
+    if (nowMs < this.nextMs) return
+    this.nextMs = Number.POSITIVE_INFINITY
+    const afterMs = this.#afterMs
+    for (const member of this.#roster.members) {
+      if (member.key === undefined) continue
+      const ranges = member.takeLongHeld(afterMs, Math.max(ackTimeoutMs, LEASE_MS_MIN), this.#perRecord, nowMs)
+      if (ranges.length > 0 && ackTimeoutMs >= LEASE_MS_MIN) onLongHeld(ranges)
+      this.nextMs = Math.min(this.nextMs, member.nextLeaseMs(afterMs))
+    }
+  }
+
+  /** Milliseconds for which a member holds a message before the log records a lease. */
+  get #afterMs(): number {
+    return this.#roster.inWork > LEASED_SOON_MAX ? LEASE_AFTER_MS_MAX : LEASE_AFTER_MS
+  }
+}

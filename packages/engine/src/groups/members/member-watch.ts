@@ -1,0 +1,51 @@
+import type { EngineContext } from '../../engine-context.js'
+import { GROUP_SILENCE_MS_MIN } from '../../limits.js'
+import type { Member } from './member.js'
+import type { Roster } from './roster.js'
+
+/** Finds members of a group that have been silent for too long. */
+export class MemberWatch {
+  readonly #context: EngineContext
+  readonly #roster: Roster
+  #hasSilentMember = false
+  #nextLookMs = 0
+
+  constructor(context: EngineContext, roster: Roster) {
+    this.#context = context
+    this.#roster = roster
+  }
+
+  /** When {@link look} must be called; infinity: never, because no member has messages and none is marked as silent. */
+  get nextMs(): number {
+    return this.#roster.inWork > 0 || this.#hasSilentMember ? this.#nextLookMs : Number.POSITIVE_INFINITY
+  }
+
+  /**
+   * Marks members that have been silent for too long. They get no more messages until their client sends a packet.
+   * @param onSilent  takes back the messages of such a member
+   */
+  look(ackTimeoutMs: number, nowMs: number, onSilent: (member: Member, silentMs: number) => void): void {
+    if (nowMs < this.#nextLookMs) return
+    const silenceMsMax = Math.max(ackTimeoutMs, GROUP_SILENCE_MS_MIN)
+    this.#nextLookMs = nowMs + silenceMsMax / 4
+    this.#hasSilentMember = false
+    for (const member of this.#roster.members) {
+      if (member.isSubscriber) continue
+      const silentMs = this.silentMsOf(member, nowMs)
+      if (silentMs < silenceMsMax) {
+        member.isSilent = false
+        this.#roster.update(member)
+      } else if (member.heldCount > 0) {
+        member.isSilent = true
+        onSilent(member, silentMs)
+      }
+      this.#hasSilentMember ||= member.isSilent
+    }
+  }
+
+  /** For how long a member with messages has been silent, in ms. */
+  silentMsOf({ connection, servedMs }: Member, nowMs: number): number {
+    const silentMs = this.#context.options.outbox.silentMs?.(connection.id) ?? Number.POSITIVE_INFINITY
+    return Math.min(nowMs - Math.max(connection.lastHeardMs, servedMs), silentMs)
+  }
+}

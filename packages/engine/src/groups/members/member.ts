@@ -1,0 +1,327 @@
+import { OffsetRanges, type SessionJoinPacket, topicMatches } from '@gomq/protocol'
+import type { Connection } from '../../connection.js'
+import { offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { LEASE_AFTER_MS_MAX } from '../../limits.js'
+import { HeldMessages } from './held-messages.js'
+
+/** A member of a group. With a key from its client, it stays the same member on later connections. Volatile state. */
+export class Member {
+  connection: Connection
+  /** Number that the client chose. Identifies the membership on its connection. */
+  readonly id: number
+  /** Identifies the membership on all connections of the client; undefined: the membership ends with its connection. */
+  readonly key: number | undefined
+  /** Topic filters that the member's program specifies; undefined: unknown, or none. */
+  readonly filters: readonly string[] | undefined
+  /** Whether the member is an MQTT subscriber. It sends nothing while it works, and also gets unlogged messages. */
+  readonly isSubscriber: boolean
+  /**
+   * Messages from an earlier leader that the member gave up. That leader may not have learned of this, so the member
+   * reports them again.
+   */
+  readonly givenUp: readonly Claim[]
+  creditMessages: number
+  creditBytes: number
+  /**
+   * Whether the member lost its messages because it was silent for too long. It gets no new ones until its client sends
+   * a packet.
+   */
+  isSilent: boolean = false
+  /** Value of the roster's turn counter when the member last got messages. */
+  servedTurn: number = 0
+  /**
+   * When the member last got messages, in ms. Its silence counts from this time or from its client's last packet,
+   * whichever is later.
+   */
+  servedMs: number = 0
+  /** When the member last settled messages, in ms. */
+  settledMs: number = Number.NEGATIVE_INFINITY
+  /**
+   * Whether this member certainly settled the messages of {@link answeredWithin}. If false, another member may have
+   * settled them under an earlier leader.
+   */
+  isAnswerSure: boolean = true
+  readonly #held = new HeldMessages()
+  #nextHandout = 1
+  /**
+   * The end of the last settled message. Members process messages in order, so the member has started all earlier
+   * messages.
+   */
+  #begunTo = { handout: 0, offset: 0 }
+  /** The messages that the group most recently took from the member. Its client may not know that yet. */
+  readonly #lost = new OffsetRanges()
+  /** Messages settled on an earlier connection. That connection may have ended before the answer arrived. */
+  readonly #answered = new OffsetRanges()
+  /** The log has leases for the messages up to this handout. `#served` has the times of later handouts. */
+  #leasedTo = 0
+  readonly #served: { handout: number; readonly atMs: number }[] = []
+  #renewMs = 0
+
+  constructor(
+    connection: Connection,
+    {
+      subscriptionId,
+      creditMessages,
+      creditBytes,
+      isSubscriber = false,
+      member,
+      settings,
+      filters,
+      givenUp,
+    }: Pick<
+      SessionJoinPacket,
+      | 'subscriptionId'
+      | 'creditMessages'
+      | 'creditBytes'
+      | 'isSubscriber'
+      | 'member'
+      | 'settings'
+      | 'filters'
+      | 'givenUp'
+    >,
+  ) {
+    this.connection = connection
+    this.id = subscriptionId
+    this.key = member ?? undefined
+    this.isSubscriber = isSubscriber
+    this.filters = filters ?? settings.filters ?? undefined
+    this.givenUp = [...claimsOf(givenUp)]
+    this.creditMessages = creditMessages
+    this.creditBytes = creditBytes
+  }
+
+  /** Whether the member can get messages now. */
+  get isReady(): boolean {
+    return this.creditMessages > 0 && this.creditBytes > 0 && !this.isSilent && !this.connection.isBlocked
+  }
+
+  /** Whether the member's program accepts the topic. */
+  takes(topic: string): boolean {
+    return this.filters === undefined || this.filters.some((filter) => topicMatches(filter, topic))
+  }
+
+  addCredit(messages: number, bytes: number): void {
+    this.creditMessages = Math.min(this.creditMessages + messages, 0xffff_ffff)
+    this.creditBytes = Math.min(this.creditBytes + bytes, 0xffff_ffff)
+  }
+
+  /** Number of messages that the member holds and has not settled. */
+  get heldCount(): number {
+    return this.#held.count
+  }
+
+  /** The held messages, as ascending half-open ranges. */
+  get held(): number[] {
+    return this.#held.rangesFrom(0)
+  }
+
+  /** The first `countMax` held messages from an offset on, with the time at which the member got each. */
+  heldFrom(from: number, countMax: number): { readonly offset: number; readonly sinceMs: number }[] {
+    let count = 0
+    let end = from
+    for (const offset of offsetsOf(this.#held.rangesFrom(from))) {
+      if (count === countMax) break
+      count++
+      end = offset + 1
+    }
+    const found: { offset: number; sinceMs: number }[] = []
+    for (const { offsets, handedMs = this.servedMs } of this.#held) {
+      if (found.length === count) break
+      if ((offsets.firstFrom(from) ?? end) >= end) continue
+      for (const offset of offsetsOf(offsets.within(from, end))) found.push({ offset, sinceMs: handedMs })
+    }
+    return found
+  }
+
+  /** When the member got its oldest unsettled message, in ms; undefined: it holds none. */
+  get heldSinceMs(): number | undefined {
+    for (const { handedMs } of this.#held) if (handedMs !== undefined) return handedMs
+    return this.heldCount === 0 ? undefined : this.servedMs
+  }
+
+  /** When the member got a handout that it has not fully settled, in ms. */
+  handedMsOf(handout: number): number {
+    return this.#held.get(handout)?.handedMs ?? this.servedMs
+  }
+
+  /**
+   * Records that the member gets messages.
+   * @param ranges   half-open ranges, at least one
+   * @param handout  only for messages that the member got from an earlier leader: the number of their handout
+   * @returns the number of the handout
+   */
+  hold(ranges: readonly number[], handout: number = this.#nextHandout): number {
+    this.#held.add(handout, ranges)
+    this.#nextHandout = Math.max(this.#nextHandout, handout + 1)
+    return handout
+  }
+
+  /** Whether the member holds all messages in [from, to) of a handout. */
+  holds(handout: number, from: number, to: number): boolean {
+    const ranges = this.#held.get(handout)?.offsets.within(from, to)
+    return ranges?.length === 2 && ranges[0] === from && ranges[1] === to
+  }
+
+  /** Removes the messages in [from, to) of a handout. @returns those that the member held, as half-open ranges */
+  release(handout: number, from: number, to: number): number[] {
+    return this.#held.remove(handout, from, to)
+  }
+
+  /**
+   * Records that the member has processed these messages of a handout.
+   * @param ranges  half-open ranges of messages that it held
+   */
+  handleBegun(handout: number, ranges: readonly number[]): void {
+    const { handout: last, offset: lastOffset } = this.#begunTo
+    const offset = ranges.at(-1)
+    if (offset !== undefined && (handout > last || (handout === last && offset > lastOffset)))
+      this.#begunTo = { handout, offset }
+  }
+
+  /**
+   * Takes all messages from a lost member.
+   * @returns half-open ranges. `begun`: the messages that it has probably started, plus the next one. `waiting`: the
+   *   others, which only waited in its client. `all`: both, ascending
+   */
+  lose(): { readonly begun: number[]; readonly waiting: number[]; readonly all: number[] } {
+    const begun: number[] = []
+    for (const { number: handout, offsets: held } of this.#held) {
+      const before = handout < this.#begunTo.handout
+      const border = before ? Number.POSITIVE_INFINITY : handout === this.#begunTo.handout ? this.#begunTo.offset : 0
+      for (const bound of held.within(0, border)) begun.push(bound)
+      const next = held.firstFrom(border)
+      if (next === undefined) continue
+      // The next message counts as started, too. So a message that crashes its consumer every time eventually becomes a
+      // dead letter.
+      begun.push(next, next + 1)
+      break
+    }
+    const all = this.forgetAll()
+    const waiting = new OffsetRanges()
+    for (const [from, to] of pairsOf(all)) waiting.add(from, to)
+    for (const [from, to] of pairsOf(begun)) waiting.remove(from, to)
+    return { begun, waiting: waiting.toArray(), all }
+  }
+
+  /** Takes all messages from a member that gives them up. @returns half-open ranges, ascending */
+  releaseAll(): number[] {
+    const ranges = this.held
+    this.#held.clear()
+    return ranges
+  }
+
+  /** Takes all messages from the member before its client knows. @returns half-open ranges, ascending */
+  forgetAll(): number[] {
+    if (this.heldCount === 0) return []
+    // Only the latest loss must be remembered. The member got these messages after its client had learned of the
+    // earlier one.
+    this.#lost.clear()
+    for (const [from, to] of pairsOf(this.releaseAll())) this.#lost.add(from, to)
+    return this.#lost.toArray()
+  }
+
+  /**
+   * Called when the client has joined again on another connection. The member keeps the messages that it claims.
+   * @returns `free`: messages that it held and does not claim; `lost`: messages that it claims but that were taken from
+   *   it
+   */
+  handleReturn(
+    connection: Connection,
+    {
+      creditMessages,
+      creditBytes,
+      claims,
+      givenUp,
+      done,
+    }: Pick<SessionJoinPacket, 'creditMessages' | 'creditBytes' | 'claims' | 'givenUp' | 'done'>,
+  ): { readonly free: number[]; readonly lost: number[] } {
+    this.connection = connection
+    this.creditMessages = creditMessages
+    this.creditBytes = creditBytes
+    this.isSilent = false
+    const claimed = new Map<number, OffsetRanges>()
+    const lost = new OffsetRanges()
+    this.#answered.clear()
+    for (const [handout, , from, to] of [claims, done, givenUp].flatMap((list) => [...claimsOf(list)])) {
+      const ranges = claimed.get(handout) ?? new OffsetRanges()
+      ranges.add(from, to)
+      claimed.set(handout, ranges)
+      const held = this.#held.get(handout)?.offsets.within(from, to) ?? []
+      // A claimed message that is no longer held was either settled by the member or taken from it.
+      this.#answered.add(from, to)
+      for (const [heldFrom, heldTo] of pairsOf(held)) this.#answered.remove(heldFrom, heldTo)
+    }
+    for (const [from, to] of pairsOf(this.#lost.toArray())) {
+      for (const [claimedFrom, claimedTo] of pairsOf(this.#answered.within(from, to))) lost.add(claimedFrom, claimedTo)
+      this.#answered.remove(from, to)
+    }
+    this.#lost.clear()
+    const free: number[] = []
+    for (const { number: handout, offsets } of [...this.#held])
+      for (const [from, to] of pairsOf(offsets.toArray()))
+        for (const [freeFrom, freeTo] of pairsOf(claimed.get(handout)?.gaps(from, to) ?? [from, to]))
+          for (const bound of this.release(handout, freeFrom, freeTo)) free.push(bound)
+    return { free, lost: lost.toArray() }
+  }
+
+  /** Called after messages were handed out to the member. */
+  handleServed(nowMs: number): void {
+    this.servedMs = nowMs
+    // The member may have got nothing, if all messages wait for earlier ones with the same key.
+    const handout = this.#nextHandout - 1
+    const newest = this.#held.get(handout)
+    if (newest !== undefined) newest.handedMs ??= nowMs
+    // A member without a key cannot claim its messages after a crash, so the log need not record them.
+    if (this.key === undefined) return
+    const last = this.#served.at(-1)
+    // Merged with the previous delivery, so its time is slightly too early.
+    if (last !== undefined && nowMs - last.atMs < LEASE_AFTER_MS_MAX / 4) last.handout = handout
+    else this.#served.push({ handout, atMs: nowMs })
+  }
+
+  /** When {@link takeLongHeld} will return something; infinity: not before something changes. */
+  nextLeaseMs(afterMs: number): number {
+    if (this.heldCount === 0) return Number.POSITIVE_INFINITY
+    const newMs = (this.#served[0]?.atMs ?? Number.POSITIVE_INFINITY) + afterMs
+    return this.#leasedTo === 0 ? newMs : Math.min(newMs, this.#renewMs)
+  }
+
+  /**
+   * Returns the messages that need a lease in the log, because the member has held them for `afterMs`. Returns all
+   * leased messages again after each half of `ackTimeoutMs`, to renew their leases.
+   * @returns half-open ranges of the oldest handouts. The list ends with the handout that reaches `rangesMax`
+   */
+  takeLongHeld(afterMs: number, ackTimeoutMs: number, rangesMax: number, nowMs: number): number[] {
+    let leasedTo = this.#leasedTo
+    while (this.#served.length > 0 && this.#served[0]!.atMs <= nowMs - afterMs) leasedTo = this.#served.shift()!.handout
+    const isRenewal = leasedTo > 0 && nowMs >= this.#renewMs
+    if (isRenewal) this.#renewMs = nowMs + ackTimeoutMs / 2
+    const ranges: number[] = []
+    for (const { offsets } of this.#held.between(isRenewal ? 0 : this.#leasedTo, leasedTo)) {
+      if (ranges.length >= 2 * rangesMax) break
+      for (const bound of offsets.toArray()) ranges.push(bound)
+    }
+    this.#leasedTo = leasedTo
+    return ranges
+  }
+
+  /** Records that these messages were done before this broker became the leader. The member may report them again. */
+  handleAnswered(from: number, to: number): void {
+    this.isAnswerSure = false
+    this.#answered.add(from, to)
+  }
+
+  /** The messages in [from, to) that the member settled before its last connection ended. It may report them again. */
+  answeredWithin(from: number, to: number): number[] {
+    return this.#answered.isEmpty ? [] : this.#answered.within(from, to)
+  }
+}
+
+/** A range of messages that a member claims in JOIN. */
+export type Claim = readonly [handout: number, attempt: number, from: number, to: number]
+
+/** Splits the list of claims in JOIN. */
+export function* claimsOf(claims: readonly number[] | null | undefined): Generator<Claim> {
+  if (claims == null) return
+  for (let i = 0; i < claims.length; i += 4) yield [claims[i]!, claims[i + 1]!, claims[i + 2]!, claims[i + 3]!]
+}

@@ -1,0 +1,135 @@
+import { countOf } from '../../flat-ranges.js'
+import { Ranking } from '../../ranking.js'
+import type { Member } from './member.js'
+
+/**
+ * A rank is the number of held messages times this value, plus the turn modulo this value. Even the largest rank fits
+ * into 53 bits.
+ */
+const TURNS = 2 ** 20
+
+/**
+ * The members of a group. Chooses the member that gets the next messages: the ready member with the fewest messages,
+ * and in a tie the one that has waited longest. The choice costs hardly more with ten thousand members than with ten.
+ */
+export class Roster {
+  readonly members: Set<Member> = new Set()
+  /** Number of messages that members hold. */
+  inWork: number = 0
+  readonly #byKey = new Map<number, Member>()
+  /** Members that can take more messages. Some of their connections may have become blocked since. */
+  readonly #ready = new Ranking<Member>()
+  #turn = 0
+
+  /** Number of members that can take more messages. May be slightly too high. */
+  get readyCount(): number {
+    return this.#ready.count
+  }
+
+  /** The member that gets the next messages; undefined: none can take any now. */
+  get next(): Member | undefined {
+    for (;;) {
+      const { first } = this.#ready
+      if (first === undefined || first.isReady) return first
+      this.#ready.delete(first)
+    }
+  }
+
+  /** Like {@link next}, among the members that take the topic. Checks each member. */
+  nextFor(topic: string): Member | undefined {
+    let next: Member | undefined
+    for (const member of this.members)
+      if (member.isReady && member.takes(topic) && (next === undefined || rankOf(member) < rankOf(next))) next = member
+    return next
+  }
+
+  /** The member with this key; undefined: there is none. */
+  withKey(key: number | null | undefined): Member | undefined {
+    return key == null ? undefined : this.#byKey.get(key)
+  }
+
+  add(member: Member): void {
+    this.members.add(member)
+    if (member.key !== undefined) this.#byKey.set(member.key, member)
+    this.#serve(member)
+  }
+
+  /** Removes a member, which then gets nothing more. @returns whether it was a member */
+  delete(member: Member): boolean {
+    this.#ready.delete(member)
+    if (this.withKey(member.key) === member) this.#byKey.delete(member.key!)
+    return this.members.delete(member)
+  }
+
+  /** Must be called when a member may have become ready, or stopped being ready, to take more. */
+  update(member: Member): void {
+    if (!member.isReady || !this.members.has(member)) this.#ready.delete(member)
+    else this.#ready.set(member, rankOf(member))
+  }
+
+  /** Records that the member gets messages. @returns the number of the handout */
+  hold(member: Member, ranges: readonly number[]): number {
+    const handout = member.hold(ranges)
+    this.inWork += countOf(ranges)
+    this.#serve(member)
+    return handout
+  }
+
+  /** Takes the offsets in [from, to) of a handout from the member. @returns those that it held, as half-open ranges */
+  release(member: Member, handout: number, from: number, to: number): number[] {
+    const ranges = member.release(handout, from, to)
+    this.inWork -= countOf(ranges)
+    this.update(member)
+    return ranges
+  }
+
+  /** Takes all messages from a member that gives them up. @returns half-open ranges, ascending */
+  releaseAll(member: Member): number[] {
+    this.inWork -= member.heldCount
+    const ranges = member.releaseAll()
+    this.update(member)
+    return ranges
+  }
+
+  /**
+   * Adds a member that has returned, perhaps with fewer messages than before.
+   * @returns as {@link Member.handleReturn}
+   */
+  handleReturn(member: Member, ...how: Parameters<Member['handleReturn']>): ReturnType<Member['handleReturn']> {
+    const returned = member.handleReturn(...how)
+    this.inWork -= countOf(returned.free)
+    this.add(member)
+    return returned
+  }
+
+  /** Records messages that the member got from an earlier leader. */
+  restore(member: Member, handout: number, ranges: readonly number[]): void {
+    member.hold(ranges, handout)
+    this.inWork += countOf(ranges)
+  }
+
+  /** Takes all messages from a member before its client knows. @returns half-open ranges, ascending */
+  takeBack(member: Member): number[] {
+    this.inWork -= member.heldCount
+    const lost = member.forgetAll()
+    this.update(member)
+    return lost
+  }
+
+  /** Takes all messages from a member that is lost. @returns as {@link Member.lose} */
+  lose(member: Member): ReturnType<Member['lose']> {
+    this.inWork -= member.heldCount
+    const lost = member.lose()
+    this.update(member)
+    return lost
+  }
+
+  #serve(member: Member): void {
+    member.servedTurn = this.#turn++
+    this.update(member)
+  }
+}
+
+function rankOf({ heldCount, servedTurn }: Member): number {
+  return heldCount * TURNS + (servedTurn % TURNS)
+}

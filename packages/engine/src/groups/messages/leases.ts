@@ -1,0 +1,116 @@
+import { OffsetRanges } from '@gomq/protocol'
+import { offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { deleteOffsets, GIVEN_BACK_DUE } from '../../state/groups/groups.js'
+import { OffsetNumbers } from '../../state/offset-numbers.js'
+import type { Failures } from '../failures/failures.js'
+import type { ProgressNotes } from './progress-notes.js'
+
+/** The parts of a group that {@link Leases} updates. */
+export interface LeasesParts {
+  readonly failures: Failures
+  readonly notes: ProgressNotes
+  /** Most leases that one record starts or ends. */
+  readonly perRecord: number
+  /** Called when a lease has ended and the message has never failed. */
+  handleGivenBack(offset: number): void
+  /** Called when there is something to record soon. */
+  handleProgress(): void
+}
+
+/**
+ * The leases of a group's messages. While a message has a lease, the log counts one failure too many for it and says
+ * when it is due. So if this broker is lost, the next leader hands the message out at that time, unless its member
+ * comes back before.
+ */
+export class Leases {
+  readonly #parts: LeasesParts
+  /**
+   * Messages with a lease. The value is 1 if {@link Failures.endsInLetter} was true before the lease, or if the member
+   * has claimed the message. Otherwise it is 0.
+   */
+  readonly #leased: OffsetNumbers
+  /**
+   * Messages that are free again, but whose lease has not ended yet. The lease must end before anything else happens to
+   * such a message.
+   */
+  readonly #released = new OffsetRanges()
+  /** Number of leases in the next record. */
+  #notedCount = 0
+
+  /** @param before  the previous instance, if members keep their messages */
+  constructor(parts: LeasesParts, before?: Leases) {
+    this.#parts = parts
+    this.#leased = before ? before.#leased : new OffsetNumbers()
+  }
+
+  /** Whether leases of free messages still have to end. */
+  get hasReleased(): boolean {
+    return !this.#released.isEmpty
+  }
+
+  has(offset: number): boolean {
+    return this.#leased.has(offset)
+  }
+
+  /** Starts or renews the leases of held messages, as many as fit into the next record. */
+  grant(ranges: readonly number[], untilMs: number): void {
+    const { failures, notes, perRecord } = this.#parts
+    for (const offset of offsetsOf(ranges)) {
+      if (this.#notedCount === perRecord) break
+      this.#notedCount++
+      this.#leased.set(offset, this.#leased.get(offset) ?? Number(failures.endsInLetter(offset)))
+      // The count must not exceed the member's attempt, or the next leader would refuse the member's claim.
+      notes.retry(offset, failures.attemptOf(offset), untilMs)
+      failures.set(offset, failures.of(offset))
+    }
+    this.#parts.handleProgress()
+  }
+
+  /** Called when a member has claimed a message, for which the log may have a lease of an earlier leader. */
+  handleClaimed(offset: number): void {
+    this.#leased.set(offset, 1)
+  }
+
+  /** Called when the notes were taken for a record. */
+  handleNotesTaken(): void {
+    this.#notedCount = 0
+  }
+
+  /** Forgets the leases in [from, to), because the next record says that these messages are done or have failed. */
+  forget(from: number, to: number): void {
+    deleteOffsets(this.#leased, from, to)
+  }
+
+  /** Marks the messages in [from, to) as free. Their leases stay until {@link end} or {@link endSome} is called. */
+  release(from: number, to: number): void {
+    if (this.#leased.size > 0 && this.#leased.countIn(from, to) > 0) this.#released.add(from, to)
+  }
+
+  /** Ends as many leases of free messages as fit into the next record. */
+  endSome(nowMs: number): void {
+    let left = this.#parts.perRecord - this.#parts.notes.retryCount
+    for (const [from, to] of pairsOf(this.#released.toArray())) {
+      if (left <= 0) break
+      this.end(from, Math.min(to, from + left), nowMs)
+      left -= to - from
+    }
+  }
+
+  /** Ends the leases of the free messages in [from, to). The next record takes back the failures that they added. */
+  end(from: number, to: number, nowMs: number): void {
+    if (this.#released.isEmpty) return
+    const { failures, notes } = this.#parts
+    for (const offset of offsetsOf(this.#released.within(from, to))) {
+      const endsInLetter = this.#leased.get(offset)
+      if (endsInLetter === undefined) continue
+      this.#leased.delete(offset)
+      failures.setOvertaken(offset, false)
+      const [count, dueMs] = [failures.of(offset), endsInLetter ? nowMs : GIVEN_BACK_DUE]
+      failures.set(offset, count, dueMs)
+      notes.retry(offset, count, dueMs)
+      if (!endsInLetter) this.#parts.handleGivenBack(offset)
+    }
+    this.#released.remove(from, to)
+    this.#parts.handleProgress()
+  }
+}

@@ -1,0 +1,78 @@
+import { baseOffsetOf, Compression, compressionOf, recordCountOf, recordsBytesOf, recordsWithin } from '@gomq/protocol'
+import type { ReadableBatches } from '../../delivery/readable-batches.js'
+
+/** The messages of one batch that are still to be handed out, in order. The batch is never copied. */
+export class Portion {
+  readonly topic: string
+  /** The attempt that the next delivery will be; 1 for the first one. */
+  readonly attempt: number
+  /** Bytes of memory that the portion keeps in use. */
+  readonly heldBytes: number
+  /** Number of messages that are left. */
+  count: number = 0
+  #batch: Uint8Array
+  /** Half-open ranges of record positions, from {@link #at} on. */
+  readonly #ranges: number[]
+  #at = 0
+
+  /** @param ranges  half-open ranges of record positions, ascending, not empty */
+  constructor(batch: Uint8Array, topic: string, ranges: number[], attempt: number) {
+    this.#batch = batch
+    this.topic = topic
+    this.attempt = attempt
+    this.heldBytes = batch.byteLength
+    this.#ranges = ranges
+    for (let i = 0; i < ranges.length; i += 2) this.count += ranges[i + 1]! - ranges[i]!
+  }
+
+  get batch(): Uint8Array {
+    return this.#batch
+  }
+
+  /** Offset of the first message that is left. */
+  get firstOffset(): number {
+    return baseOffsetOf(this.#batch) + this.#ranges[this.#at]!
+  }
+
+  /** The messages that are left, as half-open ranges of offsets. */
+  get offsets(): number[] {
+    const base = baseOffsetOf(this.#batch)
+    return this.#ranges.slice(this.#at).map((position) => base + position)
+  }
+
+  /** Whether the whole batch is left and is within these limits. */
+  isWholeWithin(messages: number, bytes: number): boolean {
+    const count = recordCountOf(this.#batch)
+    return this.count === count && count <= messages && recordsBytesOf(this.#batch, 0, count) <= bytes
+  }
+
+  /** Decompresses a compressed batch, so that parts of it can be taken. */
+  open(readable: ReadableBatches): void {
+    if (compressionOf(this.#batch) !== Compression.NONE) this.#batch = readable.of(this.#batch)
+  }
+
+  /**
+   * Takes messages from the front: at least one, and no more than fit into these limits.
+   * @returns half-open ranges of record positions
+   */
+  take(messages: number, bytes: number): number[] {
+    const taken: number[] = []
+    let count = 0
+    let takenBytes = 0
+    while (this.#at < this.#ranges.length && count < messages && (count === 0 || takenBytes < bytes)) {
+      const from = this.#ranges[this.#at]!
+      const to = this.#ranges[this.#at + 1]!
+      const fitting = Math.min(to - from, recordsWithin(this.#batch, from, messages - count, bytes - takenBytes))
+      taken.push(from, from + fitting)
+      count += fitting
+      takenBytes += recordsBytesOf(this.#batch, from, from + fitting)
+      if (from + fitting < to) {
+        this.#ranges[this.#at] = from + fitting
+        break
+      }
+      this.#at += 2
+    }
+    this.count -= count
+    return taken
+  }
+}

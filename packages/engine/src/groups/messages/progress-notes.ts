@@ -1,0 +1,93 @@
+import { OffsetRanges } from '@gomq/protocol'
+import { countOf, pairsOf } from '../../flat-ranges.js'
+import type { FailedDelivery } from '../../state/groups/failed-attempts.js'
+import type { GroupProgress } from '../../state/groups/group-records.js'
+import { deleteOffsets } from '../../state/groups/groups.js'
+
+/** Limit for the total characters of the errors in one record. */
+const ERRORS_LENGTH_MAX = 500_000
+
+/**
+ * What has happened to a group's messages since the last progress record. Each offset is in at most one list.
+ *
+ *     handed out -> done                    needs no record: the position passes it
+ *     handed out -> a record -> done        is named in both records
+ */
+export class ProgressNotes {
+  /**
+   * Messages that were handed out, are not done, and are in no record. Every other unfinished message is listed in a
+   * record, so a later record must list it as done.
+   */
+  readonly #opened = new OffsetRanges()
+  readonly #done = new OffsetRanges()
+  readonly #retries = new Map<number, readonly [failures: number, dueMs: number]>()
+  readonly #dead = new Map<number, number>()
+  #failed: FailedDelivery[] = []
+  #errorLength = 0
+
+  /** Number of separate ranges of messages that were handed out since the last record and are not done. */
+  get openRanges(): number {
+    return this.#opened.count
+  }
+
+  /** Number of messages in these ranges. */
+  get openMessages(): number {
+    return countOf(this.#opened.toArray())
+  }
+
+  /** Number of messages that the next record lists as waiting for a retry or for their dead letter. */
+  get retryCount(): number {
+    return this.#retries.size
+  }
+
+  /** Notes that the messages in [from, to) are handed out for the first time. */
+  open(from: number, to: number): void {
+    this.#opened.add(from, to)
+  }
+
+  /** Notes that the messages in [from, to) are done. */
+  finish(from: number, to: number): void {
+    for (const [known, knownTo] of pairsOf(this.#opened.gaps(from, to))) this.#done.add(known, knownTo)
+    this.#opened.remove(from, to)
+    deleteOffsets(this.#retries, from, to)
+  }
+
+  /** Notes that the message waits for its next delivery. */
+  retry(offset: number, failures: number, dueMs: number): void {
+    this.#opened.remove(offset, offset + 1)
+    this.#dead.delete(offset)
+    this.#done.remove(offset, offset + 1)
+    this.#retries.set(offset, [failures, dueMs])
+  }
+
+  /** Records a failed delivery. {@link retry} or {@link bury} records what happens next. */
+  fail(delivery: FailedDelivery): void {
+    // If there are very many failures, the record leaves out the errors of the last ones.
+    if (this.#errorLength > ERRORS_LENGTH_MAX) return
+    this.#errorLength += delivery.error.length
+    this.#failed.push(delivery)
+  }
+
+  /** Notes that the message is dead, and that its dead letter is at `letterOffset`. */
+  bury(offset: number, letterOffset: number): void {
+    this.finish(offset, offset + 1)
+    this.#done.remove(offset, offset + 1)
+    this.#dead.set(offset, letterOffset)
+  }
+
+  /** Returns the next progress record, with these positions, and clears the notes. */
+  take(positions: readonly number[]): GroupProgress {
+    const opened = this.#opened.toArray()
+    const done = this.#done.toArray()
+    const retries = [...this.#retries].flatMap(([offset, [failures, dueMs]]) => [offset, failures, dueMs])
+    const dead = [...this.#dead].flat()
+    const failed = this.#failed
+    this.#failed = []
+    this.#errorLength = 0
+    this.#opened.clear()
+    this.#done.clear()
+    this.#retries.clear()
+    this.#dead.clear()
+    return { positions, opened, done, retries, dead, ...(failed.length > 0 && { failed }) }
+  }
+}

@@ -1,0 +1,93 @@
+import { baseOffsetOf, nextOffsetOf, presentRanges, recordCountOf } from '@gomq/protocol'
+import { pairsOf } from '../../flat-ranges.js'
+import { GROUP_MESSAGES_PER_TURN } from '../../limits.js'
+import { ScatteredOffsets } from '../../scattered-offsets.js'
+import { Portion } from './portion.js'
+
+/**
+ * Messages to hand out again, because they have failed, or a member has given them back or lost them. They are read
+ * from the log again, the lowest offsets first.
+ */
+export class Redeliveries {
+  readonly portions: Portion[] = []
+  /** Messages in the portions. */
+  count: number = 0
+  /** Offsets that are not read yet. */
+  readonly unread: ScatteredOffsets = new ScatteredOffsets()
+  readonly #failuresOf: (offset: number) => number
+
+  /** @param failuresOf  how often the delivery of a message has failed */
+  constructor(failuresOf: (offset: number) => number) {
+    this.#failuresOf = failuresOf
+  }
+
+  get isEmpty(): boolean {
+    return this.count === 0 && this.unread.min === undefined
+  }
+
+  /** Removes the offsets in [from, to) if they are not read yet. */
+  remove(from: number, to: number): void {
+    this.unread.remove(from, to)
+  }
+
+  /** Adds the offsets in [from, to). */
+  add(from: number, to: number): void {
+    this.unread.add(from, to)
+  }
+
+  /**
+   * Handles the result of a read that covered [from, nextOffset). Messages that do not fit into one turn are read again
+   * later.
+   * @returns half-open ranges of the wanted offsets that are no longer in the log
+   */
+  handleRead(
+    batches: readonly { readonly batch: Uint8Array; readonly topic: string }[],
+    from: number,
+    nextOffset: number,
+  ): number[] {
+    const end = this.unread.reach(from, nextOffset, GROUP_MESSAGES_PER_TURN)
+    for (const { batch, topic } of batches) {
+      const base = baseOffsetOf(batch)
+      const wanted = this.unread.within(base, Math.min(base + recordCountOf(batch), nextOffsetOf(batch), end))
+      for (let i = 0; i < wanted.length; i += 2) {
+        for (const [first, to] of pairsOf(presentRanges(batch, wanted[i]! - base, wanted[i + 1]! - base))) {
+          this.unread.remove(base + first, base + to)
+          this.#push(batch, topic, base, first, to)
+        }
+      }
+    }
+    const gone = this.unread.within(from, end)
+    this.unread.remove(from, end)
+    return gone
+  }
+
+  /** Must be called when `count` messages were taken from the first portion. */
+  handleTaken(count: number): void {
+    this.count -= count
+    if (this.portions[0]!.count === 0) this.portions.shift()
+  }
+
+  /** Drops the first portion. */
+  dropFirst(): void {
+    this.count -= this.portions.shift()!.count
+  }
+
+  /** Drops the buffered messages. They are read again when a member can take them. */
+  release(): void {
+    for (const { offsets } of this.portions) for (const [from, to] of pairsOf(offsets)) this.unread.add(from, to)
+    this.portions.length = 0
+    this.count = 0
+  }
+
+  /** Adds one portion for each run of messages with the same number of failures. */
+  #push(batch: Uint8Array, topic: string, base: number, from: number, to: number): void {
+    for (let start = from; start < to; ) {
+      const failures = this.#failuresOf(base + start)
+      let end = start + 1
+      while (end < to && this.#failuresOf(base + end) === failures) end++
+      this.portions.push(new Portion(batch, topic, [start, end], failures + 1))
+      this.count += end - start
+      start = end
+    }
+  }
+}

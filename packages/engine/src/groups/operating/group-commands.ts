@@ -1,0 +1,193 @@
+import {
+  completeGroupSettings,
+  GomqError,
+  type GroupSettings,
+  type GroupSettingsPart,
+  type Offset,
+  validateGroupName,
+} from '@gomq/protocol'
+import type { EngineContext } from '../../engine-context.js'
+import { GROUPS_MAX } from '../../limits.js'
+import type { ControlRecord } from '../../state/control-record.js'
+import { historyOf, type KnownGroup } from '../../state/groups/group-history.js'
+import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
+import type { Group } from '../../state/groups/groups.js'
+import type { ConsumerGroups } from '../consumer-groups.js'
+import { newGroupRecords } from '../group-records.js'
+
+/** Changes to a group. Missing fields stay as they are. */
+export interface GroupChange extends GroupSettingsPart {
+  /** Whether the group is paused: nothing is handed out. */
+  readonly isPaused?: boolean | undefined
+  /** The author of the change, as text for people. */
+  readonly by?: string | undefined
+  /** A stored message that a new group will not get, because it begins after it; null: there is none. */
+  readonly passedOver?: number | null
+}
+
+/** The commands of operators for groups. Each takes effect when its record has committed. */
+export class GroupCommands {
+  readonly #context: EngineContext
+  readonly #consumerGroups: ConsumerGroups
+
+  constructor(context: EngineContext, consumerGroups: ConsumerGroups) {
+    this.#context = context
+    this.#consumerGroups = consumerGroups
+  }
+
+  /**
+   * Creates or changes a group.
+   * @param position  where a new group begins; the end of the log by default
+   * @throws GomqError INVALID_ARGUMENT, INVALID_FILTER, INVALID_TOPIC, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   */
+  put(name: string, change: GroupChange, position: Offset | undefined, nowMs: number, onCommitted?: () => void): void {
+    validateGroupName(name)
+    const { state, delivery, needFeatureLevel } = this.#context
+    const known = this.#coming(name)
+    const settings = completeGroupSettings(name, change, known?.settings)
+    const isPaused = change.isPaused ?? known?.isPaused ?? false
+    const { by = 'an operator' } = change
+    const history = historyOf(known, { settings, isPaused }, { by, atMs: nowMs, isOperator: true }, change.passedOver)
+    if (known === undefined && state.groups.count >= GROUPS_MAX)
+      throw new GomqError('LIMIT_EXCEEDED', `there are ${GROUPS_MAX} groups, the limit; remove one first`)
+    if (known !== undefined && topicsOf(settings) !== topicsOf(known.settings)) this.#checkLanes(name)
+    const group = { settings, isPaused, history }
+    const records: readonly ControlRecord[] =
+      known === undefined
+        ? newGroupRecords(name, group, position ?? delivery.highWatermark)
+        : [{ kind: 'group', name, ...group }]
+    needFeatureLevel(GROUPS_LEVEL, 'a consumer group', nowMs)
+    this.#consumerGroups.records.change(name, records, nowMs, onCommitted)
+  }
+
+  /** Pauses or resumes a group. Its consumers stay members. @throws GomqError NO_SUCH_GROUP */
+  pause(name: string, isPaused: boolean, nowMs: number, onCommitted?: () => void): void {
+    const { settings } = this.#coming(name) ?? this.#of(name)
+    this.#consumerGroups.records.change(name, [{ kind: 'group', name, settings, isPaused }], nowMs, onCommitted)
+  }
+
+  /**
+   * Moves the group to `position`. The group forgets its retries, and its members lose their current messages.
+   * @throws GomqError NO_SUCH_GROUP, OFFSET_OUT_OF_RANGE
+   */
+  seek(name: string, position: Offset, nowMs: number, onCommitted?: () => void): void {
+    this.#of(name)
+    const { highWatermark, logStartOffset } = this.#context.delivery
+    if (position > highWatermark)
+      throw new GomqError(
+        'OFFSET_OUT_OF_RANGE',
+        `offset ${position} is outside the log, ${logStartOffset} to ${highWatermark}`,
+      )
+    this.#consumerGroups.records.change(name, [{ kind: 'seekGroup', name, position }], nowMs, onCommitted)
+  }
+
+  /** Deletes a group. @throws GomqError NO_SUCH_GROUP; SUBSCRIPTION_IN_USE  it has consumers */
+  remove(name: string, nowMs: number, onCommitted?: () => void): void {
+    this.#of(name)
+    const members = this.#consumerGroups.workOf(name)?.members.size ?? 0
+    if (members > 0)
+      throw new GomqError('SUBSCRIPTION_IN_USE', `the group has ${members} consumers; stop them first, then remove it`)
+    this.#consumerGroups.records.change(name, [{ kind: 'forgetGroup', name }], nowMs, onCommitted)
+  }
+
+  /**
+   * Hands out dead messages again as if they were new. Ignores offsets of other messages.
+   * @returns how many of the offsets belong to dead messages
+   * @throws GomqError NO_SUCH_GROUP
+   */
+  redrive(name: string, offsets: Iterable<number>, nowMs: number, onCommitted?: () => void): number {
+    return this.#changeMessages(name, 'revive', offsets, nowMs, onCommitted)
+  }
+
+  /**
+   * Discards dead messages permanently: they cannot be handed out again, and retention may remove them. Their dead
+   * letters stay. Ignores offsets of other messages.
+   * @returns how many of the offsets belong to dead messages
+   * @throws GomqError NO_SUCH_GROUP
+   */
+  discard(name: string, offsets: Iterable<number>, nowMs: number, onCommitted?: () => void): number {
+    return this.#changeMessages(name, 'discard', offsets, nowMs, onCommitted)
+  }
+
+  /**
+   * Retries waiting messages at once. Ignores offsets of other messages.
+   * @returns how many of the offsets belong to waiting messages
+   * @throws GomqError NO_SUCH_GROUP
+   */
+  retryNow(name: string, offsets: Iterable<number>, nowMs: number, onCommitted?: () => void): number {
+    return this.#changeMessages(name, 'retryNow', offsets, nowMs, onCommitted)
+  }
+
+  /**
+   * Cancels messages that wait for a retry. They count as done and do not become dead letters. Ignores offsets of other
+   * messages.
+   * @returns how many of the offsets belong to waiting messages
+   * @throws GomqError NO_SUCH_GROUP
+   */
+  cancel(name: string, offsets: Iterable<number>, nowMs: number, onCommitted?: () => void): number {
+    return this.#changeMessages(name, 'cancel', offsets, nowMs, onCommitted)
+  }
+
+  #changeMessages(
+    name: string,
+    change: 'revive' | 'discard' | 'retryNow' | 'cancel',
+    offsets: Iterable<number>,
+    nowMs: number,
+    onCommitted: (() => void) | undefined,
+  ): number {
+    const group = this.#of(name)
+    const areDead = change === 'revive' || change === 'discard'
+    const messages = areDead ? group.dead : group.waiting
+    const passedOver = areDead ? this.#comingBack(name) : this.#consumerGroups.workOf(name)?.held
+    const found = [...offsets].filter((offset) => messages.has(offset) && !passedOver?.has(offset))
+    this.#consumerGroups.changeMessages(group, change, found, nowMs, onCommitted)
+    return found.length
+  }
+
+  /** The group with all pending changes, so that a change does not undo the previous one. */
+  #coming(name: string): KnownGroup | undefined {
+    const { state, queue } = this.#context
+    let group: KnownGroup | undefined = state.groups.get(name)
+    for (const record of queue.pendingControl()) {
+      if (record.kind === 'group' && record.name === name) group = { history: group?.history, ...record }
+      if (record.kind === 'forgetGroup' && record.name === name) group = undefined
+    }
+    return group
+  }
+
+  /** Dead messages whose redrive is pending. They may be done before the redrive has committed. */
+  #comingBack(name: string): Set<number> {
+    const offsets = new Set<number>()
+    for (const record of this.#context.queue.pendingControl())
+      if (record.kind === 'groupProgress' && record.name === name)
+        for (let i = 0; i < record.retries.length; i += 3) offsets.add(record.retries[i]!)
+    return offsets
+  }
+
+  #of(name: string): Group {
+    const group = this.#context.state.groups.get(name)
+    if (group !== undefined) return group
+    throw new GomqError(
+      'NO_SUCH_GROUP',
+      `no group has the name ${JSON.stringify(name.slice(0, 80))}; see the list of groups`,
+    )
+  }
+
+  /**
+   * Checks that all priorities of the group are at the same position. Otherwise a message between two positions could
+   * be lost, or handed out twice.
+   */
+  #checkLanes(name: string): void {
+    const positions =
+      this.#consumerGroups.workOf(name)?.positions ?? this.#context.state.groups.get(name)?.positions ?? []
+    if (new Set(positions).size > 1)
+      throw new GomqError(
+        'INVALID_ARGUMENT',
+        'the filters of a group with priorities can change when it has handed out everything; wait until its lag is 0',
+      )
+  }
+}
+
+function topicsOf({ filters, priorities }: GroupSettings): string {
+  return JSON.stringify([filters, priorities])
+}

@@ -1,0 +1,110 @@
+import type { GroupSettings, Offset } from '@gomq/protocol'
+import type { EngineContext } from '../../engine-context.js'
+import type { GroupHistory } from '../../state/groups/group-history.js'
+import { type Group, unfinished } from '../../state/groups/groups.js'
+import { partsOfSessionKey } from '../../state/sessions/session-key.js'
+import { GroupTopics } from '../group-topics.js'
+import { type GroupCounts, type GroupWork, NO_COUNTS } from '../group-work.js'
+
+/** A consumer of a group, as operators see it. */
+export interface MemberView {
+  readonly clientId: string
+  /** The user that the client has logged in as; null: none. */
+  readonly user: string | null
+  /** Address of the client. */
+  readonly remote: string
+  /** Number of messages that the consumer holds. */
+  readonly inWork: number
+}
+
+/** The position of a group in some of its topics. */
+export interface GroupPlace {
+  /** All messages of these topics below this offset were handed out. */
+  readonly position: Offset
+  /** All filters of the group. Some of their topics may have another position; see {@link wants}. */
+  readonly filters: readonly string[]
+  /** Whether this is the position for a topic. */
+  wants(topic: string): boolean
+}
+
+/** A group, as operators see it. */
+export interface GroupView {
+  readonly name: string
+  readonly settings: GroupSettings
+  readonly isPaused: boolean
+  /** Undefined: the group was created by an earlier version and has not changed since. */
+  readonly history: GroupHistory | undefined
+  /**
+   * All messages of the group's topics below this offset were handed out. With priorities, the lowest of their
+   * positions.
+   */
+  readonly position: Offset
+  /** One position for each priority. */
+  readonly places: readonly GroupPlace[]
+  /** Number of committed offsets from `position` on, in all topics, plus `returned`. */
+  readonly lag: number
+  /** Number of messages that consumers hold. */
+  readonly inWork: number
+  /** When the oldest of these messages was handed out, ms since 1970; undefined: there are none. */
+  readonly inWorkSinceMs: number | undefined
+  /** Number of messages that have failed and wait for a retry. */
+  readonly waiting: number
+  /** Number of messages that consumers have given back, or that lost consumers had not started. Included in `lag`. */
+  readonly returned: number
+  /** Number of dead messages that can be handed out again. */
+  readonly dead: number
+  /** Whether so many messages are unfinished that no new ones are handed out. */
+  readonly isWindowFull: boolean
+  readonly members: readonly MemberView[]
+  /** Counts since this broker became the leader. */
+  readonly counts: GroupCounts
+}
+
+/** The current state of a group. @param work  undefined: this leader has not created the group's work yet */
+export function groupView(
+  group: Group,
+  work: GroupWork | undefined,
+  { connections, delivery }: Pick<EngineContext, 'connections' | 'delivery'>,
+): GroupView {
+  const places = placesOf(group, work)
+  const position = Math.min(...places.map((place) => place.position)) as Offset
+  const waiting = work?.waitingUnheld ?? group.waiting.size
+  const returned = Math.max(0, (work?.unheld ?? unfinished(group)) - waiting)
+  return {
+    name: group.name,
+    settings: group.settings,
+    isPaused: group.isPaused,
+    history: group.history,
+    position,
+    places,
+    lag: delivery.lagFrom(position) + returned,
+    inWork: work?.inWork ?? 0,
+    inWorkSinceMs: earliest((work?.holders ?? []).map((member) => member.heldSinceMs)),
+    waiting,
+    returned,
+    dead: group.dead.size,
+    isWindowFull: work?.isWindowFull ?? false,
+    members: [...(work?.members ?? [])].map(({ connection, heldCount }) => ({
+      ...partsOfSessionKey(connection.clientId),
+      remote: connections.get(connection.id)?.remote ?? '',
+      inWork: heldCount,
+    })),
+    counts: { ...(work?.counts ?? NO_COUNTS) },
+  }
+}
+
+/** The positions of a group, one for each priority of its filters. */
+export function placesOf(group: Group, work: GroupWork | undefined): GroupPlace[] {
+  const topics = new GroupTopics(group.settings)
+  return (work?.positions ?? group.positions).map((position, lane) => ({
+    position: position as Offset,
+    filters: group.settings.filters,
+    wants: (topic) => topics.laneOf(topic) === lane,
+  }))
+}
+
+function earliest(times: readonly (number | undefined)[]): number | undefined {
+  let first: number | undefined
+  for (const time of times) if (time !== undefined && !(first !== undefined && first <= time)) first = time
+  return first
+}

@@ -1,0 +1,47 @@
+import { type Offset, topicMatches } from '@gomq/protocol'
+import { isWithin } from '../../flat-ranges.js'
+import type { Group } from '../../state/groups/groups.js'
+import { GroupTopics } from '../group-topics.js'
+import type { GroupWork } from '../group-work.js'
+import { type MessageInWork, type MessageWaiting, messagesInWork, messagesWaiting } from './message-views.js'
+
+/** The state of a message in a group. */
+export type MessageStanding =
+  /** The group began after the message, or was moved past it. */
+  | { readonly state: 'passedOver' }
+  /** The group has not reached the message yet. */
+  | { readonly state: 'ahead' }
+  | ({ readonly state: 'inWork' } & Omit<MessageInWork, 'offset'>)
+  /** The message has failed and waits for a retry. */
+  | ({ readonly state: 'waiting' } & Omit<MessageWaiting, 'offset'>)
+  /** A consumer has given the message back, or was lost. The next free consumer gets it. */
+  | { readonly state: 'returned' }
+  | { readonly state: 'dead' }
+  /** The message had failed, and an operator has cancelled it. */
+  | { readonly state: 'cancelled'; readonly atMs: number }
+  | { readonly state: 'done' }
+
+/**
+ * The state of the message at `offset` in a group; undefined if its topic is not for the group.
+ * @param work  undefined: this leader has not created the group's work yet
+ */
+export function messageStanding(
+  group: Group,
+  work: GroupWork | undefined,
+  topic: string,
+  offset: Offset,
+): MessageStanding | undefined {
+  if (group.dead.has(offset)) return { state: 'dead' }
+  const [inWork] = messagesInWork(work, offset, 1)
+  if (inWork?.offset === offset) return { state: 'inWork', ...inWork }
+  const [waiting] = messagesWaiting(group, work, offset, 1)
+  if (waiting?.offset === offset) return { state: 'waiting', ...waiting }
+  if (group.open.has(offset) || group.waiting.has(offset)) return { state: 'returned' }
+  const lane = new GroupTopics(group.settings).laneOf(topic)
+  if (lane === -1) return undefined
+  if (offset >= (work?.positions ?? group.positions)[lane]!) return { state: 'ahead' }
+  const hadOtherTopics = group.formerTopics.find(([to]) => offset < to)?.[1].every((each) => !topicMatches(each, topic))
+  if (hadOtherTopics || isWithin(group.skipped, offset)) return { state: 'passedOver' }
+  const last = group.failed.of(offset).at(-1)
+  return last?.isCancelled ? { state: 'cancelled', atMs: last.atMs } : { state: 'done' }
+}

@@ -1,0 +1,139 @@
+import { OffsetNumbers } from '../offset-numbers.js'
+
+const INITIAL_ROOM = 16
+
+/**
+ * Offsets with their due times, for millions of entries. This is a binary heap with the earliest due time at the top,
+ * plus a map from each offset to its heap index. An offset takes 16 bytes and one entry of {@link OffsetNumbers}.
+ */
+export class DueOffsets {
+  /** Due time and offset at each heap index. */
+  #times = new Float64Array(INITIAL_ROOM)
+  #offsets = new Float64Array(INITIAL_ROOM)
+  /** The heap index of each offset. */
+  readonly #places = new OffsetNumbers()
+
+  get count(): number {
+    return this.#places.size
+  }
+
+  /** When the first offset is due; undefined: there is none. */
+  get firstMs(): number | undefined {
+    return this.count === 0 ? undefined : this.#times[0]
+  }
+
+  /** When the offset is due, ms since 1970; undefined: the offset is unknown. */
+  dueMsOf(offset: number): number | undefined {
+    const place = this.#places.get(offset)
+    return place === undefined ? undefined : this.#times[place]
+  }
+
+  /** Sets or replaces the time at which an offset is due. */
+  set(offset: number, dueMs: number): void {
+    const place = this.#places.get(offset) ?? this.count
+    if (place === this.#times.length) this.#grow()
+    this.#settle(place, dueMs, offset)
+  }
+
+  /** Removes an offset. Does nothing if there is no such offset. */
+  delete(offset: number): void {
+    const place = this.#places.get(offset)
+    if (place === undefined) return
+    this.#places.delete(offset)
+    const last = this.count
+    if (place < last) this.#settle(place, this.#times[last]!, this.#offsets[last]!)
+  }
+
+  /** All offsets, in no particular order. Reads the state while it is iterated. */
+  offsets(): Generator<number> {
+    return this.#places.keys()
+  }
+
+  /** Offsets from `from` on, in ascending order. The iteration must end within the same turn. */
+  *ascendingFrom(from: number): Generator<[offset: number, dueMs: number]> {
+    for (const [offset, place] of this.#places.ascendingFrom(from)) yield [offset, this.#times[place]!]
+  }
+
+  /**
+   * Offsets in the order in which they are due; those with the same time in ascending order. The iteration must end
+   * within the same turn. Its cost depends only on the number of offsets that are taken.
+   */
+  *earliest(): Generator<number> {
+    // A second heap, of the heap indexes whose parents were already returned.
+    const next = this.count === 0 ? [] : [0]
+    while (next.length > 0) {
+      const place = next[0]!
+      yield this.#offsets[place]!
+      const last = next.pop()!
+      if (next.length > 0) this.#sink(next, last)
+      for (const child of [2 * place + 1, 2 * place + 2]) if (child < this.count) this.#rise(next, child)
+    }
+  }
+
+  /** Adds the index `place` to the heap of indexes `places`. */
+  #rise(places: number[], place: number): void {
+    let at = places.length
+    for (; at > 0; at = (at - 1) >> 1) {
+      const parent = places[(at - 1) >> 1]!
+      if (!this.#isBefore(this.#times[place]!, this.#offsets[place]!, parent)) break
+      places[at] = parent
+    }
+    places[at] = place
+  }
+
+  /** Replaces the top of the heap of indexes `places` with `place`, and moves it down. */
+  #sink(places: number[], place: number): void {
+    let at = 0
+    for (;;) {
+      let child = 2 * at + 1
+      if (child >= places.length) break
+      const [left, right] = [places[child]!, places[child + 1]]
+      if (right !== undefined && this.#isBefore(this.#times[right]!, this.#offsets[right]!, left)) child++
+      const first = places[child]!
+      if (this.#isBefore(this.#times[place]!, this.#offsets[place]!, first)) break
+      places[at] = first
+      at = child
+    }
+    places[at] = place
+  }
+
+  /** Puts an entry into the heap. Starts at the free index `place`, and moves up or down until the heap is in order. */
+  #settle(place: number, dueMs: number, offset: number): void {
+    let at = place
+    while (at > 0) {
+      const parent = (at - 1) >> 1
+      if (!this.#isBefore(dueMs, offset, parent)) break
+      this.#put(at, this.#times[parent]!, this.#offsets[parent]!)
+      at = parent
+    }
+    for (;;) {
+      let child = 2 * at + 1
+      if (child >= this.count) break
+      if (child + 1 < this.count && this.#isBefore(this.#times[child + 1]!, this.#offsets[child + 1]!, child)) child++
+      if (this.#isBefore(dueMs, offset, child)) break
+      this.#put(at, this.#times[child]!, this.#offsets[child]!)
+      at = child
+    }
+    this.#put(at, dueMs, offset)
+  }
+
+  #put(place: number, dueMs: number, offset: number): void {
+    this.#times[place] = dueMs
+    this.#offsets[place] = offset
+    this.#places.set(offset, place)
+  }
+
+  /** Whether an entry sorts before the entry at index `place`. */
+  #isBefore(dueMs: number, offset: number, place: number): boolean {
+    const time = this.#times[place]!
+    return dueMs < time || (dueMs === time && offset < this.#offsets[place]!)
+  }
+
+  #grow(): void {
+    const [times, offsets] = [this.#times, this.#offsets]
+    this.#times = new Float64Array(2 * times.length)
+    this.#times.set(times)
+    this.#offsets = new Float64Array(2 * offsets.length)
+    this.#offsets.set(offsets)
+  }
+}

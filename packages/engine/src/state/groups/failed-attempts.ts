@@ -1,0 +1,98 @@
+import { GROUP_ERRORS_MAX } from '../../limits.js'
+
+/** Number of attempts that are remembered for each message. These are the newest ones. */
+const ATTEMPTS_MAX = 20
+
+/** A failed delivery of a message, or the note that an operator has cancelled the message. Shown to people. */
+export interface FailedAttempt {
+  /** How often the message had been handed out, this time included. */
+  readonly attempt: number
+  /** When it failed, ms since 1970. */
+  readonly atMs: number
+  /** Consumer that had the message. */
+  readonly clientId: string
+  readonly error: string
+  /** Whether the dead letter of the message must not contain the error. */
+  readonly isWithheld: boolean
+  /** Whether an operator has cancelled the message. If so, `atMs` is the only other field with a meaning. */
+  readonly isCancelled?: boolean
+}
+
+/** A failed delivery of the message at `offset`. */
+export interface FailedDelivery extends FailedAttempt {
+  readonly offset: number
+}
+
+/**
+ * The failed attempts for the messages of a group, including messages that are already done or dead. Above the limit,
+ * the message whose last failure is the oldest is forgotten.
+ */
+export class FailedAttempts {
+  readonly #byOffset = new Map<number, readonly FailedAttempt[]>()
+
+  /** Failed attempts of a message, the oldest first. */
+  of(offset: number): readonly FailedAttempt[] {
+    return this.#byOffset.get(offset) ?? []
+  }
+
+  /** Adds an attempt, unless it is known: a part of the log may be applied twice. */
+  add({ offset, ...added }: FailedDelivery): void {
+    const known = this.of(offset)
+    if (known.some(({ atMs, attempt }) => atMs === added.atMs && attempt === added.attempt)) return
+    this.#byOffset.delete(offset)
+    this.#byOffset.set(offset, [...known, added].slice(-ATTEMPTS_MAX))
+    if (this.#byOffset.size > GROUP_ERRORS_MAX) this.#byOffset.delete(this.#byOffset.keys().next().value!)
+  }
+
+  /** Removes the cancellations from `position` on. Call it after a seek, when the group gets these messages again. */
+  reopen(position: number): void {
+    for (const [offset, attempts] of this.#byOffset)
+      if (offset >= position && attempts.at(-1)?.isCancelled) this.#byOffset.set(offset, attempts.slice(0, -1))
+  }
+
+  /** The failed attempts of all messages. Reads the state while it is iterated. */
+  *values(): Generator<FailedDelivery> {
+    for (const [offset, attempts] of this.#byOffset) for (const attempt of attempts) yield { offset, ...attempt }
+  }
+}
+
+/**
+ * Failed deliveries as stored in the log. Many fail for the same reason, so each text is stored once.
+ *
+ *     [['mailer-1', 'SMTP 421'], [812, 1, 1735689600000, 0, 1, 0]]        offset, attempt, time, client id, error, kind
+ *
+ * Client id and error are indexes into the texts. The kind is 1 if the error is withheld, 2 if an operator has
+ * cancelled the message, otherwise 0.
+ */
+export type StoredDeliveries = readonly [texts: readonly string[], numbers: readonly number[]]
+
+/** Packs failed deliveries, keeping their order. */
+export function storedDeliveries(failed: Iterable<FailedDelivery>): StoredDeliveries {
+  const places = new Map<string, number>()
+  const placeOf = (text: string) => {
+    const place = places.get(text) ?? places.size
+    places.set(text, place)
+    return place
+  }
+  const numbers: number[] = []
+  for (const { offset, attempt, atMs, clientId, error, isWithheld, isCancelled } of failed)
+    numbers.push(offset, attempt, atMs, placeOf(clientId), placeOf(error), isCancelled ? 2 : Number(isWithheld))
+  return [[...places.keys()], numbers]
+}
+
+/** The reverse of {@link storedDeliveries}. */
+export function fromStoredDeliveries([texts, numbers]: StoredDeliveries): FailedDelivery[] {
+  const failed: FailedDelivery[] = []
+  for (let i = 0; i < numbers.length; i += 6) {
+    const [offset, attempt, atMs, clientId, error, kind] = numbers.slice(i, i + 6) as [
+      ...[number, number, number],
+      ...[number, number, number],
+    ]
+    failed.push({
+      ...{ offset, attempt, atMs },
+      ...{ clientId: texts[clientId]!, error: texts[error]!, isWithheld: kind === 1 },
+      ...(kind === 2 && { isCancelled: true }),
+    })
+  }
+  return failed
+}

@@ -1,0 +1,106 @@
+import { fromGroupFields, type GroupSettings } from '@gomq/protocol'
+import type { RecordFormats } from '../feature.js'
+import {
+  type FailedDelivery,
+  fromStoredDeliveries,
+  type StoredDeliveries,
+  storedDeliveries,
+} from './failed-attempts.js'
+import { type GroupHistory, storedGroupFields, storedHistoryOf } from './group-history.js'
+
+/** Lowest feature level at which a log may contain groups. */
+export const GROUPS_LEVEL = 2
+
+/** Control records of groups. */
+export type GroupRecord =
+  /**
+   * Creates a group, or replaces its settings. A new group starts at the offset after this record, unless a later
+   * `seekGroup` moves it.
+   */
+  | {
+      readonly kind: 'group'
+      readonly name: string
+      readonly settings: GroupSettings
+      readonly isPaused: boolean
+      /** Missing: the group keeps its current history. */
+      readonly history?: GroupHistory | undefined
+    }
+  /**
+   * Moves the group to `position`. Messages from there on are handed out as new. Messages below it count as done, but
+   * dead ones stay dead.
+   */
+  | { readonly kind: 'seekGroup'; readonly name: string; readonly position: number }
+  | ({ readonly kind: 'groupProgress'; readonly name: string } & GroupProgress)
+  | { readonly kind: 'forgetGroup'; readonly name: string }
+
+/**
+ * The progress of a group since its previous progress record. Each of the lists `opened`, `done`, `retries` and `dead`
+ * sets the state of the messages in it. An offset is in at most one of these lists, so applying a part of the log twice
+ * gives the same result.
+ */
+export interface GroupProgress {
+  /**
+   * One offset for each lane (the topics with the same priority), highest priority first. The lane's messages below
+   * this offset are done, unless this record or an earlier one lists them in `opened`, `retries` or `dead`.
+   */
+  readonly positions: readonly number[]
+  /** Messages that were handed out and are not done. Two numbers for each half-open range of offsets. */
+  readonly opened: readonly number[]
+  /** Messages that are done. Two numbers for each half-open range of offsets. */
+  readonly done: readonly number[]
+  /**
+   * Messages to hand out again. Three numbers each: the offset, the number of failures, and the due time in ms since
+   * 1970. The due times `NEVER_DUE`, `SENT_BACK_DUE` and `GIVEN_BACK_DUE` have special meanings. A message that a
+   * member has held for long is listed here, too: its due time is the end of its lease.
+   */
+  readonly retries: readonly number[]
+  /**
+   * Dead messages, which are not handed out again. Two numbers each: the message's offset and its dead letter's offset.
+   */
+  readonly dead: readonly number[]
+  /** Failed deliveries, to be shown to people. Missing: none. Earlier versions ignore this field. */
+  readonly failed?: readonly FailedDelivery[]
+}
+
+/** The on-disk format of each {@link GroupRecord}. */
+export const GROUP_RECORDS: RecordFormats<GroupRecord> = {
+  group: {
+    type: 14,
+    level: GROUPS_LEVEL,
+    toBody: ({ name, settings, isPaused, history }) => [name, storedGroupFields(settings, history), isPaused],
+    fromBody: ([name, fields, isPaused]) => {
+      const history = storedHistoryOf(fields)
+      const settings = fromGroupFields(fields) as GroupSettings
+      return { kind: 'group', name, settings, isPaused, ...(history && { history }) }
+    },
+  },
+  seekGroup: {
+    type: 15,
+    level: GROUPS_LEVEL,
+    toBody: ({ name, position }) => [name, position],
+    fromBody: ([name, position]) => ({ kind: 'seekGroup', name, position }),
+  },
+  groupProgress: {
+    type: 16,
+    level: GROUPS_LEVEL,
+    toBody: ({ name, positions, opened, done, retries, dead, failed }) => [
+      ...[name, positions, opened, done, retries, dead],
+      ...(failed === undefined ? [] : [storedDeliveries(failed)]),
+    ],
+    fromBody: ([name, positions, opened, done, retries, dead, failed]) => ({
+      kind: 'groupProgress',
+      ...{ name, positions, opened, done, retries, dead },
+      ...failedIn(failed),
+    }),
+  },
+  forgetGroup: {
+    type: 17,
+    level: GROUPS_LEVEL,
+    toBody: ({ name }) => [name],
+    fromBody: ([name]) => ({ kind: 'forgetGroup', name }),
+  },
+}
+
+function failedIn(stored: StoredDeliveries | undefined): Pick<GroupProgress, 'failed'> {
+  return stored === undefined ? {} : { failed: fromStoredDeliveries(stored) }
+}

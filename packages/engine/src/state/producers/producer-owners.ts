@@ -1,0 +1,56 @@
+import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import type { StateRows } from '../state-rows.js'
+import type { ForgetProducers } from './producers.js'
+
+/** Records that the producer belongs to the user, and that nobody else may publish as it. */
+export interface ProducerOwner {
+  readonly kind: 'producerOwner'
+  readonly producerId: number
+  readonly user: string
+}
+
+/** Feature level of a log that may contain owners of producers. */
+export const PRODUCER_OWNERS_LEVEL = 2
+
+const RECORDS: RecordFormats<ProducerOwner> = {
+  producerOwner: {
+    type: 26,
+    level: PRODUCER_OWNERS_LEVEL,
+    toBody: ({ producerId, user }) => [producerId, user],
+    fromBody: ([producerId, user]) => ({ kind: 'producerOwner', producerId, user }),
+  },
+}
+
+/**
+ * The user that owns each producer. Every reader of a message can see its producer id. So only the user who first
+ * published with a producer id may use it again, even after a restart of the broker. Committed state.
+ */
+export class ProducerOwners implements Feature {
+  readonly records: RecordFormats<ProducerOwner> = RECORDS
+  readonly snapshot: readonly SnapshotPart[] = [
+    { kind: 36, entries: () => this.entries(), restore: (rows) => this.restore(rows) },
+  ]
+  readonly #users = new Map<number, string>()
+
+  /** The user of a producer; undefined: no particular user. */
+  of(producerId: number): string | undefined {
+    return this.#users.get(producerId)
+  }
+
+  /** Applies a control record. */
+  apply(record: ProducerOwner | ForgetProducers): void {
+    if (record.kind === 'producerOwner') this.#users.set(record.producerId, record.user)
+    else if (record.kind === 'forgetProducers') for (const id of record.producerIds) this.#users.delete(id)
+  }
+
+  /** All owners as rows for a snapshot. Reads the state while it is iterated. */
+  *entries(): Generator<unknown[]> {
+    for (const entry of this.#users) yield entry
+  }
+
+  /** Restores the next row of {@link entries}. */
+  restore(rows: StateRows): void {
+    const producerId = rows.number()
+    this.#users.set(producerId, rows.text())
+  }
+}

@@ -1,0 +1,297 @@
+import {
+  appendTimeMsOf,
+  baseOffsetOf,
+  baseTimestampMsOf,
+  firstSequenceOf,
+  GomqError,
+  NO_OFFSET,
+  type Offset,
+  producerEpochOf,
+  producerIdOf,
+  recordCountOf,
+} from '@gomq/protocol'
+import { PRODUCER_IDLE_MS } from '../../limits.js'
+import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import { PublishedWills } from '../sessions/published-wills.js'
+import type { StateRows } from '../state-rows.js'
+import { ProducerWindow } from './producer-window.js'
+
+/**
+ * Epoch of the producers that represent idempotency keys of users. Keys can be guessed, and so can the producer ids
+ * computed from them. Clients cannot publish with this epoch, so a client's producer with the same id is a separate
+ * producer.
+ */
+export const KEY_PRODUCER_EPOCH = 0xffff
+
+/** Whether the batch was published with an idempotency key of a user. */
+export function isOfKey(batch: Uint8Array): boolean {
+  return producerEpochOf(batch) === KEY_PRODUCER_EPOCH && producerIdOf(batch) !== 0
+}
+
+/** Epoch of the producers for wills, each of which has published one will. Clients cannot publish with this epoch. */
+export const WILL_PRODUCER_EPOCH = 0xfffe
+
+/** Whether clients may not publish the batch, because only the broker may use its producer's epoch. */
+export function hasReservedEpoch(batch: Uint8Array): boolean {
+  return producerEpochOf(batch) >= WILL_PRODUCER_EPOCH && producerIdOf(batch) !== 0
+}
+
+function isOfWill(batch: Uint8Array): boolean {
+  return producerEpochOf(batch) === WILL_PRODUCER_EPOCH
+}
+
+/** The number under which the producer of a batch is stored; negative for an idempotency key. 0: there is none. */
+function producerOf(batch: Uint8Array): number {
+  return isOfKey(batch) ? -producerIdOf(batch) : producerIdOf(batch)
+}
+
+interface Producer {
+  epoch: number
+  /** Sequence of the next new record, modulo 2^32. */
+  nextSequence: number
+  /** Never empty. */
+  window: ProducerWindow
+  lastSeenMs: number
+  lastOffset: number
+}
+
+/** Control record that forgets producers which have been idle for a long time. */
+export interface ForgetProducers {
+  readonly kind: 'forgetProducers'
+  readonly producerIds: readonly number[]
+}
+
+const RECORDS: RecordFormats<ForgetProducers> = {
+  forgetProducers: {
+    type: 5,
+    toBody: ({ producerIds }) => [producerIds],
+    fromBody: ([producerIds]) => ({ kind: 'forgetProducers', producerIds }),
+  },
+}
+
+/** Whether a batch of an idempotent producer is new. */
+export type SequenceVerdict =
+  | { readonly kind: 'new' }
+  /**
+   * The batch was already stored. It has committed when the high watermark has reached `endOffset`. NO_OFFSET: its
+   * offset is no longer remembered.
+   */
+  | { readonly kind: 'duplicate'; readonly baseOffset: Offset; readonly endOffset: number }
+
+/**
+ * The last batches of all producers, both committed and pending, which decide whether a batch is new. After a
+ * truncation the caller must restore them from the committed log.
+ */
+export class Producers implements Feature {
+  readonly records: RecordFormats<ForgetProducers> = RECORDS
+  readonly snapshot: readonly SnapshotPart[] = [
+    {
+      kind: 21,
+      formerKinds: [1, 11],
+      entries: (highWatermark) => this.entries(highWatermark),
+      restore: (rows) => this.restore(rows),
+    },
+  ]
+  readonly #producers = new Map<number, Producer>()
+  /** The latest time, by the leader's clock, at which a forgotten producer had published. 0: none was forgotten. */
+  #forgottenSeenMs = 0
+  /**
+   * Stored separately: devices that connect and disconnect leave many wills, which would otherwise use up the limit of
+   * producers.
+   */
+  readonly #wills = new PublishedWills()
+
+  /** Number of known producers. */
+  get count(): number {
+    return this.#producers.size
+  }
+
+  /**
+   * Decides whether a batch may be appended.
+   * @throws GomqError PRODUCER_FENCED, OUT_OF_SEQUENCE, OUTCOME_UNKNOWN
+   */
+  judge(batch: Uint8Array): SequenceVerdict {
+    const id = producerOf(batch)
+    if (id === 0) return { kind: 'new' }
+    if (isOfWill(batch)) {
+      const offset = this.#wills.offsetOf(id)
+      if (offset === undefined) return { kind: 'new' }
+      return { kind: 'duplicate', baseOffset: offset as Offset, endOffset: offset + 1 }
+    }
+    const epoch = producerEpochOf(batch)
+    const first = firstSequenceOf(batch)
+    const producer = this.#producers.get(id)
+    if (producer === undefined) {
+      if (first === 0) return { kind: 'new' }
+      throw new GomqError(
+        'OUTCOME_UNKNOWN',
+        `the broker does not know producer ${id} any more, and its batch begins with sequence ${first}; the broker cannot tell whether the batch was stored; connect as a new producer`,
+      )
+    }
+    if (epoch < producer.epoch) {
+      throw new GomqError(
+        'PRODUCER_FENCED',
+        `producer ${id} publishes with epoch ${epoch} and epoch ${producer.epoch} is active; stop the older one`,
+      )
+    }
+    if (epoch > producer.epoch) {
+      if (first === 0) return { kind: 'new' }
+      throw new GomqError(
+        'OUT_OF_SEQUENCE',
+        `the first batch of epoch ${epoch} of producer ${id} begins with sequence ${first}; expected 0`,
+      )
+    }
+    if (first === producer.nextSequence) return { kind: 'new' }
+    const behind = (producer.nextSequence - first) >>> 0
+    if (behind >= 0x8000_0000) {
+      throw new GomqError(
+        'OUT_OF_SEQUENCE',
+        `producer ${id} sent sequence ${first}; expected ${producer.nextSequence}; the batch before it was refused or never came`,
+      )
+    }
+    const count = recordCountOf(batch)
+    if (count > behind) {
+      throw new GomqError(
+        'OUT_OF_SEQUENCE',
+        `producer ${id} sent ${count} records from sequence ${first}, and the first ${behind} were sent before; send a batch again as it was`,
+      )
+    }
+    const { window } = producer
+    const known = window.indexOf(first)
+    if (known >= 0)
+      return { kind: 'duplicate', baseOffset: window.baseOffset(known), endOffset: window.endOffset(known) }
+    // The batch is older than the window, or was split in another way than before.
+    const age = (window.firstSequence(0) - first) >>> 0
+    const isOlder = age >= count && age < 0x8000_0000
+    const endOffset = isOlder ? window.baseOffset(0) : window.endOffset(-1)
+    return { kind: 'duplicate', baseOffset: NO_OFFSET, endOffset }
+  }
+
+  /**
+   * Records a batch that is in the log. Batches that are already known are ignored.
+   * @param highWatermark  everything below has committed; pending batches stay in the window in addition to the
+   *   remembered ones
+   */
+  applyBatch(batch: Uint8Array, highWatermark: number = Number.POSITIVE_INFINITY): void {
+    const id = producerOf(batch)
+    if (id === 0) return
+    if (isOfWill(batch)) return this.#wills.apply(batch)
+    const baseOffset = baseOffsetOf(batch)
+    const count = recordCountOf(batch)
+    const epoch = producerEpochOf(batch)
+    let producer = this.#producers.get(id)
+    if (producer === undefined)
+      this.#producers.set(
+        id,
+        (producer = { epoch, nextSequence: 0, window: new ProducerWindow(), lastSeenMs: 0, lastOffset: -1 }),
+      )
+    if (baseOffset <= producer.lastOffset) return
+    if (epoch !== producer.epoch) {
+      producer.epoch = epoch
+      producer.window = new ProducerWindow()
+    }
+    producer.nextSequence = (firstSequenceOf(batch) + count) >>> 0
+    producer.window.push(firstSequenceOf(batch), baseOffset, baseOffset + count)
+    producer.window.trim(highWatermark)
+    producer.lastSeenMs = appendTimeMsOf(batch)
+    producer.lastOffset = baseOffset
+  }
+
+  /** Producers that have been idle for 7 days. */
+  idle(nowMs: number): number[] {
+    const idle: number[] = []
+    for (const [id, producer] of this.#producers) if (nowMs - producer.lastSeenMs > PRODUCER_IDLE_MS) idle.push(id)
+    return idle
+  }
+
+  /** Whether the producer of the batch is not known. */
+  isUnknown(batch: Uint8Array): boolean {
+    const id = producerOf(batch)
+    return id !== 0 && !this.#producers.has(id)
+  }
+
+  /**
+   * Whether the batch may already be stored by a producer that has been forgotten since. True if the producer is
+   * unknown, and the client created the batch at a time when forgotten producers still published. The check allows for
+   * an error in the client's clock of half the time since then.
+   *
+   *     forgotten: last seen at 10:00         now 18:00        created before 14:00: may be stored
+   */
+  mayBeForgotten(batch: Uint8Array, nowMs: number): boolean {
+    if (this.#forgottenSeenMs === 0 || !this.isUnknown(batch)) return false
+    return baseTimestampMsOf(batch) < (this.#forgottenSeenMs + nowMs) / 2
+  }
+
+  /**
+   * The `count` producers that have been idle for longest. Leaves out those that have published after `seenMs` or have
+   * pending batches.
+   */
+  longestIdle(count: number, seenMs: number, highWatermark: number): number[] {
+    const offsets = new Float64Array(this.#producers.size)
+    let i = 0
+    for (const producer of this.#producers.values()) offsets[i++] = producer.lastOffset
+    const first = offsets.sort()[count] ?? Number.POSITIVE_INFINITY
+    const idle: number[] = []
+    for (const [id, { lastOffset, lastSeenMs, window }] of this.#producers)
+      if (lastOffset < first && lastSeenMs <= seenMs && window.endOffset(-1) <= highWatermark) idle.push(id)
+    return idle
+  }
+
+  /** Removes the batches from `toOffset` on, after the log was truncated there. */
+  truncate(toOffset: number): void {
+    this.#wills.truncate(toOffset)
+    for (const [id, producer] of this.#producers) {
+      if (producer.lastOffset < toOffset) continue
+      const { window } = producer
+      window.truncate(toOffset)
+      if (window.length === 0) this.#producers.delete(id)
+      else {
+        producer.nextSequence = window.nextSequence
+        producer.lastOffset = window.baseOffset(-1)
+      }
+    }
+  }
+
+  /** Applies the control record at `offset`: forgets the producers that have published nothing since then. */
+  apply(record: ForgetProducers, offset: number): void {
+    if (record.kind !== 'forgetProducers') return
+    for (const id of record.producerIds) {
+      const producer = this.#producers.get(id)
+      if (producer === undefined || producer.lastOffset >= offset) continue
+      this.#forgottenSeenMs = Math.max(this.#forgottenSeenMs, producer.lastSeenMs)
+      this.#producers.delete(id)
+    }
+  }
+
+  /**
+   * All producers as rows for a snapshot. Reads the state while it is iterated. The time of the forgotten producers
+   * comes last, as producer 0, so that it includes those forgotten meanwhile.
+   */
+  *entries(highWatermark: number): Generator<unknown[]> {
+    for (const [id, producer] of this.#producers) {
+      const numbers = producer.window.committed(highWatermark)
+      if (numbers.length === 0) continue
+      const [firstSequence, baseOffset, endOffset] = numbers.slice(-3) as [number, number, number]
+      const nextSequence = (firstSequence + endOffset - baseOffset) >>> 0
+      yield [id, producer.epoch, nextSequence, producer.lastSeenMs, baseOffset, numbers]
+    }
+    for (const [id, offset] of this.#wills.entries(highWatermark))
+      yield [id, WILL_PRODUCER_EPOCH, 1, 0, offset, [0, offset, offset + 1]]
+    if (this.#forgottenSeenMs > 0) yield [0, 0, 0, this.#forgottenSeenMs, 0, []]
+  }
+
+  /** Restores the next row of {@link entries}. */
+  restore(rows: StateRows): void {
+    const id = rows.number()
+    const epoch = rows.number()
+    const nextSequence = rows.number()
+    const lastSeenMs = rows.number()
+    const lastOffset = rows.number()
+    const length = rows.number() / 3
+    const window = new ProducerWindow(length)
+    while (window.length < length) window.push(rows.number(), rows.number(), rows.number())
+    if (id === 0) this.#forgottenSeenMs = Math.max(this.#forgottenSeenMs, lastSeenMs)
+    else if (epoch === WILL_PRODUCER_EPOCH) this.#wills.add(id, lastOffset)
+    else this.#producers.set(id, { epoch, nextSequence, window, lastSeenMs, lastOffset })
+  }
+}

@@ -1,0 +1,56 @@
+import { firstSequenceOf, producerEpochOf, producerIdOf } from '@gomq/protocol'
+import { PUBLISHER_NAMES_MAX } from '../../limits.js'
+import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+
+/** Control record that maps publisher numbers to clients. Versions that do not know it can ignore it. */
+export interface NamePublishers {
+  readonly kind: 'namePublishers'
+  /** See {@link publisherNumberOf}. */
+  readonly numbers: readonly number[]
+  /** For each number, the session key, which contains the client id and the user. */
+  readonly keys: readonly string[]
+}
+
+const RECORDS: RecordFormats<NamePublishers> = {
+  namePublishers: {
+    type: 129,
+    toBody: ({ numbers, keys }) => [numbers, keys],
+    fromBody: ([numbers, keys]) => ({ kind: 'namePublishers', numbers, keys }),
+  },
+}
+
+/**
+ * The number that identifies the publisher of a batch: the number of its producer, or the negative tag of a batch
+ * without a producer. 0: the batch has neither.
+ */
+export function publisherNumberOf(batch: Uint8Array): number {
+  return producerIdOf(batch) || -(producerEpochOf(batch) * 2 ** 32 + firstSequenceOf(batch))
+}
+
+/**
+ * Maps the publisher numbers in batches to clients, so that people can see who has published a message. The oldest
+ * names are forgotten first. Committed state.
+ */
+export class PublisherNames implements Feature {
+  readonly records: RecordFormats<NamePublishers> = RECORDS
+  readonly snapshot: readonly SnapshotPart[] = [
+    { kind: 47, level: 3, entries: () => this.#keys, restore: (rows) => this.#add(rows.number(), rows.text()) },
+  ]
+  readonly #keys = new Map<number, string>()
+
+  /** The session key of a publisher; undefined: not known. */
+  of(number: number): string | undefined {
+    return this.#keys.get(number)
+  }
+
+  /** Applies a control record. */
+  apply(record: NamePublishers): void {
+    if (record.kind !== 'namePublishers') return
+    for (const [at, number] of record.numbers.entries()) this.#add(number, record.keys[at]!)
+  }
+
+  #add(number: number, key: string): void {
+    this.#keys.set(number, key)
+    if (this.#keys.size > PUBLISHER_NAMES_MAX) this.#keys.delete(this.#keys.keys().next().value!)
+  }
+}

@@ -1,0 +1,215 @@
+import { filtersOverlap, type Offset, PolicyTable, type RetentionPolicy } from '@gomq/protocol'
+import type { ArraysPart, Feature, RecordFormats } from '../feature.js'
+import { floorFor, lowestFor, lowestOf, NO_FLOOR, type PolicyFloor, raise } from './policy-floor.js'
+import {
+  type FloorFields,
+  fromFields,
+  fromFloorFields,
+  isForDeletion,
+  POLICY_RECORDS,
+  type PolicyFields,
+  type PolicyRecord,
+  toFields,
+  toFloorFields,
+} from './policy-records.js'
+
+/** A policy with its floor. */
+export interface PolicyEntry {
+  readonly filter: string
+  readonly policy: RetentionPolicy
+  /** Never decreases for any topic. */
+  floor: PolicyFloor
+  /** Batches that end at or below this offset were deleted by a user, even if they are pinned. Not above the floor. */
+  deletedBefore: Offset
+  /** Whether the broker created the policy to delete a topic. */
+  readonly isForDeletion: boolean
+  /** Offset of the record that last changed the entry. */
+  changedAt: number
+}
+
+/**
+ * The floors at one moment. The object never changes, so that a subscription can remember what was already removed when
+ * it began.
+ */
+export interface Floors {
+  readonly byFilter: ReadonlyMap<string, PolicyFloor>
+  /** The highest floor of a removed policy. Messages below it may have been removed. */
+  readonly removed: number
+}
+
+/** The half-open range of offsets in which messages of some filters may have been removed. Empty if none were. */
+export interface ThinnedBounds {
+  readonly from: number
+  readonly to: number
+}
+
+const NOWHERE: ThinnedBounds = { from: 0, to: 0 }
+const NO_FLOORS: Floors = { byFilter: new Map(), removed: 0 }
+
+/**
+ * The committed policies and their floors. Control records that are older than the last change of an entry are ignored,
+ * so that a part of the log may be applied twice. Replacing the policy of a filter keeps its floor; removing the policy
+ * drops the floor.
+ */
+export class Policies implements Feature {
+  readonly records: RecordFormats<PolicyRecord> = POLICY_RECORDS
+  readonly snapshot: readonly ArraysPart[] = [
+    { kind: 15, arrays: () => this.entries(), restoreArray: (entry) => this.restore(entry) },
+  ]
+  readonly #byFilter = new Map<string, PolicyEntry>()
+  #table: PolicyTable<PolicyEntry> | undefined
+  #floors: Floors | undefined
+  #floorMax = 0
+  #removedBefore = 0
+  #version = 0
+
+  get count(): number {
+    return this.#byFilter.size
+  }
+
+  /** Incremented when a policy is added, changed or removed, but not when a floor rises. */
+  get version(): number {
+    return this.#version
+  }
+
+  /** The highest floor. Batches that end above it were not removed. 0: no policy has a floor. */
+  get floorMax(): number {
+    return this.#floorMax
+  }
+
+  /** The current floors. */
+  get floors(): Floors {
+    this.#floors ??=
+      this.#floorMax === 0 && this.#removedBefore === 0
+        ? NO_FLOORS
+        : {
+            byFilter: new Map([...this.#byFilter.values()].map(({ filter, floor }) => [filter, floor])),
+            removed: this.#removedBefore,
+          }
+    return this.#floors
+  }
+
+  /** The policy with exactly this filter. */
+  get(filter: string): PolicyEntry | undefined {
+    return this.#byFilter.get(filter)
+  }
+
+  /** The policy for a topic: the one with the most specific filter. */
+  for(topic: string): PolicyEntry | undefined {
+    if (this.#byFilter.size === 0) return undefined
+    this.#table ??= new PolicyTable(this.#byFilter.values())
+    return this.#table.for(topic)
+  }
+
+  /** Batches of the topic that end at or below this offset count as removed, unless they are retained or pinned. */
+  floorOf(topic: string): Offset {
+    const entry = this.for(topic)
+    return entry === undefined ? (0 as Offset) : floorFor(entry.floor, topic)
+  }
+
+  /** All policies. Reads the state while it is iterated. */
+  values(): IterableIterator<PolicyEntry> {
+    return this.#byFilter.values()
+  }
+
+  /** Applies the control record at `offset`. */
+  apply(record: PolicyRecord, offset: number): void {
+    if (record.kind === 'policy') {
+      const known = this.#byFilter.get(record.policy.filter)
+      const floors = { floor: known?.floor ?? NO_FLOOR, deletedBefore: known?.deletedBefore ?? (0 as Offset) }
+      this.#put(record.policy, { ...floors, isForDeletion: record.isForDeletion === true, changedAt: offset })
+    } else if (record.kind === 'retentionTick') {
+      for (const [filter, lowest] of record.floors)
+        this.#raise(filter, lowest, record.higher?.get(filter), record.isDeletion === true, offset)
+    } else if (record.kind === 'removePolicy') {
+      const known = this.#byFilter.get(record.filter)
+      if (known === undefined || known.changedAt >= offset) return
+      this.#byFilter.delete(record.filter)
+      // Policies for deleted topics are not included here. Otherwise every reader would be told that it may have missed
+      // messages.
+      if (!known.isForDeletion) this.#removedBefore = Math.max(this.#removedBefore, known.floor.before)
+      this.#handleChanged()
+    }
+  }
+
+  /**
+   * All policies as arrays for a snapshot. Reads the state while it is iterated. The floor of removed policies comes
+   * last, so that it includes those removed meanwhile.
+   */
+  *entries(): Generator<unknown[]> {
+    for (const { policy, floor, changedAt, deletedBefore, isForDeletion } of this.#byFilter.values()) {
+      const entry = [toFields(policy, isForDeletion), lowestOf(floor), changedAt]
+      if (floor.kept.length > 0) yield [...entry, deletedBefore, toFloorFields(floor)]
+      else yield deletedBefore === 0 ? entry : [...entry, deletedBefore]
+    }
+    if (this.#removedBefore > 0) yield [null, this.#removedBefore]
+  }
+
+  /** Restores an array of {@link entries}. */
+  restore(entry: readonly unknown[]): void {
+    const [fields, before, changedAt, deletedBefore = 0 as Offset, higher] = entry as [
+      PolicyFields | null,
+      Offset,
+      number,
+      Offset?,
+      FloorFields?,
+    ]
+    const floor = higher === undefined ? { before, kept: [] } : fromFloorFields(higher)
+    if (fields !== null)
+      this.#put(fromFields(fields), { floor, deletedBefore, isForDeletion: isForDeletion(fields), changedAt })
+    else {
+      this.#removedBefore = Math.max(this.#removedBefore, before)
+      this.#floors = undefined
+    }
+  }
+
+  #put(policy: RetentionPolicy, rest: Omit<PolicyEntry, 'filter' | 'policy'>): void {
+    const { filter } = policy
+    const known = this.#byFilter.get(filter)
+    if (known !== undefined && known.changedAt >= rest.changedAt) return
+    this.#byFilter.set(filter, { filter, policy, ...rest })
+    this.#handleChanged()
+  }
+
+  #raise(filter: string, lowest: Offset, higher: PolicyFloor | undefined, isDeletion: boolean, offset: number): void {
+    const entry = this.#byFilter.get(filter)
+    if (entry === undefined || entry.changedAt >= offset) return
+    entry.changedAt = offset
+    if (isDeletion && lowest > entry.deletedBefore) entry.deletedBefore = lowest
+    entry.floor = raise(entry.floor, lowest, higher)
+    this.#floorMax = Math.max(this.#floorMax, entry.floor.before)
+    this.#floors = undefined
+  }
+
+  #handleChanged(): void {
+    this.#version++
+    this.#table = undefined
+    this.#floors = undefined
+    this.#floorMax = 0
+    for (const { floor } of this.#byFilter.values()) this.#floorMax = Math.max(this.#floorMax, floor.before)
+  }
+}
+
+/**
+ * The range in which retention may have removed messages of `filters`.
+ *
+ *     floors {a/#: 500, b: 900}   filters [a/+]             -> [0, 500)
+ *     the same, known {a/#: 200}                            -> [200, 500)
+ *
+ * @param known  earlier floors; what was removed below them does not count. Undefined: none
+ */
+export function thinnedBounds(floors: Floors, filters: readonly string[], known: Floors | undefined): ThinnedBounds {
+  if (floors === NO_FLOORS) return NOWHERE
+  let from = Number.POSITIVE_INFINITY
+  let to = 0
+  const take = (before: number, knownBefore: number) => {
+    if (before <= knownBefore) return
+    from = Math.min(from, knownBefore)
+    to = Math.max(to, before)
+  }
+  take(floors.removed, known?.removed ?? 0)
+  for (const [policyFilter, floor] of floors.byFilter)
+    if (floor.before > 0 && filters.some((filter) => filtersOverlap(filter, policyFilter)))
+      take(floor.before, lowestFor(known?.byFilter.get(policyFilter) ?? NO_FLOOR, filters))
+  return to === 0 ? NOWHERE : { from, to }
+}

@@ -1,0 +1,108 @@
+import type { Offset, RetentionPolicy } from '@gomq/protocol'
+import type { RecordFormats } from '../feature.js'
+import type { PolicyFloor } from './policy-floor.js'
+
+/** Control records of retention policies. */
+export type PolicyRecord =
+  /** Sets the policy for the topics of a filter, and replaces an earlier one with the same filter. */
+  | {
+      readonly kind: 'policy'
+      readonly policy: RetentionPolicy
+      /**
+       * Set if the broker created the policy to hold the floor of a deleted topic. The policy can be removed when no
+       * message of the topic is stored any more.
+       */
+      readonly isForDeletion?: true
+    }
+  | { readonly kind: 'removePolicy'; readonly filter: string }
+  /**
+   * Raises floors: batches of each policy's topics that end at or below `before` now count as removed.
+   * - `isDeletion`: a user has deleted the topics, so pinned batches are removed, too.
+   * - `higher`: by filter, a higher floor with exceptions for some topics. The first releases ignore it and remove
+   *   less.
+   */
+  | {
+      readonly kind: 'retentionTick'
+      readonly floors: readonly (readonly [filter: string, before: Offset])[]
+      readonly isDeletion?: true
+      readonly higher?: ReadonlyMap<string, PolicyFloor>
+    }
+
+/** The on-disk format of each {@link PolicyRecord}. */
+export const POLICY_RECORDS: RecordFormats<PolicyRecord> = {
+  policy: {
+    type: 10,
+    toBody: ({ policy, isForDeletion }) => toFields(policy, isForDeletion),
+    fromBody: (body) => ({
+      kind: 'policy',
+      policy: fromFields(body),
+      ...(isForDeletion(body) && { isForDeletion: true }),
+    }),
+  },
+  removePolicy: {
+    type: 11,
+    toBody: ({ filter }) => [filter],
+    fromBody: ([filter]) => ({ kind: 'removePolicy', filter }),
+  },
+  retentionTick: {
+    type: 12,
+    toBody: ({ floors, isDeletion, higher }) => {
+      if (higher === undefined) return isDeletion ? [floors, 1] : [floors]
+      return [floors, isDeletion ? 1 : 0, [...higher].map(([filter, floor]) => [filter, ...toFloorFields(floor)])]
+    },
+    fromBody: ([floors, isDeletion, higher]) => ({
+      kind: 'retentionTick',
+      floors,
+      ...((isDeletion as unknown) === 1 && { isDeletion: true }),
+      ...(higher !== undefined && { higher: higherFrom(higher) }),
+    }),
+  },
+}
+
+/** The fields of a policy in control records and snapshots. */
+export type PolicyFields = readonly [
+  filter: string,
+  maxAgeMs: number | null,
+  maxBytes: number | null,
+  maxCount: number | null,
+  isAckedRemoved: boolean,
+  isCompacted: boolean,
+  tombstoneMs: number,
+  /** 1 if the broker created the policy to delete a topic, otherwise missing. Earlier versions ignore it. */
+  isForDeletion?: 1,
+]
+
+/** The fields of a floor with exceptions in control records and snapshots. */
+export type FloorFields = readonly [before: Offset, kept: readonly (readonly [filter: string, before: Offset])[]]
+
+/** The fields of a floor, in the order on disk. */
+export function toFloorFields({ before, kept }: PolicyFloor): FloorFields {
+  return [before, kept.map((topics) => [topics.filter, topics.before])]
+}
+
+/** The reverse of {@link toFloorFields}. */
+export function fromFloorFields([before, kept]: FloorFields): PolicyFloor {
+  return { before, kept: kept.map(([filter, lower]) => ({ filter, before: lower })) }
+}
+
+function higherFrom(fields: readonly (readonly [filter: string, ...floor: FloorFields])[]): Map<string, PolicyFloor> {
+  return new Map(fields.map(([filter, ...floor]) => [filter, fromFloorFields(floor)]))
+}
+
+/** The fields of a policy, in the order on disk. */
+export function toFields(policy: RetentionPolicy, isForDeletion = false): PolicyFields {
+  const { filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs } = policy
+  const fields = [filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs] as const
+  return isForDeletion ? [...fields, 1] : fields
+}
+
+/** Whether the broker has created the policy to delete a topic. */
+export function isForDeletion(fields: PolicyFields): boolean {
+  return fields[7] === 1
+}
+
+/** The reverse of {@link toFields}. Ignores additional fields of later versions. */
+export function fromFields(fields: PolicyFields): RetentionPolicy {
+  const [filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs] = fields
+  return { filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs }
+}

@@ -1,0 +1,53 @@
+import type { Offset, RetentionPolicy } from '@gomq/protocol'
+import type { CommittedState } from '../committed-state.js'
+import type { PolicyFloor } from './policy-floor.js'
+
+/** A policy with its floors. */
+export interface RetentionRule extends PolicyFloor {
+  readonly policy: RetentionPolicy
+  /** Batches of its topics that end at or below this offset are removed, even if they are pinned. */
+  readonly deletedBefore: Offset
+}
+
+/** The rules for a survey of the log. The cleaner uses them too, together with the pinned offsets. */
+export interface RetentionRules {
+  readonly rules: readonly RetentionRule[]
+  /** Changes with the policies. The result of a survey with an old version is ignored. */
+  readonly version: number
+}
+
+/** The committed policies and their floors. They are the same on every broker that has applied the same log. */
+export function retentionRulesOf({ policies }: CommittedState): RetentionRules {
+  const rules = [...policies.values()].map(({ policy, floor, deletedBefore }) => ({ policy, ...floor, deletedBefore }))
+  return { rules, version: policies.version }
+}
+
+/** Offsets of messages that are kept, regardless of the floors. */
+export interface PinnedOffsets {
+  /** Approximate number of offsets. */
+  readonly count: number
+  /** The offsets in any order. They are read from the state while they are iterated. */
+  readonly offsets: Iterable<Offset>
+}
+
+/**
+ * Offsets of retained messages, delayed messages, and messages that groups will read again. They may be iterated in
+ * several parts while the state changes. Every offset that is pinned during the whole iteration is returned.
+ *
+ * A message that becomes retained meanwhile is above everything that had committed at the start. A message that a group
+ * pins meanwhile was either above the floors, or may be gone anyway because another broker has removed it.
+ */
+export function pinnedOffsetsOf(state: CommittedState): PinnedOffsets {
+  return { count: state.retained.count + state.pins.count + state.delays.count, offsets: offsetsOf(state) }
+}
+
+/**
+ * Yields the open messages of groups before the pins. If an open message fails meanwhile, it moves to the pins and is
+ * found there.
+ */
+function* offsetsOf({ retained, groups, pins, delays }: CommittedState): Generator<Offset> {
+  yield* retained.offsets()
+  yield* groups.openOffsets()
+  yield* pins.offsets()
+  yield* delays.offsets()
+}

@@ -1,0 +1,194 @@
+import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import type { StateRows } from '../state-rows.js'
+import type { ForgetSession } from './sessions.js'
+
+/** Control records of durable subscriptions. */
+export type DurableRecord =
+  | {
+      readonly kind: 'subscription'
+      readonly clientId: string
+      readonly name: string
+      readonly filters: readonly string[]
+      readonly qos: number
+      /** Options that the client's protocol stores, 1 to 2^30 - 1; missing: none. */
+      readonly options?: number
+      /** Position of the subscription. Everything below it that is not in `unacked` is done. */
+      readonly position: number
+      /** Delivered but unacknowledged offsets, as half-open ranges. */
+      readonly unacked: readonly number[]
+    }
+  | {
+      readonly kind: 'cursor'
+      readonly clientId: string
+      readonly name: string
+      readonly position: number
+      readonly unacked: readonly number[]
+    }
+  | { readonly kind: 'forgetSubscription'; readonly clientId: string; readonly name: string }
+
+const RECORDS: RecordFormats<DurableRecord> = {
+  subscription: {
+    type: 2,
+    toBody: (record) => {
+      const { clientId, name, filters, position, unacked } = record
+      return [clientId, name, filters, packQos(record), position, unacked]
+    },
+    fromBody: ([clientId, name, filters, qos, position, unacked]) => ({
+      kind: 'subscription',
+      clientId,
+      name,
+      filters,
+      ...unpackQos(qos),
+      position,
+      unacked,
+    }),
+  },
+  cursor: {
+    type: 3,
+    toBody: ({ clientId, name, position, unacked }) => [clientId, name, position, unacked],
+    fromBody: ([clientId, name, position, unacked]) => ({ kind: 'cursor', clientId, name, position, unacked }),
+  },
+  forgetSubscription: {
+    type: 4,
+    toBody: ({ clientId, name }) => [clientId, name],
+    fromBody: ([clientId, name]) => ({ kind: 'forgetSubscription', clientId, name }),
+  },
+}
+
+/** A durable subscription in the committed state. */
+export interface DurableSubscription {
+  readonly clientId: string
+  readonly name: string
+  filters: readonly string[]
+  qos: number
+  /** Options that the client's protocol stores. */
+  options: number
+  position: number
+  unacked: readonly number[]
+  /** Offset of the record that last changed the subscription. */
+  changedAt: number
+}
+
+/** The committed durable subscriptions of all clients. */
+export class DurableSubscriptions implements Feature {
+  readonly records: RecordFormats<DurableRecord> = RECORDS
+  readonly snapshot: readonly SnapshotPart[] = [
+    { kind: 22, formerKinds: [2, 12], entries: () => this.entries(), restore: (rows) => this.restore(rows) },
+  ]
+  /** Most clients have only one subscription, which is stored without a map. */
+  readonly #byClient = new Map<string, DurableSubscription | Map<string, DurableSubscription>>()
+  #count = 0
+
+  /** Number of durable subscriptions of all clients. */
+  get count(): number {
+    return this.#count
+  }
+
+  /** The subscription of this client with this name. */
+  get(clientId: string, name: string): DurableSubscription | undefined {
+    const ofClient = this.#byClient.get(clientId)
+    if (ofClient instanceof Map) return ofClient.get(name)
+    return ofClient?.name === name ? ofClient : undefined
+  }
+
+  /** Number of subscriptions of a client. */
+  countOf(clientId: string): number {
+    const ofClient = this.#byClient.get(clientId)
+    return ofClient instanceof Map ? ofClient.size : ofClient === undefined ? 0 : 1
+  }
+
+  /** Clients with subscriptions. Reads the state while it is iterated. */
+  clientIds(): IterableIterator<string> {
+    return this.#byClient.keys()
+  }
+
+  /** The subscriptions of a client. Reads the state while it is iterated. */
+  ofClient(clientId: string): Iterable<DurableSubscription> {
+    const ofClient = this.#byClient.get(clientId)
+    return ofClient instanceof Map ? ofClient.values() : ofClient === undefined ? [] : [ofClient]
+  }
+
+  /** The subscriptions of all clients. Reads the state while it is iterated. */
+  *values(): Generator<DurableSubscription> {
+    for (const ofClient of this.#byClient.values()) {
+      if (ofClient instanceof Map) yield* ofClient.values()
+      else yield ofClient
+    }
+  }
+
+  /** Applies a control record at `offset`. Ignored if the subscription was changed by a later record. */
+  apply(record: DurableRecord | ForgetSession, offset: number): void {
+    if (record.kind === 'subscription') {
+      const { clientId, name, filters, qos, options = 0, position, unacked } = record
+      this.#put({ clientId, name, filters, qos, options, position, unacked, changedAt: offset })
+    } else if (record.kind === 'cursor') {
+      const subscription = this.get(record.clientId, record.name)
+      if (subscription === undefined || subscription.changedAt >= offset) return
+      subscription.position = record.position
+      subscription.unacked = record.unacked
+      subscription.changedAt = offset
+    } else if (record.kind === 'forgetSession') this.#forgetClient(record.clientId, offset)
+    else if (record.kind === 'forgetSubscription') {
+      const subscription = this.get(record.clientId, record.name)
+      if (subscription !== undefined) this.#forget(subscription, offset)
+    }
+  }
+
+  /** All subscriptions as rows for a snapshot. Reads the state while it is iterated. */
+  *entries(): Generator<unknown[]> {
+    for (const s of this.values()) yield [s.clientId, s.name, s.filters, packQos(s), s.position, s.unacked, s.changedAt]
+  }
+
+  /** Restores the next row of {@link entries}. */
+  restore(rows: StateRows): void {
+    const clientId = rows.text()
+    const name = rows.text()
+    const filters = rows.texts()
+    const { qos, options = 0 } = unpackQos(rows.number())
+    const position = rows.number()
+    const unacked = rows.numbers()
+    this.#put({ clientId, name, filters, qos, options, position, unacked, changedAt: rows.number() })
+  }
+
+  #forgetClient(clientId: string, offset: number): void {
+    for (const subscription of this.ofClient(clientId)) this.#forget(subscription, offset)
+  }
+
+  /** Removes a subscription because of the record at `offset`, unless it has changed since. */
+  #forget({ clientId, name, changedAt }: DurableSubscription, offset: number): void {
+    if (changedAt >= offset) return
+    this.#count--
+    const ofClient = this.#byClient.get(clientId)
+    if (ofClient instanceof Map) ofClient.delete(name)
+    if (!(ofClient instanceof Map) || ofClient.size === 0) this.#byClient.delete(clientId)
+  }
+
+  /** Stores the subscription, unless a newer version of it is known. */
+  #put(subscription: DurableSubscription): void {
+    const { clientId, name, changedAt } = subscription
+    const known = this.get(clientId, name)
+    if (known !== undefined && known.changedAt >= changedAt) return
+    if (known === undefined) this.#count++
+    const ofClient = this.#byClient.get(clientId)
+    if (ofClient instanceof Map) ofClient.set(name, subscription)
+    else if (ofClient === undefined || ofClient === known) this.#byClient.set(clientId, subscription)
+    else
+      this.#byClient.set(
+        clientId,
+        new Map([
+          [ofClient.name, ofClient],
+          [name, subscription],
+        ]),
+      )
+  }
+}
+
+/** QoS and options of a subscription as one number. Without options it is only the QoS, as in the first release. */
+function packQos({ qos, options = 0 }: { readonly qos: number; readonly options?: number }): number {
+  return qos + 4 * options
+}
+
+/** The reverse of {@link packQos}. */
+function unpackQos(packed: number): { readonly qos: number; readonly options?: number } {
+  return packed < 4 ? { qos: packed } : { qos: packed & 3, options: Math.floor(packed / 4) }
+}

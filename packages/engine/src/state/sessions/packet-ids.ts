@@ -1,0 +1,131 @@
+import type { Offset, PacketIdChanges, SentPacketId } from '@gomq/protocol'
+import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import type { StateRows } from '../state-rows.js'
+import type { ForgetSession } from './sessions.js'
+
+/** Feature level of a log that may contain packet ids of sessions. */
+export const PACKET_IDS_LEVEL = 2
+
+/** Changes to the packet ids of a client's session. */
+export type PacketIdsRecord = { readonly kind: 'packetIds'; readonly clientId: string } & PacketIdChanges
+
+const RECORDS: RecordFormats<PacketIdsRecord> = {
+  packetIds: {
+    type: 25,
+    level: PACKET_IDS_LEVEL,
+    toBody: ({ clientId, received, released, sending, delivered, done }) => [
+      clientId,
+      received,
+      released,
+      sending,
+      delivered,
+      done,
+    ],
+    fromBody: ([clientId, received, released, sending, delivered, done]) => ({
+      kind: 'packetIds',
+      clientId,
+      received,
+      released,
+      sending,
+      delivered,
+      done,
+    }),
+  },
+}
+
+/** The packet ids of one session. */
+interface SessionIds {
+  /** Maps each packet id to the offset of the record that added it. */
+  readonly received: Map<number, number>
+  readonly sent: Map<number, SentPacketId>
+}
+
+/**
+ * The packet ids of QoS 2 messages that sessions store [MQTT-4.3.3]. Committed state. A record sets the state of each
+ * id that it names, so that a part of the log may be applied twice.
+ */
+export class PacketIds implements Feature {
+  readonly records: RecordFormats<PacketIdsRecord> = RECORDS
+  readonly snapshot: readonly SnapshotPart[] = [
+    { kind: 37, entries: () => this.entries(), restore: (rows) => this.restore(rows) },
+  ]
+  readonly #byClient = new Map<string, SessionIds>()
+
+  /**
+   * Packet ids of a client's stored messages for which no PUBREL has arrived.
+   * @param since  offset at which the log continued after it last lost its end. Older ids are left out: the client has
+   *   released them and may reuse them, but the records of the release are lost
+   */
+  received(clientId: string, since: number): readonly number[] {
+    const received = [...(this.#byClient.get(clientId)?.received ?? [])]
+    return received.filter(([, offset]) => offset >= since).map(([packetId]) => packetId)
+  }
+
+  /** Packet ids that are in use for messages to a client. */
+  sent(clientId: string): readonly SentPacketId[] {
+    return [...(this.#byClient.get(clientId)?.sent.values() ?? [])]
+  }
+
+  /**
+   * The changes that copy this client's packet ids to another session; undefined if the client has none.
+   * @param since  as in {@link received}
+   */
+  changesOf(clientId: string, since: number): PacketIdChanges | undefined {
+    const ids = this.#byClient.get(clientId)
+    if (ids === undefined) return undefined
+    const sent = [...ids.sent.values()].sort((a, b) => a.packetId - b.packetId)
+    return {
+      received: this.received(clientId, since).toSorted((a, b) => a - b),
+      released: [],
+      sending: sent.flatMap(({ packetId, offset }) => [packetId, offset]),
+      delivered: sent.filter(({ isReceived }) => isReceived).map(({ packetId }) => packetId),
+      done: [],
+    }
+  }
+
+  /** Applies the control record at `offset`. */
+  apply(record: PacketIdsRecord | ForgetSession, offset: number): void {
+    if (record.kind === 'forgetSession') this.#byClient.delete(record.clientId)
+    else if (record.kind === 'packetIds') this.#change(record.clientId, record, offset)
+  }
+
+  /** All packet ids as rows for a snapshot. Reads the state while it is iterated. */
+  *entries(): Generator<unknown[]> {
+    for (const [clientId, ids] of this.#byClient) {
+      const { sending, delivered } = this.changesOf(clientId, 0)!
+      yield [clientId, [...ids.received].sort(([a], [b]) => a - b).flat(), sending, delivered]
+    }
+  }
+
+  /** Restores the next row of {@link entries}. */
+  restore(rows: StateRows): void {
+    const clientId = rows.text()
+    const received = rows.numbers()
+    const sending = rows.numbers()
+    this.#change(clientId, { received: [], released: [], sending, delivered: rows.numbers(), done: [] }, 0)
+    if (received.length === 0) return
+    const ids = this.#byClient.get(clientId) ?? emptyIds()
+    for (let i = 0; i < received.length; i += 2) ids.received.set(received[i]!, received[i + 1]!)
+    this.#byClient.set(clientId, ids)
+  }
+
+  #change(clientId: string, { received, released, sending, delivered, done }: PacketIdChanges, offset: number): void {
+    const ids = this.#byClient.get(clientId) ?? emptyIds()
+    // Released ids come first, because they may already be used again.
+    for (const packetId of released) ids.received.delete(packetId)
+    for (const packetId of done) ids.sent.delete(packetId)
+    for (const packetId of received) ids.received.set(packetId, offset)
+    for (let i = 0; i < sending.length; i += 2)
+      ids.sent.set(sending[i]!, { packetId: sending[i]!, offset: sending[i + 1] as Offset, isReceived: false })
+    for (const packetId of delivered) {
+      const sent = ids.sent.get(packetId)
+      if (sent !== undefined) ids.sent.set(packetId, { ...sent, isReceived: true })
+    }
+    if (ids.received.size + ids.sent.size > 0) this.#byClient.set(clientId, ids)
+    else this.#byClient.delete(clientId)
+  }
+}
+
+function emptyIds(): SessionIds {
+  return { received: new Map(), sent: new Map() }
+}

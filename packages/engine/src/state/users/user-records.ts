@@ -1,0 +1,87 @@
+import type { RecordFormats } from '../feature.js'
+import type { Permissions, Role, Token, User } from './user.js'
+
+/**
+ * Control records of users, roles and tokens. Each record is complete, and replaces the earlier one with the same name.
+ */
+export type UserRecord =
+  /** If the password hash has changed, the user's tokens are revoked. */
+  | { readonly kind: 'user'; readonly user: User }
+  /** Also removes the user's tokens. */
+  | { readonly kind: 'removeUser'; readonly name: string }
+  | { readonly kind: 'role'; readonly role: Role }
+  | { readonly kind: 'removeRole'; readonly name: string }
+  | { readonly kind: 'token'; readonly token: Token }
+
+/** The feature level that these records need. */
+export const USERS_FEATURE_LEVEL = 2
+
+/** Records with denied topics need this feature level, because an earlier version would ignore the denial. */
+const DENIALS_LEVEL = 3
+
+function levelFor({ deny }: Permissions): number {
+  return deny === undefined ? USERS_FEATURE_LEVEL : DENIALS_LEVEL
+}
+
+/** The on-disk format of each {@link UserRecord}. */
+export const USER_RECORDS: RecordFormats<UserRecord> = {
+  user: {
+    type: 20,
+    levelOf: ({ user }) => levelFor(user),
+    toBody: ({ user }) => userFields(user),
+    fromBody: ([name, secret, roles, publish, subscribe, administer, oldSecret, untilMs, ...more]) => {
+      const old = (oldSecret ?? null) === null ? {} : { old: { secret: oldSecret, untilMs } }
+      const [deny] = more as readonly (readonly string[])[]
+      const denied = deny === undefined ? {} : { deny }
+      return { kind: 'user', user: { name, secret, roles, publish, subscribe, administer, ...denied, ...old } }
+    },
+  },
+  removeUser: {
+    type: 21,
+    level: USERS_FEATURE_LEVEL,
+    toBody: ({ name }) => [name],
+    fromBody: ([name]) => ({ kind: 'removeUser', name }),
+  },
+  role: {
+    type: 22,
+    levelOf: ({ role }) => levelFor(role),
+    toBody: ({ role }) => roleFields(role),
+    fromBody: ([name, publish, subscribe, administer, deny]) => ({
+      kind: 'role',
+      role: { name, publish, subscribe, administer, ...(deny === undefined ? {} : { deny }) },
+    }),
+  },
+  removeRole: {
+    type: 23,
+    level: USERS_FEATURE_LEVEL,
+    toBody: ({ name }) => [name],
+    fromBody: ([name]) => ({ kind: 'removeRole', name }),
+  },
+  token: {
+    type: 24,
+    level: USERS_FEATURE_LEVEL,
+    toBody: ({ token }) => tokenFields(token),
+    fromBody: ([user, name, secret, expiresAtMs]) => ({ kind: 'token', token: { user, name, secret, expiresAtMs } }),
+  },
+}
+
+/** Whether a control record is about a user, a role or a token. */
+export function isUserRecord(record: { readonly kind: string }): record is UserRecord {
+  return Object.hasOwn(USER_RECORDS, record.kind)
+}
+
+function userFields({ name, secret, roles, publish, subscribe, administer, old, deny }: User): unknown[] {
+  const fields = [name, secret, roles, publish, subscribe, administer]
+  if (deny !== undefined) return [...fields, old?.secret ?? null, old?.untilMs ?? null, deny]
+  return old === undefined ? fields : [...fields, old.secret, old.untilMs]
+}
+
+/** A role as a row. */
+export function roleFields({ name, publish, subscribe, administer, deny }: Role): unknown[] {
+  return [name, publish, subscribe, administer, ...(deny === undefined ? [] : [deny])]
+}
+
+/** A token as a row. */
+export function tokenFields({ user, name, secret, expiresAtMs }: Token): unknown[] {
+  return [user, name, secret, expiresAtMs]
+}

@@ -1,0 +1,286 @@
+import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import type { StateRows } from '../state-rows.js'
+import { ANONYMOUS, type Permissions, type Role, type Token, type User } from './user.js'
+import { roleFields, tokenFields, USER_RECORDS, type UserRecord } from './user-records.js'
+
+/** A value with the offset of the record that last changed it. */
+interface Entry<T> {
+  readonly value: T
+  readonly changedAt: number
+}
+
+/**
+ * The committed users, roles and tokens. Control records that are older than the last change of an entry are ignored,
+ * so that a part of the log may be applied twice. The objects returned by {@link get} never change; after a change
+ * there is a new object.
+ */
+export class Users implements Feature {
+  readonly records: RecordFormats<UserRecord> = USER_RECORDS
+  /** A text that may be null is stored as a list with one element or none. */
+  readonly snapshot: readonly SnapshotPart[] = [
+    {
+      kind: 30,
+      entries: () => rowsOf(this.#users, withListOfSecret, isFree),
+      restore: (rows) => this.#restoreUser(rows, permissionsIn),
+    },
+    {
+      kind: 34,
+      entries: () => rowsOf(this.#users, withListOfSecret, isLimited),
+      restore: (rows) => this.#restoreUser(rows, limitedPermissionsIn),
+    },
+    {
+      kind: 31,
+      entries: () => rowsOf(this.#roles, roleFields, isFree),
+      restore: (rows) => this.#putRole({ name: rows.text(), ...permissionsIn(rows) }, rows.number()),
+    },
+    {
+      kind: 35,
+      entries: () => rowsOf(this.#roles, roleFields, isLimited),
+      restore: (rows) => this.#putRole({ name: rows.text(), ...limitedPermissionsIn(rows) }, rows.number()),
+    },
+    {
+      kind: 33,
+      entries: () => this.#secretChangedAt,
+      restore: (rows) => this.#secretChangedAt.set(rows.text(), rows.number()),
+    },
+    {
+      kind: 32,
+      entries: () => rowsOf(this.#tokens, tokenWithListOfSecret),
+      restore: (rows) => this.#restoreToken(rows),
+    },
+  ]
+  readonly #users = new Map<string, Entry<User>>()
+  readonly #roles = new Map<string, Entry<Role>>()
+  /** By user and name of the token. */
+  readonly #tokens = new Map<string, Entry<Token>>()
+  readonly #tokensBySecret = new Map<string, Token>()
+  /**
+   * By user, the offset of the last record that changed the password hash. Older tokens stay revoked, even if their
+   * records are applied again.
+   */
+  readonly #secretChangedAt = new Map<string, number>()
+  /** First levels of the filters of all users and roles, with the number of filters for each. */
+  readonly #firstLevels = new Map<string, number>()
+  #version = 0
+  #rolesVersion = 0
+
+  /** Number of users. While it is 0, clients need no user. */
+  get count(): number {
+    return this.#users.size
+  }
+
+  /** Number of users, roles and tokens together. */
+  get size(): number {
+    return this.#users.size + this.#roles.size + this.#tokens.size
+  }
+
+  /** Incremented with every change. */
+  get version(): number {
+    return this.#version
+  }
+
+  /** Incremented with every change of a role. */
+  get rolesVersion(): number {
+    return this.#rolesVersion
+  }
+
+  get(name: string): User | undefined {
+    return this.#users.get(name)?.value
+  }
+
+  /** Whether clients without a user name are accepted: see {@link ANONYMOUS}. */
+  get admitsAnonymous(): boolean {
+    return this.get(ANONYMOUS.name)?.secret === ANONYMOUS.secret
+  }
+
+  role(name: string): Role | undefined {
+    return this.#roles.get(name)?.value
+  }
+
+  token(user: string, name: string): Token | undefined {
+    return this.#tokens.get(keyOf(user, name))?.value
+  }
+
+  /** The token with this hash; it may have expired. */
+  tokenBySecret(secret: string): Token | undefined {
+    return this.#tokensBySecret.get(secret)
+  }
+
+  /** All users. Reads the state while it is iterated. */
+  *values(): Generator<User> {
+    for (const { value } of this.#users.values()) yield value
+  }
+
+  /** All roles. Reads the state while it is iterated. */
+  *roles(): Generator<Role> {
+    for (const { value } of this.#roles.values()) yield value
+  }
+
+  /** All tokens. Reads the state while it is iterated. */
+  *tokens(): Generator<Token> {
+    for (const { value } of this.#tokens.values()) yield value
+  }
+
+  /** The permissions of the user, including those of its roles. */
+  permissionsOf({ roles, publish, subscribe, administer, deny = [] }: User): Permissions {
+    const given = roles.flatMap((name) => this.role(name) ?? [])
+    return {
+      publish: [...publish, ...given.flatMap((role) => role.publish)],
+      subscribe: [...subscribe, ...given.flatMap((role) => role.subscribe)],
+      administer: [...administer, ...given.flatMap((role) => role.administer)],
+      deny: [...deny, ...given.flatMap((role) => role.deny ?? [])],
+    }
+  }
+
+  /** Whether a filter of any user or role has this first level, literally or through `%u`. */
+  namesFirstLevel(level: string): boolean {
+    return this.#firstLevels.has(level) || (this.#firstLevels.has('%u') && this.#users.has(level))
+  }
+
+  /** Whether there is a user with a password who may administer everything. */
+  get hasAdministrator(): boolean {
+    for (const user of this.values())
+      if (user.secret !== null && user.secret !== ANONYMOUS.secret && this.permissionsOf(user).administer.includes('#'))
+        return true
+    return false
+  }
+
+  /** Applies the control record at `offset`. */
+  apply(record: UserRecord, offset: number): void {
+    if (record.kind === 'user') this.#putUser(record.user, offset)
+    else if (record.kind === 'role') this.#putRole(record.role, offset)
+    else if (record.kind === 'token') this.#putToken(record.token, offset)
+    else if (record.kind === 'removeRole') {
+      if (this.#remove(this.#roles, record.name, offset)) this.#rolesVersion++
+    } else if (record.kind === 'removeUser') {
+      if (this.#remove(this.#users, record.name, offset)) this.#secretChangedAt.delete(record.name)
+      this.#removeTokens(record.name, offset)
+    }
+  }
+
+  #restoreUser(rows: StateRows, permissionsOf: (rows: StateRows) => Permissions): void {
+    const name = rows.text()
+    const [secret = null, oldSecret, untilMs] = rows.texts()
+    const old = oldSecret === undefined ? {} : { old: { secret: oldSecret, untilMs: Number(untilMs) } }
+    const roles = rows.texts()
+    this.#put(this.#users, name, { name, secret, roles, ...permissionsOf(rows), ...old }, rows.number())
+  }
+
+  #restoreToken(rows: StateRows): void {
+    const [user, name, [secret = null]] = [rows.text(), rows.text(), rows.texts()]
+    const expiresAtMs = rows.numberOrNull()
+    this.#putToken({ user, name, secret, expiresAtMs }, rows.number())
+  }
+
+  /** A copy of all users, roles and tokens, which can be changed independently. */
+  copy(): Users {
+    const copy = new Users()
+    for (const [name, entry] of this.#users) copy.#users.set(name, entry)
+    for (const [name, entry] of this.#roles) copy.#roles.set(name, entry)
+    for (const [key, entry] of this.#tokens) copy.#tokens.set(key, entry)
+    for (const [secret, token] of this.#tokensBySecret) copy.#tokensBySecret.set(secret, token)
+    for (const [name, offset] of this.#secretChangedAt) copy.#secretChangedAt.set(name, offset)
+    for (const [level, count] of this.#firstLevels) copy.#firstLevels.set(level, count)
+    return copy
+  }
+
+  #putUser(user: User, offset: number): void {
+    const known = this.get(user.name)
+    if (!this.#put(this.#users, user.name, user, offset)) return
+    // Someone who knew the old password may have made these tokens.
+    if (known === undefined || known.secret === user.secret) return
+    this.#secretChangedAt.set(user.name, offset)
+    this.#removeTokens(user.name, offset)
+  }
+
+  /** Removes the tokens that a user had at this offset. */
+  #removeTokens(of: string, offset: number): void {
+    for (const { user, name } of this.tokens())
+      if (user === of) this.#putToken({ user, name, secret: null, expiresAtMs: null }, offset)
+  }
+
+  #putRole(role: Role, offset: number): void {
+    if (this.#put(this.#roles, role.name, role, offset)) this.#rolesVersion++
+  }
+
+  #putToken(token: Token, offset: number): void {
+    if (offset < (this.#secretChangedAt.get(token.user) ?? 0)) return
+    const key = keyOf(token.user, token.name)
+    const known = this.#tokens.get(key)
+    const isChanged =
+      token.secret === null ? this.#remove(this.#tokens, key, offset) : this.#put(this.#tokens, key, token, offset)
+    if (!isChanged) return
+    if (known !== undefined) this.#tokensBySecret.delete(known.value.secret!)
+    if (token.secret !== null) this.#tokensBySecret.set(token.secret, token)
+  }
+
+  /** @returns false if a newer value is known */
+  #put<T extends object>(entries: Map<string, Entry<T>>, key: string, value: T, offset: number): boolean {
+    const known = entries.get(key)
+    if ((known?.changedAt ?? -1) >= offset) return false
+    if (known !== undefined) this.#countFirstLevels(known.value, -1)
+    this.#countFirstLevels(value, 1)
+    entries.set(key, { value, changedAt: offset })
+    this.#version++
+    return true
+  }
+
+  #remove<T extends object>(entries: Map<string, Entry<T>>, key: string, offset: number): boolean {
+    const known = entries.get(key)
+    if (known === undefined || known.changedAt >= offset) return false
+    this.#countFirstLevels(known.value, -1)
+    entries.delete(key)
+    this.#version++
+    return true
+  }
+
+  /** @param by  1 for an added value, -1 for a removed one */
+  #countFirstLevels(value: object | Permissions, by: 1 | -1): void {
+    if (!('publish' in value)) return
+    for (const filter of [...value.publish, ...value.subscribe, ...value.administer]) {
+      const [level] = filter.split('/', 1) as [string]
+      const count = (this.#firstLevels.get(level) ?? 0) + by
+      if (count === 0) this.#firstLevels.delete(level)
+      else this.#firstLevels.set(level, count)
+    }
+  }
+}
+
+function keyOf(user: string, name: string): string {
+  return `${user}\0${name}`
+}
+
+function* rowsOf<T>(
+  entries: ReadonlyMap<string, Entry<T>>,
+  fieldsOf: (value: T) => unknown[],
+  isWanted: (value: T) => boolean = () => true,
+): Generator<unknown[]> {
+  for (const { value, changedAt } of entries.values()) if (isWanted(value)) yield [...fieldsOf(value), changedAt]
+}
+
+function isLimited({ deny }: Permissions): boolean {
+  return deny !== undefined
+}
+
+function isFree(holder: Permissions): boolean {
+  return !isLimited(holder)
+}
+
+/** A user as a row, with the password hashes in a list. Older releases read only the first text of that list. */
+function withListOfSecret({ name, secret, roles, publish, subscribe, administer, old, deny }: User): unknown[] {
+  const secrets = secret === null ? [] : [secret, ...(old === undefined ? [] : [old.secret, String(old.untilMs)])]
+  return [name, secrets, roles, publish, subscribe, administer, ...(deny === undefined ? [] : [deny])]
+}
+
+function tokenWithListOfSecret(token: Token): unknown[] {
+  const [user, name, secret, expiresAtMs] = tokenFields(token)
+  return [user, name, secret === null ? [] : [secret], expiresAtMs]
+}
+
+function permissionsIn(rows: StateRows): Permissions {
+  return { publish: rows.texts(), subscribe: rows.texts(), administer: rows.texts() }
+}
+
+function limitedPermissionsIn(rows: StateRows): Permissions {
+  return { ...permissionsIn(rows), deny: rows.texts() }
+}

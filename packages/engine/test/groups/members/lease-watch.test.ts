@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest'
+import type { Connection } from '../../../src/connection.js'
+import { LeaseWatch } from '../../../src/groups/members/lease-watch.js'
+import { Member } from '../../../src/groups/members/member.js'
+import { Roster } from '../../../src/groups/members/roster.js'
+import { LEASE_AFTER_MS } from '../../../src/limits.js'
+
+/**
+ * Lets a member receive a message ten times a second, and finish each at once.
+ * @returns the messages that would be recorded in the log
+ */
+function workQuickly(key: number | null, ackTimeoutMs: number): number[] {
+  const roster = new Roster()
+  const connection = { isBlocked: false } as Connection
+  const member = new Member(connection, {
+    ...{ subscriptionId: 1, creditMessages: 1000, creditBytes: 1000, settings: {}, member: key },
+  })
+  roster.add(member)
+  const leases = new LeaseWatch(roster, 5_000)
+  const named: number[] = []
+  for (let nowMs = 0; nowMs < 2000; nowMs += 100) {
+    leases.look(ackTimeoutMs, nowMs, (ranges) => named.push(...ranges))
+    const handout = roster.hold(member, [nowMs, nowMs + 1])
+    leases.handleServed(member, nowMs)
+    // If earlier messages were remembered, they would be due.
+    expect(member.nextLeaseMs(LEASE_AFTER_MS)).toBeGreaterThan(nowMs)
+    roster.release(member, handout, nowMs, nowMs + 1)
+  }
+  return named
+}
+
+test('finished messages are not remembered', () => {
+  expect(workQuickly(7, 30_000)).toEqual([])
+})
+
+test('a member remembers nothing if its messages are never recorded in the log', () => {
+  expect(workQuickly(7, 100)).toEqual([])
+  expect(workQuickly(null, 30_000)).toEqual([])
+})
