@@ -1,6 +1,7 @@
 import { GomqError } from '../errors.js'
 import { MESSAGE_BYTES_LIMIT, VALUE_DEPTH_MAX, VALUE_ELEMENTS_MAX, VALUE_OBJECT_WEIGHT } from '../limits.js'
 import { encodeUtf8, isUnicode, writeUtf8 } from '../utf8.js'
+import { FieldNames, NAME_SLOT_BYTES } from './field-names.js'
 import { pathText } from './value-path.js'
 
 /** Size limit of a value, and its name in error messages. */
@@ -64,7 +65,7 @@ const BYTE_VIEWS: ReadonlySet<string> = new Set(['Uint8Array', 'Uint8ClampedArra
  */
 export function bytesOf(value: unknown): Uint8Array | undefined {
   if (value instanceof Uint8Array) return value
-  if (typeof value !== 'object' || value === null) return undefined
+  if (typeof value !== 'object' || value === null || value.constructor === Object) return undefined
   const kind = kindOf(value)
   if (kind === 'ArrayBuffer' || kind === 'SharedArrayBuffer') return new Uint8Array(value as ArrayBuffer)
   if (!ArrayBuffer.isView(value) || !BYTE_VIEWS.has(kind)) return undefined
@@ -73,7 +74,9 @@ export function bytesOf(value: unknown): Uint8Array | undefined {
 
 class ValueWriter {
   #bytes = new Uint8Array(CHUNK_BYTES)
-  #view = new DataView(this.#bytes.buffer)
+  /** The buffer of `#bytes`. A view made from it costs less than `subarray`. */
+  #buffer = this.#bytes.buffer
+  #view = new DataView(this.#buffer)
   /** Length of `#bytes`. Reading this field is faster than reading the array's length. */
   #size = CHUNK_BYTES
   #at = 0
@@ -82,6 +85,9 @@ class ValueWriter {
   #name = ''
   #depth = 0
   #elements = 0
+  /** Number of fields so far, on all levels. */
+  #fieldCount = 0
+  readonly #names = new FieldNames()
   /** The name or index of the current field, on each level. */
   readonly #path: (string | number)[] = []
 
@@ -90,11 +96,11 @@ class ValueWriter {
     this.#bytesMax = bytesMax
     this.#name = name
     this.#depth = 0
-    this.#elements = 0
+    this.#elements = this.#fieldCount = 0
     try {
       this.#write(value)
       if (this.#at - this.#start > bytesMax) this.#refuseSize()
-      const packed = this.#bytes.subarray(this.#start, this.#at)
+      const packed = new Uint8Array(this.#buffer, this.#start, this.#at - this.#start)
       if (this.#size === CHUNK_BYTES) return packed
       // The buffer was enlarged for this one value. If the value uses less than three quarters of it, it is copied, so
       // that the rest can be freed.
@@ -156,7 +162,7 @@ class ValueWriter {
         return this.#writeJsonOf(object, each as () => unknown)
       }
       if (isLeftOut(each)) continue
-      this.#writeText(name)
+      this.#writeName(name)
       this.#write(each)
       count++
     }
@@ -325,6 +331,18 @@ class ValueWriter {
     this.#at += length
   }
 
+  #writeName(name: string): void {
+    const field = this.#fieldCount++
+    this.#reserve(NAME_SLOT_BYTES)
+    if (this.#names.write(field, name, this.#view, this.#at)) this.#at += name.length + 1
+    else {
+      // Measured from the start of the value, because writing may move the value to another buffer.
+      const before = this.#at - this.#start
+      this.#writeText(name)
+      this.#names.remember(field, name, this.#view, this.#start + before, this.#at)
+    }
+  }
+
   #writeText(text: string): void {
     const { length } = text
     if (length >= 0x20) return this.#writeAnyText(text)
@@ -430,7 +448,8 @@ class ValueWriter {
   #renew(bytes: number): void {
     this.#bytes = new Uint8Array(bytes)
     this.#size = bytes
-    this.#view = new DataView(this.#bytes.buffer)
+    this.#buffer = this.#bytes.buffer
+    this.#view = new DataView(this.#buffer)
     this.#at = 0
     this.#start = 0
   }

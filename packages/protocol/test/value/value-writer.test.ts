@@ -135,6 +135,17 @@ describe('a value is the same after encoding and decoding', () => {
     expect([back.length, back.every((each, i) => each === i / 2)]).toEqual([1_000_000, true])
   })
 
+  test('whatever names the fields of earlier values had', () => {
+    const names = ['', 'a', 'ab', 'ä', 'x'.repeat(15), 'x'.repeat(16), 'x'.repeat(40)]
+    const row = fc.dictionary(fc.constantFrom(...names), fc.constantFrom(1, 'y'.repeat(3000)))
+    fc.assert(
+      fc.property(fc.array(row, { maxLength: 40, size: 'max' }), (rows) => {
+        for (const value of [rows, rows, rows.slice(1)])
+          expect(JSON.stringify(returned(value)) === JSON.stringify(value)).toBe(true)
+      }),
+    )
+  })
+
   test('in separate memory, also if encoding it encodes another value', () => {
     const inner: Uint8Array[] = []
     const value = {
