@@ -33,15 +33,27 @@ export class Crowd {
     return new Crowd(worker)
   }
 
+  /** Closes the clients properly, and ends the thread. */
+  async leave(): Promise<void> {
+    this.#worker.postMessage('leave')
+    await once(this.#worker, 'message')
+    await this.lose()
+  }
+
   /** Ends the thread without a word to the broker. */
   async lose(): Promise<void> {
     await this.#worker.terminate()
   }
 }
 
-async function perform(address: string, task: Task): Promise<void> {
-  const open = (clientId?: string): Promise<GomqClient> =>
-    connect(`gomq://${address}`, { ...PATIENT, ...(clientId !== undefined && { clientId }) })
+/** @returns the clients that it has connected */
+async function perform(address: string, task: Task): Promise<GomqClient[]> {
+  const clients: GomqClient[] = []
+  const open = async (clientId?: string): Promise<GomqClient> => {
+    const mq = await connect(`gomq://${address}`, { ...PATIENT, ...(clientId !== undefined && { clientId }) })
+    clients.push(mq)
+    return mq
+  }
   if (task.kind === 'hold') {
     const { topic, group, messages } = task
     const prefetch = { messages: 2 * messages, bytes: 2 ** 31 - 1 }
@@ -67,10 +79,14 @@ async function perform(address: string, task: Task): Promise<void> {
     }
     await Promise.all(Array.from({ length: CONNECTING_MAX }, run))
   }
+  return clients
 }
 
 if (parentPort !== null) {
   const { address, task } = workerData as { address: string; task: Task }
-  await perform(address, task)
+  const clients = await perform(address, task)
   parentPort.postMessage('done')
+  await once(parentPort, 'message')
+  await Promise.all(clients.map((mq) => mq.close()))
+  parentPort.postMessage('left')
 }

@@ -25,7 +25,7 @@ interface Stage {
   /** Makes an HTTP request to the broker. */
   request(method: string, path: string, body?: object): Promise<void>
   /** Measures the pauses while `run` runs, for a row of the table. */
-  measure(what: string, run: () => Promise<unknown>): Promise<void>
+  measure<T>(what: string, run: () => Promise<T>): Promise<T>
 }
 
 /**
@@ -60,33 +60,41 @@ export async function pauses(context: StateContext): Promise<Row[]> {
       if (!answer.ok) throw new Error(`${method} ${path}: ${await answer.text()}`)
       await answer.text()
     },
-    measure: async (what, run) => void rows.push(await measured(broker, what, run)),
+    async measure(what, run) {
+      const { row, result } = await measured(broker, what, run)
+      rows.push(row)
+      return result
+    },
   }
   for (const operation of [messagesOfGroup, deletedTopics, manyClients, manySubscriptions]) await operation(stage)
   return rows
 }
 
-async function measured(broker: BrokerRun, what: string, run: () => Promise<unknown>): Promise<Row> {
+async function measured<T>(broker: BrokerRun, what: string, run: () => Promise<T>): Promise<{ row: Row; result: T }> {
   await broker.ask('watch')
   // The histogram of pauses begins with the first tick of its timer.
   await sleep(10)
   const startedMs = performance.now()
-  await run()
+  const result = await run()
   const seconds = (performance.now() - startedMs) / 1000
   await sleep(AFTER_MS)
   const { maxMs, ownMaxMs, gcMaxMs } = await broker.ask('watched')
-  return {
+  const row = {
     while: what,
     s: toTenths(seconds),
     'max ms': toTenths(maxMs),
     'own max ms': toTenths(ownMaxMs),
     'gc max ms': toTenths(gcMaxMs),
   }
+  return { row, result }
 }
 
 async function messagesOfGroup({ broker, mq, entries, fill, request, measure }: Stage): Promise<void> {
   await fill('jobs')
-  const holder = await Crowd.start(broker.address, { kind: 'hold', topic: 'jobs', group: 'jobs', messages: entries })
+  const hold = (group: string) => Crowd.start(broker.address, { kind: 'hold', topic: 'jobs', group, messages: entries })
+  const leaver = await measure(`a consumer takes ${entries} messages and settles none`, () => hold('leaving'))
+  await measure('it leaves', () => leaver.leave())
+  const holder = await hold('jobs')
   await measure(`a group with ${entries} messages in work is listed`, async () => {
     await request('GET', '/v1/groups')
     await request('GET', '/v1/groups/in-work?name=jobs')
@@ -119,18 +127,16 @@ async function deletedTopics({ entries, fill, request, measure }: Stage): Promis
 }
 
 async function manyClients({ broker, mq, measure }: Stage): Promise<void> {
-  let clients: Crowd | undefined
-  await measure(`${CLIENTS} clients connect and subscribe`, async () => {
-    clients = await Crowd.start(broker.address, { kind: 'connect', topic: 'news', clients: CLIENTS })
-  })
+  const clients = await measure(`${CLIENTS} clients connect and subscribe`, () =>
+    Crowd.start(broker.address, { kind: 'connect', topic: 'news', clients: CLIENTS }),
+  )
   await measure('all of them get a message', () => mq.publish('news', 'for all'))
-  await measure('all of them are lost', () => clients!.lose())
+  await measure('all of them are lost', () => clients.lose())
 }
 
 async function manySubscriptions({ broker, measure }: Stage): Promise<void> {
-  let client: Crowd | undefined
-  await measure(`a client makes ${SUBSCRIPTIONS} durable subscriptions`, async () => {
-    client = await Crowd.start(broker.address, { kind: 'subscribe', subscriptions: SUBSCRIPTIONS })
-  })
-  await measure('it is lost', () => client!.lose())
+  const client = await measure(`a client makes ${SUBSCRIPTIONS} durable subscriptions`, () =>
+    Crowd.start(broker.address, { kind: 'subscribe', subscriptions: SUBSCRIPTIONS }),
+  )
+  await measure('it is lost', () => client.lose())
 }
