@@ -429,7 +429,8 @@ export class Delivery {
   }
 
   #forgetMatches(): void {
-    this.#matches.clear()
+    // `clear` allocates a new table, even for an empty map.
+    if (this.#matches.size > 0) this.#matches.clear()
     this.#matchEntries = 0
   }
 

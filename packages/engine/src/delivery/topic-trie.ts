@@ -1,16 +1,27 @@
-/** A level of the trie. */
+/** A level of the trie. Most levels need only one of the collections, so an empty one is undefined. */
 interface Node<T> {
-  children: Map<string, Node<T>>
+  children: Map<string, Node<T>> | undefined
   /** The child for `+`. */
   single: Node<T> | undefined
   /** Values of filters that end here. */
-  values: Set<T>
+  values: Set<T> | undefined
   /** Values of filters that end with `#` here. */
-  multi: Set<T>
+  multi: Set<T> | undefined
 }
 
 function emptyNode<T>(): Node<T> {
-  return { children: new Map(), single: undefined, values: new Set(), multi: new Set() }
+  return { children: undefined, single: undefined, values: undefined, multi: undefined }
+}
+
+function isEmpty<T>({ children, single, values, multi }: Node<T>): boolean {
+  return (children ?? single ?? values ?? multi) === undefined
+}
+
+/** Removes a key from a collection. @returns the collection; undefined if it is empty now */
+function without<K, C extends Set<K> | Map<K, unknown>>(collection: C | undefined, key: K): C | undefined {
+  if (collection?.size === 1 && collection.has(key)) return undefined
+  collection?.delete(key)
+  return collection
 }
 
 /**
@@ -21,8 +32,7 @@ export class TopicTrie<T> {
 
   /** Whether there are no filters. */
   get isEmpty(): boolean {
-    const { children, single, multi } = this.#root
-    return children.size === 0 && single === undefined && multi.size === 0
+    return isEmpty(this.#root)
   }
 
   /** Adds `value` under a valid filter. Adding it again does nothing. */
@@ -30,17 +40,18 @@ export class TopicTrie<T> {
     let node = this.#root
     for (const level of filter.split('/')) {
       if (level === '#') {
-        node.multi.add(value)
+        node.multi = (node.multi ?? new Set<T>()).add(value)
         return
       }
       if (level === '+') node = node.single ??= emptyNode()
       else {
+        node.children ??= new Map()
         let child = node.children.get(level)
         if (child === undefined) node.children.set(level, (child = emptyNode()))
         node = child
       }
     }
-    node.values.add(value)
+    node.values = (node.values ?? new Set<T>()).add(value)
   }
 
   /** Removes `value` from a filter, and the levels that are no longer used. */
@@ -50,19 +61,17 @@ export class TopicTrie<T> {
     for (const level of levels) {
       if (level === '#') break
       const node = path.at(-1)!
-      const next = level === '+' ? node.single : node.children.get(level)
+      const next = level === '+' ? node.single : node.children?.get(level)
       if (next === undefined) return
       path.push(next)
     }
     const last = path.at(-1)!
-    if (levels.at(-1) === '#') last.multi.delete(value)
-    else last.values.delete(value)
-    for (let depth = path.length - 1; depth > 0; depth--) {
-      const node = path[depth]!
-      if (node.values.size + node.multi.size + node.children.size > 0 || node.single !== undefined) return
+    if (levels.at(-1) === '#') last.multi = without(last.multi, value)
+    else last.values = without(last.values, value)
+    for (let depth = path.length - 1; depth > 0 && isEmpty(path[depth]!); depth--) {
       const parent = path[depth - 1]!
       if (levels[depth - 1] === '+') parent.single = undefined
-      else parent.children.delete(levels[depth - 1]!)
+      else parent.children = without(parent.children, levels[depth - 1]!)
     }
   }
 
@@ -79,11 +88,11 @@ export class TopicTrie<T> {
     const isSystem = filter.startsWith('$')
     const coversFrom = (node: Node<T>, depth: number): boolean => {
       const hasWildcards = !(isSystem && depth === 0)
-      if (hasWildcards && node.multi.size > 0) return true
-      if (depth === levels.length) return node.values.size > 0
+      if (hasWildcards && node.multi !== undefined) return true
+      if (depth === levels.length) return node.values !== undefined
       const level = levels[depth]!
       if (level === '#') return false
-      const child = level === '+' ? undefined : node.children.get(level)
+      const child = level === '+' ? undefined : node.children?.get(level)
       if (child !== undefined && coversFrom(child, depth + 1)) return true
       return hasWildcards && node.single !== undefined && coversFrom(node.single, depth + 1)
     }
@@ -101,12 +110,12 @@ export class TopicTrie<T> {
       const node = nodes.pop()!
       const depth = depths.pop()!
       const wildcards = !(isSystem && depth === 0)
-      if (wildcards) for (const value of node.multi) found.add(value)
+      if (wildcards) for (const value of node.multi ?? []) found.add(value)
       if (depth === levels.length) {
-        for (const value of node.values) found.add(value)
+        for (const value of node.values ?? []) found.add(value)
         continue
       }
-      const child = node.children.get(levels[depth]!)
+      const child = node.children?.get(levels[depth]!)
       if (child !== undefined) {
         nodes.push(child)
         depths.push(depth + 1)
