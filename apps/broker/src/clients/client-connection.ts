@@ -123,9 +123,9 @@ export class ClientConnection implements Peer, WireHandler {
     return this.#heardMs
   }
 
-  /** Milliseconds since the client last sent something; 0 while the broker does not read from it. */
+  /** Milliseconds since the client last sent something; 0 while the broker does not read from it or is behind. */
   get silentMs(): number {
-    return this.#pauseReasons === 0 ? this.#host.monotonicMs() - this.#heardMs : 0
+    return this.#pauseReasons === 0 && this.#wire.hasUnhandled !== true ? this.#host.monotonicMs() - this.#heardMs : 0
   }
 
   handleBytes(chunk: Uint8Array): void {

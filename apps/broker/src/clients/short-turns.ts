@@ -3,11 +3,14 @@ import { monotonicMsOf, type Scheduler, type Timer } from '../scheduler.js'
 /** Milliseconds of work in one turn of the event loop. With more, all other clients would have to wait. */
 const TURN_MS = 5
 
+/** Number of times that {@link ShortTurns.mayRunUntimed} returns true before the next turn must begin. */
+const UNTIMED_MAX = 64
+
 /**
  * Spreads work of one kind over several turns of the event loop, so that other clients are served in between. Two kinds
  * of work can come in large amounts. The first is reading batches from memory, which never pauses if a subscriber gives
- * new credit after each delivery. The second is the begin and end of connections: when a network fails, all clients
- * disconnect at once, and when it works again, they all connect at once.
+ * new credit after each delivery. The second is the events of sockets: when a network fails, all clients disconnect at
+ * once, and when it works again, they all connect and subscribe at once.
  */
 export class ShortTurns {
   readonly #scheduler: Pick<Scheduler, 'nowMs' | 'monotonicMs' | 'schedule'>
@@ -15,6 +18,7 @@ export class ShortTurns {
   readonly #waiting: (() => void)[] = []
   /** Milliseconds spent in this turn. */
   #spentMs = 0
+  #untimedCount = 0
   /** The timer that begins the next turn; undefined if no time was spent in this one. */
   #next: Timer | undefined
 
@@ -24,14 +28,31 @@ export class ShortTurns {
 
   /** Runs `work` now, or in a later turn if this one has taken long. */
   run(work: () => void): void {
-    if (this.#waiting.length > 0 || this.#spentMs >= TURN_MS) this.#waiting.push(work)
+    if (this.#isBusy) this.#waiting.push(work)
     else this.#spend(work)
+  }
+
+  /**
+   * Whether the caller may do a small piece of work at once, instead of passing it to {@link run}. So a broker with few
+   * clients seldom pays for the clock and the timer.
+   */
+  mayRunUntimed(): boolean {
+    return !this.#isBusy && ++this.#untimedCount <= UNTIMED_MAX
+  }
+
+  /** Adds time to this turn. Work calls it if Node.js does more for it after it has returned. */
+  charge(ms: number): void {
+    this.#spentMs += ms
   }
 
   /** Forgets the work that waits. */
   stop(): void {
     this.#next?.cancel()
     this.#waiting.length = 0
+  }
+
+  get #isBusy(): boolean {
+    return this.#waiting.length > 0 || this.#spentMs >= TURN_MS
   }
 
   #spend(work: () => void): void {
@@ -43,7 +64,7 @@ export class ShortTurns {
 
   #begin(): void {
     this.#next = undefined
-    this.#spentMs = 0
+    this.#spentMs = this.#untimedCount = 0
     while (this.#waiting.length > 0 && this.#spentMs < TURN_MS) this.#spend(this.#waiting.shift()!)
   }
 }

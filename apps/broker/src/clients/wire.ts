@@ -19,6 +19,8 @@ export interface Wire {
   readonly certificateName?: string | undefined
   /** Bytes passed to {@link write} that were not sent yet. */
   readonly pendingBytes: number
+  /** Whether bytes have arrived that the handler gets in a later turn of the event loop. */
+  readonly hasUnhandled?: boolean
   /**
    * Sends the chunks in order. They must not be changed afterwards. After {@link end} or {@link destroy} they are
    * dropped.

@@ -42,7 +42,7 @@ export class ClientIntake {
   readonly #options: ClientIntakeOptions
   readonly #begin: (socket: Socket) => void
   /**
-   * One queue for both new and ended connections, which keeps their order. A client may reconnect as soon as its
+   * One queue for the events of all sockets, which keeps their order. A client may reconnect as soon as its
    * connection has ended, and the broker must see the end first.
    */
   readonly #turns = new ShortTurns(LOOP)
@@ -82,6 +82,6 @@ export class ClientIntake {
     const { protocol, isInside, isPlain, accept } = this.#options
     const wire = new TcpWire(socket, { isInside, isPlain }, this.#streams.get(socket))
     const handler = refusal === undefined ? accept(wire, protocol) : refuseClient(wire, protocol, refusal, null)
-    wire.start(handler, (work) => this.#turns.run(work))
+    wire.start(handler, this.#turns)
   }
 }

@@ -14,8 +14,10 @@ const TRIED_MAJOR_MAX = 26
  * - Only the main thread collects the young generation. Little survives a collection (some 100 KB), which takes one
  *   thread less than a millisecond. Helper threads would have to be waited for, and on busy processors one of them may
  *   be stopped for many milliseconds.
+ * - Each half of the young generation has at most 16 MiB, as in Node.js 20; Node.js 26 allows 32. When thousands
+ *   of clients connect, nearly all new objects survive, and copying more than this takes over 50 ms.
  */
 export const NODE_FLAGS: readonly string[] =
   Number(process.versions.node.split('.')[0]) > TRIED_MAJOR_MAX
     ? []
-    : ['--initial-old-space-size=96', '--no-parallel-scavenge']
+    : ['--initial-old-space-size=96', '--no-parallel-scavenge', '--max-semi-space-size=16']

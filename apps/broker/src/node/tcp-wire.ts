@@ -1,5 +1,7 @@
 import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
+import { joinBytes } from '@gomq/protocol/node'
+import type { ShortTurns } from '../clients/short-turns.js'
 import type { Wire, WireHandler } from '../clients/wire.js'
 import { originOf, remoteOf } from './origin/client-origin.js'
 import { WriteTurns } from './write-turns.js'
@@ -8,6 +10,17 @@ import { WriteTurns } from './write-turns.js'
 const WRITE_BYTES_MAX = 256 * 1024
 
 const WRITES = new WriteTurns()
+
+/** The socket is paused while at least this many received bytes wait for another turn. */
+const UNHANDLED_BYTES_MAX = 64 * 1024
+
+/** Estimate of the time that Node.js needs to close a socket, after the call that ends it has returned. */
+const CLOSING_MS = 0.05
+
+/** Decides in which turn of the event loop a socket's events are handled. */
+type SocketTurns = Pick<ShortTurns, 'run' | 'mayRunUntimed' | 'charge'>
+
+const AT_ONCE: SocketTurns = { run: (work) => work(), mayRunUntimed: () => true, charge: () => undefined }
 
 /** Time that a closing connection has to send its last bytes. */
 const LINGER_MS = 2_000
@@ -34,6 +47,11 @@ export class TcpWire implements Wire {
   #isWriting = false
   /** Whether the write waits for another turn. */
   #isWaiting = false
+  /** Received chunks that wait for another turn. */
+  #unhandled: Uint8Array[] | undefined
+  #unhandledBytes = 0
+  /** Whether the handler has paused the wire. */
+  #isPaused = false
   #isEnding = false
   #isClosed = false
 
@@ -50,21 +68,30 @@ export class TcpWire implements Wire {
     return this.#pendingBytes
   }
 
-  /**
-   * Starts to pass events to `handler`. Call it once.
-   * @param inTurn  runs the handling of 'end' and 'close', now or in a later turn of the event loop
-   */
-  start(handler: WireHandler, inTurn: (work: () => void) => void = (work) => work()): void {
+  get hasUnhandled(): boolean {
+    return this.#unhandled !== undefined
+  }
+
+  /** Starts to pass events to `handler`, in their order. Call it once. */
+  start(handler: WireHandler, turns: SocketTurns = AT_ONCE): void {
     this.#handler = handler
-    this.#socket.on('data', (chunk) => handler.handleBytes(chunk))
+    this.#socket.on('data', (chunk: Uint8Array) => {
+      if (this.#unhandled === undefined && turns.mayRunUntimed()) handler.handleBytes(chunk)
+      else this.#handleInTurn(chunk, turns)
+    })
     // 'close' follows every error. Resets by the client are normal.
     this.#socket.on('error', () => undefined)
-    this.#socket.on('end', () => inTurn(() => this.end()))
+    this.#socket.on('end', () =>
+      turns.run(() => {
+        turns.charge(CLOSING_MS)
+        this.end()
+      }),
+    )
     this.#socket.on('close', () => {
       this.#isClosed = true
       this.#queue = []
       this.#pendingBytes = 0
-      inTurn(() => handler.handleClosed())
+      turns.run(() => handler.handleClosed())
     })
   }
 
@@ -98,11 +125,31 @@ export class TcpWire implements Wire {
   }
 
   pause(): void {
+    this.#isPaused = true
     if (!this.#isEnding) this.#socket.pause()
   }
 
   resume(): void {
-    this.#socket.resume()
+    this.#isPaused = false
+    if (this.#unhandledBytes < UNHANDLED_BYTES_MAX) this.#socket.resume()
+  }
+
+  /** Queues a chunk. All chunks that arrive before its turn are handled together with it. */
+  #handleInTurn(chunk: Uint8Array, turns: SocketTurns): void {
+    this.#unhandledBytes += chunk.byteLength
+    if (this.#unhandled === undefined) {
+      this.#unhandled = [chunk]
+      turns.run(() => this.#handleUnhandled())
+    } else this.#unhandled.push(chunk)
+    if (this.#unhandledBytes >= UNHANDLED_BYTES_MAX) this.#socket.pause()
+  }
+
+  #handleUnhandled(): void {
+    const chunks = this.#unhandled!
+    this.#unhandled = undefined
+    this.#unhandledBytes = 0
+    this.#handler!.handleBytes(chunks.length === 1 ? chunks[0]! : joinBytes(chunks))
+    if (!this.#isPaused || this.#isEnding) this.#socket.resume()
   }
 
   #begin(): void {

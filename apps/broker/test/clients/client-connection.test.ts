@@ -50,6 +50,14 @@ describe('a connection', () => {
     expect((await client.queue.take(PacketType.DISCONNECT)).code).toBe('KEEP_ALIVE_TIMEOUT')
   })
 
+  test('does not count as silent while its bytes wait for a busy broker', async () => {
+    const scheduler = new ManualScheduler()
+    const client = await MemoryClient.connect(await openBroker({ scheduler }), null, { keepAliveSec: 10 })
+    Object.assign(client, { hasUnhandled: true })
+    for (let second = 0; second < 60; second++) scheduler.advance(1_000)
+    expect(client.isEnded).toBe(false)
+  })
+
   test('survives a suspended machine, because the broker could not hear it meanwhile', async () => {
     const scheduler = new ManualScheduler()
     const broker = await openBroker({ scheduler })

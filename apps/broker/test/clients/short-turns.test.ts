@@ -50,3 +50,21 @@ test('nothing is delivered after the end', () => {
   expect(delivered).toEqual([1])
   expect(timers).toEqual([])
 })
+
+test('untimed work is limited in each turn, and never overtakes work that waits', () => {
+  const { turns, deliver, nextTurn } = bench(5)
+  const untimed = () => Array.from({ length: 100 }, () => turns.mayRunUntimed()).filter(Boolean).length
+  expect(untimed()).toBe(64)
+  for (const id of [1, 2]) deliver(id)
+  nextTurn()
+  expect(untimed()).toBe(0)
+  nextTurn()
+  expect(untimed()).toBe(64)
+})
+
+test('charged time counts like measured time', () => {
+  const { turns, delivered, deliver } = bench(0)
+  turns.run(() => turns.charge(5))
+  deliver(1)
+  expect(delivered).toEqual([])
+})

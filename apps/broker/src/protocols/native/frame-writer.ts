@@ -1,4 +1,4 @@
-import { concatBytes, encodeFrame, encodeFrameHead, type Packet, PacketType } from '@gomq/protocol'
+import { concatBytes, type DeliverPacket, encodeFrame, encodeFrameHead, type Packet, PacketType } from '@gomq/protocol'
 import { JOINED_FRAME_BYTES_MAX } from '../../limits.js'
 
 /**
@@ -17,7 +17,7 @@ export class FrameWriter {
       this.#small.push(encodeFrame(packet))
       return
     }
-    this.#small.push(encodeFrameHead(packet))
+    this.#small.push(packet.type === PacketType.DELIVER ? SHARED.headOf(packet) : encodeFrameHead(packet))
     if (packet.payload.byteLength <= JOINED_FRAME_BYTES_MAX) this.#small.push(packet.payload)
     else {
       this.#joinSmall()
@@ -40,7 +40,34 @@ export class FrameWriter {
 
   #joinSmall(): void {
     if (this.#small.length === 0) return
-    this.#chunks.push(this.#small.length === 1 ? this.#small[0]! : concatBytes(this.#small))
+    this.#chunks.push(this.#small.length === 1 ? this.#small[0]! : SHARED.join(this.#small))
     this.#small = []
   }
 }
+
+/**
+ * Remembers the last encoded delivery. The subscribers of a topic mostly get the same frame one after another, and
+ * encoding it for each of ten thousand would stop the event loop twice as long.
+ */
+class SharedFrames {
+  #head: { readonly subscriptionId: number; readonly payloadBytes: number; readonly bytes: Uint8Array } | undefined
+  #joined: { readonly parts: readonly Uint8Array[]; readonly bytes: Uint8Array } | undefined
+
+  headOf(packet: DeliverPacket): Uint8Array {
+    const { subscriptionId, header, ranges, payload } = packet
+    if (header !== null || ranges !== null) return encodeFrameHead(packet)
+    if (this.#head?.subscriptionId !== subscriptionId || this.#head.payloadBytes !== payload.byteLength)
+      this.#head = { subscriptionId, payloadBytes: payload.byteLength, bytes: encodeFrameHead(packet) }
+    return this.#head.bytes
+  }
+
+  /** Like `concatBytes`. The parts must never change. */
+  join(parts: readonly Uint8Array[]): Uint8Array {
+    const last = this.#joined
+    if (last?.parts.length === parts.length && parts.every((part, at) => part === last.parts[at])) return last.bytes
+    this.#joined = { parts, bytes: concatBytes(parts) }
+    return this.#joined.bytes
+  }
+}
+
+const SHARED = new SharedFrames()

@@ -25,3 +25,19 @@ test('small frames are sent as one chunk, and large payloads without a copy, all
   expect(splitter.next()).toBeUndefined()
   expect(writer.take()).toEqual([])
 })
+
+test('subscribers share the bytes of a delivery, but only if their frames are the same', () => {
+  const written = (packet: Packet) => {
+    const writer = new FrameWriter()
+    writer.add(packet)
+    return writer.take()[0]!
+  }
+  const first = delivery(50)
+  expect(written({ ...first })).toBe(written({ ...first }))
+  const changes = [{ subscriptionId: 4 }, { ranges: [0, 1] }, { payload: new Uint8Array(50) }, delivery(51)]
+  for (const change of changes) {
+    const other = { ...first, ...change } as Packet
+    expect(decodePacket(written(first).subarray(4))).toEqual(first)
+    expect(decodePacket(written(other).subarray(4))).toEqual(other)
+  }
+})

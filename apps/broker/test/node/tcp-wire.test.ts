@@ -1,0 +1,64 @@
+import type { Socket } from 'node:net'
+import { PassThrough } from 'node:stream'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { expect, test } from 'vitest'
+import { TcpWire } from '../../src/node/tcp-wire.js'
+
+/** A wire of a busy broker: every event waits until the test calls `catchUp`. */
+function busyWire() {
+  const socket = new PassThrough()
+  const wire = new TcpWire(socket as unknown as Socket)
+  const events: (string | number)[] = []
+  const waiting: (() => void)[] = []
+  wire.start(
+    {
+      handleBytes: (chunk) => void events.push(chunk.length < 100 ? Buffer.from(chunk).toString() : chunk.length),
+      handleProgress: () => undefined,
+      handleClosed: () => void events.push('closed'),
+    },
+    { run: (work) => void waiting.push(work), mayRunUntimed: () => false, charge: () => undefined },
+  )
+  const receive = async (...chunks: (string | Uint8Array)[]) => {
+    for (const chunk of chunks) socket.push(chunk)
+    await nextTurn()
+  }
+  const catchUp = async () => {
+    for (const work of waiting.splice(0)) work()
+    await nextTurn()
+  }
+  return { socket, wire, events, receive, catchUp }
+}
+
+test('chunks that wait for another turn are handled together, and before the end of the connection', async () => {
+  const { socket, wire, events, receive, catchUp } = busyWire()
+  await receive('a', 'b', 'c')
+  socket.destroy()
+  await nextTurn()
+  expect([events, wire.hasUnhandled]).toEqual([[], true])
+  await catchUp()
+  expect([events, wire.hasUnhandled]).toEqual([['abc', 'closed'], false])
+})
+
+test('no more is read while 64 KiB wait, even if the handler resumes the wire', async () => {
+  const { wire, events, receive, catchUp } = busyWire()
+  await receive(new Uint8Array(40_000), new Uint8Array(40_000), 'later')
+  wire.resume()
+  await nextTurn()
+  await catchUp()
+  await catchUp()
+  expect(events).toEqual([80_000, 'later'])
+})
+
+test('a paused wire stays paused when its waiting chunks are handled', async () => {
+  const { wire, events, receive, catchUp } = busyWire()
+  await receive('before')
+  wire.pause()
+  await receive('after')
+  await catchUp()
+  await catchUp()
+  expect(events).toEqual(['before'])
+  wire.resume()
+  await nextTurn()
+  await catchUp()
+  expect(events).toEqual(['before', 'after'])
+})
