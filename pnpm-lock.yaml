@@ -92,6 +92,9 @@ importers:
         specifier: ^8.23.0
         version: 8.23.0
     devDependencies:
+      '@gomq/test-support':
+        specifier: ^0.0.0
+        version: link:../../tools/test-support
       '@types/ws':
         specifier: ^8.18.2
         version: 8.18.2
@@ -340,6 +343,12 @@ importers:
         specifier: ^0.2.0
         version: link:../protocol
     devDependencies:
+      '@gomq/engine':
+        specifier: ^0.2.0
+        version: link:../engine
+      '@gomq/test-support':
+        specifier: ^0.0.0
+        version: link:../../tools/test-support
       mqtt-packet:
         specifier: ^9.0.2
         version: 9.0.2
@@ -420,7 +429,11 @@ importers:
         specifier: ^14.0.3
         version: 14.0.3
 
-  tools/test-support: {}
+  tools/test-support:
+    devDependencies:
+      mqtt-packet:
+        specifier: ^9.0.2
+        version: 9.0.2
 
   tools/tidy:
     devDependencies:

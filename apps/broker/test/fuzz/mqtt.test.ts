@@ -1,7 +1,8 @@
 import { SeededRandom } from '@gomq/protocol/testing'
+import type { MqttWire } from '@gomq/test-support/mqtt'
 import mqtt, { type Packet } from 'mqtt-packet'
 import { expect, test } from 'vitest'
-import { MqttBench, type MqttWire } from '../harness/mqtt-wire.js'
+import { MqttBroker } from '../harness/mqtt-broker.js'
 
 const SEED = Number(process.env['GOMQ_SEED'] ?? 7)
 const CLIENTS = process.env['GOMQ_LONG'] === undefined ? 200 : 20_000
@@ -105,7 +106,7 @@ async function prepare(client: MqttWire, random: SeededRandom, version: 4 | 5): 
 
 test(`changed packets of every type in every state do not affect other clients (GOMQ_SEED=${SEED})`, async () => {
   const random = new SeededRandom(SEED)
-  const bench = await MqttBench.open()
+  const bench = await MqttBroker.open()
   const reader = await bench.connected5('reader')
   await reader.subscribe('safe', { qos: 1 })
   const writer = await bench.connected('writer')

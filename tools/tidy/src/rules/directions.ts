@@ -4,6 +4,9 @@ import type { Rule, Violation } from '../violation.js'
 
 const OURS = /^(@gomq\/[\w-]+|gomqctl)(\/.*)?$/
 
+/** An entry point of its own, so that only tests of MQTT load `mqtt-packet`. */
+const MQTT_TEST_CLIENT = '@gomq/test-support/mqtt'
+
 /**
  * Checks the directions of imports. Packages may import only the packages in `ALLOWED_IMPORTS`, through their entry
  * points. Within a package, Node.js code may import portable code, but not the reverse. A relative import must stay in
@@ -17,7 +20,10 @@ export const directions: Rule = (tree) => {
       const refuse = (message: string) => violations.push({ path: file.path, line, message })
       const [, ours, entryPoint = ''] = OURS.exec(specifier) ?? []
       if (ours !== undefined) {
-        if (!['', '/node', '/otel', '/microservices', '/testing'].includes(entryPoint))
+        if (
+          specifier !== MQTT_TEST_CLIENT &&
+          !['', '/node', '/otel', '/microservices', '/testing'].includes(entryPoint)
+        )
           refuse(
             `'${specifier}' reaches into a package; its entry points are '.', './node', './otel', './microservices' and './testing'`,
           )

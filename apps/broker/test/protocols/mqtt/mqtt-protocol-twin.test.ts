@@ -1,7 +1,8 @@
 import { SeededRandom } from '@gomq/protocol/testing'
+import type { MqttWire } from '@gomq/test-support/mqtt'
 import type { Packet } from 'mqtt-packet'
 import { describe, expect, test } from 'vitest'
-import { MqttBench, type MqttWire } from '../../harness/mqtt-wire.js'
+import { MqttBroker } from '../../harness/mqtt-broker.js'
 
 const STEPS = 200
 const seeds = Array.from({ length: process.env['GOMQ_LONG'] ? 200 : 4 }, (_, i) => i + 1)
@@ -66,7 +67,7 @@ class RestlessClient {
   }
 
   /** Connects. An existing connection is taken over. */
-  async connect(bench: MqttBench): Promise<void> {
+  async connect(bench: MqttBroker): Promise<void> {
     const { isForgetful } = this.#habits
     const chance = (share: number) => this.#random.next() < share
     this.#version = chance(0.5) ? 4 : 5
@@ -199,7 +200,7 @@ describe.each(seeds)('seed %i', (seed) => {
   test('each QoS 2 message is delivered once, and each QoS 1 message at least once, whatever happens to connections, versions, sessions and the broker', async () => {
     const random = new SeededRandom(seed)
     const chance = (share: number) => random.next() < share
-    const bench = await MqttBench.open(seed % 3 === 0 ? {} : { snapshotIntervalBytes: 4096, segmentBytes: 65_536 })
+    const bench = await MqttBroker.open(seed % 3 === 0 ? {} : { snapshotIntervalBytes: 4096, segmentBytes: 65_536 })
     const isMixed = seed % 4 === 0
     const grantedQos = isMixed ? ([1, 2] as const) : ([2] as const)
     const subscribers = ['a', 'b'].map((name) => new RestlessClient(name, random, { isForgetful: false, grantedQos }))

@@ -1,6 +1,7 @@
+import type { MqttWire } from '@gomq/test-support/mqtt'
 import type { Packet } from 'mqtt-packet'
 import { expect, test } from 'vitest'
-import { MqttBench, type MqttWire } from '../../harness/mqtt-wire.js'
+import { MqttBench } from '../../support/mqtt-bench.js'
 
 type Qos = 0 | 1 | 2
 
@@ -19,7 +20,7 @@ async function subscribe(client: MqttWire, ...filters: [topic: string, qos: Qos]
 }
 
 test('[MQTT-3.8.4-6] a message is delivered with the lower QoS of publication and subscription', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const publisher = await bench.connected('p')
   for (const granted of [0, 1, 2] as const) {
     const subscriber = await bench.connected('s')
@@ -35,7 +36,7 @@ test('[MQTT-3.8.4-6] a message is delivered with the lower QoS of publication an
 // Also covers SUBSCRIBE and SUBACK: MQTT-3.8.3-2, MQTT-3.8.4-1, MQTT-3.8.4-2, MQTT-3.8.4-4, MQTT-3.8.4-5, MQTT-3.9.3-1
 // and MQTT-3.9.3-2.
 test('[MQTT-3.3.5-1] a message is delivered once if several subscriptions match, with the highest of their QoS', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const subscriber = await bench.connected('s', { clean: false })
   expect(await subscribe(subscriber, ['a/#', 0], ['a/+', 2], ['#', 1])).toBe('suback 1: 0 2 1')
   const publisher = await bench.connected('p')
@@ -52,7 +53,7 @@ test('[MQTT-3.3.5-1] a message is delivered once if several subscriptions match,
 
 test('[MQTT-3.8.4-3] a repeated subscription gets the retained messages again, and loses no message', async () => {
   for (const clean of [true, false]) {
-    const bench = await MqttBench.open()
+    const bench = new MqttBench()
     const publisher = await bench.connected('p')
     publisher.say(message('a', 'kept', 1, { retain: true }))
     await publisher.next()
@@ -72,7 +73,7 @@ test('[MQTT-3.8.4-3] a repeated subscription gets the retained messages again, a
 })
 
 test('[MQTT-3.3.1-5, MQTT-3.3.1-6, MQTT-3.3.1-7, MQTT-3.3.1-8, MQTT-3.3.1-9, MQTT-3.3.1-10, MQTT-3.3.1-11] a new subscription first gets the last retained message of each topic, with the retain flag, unless an empty one has cleared it', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const client = await bench.connected('c')
   const live = await bench.connected('live')
   await subscribe(live, ['#', 0])
@@ -92,7 +93,7 @@ test('[MQTT-3.3.1-5, MQTT-3.3.1-6, MQTT-3.3.1-7, MQTT-3.3.1-8, MQTT-3.3.1-9, MQT
 })
 
 test('[MQTT-4.7.2-1] wildcards at the start do not match topics that begin with $, and clients cannot publish to those', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const client = await bench.connected('c')
   await subscribe(client, ['#', 1], ['+/x', 1], ['$SYS/#', 1])
   client.say(message('$SYS/x', 'forged', 1), message('a', 'true', 1, { messageId: 2 }))
@@ -122,7 +123,7 @@ test.each<[string, Packet | Uint8Array]>([
   ['a packet of type 15', Uint8Array.of(0xf0, 0)],
   ['a packet that ends early', Uint8Array.of(0x32, 3, 0, 9, 97)],
 ])('[MQTT-4.8.0-1] %s closes the connection, and what came before it is stored', async (_, wrong) => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const witness = await bench.connected('w')
   await subscribe(witness, ['#', 0])
   const client = await bench.connected('c')
@@ -134,7 +135,7 @@ test.each<[string, Packet | Uint8Array]>([
 })
 
 test('[MQTT-2.3.1-6, MQTT-3.3.2-3, MQTT-4.5.0-1, MQTT-4.6.0-5, MQTT-4.6.0-6] messages to many topics in one packet of data keep the order of their topic, and each is acknowledged', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const client = await bench.connected('c')
   const reader = await bench.connected('r')
   await subscribe(reader, ['#', 0])

@@ -1,5 +1,5 @@
-import { expect, test, vi } from 'vitest'
-import { MqttBench } from '../../harness/mqtt-wire.js'
+import { expect, test } from 'vitest'
+import { MqttBench } from '../../support/mqtt-bench.js'
 
 const text = (value: string) => [value.length >> 8, value.length & 0xff, ...Buffer.from(value)]
 
@@ -63,14 +63,14 @@ test.each<[string, Uint8Array, string[]]>([
 ])(
   '[MQTT-3.1.4-1, MQTT-3.1.4-4, MQTT-3.2.0-1, MQTT-3.2.2-4, MQTT-3.2.2-5, MQTT-3.2.2-6] %s is answered as the specification has it',
   async (_, bytes, answers) => {
-    const client = (await MqttBench.open()).client()
+    const client = new MqttBench().client()
     client.sayBytes(bytes)
     expect(await client.hear(answers.length)).toEqual(answers)
   },
 )
 
 test('[MQTT-3.1.4-2] a second client with the same client id replaces the first', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const first = await bench.connected('same')
   const second = await bench.connected('same')
   expect(await first.next()).toBe('(closed)')
@@ -79,7 +79,7 @@ test('[MQTT-3.1.4-2] a second client with the same client id replaces the first'
 })
 
 test('[MQTT-3.1.2-8, MQTT-3.1.2-10, MQTT-3.14.4-3] the will is published when the connection breaks, and not after DISCONNECT', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const witness = await bench.connected('witness')
   await witness.subscribe('wills/+', { qos: 1 })
   const will = (name: string, retain = true) => ({
@@ -101,23 +101,18 @@ test('[MQTT-3.1.2-8, MQTT-3.1.2-10, MQTT-3.14.4-3] the will is published when th
 })
 
 test('[MQTT-3.1.2-24] a client that is silent for one and a half times its keep-alive is disconnected, but not one that sends acknowledgements', async () => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] })
-  try {
-    const bench = await MqttBench.open()
-    const silent = await bench.connected('silent', { keepalive: 10 })
-    const busy = await bench.connected('busy', { keepalive: 10 })
-    for (let i = 0; i < 4; i++) {
-      await vi.advanceTimersByTimeAsync(5000)
-      busy.say({ cmd: 'puback', messageId: 9 })
-    }
-    expect([silent.heard, busy.heard]).toEqual([['(closed)'], []])
-  } finally {
-    vi.useRealTimers()
+  const bench = new MqttBench()
+  const silent = await bench.connected('silent', { keepalive: 10 })
+  const busy = await bench.connected('busy', { keepalive: 10 })
+  for (let i = 0; i < 4; i++) {
+    await bench.pass(5000)
+    busy.say({ cmd: 'puback', messageId: 9 })
   }
+  expect([silent.heard, busy.heard]).toEqual([['(closed)'], []])
 })
 
 test('a client may send packets before it has received CONNACK', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const client = bench.client()
   client.say(
     { cmd: 'connect', protocolId: 'MQTT', protocolVersion: 4, clientId: 'hasty', clean: false, keepalive: 0 },

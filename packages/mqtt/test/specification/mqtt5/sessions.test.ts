@@ -1,15 +1,14 @@
+import { KEPT } from '@gomq/test-support/mqtt'
 import type { Packet } from 'mqtt-packet'
 import { expect, test } from 'vitest'
-import { MqttBench } from '../harness/mqtt-wire.js'
-
-const KEPT = { clean: false, properties: { sessionExpiryInterval: 600 } }
+import { MqttBench } from '../../support/mqtt-bench.js'
 
 function message(payload: string, fields: { messageId?: number; dup?: boolean; topic?: string } = {}): Packet {
   return { cmd: 'publish', topic: 'a', payload, qos: 2, retain: false, dup: false, messageId: 1, ...fields }
 }
 
 test('[MQTT-3.3.1-1, MQTT-4.4.0-1, MQTT-4.3.3-5, MQTT-4.3.3-6] each unanswered step of QoS 2 is repeated on the next connection, and only there', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const first = await bench.connected5('s', KEPT)
   await first.subscribe('a', { qos: 2 })
   const writer = await bench.connected5('w')
@@ -30,25 +29,8 @@ test('[MQTT-3.3.1-1, MQTT-4.4.0-1, MQTT-4.3.3-5, MQTT-4.3.3-6] each unanswered s
   expect(await (await bench.connected5('s', KEPT)).messages()).toEqual([])
 })
 
-test('[MQTT-4.3.3-10, MQTT-4.3.3-11, MQTT-4.3.3-12] a message of QoS 2 is stored once until its packet id is released, also over a crash of the broker', async () => {
-  const bench = await MqttBench.open()
-  const reader = await bench.connected5('r', KEPT)
-  await reader.subscribe('a')
-  reader.break()
-  let writer = await bench.connected5('w', KEPT)
-  writer.say(message('one'))
-  expect(await writer.next()).toBe('pubrec 1')
-  await bench.crash()
-  writer = await bench.connected5('w', KEPT)
-  writer.say(message('one', { dup: true }), { cmd: 'pubrel', messageId: 1 })
-  expect(await writer.hear(2)).toEqual(['pubrec 1', 'pubcomp 1'])
-  writer.say(message('two'))
-  expect(await writer.next()).toBe('pubrec 1')
-  expect(await (await bench.connected5('r', KEPT)).messages()).toEqual(['a one q0', 'a two q0'])
-})
-
 test('the packet id of a removed message becomes free while other messages wait for their turn', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const one = { ...KEPT, properties: { ...KEPT.properties, receiveMaximum: 1 } }
   const first = await bench.connected5('s', one)
   await first.subscribe('+', { qos: 2 })
@@ -57,13 +39,13 @@ test('the packet id of a removed message becomes free while other messages wait 
   await writer.hear(3)
   expect(await first.next()).toBe('a 0 q2 id 1')
   first.break()
-  await bench.broker.command(({ policies }, nowMs) => policies.deleteTopic('a', nowMs))
+  await bench.command(({ policies }, nowMs) => policies.deleteTopic('a', nowMs))
   const second = await bench.connected5('s', one)
   expect((await second.hear(2)).toSorted()).toEqual(['b 1 q2 again id 2', 'pubrel 1'])
 })
 
 test('a client that has acknowledged all its messages gets the others, however small its receive maximum is and however many wait', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const one = { ...KEPT, properties: { ...KEPT.properties, receiveMaximum: 1 } }
   const first = await bench.connected5('s', one)
   await first.subscribe('a', { qos: 2 })

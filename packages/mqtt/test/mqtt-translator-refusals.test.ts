@@ -1,8 +1,9 @@
 import { allowAll } from '@gomq/engine'
 import { GomqError } from '@gomq/protocol'
+import { message } from '@gomq/test-support/mqtt'
 import type { IPublishPacket } from 'mqtt-packet'
 import { expect, test } from 'vitest'
-import { MqttBench, message } from '../../harness/mqtt-wire.js'
+import { MqttBench } from './support/mqtt-bench.js'
 
 const KIB = 1024
 
@@ -16,7 +17,7 @@ const REFUSED: readonly [string, IPublishPacket, string][] = [
 test.each(REFUSED)(
   'a message that %s is acknowledged and dropped, so that the client can send the next one',
   async (_, wrong, reason) => {
-    const bench = await MqttBench.open({ messageBytesMax: KIB, retainedTopicsMax: 1 })
+    const bench = new MqttBench({ messageBytesMax: KIB, retainedTopicsMax: 1 })
     const all = await bench.connected('all')
     await all.subscribe('#')
     const old = await bench.connected('old')
@@ -37,7 +38,7 @@ test.each(REFUSED)(
 )
 
 test('a message that is far too large for its connection is skipped while it arrives', async () => {
-  const bench = await MqttBench.open({ messageBytesMax: KIB })
+  const bench = new MqttBench({ messageBytesMax: KIB })
   const client = await bench.connected('c')
   client.say(message('picture', 'x'.repeat(3_000 * KIB)), message('alarm', 'fire', { messageId: 2 }))
   expect((await client.hear(2)).toSorted()).toEqual(['puback 1', 'puback 2'])
@@ -46,31 +47,14 @@ test('a message that is far too large for its connection is skipped while it arr
 test('a delayed message needs the right to its own topic', async () => {
   const refusal = new GomqError('NOT_AUTHORIZED', 'no')
   const mayPublish = (_: unknown, topic: string) => (topic === 'secret' ? refusal : undefined)
-  const bench = await MqttBench.open({ authorizer: { ...allowAll, mayPublish } })
+  const bench = new MqttBench({ authorizer: { ...allowAll, mayPublish } })
   const client = await bench.connected5('c')
   client.say(message('$delayed/1/secret', 'x'), message('$delayed/1/open', 'x', { messageId: 2 }))
   expect((await client.hear(2)).toSorted()).toEqual(['puback 1 0x87', 'puback 2'])
 })
 
-test('a client that cannot be accepted at the moment gets no refusal, because it would not try again', async () => {
-  const bench = await MqttBench.open()
-  await bench.broker.shutdown()
-  for (const version of [4, 5] as const) {
-    const client = bench.client(version)
-    client.say({
-      cmd: 'connect',
-      protocolId: 'MQTT',
-      protocolVersion: version,
-      clientId: 'c',
-      clean: true,
-      keepalive: 0,
-    })
-    expect(await client.next()).toBe('(closed)')
-  }
-})
-
 test('user names and passwords may have any value while there are no users', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   for (const [username, password] of [
     ['', 'x'],
     ['u', 'a\0b'],
@@ -80,7 +64,7 @@ test('user names and passwords may have any value while there are no users', asy
 })
 
 test('a bridge of Mosquitto can publish whether it is connected, and does not get its own messages back', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const topic = '$SYS/broker/connection/farm.home/state'
   const will = { topic, payload: Buffer.from('0'), qos: 1 as const, retain: true }
   const bridge = bench.client()
@@ -113,7 +97,7 @@ test('a bridge of Mosquitto can publish whether it is connected, and does not ge
 
 test('a retained message before SUBSCRIBE in the same data counts as retained, and one after it as new', async () => {
   for (const clean of [true, false]) {
-    const bench = await MqttBench.open()
+    const bench = new MqttBench()
     const client = await bench.connected('c', { clean })
     client.say(
       message('a', 'before', { retain: true }),
@@ -126,7 +110,7 @@ test('a retained message before SUBSCRIBE in the same data counts as retained, a
 })
 
 test('a client that subscribes and publishes at once gets its message, with any QoS', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   for (const clean of [true, false])
     for (const qos of [0, 1, 2] as const) {
       const client = await bench.connected(`c${qos}`, { clean })
@@ -140,7 +124,7 @@ test('a client that subscribes and publishes at once gets its message, with any 
 })
 
 test('a filter with too many levels is refused, and the client stays connected', async () => {
-  const client = await (await MqttBench.open()).connected('c')
+  const client = await new MqttBench().connected('c')
   for (const deep of ['/'.repeat(200), '/'.repeat(65_535)]) {
     client.say({ cmd: 'subscribe', messageId: 1, subscriptions: [deep, 'b'].map((topic) => ({ topic, qos: 1 })) })
     expect(await client.next()).toBe('suback 1: 128 1')
@@ -150,7 +134,7 @@ test('a filter with too many levels is refused, and the client stays connected',
 })
 
 test('a filter with a special meaning at other brokers, which would match nothing here, is refused', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   for (const [client, code] of [
     [await bench.connected('old'), 0x80],
     [await bench.connected5('new'), 0x8f],
@@ -160,7 +144,7 @@ test('a filter with a special meaning at other brokers, which would match nothin
 })
 
 test('[MQTT-3.1.2-24] no answer is larger than the client accepts', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const open = (clientId: string, maximumPacketSize: number) => {
     const client = bench.client(5)
     return { client, connack: client.connect(clientId, { properties: { maximumPacketSize } }) }
@@ -179,7 +163,7 @@ test('[MQTT-3.1.2-24] no answer is larger than the client accepts', async () => 
 })
 
 test('a will may be as large as a message, and not larger', async () => {
-  const bench = await MqttBench.open({ messageBytesMax: KIB })
+  const bench = new MqttBench({ messageBytesMax: KIB })
   const will = (bytes: number) => ({
     will: { topic: 'w', payload: Buffer.alloc(bytes), qos: 1 as const, retain: false },
   })
@@ -193,7 +177,7 @@ test('a will may be as large as a message, and not larger', async () => {
 })
 
 test('an answer that does not belong to the QoS of its message closes the connection', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   for (const [qos, cmd] of [
     [1, 'pubrec'],
     [1, 'pubcomp'],

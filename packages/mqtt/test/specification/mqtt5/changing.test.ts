@@ -1,8 +1,7 @@
+import { KEPT, type MqttWire } from '@gomq/test-support/mqtt'
 import type { Packet } from 'mqtt-packet'
 import { expect, test } from 'vitest'
-import { MqttBench, type MqttWire } from '../harness/mqtt-wire.js'
-
-const KEPT = { clean: false, properties: { sessionExpiryInterval: 600 } }
+import { MqttBench } from '../../support/mqtt-bench.js'
 
 function message(payload: string, messageId = 1): Packet {
   return { cmd: 'publish', topic: 'a', payload, qos: 2, retain: false, dup: false, messageId }
@@ -20,7 +19,7 @@ async function subscribed(bench: MqttBench, properties = {}): Promise<MqttWire> 
 }
 
 test('a message that was sent with QoS 2 is sent again with QoS 2, even if its subscription now has QoS 1', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const first = await subscribed(bench)
   ;(await bench.connected5('w')).say(message('x'))
   expect(await first.next()).toBe('a x q2 id 1')
@@ -38,7 +37,7 @@ test('a message that was sent with QoS 2 is sent again with QoS 2, even if its s
 })
 
 test('a message that the client acknowledges while its subscription changes is not sent again', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const client = await subscribed(bench)
   const writer = await bench.connected5('w')
   // The broker needs several reads for these messages, and the last message is in the last read.
@@ -52,7 +51,7 @@ test('a message that the client acknowledges while its subscription changes is n
 })
 
 test('a message that waits for its turn while its subscription changes is delivered once', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const client = await subscribed(bench, { receiveMaximum: 1 })
   const writer = await bench.connected5('w')
   writer.say(message('x', 1), message('y', 2))
@@ -73,7 +72,7 @@ test('a message that waits for its turn while its subscription changes is delive
 })
 
 test('a message that waits for its turn is kept for each of its subscriptions until the client has it', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const client = await subscribed(bench, { receiveMaximum: 1 })
   await client.subscribe('+')
   const writer = await bench.connected5('w')

@@ -1,6 +1,7 @@
+import type { MqttWire } from '@gomq/test-support/mqtt'
 import type { IPublishPacket, Packet } from 'mqtt-packet'
-import { expect, test, vi } from 'vitest'
-import { MqttBench, type MqttWire } from '../harness/mqtt-wire.js'
+import { expect, test } from 'vitest'
+import { MqttBench } from '../../support/mqtt-bench.js'
 
 type Properties = NonNullable<IPublishPacket['properties']>
 
@@ -16,7 +17,7 @@ async function pair(bench: MqttBench, properties = {}): Promise<{ reader: MqttWi
 }
 
 test('[MQTT-2.2.1-4, MQTT-2.2.1-5, MQTT-3.3.1-3, MQTT-3.3.4-1, MQTT-4.3.1-1, MQTT-4.3.2, MQTT-4.3.3, MQTT-4.6.0] messages are exchanged as their QoS requires, in order', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const reader = await bench.connected5('r')
   await reader.subscribe('#', { qos: 2 })
   const writer = await bench.connected5('w')
@@ -37,25 +38,20 @@ test('[MQTT-2.2.1-4, MQTT-2.2.1-5, MQTT-3.3.1-3, MQTT-3.3.4-1, MQTT-4.3.1-1, MQT
 })
 
 test('[MQTT-4.3.3-7, MQTT-4.3.3-13] the exchange of a QoS 2 message is completed even if the message expires meanwhile', async () => {
-  vi.useFakeTimers({ toFake: ['Date', 'performance'] })
-  try {
-    const bench = await MqttBench.open()
-    const reader = await bench.connected5('r')
-    await reader.subscribe('#', { qos: 2 })
-    const writer = await bench.connected5('w')
-    writer.say(message('a', 'x', { qos: 2, messageId: 1, properties: { messageExpiryInterval: 1 } }))
-    expect([await writer.next(), await reader.next()]).toEqual(['pubrec 1', 'a x q2 id 1 messageExpiryInterval=1'])
-    vi.advanceTimersByTime(5000)
-    writer.say({ cmd: 'pubrel', messageId: 1 })
-    reader.say({ cmd: 'pubrec', messageId: 1 })
-    expect([await writer.next(), await reader.next()]).toEqual(['pubcomp 1', 'pubrel 1'])
-  } finally {
-    vi.useRealTimers()
-  }
+  const bench = new MqttBench()
+  const reader = await bench.connected5('r')
+  await reader.subscribe('#', { qos: 2 })
+  const writer = await bench.connected5('w')
+  writer.say(message('a', 'x', { qos: 2, messageId: 1, properties: { messageExpiryInterval: 1 } }))
+  expect([await writer.next(), await reader.next()]).toEqual(['pubrec 1', 'a x q2 id 1 messageExpiryInterval=1'])
+  await bench.pass(5000)
+  writer.say({ cmd: 'pubrel', messageId: 1 })
+  reader.say({ cmd: 'pubrec', messageId: 1 })
+  expect([await writer.next(), await reader.next()]).toEqual(['pubcomp 1', 'pubrel 1'])
 })
 
 test('[MQTT-3.2.2-19, MQTT-3.4.2-2, MQTT-3.5.2-2, MQTT-3.9.2-1, MQTT-3.14.2-3] a reason that does not fit into the packet is left out', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const properties = { maximumPacketSize: 16 }
   const client = await bench.connected5('c', { properties })
   const stranger = bench.client(5)
@@ -79,7 +75,7 @@ test('[MQTT-3.2.2-19, MQTT-3.4.2-2, MQTT-3.5.2-2, MQTT-3.9.2-1, MQTT-3.14.2-3] a
 
 // Also covers MQTT-3.1.2-27: the broker sends no topic alias to a client that has not asked for them.
 test('[MQTT-3.3.2-4, MQTT-3.3.2-15, MQTT-3.3.2-16, MQTT-3.3.2-17, MQTT-3.3.2-20] subscribers get the properties of a message unchanged', async () => {
-  const { reader, writer } = await pair(await MqttBench.open())
+  const { reader, writer } = await pair(new MqttBench())
   const properties: Properties = {
     payloadFormatIndicator: true,
     contentType: 'text/plain',
@@ -94,7 +90,7 @@ test('[MQTT-3.3.2-4, MQTT-3.3.2-15, MQTT-3.3.2-16, MQTT-3.3.2-17, MQTT-3.3.2-20]
 })
 
 test('[MQTT-3.3.2-18] user properties keep their order and their repetitions', async () => {
-  const { reader, writer } = await pair(await MqttBench.open())
+  const { reader, writer } = await pair(new MqttBench())
   const pairs = ['b=1', 'a=2', 'b=3', '7=4', 'content-type=5', 'gomq-key=6']
   const field = (value: string) => [0, value.length, ...Buffer.from(value)]
   const list = pairs.flatMap((one) => [38, ...one.split('=').flatMap(field)])
@@ -110,29 +106,24 @@ test('[MQTT-3.3.2-18] user properties keep their order and their repetitions', a
 })
 
 test('[MQTT-3.3.2-5, MQTT-3.3.2-6] an expired message is not delivered, and others are delivered with their remaining time', async () => {
-  vi.useFakeTimers({ toFake: ['Date', 'performance'] })
-  try {
-    const bench = await MqttBench.open()
-    const session = { clean: false, properties: { sessionExpiryInterval: 600 } }
-    const away = await bench.connected5('s', session)
-    await away.subscribe('a', { qos: 1 })
-    away.break()
-    const writer = await bench.connected5('w')
-    for (const messageExpiryInterval of [10, 60])
-      writer.say(
-        message('a', `${messageExpiryInterval}`, { qos: 1, messageId: 1, properties: { messageExpiryInterval } }),
-      )
-    await writer.hear(2)
-    vi.advanceTimersByTime(20_000)
-    const back = await bench.connected5('s', session)
-    expect(await back.next()).toBe('a 60 q1 id 1 messageExpiryInterval=40')
-  } finally {
-    vi.useRealTimers()
-  }
+  const bench = new MqttBench()
+  const session = { clean: false, properties: { sessionExpiryInterval: 600 } }
+  const away = await bench.connected5('s', session)
+  await away.subscribe('a', { qos: 1 })
+  away.break()
+  const writer = await bench.connected5('w')
+  for (const messageExpiryInterval of [10, 60])
+    writer.say(
+      message('a', `${messageExpiryInterval}`, { qos: 1, messageId: 1, properties: { messageExpiryInterval } }),
+    )
+  await writer.hear(2)
+  await bench.pass(20_000)
+  const back = await bench.connected5('s', session)
+  expect(await back.next()).toBe('a 60 q1 id 1 messageExpiryInterval=40')
 })
 
 test('[MQTT-3.1.2-26, MQTT-3.3.2-7, MQTT-3.3.2-8, MQTT-3.3.2-11, MQTT-3.3.2-12] a topic alias stands for the topic with which it was first sent, in both directions', async () => {
-  const { reader, writer } = await pair(await MqttBench.open(), { topicAliasMaximum: 1 })
+  const { reader, writer } = await pair(new MqttBench(), { topicAliasMaximum: 1 })
   const topicAlias = 1
   writer.say(
     message('long/topic', 'one', { properties: { topicAlias } }),
@@ -165,13 +156,13 @@ test.each<[string, Packet, string]>([
     '0x99',
   ],
 ])('[MQTT-4.13.1-1] %s ends the connection with its reason', async (_, wrong, reason) => {
-  const client = await (await MqttBench.open()).connected5('c')
+  const client = await new MqttBench().connected5('c')
   client.say(wrong)
   expect(await client.hear(2)).toEqual([`disconnect ${reason}`, '(closed)'])
 })
 
 test('[MQTT-3.4.2-1, MQTT-3.5.2-1, MQTT-4.3.3-9] a message that may not be published is refused with the reason, and the connection stays open', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const client = await bench.connected5('c')
   const binary = { payloadFormatIndicator: true }
   client.say(
@@ -197,7 +188,7 @@ test('[MQTT-3.4.2-1, MQTT-3.5.2-1, MQTT-4.3.3-9] a message that may not be publi
 })
 
 test("[MQTT-3.3.4-9, MQTT-3.3.4-10, MQTT-4.9.0-1, MQTT-4.9.0-2, MQTT-4.9.0-3] the broker has no more unacknowledged messages than the client's receive maximum", async () => {
-  const { reader, writer } = await pair(await MqttBench.open(), { receiveMaximum: 2 })
+  const { reader, writer } = await pair(new MqttBench(), { receiveMaximum: 2 })
   for (let messageId = 1; messageId <= 4; messageId++) writer.say(message('a', `${messageId}`, { qos: 1, messageId }))
   await writer.hear(4)
   expect(await reader.messages()).toEqual(['a 1 q1 id 1', 'a 2 q1 id 2'])
@@ -208,7 +199,7 @@ test("[MQTT-3.3.4-9, MQTT-3.3.4-10, MQTT-4.9.0-1, MQTT-4.9.0-2, MQTT-4.9.0-3] th
 })
 
 test("[MQTT-3.3.4-7] a client with more unacknowledged messages than the broker's receive maximum is disconnected", async () => {
-  const client = await (await MqttBench.open()).connected5('c')
+  const client = await new MqttBench().connected5('c')
   const publish = (id: number) => [0x32, 6, 0, 1, 97, id >> 8, id & 0xff, 0]
   const ids = Array.from({ length: 0x1_0000 }, (_, i) => (i % 0xffff) + 1)
   client.sayBytes(Uint8Array.from(ids.flatMap(publish)))
@@ -217,7 +208,7 @@ test("[MQTT-3.3.4-7] a client with more unacknowledged messages than the broker'
 })
 
 test('[MQTT-2.2.2-1, MQTT-3.1.2-24, MQTT-3.1.2-25] a message that is larger than the client accepts counts as delivered', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const { reader, writer } = await pair(bench, { maximumPacketSize: 20 })
   // Fixed header 2, topic 3, packet id 2, properties 1: 12 bytes are left.
   for (const length of [12, 13, 1]) writer.say(message('a', 'x'.repeat(length), { qos: 1, messageId: length }))
@@ -225,7 +216,7 @@ test('[MQTT-2.2.2-1, MQTT-3.1.2-24, MQTT-3.1.2-25] a message that is larger than
 })
 
 test('[MQTT-3.1.2-24] a topic alias that is longer than its topic does not make a message larger than the client accepts', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const { reader, writer } = await pair(bench, { maximumPacketSize: 20, topicAliasMaximum: 1 })
   for (const length of [1, 12, 2]) writer.say(message('a', 'x'.repeat(length), { qos: 1, messageId: length }))
   expect(await reader.hear(3)).toEqual([
@@ -236,7 +227,7 @@ test('[MQTT-3.1.2-24] a topic alias that is longer than its topic does not make 
 })
 
 test('[MQTT-4.4.0-2] a client that refuses a message of QoS 2 does not get it again', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const session = { clean: false, properties: { sessionExpiryInterval: 600 } }
   const reader = await bench.connected5('s', session)
   await reader.subscribe('a', { qos: 2 })
@@ -251,7 +242,7 @@ test('[MQTT-4.4.0-2] a client that refuses a message of QoS 2 does not get it ag
 })
 
 test('[MQTT-3.1.2-29] a client that wants no reasons gets none in answers', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   for (const requestProblemInformation of [true, false]) {
     const client = await bench.connected5('c', { properties: { requestProblemInformation } })
     let bytes = 0

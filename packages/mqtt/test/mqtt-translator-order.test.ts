@@ -1,7 +1,7 @@
+import type { MqttWire } from '@gomq/test-support/mqtt'
 import type { Packet } from 'mqtt-packet'
 import { expect, test } from 'vitest'
-import { NodeScheduler } from '../../../src/node/node-scheduler.js'
-import { MqttBench, type MqttWire } from '../../harness/mqtt-wire.js'
+import { MqttBench } from './support/mqtt-bench.js'
 
 /** Commands for a machine, each on the topic of one machine part. One client sends them in one write. */
 const STEPS = ['clamp close', 'stamp down', 'stamp up', 'clamp open', 'stamp home', 'clamp home']
@@ -39,7 +39,7 @@ test.each([
 ] as [string, (i: number) => 0 | 1 | 2][])(
   'messages of several topics come in the order in which a client has sent them: %s',
   async (_, qosOf) => {
-    const bench = await MqttBench.open()
+    const bench = new MqttBench()
     for (const [clean, filters] of [
       [true, ['press/#']],
       [false, ['press/#']],
@@ -62,7 +62,7 @@ test.each([
 )
 
 test('a client with several filters that reconnects gets missed messages in the order in which they were published', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const filters = ['press/clamp', 'press/stamp', 'press/#', 'other']
   const press = await bench.connected('press', { clean: false })
   press.say({ cmd: 'subscribe', messageId: 1, subscriptions: filters.map((topic) => ({ topic, qos: 1 })) })
@@ -76,20 +76,3 @@ test('a client with several filters that reconnects gets missed messages in the 
   control.say(...publishes(['clamp last'], () => 1))
   expect(await hearSteps(back, steps.length + 1)).toEqual([...steps, 'clamp last'])
 })
-
-// The clock is stopped. A slow subscriber may hold up publishers for a limited time only, and on a busy machine this
-// time could pass.
-test.each([0, 1] as const)(
-  'thousands of QoS 0 messages that alternate between topics and arrive together all reach a subscription with QoS %i',
-  async (qos) => {
-    const bench = await MqttBench.open({ scheduler: Object.assign(new NodeScheduler(), { nowMs: () => 1_000 }) })
-    const press = await bench.connected('press')
-    await press.subscribe('press/#', { qos })
-    const steps = Array.from({ length: 3_000 }, (_, i) => `${i % 2 === 0 ? 'clamp' : 'stamp'} ${i}`)
-    const control = await bench.connected('control')
-    control.say(...publishes(steps, () => 0))
-    control.break()
-    const heard = await press.hear(steps.length)
-    expect(heard).toEqual(steps.map((step) => `press/${step} q0`))
-  },
-)

@@ -1,6 +1,6 @@
 import type { IConnectPacket, Packet } from 'mqtt-packet'
-import { expect, test, vi } from 'vitest'
-import { MqttBench } from '../harness/mqtt-wire.js'
+import { expect, test } from 'vitest'
+import { MqttBench } from '../../support/mqtt-bench.js'
 
 const text = (value: string) => [value.length >> 8, value.length & 0xff, ...Buffer.from(value)]
 
@@ -38,7 +38,7 @@ test.each<[string, Uint8Array, string]>([
 ])(
   '[MQTT-3.1.4-1, MQTT-3.2.2-7] %s is answered with its reason, and the connection closes',
   async (_, bytes, reason) => {
-    const client = (await MqttBench.open()).client(5)
+    const client = new MqttBench().client(5)
     client.sayBytes(bytes)
     expect(await client.hear(2)).toEqual([`connack ${reason}`, '(closed)'])
   },
@@ -59,20 +59,20 @@ test.each<[string, Packet | Uint8Array, string]>([
     '0x82',
   ],
 ])('[MQTT-4.13.1-1] %s is answered by DISCONNECT with its reason', async (_, wrong, reason) => {
-  const client = await (await MqttBench.open()).connected5('c')
+  const client = await new MqttBench().connected5('c')
   if (wrong instanceof Uint8Array) client.sayBytes(wrong)
   else client.say(wrong)
   expect(await client.hear(2)).toEqual([`disconnect ${reason}`, '(closed)'])
 })
 
 test('[MQTT-3.1.0-1, MQTT-3.14.0-1] a first packet other than CONNECT gets no answer', async () => {
-  const client = (await MqttBench.open()).client(5)
+  const client = new MqttBench().client(5)
   client.say({ cmd: 'disconnect', reasonCode: 0 })
   expect(await client.next()).toBe('(closed)')
 })
 
 test('[MQTT-3.1.4-6, MQTT-3.2.2-6, MQTT-3.14.4-1] after a refused CONNECT the broker handles no packet, and sends none', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const witness = await bench.connected5('witness')
   await witness.subscribe('#')
   const stranger = bench.client(5)
@@ -83,7 +83,7 @@ test('[MQTT-3.1.4-6, MQTT-3.2.2-6, MQTT-3.14.4-1] after a refused CONNECT the br
 })
 
 test('[MQTT-3.1.3-5, MQTT-3.1.3-8, MQTT-3.1.4-5, MQTT-3.2.0-1, MQTT-3.2.0-2, MQTT-3.2.2-1, MQTT-3.2.2-8] CONNACK is the first packet and sent once, and the only refused client ids are those that are too long', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const client = bench.client(5)
   expect(await client.connect('0123456789abcdefghijABC')).toBe('connack 0')
   client.say({ cmd: 'pingreq' })
@@ -93,7 +93,7 @@ test('[MQTT-3.1.3-5, MQTT-3.1.3-8, MQTT-3.1.4-5, MQTT-3.2.0-1, MQTT-3.2.0-2, MQT
 })
 
 test('[MQTT-3.1.3-6, MQTT-3.1.3-7, MQTT-3.2.2-16] a client without a client id gets one from the broker, also for a session that is kept', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const ids = []
   for (let i = 0; i < 2; i++) {
     const connack = await bench.client(5).connect('', { properties: { sessionExpiryInterval: 60 } })
@@ -105,7 +105,7 @@ test('[MQTT-3.1.3-6, MQTT-3.1.3-7, MQTT-3.2.2-16] a client without a client id g
 })
 
 test('[MQTT-3.2.2-21, MQTT-3.2.2-22] CONNACK has the keep-alive and the session expiry if the broker has changed them', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   expect(await bench.client(5).connect('a', { keepalive: 60 })).toBe('connack 0')
   const properties = { sessionExpiryInterval: 0xffff_ffff }
   const week = 7 * 24 * 3600
@@ -115,29 +115,24 @@ test('[MQTT-3.2.2-21, MQTT-3.2.2-22] CONNACK has the keep-alive and the session 
 })
 
 test('[MQTT-3.1.2-23, MQTT-4.1.0-1, MQTT-4.1.0-2] a session lasts as long as its client has said, in CONNECT or in DISCONNECT', async () => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] })
-  try {
-    const bench = await MqttBench.open()
-    const isThereAfter = async (sec: number, atConnect: number, atDisconnect?: number) => {
-      const client = await bench.connected5('s', { properties: { sessionExpiryInterval: atConnect } })
-      const properties = atDisconnect === undefined ? {} : { sessionExpiryInterval: atDisconnect }
-      client.say({ cmd: 'disconnect', reasonCode: 0, properties })
-      await vi.advanceTimersByTimeAsync(1000 * sec)
-      return (await bench.client(5).connect('s', { clean: false })) === 'connack 0 session'
-    }
-    expect(await isThereAfter(1, 0)).toBe(false)
-    expect(await isThereAfter(8, 10)).toBe(true)
-    expect(await isThereAfter(12, 10)).toBe(false)
-    expect(await isThereAfter(12, 10, 20)).toBe(true)
-    expect(await isThereAfter(8, 10, 5)).toBe(false)
-    expect(await isThereAfter(1, 10, 0)).toBe(false)
-  } finally {
-    vi.useRealTimers()
+  const bench = new MqttBench()
+  const isThereAfter = async (sec: number, atConnect: number, atDisconnect?: number) => {
+    const client = await bench.connected5('s', { properties: { sessionExpiryInterval: atConnect } })
+    const properties = atDisconnect === undefined ? {} : { sessionExpiryInterval: atDisconnect }
+    client.say({ cmd: 'disconnect', reasonCode: 0, properties })
+    await bench.pass(1000 * sec)
+    return (await bench.client(5).connect('s', { clean: false })) === 'connack 0 session'
   }
+  expect(await isThereAfter(1, 0)).toBe(false)
+  expect(await isThereAfter(8, 10)).toBe(true)
+  expect(await isThereAfter(12, 10)).toBe(false)
+  expect(await isThereAfter(12, 10, 20)).toBe(true)
+  expect(await isThereAfter(8, 10, 5)).toBe(false)
+  expect(await isThereAfter(1, 10, 0)).toBe(false)
 })
 
 test('[MQTT-3.1.2-4, MQTT-3.1.2-5, MQTT-3.1.2-6, MQTT-3.1.3-2, MQTT-3.1.4-4, MQTT-3.2.2-2, MQTT-3.2.2-3] a clean start discards the earlier session, and keeps the new one', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const properties = { sessionExpiryInterval: 60 }
   const first = await bench.connected5('s', { properties })
   await first.subscribe('a', { qos: 1 })
@@ -152,7 +147,7 @@ test('[MQTT-3.1.2-4, MQTT-3.1.2-5, MQTT-3.1.2-6, MQTT-3.1.3-2, MQTT-3.1.4-4, MQT
 })
 
 test('[MQTT-3.1.2-7, MQTT-3.1.2-8, MQTT-3.1.2-10, MQTT-3.1.3-10, MQTT-3.14.4-3] the will is published with its properties, unless DISCONNECT discards it', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const witness = await bench.connected5('witness')
   await witness.subscribe('wills/+', { qos: 1 })
   const properties = { contentType: 'text/plain', userProperties: { why: 'left', at: 'noon' } }
@@ -174,56 +169,40 @@ test('[MQTT-3.1.2-7, MQTT-3.1.2-8, MQTT-3.1.2-10, MQTT-3.1.3-10, MQTT-3.14.4-3] 
 })
 
 test('[MQTT-3.1.3-9] a will waits for its delay, and is not published if the client reconnects', async () => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] })
-  try {
-    const bench = await MqttBench.open()
-    const witness = await bench.connected5('witness')
-    await witness.subscribe('wills')
-    const fields: Partial<IConnectPacket> = {
-      clean: false,
-      properties: { sessionExpiryInterval: 60 },
-      will: {
-        topic: 'wills',
-        payload: Buffer.from('gone'),
-        qos: 0,
-        retain: false,
-        properties: { willDelayInterval: 5 },
-      },
-    }
-    ;(await bench.connected5('s', fields)).break()
-    await vi.advanceTimersByTimeAsync(4000)
-    const back = await bench.connected5('s', fields)
-    await vi.advanceTimersByTimeAsync(10_000)
-    expect(witness.heard).toEqual([])
-    back.break()
-    await vi.advanceTimersByTimeAsync(6000)
-    expect(witness.heard).toEqual(['wills gone q0'])
-  } finally {
-    vi.useRealTimers()
+  const bench = new MqttBench()
+  const witness = await bench.connected5('witness')
+  await witness.subscribe('wills')
+  const fields: Partial<IConnectPacket> = {
+    clean: false,
+    properties: { sessionExpiryInterval: 60 },
+    will: {
+      topic: 'wills',
+      payload: Buffer.from('gone'),
+      qos: 0,
+      retain: false,
+      properties: { willDelayInterval: 5 },
+    },
   }
+  ;(await bench.connected5('s', fields)).break()
+  await bench.pass(4000)
+  const back = await bench.connected5('s', fields)
+  await bench.pass(10_000)
+  expect(witness.heard).toEqual([])
+  back.break()
+  await bench.pass(6000)
+  expect(witness.heard).toEqual(['wills gone q0'])
 })
 
 test('[MQTT-3.1.4-3] the older connection of a client id is closed with the reason', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const first = await bench.connected5('same')
   await bench.connected5('same')
   expect(await first.hear(2)).toEqual(['disconnect 0x8e', '(closed)'])
 })
 
 test('[MQTT-3.1.2-22] a client that is silent for one and a half times its keep-alive is disconnected with the reason', async () => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] })
-  try {
-    const client = await (await MqttBench.open()).connected5('silent', { keepalive: 10 })
-    await vi.advanceTimersByTimeAsync(20_000)
-    expect(client.heard).toEqual(['disconnect 0x8d', '(closed)'])
-  } finally {
-    vi.useRealTimers()
-  }
-})
-
-test('a broker that stops tells its clients', async () => {
-  const bench = await MqttBench.open()
-  const client = await bench.connected5('c')
-  await bench.broker.shutdown()
-  expect(await client.hear(2)).toEqual(['disconnect 0x8b', '(closed)'])
+  const bench = new MqttBench()
+  const client = await bench.connected5('silent', { keepalive: 10 })
+  await bench.pass(20_000)
+  expect(client.heard).toEqual(['disconnect 0x8d', '(closed)'])
 })

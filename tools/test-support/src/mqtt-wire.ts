@@ -1,23 +1,58 @@
-import { crc32, inflate } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
-import mqtt, { type IPublishPacket, type ISubscription, type Packet } from 'mqtt-packet'
-import type { Broker } from '../../src/broker.js'
-import type { BrokerOptions } from '../../src/broker-options.js'
-import type { Wire, WireHandler } from '../../src/clients/wire.js'
-import { mqttProtocol } from '../../src/protocols/mqtt/mqtt-protocol.js'
-import type { Protocol } from '../../src/protocols/protocol.js'
-import { memoryDisk, openBroker } from './memory-broker.js'
+import mqtt, { type IConnectPacket, type IPublishPacket, type ISubscription, type Packet } from 'mqtt-packet'
 
 /** A short text that describes a packet, so that a test reads like a conversation. */
 type Words = string
+
+/** The server's end of a wire. */
+export interface WireHandler {
+  handleBytes(chunk: Uint8Array): void
+  handleClosed(): void
+}
+
+/** A server in memory, to which a test connects MQTT clients. */
+export abstract class MqttServer {
+  /** Accepts the wire of a new client. */
+  abstract accept(wire: MqttWire): WireHandler
+
+  /** A client that has sent nothing yet. */
+  client(protocolVersion: 4 | 5 = 4): MqttWire {
+    return new MqttWire(this, protocolVersion)
+  }
+
+  /** A connected client with MQTT 3.1.1. */
+  async connected(clientId: string, fields: Partial<IConnectPacket> = {}): Promise<MqttWire> {
+    const client = this.client()
+    await client.connect(clientId, fields)
+    return client
+  }
+
+  /** A connected client with MQTT 5. */
+  async connected5(clientId: string, fields: Partial<IConnectPacket> = {}): Promise<MqttWire> {
+    const client = this.client(5)
+    await client.connect(clientId, fields)
+    return client
+  }
+}
+
+/** Fields of CONNECT for a session that outlives its connection, in both versions. */
+export const KEPT = { clean: false, properties: { sessionExpiryInterval: 600 } }
 
 /** A message with QoS 1 and packet id 1, unless `fields` say otherwise. */
 export function message(topic: string, payload: string | Buffer, fields: Partial<IPublishPacket> = {}): IPublishPacket {
   return { cmd: 'publish', topic, payload, qos: 1, messageId: 1, retain: false, dup: false, ...fields }
 }
 
+/**
+ * The packet id of a received message.
+ * @throws Error  the words before the id are not `start`
+ */
+export function idOf(words: Words, start: Words): number {
+  if (!words.startsWith(`${start} id `)) throw new Error(`expected '${start}' with a packet id, but got '${words}'`)
+  return Number(words.slice(`${start} id `.length))
+}
+
 /** An MQTT client on a wire in memory. It can send any packet, and describes each packet that it receives as text. */
-export class MqttWire implements Wire {
+export class MqttWire {
   readonly remote = 'memory'
   readonly pendingBytes = 0
   /** Received packets that the test has not taken yet. `(closed)` is the last entry. */
@@ -28,11 +63,11 @@ export class MqttWire implements Wire {
   #isClosed = false
   #wake: (() => void) | undefined
 
-  constructor(broker: Broker, protocol: Protocol, protocolVersion: 4 | 5) {
+  constructor(server: MqttServer, protocolVersion: 4 | 5) {
     this.#version = { protocolVersion }
     this.#parser = mqtt.parser(this.#version)
     this.#parser.on('packet', (packet) => this.#hear(wordsOf(packet)))
-    this.#handler = broker.accept(this, protocol)
+    this.#handler = server.accept(this)
   }
 
   /** Sends packets in one chunk. */
@@ -46,7 +81,7 @@ export class MqttWire implements Wire {
   }
 
   /** Sends CONNECT and returns the broker's answer. */
-  async connect(clientId: string, fields: Partial<Extract<Packet, { cmd: 'connect' }>> = {}): Promise<Words> {
+  async connect(clientId: string, fields: Partial<IConnectPacket> = {}): Promise<Words> {
     const keepalive = this.#version.protocolVersion === 5 ? 60 : 0
     this.say({ cmd: 'connect', protocolId: 'MQTT', ...this.#version, clientId, clean: true, keepalive, ...fields })
     return await this.next()
@@ -88,6 +123,16 @@ export class MqttWire implements Wire {
       if (!last) await new Promise((resolve) => setTimeout(resolve, 20))
     }
     return messages
+  }
+
+  /** Acknowledges the QoS 1 messages that arrive now, and returns the payloads of all messages. */
+  async take(): Promise<string[]> {
+    const words = (await this.messages()).filter((one) => !one.startsWith('pub'))
+    for (const one of words) {
+      const id = / id (\d+)/.exec(one)?.[1]
+      if (id !== undefined) this.say({ cmd: 'puback', messageId: Number(id) })
+    }
+    return words.map((one) => one.split(' ')[1]!)
   }
 
   /** Breaks the connection. */
@@ -150,57 +195,4 @@ function packetWords(packet: Packet): Words {
 /** A reason code in the notation of the specification. */
 function codeWord(reasonCode = 0): Words {
   return reasonCode === 0 ? '0' : `0x${reasonCode.toString(16)}`
-}
-
-/** A broker on a disk in memory, with MQTT clients. */
-export class MqttBench {
-  readonly #disk = memoryDisk()
-  readonly #options: Partial<BrokerOptions>
-  #broker!: Broker
-  #protocol!: Protocol
-
-  private constructor(options: Partial<BrokerOptions>) {
-    this.#options = options
-  }
-
-  static async open(options: Partial<BrokerOptions> = {}): Promise<MqttBench> {
-    const bench = new MqttBench(options)
-    await bench.start()
-    return bench
-  }
-
-  get broker(): Broker {
-    return this.#broker
-  }
-
-  /** A client that has sent nothing yet. */
-  client(protocolVersion: 4 | 5 = 4): MqttWire {
-    return new MqttWire(this.#broker, this.#protocol, protocolVersion)
-  }
-
-  /** A connected client with MQTT 3.1.1. */
-  async connected(clientId: string, fields: Parameters<MqttWire['connect']>[1] = {}): Promise<MqttWire> {
-    const client = this.client()
-    await client.connect(clientId, fields)
-    return client
-  }
-
-  /** A connected client with MQTT 5. */
-  async connected5(clientId: string, fields: Parameters<MqttWire['connect']>[1] = {}): Promise<MqttWire> {
-    const client = this.client(5)
-    await client.connect(clientId, fields)
-    return client
-  }
-
-  /** Kills the broker process and starts it again. Data that was not synced is lost. */
-  async crash(): Promise<void> {
-    await this.#broker.crash()
-    this.#disk.crash()
-    await this.start()
-  }
-
-  async start(): Promise<void> {
-    this.#broker = await openBroker({ ...this.#options, disk: this.#disk })
-    this.#protocol = mqttProtocol({ crc32, inflate, random: new SeededRandom(3), nowMs: Date.now })
-  }
 }

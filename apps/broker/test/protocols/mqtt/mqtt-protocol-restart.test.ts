@@ -1,10 +1,9 @@
+import { KEPT, message } from '@gomq/test-support/mqtt'
 import { expect, test } from 'vitest'
-import { MqttBench, message } from '../../harness/mqtt-wire.js'
-
-const KEPT = { clean: false }
+import { MqttBroker } from '../../harness/mqtt-broker.js'
 
 test('[MQTT-3.1.2-4, MQTT-3.1.3-2, MQTT-3.1.4-3, MQTT-3.2.2-1, MQTT-3.2.2-2, MQTT-3.2.2-3, MQTT-4.1.0-1, MQTT-4.1.0-2] a persistent session exists when its client returns, even an empty one, and a clean one never does', async () => {
-  const bench = await MqttBench.open()
+  const bench = await MqttBroker.open()
   expect(await bench.client().connect('a', KEPT)).toBe('connack 0')
   expect(await bench.client().connect('a', KEPT)).toBe('connack 0 session')
   expect(await bench.client().connect('a')).toBe('connack 0')
@@ -13,40 +12,8 @@ test('[MQTT-3.1.2-4, MQTT-3.1.3-2, MQTT-3.1.4-3, MQTT-3.2.2-1, MQTT-3.2.2-2, MQT
   expect(await bench.client().connect('a', KEPT)).toBe('connack 0 session')
 })
 
-test('[MQTT-3.1.2-5, MQTT-4.3.2-2] a persistent session gets the messages published while its client was away, in order, each once', async () => {
-  const bench = await MqttBench.open()
-  const subscriber = await bench.connected('s', KEPT)
-  expect(await subscriber.subscribe('a/#', { qos: 1 })).toBe('suback 1: 1')
-  const publisher = await bench.connected('p')
-  publisher.say(message('a/1', 'first'))
-  expect(await subscriber.next()).toBe('a/1 first q1 id 1')
-  subscriber.say({ cmd: 'puback', messageId: 1 })
-  subscriber.break()
-  for (const text of ['second', 'third']) publisher.say(message('a/1', text, { messageId: 2 }))
-  expect(await publisher.hear(3)).toEqual(['puback 1', 'puback 2', 'puback 2'])
-  const back = bench.client()
-  expect(await back.connect('s', KEPT)).toBe('connack 0 session')
-  expect(await back.hear(2)).toEqual(['a/1 second q1 id 1', 'a/1 third q1 id 2'])
-})
-
-test('[MQTT-2.3.1-4, MQTT-3.3.1-1, MQTT-4.3.2-1, MQTT-4.4.0-1, MQTT-4.6.0-1] unacknowledged messages are sent again with their packet ids, in order, and with the flag DUP', async () => {
-  const bench = await MqttBench.open()
-  const subscriber = await bench.connected('s', KEPT)
-  await subscriber.subscribe('a', { qos: 2 })
-  const publisher = await bench.connected('p')
-  for (const qos of [1, 2, 1, 2] as const)
-    publisher.say(message('a', `of ${qos}`, { qos }), { cmd: 'pubrel', messageId: 1 })
-  const first = await subscriber.hear(4)
-  expect(first.toSorted()).toEqual(['a of 1 q1 id 1', 'a of 1 q1 id 3', 'a of 2 q2 id 2', 'a of 2 q2 id 4'])
-  subscriber.say({ cmd: 'puback', messageId: 1 })
-  subscriber.break()
-  const back = bench.client()
-  expect(await back.connect('s', KEPT)).toBe('connack 0 session')
-  expect(await back.hear(3)).toEqual(['a of 2 q2 again id 2', 'a of 1 q1 again id 3', 'a of 2 q2 again id 4'])
-})
-
 test('a late acknowledgement after a crash of the broker does not count for another message', async () => {
-  const bench = await MqttBench.open()
+  const bench = await MqttBroker.open()
   const subscriber = await bench.connected('s', KEPT)
   await subscriber.subscribe('a', { qos: 1 })
   await publishThree(bench)
@@ -65,7 +32,7 @@ test('a late acknowledgement after a crash of the broker does not count for anot
 })
 
 test('if a message is removed while the client has it, its packet id is free when the client has released it', async () => {
-  const bench = await MqttBench.open()
+  const bench = await MqttBroker.open()
   const subscriber = await bench.connected('s', KEPT)
   await subscriber.subscribe('a', { qos: 2 })
   const publisher = await bench.connected('p')
@@ -82,27 +49,8 @@ test('if a message is removed while the client has it, its packet id is free whe
   expect(await last.messages()).toEqual([])
 })
 
-test('[MQTT-2.3.1-7, MQTT-3.10.4-1, MQTT-3.10.4-2, MQTT-3.10.4-4, MQTT-3.10.4-5, MQTT-3.10.4-6] a subscription that was ended does not come back with its session', async () => {
-  const bench = await MqttBench.open()
-  const client = await bench.connected('s', KEPT)
-  client.say({
-    cmd: 'subscribe',
-    messageId: 1,
-    subscriptions: [
-      { topic: 'a', qos: 1 },
-      { topic: 'b', qos: 1 },
-    ],
-  })
-  client.say({ cmd: 'unsubscribe', messageId: 2, unsubscriptions: ['a', 'unknown'] })
-  expect(await client.hear(2)).toEqual(['suback 1: 1 1', 'unsuback 2'])
-  client.break()
-  const back = await bench.connected('s', KEPT)
-  for (const topic of ['a', 'b']) back.say(message(topic, 'x', { messageId: 3 }))
-  expect((await back.hear(3)).toSorted()).toEqual(['b x q1 id 1', 'puback 3', 'puback 3'])
-})
-
 test('[MQTT-4.3.3-2] a message of QoS 2 that is sent again is stored once, also after a crash of the broker, until its packet id is released', async () => {
-  const bench = await MqttBench.open()
+  const bench = await MqttBroker.open()
   const subscriber = await bench.connected('s', KEPT)
   await subscriber.subscribe('#', { qos: 1 })
   const publish = (payload: string, dup: boolean) => message('a', payload, { qos: 2, messageId: 7, dup })
@@ -126,7 +74,7 @@ test('[MQTT-4.3.3-2] a message of QoS 2 that is sent again is stored once, also 
 })
 
 test('[MQTT-4.3.3-2] a message of QoS 2 with a dedupe-id is stored once, also if it is sent again after the window of the id', async () => {
-  const bench = await MqttBench.open()
+  const bench = await MqttBroker.open()
   const kept = { clean: false, properties: { sessionExpiryInterval: 60 } }
   const subscriber = await bench.connected('s', KEPT)
   subscriber.say({ cmd: 'subscribe', messageId: 1, subscriptions: [{ topic: 'a', qos: 0 }] })
@@ -147,7 +95,7 @@ test('[MQTT-4.3.3-2] a message of QoS 2 with a dedupe-id is stored once, also if
 })
 
 test('[MQTT-4.3.3-1] a message of QoS 2 keeps its packet id over a crash of the broker, and is delivered once', async () => {
-  const bench = await MqttBench.open()
+  const bench = await MqttBroker.open()
   let subscriber = await bench.connected('s', KEPT)
   await subscriber.subscribe('a', { qos: 2 })
   const publisher = await bench.connected('p')
@@ -168,7 +116,7 @@ test('[MQTT-4.3.3-1] a message of QoS 2 keeps its packet id over a crash of the 
 })
 
 test('a message of QoS 2 that the client has is not delivered again, whenever the broker crashes', async () => {
-  const bench = await MqttBench.open()
+  const bench = await MqttBroker.open()
   let subscriber = await bench.connected('s', KEPT)
   await subscriber.subscribe('a', { qos: 2 })
   for (let turns = 0; turns < 40; turns++) {
@@ -186,7 +134,7 @@ test('a message of QoS 2 that the client has is not delivered again, whenever th
 })
 
 /** Publishes three messages of QoS 1 to the topic `a` and waits until they are stored. */
-async function publishThree(bench: MqttBench): Promise<void> {
+async function publishThree(bench: MqttBroker): Promise<void> {
   const publisher = await bench.connected('p')
   for (const messageId of [1, 2, 3]) publisher.say(message('a', `m${messageId}`, { messageId }))
   await publisher.hear(3)

@@ -1,35 +1,9 @@
+import { KEPT, message } from '@gomq/test-support/mqtt'
 import { expect, test } from 'vitest'
-import { MqttBench, message } from '../harness/mqtt-wire.js'
-
-const KEPT = { clean: false, properties: { sessionExpiryInterval: 600 } }
-
-test('[MQTT-3.3.4-3, MQTT-3.3.4-4, MQTT-3.3.4-5] a message names the subscriptions for which it was sent, also after the client was away', async () => {
-  const bench = await MqttBench.open()
-  const writer = await bench.connected5('w')
-  let reader = await bench.connected5('r', KEPT)
-  await reader.subscribe('a/#', { qos: 1 }, { subscriptionIdentifier: 7 })
-  await reader.subscribe('a/b', { qos: 1 }, { subscriptionIdentifier: 268_435_455 })
-  await reader.subscribe('+/b', { qos: 1 })
-  writer.say(message('a/b', 'x'), message('a/c', 'y'))
-  expect((await reader.hear(2)).toSorted()).toEqual([
-    'a/b x q1 id 1 subscriptionIdentifier=[7,268435455]',
-    'a/c y q1 id 2 subscriptionIdentifier=7',
-  ])
-  reader.say({ cmd: 'puback', messageId: 1 }, { cmd: 'puback', messageId: 2 })
-  await reader.messages()
-  await bench.crash()
-  reader = await bench.connected5('r', KEPT)
-  ;(await bench.connected5('w')).say(message('a/b', 'z'))
-  // After a crash, packet ids start at an arbitrary number.
-  const next = async () => (await reader.next()).replace(/ id \d+/, '')
-  expect(await next()).toBe('a/b z q1 subscriptionIdentifier=[7,268435455]')
-  await reader.subscribe('a/b', { qos: 1 }, { subscriptionIdentifier: 9 })
-  ;(await bench.connected5('w')).say(message('a/b', 'again'))
-  expect(await next(), '[MQTT-3.8.4-3]').toBe('a/b again q1 subscriptionIdentifier=[7,9]')
-})
+import { MqttBench } from '../../support/mqtt-bench.js'
 
 test('[MQTT-3.3.2-3, MQTT-3.3.4-2, MQTT-3.8.4-8, MQTT-4.5.0-1] every subscriber gets a message once, with the lower QoS of publication and subscription', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const readers = await Promise.all(['x', 'y', 'z'].map((clientId) => bench.connected5(clientId)))
   await readers[0]!.subscribe('a/b', { qos: 0 })
   await readers[1]!.subscribe('a/+', { qos: 2 })
@@ -44,7 +18,7 @@ test('[MQTT-3.3.2-3, MQTT-3.3.4-2, MQTT-3.8.4-8, MQTT-4.5.0-1] every subscriber 
 })
 
 test('[MQTT-3.3.1-5, MQTT-3.3.1-6, MQTT-3.3.1-7, MQTT-3.3.1-8] the last retained message stays until an empty one clears the topic', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const writer = await bench.connected5('w')
   const kept = async () => {
     const reader = await bench.connected5('r')
@@ -62,7 +36,7 @@ test('[MQTT-3.3.1-5, MQTT-3.3.1-6, MQTT-3.3.1-7, MQTT-3.3.1-8] the last retained
 })
 
 test('[MQTT-3.10.4-1, MQTT-3.10.4-2, MQTT-3.10.4-3] UNSUBSCRIBE ends only the filter that it names, and started exchanges are completed', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const client = await bench.connected5('c')
   await client.subscribe('a/+', { qos: 1 })
   await client.subscribe('b', { qos: 1 })
@@ -77,7 +51,7 @@ test('[MQTT-3.10.4-1, MQTT-3.10.4-2, MQTT-3.10.4-3] UNSUBSCRIBE ends only the fi
 })
 
 test('[MQTT-4.7.2-1] wildcards at the start do not match topics that begin with $', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const client = await bench.connected5('c')
   await client.subscribe('#')
   client.say(message('$x', 'x'))
@@ -87,14 +61,14 @@ test('[MQTT-4.7.2-1] wildcards at the start do not match topics that begin with 
 test.each(['a/#/b', 'a#', 'a+', ''])(
   '[MQTT-4.7.1-1, MQTT-4.7.1-2, MQTT-4.7.3-1] the filter %j ends the connection',
   async (topic) => {
-    const client = await (await MqttBench.open()).connected5('c')
+    const client = await new MqttBench().connected5('c')
     client.sayBytes(Uint8Array.of(0x82, 6 + topic.length, 0, 1, 0, 0, topic.length, ...Buffer.from(topic), 0))
     expect(await client.next()).toBe('disconnect 0x81')
   },
 )
 
 test('[MQTT-3.8.3-3] a client does not get its own messages for a subscription with No Local, and gets them for others', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   let client = await bench.connected5('me', KEPT)
   const other = await bench.connected5('other')
   await client.subscribe('#', { qos: 1, nl: true })
@@ -123,7 +97,7 @@ test('[MQTT-3.8.3-3] a client does not get its own messages for a subscription w
 })
 
 test('[MQTT-3.3.1-12, MQTT-3.3.1-13] messages keep their retain flag for a subscription that asks for that', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const writer = await bench.connected5('w')
   for (const rap of [false, true]) {
     const reader = await bench.connected5('r')
@@ -136,7 +110,7 @@ test('[MQTT-3.3.1-12, MQTT-3.3.1-13] messages keep their retain flag for a subsc
 
 test('[MQTT-3.3.1-9, MQTT-3.3.1-10, MQTT-3.3.1-11, MQTT-3.8.4-4] retained messages are sent always, for a new subscription, or never, as the client asks', async () => {
   for (const session of [{}, KEPT]) {
-    const bench = await MqttBench.open()
+    const bench = new MqttBench()
     const writer = await bench.connected5('w')
     writer.say(message('a', 'kept', { retain: true }))
     await writer.next()
@@ -155,7 +129,7 @@ test('[MQTT-3.3.1-9, MQTT-3.3.1-10, MQTT-3.3.1-11, MQTT-3.8.4-4] retained messag
 // These cases also cover MQTT-2.2.1-6, MQTT-3.8.4-1, MQTT-3.8.4-2, MQTT-3.8.4-5, MQTT-3.8.4-6, MQTT-3.8.4-7,
 // MQTT-3.10.4-4, MQTT-3.10.4-5 and MQTT-3.10.4-6.
 test('[MQTT-3.9.3-1, MQTT-3.9.3-2, MQTT-3.11.3-1, MQTT-3.11.3-2] each filter has its own answer, with a reason if it was refused', async () => {
-  const bench = await MqttBench.open({ subscriptionsPerClientMax: 1000 })
+  const bench = new MqttBench({ subscriptionsPerClientMax: 1000 })
   const client = await bench.connected5('c')
   const filters = Array.from({ length: 1001 }, (_, i) => ({ topic: `t/${i}`, qos: 1 as const }))
   client.say({ cmd: 'subscribe', messageId: 1, subscriptions: filters })
@@ -169,7 +143,7 @@ test.each<[string, number[]]>([
   ['the subscription identifier 0', [0x82, 9, 0, 1, 2, 11, 0, 0, 1, 97, 0]],
   ['the retain handling 3', [0x82, 7, 0, 1, 0, 0, 1, 97, 0x30]],
 ])('%s breaks the protocol', async (_, bytes) => {
-  const client = await (await MqttBench.open()).connected5('c')
+  const client = await new MqttBench().connected5('c')
   client.sayBytes(Uint8Array.from(bytes))
   expect(await client.next()).toBe('disconnect 0x82')
 })

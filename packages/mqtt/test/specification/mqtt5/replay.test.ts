@@ -1,12 +1,13 @@
-import { expect, test, vi } from 'vitest'
-import { MqttBench, type MqttWire, message } from '../harness/mqtt-wire.js'
+import { type MqttWire, message } from '@gomq/test-support/mqtt'
+import { expect, test } from 'vitest'
+import { MqttBench } from '../../support/mqtt-bench.js'
 
 /** A broker whose log has the messages 1 to 5 in topic `a`, one per hour, and one message in topic `b`. */
 async function written(): Promise<{ bench: MqttBench; writer: MqttWire }> {
-  const bench = await MqttBench.open()
-  const writer = await bench.connected5('w')
+  const bench = new MqttBench()
+  const writer = await bench.connected('w')
   for (const payload of ['1', '2', '3', '4', '5']) {
-    vi.advanceTimersByTime(3_600_000)
+    await bench.pass(3_600_000)
     writer.say(message('a', payload))
     await writer.next()
   }
@@ -20,25 +21,20 @@ test.each([
   ['90m', ['4', '5']],
   ['2026-01-31T03:00:00Z', ['3', '4', '5']],
 ])('$replay/%s/a brings what is stored since then, and what comes', async (from, expected) => {
-  vi.useFakeTimers({ toFake: ['Date', 'performance'], now: Date.parse('2026-01-31T00:00:00Z') })
-  try {
-    const { bench, writer } = await written()
-    for (const version of [4, 5] as const) {
-      const reader = bench.client(version)
-      await reader.connect(`r${version}`)
-      expect(await reader.subscribe(`$replay/${from}/a`)).toBe('suback 1: 0')
-      expect(await reader.messages()).toEqual(expected.map((payload) => `a ${payload} q0`))
-      writer.say(message('a', 'new'))
-      expect(await reader.next()).toBe('a new q0')
-      expected.push('new')
-    }
-  } finally {
-    vi.useRealTimers()
+  const { bench, writer } = await written()
+  for (const version of [4, 5] as const) {
+    const reader = bench.client(version)
+    await reader.connect(`r${version}`)
+    expect(await reader.subscribe(`$replay/${from}/a`)).toBe('suback 1: 0')
+    expect(await reader.messages()).toEqual(expected.map((payload) => `a ${payload} q0`))
+    writer.say(message('a', 'new'))
+    expect(await reader.next()).toBe('a new q0')
+    expected.push('new')
   }
 })
 
 test('a replay delivers messages again that the client had, and its session continues where it was', async () => {
-  const bench = await MqttBench.open()
+  const bench = new MqttBench()
   const session = { clean: false, properties: { sessionExpiryInterval: 600 } }
   const writer = await bench.connected5('w')
   let reader = await bench.connected5('r', session)
@@ -62,7 +58,7 @@ test('a replay delivers messages again that the client had, and its session cont
 test.each(['$replay/yesterday/a', '$replay/earliest', '$replay/9999999999/a'])(
   'there is no subscription %s, and the connection goes on',
   async (topic) => {
-    const client = await (await MqttBench.open()).connected5('c')
+    const client = await new MqttBench().connected5('c')
     expect(await client.subscribe(topic)).toMatch(/^suback 1: 1\d\d$/)
     client.say({ cmd: 'pingreq' })
     expect(await client.next()).toBe('pingresp')

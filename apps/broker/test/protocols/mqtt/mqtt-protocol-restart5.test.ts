@@ -1,0 +1,75 @@
+import { idOf, KEPT, message } from '@gomq/test-support/mqtt'
+import { expect, test } from 'vitest'
+import { MqttBroker } from '../../harness/mqtt-broker.js'
+
+test('[MQTT-4.3.3-10, MQTT-4.3.3-11, MQTT-4.3.3-12] a message of QoS 2 is stored once until its packet id is released, also over a crash of the broker', async () => {
+  const bench = await MqttBroker.open()
+  const reader = await bench.connected5('r', KEPT)
+  await reader.subscribe('a')
+  reader.break()
+  let writer = await bench.connected5('w', KEPT)
+  writer.say(message('a', 'one', { qos: 2 }))
+  expect(await writer.next()).toBe('pubrec 1')
+  await bench.crash()
+  writer = await bench.connected5('w', KEPT)
+  writer.say(message('a', 'one', { qos: 2, dup: true }), { cmd: 'pubrel', messageId: 1 })
+  expect(await writer.hear(2)).toEqual(['pubrec 1', 'pubcomp 1'])
+  writer.say(message('a', 'two', { qos: 2 }))
+  expect(await writer.next()).toBe('pubrec 1')
+  expect(await (await bench.connected5('r', KEPT)).messages()).toEqual(['a one q0', 'a two q0'])
+})
+
+test('[MQTT-3.3.4-3, MQTT-3.3.4-4, MQTT-3.3.4-5] a message names the subscriptions for which it was sent, also after the client was away', async () => {
+  const bench = await MqttBroker.open()
+  const writer = await bench.connected5('w')
+  let reader = await bench.connected5('r', KEPT)
+  await reader.subscribe('a/#', { qos: 1 }, { subscriptionIdentifier: 7 })
+  await reader.subscribe('a/b', { qos: 1 }, { subscriptionIdentifier: 268_435_455 })
+  await reader.subscribe('+/b', { qos: 1 })
+  writer.say(message('a/b', 'x'), message('a/c', 'y'))
+  expect((await reader.hear(2)).toSorted()).toEqual([
+    'a/b x q1 id 1 subscriptionIdentifier=[7,268435455]',
+    'a/c y q1 id 2 subscriptionIdentifier=7',
+  ])
+  reader.say({ cmd: 'puback', messageId: 1 }, { cmd: 'puback', messageId: 2 })
+  await reader.messages()
+  await bench.crash()
+  reader = await bench.connected5('r', KEPT)
+  ;(await bench.connected5('w')).say(message('a/b', 'z'))
+  // After a crash, packet ids start at an arbitrary number.
+  const next = async () => (await reader.next()).replace(/ id \d+/, '')
+  expect(await next()).toBe('a/b z q1 subscriptionIdentifier=[7,268435455]')
+  await reader.subscribe('a/b', { qos: 1 }, { subscriptionIdentifier: 9 })
+  ;(await bench.connected5('w')).say(message('a/b', 'again'))
+  expect(await next(), '[MQTT-3.8.4-3]').toBe('a/b again q1 subscriptionIdentifier=[7,9]')
+})
+
+test('messages that a client has not acknowledged go to another one when it has gone, and its session joins again when it returns', async () => {
+  const bench = await MqttBroker.open()
+  const first = await bench.connected5('first', KEPT)
+  await first.subscribe('$share/g/a', { qos: 1 })
+  const writer = await bench.connected5('w')
+  for (const payload of ['1', '2']) writer.say(message('a', payload))
+  const [one, two] = await first.hear(2)
+  expect(two).toBe(`a 2 q1 id ${idOf(one!, 'a 1 q1') + 1}`)
+  first.say({ cmd: 'puback', messageId: idOf(one!, 'a 1 q1') })
+  await first.messages()
+  const second = await bench.connected5('second')
+  await second.subscribe('$share/g/a', { qos: 1 })
+  first.break()
+  expect(await second.take()).toEqual(['2'])
+  second.break()
+  writer.say(message('a', '3'))
+  await writer.messages()
+  const back = await bench.connected5('first', KEPT)
+  expect(await back.take()).toEqual(['3'])
+  await bench.crash()
+  const again = await bench.connected5('first', KEPT)
+  ;(await bench.connected5('w')).say(message('a', '4'))
+  // After a restart, the leader first waits for other members that may return and continue with their messages.
+  again.say({ cmd: 'puback', messageId: idOf(await again.next(), 'a 4 q1') })
+  again.say({ cmd: 'unsubscribe', messageId: 2, unsubscriptions: ['$share/g/a'] })
+  expect(await again.next()).toBe('unsuback 2: 0')
+  ;(await bench.connected5('w')).say(message('a', '5'))
+  expect(await again.take()).toEqual([])
+})
