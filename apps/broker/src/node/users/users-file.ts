@@ -43,7 +43,7 @@ export async function readUsersFile(file: string): Promise<UsersFile> {
     return {
       roles: await entriesOf(content, 'role', (entry) => {
         const fields = parseFields(ROLE_FIELDS, entry, 'field')
-        return { ...NO_PERMISSIONS, ...permissionsIn(fields), name: fields.name! }
+        return { ...NO_PERMISSIONS, ...permissionsIn(fields), name: fields.name }
       }),
       users: await entriesOf(content, 'user', (entry) => declaredUser(entry, dirname(file))),
     }
@@ -93,7 +93,7 @@ async function declaredUser(entry: Readonly<Record<string, unknown>>, directory:
   return {
     ...NO_PERMISSIONS,
     ...permissionsIn(fields),
-    name: name!,
+    name,
     roles,
     password: login === undefined ? password : null,
   }

@@ -15,12 +15,21 @@ export interface Field<T> {
   parse(value: unknown, name: string): T
 }
 
+/** A field that every request must have. */
+export interface RequiredField<T> extends Field<T> {
+  readonly isRequired: true
+}
+
 /** Fields by name. */
 export type FieldTable = { readonly [name: string]: Field<unknown> }
 
-/** The checked values of a table's fields. */
+/** The checked values of a table's fields. Those that are not required may be undefined. */
 export type Parsed<Table extends FieldTable> = {
-  readonly [Name in keyof Table]: Table[Name] extends Field<infer T> ? T | undefined : never
+  readonly [Name in keyof Table]: Table[Name] extends RequiredField<infer T>
+    ? T
+    : Table[Name] extends Field<infer T>
+      ? T | undefined
+      : never
 }
 
 /** Characters of an unknown name that the error message repeats. */
@@ -67,8 +76,13 @@ export function bodySchema(table: FieldTable): JsonSchema {
   )
 }
 
+/** Makes a field required. */
+export function required<T>(field: Field<T>): RequiredField<T> {
+  return { ...field, isRequired: true }
+}
+
 /** A topic name, checked by the rules of the protocol. */
-export function topicName(description: string): Field<string> {
+export function topicName(description: string): RequiredField<string> {
   return {
     schema: { type: 'string', minLength: 1, description },
     isRequired: true,
@@ -98,7 +112,6 @@ export function topicFilter(description: string): Field<string> {
 export function topicFilters(countMax: number, description: string): Field<string[]> {
   return {
     schema: { type: 'array', items: { type: 'string', minLength: 1 }, minItems: 1, maxItems: countMax, description },
-    isRequired: true,
     parse: (value, name) => {
       const filters = (Array.isArray(value) ? value : [value]) as string[]
       if (filters.length > countMax) refuse(`${name} is given ${filters.length} times; at most ${countMax} are allowed`)
@@ -143,6 +156,12 @@ export function oneOf<const T>(values: readonly T[], description: string, byDefa
         ? (value as T)
         : refuse(`${name} is not one of ${values.map((one) => JSON.stringify(one)).join(', ')}`),
   }
+}
+
+/** `true` or `false` in a query; false by default. */
+export function flag(description: string): Field<boolean> {
+  const word = oneOf(['true', 'false'], description, 'false')
+  return { schema: word.schema, parse: (value, name) => word.parse(value, name) === 'true' }
 }
 
 /** Text without lone surrogates. */

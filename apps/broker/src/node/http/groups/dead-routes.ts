@@ -3,7 +3,7 @@ import type { Offset } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { requesterOf } from '../access/requester.js'
 import { parseBody } from '../fields/body.js'
-import { type Field, oneOf, refuse } from '../fields/field.js'
+import { type Field, flag, refuse } from '../fields/field.js'
 import type { HeldBytes } from '../fields/held-bytes.js'
 import { countSchema, objectSchema } from '../fields/json-schema.js'
 import { parseQuery } from '../fields/query.js'
@@ -97,10 +97,10 @@ export function deadRoutes(broker: Broker, held: HeldBytes): Route[] {
       query: { name: ONE_GROUP, ...OFFSETS_QUERY },
       problems: [404],
       find: async ({ requester, name, after = -1, countMax }) => {
-        for (const filter of groupOf(broker, name!, requester).settings.filters) requester.reads(filter)
+        for (const filter of groupOf(broker, name, requester).settings.filters) requester.reads(filter)
         const letters = new DeadLetters(broker, requester)
         const found: DeadMessageJson[] = []
-        for (const message of broker.listing.deadOf(name!, after + 1, countMax))
+        for (const message of broker.listing.deadOf(name, after + 1, countMax))
           found.push(await letters.describe(message))
         return found
       },
@@ -116,7 +116,7 @@ export function deadRoutes(broker: Broker, held: HeldBytes): Route[] {
 function changeRoute(broker: Broker, answer: keyof typeof CHANGES): Route {
   const { path, command, kind, summary, count } = CHANGES[answer]
   const query = {
-    dryRun: oneOf(['true', 'false'], 'Whether to say only how many messages there are, and change nothing.', 'false'),
+    dryRun: flag('Whether to say only how many messages there are, and change nothing.'),
   }
   const schema = objectSchema(
     {
@@ -137,9 +137,9 @@ function changeRoute(broker: Broker, answer: keyof typeof CHANGES): Route {
     answers: { 200: { description: 'How many there are.', schema } },
     problems: [404, 413, 415, 507],
     handle: async (request) => {
-      const isDry = parseQuery(request, query).dryRun === 'true'
+      const isDry = parseQuery(request, query).dryRun
       const fields = parseBody(CHANGE_FIELDS, request.body, '{"name": "billing"}')
-      const name = fields.name!
+      const { name } = fields
       const requester = requesterOf(request)
       managesGroup(requester, groupOf(broker, name, requester).settings.filters)
       const asked =

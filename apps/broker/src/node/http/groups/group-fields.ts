@@ -15,7 +15,7 @@ import {
   validateGroupName,
 } from '@gomq/protocol'
 import { parseBody } from '../fields/body.js'
-import { type Field, oneOf, refuse } from '../fields/field.js'
+import { type Field, oneOf, type RequiredField, refuse, required } from '../fields/field.js'
 import { type JsonSchema, objectSchema } from '../fields/json-schema.js'
 import { startField } from './group-start.js'
 
@@ -78,7 +78,7 @@ export function groupName(description: string): Field<string> {
 }
 
 /** The name of the group that a request is about. */
-export const ONE_GROUP: Field<string> = { ...groupName('Name of the group.'), isRequired: true }
+export const ONE_GROUP: RequiredField<string> = required(groupName('Name of the group.'))
 
 /** A setting without a check of its own: the broker checks it together with the group's other settings. */
 function setting(name: keyof GroupSettings): Field<unknown> {
@@ -92,7 +92,7 @@ function setting(name: keyof GroupSettings): Field<unknown> {
 
 /** The fields of a group in the JSON body of a PUT. */
 export const GROUP_FIELDS: {
-  readonly name: Field<string>
+  readonly name: RequiredField<string>
   readonly isPaused: Field<boolean>
   readonly from: Field<StartPosition>
 } & { readonly [K in keyof GroupSettings]: Field<unknown> } = {
@@ -121,5 +121,5 @@ export interface GroupRequest {
 /** @throws GomqError INVALID_ARGUMENT  the request is not valid for any group; the broker checks the rest */
 export function parseGroup(given: unknown): GroupRequest {
   const { name, from, ...change } = parseBody(GROUP_FIELDS, given, '{"name": ..., "filters": [...]}')
-  return { name: name!, change: change as GroupChange, from }
+  return { name, change: change as GroupChange, from }
 }

@@ -92,10 +92,10 @@ export function groupsRoutes(broker: Broker, held: HeldBytes): Route[] {
       handle: async (request) => {
         const { name } = parseQuery(request, ONE_QUERY)
         const requester = requesterOf(request)
-        const view = groupOf(broker, name!, requester)
+        const view = groupOf(broker, name, requester)
         managesGroup(requester, view.settings.filters)
         const removed = await groupJson(view, new LagCounter(broker), requester)
-        await broker.command(({ groups }, nowMs) => groups.remove(name!, nowMs))
+        await broker.command(({ groups }, nowMs) => groups.remove(name, nowMs))
         return removed
       },
     },

@@ -94,8 +94,8 @@ function listRoute<Entry extends { readonly offset: number }>(
     query: { name: ONE_GROUP, ...OFFSETS_QUERY },
     problems: [404],
     find: ({ requester, name, after = -1, countMax }) => {
-      for (const filter of groupOf(broker, name!, requester).settings.filters) requester.reads(filter)
-      return find(name!, after + 1, countMax, new StoredBatches(broker), requester)
+      for (const filter of groupOf(broker, name, requester).settings.filters) requester.reads(filter)
+      return find(name, after + 1, countMax, new StoredBatches(broker), requester)
     },
     placeOf: placeOfOffset,
   })

@@ -2,7 +2,7 @@ import type { Offset } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { requesterOf } from '../access/requester.js'
 import { parseBody } from '../fields/body.js'
-import { oneOf } from '../fields/field.js'
+import { flag, required } from '../fields/field.js'
 import { countSchema, type JsonSchema, objectSchema } from '../fields/json-schema.js'
 import { parseQuery } from '../fields/query.js'
 import { type Backlog, LagCounter } from '../messages/lag-counter.js'
@@ -12,8 +12,8 @@ import { BACKLOG_SCHEMAS } from './group-json.js'
 import { offsetOf, startField } from './group-start.js'
 import { groupOf, managesGroup } from './groups-routes.js'
 
-const FIELDS = { name: ONE_GROUP, to: { ...startField('Where the group continues.'), isRequired: true } }
-const QUERY = { dryRun: oneOf(['true', 'false'], 'Whether to say only where the group would continue.', 'false') }
+const FIELDS = { name: ONE_GROUP, to: required(startField('Where the group continues.')) }
+const QUERY = { dryRun: flag('Whether to say only where the group would continue.') }
 const SOUGHT_SCHEMA: JsonSchema = objectSchema(
   {
     name: { type: 'string' },
@@ -42,12 +42,11 @@ export function seekRoute(broker: Broker): Route {
     },
     problems: [404, 413, 415, 416, 507],
     handle: async (request) => {
-      const isDry = parseQuery(request, QUERY).dryRun === 'true'
-      const fields = parseBody(FIELDS, request.body, '{"name": "billing", "to": "earliest"}')
-      const name = fields.name!
+      const isDry = parseQuery(request, QUERY).dryRun
+      const { name, to } = parseBody(FIELDS, request.body, '{"name": "billing", "to": "earliest"}')
       const requester = requesterOf(request)
       managesGroup(requester, groupOf(broker, name, requester).settings.filters)
-      const position = await offsetOf(broker, fields.to!)
+      const position = await offsetOf(broker, to)
       if (!isDry) await broker.command(({ groups }, nowMs) => groups.seek(name, position, nowMs))
       return { name, position, ...(await backlogFrom(broker, name, position)), ...(isDry && { dryRun: true }) }
     },

@@ -1,7 +1,7 @@
 import { baseOffsetOf, delayedTopicOf, GomqError, nextOffsetOf, type Offset } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { requesterOf } from '../access/requester.js'
-import { digits, topicName } from '../fields/field.js'
+import { digits, required, topicName } from '../fields/field.js'
 import type { HeldBytes } from '../fields/held-bytes.js'
 import { countSchema, type JsonSchema, objectSchema } from '../fields/json-schema.js'
 import { parseQuery } from '../fields/query.js'
@@ -16,7 +16,7 @@ const TOPIC = topicName('The topic that the messages were published to.')
 
 const ONE_QUERY = {
   topic: TOPIC,
-  offset: { ...digits(0, Number.MAX_SAFE_INTEGER, 'Offset that the publish request returned.'), isRequired: true },
+  offset: required(digits(0, Number.MAX_SAFE_INTEGER, 'Offset that the publish request returned.')),
 }
 
 const DELAYED_SCHEMA: JsonSchema = objectSchema({
@@ -39,8 +39,8 @@ export function delayedRoutes(broker: Broker, held: HeldBytes): Route[] {
       schema: DELAYED_SCHEMA,
       query: { topic: TOPIC, ...OFFSETS_QUERY },
       find: ({ requester, topic, after = -1, countMax }) => {
-        requester.publishes(topic!)
-        return find(broker, delayedTopicOf(topic!), after + 1, countMax)
+        requester.publishes(topic)
+        return find(broker, delayedTopicOf(topic), after + 1, countMax)
       },
       placeOf: placeOfOffset,
     }),
@@ -59,10 +59,10 @@ function changeRoute(broker: Broker, method: 'DELETE' | 'PUT', path: string, sum
     answers: { 200: { description: 'How many messages were affected.', schema: CHANGED_SCHEMA } },
     handle: async (request) => {
       const { topic, offset } = parseQuery(request, ONE_QUERY)
-      requesterOf(request).publishes(topic!)
+      requesterOf(request).publishes(topic)
       const count = await new Promise<number>((resolve, reject) => {
         const then = (result: number | GomqError) => (result instanceof GomqError ? reject(result) : resolve(result))
-        broker.command(({ delayed }) => delayed.settle(topic!, [offset!], method === 'DELETE', then)).catch(reject)
+        broker.command(({ delayed }) => delayed.settle(topic, [offset], method === 'DELETE', then)).catch(reject)
       })
       return { count }
     },

@@ -12,7 +12,7 @@ import {
 } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { type Requester, requesterOf } from '../access/requester.js'
-import { digits, topicName } from '../fields/field.js'
+import { digits, required, topicName } from '../fields/field.js'
 import { countSchema, type JsonSchema, objectSchema } from '../fields/json-schema.js'
 import { parseQuery } from '../fields/query.js'
 import { DeadLetters, type DeadMessageJson } from '../groups/dead-messages.js'
@@ -32,7 +32,7 @@ const SUBSCRIBERS_MAX = 100
 
 const QUERY = {
   topic: topicName('The topic of the message.'),
-  offset: { ...digits(0, Number.MAX_SAFE_INTEGER, 'Offset of the message in the log.'), isRequired: true },
+  offset: required(digits(0, Number.MAX_SAFE_INTEGER, 'Offset of the message in the log.')),
 }
 
 const time = (description: string): JsonSchema => ({ type: ['integer', 'null'], description })
@@ -130,7 +130,8 @@ export function historyRoute(broker: Broker): Route {
     handle: async (request) => {
       const query = parseQuery(request, QUERY)
       const requester = requesterOf(request)
-      const [topic, offset] = [query.topic!, query.offset as Offset]
+      const { topic } = query
+      const offset = query.offset as Offset
       requester.reads(topic)
       if (offset >= broker.highWatermark)
         throw new GomqError(

@@ -67,17 +67,10 @@ export function messagesRoute(broker: Broker, held: HeldBytes): Route {
     answers: { 200: { description: 'A page of messages.', schema: PAGE_SCHEMA } },
     problems: [416],
     handle: (request): Promise<MessagePage> => {
-      const query = parseQuery(request, QUERY)
-      const { topic, from, limit = LIMIT_DEFAULT, valueLength } = query
-      requesterOf(request).reads(topic!)
-      return readPage({
-        broker,
-        topic: topic!,
-        from,
-        limit,
-        valueLength,
-        hold: (bytes) => held.hold(request.raw, bytes),
-      })
+      const { topic, from, limit = LIMIT_DEFAULT, valueLength } = parseQuery(request, QUERY)
+      requesterOf(request).reads(topic)
+      const hold = (bytes: number) => held.hold(request.raw, bytes)
+      return readPage({ broker, topic, from, limit, valueLength, hold })
     },
   }
 }

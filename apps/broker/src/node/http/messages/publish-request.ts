@@ -30,6 +30,7 @@ import {
   oneOf,
   type Parsed,
   parseFields,
+  type RequiredField,
   refuse,
   text,
   topicName,
@@ -84,7 +85,7 @@ function unchecked(value: unknown): unknown {
 }
 
 const TOPIC_FIELDS: {
-  readonly topic: Field<string>
+  readonly topic: RequiredField<string>
   readonly qos: Field<0 | 1 | 2>
   readonly ttlMs: Field<number>
   readonly delayMs: Field<unknown>
@@ -140,7 +141,7 @@ export const PUBLISH_FIELDS: typeof MESSAGE_FIELDS &
   retain: oneOf([true, false, 0, 1], "Whether to keep it as the topic's retained message.", false),
 }
 
-const messages: Field<readonly Content[]> = {
+const messages: RequiredField<readonly Content[]> = {
   schema: {
     type: 'array',
     minItems: 1,
@@ -166,7 +167,7 @@ const messages: Field<readonly Content[]> = {
 }
 
 /** The fields in the JSON body of `POST /v1/publish/batch`. */
-export const BATCH_FIELDS: typeof TOPIC_FIELDS & { readonly messages: Field<readonly Content[]> } = {
+export const BATCH_FIELDS: typeof TOPIC_FIELDS & { readonly messages: RequiredField<readonly Content[]> } = {
   ...TOPIC_FIELDS,
   messages,
 }
@@ -205,7 +206,7 @@ export function parsePublish(given: unknown, messageBytesMax: number): PublishRe
   const retain = fields.retain === true || fields.retain === 1
   const dedupe = dedupeFrom(fields)
   return {
-    ...{ topic: fields.topic!, qos: fields.qos ?? 1, retain, ttlMs: fields.ttlMs ?? 0, messages: [content] },
+    ...{ topic: fields.topic, qos: fields.qos ?? 1, retain, ttlMs: fields.ttlMs ?? 0, messages: [content] },
     delay: delayFrom(fields as DelayOptions),
     ...(dedupe !== undefined && { dedupe }),
   }
@@ -216,7 +217,7 @@ export function parseBatch(given: unknown): PublishRequest {
   const fields = parseBody(BATCH_FIELDS, given, '{"topic": ..., "messages": [{"body": ...}]}')
   const { topic, qos = 1, ttlMs = 0, messages } = fields
   const delay = delayFrom(fields as DelayOptions)
-  return { topic: topic!, qos, retain: false, ttlMs, delay, messages: messages! }
+  return { topic, qos, retain: false, ttlMs, delay, messages }
 }
 
 /**

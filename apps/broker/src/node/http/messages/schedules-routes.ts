@@ -3,7 +3,7 @@ import { GomqError, type ProducerId, SCHEDULE_NAME_BYTES_MAX, type ScheduleSetti
 import type { Broker } from '../../../broker.js'
 import { type Requester, requesterOf } from '../access/requester.js'
 import { parseBody } from '../fields/body.js'
-import { type Field, text } from '../fields/field.js'
+import { type Field, required, text } from '../fields/field.js'
 import type { HeldBytes } from '../fields/held-bytes.js'
 import { type JsonSchema, objectSchema } from '../fields/json-schema.js'
 import { parseQuery } from '../fields/query.js'
@@ -55,7 +55,7 @@ const SCHEDULE_SCHEMA: JsonSchema = objectSchema({
 })
 
 const name = text(SCHEDULE_NAME_BYTES_MAX, 'Name of the schedule.')
-const ONE = { name: { ...name, isRequired: true } }
+const ONE = { name: required(name) }
 
 const { topic, qos, ttlMs, body, encoding, key, headers } = PUBLISH_FIELDS
 const MESSAGE_FIELDS = { topic, qos, ttlMs, body, encoding, key, headers }
@@ -87,8 +87,8 @@ export function schedulesRoutes(broker: Broker, held: HeldBytes, messageBytesMax
     handle: async (request) => {
       const { name: which } = parseBody(ONE, request.body, '{"name": ...}')
       const requester = requesterOf(request)
-      await broker.command(({ schedules }, nowMs) => schedules[action](which!, publishesOf(requester), nowMs))
-      return scheduleJson(scheduleOf(broker, which!), requester)
+      await broker.command(({ schedules }, nowMs) => schedules[action](which, publishesOf(requester), nowMs))
+      return scheduleJson(scheduleOf(broker, which), requester)
     },
   })
   return [
@@ -133,9 +133,9 @@ export function schedulesRoutes(broker: Broker, held: HeldBytes, messageBytesMax
         const unkeyed = { producerId: 0 as ProducerId, producerEpoch: 0 }
         const message = toBatch(publish, unkeyed, broker.nowMs(), messageBytesMax)
         await broker.command(({ schedules }, nowMs) =>
-          schedules.put({ name: given.name!, settings, message }, undefined, publishesOf(requester), nowMs),
+          schedules.put({ name: given.name, settings, message }, undefined, publishesOf(requester), nowMs),
         )
-        return scheduleJson(scheduleOf(broker, given.name!), requester)
+        return scheduleJson(scheduleOf(broker, given.name), requester)
       },
     },
     {
@@ -149,8 +149,8 @@ export function schedulesRoutes(broker: Broker, held: HeldBytes, messageBytesMax
       handle: async (request) => {
         const { name: which } = parseQuery(request, ONE)
         const requester = requesterOf(request)
-        const removed = scheduleJson(scheduleOf(broker, which!), requester)
-        await broker.command(({ schedules }, nowMs) => schedules.remove(which!, publishesOf(requester), nowMs))
+        const removed = scheduleJson(scheduleOf(broker, which), requester)
+        await broker.command(({ schedules }, nowMs) => schedules.remove(which, publishesOf(requester), nowMs))
         return removed
       },
     },

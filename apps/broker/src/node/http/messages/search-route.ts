@@ -1,7 +1,7 @@
 import type { Offset } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { requesterOf } from '../access/requester.js'
-import { digits, oneOf, text, topicFilter } from '../fields/field.js'
+import { digits, flag, text, topicFilter } from '../fields/field.js'
 import type { HeldBytes } from '../fields/held-bytes.js'
 import { countSchema, type JsonSchema, objectSchema } from '../fields/json-schema.js'
 import { parseQuery } from '../fields/query.js'
@@ -26,7 +26,7 @@ const QUERY = {
   key: text(TEXT_LENGTH_MAX, 'The whole key; bytes in base64.'),
   header: text(TEXT_LENGTH_MAX, 'A header, as `name` or `name=value`.'),
   offset: digits(0, Number.MAX_SAFE_INTEGER, 'The offset, if you do not know the topic.'),
-  delayed: oneOf(['true', 'false'], 'Whether to find only delayed messages that wait.', 'false'),
+  delayed: flag('Whether to find only delayed messages that wait.'),
   before: digits(0, Number.MAX_SAFE_INTEGER, 'Searches below this offset: `next` of the answer before.'),
   limit: digits(1, LIMIT_MAX, 'Ends after this many messages.', LIMIT_DEFAULT),
   timeoutMs: digits(1, TIMEOUT_MS_MAX, 'Ends after this time.', TIMEOUT_MS_DEFAULT),
@@ -78,7 +78,7 @@ export function searchRoute(broker: Broker, held: HeldBytes): Route {
       const mayRead = (name: string) => requester.mayRead(name)
       const { items, next } = await search.run({
         ...query,
-        isDelayed: query.delayed === 'true',
+        isDelayed: query.delayed ?? false,
         topic,
         limit,
         timeoutMs,

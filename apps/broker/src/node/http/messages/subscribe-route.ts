@@ -1,7 +1,7 @@
 import { FILTERS_PER_SUBSCRIBE_MAX, GomqError, type Offset, type StartPosition } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { requesterOf } from '../access/requester.js'
-import { type Field, oneOf, type Parsed, refuse, topicFilters } from '../fields/field.js'
+import { type Field, oneOf, type Parsed, refuse, required, topicFilters } from '../fields/field.js'
 import type { HeldBytes } from '../fields/held-bytes.js'
 import type { JsonSchema } from '../fields/json-schema.js'
 import { parseQuery } from '../fields/query.js'
@@ -29,9 +29,11 @@ const from: Field<StartPosition> = {
 }
 
 const QUERY = {
-  topic: topicFilters(
-    FILTERS_PER_SUBSCRIBE_MAX,
-    'Topic filters; `+` and `#` as in MQTT. A message that several match comes once.',
+  topic: required(
+    topicFilters(
+      FILTERS_PER_SUBSCRIBE_MAX,
+      'Topic filters; `+` and `#` as in MQTT. A message that several match comes once.',
+    ),
   ),
   from,
   retained: oneOf(
@@ -78,7 +80,7 @@ export function subscribeRoute(broker: Broker, held: HeldBytes): Route {
     handle: async (request, reply) => {
       const query = parseQuery(request, QUERY)
       const requester = requesterOf(request)
-      for (const filter of query.topic!) requester.subscribes(filter)
+      for (const filter of query.topic) requester.subscribes(filter)
       const lastEventId = request.headers['last-event-id']
       const start = typeof lastEventId === 'string' ? resumed(lastEventId) : startOf(query)
       if (streams >= STREAMS_MAX) {
@@ -106,7 +108,7 @@ export function subscribeRoute(broker: Broker, held: HeldBytes): Route {
         })
         const stopLooking = requester.whileKnown((error) => stream.handleEnded(error))
         const { messages: creditMessages, bytes: creditBytes } = STREAM_CREDIT
-        const subscription = { filters: query.topic!, ...start, creditMessages, creditBytes }
+        const subscription = { filters: query.topic, ...start, creditMessages, creditBytes }
         stream.use(broker.openLocalSubscriber('http stream', subscription, stream, requester.user))
       })
     },

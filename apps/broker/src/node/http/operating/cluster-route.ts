@@ -2,7 +2,7 @@ import type { BrokerStatus, ClusterStatus } from '@gomq/cluster'
 import type { Broker } from '../../../broker.js'
 import { REPLICAS_MAX } from '../../../limits.js'
 import { parseBody } from '../fields/body.js'
-import { oneOf, wholeNumber } from '../fields/field.js'
+import { flag, required, wholeNumber } from '../fields/field.js'
 import { type JsonSchema, objectSchema } from '../fields/json-schema.js'
 import { parseQuery } from '../fields/query.js'
 import type { Route } from '../route.js'
@@ -12,7 +12,7 @@ const NUMBER_OR_NULL: JsonSchema = { type: ['integer', 'null'] }
 const TEXT_OR_NULL: JsonSchema = { type: ['string', 'null'] }
 
 const QUERY = {
-  local: oneOf(['true', 'false'], 'Whether this broker answers for itself, also while another leads.', 'false'),
+  local: flag('Whether this broker answers for itself, also while another leads.'),
 }
 
 const BROKER: JsonSchema = objectSchema({
@@ -68,10 +68,9 @@ const SCHEMA = objectSchema({
 })
 
 const CHANGE_FIELDS = {
-  replicas: {
-    ...wholeNumber(1, REPLICAS_MAX, 'How many brokers keep the log. More than half of them must have a message.'),
-    isRequired: true,
-  },
+  replicas: required(
+    wholeNumber(1, REPLICAS_MAX, 'How many brokers keep the log. More than half of them must have a message.'),
+  ),
 }
 
 /**
@@ -108,7 +107,7 @@ export function clusterRoutes(broker: Broker): Route[] {
       answers: { 200: { description: 'The cluster as it is now.', schema: SCHEMA } },
       problems: [413, 415],
       handle: async (request) => {
-        await broker.resizeCluster(parseBody(CHANGE_FIELDS, request.body, '{"replicas": 5}').replicas!)
+        await broker.resizeCluster(parseBody(CHANGE_FIELDS, request.body, '{"replicas": 5}').replicas)
         return shown()
       },
     },

@@ -10,7 +10,7 @@ import {
 import type { Broker } from '../../../broker.js'
 import type { PolicyDryRun } from '../../../upkeep/policy-dry-run.js'
 import { requesterOf } from '../access/requester.js'
-import { type Field, oneOf, text, topicName } from '../fields/field.js'
+import { flag, required, text, topicName } from '../fields/field.js'
 import { countSchema, type JsonSchema, objectSchema } from '../fields/json-schema.js'
 import { parseQuery } from '../fields/query.js'
 import { sendProblem } from '../problem.js'
@@ -22,15 +22,15 @@ const LOOK_BYTES = 64 * 1024
 /** Largest length of a client id or subscription name. */
 const NAME_LENGTH_MAX = 65_535
 
-const CLIENT_ID: Field<string> = { ...text(NAME_LENGTH_MAX, 'The user that the session belongs to.'), isRequired: true }
+const CLIENT_ID = required(text(NAME_LENGTH_MAX, 'The user that the session belongs to.'))
 const TOPIC_QUERY = {
   topic: topicName('The topic, no wildcards.'),
-  dryRun: oneOf(['true', 'false'], 'Whether to say only what would be removed.', 'false'),
+  dryRun: flag('Whether to say only what would be removed.'),
 }
 const SESSION_QUERY = { clientId: CLIENT_ID, user: SESSION_USER }
 const SUBSCRIPTION_QUERY = {
   clientId: CLIENT_ID,
-  name: { ...text(NAME_LENGTH_MAX, 'Name of the durable subscription.'), isRequired: true },
+  name: required(text(NAME_LENGTH_MAX, 'Name of the durable subscription.')),
   user: SESSION_USER,
 }
 
@@ -56,8 +56,7 @@ export function deletionRoutes(broker: Broker, dryRun: PolicyDryRun | undefined)
       answers: { 200: { description: 'What is removed, or would be.', schema: DELETED_TOPIC_SCHEMA } },
       problems: [404, 501, 507],
       handle: async (request, reply) => {
-        const query = parseQuery(request, TOPIC_QUERY)
-        const topic = query.topic!
+        const { topic, dryRun: isDry } = parseQuery(request, TOPIC_QUERY)
         requesterOf(request).manages(topic)
         if (!(await holdsMessages(broker, topic)))
           return sendProblem(
@@ -66,7 +65,7 @@ export function deletionRoutes(broker: Broker, dryRun: PolicyDryRun | undefined)
             `nothing is stored for the topic ${JSON.stringify(topic.slice(0, 80))}`,
             404,
           )
-        if (query.dryRun === 'true') return { topic, dryRun: true, ...(await whatWouldGo(topic, dryRun, broker)) }
+        if (isDry) return { topic, dryRun: true, ...(await whatWouldGo(topic, dryRun, broker)) }
         await broker.command(({ policies }, nowMs) => policies.deleteTopic(topic, nowMs))
         return { topic, before: broker.listing.policy(topic)?.before ?? broker.highWatermark }
       },
@@ -85,7 +84,7 @@ export function deletionRoutes(broker: Broker, dryRun: PolicyDryRun | undefined)
         const { clientId, user } = parseQuery(request, SESSION_QUERY)
         const { listing } = broker
         const keys = [...listing.sessionIds(), ...listing.subscriberIds()]
-        const key = chooseSession(new Set(keys), clientId!, user, requesterOf(request))
+        const key = chooseSession(new Set(keys), clientId, user, requesterOf(request))
         await broker.command(({ sessions }, nowMs) => sessions.forget(key, nowMs))
         return { clientId }
       },
@@ -106,8 +105,8 @@ export function deletionRoutes(broker: Broker, dryRun: PolicyDryRun | undefined)
       handle: async (request) => {
         const { clientId, name, user } = parseQuery(request, SUBSCRIPTION_QUERY)
         const keys = broker.listing.subscriberIds()
-        const key = chooseSession(keys, clientId!, user, requesterOf(request))
-        await broker.command(({ subscriptions }, nowMs) => subscriptions.forget(key, name!, nowMs))
+        const key = chooseSession(keys, clientId, user, requesterOf(request))
+        await broker.command(({ subscriptions }, nowMs) => subscriptions.forget(key, name, nowMs))
         return { clientId, name }
       },
     },

@@ -4,7 +4,7 @@ import type { FastifyReply } from 'fastify'
 import type { Broker } from '../../../broker.js'
 import type { PolicyDryRun } from '../../../upkeep/policy-dry-run.js'
 import { requesterOf } from '../access/requester.js'
-import { oneOf, topicFilter } from '../fields/field.js'
+import { flag, required, topicFilter } from '../fields/field.js'
 import type { HeldBytes } from '../fields/held-bytes.js'
 import { countSchema, type JsonSchema, objectSchema } from '../fields/json-schema.js'
 import { parseQuery } from '../fields/query.js'
@@ -43,9 +43,9 @@ const DRY_RUN_SCHEMA: JsonSchema = objectSchema({
 })
 
 const filter = topicFilter('The policy with exactly this filter.')
-const ONE_QUERY = { filter: { ...filter, isRequired: true } }
+const ONE_QUERY = { filter: required(filter) }
 const PUT_QUERY = {
-  dryRun: oneOf(['true', 'false'], 'Whether to say only what the policy would remove.', 'false'),
+  dryRun: flag('Whether to say only what the policy would remove.'),
 }
 
 /** `GET`, `PUT` and `DELETE /v1/policies`. */
@@ -85,7 +85,7 @@ export function policiesRoutes(broker: Broker, held: HeldBytes, dryRun: PolicyDr
         const query = parseQuery(request, PUT_QUERY)
         const policy = parsePolicy(request.body)
         requesterOf(request).manages(policy.filter)
-        if (query.dryRun === 'true') return answerDryRun(policy, dryRun, reply)
+        if (query.dryRun) return answerDryRun(policy, dryRun, reply)
         await broker.command(({ policies }, nowMs) => policies.put(policy, nowMs))
         return policyOf(broker, policy.filter)
       },
@@ -100,9 +100,9 @@ export function policiesRoutes(broker: Broker, held: HeldBytes, dryRun: PolicyDr
       problems: [404, 507],
       handle: async (request) => {
         const { filter: only } = parseQuery(request, ONE_QUERY)
-        requesterOf(request).manages(only!)
-        const removed = policyOf(broker, only!)
-        await broker.command(({ policies }, nowMs) => policies.remove(only!, nowMs))
+        requesterOf(request).manages(only)
+        const removed = policyOf(broker, only)
+        await broker.command(({ policies }, nowMs) => policies.remove(only, nowMs))
         return removed
       },
     },

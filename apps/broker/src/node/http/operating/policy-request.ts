@@ -1,13 +1,13 @@
 import { RETENTION_DEFAULTS, type RetentionPolicy, TOMBSTONE_MS_DEFAULT, validatePolicy } from '@gomq/protocol'
 import { parseSize } from '../../configuration/values.js'
 import { parseBody } from '../fields/body.js'
-import { type Field, oneOf, refuse, topicFilter } from '../fields/field.js'
+import { type Field, oneOf, type RequiredField, refuse, required, topicFilter } from '../fields/field.js'
 
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }
 
 /** The fields of a policy in a JSON body. */
 export const POLICY_FIELDS: {
-  readonly filter: Field<string>
+  readonly filter: RequiredField<string>
   readonly maxAgeMs: Field<number | null>
   readonly maxBytes: Field<number | null>
   readonly maxCount: Field<number | null>
@@ -15,7 +15,7 @@ export const POLICY_FIELDS: {
   readonly isCompacted: Field<boolean>
   readonly tombstoneMs: Field<number | null>
 } = {
-  filter: { ...topicFilter('The topics that the policy governs.'), isRequired: true },
+  filter: required(topicFilter('The topics that the policy governs.')),
   maxAgeMs: amount(1, durationMs, "a duration such as '7d' or '12h', or milliseconds", 'Time that messages are kept.'),
   maxBytes: amount(
     1,
@@ -38,7 +38,7 @@ export const POLICY_FIELDS: {
 export function parsePolicy(given: unknown): RetentionPolicy {
   const fields = parseBody(POLICY_FIELDS, given, '{"filter": ..., "maxAgeMs": "7d"}')
   const policy: RetentionPolicy = {
-    filter: fields.filter!,
+    filter: fields.filter,
     maxAgeMs: fields.maxAgeMs ?? RETENTION_DEFAULTS.maxAgeMs,
     maxBytes: fields.maxBytes ?? RETENTION_DEFAULTS.maxBytes,
     maxCount: fields.maxCount ?? RETENTION_DEFAULTS.maxCount,

@@ -1,6 +1,15 @@
 import type { Permissions } from '@gomq/engine'
 import { CREDENTIAL_BYTES_MAX, utf8Bytes } from '@gomq/protocol'
-import { type Field, oneOf, type Parsed, refuse, text, topicFilters } from '../fields/field.js'
+import {
+  type Field,
+  oneOf,
+  type Parsed,
+  type RequiredField,
+  refuse,
+  required,
+  text,
+  topicFilters,
+} from '../fields/field.js'
 import { amount, durationMs } from './policy-request.js'
 
 /** Longest name that is accepted here. The engine checks whether it is valid. */
@@ -8,10 +17,8 @@ const NAME_LENGTH_MAX = 1024
 const FILTERS_MAX = 1000
 const PASSWORD_LENGTH_MIN = 8
 
-const permission = (description: string): Field<string[]> => ({
-  ...topicFilters(FILTERS_MAX, `${description} \`%u\` stands for the user's name and \`%c\` for the client id.`),
-  isRequired: false,
-})
+const permission = (description: string): Field<string[]> =>
+  topicFilters(FILTERS_MAX, `${description} \`%u\` stands for the user's name and \`%c\` for the client id.`)
 
 const PERMISSIONS: {
   readonly publish: Field<string[]>
@@ -22,13 +29,10 @@ const PERMISSIONS: {
   publish: permission('Topic filters that may be published to.'),
   subscribe: permission('Topic filters that may be read.'),
   administer: permission('Topic filters whose policies and topics may be changed; `#` makes an administrator.'),
-  deny: {
-    ...topicFilters(
-      FILTERS_MAX,
-      "Topic filters that may be neither published to nor read, whatever else allows it. `%u` stands for the user's name.",
-    ),
-    isRequired: false,
-  },
+  deny: topicFilters(
+    FILTERS_MAX,
+    "Topic filters that may be neither published to nor read, whatever else allows it. `%u` stands for the user's name.",
+  ),
 }
 
 const password: Field<string> = {
@@ -50,10 +54,7 @@ const password: Field<string> = {
 }
 
 /** A name in a request. */
-export const nameField = (description: string): Field<string> => ({
-  ...text(NAME_LENGTH_MAX, description),
-  isRequired: true,
-})
+export const nameField = (description: string): RequiredField<string> => required(text(NAME_LENGTH_MAX, description))
 
 const names: Field<string[]> = {
   schema: {
@@ -69,7 +70,7 @@ const names: Field<string[]> = {
 
 /** The fields of a user in a JSON body. */
 export const USER_FIELDS: {
-  readonly name: Field<string>
+  readonly name: RequiredField<string>
   readonly login: Field<'password' | 'generated' | 'certificate'>
   readonly password: Field<string>
   readonly roles: Field<string[]>
@@ -113,14 +114,14 @@ export const USER_CHANGE_FIELDS: typeof USER_FIELDS & { readonly keepOldFor: Fie
 }
 
 /** The fields of a role in a JSON body. */
-export const ROLE_FIELDS: { readonly name: Field<string> } & typeof PERMISSIONS = {
+export const ROLE_FIELDS: { readonly name: RequiredField<string> } & typeof PERMISSIONS = {
   name: nameField('Name of the role.'),
   ...PERMISSIONS,
 }
 
 /** The fields of a token in a JSON body. */
 export const TOKEN_FIELDS: {
-  readonly name: Field<string>
+  readonly name: RequiredField<string>
   readonly user: Field<string>
   readonly lifetimeMs: Field<number | null>
 } = {

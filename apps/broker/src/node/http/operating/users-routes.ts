@@ -137,7 +137,7 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
         const user: User = {
           ...NO_PERMISSIONS,
           ...permissionsIn(fields),
-          name: fields.name!,
+          name: fields.name,
           secret,
           roles: fields.roles ?? [],
         }
@@ -156,8 +156,7 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
       problems: [404, 415, 507],
       handle: async (request) => {
         const fields = parseBody(USER_CHANGE_FIELDS, request.body, BODY_EXAMPLE)
-        const name = fields.name!
-        const { roles } = fields
+        const { name, roles } = fields
         const changes = { ...permissionsIn(fields), ...(roles && { roles }) }
         const requester = requesterOf(request)
         if (Object.keys(changes).length > 0) requester.manages('#')
@@ -201,8 +200,8 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
       problems: [404, 507],
       handle: async (request) => {
         const { name } = parseQuery(request, NAME_QUERY)
-        const user = usersOf(broker).get(name!)
-        await change(request, { kind: 'removeUser', name: name! })
+        const user = usersOf(broker).get(name)
+        await change(request, { kind: 'removeUser', name })
         return user && userJson(user)
       },
     },
@@ -223,7 +222,7 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
       problems: [415, 507],
       handle: async (request) => {
         const fields = parseBody(ROLE_FIELDS, request.body, BODY_EXAMPLE)
-        const role: Role = { ...NO_PERMISSIONS, ...permissionsIn(fields), name: fields.name! }
+        const role: Role = { ...NO_PERMISSIONS, ...permissionsIn(fields), name: fields.name }
         await change(request, { kind: 'putRole', role })
         return role
       },
@@ -238,8 +237,8 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
       problems: [404, 507],
       handle: async (request) => {
         const { name } = parseQuery(request, NAME_QUERY)
-        const role = usersOf(broker).role(name!)
-        await change(request, { kind: 'removeRole', name: name! })
+        const role = usersOf(broker).role(name)
+        await change(request, { kind: 'removeRole', name })
         return role
       },
     },
@@ -267,7 +266,7 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
         requesterOf(request).managesUser(user ?? null)
         const expiresAtMs = lifetimeMs == null ? null : broker.nowMs() + lifetimeMs
         const token = TOKEN_PREFIX + randomBytes(TOKEN_BYTES).toString('base64url')
-        const added: Token = { user: user ?? '', name: name!, secret: secretOfToken(token), expiresAtMs }
+        const added: Token = { user: user ?? '', name, secret: secretOfToken(token), expiresAtMs }
         await change(request, { kind: 'addToken', token: added })
         return { ...tokenJson(added), token }
       },
@@ -283,8 +282,8 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
       handle: async (request) => {
         const { name, user = requesterOf(request).user ?? '' } = parseQuery(request, TOKEN_QUERY)
         requesterOf(request).managesUser(user)
-        const token = usersOf(broker).token(user, name!)
-        await change(request, { kind: 'revokeToken', user, name: name! })
+        const token = usersOf(broker).token(user, name)
+        await change(request, { kind: 'revokeToken', user, name })
         return token && tokenJson(token)
       },
     },
