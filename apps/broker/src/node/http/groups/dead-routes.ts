@@ -7,12 +7,11 @@ import { type Field, flag, refuse } from '../fields/field.js'
 import type { HeldBytes } from '../fields/held-bytes.js'
 import { countSchema, objectSchema } from '../fields/json-schema.js'
 import { parseQuery } from '../fields/query.js'
-import { OFFSETS_QUERY, placeOfOffset } from '../operating/listing-page.js'
-import { listingRoute } from '../operating/listing-route.js'
 import type { Route } from '../route.js'
-import { DEAD_MESSAGE_SCHEMA, DeadLetters, type DeadMessageJson } from './dead-messages.js'
+import { DEAD_MESSAGE_SCHEMA, DeadLetters } from './dead-messages.js'
 import { ONE_GROUP } from './group-fields.js'
 import { groupOf, managesGroup } from './groups-routes.js'
+import { eachOf, messageListRoute } from './message-lists.js'
 import { StoredBatches } from './stored-batches.js'
 
 /**
@@ -36,6 +35,7 @@ const offsets: Field<Offset[]> = {
       : refuse(`${name} is not a list of up to ${OFFSETS_MAX} offsets`),
 }
 const CHANGE_FIELDS = { name: ONE_GROUP, offsets }
+const CHANGE_QUERY = { dryRun: flag('Whether to say only how many messages there are, and change nothing.') }
 
 /** The functions that find messages of each kind. */
 const KINDS = {
@@ -88,23 +88,15 @@ const GONE =
 /** `GET /v1/groups/dead`, and `PUT` for `/v1/groups/redrive`, `discard`, `retry` and `cancel`. */
 export function deadRoutes(broker: Broker, held: HeldBytes): Route[] {
   return [
-    listingRoute(held, {
+    messageListRoute(broker, held, {
       path: '/v1/groups/dead',
-      right: 'subscribe',
       summary: 'Dead messages of a consumer group that can be handed out again, by offset.',
       description: 'A page of dead messages.',
       schema: DEAD_MESSAGE_SCHEMA,
-      query: { name: ONE_GROUP, ...OFFSETS_QUERY },
-      problems: [404],
-      find: async ({ requester, name, after = -1, countMax }) => {
-        for (const filter of groupOf(broker, name, requester).settings.filters) requester.reads(filter)
+      find: (name, from, countMax, requester) => {
         const letters = new DeadLetters(broker, requester)
-        const found: DeadMessageJson[] = []
-        for (const message of broker.listing.deadOf(name, after + 1, countMax))
-          found.push(await letters.describe(message))
-        return found
+        return eachOf(broker.listing.deadOf(name, from, countMax), (message) => letters.describe(message))
       },
-      placeOf: placeOfOffset,
     }),
     changeRoute(broker, 'redriven'),
     changeRoute(broker, 'discarded'),
@@ -115,9 +107,6 @@ export function deadRoutes(broker: Broker, held: HeldBytes): Route[] {
 
 function changeRoute(broker: Broker, answer: keyof typeof CHANGES): Route {
   const { path, command, kind, summary, count } = CHANGES[answer]
-  const query = {
-    dryRun: flag('Whether to say only how many messages there are, and change nothing.'),
-  }
   const schema = objectSchema(
     {
       name: { type: 'string' },
@@ -132,12 +121,12 @@ function changeRoute(broker: Broker, answer: keyof typeof CHANGES): Route {
     paths: [path],
     right: 'manage',
     summary,
-    query,
+    query: CHANGE_QUERY,
     body: CHANGE_FIELDS,
     answers: { 200: { description: 'How many there are.', schema } },
     problems: [404, 413, 415, 507],
     handle: async (request) => {
-      const isDry = parseQuery(request, query).dryRun
+      const isDry = parseQuery(request, CHANGE_QUERY).dryRun
       const fields = parseBody(CHANGE_FIELDS, request.body, '{"name": "billing"}')
       const { name } = fields
       const requester = requesterOf(request)

@@ -44,11 +44,12 @@ const WAITING_SCHEMA: JsonSchema = objectSchema({
 /** `GET /v1/groups/in-work` and `/v1/groups/waiting`. */
 export function messageLists(broker: Broker, held: HeldBytes): Route[] {
   return [
-    listRoute(broker, held, {
+    messageListRoute(broker, held, {
       path: '/v1/groups/in-work',
       summary: 'Messages that the consumers of a group have, by offset.',
       schema: IN_WORK_SCHEMA,
-      find: async (name, from, countMax, stored, requester) => {
+      find: (name, from, countMax, requester) => {
+        const stored = new StoredBatches(broker)
         const found = broker.listing.inWorkOf(name, from, countMax)
         const isShown = seesPeople(requester, groupOf(broker, name))
         return eachOf(found, async ({ offset, clientId, remote, sinceMs, attempt }) => ({
@@ -57,11 +58,12 @@ export function messageLists(broker: Broker, held: HeldBytes): Route[] {
         }))
       },
     }),
-    listRoute(broker, held, {
+    messageListRoute(broker, held, {
       path: '/v1/groups/waiting',
       summary: 'Messages of a group that failed and wait for a retry, by offset.',
       schema: WAITING_SCHEMA,
-      find: async (name, from, countMax, stored, requester) => {
+      find: (name, from, countMax, requester) => {
+        const stored = new StoredBatches(broker)
         const found = broker.listing.waitingOf(name, from, countMax)
         return eachOf(found, async ({ offset, attempts, dueMs, error }) => {
           const place = await placeOf(offset, stored, requester)
@@ -75,34 +77,37 @@ export function messageLists(broker: Broker, held: HeldBytes): Route[] {
 interface MessageList<Entry> {
   readonly path: string
   readonly summary: string
+  /** Description of the answer; `A page of messages.` by default. */
+  readonly description?: string
   readonly schema: JsonSchema
   /** Finds messages of a group, ordered by offset, from `from` on. */
-  find(name: string, from: number, countMax: number, stored: StoredBatches, requester: Requester): Promise<Entry[]>
+  find(name: string, from: number, countMax: number, requester: Requester): Promise<Entry[]>
 }
 
-function listRoute<Entry extends { readonly offset: number }>(
+/** The route of a list of a group's messages. The requester must have the right to read all topics of the group. */
+export function messageListRoute<Entry extends { readonly offset: number }>(
   broker: Broker,
   held: HeldBytes,
-  { path, summary, schema, find }: MessageList<Entry>,
+  { path, summary, description = 'A page of messages.', schema, find }: MessageList<Entry>,
 ): Route {
   return listingRoute(held, {
     path,
     right: 'subscribe',
     summary,
-    description: 'A page of messages.',
+    description,
     schema,
     query: { name: ONE_GROUP, ...OFFSETS_QUERY },
     problems: [404],
     find: ({ requester, name, after = -1, countMax }) => {
       for (const filter of groupOf(broker, name, requester).settings.filters) requester.reads(filter)
-      return find(name, after + 1, countMax, new StoredBatches(broker), requester)
+      return find(name, after + 1, countMax, requester)
     },
     placeOf: placeOfOffset,
   })
 }
 
 /** Describes the messages one by one, so that a batch shared by neighbouring messages is read only once. */
-async function eachOf<Found, Entry>(
+export async function eachOf<Found, Entry>(
   found: readonly Found[],
   describe: (one: Found) => Promise<Entry>,
 ): Promise<Entry[]> {

@@ -7,7 +7,7 @@ import { type Field, required, text } from '../fields/field.js'
 import type { HeldBytes } from '../fields/held-bytes.js'
 import { type JsonSchema, objectSchema } from '../fields/json-schema.js'
 import { parseQuery } from '../fields/query.js'
-import { byCodeUnit, LISTING_QUERY } from '../operating/listing-page.js'
+import { LISTING_QUERY, sortedAbove } from '../operating/listing-page.js'
 import { listingRoute } from '../operating/listing-route.js'
 import { amount, durationMs } from '../operating/policy-request.js'
 import type { Route } from '../route.js'
@@ -54,8 +54,8 @@ const SCHEDULE_SCHEMA: JsonSchema = objectSchema({
   mayChange: { type: 'boolean', description: 'Whether you may change the schedule.' },
 })
 
-const name = text(SCHEDULE_NAME_BYTES_MAX, 'Name of the schedule.')
-const ONE = { name: required(name) }
+const NAME = text(SCHEDULE_NAME_BYTES_MAX, 'Name of the schedule.')
+const ONE = { name: required(NAME) }
 
 const { topic, qos, ttlMs, body, encoding, key, headers } = PUBLISH_FIELDS
 const MESSAGE_FIELDS = { topic, qos, ttlMs, body, encoding, key, headers }
@@ -85,10 +85,10 @@ export function schedulesRoutes(broker: Broker, held: HeldBytes, messageBytesMax
     answers,
     problems: [404, 413, 415, 507],
     handle: async (request) => {
-      const { name: which } = parseBody(ONE, request.body, '{"name": ...}')
+      const { name } = parseBody(ONE, request.body, '{"name": ...}')
       const requester = requesterOf(request)
-      await broker.command(({ schedules }, nowMs) => schedules[action](which, publishesOf(requester), nowMs))
-      return scheduleJson(scheduleOf(broker, which), requester)
+      await broker.command(({ schedules }, nowMs) => schedules[action](name, publishesOf(requester), nowMs))
+      return scheduleJson(scheduleOf(broker, name), requester)
     },
   })
   return [
@@ -97,7 +97,7 @@ export function schedulesRoutes(broker: Broker, held: HeldBytes, messageBytesMax
       summary: 'Schedules of topics that the user may see, by name; or the one with a name.',
       description: 'A page of schedules.',
       schema: SCHEDULE_SCHEMA,
-      query: { ...LISTING_QUERY, name },
+      query: { ...LISTING_QUERY, name: NAME },
       problems: [404],
       find: ({ requester, after, name: only }) => {
         const isVisible = ({ message }: Schedule) => {
@@ -106,11 +106,9 @@ export function schedulesRoutes(broker: Broker, held: HeldBytes, messageBytesMax
         }
         const found =
           only === undefined
-            ? [...broker.listing.schedules()].filter(
-                (each) => (after === undefined || each.name > after) && isVisible(each),
-              )
+            ? sortedAbove([...broker.listing.schedules()].filter(isVisible), after, (each) => each.name)
             : [scheduleOf(broker, only, isVisible)]
-        return found.map((each) => scheduleJson(each, requester)).sort((a, b) => byCodeUnit(a.name, b.name))
+        return found.map((each) => scheduleJson(each, requester))
       },
       placeOf: (schedule) => schedule.name,
     }),
@@ -147,10 +145,10 @@ export function schedulesRoutes(broker: Broker, held: HeldBytes, messageBytesMax
       answers: { 200: { description: 'The schedule as it was.', schema: SCHEDULE_SCHEMA } },
       problems: [404, 507],
       handle: async (request) => {
-        const { name: which } = parseQuery(request, ONE)
+        const { name } = parseQuery(request, ONE)
         const requester = requesterOf(request)
-        const removed = scheduleJson(scheduleOf(broker, which), requester)
-        await broker.command(({ schedules }, nowMs) => schedules.remove(which, publishesOf(requester), nowMs))
+        const removed = scheduleJson(scheduleOf(broker, name), requester)
+        await broker.command(({ schedules }, nowMs) => schedules.remove(name, publishesOf(requester), nowMs))
         return removed
       },
     },
@@ -170,17 +168,17 @@ function publishesOf(requester: Requester): (topic: string) => void {
 }
 
 /** @throws GomqError NO_SUCH_SCHEDULE  no schedule has this name, or the schedule is not visible */
-function scheduleOf(broker: Broker, which: string, isVisible: (schedule: Schedule) => boolean = () => true): Schedule {
-  const schedule = broker.listing.schedule(which)
+function scheduleOf(broker: Broker, name: string, isVisible: (schedule: Schedule) => boolean = () => true): Schedule {
+  const schedule = broker.listing.schedule(name)
   if (schedule !== undefined && isVisible(schedule)) return schedule
-  throw new GomqError('NO_SUCH_SCHEDULE', `no schedule has the name ${JSON.stringify(which.slice(0, 80))}`)
+  throw new GomqError('NO_SUCH_SCHEDULE', `no schedule has the name ${JSON.stringify(name.slice(0, 80))}`)
 }
 
 function scheduleJson(schedule: Schedule, requester: Requester) {
-  const { name: its, message, settings, isPaused, nextMs, publishedMs, offset } = schedule
+  const { name, message, settings, isPaused, nextMs, publishedMs, offset } = schedule
   const nextRunAt = isPaused ? null : nextMs
   return {
-    name: its,
+    name,
     topic: topicOf(message),
     ...settings,
     isPaused,

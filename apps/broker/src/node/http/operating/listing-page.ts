@@ -3,7 +3,8 @@ import { type JsonSchema, objectSchema } from '../fields/json-schema.js'
 import { LongWork } from '../long-work.js'
 
 const LIMIT_MAX = 1000
-const LIMIT_DEFAULT = 100
+/** Number of entries if the request has no `limit`. */
+export const LISTING_LIMIT_DEFAULT = 100
 /** Number of names between two checks of the clock. */
 const NAMES_PER_LOOK = 100
 /** Bytes of a page, not counting its last entry. Keeps a list of long names from filling the memory. */
@@ -14,7 +15,7 @@ const NAME_LENGTH_MAX = 65_535
 /** Query parameters of a list. */
 export const LISTING_QUERY: { readonly after: Field<string>; readonly limit: Field<number> } = {
   after: text(NAME_LENGTH_MAX, 'Continues after this position: `next` of the previous page.'),
-  limit: digits(1, LIMIT_MAX, 'Entries of a page.', LIMIT_DEFAULT),
+  limit: digits(1, LIMIT_MAX, 'Entries of a page.', LISTING_LIMIT_DEFAULT),
 }
 
 /** Query parameters of a list that is sorted by the offsets of messages. */
@@ -27,9 +28,6 @@ export const OFFSETS_QUERY: { readonly after: Field<number>; readonly limit: Fie
 export function placeOfOffset({ offset }: { readonly offset: number }): string {
   return String(offset)
 }
-
-/** Number of entries if the request has no `limit`. */
-export const LISTING_LIMIT_DEFAULT: number = LIMIT_DEFAULT
 
 /** A page of a list. */
 export interface ListingPage<Entry> {
@@ -68,6 +66,17 @@ export function pageOf<Entry>(
   if (count === found.length) return { items: found }
   const items = found.slice(0, count)
   return { items, next: placeOf(items.at(-1)!) }
+}
+
+/** The entries whose position is above `after` (undefined: all), in order. For lists that can be sorted at once. */
+export function sortedAbove<Entry>(
+  entries: Iterable<Entry>,
+  after: string | undefined,
+  placeOf: (entry: Entry) => string,
+): Entry[] {
+  return [...entries]
+    .filter((entry) => after === undefined || placeOf(entry) > after)
+    .sort((a, b) => byCodeUnit(placeOf(a), placeOf(b)))
 }
 
 /**

@@ -8,7 +8,7 @@ import { LongWork } from '../long-work.js'
 import { LagCounter } from '../messages/lag-counter.js'
 import { decodePlace, encodePlace } from '../messages/subscription-place.js'
 import type { Route } from '../route.js'
-import { byCodeUnit, type LISTING_QUERY, smallestAbove } from './listing-page.js'
+import { byCodeUnit, type LISTING_QUERY, smallestAbove, sortedAbove } from './listing-page.js'
 import { type ListRequest, listingRoute } from './listing-route.js'
 import { topicTreeRoute } from './topic-tree.js'
 
@@ -150,11 +150,9 @@ function* topicNames(broker: Broker): Generator<string | undefined> {
 }
 
 /** Sorts all clients at once, because there are at most about 10,000. */
-function clientsFor(broker: Broker, { requester, after = '', countMax }: PageRequest) {
+function clientsFor(broker: Broker, { requester, after, countMax }: PageRequest) {
   const isShown = (client: ClientView) => requester.isMonitor || client.user === (requester.user ?? null)
-  return [...broker.listing.clients()]
-    .filter((client) => placeOfClient(client) > after && isShown(client))
-    .sort((a, b) => byCodeUnit(placeOfClient(a), placeOfClient(b)))
+  return sortedAbove([...broker.listing.clients()].filter(isShown), after, placeOfClient)
     .slice(0, countMax)
     .map(({ user, connectedAtMs, ...client }) => ({
       ...client,

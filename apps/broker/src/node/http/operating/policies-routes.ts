@@ -10,7 +10,7 @@ import { countSchema, type JsonSchema, objectSchema } from '../fields/json-schem
 import { parseQuery } from '../fields/query.js'
 import { sendProblem } from '../problem.js'
 import type { Route } from '../route.js'
-import { byCodeUnit, LISTING_QUERY } from './listing-page.js'
+import { LISTING_QUERY, sortedAbove } from './listing-page.js'
 import { listingRoute } from './listing-route.js'
 import { POLICY_FIELDS, parsePolicy } from './policy-request.js'
 
@@ -123,11 +123,8 @@ async function answerDryRun(policy: RetentionPolicy, dryRun: PolicyDryRun | unde
 
 /** @param maySee  whether the requester may see the topics of a filter */
 function policiesAbove(broker: Broker, after: string | undefined, maySee: (filter: string) => boolean) {
-  return broker.listing
-    .policies()
-    .filter(({ policy: { filter } }) => (after === undefined || filter > after) && maySee(filter))
-    .map((view) => policyJson(view, maySee))
-    .sort((a, b) => byCodeUnit(a.filter, b.filter))
+  const visible = broker.listing.policies().filter(({ policy }) => maySee(policy.filter))
+  return sortedAbove(visible, after, ({ policy }) => policy.filter).map((view) => policyJson(view, maySee))
 }
 
 /** @throws GomqError NO_SUCH_POLICY  no policy has this filter, or the policy is not visible */

@@ -13,7 +13,7 @@ import type { HeldBytes } from '../fields/held-bytes.js'
 import { type JsonSchema, objectSchema } from '../fields/json-schema.js'
 import { parseQuery } from '../fields/query.js'
 import type { Route } from '../route.js'
-import { byCodeUnit } from './listing-page.js'
+import { sortedAbove } from './listing-page.js'
 import { listingRoute } from './listing-route.js'
 import {
   NEW_USER_FIELDS,
@@ -103,10 +103,7 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
       summary,
       description: 'A page of them.',
       schema,
-      find: ({ requester, after = '' }) =>
-        [...entriesOf(usersOf(broker), requester)]
-          .filter((entry) => placeOf(entry) > after)
-          .sort((a, b) => byCodeUnit(placeOf(a), placeOf(b))),
+      find: ({ requester, after }) => sortedAbove(entriesOf(usersOf(broker), requester), after, placeOf),
       placeOf,
     })
   return [
@@ -184,11 +181,8 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
         'Native and MQTT clients that are connected and name no user, by address. Requests over HTTP without a user are in the log of the broker.',
       description: 'A page of them.',
       schema: ANONYMOUS_CLIENT_SCHEMA,
-      find: ({ after = '' }) =>
-        [...broker.listing.anonymousClients()]
-          .filter(({ remote }) => remote > after)
-          .sort((a, b) => byCodeUnit(a.remote, b.remote)),
-      placeOf: ({ remote }) => remote,
+      find: ({ after }) => sortedAbove(broker.listing.anonymousClients(), after, remoteOf),
+      placeOf: remoteOf,
     }),
     {
       method: 'DELETE',
@@ -318,6 +312,7 @@ function* tokensFor(users: Users, requester: Requester) {
 }
 
 const nameOf = ({ name }: { readonly name: string }): string => name
+const remoteOf = ({ remote }: { readonly remote: string }): string => remote
 const placeOfToken = ({ user, name }: { readonly user: string; readonly name: string }): string => `${user}/${name}`
 
 /** A user without its password hash. */
