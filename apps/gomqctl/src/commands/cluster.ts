@@ -4,7 +4,7 @@ import { Exit, ExitCode } from '../output/exit.js'
 import { printable } from '../output/format.js'
 import { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
-import { tableWithin } from '../output/table.js'
+import { rowsText, yesOrNo } from '../output/table.js'
 import { roundDurationText } from '../output/units.js'
 import type { GlobalOptions } from '../program/options.js'
 
@@ -31,7 +31,7 @@ const COLUMNS: readonly Column[] = [
   ['LOG END', ({ logEndOffset }) => logEndOffset],
   ['HIGH WATERMARK', (_, { highWatermark }) => highWatermark],
   ['LAG', ({ lag }) => lag],
-  ['IN SYNC', ({ isInSync }) => (isInSync === true ? 'yes' : 'no')],
+  ['IN SYNC', ({ isInSync }) => yesOrNo(isInSync)],
   ['TCP', (broker) => addressOf(broker, 'tcp')],
   ['HTTP', (broker) => addressOf(broker, 'http')],
   ['REPLICATION', (broker) => addressOf(broker, 'replication')],
@@ -69,15 +69,9 @@ export async function cluster(globals: GlobalOptions, change?: ClusterChange): P
 /** Formats the cluster for output, without a newline at the end. */
 export function clusterText(answer: ClusterAnswer, isTable: boolean, isJson: boolean, nowMs: number): string {
   if (isJson) return JSON.stringify(answer)
-  const rows = answer.brokers.map((broker) =>
-    COLUMNS.map(([, cellOf]) => printable(String(cellOf(broker, answer, nowMs) ?? ''))),
-  )
-  if (!isTable) return rows.map((row) => row.join('\t')).join('\n')
-  return tableWithin(
-    process.stdout.columns || 0,
-    COLUMNS.map(([head]) => head),
-    rows,
-  )
+  const head = COLUMNS.map(([title]) => title)
+  const rows = answer.brokers.map((broker) => COLUMNS.map(([, cellOf]) => cellOf(broker, answer, nowMs)))
+  return rowsText(head, rows, isTable)
 }
 
 function addressOf({ addresses }: ListEntry, name: 'tcp' | 'http' | 'replication'): unknown {

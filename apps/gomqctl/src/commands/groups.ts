@@ -4,7 +4,7 @@ import { type ListEntry, pagesOf } from '../connecting/broker-lists.js'
 import { printable, timeText } from '../output/format.js'
 import { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
-import { tableOf } from '../output/table.js'
+import { cellText, tableOf, yesOrNo } from '../output/table.js'
 import { durationText, durationWords, messagesText, roundDurationText } from '../output/units.js'
 import type { GlobalOptions } from '../program/options.js'
 import { hintPassedOver, lagText, printPages } from './lists.js'
@@ -132,13 +132,13 @@ export function groupText(group: ListEntry, isTable: boolean): string {
   const rows = [
     ['topics', wordsOf(group['filters'])],
     ['priorities', wordsOf(group['priorities'])],
-    ['paused', group['isPaused'] === true ? 'yes' : 'no'],
+    ['paused', yesOrNo(group['isPaused'])],
     ['lag', lagText(group, isTable)],
     ['behind', isTable ? roundDurationText(1000 * Number(group['lagSec'])) : group['lagSec']],
     ['in work', group['inWork']],
     ['waiting for a retry', group['waiting']],
     ['dead', group['dead']],
-    ['window full', group['isWindowFull'] === true ? 'yes' : 'no'],
+    ['window full', yesOrNo(group['isWindowFull'])],
     ['position', group['position']],
     ['ack timeout', durationText(group['ackTimeoutMs'])],
     ['max attempts', group['maxAttempts']],
@@ -150,7 +150,7 @@ export function groupText(group: ListEntry, isTable: boolean): string {
     ['idle expiry', group['idleExpirySec'] === 0 ? '' : durationText(1000 * Number(group['idleExpirySec']))],
     ['changed', changeText(group)],
     ['members', group['members']],
-  ].map((row) => row.map((cell) => printable(String(cell ?? ''))))
+  ].map((row) => row.map(cellText))
   const members = rowsOf(memberList, ({ clientId, remote, inWork }) => [clientId, remote, inWork])
   const inWork = rowsOf(group['inWorkList'], ({ since, ...message }) => [
     ...placeOf(message),
@@ -177,9 +177,7 @@ export function groupText(group: ListEntry, isTable: boolean): string {
 }
 
 function rowsOf(list: unknown, cellsOf: (entry: ListEntry) => readonly unknown[]): string[][] {
-  return ((list ?? []) as readonly ListEntry[]).map((entry) =>
-    cellsOf(entry).map((cell) => printable(String(cell ?? ''))),
-  )
+  return ((list ?? []) as readonly ListEntry[]).map((entry) => cellsOf(entry).map(cellText))
 }
 
 function placeOf({ offset, topic, key }: ListEntry): unknown[] {

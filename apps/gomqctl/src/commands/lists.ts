@@ -2,7 +2,7 @@ import { type ListEntry, pagesOf } from '../connecting/broker-lists.js'
 import { printable, timeText } from '../output/format.js'
 import { Notes } from '../output/notes.js'
 import { Output } from '../output/output.js'
-import { tableWithin } from '../output/table.js'
+import { rowsText, yesOrNo } from '../output/table.js'
 import { durationText, roundDurationText, sizeText } from '../output/units.js'
 import type { GlobalOptions } from '../program/options.js'
 
@@ -23,6 +23,7 @@ export type ListName =
 type Column = readonly [head: string, cellOf: (entry: ListEntry, isTable: boolean) => unknown]
 
 const textsOf = (value: unknown): unknown => (Array.isArray(value) ? value.join(' ') : value)
+const timeOf = (ms: unknown): string => (typeof ms === 'number' ? timeText(ms) : '')
 
 const PERMISSIONS: readonly Column[] = [
   ['PUBLISH', ({ publish }) => textsOf(publish)],
@@ -43,31 +44,31 @@ const COLUMNS: Readonly<Record<ListName | 'dead messages' | 'delayed messages' |
   {
     topics: [
       ['TOPIC', ({ topic }) => topic],
-      ['RETAINED', ({ retainedOffset }) => retainedOffset ?? ''],
+      ['RETAINED', ({ retainedOffset }) => retainedOffset],
     ],
     sessions: [
       ['CLIENT', ({ clientId }) => clientId],
-      ['CONNECTED', ({ connected }) => (connected === true ? 'yes' : 'no')],
-      ['CLOSED', ({ closedAt }) => (typeof closedAt === 'number' ? timeText(closedAt) : '')],
+      ['CONNECTED', ({ connected }) => yesOrNo(connected)],
+      ['CLOSED', ({ closedAt }) => timeOf(closedAt)],
       ['EXPIRY', ({ expirySec }) => `${expirySec}s`],
       ['SUBSCRIPTIONS', ({ subscriptions }) => subscriptions],
-      ['WILL', ({ hasWill }) => (hasWill === true ? 'yes' : 'no')],
+      ['WILL', ({ hasWill }) => yesOrNo(hasWill)],
     ],
     subscriptions: [
       ['CLIENT', ({ clientId }) => clientId],
       ['NAME', ({ name }) => name],
-      ['FILTERS', ({ filters }) => (Array.isArray(filters) ? filters.join(' ') : filters)],
+      ['FILTERS', ({ filters }) => textsOf(filters)],
       ['QOS', ({ qos }) => qos],
       ['POSITION', ({ position }) => position],
-      ['LAG', (entry, isTable) => lagText(entry, isTable)],
+      ['LAG', lagText],
       ['UNACKED', ({ unacked }) => unacked],
-      ['ATTACHED', ({ attached }) => (attached === true ? 'yes' : 'no')],
+      ['ATTACHED', ({ attached }) => yesOrNo(attached)],
     ],
     groups: [
       ['NAME', ({ name }) => name],
-      ['TOPICS', ({ filters }) => (Array.isArray(filters) ? filters.join(' ') : filters)],
+      ['TOPICS', ({ filters }) => textsOf(filters)],
       ['MEMBERS', ({ members }) => members],
-      ['LAG', (entry, isTable) => lagText(entry, isTable)],
+      ['LAG', lagText],
       // Scripts get the number of seconds.
       ['BEHIND', ({ lagSec }, isTable) => (isTable ? roundDurationText(1000 * Number(lagSec)) : lagSec)],
       ['IN WORK', ({ inWork }) => inWork],
@@ -80,7 +81,7 @@ const COLUMNS: Readonly<Record<ListName | 'dead messages' | 'delayed messages' |
     ],
     'dead messages': [
       ['OFFSET', ({ offset }) => offset],
-      ['DIED', ({ diedAt }) => (typeof diedAt === 'number' ? timeText(diedAt) : '')],
+      ['DIED', ({ diedAt }) => timeOf(diedAt)],
       ['TOPIC', ({ topic }) => topic],
       ['KEY', ({ key }) => key],
       ['ATTEMPTS', ({ attempts }) => attempts],
@@ -104,8 +105,8 @@ const COLUMNS: Readonly<Record<ListName | 'dead messages' | 'delayed messages' |
         'WHEN',
         ({ cron, timeZone, everyMs }) => (cron === null ? `every ${durationText(everyMs)}` : `${cron} ${timeZone}`),
       ],
-      ['NEXT', ({ nextRunAt }) => (typeof nextRunAt === 'number' ? timeText(nextRunAt) : '')],
-      ['LAST', ({ lastRunAt }) => (typeof lastRunAt === 'number' ? timeText(lastRunAt) : '')],
+      ['NEXT', ({ nextRunAt }) => timeOf(nextRunAt)],
+      ['LAST', ({ lastRunAt }) => timeOf(lastRunAt)],
       ['STATE', ({ isPaused }) => (isPaused === true ? 'paused' : 'open')],
     ],
     policies: [
@@ -113,8 +114,8 @@ const COLUMNS: Readonly<Record<ListName | 'dead messages' | 'delayed messages' |
       ['AGE', ({ maxAgeMs }) => durationText(maxAgeMs)],
       ['BYTES', ({ maxBytes }) => sizeText(maxBytes)],
       ['COUNT', ({ maxCount }) => maxCount],
-      ['ACKED', ({ isAckedRemoved }) => (isAckedRemoved === true ? 'yes' : 'no')],
-      ['COMPACT', ({ isCompacted }) => (isCompacted === true ? 'yes' : 'no')],
+      ['ACKED', ({ isAckedRemoved }) => yesOrNo(isAckedRemoved)],
+      ['COMPACT', ({ isCompacted }) => yesOrNo(isCompacted)],
       ['TOMBSTONE', ({ isCompacted, tombstoneMs }) => (isCompacted === true ? durationText(tombstoneMs) : '')],
       ['BEFORE', ({ before }) => before],
     ],
@@ -202,11 +203,7 @@ export function pageText(
   const hasOwners = name !== 'tokens' && entries.some((entry) => 'user' in entry)
   const hasDenied = entries.some((entry) => 'deny' in entry)
   const columns = [...COLUMNS[name], ...(hasOwners ? [OWNER] : []), ...(hasDenied ? [DENIED] : [])]
-  const rows = entries.map((entry) => columns.map(([, cellOf]) => printable(String(cellOf(entry, isTable) ?? ''))))
-  if (!isTable) return rows.map((row) => row.join('\t')).join('\n')
-  return tableWithin(
-    process.stdout.columns || 0,
-    columns.map(([head]) => head),
-    rows,
-  )
+  const head = columns.map(([title]) => title)
+  const rows = entries.map((entry) => columns.map(([, cellOf]) => cellOf(entry, isTable)))
+  return rowsText(head, rows, isTable)
 }

@@ -1,4 +1,5 @@
 import Table from 'cli-table3'
+import { printable } from './format.js'
 
 const LINES = [
   ...['top', 'bottom', 'left', 'right', 'mid', 'top-mid', 'top-left', 'top-right', 'bottom-mid', 'bottom-left'],
@@ -31,4 +32,20 @@ export function tableWithin(width: number, head: readonly string[], rows: readon
   if (fits(table)) return table
   const whole = turned(rows)
   return fits(whole) ? whole : rows.map((row) => turned([row])).join('\n\n')
+}
+
+/** Formats rows without a newline at the end: as a table that fits the terminal, or as tab-separated fields. */
+export function rowsText(head: readonly string[], rows: readonly (readonly unknown[])[], isTable: boolean): string {
+  const texts = rows.map((row) => row.map(cellText))
+  return isTable ? tableWithin(process.stdout.columns || 0, head, texts) : texts.map((row) => row.join('\t')).join('\n')
+}
+
+/** A value from the broker as the text of a cell. A missing value gives an empty cell. */
+export function cellText(value: unknown): string {
+  return printable(String(value ?? ''))
+}
+
+/** `yes` for true, and `no` for any other value. */
+export function yesOrNo(value: unknown): string {
+  return value === true ? 'yes' : 'no'
 }
