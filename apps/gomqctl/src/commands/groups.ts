@@ -4,6 +4,7 @@ import { type ListEntry, pagesOf } from '../connecting/broker-lists.js'
 import { printable, timeText } from '../output/format.js'
 import { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
+import { reportChange } from '../output/report-change.js'
 import { cellText, tableOf, yesOrNo } from '../output/table.js'
 import { durationText, durationWords, messagesText, roundDurationText } from '../output/units.js'
 import type { GlobalOptions } from '../program/options.js'
@@ -52,7 +53,6 @@ const PATH = '/v1/groups'
 export async function groups(request: GroupRequest, globals: GlobalOptions): Promise<void> {
   const { json } = globals
   const { action, name } = request
-  const notes = new Notes(process.stderr, globals.quiet)
   if (action === 'dead') {
     const pages = pagesOf(globals, 'groups/dead', { name })
     return printPages('dead messages', pages, globals, `no message of ${printable(name)} is dead`)
@@ -68,14 +68,13 @@ export async function groups(request: GroupRequest, globals: GlobalOptions): Pro
     const lists = { inWorkList: await listOf('/in-work'), waitingList: await listOf('/waiting') }
     const group: ListEntry = { ...about, ...lists }
     await print(`${json ? JSON.stringify(group) : groupText(group, process.stdout.isTTY)}\n`)
-    return hintPassedOver([group], notes)
+    return hintPassedOver([group], new Notes(process.stderr, globals.quiet))
   }
   const answer = (await askBroker(globals, pathOf(request), {
     method: action === 'delete' ? 'DELETE' : 'PUT',
     ...(action !== 'delete' && { body: bodyOf(request) }),
   })) as ListEntry
-  notes.report(printable(doneText(request, answer)))
-  return json ? print(`${JSON.stringify(answer)}\n`) : undefined
+  return reportChange(printable(doneText(request, answer)), answer, globals)
 }
 
 /** The path of the HTTP resource for the request. */

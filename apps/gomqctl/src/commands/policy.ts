@@ -3,6 +3,7 @@ import type { ListEntry } from '../connecting/broker-lists.js'
 import { printable } from '../output/format.js'
 import { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
+import { reportChange } from '../output/report-change.js'
 import { tableOf } from '../output/table.js'
 import { durationWords, sizeText } from '../output/units.js'
 import type { GlobalOptions } from '../program/options.js'
@@ -31,7 +32,6 @@ const PATH = '/v1/policies'
 
 /** Shows, sets or removes a retention policy through the broker's HTTP API. */
 export async function policy(request: PolicyRequest, globals: GlobalOptions): Promise<void> {
-  const notes = new Notes(process.stderr, globals.quiet)
   const { json } = globals
   const { filter } = request
   const isTable = process.stdout.isTTY && !json
@@ -41,21 +41,17 @@ export async function policy(request: PolicyRequest, globals: GlobalOptions): Pr
     return print(`${pageText('policies', items, isTable, json)}\n`)
   }
   if (request.action === 'remove') {
-    const removed = (await askBroker(globals, one, { method: 'DELETE' })) as ListEntry
-    notes.report(
-      `the policy of ${filter} is removed; from now on another policy applies to its messages, or they are kept for ever`,
-    )
-    return json ? print(`${pageText('policies', [removed], isTable, json)}\n`) : undefined
+    const removed = await askBroker(globals, one, { method: 'DELETE' })
+    const text = `the policy of ${filter} is removed; from now on another policy applies to its messages, or they are kept for ever`
+    return reportChange(text, removed, globals)
   }
   const { dryRun = false } = request.options
   const path = dryRun ? `${PATH}?dryRun=true` : PATH
   const answer = (await askBroker(globals, path, { method: 'PUT', body: bodyOf(request) })) as ListEntry
-  if (dryRun) {
-    notes.report(`nothing is changed; the policy would be: ${policyWords(bodyOf(request))}`)
-    return print(`${dryRunText(answer, isTable, json)}\n`)
-  }
-  notes.report(policyWords(answer))
-  return json ? print(`${pageText('policies', [answer], isTable, json)}\n`) : undefined
+  if (!dryRun) return reportChange(policyWords(answer), answer, globals)
+  const notes = new Notes(process.stderr, globals.quiet)
+  notes.report(`nothing is changed; the policy would be: ${policyWords(bodyOf(request))}`)
+  return print(`${dryRunText(answer, isTable, json)}\n`)
 }
 
 /** The policy as the body of the HTTP request. */

@@ -1,7 +1,6 @@
 import { askBroker, queryOf } from '../connecting/broker-http.js'
 import { printable } from '../output/format.js'
-import { Notes } from '../output/notes.js'
-import { print } from '../output/output.js'
+import { reportChange } from '../output/report-change.js'
 import { sizeText } from '../output/units.js'
 import type { GlobalOptions } from '../program/options.js'
 
@@ -15,18 +14,14 @@ const PATHS = { topic: '/v1/topics', session: '/v1/sessions', subscription: '/v1
 
 /** Removes a topic, a session or a durable subscription through the broker's HTTP API, and reports the result. */
 export async function remove(request: RemoveRequest, globals: GlobalOptions): Promise<void> {
-  const { json, quiet } = globals
   const answer = await askBroker(globals, pathOf(request), { method: 'DELETE' })
-  new Notes(process.stderr, quiet).report(printable(doneText(request, answer as { readonly deadBytes?: number })))
-  if (!json) return
-  await print(`${JSON.stringify(answer)}\n`)
+  await reportChange(printable(doneText(request, answer as { readonly deadBytes?: number })), answer, globals)
 }
 
 /** Path and query of the resource to delete. */
 export function pathOf(request: RemoveRequest): string {
   const { what, ...fields } = request
-  const texts = Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value)]))
-  return `${PATHS[what]}?${queryOf(texts)}`
+  return `${PATHS[what]}?${queryOf(fields)}`
 }
 
 function doneText(request: RemoveRequest, { deadBytes }: { readonly deadBytes?: number }): string {

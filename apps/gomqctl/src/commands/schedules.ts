@@ -1,8 +1,7 @@
 import { askBroker, queryOf } from '../connecting/broker-http.js'
 import type { ListEntry } from '../connecting/broker-lists.js'
 import { printable, timeText } from '../output/format.js'
-import { Notes } from '../output/notes.js'
-import { print } from '../output/output.js'
+import { reportChange } from '../output/report-change.js'
 import type { GlobalOptions } from '../program/options.js'
 
 /** Options of `schedules set`. An option that is not given has its default. */
@@ -36,9 +35,7 @@ const PATH = '/v1/schedules'
 /** Creates, pauses, resumes, runs or removes a schedule through the broker's HTTP API. */
 export async function schedules(request: ScheduleRequest, globals: GlobalOptions): Promise<void> {
   const answer = (await ask(request, globals)) as ListEntry
-  new Notes(process.stderr, globals.quiet).report(printable(doneText(request.action, answer)))
-  if (!globals.json) return
-  await print(`${JSON.stringify(answer)}\n`)
+  await reportChange(printable(doneText(request.action, answer)), answer, globals)
 }
 
 function ask(request: ScheduleRequest, globals: GlobalOptions): Promise<unknown> {

@@ -35,9 +35,6 @@ export async function search(text: string | undefined, options: SearchOptions, g
   const { count = COUNT_DEFAULT, timeout = TIMEOUT_MS_DEFAULT, key, header, offset } = options
   if (globals.topic.length > 1) throw usageError('search takes one topic or topic filter; run it once for each')
   const [topic] = globals.topic
-  const wanted = Object.entries({ topic, text, key, header, offset }).flatMap(([name, value]) =>
-    value === undefined ? [] : [[name, String(value)]],
-  )
   const endMs = Date.now() + timeout
   let last: SearchPage | undefined
   async function* pages(): AsyncGenerator<readonly ListEntry[]> {
@@ -45,12 +42,7 @@ export async function search(text: string | undefined, options: SearchOptions, g
     let before = options.before
     do {
       const timeoutMs = Math.max(1, Math.min(REQUEST_MS_MAX, endMs - Date.now()))
-      const limits = { limit: String(Math.min(left, PAGE_MESSAGES)), timeoutMs: String(timeoutMs) }
-      const query = {
-        ...Object.fromEntries(wanted),
-        ...limits,
-        ...(before !== undefined && { before: String(before) }),
-      }
+      const query = { topic, text, key, header, offset, limit: Math.min(left, PAGE_MESSAGES), timeoutMs, before }
       last = (await askBroker(globals, `/v1/messages/search?${queryOf(query)}`)) as SearchPage
       yield last.items
       left -= last.items.length

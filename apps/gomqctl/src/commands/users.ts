@@ -88,8 +88,8 @@ async function ask(request: UserRequest, globals: GlobalOptions): Promise<ListEn
   const { name } = request
   const send = async (method: 'POST' | 'PUT', path: string, body: object) =>
     (await askBroker(globals, path, { method, body: { name, ...body } })) as ListEntry
-  const remove = async (path: string, more: Readonly<Record<string, string>> = {}) =>
-    (await askBroker(globals, `${path}?${queryOf({ name, ...more })}`, { method: 'DELETE' })) as ListEntry
+  const remove = async (path: string, user?: string) =>
+    (await askBroker(globals, `${path}?${queryOf({ name, user })}`, { method: 'DELETE' })) as ListEntry
   switch (request.action) {
     case 'add':
       return send('POST', '/v1/users', {
@@ -118,7 +118,7 @@ async function ask(request: UserRequest, globals: GlobalOptions): Promise<ListEn
       })
     }
     case 'revokeToken':
-      return remove('/v1/tokens', request.user === undefined ? {} : { user: request.user })
+      return remove('/v1/tokens', request.user)
   }
 }
 

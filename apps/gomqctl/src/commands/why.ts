@@ -51,7 +51,7 @@ interface Failure {
 
 /** Prints the state of a message: what each group and durable subscription has done with it, and what happens next. */
 export async function why(topic: string, offset: number, globals: GlobalOptions): Promise<void> {
-  const path = `/v1/messages/history?${queryOf({ topic, offset: String(offset) })}`
+  const path = `/v1/messages/history?${queryOf({ topic, offset })}`
   const history = (await askBroker(globals, path)) as MessageHistory
   await print(`${globals.json ? JSON.stringify(history) : historyText(history, Date.now())}\n`)
 }

@@ -115,10 +115,12 @@ function basic(username: string, password: string): string {
 
 /**
  * Fields as a query string, with spaces as `%20`. With `+` for spaces, the broker would read such a `+` in a topic as
- * an invalid wildcard.
+ * an invalid wildcard. Undefined fields are left out.
  */
-export function queryOf(fields: Readonly<Record<string, string>>): string {
-  return new URLSearchParams(fields).toString().replaceAll('+', '%20')
+export function queryOf(fields: Readonly<Record<string, string | number | boolean | undefined>>): string {
+  const query = new URLSearchParams()
+  for (const [name, value] of Object.entries(fields)) if (value !== undefined) query.set(name, String(value))
+  return query.toString().replaceAll('+', '%20')
 }
 
 function isProblem(body: unknown): body is { readonly code: string; readonly detail: string } {

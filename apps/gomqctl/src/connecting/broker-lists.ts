@@ -1,4 +1,4 @@
-import { askBroker, type BrokerHttp, noBroker } from './broker-http.js'
+import { askBroker, type BrokerHttp, noBroker, queryOf } from './broker-http.js'
 
 /** An entry of one of the broker's lists, as the HTTP API returns it. */
 export type ListEntry = Readonly<Record<string, unknown>>
@@ -21,8 +21,7 @@ export async function* pagesOf(
 ): AsyncGenerator<readonly ListEntry[], void> {
   let after: string | undefined
   for (;;) {
-    const query = new URLSearchParams({ ...fields, limit: String(PAGE_ENTRIES), ...(after !== undefined && { after }) })
-    const page = await fetchPage(broker, `/v1/${list}?${query}`)
+    const page = await fetchPage(broker, `/v1/${list}?${queryOf({ ...fields, limit: PAGE_ENTRIES, after })}`)
     yield page.items
     if (page.next === undefined) return
     if (page.next === after) throw noBroker(broker.http, 'it answers with the same page again')
