@@ -7,7 +7,7 @@ import {
   parseRate,
   parseShare,
 } from '../bench/bench-flags.js'
-import { parseCount, parseDurationMs, parseFrom } from './options.js'
+import { FROM_HELP, parseCount, parseDurationMs, parseFrom } from './options.js'
 
 /** Largest number of producers, and of consumers. */
 const CONNECTIONS_MAX = 1000
@@ -29,12 +29,7 @@ export function addBenchCommands(program: Command, run: (kind: BenchKind, flags:
     ...lastOptions(),
   ])
   add('sub', 'read stored or new messages of topics, and measure the rate', [
-    new Option(
-      '-f, --from <start>',
-      "'new', 'earliest', an offset, a time such as 2026-01-31T12:00:00Z, or 1h: an hour ago",
-    )
-      .argParser(parseFrom)
-      .default('new'),
+    new Option('-f, --from <start>', FROM_HELP).argParser(parseFrom).default('new'),
     ...lengthOptions(),
     consumersOption(),
     ...lastOptions(),

@@ -43,3 +43,8 @@ export function addListCommand(
       return list()
     })
 }
+
+/** Adds the subcommand `list`, with its alias `ls`. */
+export function addListSubcommand(parent: Command, description: string, list: () => Promise<void>): void {
+  parent.command('list').alias('ls').description(description).action(list)
+}

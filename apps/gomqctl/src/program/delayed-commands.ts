@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import type { DelayedRequest } from '../commands/delayed.js'
-import { parseOffset, parseTopicName } from './options.js'
+import { parseEach, parseOffset, parseTopicName } from './options.js'
 
 /** Adds the commands for delayed messages. */
 export function addDelayedCommands(program: Command, run: (request: DelayedRequest) => Promise<void>): void {
@@ -20,10 +20,6 @@ export function addDelayedCommands(program: Command, run: (request: DelayedReque
     ['deliver', 'deliver messages now'],
   ] as const)
     add(action, description)
-      .argument(
-        '<offsets...>',
-        'offsets of the messages, as pub and list print them',
-        (text: string, before: readonly number[] | undefined) => [...(before ?? []), parseOffset(text)],
-      )
+      .argument('<offsets...>', 'offsets of the messages, as pub and list print them', parseEach(parseOffset))
       .action((topic: string, offsets: readonly number[]) => run({ action, topic, offsets }))
 }

@@ -3,7 +3,16 @@ import { validateGroupName } from '@gomq/protocol'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { GroupOptions, GroupRequest } from '../commands/groups.js'
 import { addListCommand } from './command-tree.js'
-import { parseAgeMs, parseCount, parseFilter, parseFrom, parseOffset, parseTopicName } from './options.js'
+import {
+  FROM_HELP,
+  parseAgeMs,
+  parseCount,
+  parseEach,
+  parseFilter,
+  parseFrom,
+  parseOffset,
+  parseTopicName,
+} from './options.js'
 
 /** Adds the commands for consumer groups. */
 export function addGroupCommands(
@@ -34,11 +43,7 @@ export function addGroupCommands(
   )
   add('resume', 'continue handing out messages').action((name: string) => run({ action: 'resume', name }))
   add('seek', 'move a group: every message from there on is handed out, even if it was handed out before')
-    .argument(
-      '<start>',
-      "'new', 'earliest', an offset, a time such as 2026-01-31T12:00:00Z, or 1h: an hour ago",
-      parseFrom,
-    )
+    .argument('<start>', FROM_HELP, parseFrom)
     .addOption(dryRun('say how many messages that would be'))
     .action((name: string, to: GroupOptions['from'] & {}, { dryRun = false }: { dryRun?: boolean }) =>
       run({ action: 'seek', name, to, dryRun }),
@@ -51,11 +56,7 @@ export function addGroupCommands(
     ['discard', 'discard dead messages permanently; all of them without offsets'],
   ] as const)
     add(action, description)
-      .argument(
-        '[offsets...]',
-        'offsets of messages, as the commands show and dead print them',
-        (text: string, before: readonly number[] | undefined) => [...(before ?? []), parseOffset(text)],
-      )
+      .argument('[offsets...]', 'offsets of messages, as the commands show and dead print them', parseEach(parseOffset))
       .addOption(dryRun('say how many there are'))
       .action((name: string, offsets: readonly number[], { dryRun = false }: { dryRun?: boolean }) =>
         run({ action, name, offsets, dryRun }),
@@ -68,11 +69,7 @@ export function addGroupCommands(
 function addSet(add: (word: string, description: string) => Command, run: (request: GroupRequest) => Promise<void>) {
   add('set', 'make a group, or change the given settings of a group')
     .alias('create')
-    .argument(
-      '[filters...]',
-      'topic filters: the messages that the group shares',
-      (text: string, before: readonly string[] | undefined) => [...(before ?? []), parseFilter(text)],
-    )
+    .argument('[filters...]', 'topic filters: the messages that the group shares', parseEach(parseFilter))
     .option('-f, --from <start>', "where a new group begins, as for 'seek' (default: new)", parseFrom)
     .option('--ack-timeout <time>', 'how long a consumer may hold a message (default: 30s)', parseAgeMs)
     .option('--max-attempts <n>', 'deliveries before a message is dead (default: 10)', parseCount)

@@ -307,3 +307,11 @@ export function parseHeader(
 function isOffset(text: string): boolean {
   return /^\d{1,16}$/.test(text) && Number.isSafeInteger(Number(text))
 }
+
+/** Help for an argument that {@link parseFrom} parses. */
+export const FROM_HELP = "'new', 'earliest', an offset, a time such as 2026-01-31T12:00:00Z, or 1h: an hour ago"
+
+/** Makes a parser for an argument with several values from the parser of one value. */
+export function parseEach<T>(parse: (text: string) => T): (text: string, before?: readonly T[]) => T[] {
+  return (text, before = []) => [...before, parse(text)]
+}

@@ -29,7 +29,7 @@ import { ownVersion } from '../own-version.js'
 import { addBenchCommands } from './bench-commands.js'
 import { commandFirst } from './command-first.js'
 import { rightHelp } from './command-rights.js'
-import { addListCommand, commandNamed, descendantsOf, pathOf } from './command-tree.js'
+import { addListCommand, addListSubcommand, commandNamed, descendantsOf, pathOf } from './command-tree.js'
 import { addDelayedCommands } from './delayed-commands.js'
 import { addGlobalOptions } from './global-options.js'
 import { addGroupCommands, parseGroupName } from './group-commands.js'
@@ -37,6 +37,7 @@ import { COMMAND_HELP, GLOBAL_OPTIONS_HELP, PROGRAM_HELP } from './help.js'
 import { addLogCommands } from './log-commands.js'
 import type { LogOptions, LogRequest } from './log-request.js'
 import {
+  FROM_HELP,
   type GlobalOptions,
   parseCount,
   parseDurationMs,
@@ -289,12 +290,7 @@ function addSub(program: Command, actions: Actions): void {
     .command('sub')
     .alias('subscribe')
     .description('subscribe and print messages as they arrive')
-    .option(
-      '-f, --from <start>',
-      "'new', 'earliest', an offset, a time such as 2026-01-31T12:00:00Z, or 1h: an hour ago",
-      parseFrom,
-      'new',
-    )
+    .option('-f, --from <start>', FROM_HELP, parseFrom, 'new')
     .option('-n, --count <n>', 'end after this many messages', parseCount)
     .option('-W, --timeout <time>', 'end after this time: 500ms, 10s, 2m', parseDurationMs)
     .option('--exit-at-end', 'end when all messages that are stored now are printed')
@@ -334,14 +330,15 @@ function addSearch(program: Command, actions: Actions): void {
 }
 
 function addLists(program: Command, actions: Actions): void {
+  /** Adds a list, and returns its command `delete`. */
   const add = (name: ListName, description: string) =>
     addListCommand(program, name, description, `there is 'gomqctl ${name} delete'`, () =>
       actions.lists(name, globalsOf(program)),
     )
+      .command('delete')
+      .aliases(['rm', 'remove'])
+      .allowExcessArguments(false)
   add('topics', 'print the topics that the broker knows; asks it over HTTP')
-    .command('delete')
-    .aliases(['rm', 'remove'])
-    .allowExcessArguments(false)
     .description('remove all stored messages of a topic, for every reader at once')
     .argument('<topic>', 'the topic, no wildcards', parseTopicName)
     .option('--dry-run', 'print how much it would remove, and change nothing')
@@ -349,16 +346,10 @@ function addLists(program: Command, actions: Actions): void {
       actions.remove({ what: 'topic', topic, dryRun }, globalsOf(program)),
     )
   add('sessions', 'print the sessions that the broker keeps for client ids; asks it over HTTP')
-    .command('delete')
-    .aliases(['rm', 'remove'])
-    .allowExcessArguments(false)
     .description('remove the session and the durable subscriptions of a client that is not connected')
     .argument('<client-id>')
     .action((clientId: string) => actions.remove({ what: 'session', clientId }, globalsOf(program)))
   add('subscriptions', 'print the durable subscriptions and how far each is behind; asks the broker over HTTP')
-    .command('delete')
-    .aliases(['rm', 'remove'])
-    .allowExcessArguments(false)
     .description('remove a durable subscription that no client has open')
     .argument('<client-id>')
     .argument('<name>')
@@ -370,11 +361,7 @@ function addLists(program: Command, actions: Actions): void {
 function addPolicy(program: Command, actions: Actions): void {
   const policies = program.command('policy').description('show or set how long the broker keeps messages, over HTTP')
   const filter = () => new Argument('<filter>', 'topic filter of the policy').argParser(parseFilter)
-  policies
-    .command('list')
-    .alias('ls')
-    .description('print the policies')
-    .action(() => actions.lists('policies', globalsOf(program)))
+  addListSubcommand(policies, 'print the policies', () => actions.lists('policies', globalsOf(program)))
   policies
     .command('get')
     .description('print the policy with this filter')
@@ -425,11 +412,7 @@ function addContext(program: Command, actions: Actions): void {
     .description('use a context from now on; without a name, use none')
     .argument('[name]')
     .action((name?: string) => act({ action: 'use', name }))
-  contexts
-    .command('list')
-    .alias('ls')
-    .description('print the contexts')
-    .action(() => act({ action: 'list' }))
+  addListSubcommand(contexts, 'print the contexts', () => act({ action: 'list' }))
   contexts
     .command('show')
     .description('print a context, without its password; without a name, the one in use')

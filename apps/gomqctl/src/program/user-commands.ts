@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander'
 import type { ListName } from '../commands/lists.js'
 import type { AddOptions, Grants, LoginOptions, UserRequest } from '../commands/users.js'
+import { addListSubcommand } from './command-tree.js'
 import { parseAgeMs, parseFilter } from './options.js'
 import { userPath } from './user-path.js'
 
@@ -14,11 +15,7 @@ export interface UserActions {
 /** Adds `users`, `roles` and `tokens`. */
 export function addUserCommands(program: Command, actions: UserActions): void {
   const users = program.command('users').description('manage users and their permissions, over HTTP')
-  users
-    .command('list')
-    .alias('ls')
-    .description('print the users')
-    .action(() => actions.lists('users'))
+  addListSubcommand(users, 'print the users', () => actions.lists('users'))
   users
     .command('anonymous')
     .description('print the connected clients that name no user')
@@ -72,11 +69,7 @@ export function addUserCommands(program: Command, actions: UserActions): void {
     .action((file: string, grants: Grants) => actions.importUsers(file, grants))
 
   const roles = program.command('roles').description('give permissions a name, for several users')
-  roles
-    .command('list')
-    .alias('ls')
-    .description('print the roles')
-    .action(() => actions.lists('roles'))
+  addListSubcommand(roles, 'print the roles', () => actions.lists('roles'))
   withGrants(roles.command('set'))
     .description('set what a role may do, replacing its previous permissions')
     .argument('<role>')
@@ -89,11 +82,7 @@ export function addUserCommands(program: Command, actions: UserActions): void {
     .action((name: string) => actions.users({ action: 'removeRole', name }))
 
   const tokens = program.command('tokens').description('let programs log in over HTTP without a password')
-  tokens
-    .command('list')
-    .alias('ls')
-    .description('print the tokens by name')
-    .action(() => actions.lists('tokens'))
+  addListSubcommand(tokens, 'print the tokens by name', () => actions.lists('tokens'))
   tokens
     .command('add')
     .description('make a token and print it, this once')
