@@ -1,4 +1,5 @@
 import { request } from 'node:http'
+import { expect } from 'vitest'
 
 /** Something that serves HTTP on loopback. */
 export interface HttpTarget {
@@ -12,12 +13,15 @@ export interface Answer {
   json: Record<string, unknown>
 }
 
-/** Sends one request on its own connection. */
+/** An entry of a list. */
+type Item = Record<string, unknown>
+
+/** Sends one request on its own connection. Text and bytes are sent as they are, any other body as JSON. */
 export function call(
   broker: HttpTarget,
   method: string,
   path: string,
-  body?: string | Uint8Array,
+  body?: string | object,
   headers: Record<string, string> = {},
 ): Promise<Answer> {
   return new Promise((resolve, reject) => {
@@ -40,8 +44,37 @@ export function call(
         resolve({ status: incoming.statusCode ?? 0, type: incoming.headers['content-type'] ?? '', json })
       })
     })
-    outgoing.end(body)
+    outgoing.end(typeof body === 'string' || body instanceof Uint8Array ? body : JSON.stringify(body))
   })
+}
+
+/** Sends a GET request. */
+export const get = (broker: HttpTarget, path: string, headers?: Record<string, string>): Promise<Answer> =>
+  call(broker, 'GET', path, undefined, headers)
+
+/** The entries in the first page of a list. */
+export async function itemsOf(broker: HttpTarget, path: string, headers?: Record<string, string>): Promise<Item[]> {
+  return (await get(broker, path, headers)).json['items'] as Item[]
+}
+
+/** Reads all entries of a list, in pages of `limit` entries. */
+export async function allItems(broker: HttpTarget, path: string, limit: number): Promise<Item[]> {
+  const first = `${path}${path.includes('?') ? '&' : '?'}limit=${limit}`
+  const items: Item[] = []
+  for (let url = first; ; ) {
+    const { status, json } = await get(broker, url)
+    const page = json['items'] as Item[]
+    expect(status).toBe(200)
+    expect(page.length).toBeLessThanOrEqual(limit)
+    items.push(...page)
+    if (json['next'] === undefined) return items
+    url = `${first}&after=${encodeURIComponent(String(json['next']))}`
+  }
+}
+
+/** The header with which a user logs in. */
+export function basic(user: string, password: string): Record<string, string> {
+  return { authorization: `Basic ${btoa(`${user}:${password}`)}` }
 }
 
 /** Sends a message with `POST /pub`. */

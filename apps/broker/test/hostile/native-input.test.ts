@@ -201,8 +201,7 @@ describe('hostile input over TCP closes at most its own connection:', () => {
 
   test('a client that publishes as the producer of an idempotency key does not affect HTTP', async () => {
     const broker = await startBroker()
-    const withKey = (key: string) =>
-      call(broker, 'POST', '/pub', JSON.stringify({ topic: 'a', body: key }), { 'idempotency-key': key })
+    const withKey = (key: string) => call(broker, 'POST', '/pub', { topic: 'a', body: key }, { 'idempotency-key': key })
     const native = async (key: string, firstSequence: number) => {
       const client = await TcpClient.connect(broker.tcp.port)
       onTestFinished(() => client.close())

@@ -4,7 +4,7 @@ import { pino } from 'pino'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { createHttpServer } from '../../../src/node/http/http-server.js'
 import { startBroker } from '../../harness/broker-process.js'
-import { call, publish } from '../../harness/http-client.js'
+import { call, get, publish } from '../../harness/http-client.js'
 import { batchOf, publishPacket, subscribePacket } from '../../harness/packets.js'
 import { TcpClient } from '../../harness/tcp-client.js'
 
@@ -17,7 +17,7 @@ describe('HTTP', () => {
     await publish(broker, { topic: 'B', body: 'not A' })
     await publish(broker, { topic: 'A', body: { id: 7, tags: ['x', null, true] }, retain: true })
     await publish(broker, { topic: 'A', body: '/wAB', encoding: 'base64' })
-    const page = await call(broker, 'GET', '/messages?topic=A')
+    const page = await get(broker, '/messages?topic=A')
     expect(page.json).toMatchObject({
       topic_name: 'A',
       message_list: [
@@ -44,7 +44,7 @@ describe('HTTP', () => {
     const { status } = await publish(broker, { topic: 'live', body: 'now', qos: 0 })
     expect(status).toBe(202)
     expect(await client.queue.messages(1)).toEqual([{ topic: 'live', offset: -1, value: 'now' }])
-    expect((await call(broker, 'GET', '/messages?topic=live')).json['message_list']).toEqual([])
+    expect((await get(broker, '/messages?topic=live')).json['message_list']).toEqual([])
     client.close()
   })
 
@@ -140,7 +140,7 @@ describe('HTTP', () => {
     const broker = await startBroker()
     const body = { toJSON: 1, constructor: 'x', hasOwnProperty: null, length: 0, '': { valueOf: 'y' }, 7: [] }
     expect((await publish(broker, { topic: 'names', body })).status).toBe(200)
-    const { json } = await call(broker, 'GET', '/messages?topic=names')
+    const { json } = await get(broker, '/messages?topic=names')
     expect(json['message_list']).toMatchObject([{ value: body, encoding: 'json' }])
   })
 
@@ -153,22 +153,22 @@ describe('HTTP', () => {
     for (let i = 0; i < 2; i++) await client.queue.take(PacketType.PUBACK)
     client.close()
     const valuesFrom = async (offset: number): Promise<unknown[]> => {
-      const { json } = await call(broker, 'GET', `/messages?topic=A&from=${offset}`)
+      const { json } = await get(broker, `/messages?topic=A&from=${offset}`)
       return (json['message_list'] as { value: unknown }[]).map(({ value }) => value)
     }
     expect(await valuesFrom(first + 1)).toEqual(['b', 'c', 'd'])
     expect(await valuesFrom(first + 4)).toEqual(['d'])
     expect(await valuesFrom(first + 6)).toEqual([])
-    expect((await call(broker, 'GET', `/messages?topic=A&from=${first + 7}`)).status).toBe(416)
+    expect((await get(broker, `/messages?topic=A&from=${first + 7}`)).status).toBe(416)
   })
 
   test('a full page does not read the rest of the log to find out whether more messages follow', async () => {
     const broker = await startBroker()
     for (const topic of ['A', 'B', 'B']) await publish(broker, { topic, body: topic })
-    const { json } = await call(broker, 'GET', '/messages?topic=A&limit=1')
+    const { json } = await get(broker, '/messages?topic=A&limit=1')
     const { offset } = (json['message_list'] as { offset: number }[])[0]!
     expect(json['next']).toBe(offset + 1)
-    const last = await call(broker, 'GET', `/messages?topic=A&limit=1&from=${json['next']}`)
+    const last = await get(broker, `/messages?topic=A&limit=1&from=${json['next']}`)
     expect(last.json).toEqual({ topic_name: 'A', message_list: [] })
   })
 
@@ -188,9 +188,8 @@ describe('HTTP', () => {
       status: 429,
       json: { code: 'LIMIT_EXCEEDED' },
     })
-    expect(await call(target, 'GET', '/messages?topic=A')).toMatchObject({ status: 429 })
-    for (let i = 0; i < 3; i++)
-      expect(await call(target, 'GET', '/messages?topic=A&limit=1')).toMatchObject({ status: 200 })
+    expect(await get(target, '/messages?topic=A')).toMatchObject({ status: 429 })
+    for (let i = 0; i < 3; i++) expect(await get(target, '/messages?topic=A&limit=1')).toMatchObject({ status: 200 })
 
     // The server holds an incomplete body until its connection closes.
     const half = connect(port, '127.0.0.1')
@@ -241,7 +240,7 @@ describe('HTTP', () => {
     const broker = await startBroker(['--http-hosts', 'broker.example'])
     const { port } = broker.http!
     const statusFor = async (headers: Record<string, string>): Promise<number> =>
-      (await call(broker, 'GET', '/version', undefined, headers)).status
+      (await get(broker, '/version', headers)).status
     for (const host of [
       'evil.example',
       'localhost.evil.example',

@@ -9,7 +9,7 @@ import { createHttpServer } from '../../../src/node/http/http-server.js'
 import { startBroker } from '../../harness/broker-process.js'
 import { EventSource } from '../../harness/event-source.js'
 import { GroupConsumer } from '../../harness/group-consumer.js'
-import { call, publish } from '../../harness/http-client.js'
+import { call, get, publish } from '../../harness/http-client.js'
 import { batchOf, subscribePacket } from '../../harness/packets.js'
 import { TcpClient } from '../../harness/tcp-client.js'
 
@@ -32,7 +32,7 @@ function serverOf({ broker }: BrokerProcess): FastifyInstance {
 }
 
 async function documentOf(broker: BrokerProcess): Promise<Document> {
-  return (await call(broker, 'GET', '/v1/openapi.json')).json as unknown as Document
+  return (await get(broker, '/v1/openapi.json')).json as unknown as Document
 }
 
 /**
@@ -211,7 +211,7 @@ describe('GET /v1/openapi.json', () => {
     for (const field of ['qos', 'retain', 'key', 'headers', 'ttlMs', 'topic', 'body', 'extra', 'encoding']) {
       for (const value of values) {
         const request = { topic: 'a', body: 'abcd', [field]: value }
-        const { status } = await call(broker, 'POST', '/pub', JSON.stringify(request))
+        const { status } = await call(broker, 'POST', '/pub', request)
         expect({ field, value, isTaken: status < 400 }).toEqual({
           field,
           value,

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { Broker } from '../../../../src/broker.js'
 import { httpRoutes } from '../../../../src/node/http/http-server.js'
 import { startBroker } from '../../../harness/broker-process.js'
-import { call } from '../../../harness/http-client.js'
+import { basic, call, get, type HttpTarget, itemsOf, put } from '../../../harness/http-client.js'
 
 const ROUTES = httpRoutes({
   broker: {} as Broker,
@@ -96,15 +96,22 @@ const OF_ANOTHER = /^(DELETE \/v1\/(sessions|subscriptions|tokens)|(PUT \/v1\/us
 const HIDDEN = /^(DELETE \/v1\/groups|\w+ \/v1\/groups\/[\w-]+)$/
 const NOTHING_THERE = /^DELETE \/v1\/(sessions|subscriptions)$/
 
+const ALL = { publish: ['#'], subscribe: ['#'], administer: ['#'] }
+
+/** Adds a user with a generated password, and returns the header with which the user logs in. */
+async function addUser(broker: HttpTarget, user: object, as?: Record<string, string>): Promise<Record<string, string>> {
+  const { json } = await call(broker, 'POST', '/v1/users', user, as)
+  return basic(String(json['name']), String(json['password']))
+}
+
 test('every route refuses unknown users and users without its right and changes nothing, and works with the right', async () => {
   const broker = await startBroker()
-  const all = { publish: ['#'], subscribe: ['#'], administer: ['#'] }
-  const add = async (user: object, as: Record<string, string> = {}) => {
-    const { json } = await call(broker, 'POST', '/v1/users', JSON.stringify(user), as)
-    return { authorization: `Basic ${btoa(`${json['name']}:${json['password']}`)}` }
-  }
-  const root = await add({ name: 'root', ...all })
-  const weak = await add({ name: 'weak', publish: ['other'], subscribe: ['other'], administer: ['other'] }, root)
+  const root = await addUser(broker, { name: 'root', ...ALL })
+  const weak = await addUser(
+    broker,
+    { name: 'weak', publish: ['other'], subscribe: ['other'], administer: ['other'] },
+    root,
+  )
   const { http } = broker
   const ask = async (method: string, path: string, body: object | undefined, as: Record<string, string>) => {
     const stop = new AbortController()
@@ -142,11 +149,10 @@ test('every route refuses unknown users and users without its right and changes 
 
 test('any Authorization header is ignored while there are no users', async () => {
   const broker = await startBroker()
-  const statusOf = async (authorization: string) =>
-    (await call(broker, 'GET', '/v1/topics', undefined, { authorization })).status
+  const statusOf = async (authorization: string) => (await get(broker, '/v1/topics', { authorization })).status
   const headers = ['Negotiate abc', 'Digest username="x"', 'Basic !', 'x', 'Bearer none']
   expect(await Promise.all(headers.map(statusOf))).toEqual([200, 200, 200, 200, 200])
-  await call(broker, 'POST', '/v1/users', JSON.stringify({ name: 'root', administer: ['#'] }))
+  await call(broker, 'POST', '/v1/users', { name: 'root', administer: ['#'] })
   expect(await Promise.all(headers.map(statusOf))).toEqual([401, 401, 401, 401, 401])
 })
 
@@ -154,8 +160,7 @@ test('the log names what was changed, and no dry run', async () => {
   const lines: Record<string, unknown>[] = []
   const log = pino({}, { write: (line: string) => void lines.push(JSON.parse(line) as Record<string, unknown>) })
   const broker = await startBroker([], undefined, log)
-  const put = (path: string, body: object) => call(broker, 'PUT', path, JSON.stringify(body))
-  await put('/v1/groups', { name: 'g', filters: ['a'] })
+  await put(broker, '/v1/groups', { name: 'g', filters: ['a'] })
   for (const [path, body] of [
     ['/v1/groups/seek', { name: 'g', to: 'new' }],
     ['/v1/groups/redrive', { name: 'g' }],
@@ -164,9 +169,10 @@ test('the log names what was changed, and no dry run', async () => {
     ['/v1/groups/cancel', { name: 'g' }],
     ['/v1/policies', { filter: 'a', maxCount: 1 }],
   ] as const)
-    for (const query of ['?dryRun=true', '']) expect((await put(path + query, body)).status, path + query).toBe(200)
+    for (const query of ['?dryRun=true', ''])
+      expect((await put(broker, path + query, body)).status, path + query).toBe(200)
   // A route that does not know `dryRun` does change something, so its change must be in the audit log.
-  await put('/v1/roles?dryRun=true', { name: 'r' })
+  await put(broker, '/v1/roles?dryRun=true', { name: 'r' })
   const changed = lines.filter(({ audit }) => audit === 'changed').map(({ request }) => request)
   expect(changed).toEqual([
     'PUT /v1/groups',
@@ -182,22 +188,13 @@ test('the log names what was changed, and no dry run', async () => {
 
 test('lists show what the user may see', async () => {
   const broker = await startBroker()
-  const put = (path: string, body: object, as: Record<string, string> = {}, method = 'POST') =>
-    call(broker, method, path, JSON.stringify(body), as)
-  const all = { publish: ['#'], subscribe: ['#'], administer: ['#'] }
-  const as = ({ json }: { json: Record<string, unknown> }) => ({
-    authorization: `Basic ${btoa(`${json['name']}:${json['password']}`)}`,
-  })
-  const root = as(await put('/v1/users', { name: 'root', ...all }))
-  const ann = as(await put('/v1/users', { name: 'ann', subscribe: ['a/#'], administer: ['b'] }, root))
+  const root = await addUser(broker, { name: 'root', ...ALL })
+  const ann = await addUser(broker, { name: 'ann', subscribe: ['a/#'], administer: ['b'] }, root)
   for (const topic of ['a', 'a/b', 'b', 'c']) {
-    await put('/pub', { topic, body: 'm', qos: 1, retain: true }, root)
-    await put('/v1/policies', { filter: topic, maxCount: 1 }, root, 'PUT')
+    await call(broker, 'POST', '/pub', { topic, body: 'm', qos: 1, retain: true }, root)
+    await call(broker, 'PUT', '/v1/policies', { filter: topic, maxCount: 1 }, root)
   }
-  const listed = async (path: string, key: string) =>
-    ((await call(broker, 'GET', path, undefined, ann)).json['items'] as Record<string, unknown>[]).map(
-      (item) => item[key],
-    )
+  const listed = async (path: string, key: string) => (await itemsOf(broker, path, ann)).map((item) => item[key])
   expect(await listed('/v1/topics', 'topic')).toEqual(['a', 'a/b', 'b'])
   expect(await listed('/v1/policies', 'filter')).toEqual(['a', 'a/b', 'b'])
   for (const [name, ...filters] of [
@@ -205,7 +202,7 @@ test('lists show what the user may see', async () => {
     ['g2', 'a', 'c'],
     ['g3', 'b'],
   ])
-    await put('/v1/groups', { name, filters }, root, 'PUT')
+    await call(broker, 'PUT', '/v1/groups', { name, filters }, root)
   expect(await listed('/v1/groups', 'name')).toEqual(['g1', 'g3'])
   for (const [group, status] of [
     ['g1', 403],
@@ -220,17 +217,15 @@ test('lists show what the user may see', async () => {
       ['GET', `/v1/groups/waiting?name=${group}`],
       ['PUT', '/v1/groups/cancel?dryRun=true', { name: group }],
     ] as const)
-      expect((await call(broker, method, path, body && JSON.stringify(body), ann)).status, `${method} ${path}`).toBe(
-        status,
-      )
+      expect((await call(broker, method, path, body, ann)).status, `${method} ${path}`).toBe(status)
   for (const path of ['/v1/groups?name=g2', '/v1/policies?filter=c'])
-    expect((await call(broker, 'GET', path, undefined, ann)).status, path).toBe(404)
+    expect((await get(broker, path, ann)).status, path).toBe(404)
   const own = { name: 'g4', filters: ['b'] }
-  expect((await put('/v1/groups', own, ann, 'PUT')).status).toBe(200)
+  expect((await call(broker, 'PUT', '/v1/groups', own, ann)).status).toBe(200)
   for (const beyond of [
     { name: 'g2', isPaused: true },
     { ...own, filters: ['c'] },
     { ...own, deadLetterTopic: 'c' },
   ])
-    expect((await put('/v1/groups', beyond, ann, 'PUT')).status, JSON.stringify(beyond)).toBe(403)
+    expect((await call(broker, 'PUT', '/v1/groups', beyond, ann)).status, JSON.stringify(beyond)).toBe(403)
 })

@@ -1,7 +1,7 @@
 import { brotliCompressSync, gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
-import { call } from '../../../harness/http-client.js'
+import { call, get } from '../../../harness/http-client.js'
 
 const MESSAGE = JSON.stringify({ topic: 'A', body: 'zipped' })
 
@@ -9,7 +9,7 @@ test('a body in gzip is unpacked before it is published', async () => {
   const broker = await startBroker()
   const headers = { 'content-encoding': 'GZIP' }
   expect(await call(broker, 'POST', '/pub', gzipSync(MESSAGE), headers)).toMatchObject({ status: 200 })
-  expect((await call(broker, 'GET', '/messages?topic=A')).json).toMatchObject({ message_list: [{ value: 'zipped' }] })
+  expect((await get(broker, '/messages?topic=A')).json).toMatchObject({ message_list: [{ value: 'zipped' }] })
 })
 
 test.each([

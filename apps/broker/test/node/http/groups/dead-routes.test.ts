@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
 import { GroupConsumer } from '../../../harness/group-consumer.js'
-import { call, publish, publishEach, put } from '../../../harness/http-client.js'
+import { basic, call, get, itemsOf, publish, publishEach, put } from '../../../harness/http-client.js'
 
 describe('dead messages', () => {
   test('are listed with their error, page by page, and some or all can be delivered again', async () => {
@@ -10,7 +10,7 @@ describe('dead messages', () => {
     const consumer = await GroupConsumer.join(broker.tcp.port, 'g', { filters: ['jobs'] })
     const offsets = await publishEach(broker, 'jobs', '1', '2', '3')
     await consumer.settle(await consumer.take(3), 'dead', 'no such customer')
-    const dead = async (query = '') => (await call(broker, 'GET', `/v1/groups/dead?name=g${query}`)).json
+    const dead = async (query = '') => (await get(broker, `/v1/groups/dead?name=g${query}`)).json
     await expect.poll(async () => ((await dead())['items'] as unknown[]).length).toBe(3)
     const [first] = (await dead())['items'] as Record<string, unknown>[]
     expect(first).toEqual({
@@ -43,7 +43,7 @@ describe('dead messages', () => {
     await publish(broker, { topic: 'mails', body: '2' })
     await publish(broker, { topic: 'orders', body: '3' })
     await consumer.settle(await consumer.take(3), 'dead')
-    const dead = async () => (await call(broker, 'GET', '/v1/groups/dead?name=g')).json['items'] as { topic: string }[]
+    const dead = () => itemsOf(broker, '/v1/groups/dead?name=g')
     await expect.poll(async () => (await dead()).length).toBe(3)
     expect(await call(broker, 'DELETE', '/v1/topics?topic=mails')).toMatchObject({ status: 200 })
     await setTimeout(400)
@@ -65,12 +65,11 @@ describe('dead messages', () => {
     await expect.poll(() => broker.broker.listing.group('g')!.dead).toBe(1)
     expect((await put(broker, '/v1/groups', { name: 'g', filters: ['open'] })).status).toBe(200)
     const all = { publish: ['#'], subscribe: ['#'], administer: ['#'] }
-    const add = (user: object, as = {}) => call(broker, 'POST', '/v1/users', JSON.stringify(user), as)
-    const basic = (name: string) => ({ authorization: `Basic ${btoa(`${name}:correct horse`)}` })
+    const add = (user: object, as = {}) => call(broker, 'POST', '/v1/users', user, as)
     await add({ name: 'root', password: 'correct horse', ...all })
-    await add({ name: 'ann', password: 'correct horse', subscribe: ['open'] }, basic('root'))
+    await add({ name: 'ann', password: 'correct horse', subscribe: ['open'] }, basic('root', 'correct horse'))
     const deadFor = async (name: string) =>
-      (await call(broker, 'GET', '/v1/groups/dead?name=g', undefined, basic(name))).json['items']
+      (await get(broker, '/v1/groups/dead?name=g', basic(name, 'correct horse'))).json['items']
     expect(await deadFor('root')).toMatchObject([{ topic: 'secret', key: '1', cause: 'hush' }])
     expect(await deadFor('ann')).toMatchObject([{ topic: null, key: null, cause: null }])
   })
@@ -80,7 +79,7 @@ describe('dead messages', () => {
     const consumer = await GroupConsumer.join(broker.tcp.port, 'g', { filters: ['jobs'] })
     const offsets = await publishEach(broker, 'jobs', '1', '2', '3')
     await consumer.settle(await consumer.take(3), 'dead')
-    const dead = async () => (await call(broker, 'GET', '/v1/groups/dead?name=g')).json['items'] as { offset: number }[]
+    const dead = () => itemsOf(broker, '/v1/groups/dead?name=g')
     await expect.poll(async () => (await dead()).length).toBe(3)
     const discard = async (body: object, query = '') =>
       (await put(broker, `/v1/groups/discard${query}`, { name: 'g', ...body })).json
@@ -98,7 +97,7 @@ describe('dead messages', () => {
     const consumer = await GroupConsumer.join(broker.tcp.port, 'g', { filters: ['jobs'] })
     const [offset] = await publishEach(broker, 'jobs', '1')
     await consumer.settle(await consumer.take(1), 'dead')
-    const dead = async () => (await call(broker, 'GET', '/v1/groups/dead?name=g')).json['items']
+    const dead = async () => (await get(broker, '/v1/groups/dead?name=g')).json['items']
     await expect.poll(dead).toMatchObject([{ offset, topic: 'jobs', cause: 'the consumer gave no reason' }])
     expect(await call(broker, 'DELETE', '/v1/topics?topic=dead/g')).toMatchObject({ status: 200 })
     const gone = { topic: null, key: null, cause: null, attempts: null, diedAt: null }

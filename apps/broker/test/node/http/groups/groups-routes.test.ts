@@ -2,11 +2,19 @@ import { GROUP_DEFAULTS } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { startBroker, temporaryDirectory } from '../../../harness/broker-process.js'
 import { GroupConsumer } from '../../../harness/group-consumer.js'
-import { type Answer, call, type HttpTarget, publish, put } from '../../../harness/http-client.js'
+import {
+  type Answer,
+  allItems,
+  call,
+  get,
+  type HttpTarget,
+  itemsOf,
+  publish,
+  put,
+} from '../../../harness/http-client.js'
 
 const putGroup = (broker: HttpTarget, group: unknown): Promise<Answer> => put(broker, '/v1/groups', group)
-const itemsOf = async (broker: HttpTarget, query = '') =>
-  (await call(broker, 'GET', `/v1/groups${query}`)).json['items'] as Record<string, unknown>[]
+const groupsOf = (broker: HttpTarget, query = '') => itemsOf(broker, `/v1/groups${query}`)
 
 const NOTHING_DONE = {
   ...{ isPaused: false, members: 0, inWorkSince: null, lag: 0, lagMin: 0, lagSec: 0, isLagExact: true },
@@ -37,8 +45,8 @@ describe('/v1/groups', () => {
     expect((await putGroup(broker, { name: 'billing', retry, isPaused: true })).json).toEqual(changed)
     await broker.stop()
     const again = await startBroker([], directory)
-    expect(await itemsOf(again)).toEqual([changed])
-    expect(await itemsOf(again, '?name=billing')).toEqual([{ ...changed, memberList: [] }])
+    expect(await groupsOf(again)).toEqual([changed])
+    expect(await groupsOf(again, '?name=billing')).toEqual([{ ...changed, memberList: [] }])
   })
 
   test('invalid settings are refused, and nothing is changed', async () => {
@@ -71,7 +79,7 @@ describe('/v1/groups', () => {
     const huge = '{"name":"g","filters":["a"],"retry":{"firstMs":99999999999999999999,"maxMs":1}}'
     expect(await call(broker, 'PUT', '/v1/groups', huge)).toMatchObject({ status: 400 })
     expect(await putGroup(broker, { ...group, from: { offset: 99_999 } })).toMatchObject({ status: 416 })
-    expect(await itemsOf(broker)).toEqual([])
+    expect(await groupsOf(broker)).toEqual([])
   })
 
   test('a group begins at the requested position, and its lag counts the messages of its topics', async () => {
@@ -94,15 +102,7 @@ describe('/v1/groups', () => {
     const broker = await startBroker()
     const names = ['b', 'a', 'ü', 'a-1']
     for (const name of names) await putGroup(broker, { name, filters: [name] })
-    const found: unknown[] = []
-    let after: string | undefined
-    do {
-      const place = after === undefined ? '' : `&after=${encodeURIComponent(after)}`
-      const { json } = await call(broker, 'GET', `/v1/groups?limit=1${place}`)
-      found.push(...(json['items'] as { name: string }[]).map(({ name }) => name))
-      after = json['next'] as string | undefined
-    } while (after !== undefined)
-    expect(found).toEqual([...names].sort())
+    expect((await allItems(broker, '/v1/groups', 1)).map(({ name }) => name)).toEqual([...names].sort())
   })
 
   test('a group shows its consumers and the number of their messages, and cannot be removed while it has any', async () => {
@@ -111,16 +111,16 @@ describe('/v1/groups', () => {
     for (const body of ['1', '2']) await publish(broker, { topic: 'jobs', body })
     const [first] = await consumer.take(2)
     await consumer.settle([first!])
-    const [group] = await itemsOf(broker, '?name=g')
+    const [group] = await groupsOf(broker, '?name=g')
     expect(group).toMatchObject({ members: 1, inWork: 1, lag: 0 })
     expect(group!['memberList']).toEqual([{ clientId: 'c1', remote: expect.stringContaining('127.0.0.1'), inWork: 1 }])
     const remove = () => call(broker, 'DELETE', '/v1/groups?name=g')
     expect(await remove()).toMatchObject({ status: 409, json: { code: 'SUBSCRIPTION_IN_USE' } })
     consumer.close()
-    await expect.poll(async () => (await itemsOf(broker))[0]!['members']).toBe(0)
+    await expect.poll(async () => (await groupsOf(broker))[0]!['members']).toBe(0)
     expect(await remove()).toMatchObject({ status: 200, json: { name: 'g' } })
     expect(await remove()).toMatchObject({ status: 404, json: { code: 'NO_SUCH_GROUP' } })
-    expect(await call(broker, 'GET', '/v1/groups?name=g')).toMatchObject({ status: 404 })
+    expect(await get(broker, '/v1/groups?name=g')).toMatchObject({ status: 404 })
   })
 
   test('with priorities, the lag of each topic counts from its own position', async () => {
@@ -130,6 +130,6 @@ describe('/v1/groups', () => {
     await putGroup(broker, { name: 'g', ...settings, inWorkMax: 2, from: 'earliest' })
     const consumer = await GroupConsumer.join(broker.tcp.port, 'g')
     expect((await consumer.take(2)).map(({ value }) => value)).toEqual(['fast', 'fast'])
-    expect(await itemsOf(broker)).toMatchObject([{ lag: 2, isLagExact: true, inWork: 2 }])
+    expect(await groupsOf(broker)).toMatchObject([{ lag: 2, isLagExact: true, inWork: 2 }])
   })
 })

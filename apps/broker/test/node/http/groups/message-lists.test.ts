@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
 import { GroupConsumer } from '../../../harness/group-consumer.js'
-import { call, publishEach, put } from '../../../harness/http-client.js'
+import { itemsOf, publishEach, put } from '../../../harness/http-client.js'
 
 test('messages in work and messages that wait for a retry can be listed, retried now, and cancelled', async () => {
   const broker = await startBroker()
@@ -11,8 +11,7 @@ test('messages in work and messages that wait for a retry can be listed, retried
   })
   const offsets = await publishEach(broker, 'jobs', '1', '2', '3', '4')
   const messages = await consumer.take(4)
-  const listed = async (what: string) =>
-    (await call(broker, 'GET', `/v1/groups/${what}?name=g`)).json['items'] as Record<string, unknown>[]
+  const listed = (what: string) => itemsOf(broker, `/v1/groups/${what}?name=g`)
   expect((await listed('in-work')).map(({ offset }) => offset)).toEqual(offsets)
   expect((await listed('in-work'))[0]).toEqual({
     ...{ offset: offsets[0], topic: 'jobs', key: '1', attempt: 1 },

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
 import { GroupConsumer } from '../../../harness/group-consumer.js'
-import { call, publishEach, put } from '../../../harness/http-client.js'
+import { get, publishEach, put } from '../../../harness/http-client.js'
 
 describe('PUT /v1/groups/seek', () => {
   test('moves a group, and in a dry run says what would be delivered again', async () => {
@@ -15,7 +15,7 @@ describe('PUT /v1/groups/seek', () => {
       status: 200,
       json: { ...sought, dryRun: true },
     })
-    expect((await call(broker, 'GET', '/v1/groups')).json['items']).toMatchObject([{ lag: 0 }])
+    expect((await get(broker, '/v1/groups')).json['items']).toMatchObject([{ lag: 0 }])
     expect((await put(broker, '/v1/groups/seek', seek)).json).toEqual({ ...sought, lagSec: expect.any(Number) })
     expect((await consumer.take(2)).map(({ value, attempt }) => [value, attempt])).toEqual([
       ['2', 1],

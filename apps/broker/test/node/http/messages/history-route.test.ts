@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { startBroker, temporaryDirectory } from '../../../harness/broker-process.js'
 import { GroupConsumer } from '../../../harness/group-consumer.js'
-import { call, publish, publishEach, put } from '../../../harness/http-client.js'
+import { basic, call, get, publish, publishEach, put } from '../../../harness/http-client.js'
 
 test('the history of a message says what each group has done with it, and what happens next', async () => {
   const broker = await startBroker()
@@ -17,7 +17,7 @@ test('the history of a message says what each group has done with it, and what h
   await strict.settle((await strict.take(2)).slice(1), 'retry', 'SMTP 550')
 
   const history = async (at = offset, topic = 'jobs') =>
-    (await call(broker, 'GET', `/v1/messages/history?topic=${topic}&offset=${at}`)).json
+    (await get(broker, `/v1/messages/history?topic=${topic}&offset=${at}`)).json
   const standings = async () => (await history())['groups'] as Record<string, unknown>[]
   await expect.poll(async () => (await standings()).map(({ state }) => state)).toContain('dead')
   expect(await history()).toMatchObject({ topic: 'jobs', offset, gone: null, key: 'order-7', expiresAt: null })
@@ -46,7 +46,7 @@ test('the history of a message says what each group has done with it, and what h
 
 test('a request without an offset is refused', async () => {
   const broker = await startBroker()
-  const { json } = await call(broker, 'GET', '/v1/messages/history?topic=jobs')
+  const { json } = await get(broker, '/v1/messages/history?topic=jobs')
   expect(JSON.stringify(json)).toContain('the query parameter offset is missing')
 })
 
@@ -55,7 +55,7 @@ test('a group that is moved back gets messages that it never reached, and one th
   const [first, second] = await publishEach(broker, 'jobs', '1', '2')
   await put(broker, '/v1/groups', { name: 'g', filters: ['jobs'] })
   const stateOf = async (offset: number | undefined) =>
-    (await call(broker, 'GET', `/v1/messages/history?topic=jobs&offset=${offset}`)).json['groups']
+    (await get(broker, `/v1/messages/history?topic=jobs&offset=${offset}`)).json['groups']
   const ahead = [expect.objectContaining({ state: 'ahead' })]
   const passedOver = [expect.objectContaining({ state: 'passedOver' })]
   expect(await stateOf(second)).toEqual(passedOver)
@@ -74,7 +74,7 @@ test('a message of a topic that the group did not have at that time was never de
   await consumer.settle(await consumer.take(1))
   await put(broker, '/v1/groups', { name: 'g', filters: ['a', 'b'] })
   const stateOf = async (topic: string, offset: number | undefined) =>
-    (await call(broker, 'GET', `/v1/messages/history?topic=${topic}&offset=${offset}`)).json['groups']
+    (await get(broker, `/v1/messages/history?topic=${topic}&offset=${offset}`)).json['groups']
   expect(await stateOf('a', own)).toEqual([expect.objectContaining({ state: 'done' })])
   expect(await stateOf('b', early)).toEqual([expect.objectContaining({ state: 'passedOver' })])
   await put(broker, '/v1/groups/seek', { name: 'g', to: { offset: early } })
@@ -90,7 +90,7 @@ test('the errors of earlier attempts are known after a restart', async () => {
   for (const reason of ['SMTP 421', 'SMTP 550']) await consumer.settle(await consumer.take(1), 'retry', reason)
   await first.stop()
   const second = await startBroker([], dataDir)
-  const { json } = await call(second, 'GET', `/v1/messages/history?topic=jobs&offset=${offset}`)
+  const { json } = await get(second, `/v1/messages/history?topic=jobs&offset=${offset}`)
   const common = { at: expect.any(Number), clientId: 'worker-1' }
   expect(json['groups']).toMatchObject([
     {
@@ -106,11 +106,11 @@ test('the errors of earlier attempts are known after a restart', async () => {
 test('a message that was published over HTTP names its user', async () => {
   const broker = await startBroker()
   const admin = { name: 'shop', password: 'correct horse', publish: ['#'], subscribe: ['#'], administer: ['#'] }
-  await call(broker, 'POST', '/v1/users', JSON.stringify(admin))
-  const as = { authorization: `Basic ${btoa('shop:correct horse')}` }
-  const { json } = await call(broker, 'POST', '/pub', JSON.stringify({ topic: 'jobs', body: 'x' }), as)
+  await call(broker, 'POST', '/v1/users', admin)
+  const as = basic('shop', 'correct horse')
+  const { json } = await call(broker, 'POST', '/pub', { topic: 'jobs', body: 'x' }, as)
   const path = `/v1/messages/history?topic=jobs&offset=${json['offset']}`
-  expect((await call(broker, 'GET', path, undefined, as)).json).toMatchObject({ user: 'shop', clientId: null })
+  expect((await get(broker, path, as)).json).toMatchObject({ user: 'shop', clientId: null })
 })
 
 test('a delayed message leads to where it was delivered, and a scheduled one to its schedule', async () => {
@@ -118,8 +118,7 @@ test('a delayed message leads to where it was delivered, and a scheduled one to 
   const delay = async (key: string) =>
     (await publish(broker, { topic: 'jobs', body: 'later', key, delayMs: 3_600_000 })).json['offset'] as number
   const offsets = [await delay('k'), await delay('l')]
-  const history = async (offset: number) =>
-    (await call(broker, 'GET', `/v1/messages/history?topic=jobs&offset=${offset}`)).json
+  const history = async (offset: number) => (await get(broker, `/v1/messages/history?topic=jobs&offset=${offset}`)).json
   expect(await history(offsets[0]!)).toMatchObject({ gone: null, deliverAt: expect.any(Number), mayChange: true })
   await put(broker, `/v1/delayed/deliver?topic=jobs&offset=${offsets[0]}`, {})
   await call(broker, 'DELETE', `/v1/delayed?topic=jobs&offset=${offsets[1]}`, '{}')
@@ -129,6 +128,6 @@ test('a delayed message leads to where it was delivered, and a scheduled one to 
   expect(await history(delivered)).toMatchObject({ gone: null, key: 'k', deliveredOffset: null })
 
   await put(broker, '/v1/schedules', { name: 'nightly', cron: '@daily', topic: 'jobs', body: 'x' })
-  const run = await call(broker, 'POST', '/v1/schedules/run', JSON.stringify({ name: 'nightly' }))
+  const run = await call(broker, 'POST', '/v1/schedules/run', { name: 'nightly' })
   expect(await history(run.json['lastOffset'] as number)).toMatchObject({ schedule: 'nightly', clientId: null })
 })

@@ -6,7 +6,7 @@ import { letIn, Requester } from '../../../../src/node/http/access/requester.js'
 import { HeldBytes } from '../../../../src/node/http/fields/held-bytes.js'
 import { type MessagePage, messagesRoute } from '../../../../src/node/http/messages/messages-route.js'
 import { startBroker } from '../../../harness/broker-process.js'
-import { call, publish } from '../../../harness/http-client.js'
+import { get, publish } from '../../../harness/http-client.js'
 import { batchOf, compressedBatchOf, lyingBatchOf, publishPacket } from '../../../harness/packets.js'
 import { TcpClient } from '../../../harness/tcp-client.js'
 
@@ -22,7 +22,7 @@ test('GET /messages shows the messages of compressed batches like others, page b
   const seen: string[] = []
   let pages = 0
   for (let path: string | undefined = '/messages?topic=a&limit=2'; path !== undefined; pages++) {
-    const { json } = await call(broker, 'GET', path)
+    const { json } = await get(broker, path)
     for (const { value, encoding } of json['message_list'] as { value: string; encoding: string }[]) {
       seen.push(value.trimEnd())
       expect(encoding).toBe('text')
@@ -39,7 +39,7 @@ test('GET /messages marks the messages of a batch that cannot be decompressed, a
   client.send(publishPacket(5, lyingBatchOf('a', ['1', '2'])))
   await client.queue.take(PacketType.PUBACK)
   await publish(broker, { topic: 'a', body: 'sound' })
-  const { json, status } = await call(broker, 'GET', '/messages?topic=a')
+  const { json, status } = await get(broker, '/messages?topic=a')
   expect(status).toBe(200)
   expect(json['message_list']).toMatchObject([
     { value: null, encoding: 'bad' },

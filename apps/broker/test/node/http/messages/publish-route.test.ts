@@ -1,7 +1,7 @@
 import { Attribute, attributesOf, PacketType, qosOf, ttlMsOf } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { startBroker, temporaryDirectory } from '../../../harness/broker-process.js'
-import { type Answer, call, type HttpTarget, publish } from '../../../harness/http-client.js'
+import { type Answer, call, get, type HttpTarget, publish } from '../../../harness/http-client.js'
 import { subscribePacket } from '../../../harness/packets.js'
 import { TcpClient } from '../../../harness/tcp-client.js'
 
@@ -9,7 +9,7 @@ const withKey = (broker: HttpTarget, key: string, message: unknown, path = '/pub
   call(broker, 'POST', path, JSON.stringify(message), { 'idempotency-key': key })
 
 const valuesOf = async (broker: HttpTarget, topic: string): Promise<unknown[]> => {
-  const { json } = await call(broker, 'GET', `/v1/messages?topic=${topic}`)
+  const { json } = await get(broker, `/v1/messages?topic=${topic}`)
   return (json['message_list'] as { value: unknown }[]).map(({ value }) => value)
 }
 
@@ -20,14 +20,14 @@ describe('POST /pub', () => {
     client.send(subscribePacket({ filters: ['full'] }))
     for (const path of ['/pub', '/v1/publish']) {
       const message = { topic: 'full', body: 'x', qos: 2, retain: true, key: 'k1', headers: { a: 'b' }, ttlMs: 60_000 }
-      expect((await call(broker, 'POST', path, JSON.stringify(message))).status).toBe(200)
+      expect((await call(broker, 'POST', path, message)).status).toBe(200)
       const { payload } = await client.queue.take(PacketType.DELIVER)
       expect(qosOf(payload)).toBe(2)
       expect(ttlMsOf(payload)).toBe(60_000)
       expect(attributesOf(payload) & Attribute.RETAIN).toBe(Attribute.RETAIN)
     }
     client.close()
-    const { json } = await call(broker, 'GET', '/messages?topic=full&limit=1')
+    const { json } = await get(broker, '/messages?topic=full&limit=1')
     expect(json['message_list']).toMatchObject([
       { qos: 2, retain: true, ttlMs: 60_000, value: 'x', encoding: 'text', key: 'k1', headers: { a: 'b' } },
     ])
@@ -36,7 +36,7 @@ describe('POST /pub', () => {
   test('keeps the content type of a JSON body beside other headers', async () => {
     const broker = await startBroker()
     await publish(broker, { topic: 'A', body: { n: 1 }, headers: { trace: 't' } })
-    const { json } = await call(broker, 'GET', '/messages?topic=A')
+    const { json } = await get(broker, '/messages?topic=A')
     expect(json['message_list']).toMatchObject([{ value: { n: 1 }, encoding: 'json', headers: { trace: 't' } }])
   })
 
@@ -46,8 +46,8 @@ describe('POST /pub', () => {
     let calls = 0
     const headersOf = async (path: string, message: object, headers: Record<string, string>) => {
       const topic = `traced/${calls++}`
-      await call(broker, 'POST', path, JSON.stringify({ topic, ...message }), headers)
-      const { json } = await call(broker, 'GET', `/v1/messages?topic=${topic}`)
+      await call(broker, 'POST', path, { topic, ...message }, headers)
+      const { json } = await get(broker, `/v1/messages?topic=${topic}`)
       return (json['message_list'] as { headers?: object }[])[0]!.headers
     }
     const request = { traceparent, tracestate: 'vendor=1' }
@@ -164,7 +164,7 @@ describe('POST /v1/publish/batch', () => {
     const { status, json } = await batch(broker, { topic: 'A', qos: 2, ttlMs: 60_000, messages })
     expect([status, json]).toMatchObject([200, { count: 3, durability: 'synced' }])
     const offset = json['offset'] as number
-    const { json: page } = await call(broker, 'GET', '/messages?topic=A')
+    const { json: page } = await get(broker, '/messages?topic=A')
     expect(page['message_list']).toMatchObject([
       { offset, qos: 2, ttlMs: 60_000, value: 'one', key: 'k' },
       { offset: offset + 1, value: { n: 2 }, headers: { a: 'b' } },

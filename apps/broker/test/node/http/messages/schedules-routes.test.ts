@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
 import { startBroker, temporaryDirectory } from '../../../harness/broker-process.js'
-import { type Answer, call, type HttpTarget, put } from '../../../harness/http-client.js'
+import { type Answer, call, get, type HttpTarget, put } from '../../../harness/http-client.js'
 
 const PATH = '/v1/schedules'
 const NIGHTLY = { name: 'nightly', cron: '0 2 * * *', timeZone: 'Europe/Berlin', topic: 'jobs/report', body: { a: 1 } }
 
 const change = (broker: HttpTarget, method: string, action: string, name: string): Promise<Answer> =>
-  call(broker, method, `${PATH}/${action}`, JSON.stringify({ name }))
+  call(broker, method, `${PATH}/${action}`, { name })
 
 test('PUT creates a schedule that survives a restart, GET shows it, and DELETE removes it', async () => {
   const directory = await temporaryDirectory()
@@ -23,8 +23,8 @@ test('PUT creates a schedule that survives a restart, GET shows it, and DELETE r
   ).toMatchObject({ everyMs: 600_000, timeZone: null })
   await broker.stop()
   const again = await startBroker([], directory)
-  expect((await call(again, 'GET', `${PATH}?name=nightly`)).json).toEqual({ items: [answer.json] })
-  const first = (await call(again, 'GET', `${PATH}?limit=1`)).json
+  expect((await get(again, `${PATH}?name=nightly`)).json).toEqual({ items: [answer.json] })
+  const first = (await get(again, `${PATH}?limit=1`)).json
   expect(first).toMatchObject({ items: [{ name: 'beat' }], next: 'beat' })
   expect(await call(again, 'DELETE', `${PATH}?name=nightly`)).toMatchObject({ status: 200, json: answer.json })
   expect(await call(again, 'DELETE', `${PATH}?name=nightly`)).toMatchObject({
@@ -40,7 +40,7 @@ test('a schedule can be paused, resumed and run on demand', async () => {
   const { json } = await change(broker, 'POST', 'run', 'nightly')
   expect(json).toMatchObject({ isPaused: true, lastOffset: expect.any(Number), lastRunAt: expect.any(Number) })
   expect((await change(broker, 'PUT', 'resume', 'nightly')).json).toMatchObject({ isPaused: false })
-  const messages = (await call(broker, 'GET', '/v1/messages?topic=jobs/report')).json['message_list']
+  const messages = (await get(broker, '/v1/messages?topic=jobs/report')).json['message_list']
   expect(messages).toMatchObject([
     { offset: json['lastOffset'], key: 'nightly', headers: { 'schedule-name': 'nightly' } },
   ])

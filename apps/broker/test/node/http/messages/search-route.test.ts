@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
-import { call, type HttpTarget, publish, publishEach } from '../../../harness/http-client.js'
+import { basic, call, get, type HttpTarget, publish, publishEach } from '../../../harness/http-client.js'
 
 /** Answers of `GET /v1/messages/search`, one after the other, until nothing is left to search. */
 async function searchAll(broker: HttpTarget, query: string, headers = {}): Promise<Record<string, unknown>[][]> {
   const pages: Record<string, unknown>[][] = []
   for (let before = ''; ; ) {
-    const { status, json } = await call(broker, 'GET', `/v1/messages/search?${query}${before}`, undefined, headers)
+    const { status, json } = await get(broker, `/v1/messages/search?${query}${before}`, headers)
     expect([status, json], query).toEqual([200, expect.anything()])
     pages.push(json['items'] as Record<string, unknown>[])
     if (json['next'] === undefined) return pages
@@ -45,13 +45,13 @@ describe('GET /v1/messages/search', () => {
         { key: null, preview: '{"id":7,"Name":"Ärger"}' },
       ],
     ])
-    expect(await call(broker, 'GET', '/v1/messages/search?topic=a%23')).toMatchObject({ status: 400 })
+    expect(await get(broker, '/v1/messages/search?topic=a%23')).toMatchObject({ status: 400 })
   })
 
   test('says how far it has searched and continues there, even if its time limit is much too short', async () => {
     const broker = await startBroker()
     const messages = Array.from({ length: 3000 }, (_, at) => ({ body: `message ${at} ${'x'.repeat(1000)}` }))
-    for (const topic of ['a', 'b']) await call(broker, 'POST', '/v1/publish/batch', JSON.stringify({ topic, messages }))
+    for (const topic of ['a', 'b']) await call(broker, 'POST', '/v1/publish/batch', { topic, messages })
     for (const topic of ['a', 'b', 'a'])
       await publishEach(broker, topic, ...messages.slice(0, 30).map(({ body }) => body))
 
@@ -68,13 +68,13 @@ describe('GET /v1/messages/search', () => {
     const [own] = await publishEach(broker, 'orders/eu', 'x')
     const [secret] = await publishEach(broker, 'wages', 'x')
     expect(await found(broker, 'text=x')).toEqual([secret, own])
-    const add = (user: object) => call(broker, 'POST', '/v1/users', JSON.stringify(user))
+    const add = (user: object) => call(broker, 'POST', '/v1/users', user)
     await add({ name: 'admin', password: 'correct horse battery', administer: ['#'] })
-    const as = (name: string) => ({ authorization: `Basic ${btoa(`${name}:correct horse battery`)}` })
+    const as = (name: string) => basic(name, 'correct horse battery')
     const clerk = { name: 'clerk', password: 'correct horse battery', subscribe: ['orders/#'] }
-    expect(await call(broker, 'POST', '/v1/users', JSON.stringify(clerk), as('admin'))).toMatchObject({ status: 200 })
+    expect(await call(broker, 'POST', '/v1/users', clerk, as('admin'))).toMatchObject({ status: 200 })
     expect(await found(broker, 'text=x', as('clerk'))).toEqual([own])
     expect(await found(broker, `offset=${secret}`, as('clerk'))).toEqual([])
-    expect(await call(broker, 'GET', '/v1/messages/search')).toMatchObject({ status: 401 })
+    expect(await get(broker, '/v1/messages/search')).toMatchObject({ status: 401 })
   })
 })

@@ -4,7 +4,7 @@ import { nodeFileSystem } from '@gomq/storage/node'
 import { expect, onTestFinished, test } from 'vitest'
 import { startBroker, temporaryDirectory } from '../../../harness/broker-process.js'
 import { EventSource } from '../../../harness/event-source.js'
-import { call, publish } from '../../../harness/http-client.js'
+import { get, publish } from '../../../harness/http-client.js'
 
 test('after a restore, a client that continues from an old offset, page or event id gets all later messages', async () => {
   const folder = await temporaryDirectory()
@@ -32,10 +32,10 @@ test('after a restore, a client that continues from an old offset, page or event
   onTestFinished(() => again.close())
   await expect.poll(() => again.values).toEqual(news.slice(28))
 
-  const { json: page } = await call(second, 'GET', `/messages?topic=a&from=${lastOffset + 1}`)
+  const { json: page } = await get(second, `/messages?topic=a&from=${lastOffset + 1}`)
   expect((page['message_list'] as { value: string }[]).map(({ value }) => value)).toEqual(news)
   expect(page['missed']).toEqual(missed)
-  const { json: all } = await call(second, 'GET', '/messages?topic=a')
+  const { json: all } = await get(second, '/messages?topic=a')
   expect((all['message_list'] as { value: string }[]).map(({ value }) => value)).toEqual(['kept', ...news])
   expect(all['missed']).toBeUndefined()
 })

@@ -5,7 +5,7 @@ import { createHttpServer } from '../../../../src/node/http/http-server.js'
 import { STREAM_CREDIT } from '../../../../src/node/http/messages/event-stream.js'
 import { startBroker } from '../../../harness/broker-process.js'
 import { EventSource } from '../../../harness/event-source.js'
-import { call, type HttpTarget, publish } from '../../../harness/http-client.js'
+import { get, type HttpTarget, publish } from '../../../harness/http-client.js'
 import { compressedBatchOf, lyingBatchOf, publishPacket } from '../../../harness/packets.js'
 import { TcpClient } from '../../../harness/tcp-client.js'
 
@@ -156,16 +156,16 @@ describe('GET /v1/subscribe', () => {
     ]
     for (const [query, lastEventId, code] of table)
       await expect(open(broker, query, lastEventId), query.slice(0, 40)).rejects.toThrow(`"code":"${code}"`)
-    const { json } = await call(broker, 'GET', '/healthz')
+    const { json } = await get(broker, '/healthz')
     expect(json).toMatchObject({ subscriptions: 0, connections: 0 })
   })
 
   test('forgets a stream when its client has left', async () => {
     const broker = await startBroker()
     const sources = await Promise.all(Array.from({ length: 20 }, () => open(broker, 'topic=a')))
-    expect((await call(broker, 'GET', '/healthz')).json).toMatchObject({ subscriptions: 20 })
+    expect((await get(broker, '/healthz')).json).toMatchObject({ subscriptions: 20 })
     for (const source of sources) source.close()
-    await expect.poll(async () => (await call(broker, 'GET', '/healthz')).json['subscriptions']).toBe(0)
+    await expect.poll(async () => (await get(broker, '/healthz')).json['subscriptions']).toBe(0)
   })
 
   test('ends with a problem event when the broker stops', async () => {

@@ -1,13 +1,13 @@
 import { describe, expect, test, vi } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
-import { call, publish } from '../../../harness/http-client.js'
+import { call, get, itemsOf, publish } from '../../../harness/http-client.js'
 
 const valuesOf = async (broker: Parameters<typeof call>[0], topic: string) => {
-  const { json } = await call(broker, 'GET', `/messages?topic=${topic}`)
+  const { json } = await get(broker, `/messages?topic=${topic}`)
   return (json['message_list'] as { value: unknown }[]).map(({ value }) => value)
 }
 const topicsOf = async (broker: Parameters<typeof call>[0]) =>
-  ((await call(broker, 'GET', '/v1/topics')).json['items'] as { topic: string }[]).map(({ topic }) => topic)
+  (await itemsOf(broker, '/v1/topics')).map(({ topic }) => topic)
 
 describe('DELETE /v1/topics', () => {
   test('removes all messages of one topic, also the retained one, and later messages are kept', async () => {
@@ -31,16 +31,16 @@ describe('DELETE /v1/topics', () => {
     const broker = await startBroker()
     await publish(broker, { topic: 'A', body: 'later', delayMs: 3_600_000 })
     expect((await call(broker, 'DELETE', '/v1/topics?topic=A')).status).toBe(200)
-    await vi.waitFor(async () => expect((await call(broker, 'GET', '/v1/delayed?topic=A')).json['items']).toEqual([]))
+    await vi.waitFor(async () => expect((await get(broker, '/v1/delayed?topic=A')).json['items']).toEqual([]))
     expect((await call(broker, 'DELETE', '/v1/topics?topic=A')).status).toBe(404)
   })
 
   test('keeps the limits that applied to the topic', async () => {
     const broker = await startBroker()
-    await call(broker, 'PUT', '/v1/policies', JSON.stringify({ filter: '#', maxAgeMs: '7d' }))
+    await call(broker, 'PUT', '/v1/policies', { filter: '#', maxAgeMs: '7d' })
     await publish(broker, { topic: 'A', body: 'old' })
     await call(broker, 'DELETE', '/v1/topics?topic=A')
-    const { json } = await call(broker, 'GET', '/v1/policies?filter=A')
+    const { json } = await get(broker, '/v1/policies?filter=A')
     expect(json).toMatchObject({ items: [{ filter: 'A', maxAgeMs: 604_800_000 }] })
   })
 

@@ -2,26 +2,9 @@ import { PacketType } from '@gomq/protocol'
 import { connectPacket } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
-import { call, type HttpTarget, publish } from '../../../harness/http-client.js'
+import { allItems, get, publish } from '../../../harness/http-client.js'
 import { batchOf, subscribePacket } from '../../../harness/packets.js'
 import { TcpClient } from '../../../harness/tcp-client.js'
-
-type Items = Record<string, unknown>[]
-
-/** Reads all entries of a list, page by page. */
-async function all(broker: HttpTarget, path: string, limit: number): Promise<Items> {
-  const items: Items = []
-  let after: string | undefined
-  do {
-    const place = after === undefined ? '' : `&after=${encodeURIComponent(after)}`
-    const { status, json } = await call(broker, 'GET', `${path}?limit=${limit}${place}`)
-    expect(status).toBe(200)
-    expect((json['items'] as Items).length).toBeLessThanOrEqual(limit)
-    items.push(...(json['items'] as Items))
-    after = json['next'] as string | undefined
-  } while (after !== undefined)
-  return items
-}
 
 describe('lists', () => {
   test('GET /v1/topics returns topics in order, with the offset of the retained message', async () => {
@@ -32,7 +15,7 @@ describe('lists', () => {
     await publish(broker, { topic: 'b', body: 'x', retain: true })
     await publish(broker, { topic: 'b', body: '', retain: true })
     for (const limit of [1, 2, 3, 1000]) {
-      const topics = await all(broker, '/v1/topics', limit)
+      const topics = await allItems(broker, '/v1/topics', limit)
       expect(topics.map(({ topic }) => topic)).toEqual([...names].sort())
       expect(topics.filter(({ retainedOffset }) => retainedOffset !== null)).toEqual([
         { topic: 'a/2', retainedOffset: json['offset'] },
@@ -54,12 +37,12 @@ describe('lists', () => {
       { clientId: 'c0', connected: true, expirySec: 604_800, closedAt: null, subscriptions: 1, hasWill: false },
       { clientId: 'c1', connected: true, expirySec: 1000, closedAt: null, subscriptions: 0, hasWill: true },
     ]
-    expect(await all(broker, '/v1/sessions', 1)).toEqual(expected)
+    expect(await allItems(broker, '/v1/sessions', 1)).toEqual(expected)
     client.close()
     await expect
-      .poll(() => all(broker, '/v1/sessions', 100))
+      .poll(() => allItems(broker, '/v1/sessions', 100))
       .toEqual([expected[0], { ...expected[1], connected: false, closedAt: expect.any(Number) }])
-    expect(JSON.stringify(await all(broker, '/v1/sessions', 100))).not.toContain('secret')
+    expect(JSON.stringify(await allItems(broker, '/v1/sessions', 100))).not.toContain('secret')
     other.close()
   })
 
@@ -79,18 +62,18 @@ describe('lists', () => {
     await client.queue.take(PacketType.ACKED)
     const common = { clientId: 'c', name: 'n', filters: ['a', 'b/#'], qos: 1 }
     await expect
-      .poll(() => all(broker, '/v1/subscriptions', 10))
+      .poll(() => allItems(broker, '/v1/subscriptions', 10))
       .toEqual([
         { ...common, attached: true, unacked: 2, lag: 0, isLagExact: true, position: broker.broker.highWatermark },
       ])
     client.close()
     await expect
-      .poll(async () => (await all(broker, '/v1/subscriptions', 10))[0])
+      .poll(async () => (await allItems(broker, '/v1/subscriptions', 10))[0])
       .toMatchObject({ ...common, attached: false, unacked: 2 })
     await publish(broker, { topic: 'other', body: 'x' })
-    expect(await all(broker, '/v1/subscriptions', 10)).toMatchObject([{ lag: 0, isLagExact: true }])
+    expect(await allItems(broker, '/v1/subscriptions', 10)).toMatchObject([{ lag: 0, isLagExact: true }])
     for (const topic of ['a', 'other', 'b/c']) await publish(broker, { topic, body: 'x' })
-    expect(await all(broker, '/v1/subscriptions', 10)).toMatchObject([{ lag: 2, isLagExact: true }])
+    expect(await allItems(broker, '/v1/subscriptions', 10)).toMatchObject([{ lag: 2, isLagExact: true }])
   })
 
   test('the pages of subscriptions list the names of a client, and then the next client', async () => {
@@ -106,7 +89,7 @@ describe('lists', () => {
       client.close()
     }
     for (const limit of [1, 2, 7, 8, 20, 21, 1000]) {
-      const found = await all(broker, '/v1/subscriptions', limit)
+      const found = await allItems(broker, '/v1/subscriptions', limit)
       expect(found.map(({ clientId, name }) => `${clientId} ${name}`)).toEqual([...expected].sort())
     }
   })
@@ -120,7 +103,7 @@ describe('lists', () => {
       'subscriptions?after=_w',
       'topics?x=1',
     ])
-      expect(await call(broker, 'GET', `/v1/${path}`), path).toMatchObject({
+      expect(await get(broker, `/v1/${path}`), path).toMatchObject({
         status: 400,
         json: { code: 'INVALID_ARGUMENT' },
       })

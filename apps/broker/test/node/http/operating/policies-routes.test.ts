@@ -5,11 +5,11 @@ import { createHttpServer } from '../../../../src/node/http/http-server.js'
 import type { PolicyDryRun } from '../../../../src/upkeep/policy-dry-run.js'
 import { startBroker, temporaryDirectory } from '../../../harness/broker-process.js'
 import { EventSource } from '../../../harness/event-source.js'
-import { type Answer, call, type HttpTarget, publish } from '../../../harness/http-client.js'
+import { type Answer, allItems, call, get, type HttpTarget, publishEach } from '../../../harness/http-client.js'
 
 const put = (broker: HttpTarget, policy: unknown, query = ''): Promise<Answer> =>
   call(broker, 'PUT', `/v1/policies${query}`, JSON.stringify(policy))
-const policies = async (broker: HttpTarget, query = '') => (await call(broker, 'GET', `/v1/policies${query}`)).json
+const policies = async (broker: HttpTarget, query = '') => (await get(broker, `/v1/policies${query}`)).json
 const one = (filter: string) => `?filter=${encodeURIComponent(filter)}`
 
 describe('/v1/policies', () => {
@@ -64,14 +64,7 @@ describe('/v1/policies', () => {
     const broker = await startBroker()
     const filters = ['b', 'a/#', '+/x', 'ü']
     for (const filter of filters) await put(broker, { filter })
-    const found: unknown[] = []
-    let after: string | undefined
-    do {
-      const page = await policies(broker, `?limit=1${after === undefined ? '' : `&after=${encodeURIComponent(after)}`}`)
-      found.push(...(page['items'] as { filter: string }[]).map(({ filter }) => filter))
-      after = page['next'] as string | undefined
-    } while (after !== undefined)
-    expect(found).toEqual([...filters].sort())
+    expect((await allItems(broker, '/v1/policies', 1)).map(({ filter }) => filter)).toEqual([...filters].sort())
   })
 
   test('DELETE removes a policy once', async () => {
@@ -80,7 +73,7 @@ describe('/v1/policies', () => {
     const remove = () => call(broker, 'DELETE', `/v1/policies${one('a/#')}`)
     expect(await remove()).toMatchObject({ status: 200, json: { filter: 'a/#', maxCount: 1 } })
     expect(await remove()).toMatchObject({ status: 404, json: { code: 'NO_SUCH_POLICY' } })
-    expect(await call(broker, 'GET', `/v1/policies${one('a/#')}`)).toMatchObject({ status: 404 })
+    expect(await get(broker, `/v1/policies${one('a/#')}`)).toMatchObject({ status: 404 })
     expect((await call(broker, 'DELETE', '/v1/policies')).status).toBe(400)
   })
 
@@ -113,26 +106,22 @@ describe('/v1/policies', () => {
 
   test('a dry run counts the stored messages, without those that a policy would keep', async () => {
     const broker = await startBroker()
-    const offsets: number[] = []
-    for (const body of ['1', '2', '3'])
-      offsets.push((await publish(broker, { topic: 'a', body })).json['offset'] as number)
+    const offsets = await publishEach(broker, 'a', '1', '2', '3')
     const answer = await put(broker, { filter: 'a', maxCount: 1 }, '?dryRun=true')
     expect(answer).toMatchObject({ status: 200, json: { dryRun: true, before: offsets[1]! + 1 } })
     expect(answer.json['deadBytes']).toBe(2 * (answer.json['liveBytes'] as number))
-    expect((await call(broker, 'GET', '/messages?topic=a')).json['message_list']).toHaveLength(3)
+    expect((await get(broker, '/messages?topic=a')).json['message_list']).toHaveLength(3)
   })
 
   test('/messages leaves out removed messages, and an event stream reports what it has missed', async () => {
     const broker = await startBroker()
     await put(broker, { filter: 'a' })
-    const offsets: number[] = []
-    for (const body of ['1', '2', '3'])
-      offsets.push((await publish(broker, { topic: 'a', body })).json['offset'] as number)
+    const offsets = await publishEach(broker, 'a', '1', '2', '3')
     const { version } = broker.broker.retentionRules()
     const floors = [{ filter: 'a', before: offsets[2]! as never }]
     await broker.broker.command(({ policies }, nowMs) => policies.handleSurvey(floors, version, nowMs))
     expect((await policies(broker))['items']).toMatchObject([{ before: offsets[2] }])
-    const { json } = await call(broker, 'GET', '/messages?topic=a')
+    const { json } = await get(broker, '/messages?topic=a')
     expect((json['message_list'] as { value: string }[]).map(({ value }) => value)).toEqual(['3'])
     const source = await EventSource.open(broker, `/v1/subscribe?topic=a&from=${offsets[0]}`)
     onTestFinished(() => source.close())

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { StatsRecorder } from '../../../../src/node/http/operating/stats-recorder.js'
 import { startBroker } from '../../../harness/broker-process.js'
-import { call, publish } from '../../../harness/http-client.js'
+import { get, publish } from '../../../harness/http-client.js'
 
 test('the broker remembers its load, and how far groups were behind', async () => {
   const { broker, http } = await startBroker()
@@ -24,10 +24,10 @@ test('the broker remembers its load, and how far groups were behind', async () =
 
 test('GET /v1/stats returns the last quarter of an hour, or the last day', async () => {
   const broker = await startBroker()
-  const now = await call(broker, 'GET', '/v1/stats')
+  const now = await get(broker, '/v1/stats')
   expect(now).toMatchObject({ status: 200, json: { id: broker.broker.id, times: [], series: { publishedPerSec: [] } } })
-  expect((await call(broker, 'GET', '/v1/stats?last=24h&after=1')).status).toBe(200)
-  expect(await call(broker, 'GET', '/v1/stats?last=1h')).toMatchObject({
+  expect((await get(broker, '/v1/stats?last=24h&after=1')).status).toBe(200)
+  expect(await get(broker, '/v1/stats?last=1h')).toMatchObject({
     status: 400,
     json: { detail: expect.stringContaining('"15m", "24h"') },
   })

@@ -1,21 +1,14 @@
 import { expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
-import { call, type HttpTarget, publish } from '../../../harness/http-client.js'
+import { allItems, type HttpTarget, publish } from '../../../harness/http-client.js'
 
 /** Names of the levels below a prefix: `eu` for a topic, `eu/` for one with topics below, `eu|eu/` for both. */
 async function levels(broker: HttpTarget, under: string, limit: number): Promise<string[]> {
-  const found: string[] = []
-  for (let after = ''; ; ) {
-    const query = `under=${encodeURIComponent(under)}&limit=${limit}${after}`
-    const { status, json } = await call(broker, 'GET', `/v1/topics/tree?${query}`)
-    expect(status).toBe(200)
-    for (const { name, topic, isTopic, hasLevels } of json['items'] as Record<string, unknown>[]) {
-      expect(topic).toBe(under + name)
-      found.push([isTopic ? name : [], hasLevels ? `${name}/` : []].flat().join('|'))
-    }
-    if (json['next'] === undefined) return found
-    after = `&after=${encodeURIComponent(String(json['next']))}`
-  }
+  const items = await allItems(broker, `/v1/topics/tree?under=${encodeURIComponent(under)}`, limit)
+  return items.map(({ name, topic, isTopic, hasLevels }) => {
+    expect(topic).toBe(under + name)
+    return [isTopic ? name : [], hasLevels ? `${name}/` : []].flat().join('|')
+  })
 }
 
 test('topics form a tree, whose levels are returned page by page', async () => {
