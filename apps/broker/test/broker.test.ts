@@ -32,7 +32,7 @@ describe('a broker on its log', () => {
     await consumer.queue.take(PacketType.TAIL)
     const values = Array.from({ length: 50 }, (_, i) => `${i}`)
     await publishAll(broker, 'a/b', values)
-    expect((await consumer.queue.messages(50)).map(({ value }) => value)).toEqual(values)
+    expect(await consumer.values(50)).toEqual(values)
     expect(consumer.queue.packets.filter(({ type }) => type === PacketType.DELIVER)).toEqual([])
   })
 
@@ -79,8 +79,7 @@ describe('a broker on its log', () => {
     for (let start = 0; start < 3; start++) {
       const broker = await openBroker({ disk })
       const client = await MemoryClient.connect(broker)
-      client.send(publishPacket(1, batchOf('a', ['x'])))
-      epochs.push((await client.queue.take(PacketType.PUBACK)).epoch)
+      epochs.push((await client.publish(1, batchOf('a', ['x']))).epoch)
       await broker.shutdown()
     }
     expect(epochs).toEqual([1, 2, 3])
@@ -110,8 +109,7 @@ describe('a broker on its log', () => {
     const disk = memoryDisk()
     const first = await openBroker({ disk, snapshotIntervalBytes: 64 * 1024 })
     const consumer = await MemoryClient.connect(first, 'svc')
-    consumer.send(subscribePacket({ filters: ['a'], name: 'mine' }))
-    await consumer.queue.take(PacketType.SUBACK)
+    await consumer.subscribe({ filters: ['a'], name: 'mine' })
     await publishAll(
       first,
       'a',
@@ -124,8 +122,7 @@ describe('a broker on its log', () => {
     await first.shutdown()
     const second = await openBroker({ disk })
     const again = await MemoryClient.connect(second, 'svc')
-    again.send(subscribePacket({ filters: ['a'], name: 'mine' }))
-    expect((await again.queue.take(PacketType.SUBACK)).resumed).toBe(true)
+    expect((await again.subscribe({ filters: ['a'], name: 'mine' })).resumed).toBe(true)
     const rest = await again.queue.messages(40)
     expect(rest.map(({ value }) => Number.parseInt(value, 10))).toEqual(Array.from({ length: 40 }, (_, i) => i + 60))
   })
@@ -151,8 +148,7 @@ describe('a broker on its log', () => {
     const failures: Error[] = []
     const broker = await openBroker({ disk, onFailure: (error) => failures.push(error) })
     const client = await MemoryClient.connect(broker)
-    client.send(publishPacket(1, batchOf('a', ['kept'])))
-    await client.queue.take(PacketType.PUBACK)
+    await client.publish(1, batchOf('a', ['kept']))
     disk.faults.syncsUntilError = 0
     client.send(publishPacket(2, batchOf('a', ['lost'])))
     expect((await client.queue.take(PacketType.DISCONNECT)).code).toBe('STORAGE_FAILED')

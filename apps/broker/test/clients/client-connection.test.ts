@@ -78,8 +78,7 @@ describe('a connection', () => {
     const publisher = await MemoryClient.connect(broker)
     const value = 'x'.repeat(100_000)
     for (let i = 0; i < 60; i++) {
-      publisher.send(publishPacket(i + 1, batchOf('big', [`${i} ${value}`])))
-      await publisher.queue.take(PacketType.PUBACK)
+      await publisher.publish(i + 1, batchOf('big', [`${i} ${value}`]))
     }
     expect(consumer.pendingBytes).toBeGreaterThan(1024 * 1024)
     expect(consumer.pendingBytes).toBeLessThan(4 * 1024 * 1024)

@@ -2,7 +2,7 @@ import { baseOffsetOf } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { Broker } from '../../src/broker.js'
 import { openBroker } from '../harness/memory-broker.js'
-import { openMember } from '../harness/memory-replication.js'
+import { openPair } from '../harness/memory-replication.js'
 import { batchOf } from '../harness/packets.js'
 
 /** Number of unanswered batches that the engine accepts from one connection. */
@@ -21,11 +21,7 @@ function publishEach(broker: Broker, count: number): Promise<string[]> {
 
 describe('unconfirmed messages of a local publisher may be stored', () => {
   test('if another broker becomes the leader, but those that still waited are refused and not in the log', async () => {
-    const a = await openMember('a')
-    const b = await openMember('b')
-    b.replication.follow(a.replication)
-    a.replication.lead(1)
-    await expect.poll(() => a.broker.state).toBe('serving')
+    const { a, b } = await openPair()
     a.replication.commitsAtOnce = false
     const { log } = a.replication
     const from = log.logEndOffset

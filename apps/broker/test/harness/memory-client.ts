@@ -1,13 +1,12 @@
-import { type ConnectPacket, concatBytes, encodeFrame, type Packet, PacketType } from '@gomq/protocol'
+import { type ConnectPacket, PacketType } from '@gomq/protocol'
 import { connectPacket } from '@gomq/protocol/testing'
 import type { Broker } from '../../src/broker.js'
 import type { Wire, WireHandler } from '../../src/clients/wire.js'
-import { PacketQueue } from './packet-queue.js'
+import { NativeClient } from './native-client.js'
 
 /** A client on a wire in memory. If `isStuck` is set, the bytes that the broker writes stay pending. */
-export class MemoryClient implements Wire {
+export class MemoryClient extends NativeClient implements Wire {
   readonly remote = 'memory'
-  readonly queue = new PacketQueue()
   pendingBytes = 0
   isStuck = false
   isInside = false
@@ -17,6 +16,7 @@ export class MemoryClient implements Wire {
   #stuck: Uint8Array[] = []
 
   constructor(broker: Broker) {
+    super()
     this.#handler = broker.accept(this)
   }
 
@@ -30,10 +30,6 @@ export class MemoryClient implements Wire {
     client.send(connectPacket({ clientId, ...fields }))
     await client.queue.take(PacketType.CONNACK)
     return client
-  }
-
-  send(...packets: Packet[]): void {
-    this.sendBytes(concatBytes(packets.map(encodeFrame)))
   }
 
   sendBytes(bytes: Uint8Array): void {

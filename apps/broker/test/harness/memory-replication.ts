@@ -135,11 +135,18 @@ export class MemoryReplication implements Replication {
   }
 }
 
+/** A broker of a cluster, with its replication and its disk. */
+interface Member {
+  readonly broker: Broker
+  readonly replication: MemoryReplication
+  readonly disk: SimDisk
+}
+
 /** Opens a broker of a cluster whose replication the test controls. */
 export async function openMember(
   id: string,
   options: Partial<BrokerOptions> & { disk?: SimDisk; isFilling?: boolean } = {},
-): Promise<{ broker: Broker; replication: MemoryReplication; disk: SimDisk }> {
+): Promise<Member> {
   const { disk = memoryDisk(), isFilling = false, ...rest } = options
   let replication: MemoryReplication | undefined
   const cluster: BrokerOptions['cluster'] = {
@@ -151,4 +158,19 @@ export async function openMember(
   }
   const broker = await openBroker({ brokerId: id, disk, ...rest, cluster })
   return { broker, replication: replication!, disk }
+}
+
+/** Makes a broker the leader of an epoch, and waits until it serves clients. */
+export async function lead({ broker, replication }: Member, epoch: number): Promise<void> {
+  replication.lead(epoch)
+  await expect.poll(() => broker.state).toBe('serving')
+}
+
+/** Two brokers of a cluster: `a` leads and serves clients, and `b`, which gets the options, follows. */
+export async function openPair(options: Partial<BrokerOptions> = {}): Promise<{ a: Member; b: Member }> {
+  const a = await openMember('a')
+  const b = await openMember('b', options)
+  b.replication.follow(a.replication)
+  await lead(a, 1)
+  return { a, b }
 }

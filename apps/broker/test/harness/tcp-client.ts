@@ -1,14 +1,14 @@
 import { connect, type Socket } from 'node:net'
-import { concatBytes, encodeFrame, type Packet, PacketType } from '@gomq/protocol'
+import { PacketType } from '@gomq/protocol'
 import { connectPacket } from '@gomq/protocol/testing'
-import { PacketQueue } from './packet-queue.js'
+import { NativeClient } from './native-client.js'
 
 /** A native client over TCP that can send any bytes. */
-export class TcpClient {
-  readonly queue = new PacketQueue()
+export class TcpClient extends NativeClient {
   readonly socket: Socket
 
   private constructor(socket: Socket) {
+    super()
     this.socket = socket
     socket.on('data', (chunk) => this.queue.handleBytes(chunk))
     socket.on('error', () => undefined)
@@ -30,10 +30,6 @@ export class TcpClient {
     client.send(connectPacket({ clientId, features }))
     await client.queue.take(PacketType.CONNACK)
     return client
-  }
-
-  send(...packets: Packet[]): void {
-    this.sendBytes(concatBytes(packets.map(encodeFrame)))
   }
 
   sendBytes(bytes: Uint8Array): void {

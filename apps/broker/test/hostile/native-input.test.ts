@@ -26,8 +26,9 @@ class Bystander {
 
   async #run(client: TcpClient): Promise<void> {
     for (let requestId = 1; !this.#isStopped; requestId++) {
-      client.send(publishPacket(requestId, batchOf('bystander', [`message ${requestId}`])))
-      expect((await client.queue.take(PacketType.PUBACK)).requestId).toBe(requestId)
+      expect((await client.publish(requestId, batchOf('bystander', [`message ${requestId}`]))).requestId).toBe(
+        requestId,
+      )
       this.#acked++
     }
     client.close()
@@ -168,8 +169,7 @@ describe('hostile input over TCP closes at most its own connection:', () => {
     expect(await client.queue.take(PacketType.ERROR)).toMatchObject({ requestId, code: 'NOT_AUTHORIZED' })
     const names = readdirSync(directory, { recursive: true })
     for (const topic of ['../../escape', '..\\escape', 'CON', '\u202etxt.exe', '.', '/', '%2e%2e%2f']) {
-      client.send(publishPacket(++requestId, batchOf(topic, ['x'])))
-      expect((await client.queue.take(PacketType.PUBACK)).requestId).toBe(requestId)
+      expect((await client.publish(++requestId, batchOf(topic, ['x']))).requestId).toBe(requestId)
     }
     expect(readdirSync(directory, { recursive: true })).toEqual(names)
     client.close()
@@ -205,8 +205,7 @@ describe('hostile input over TCP closes at most its own connection:', () => {
     const native = async (key: string, firstSequence: number) => {
       const client = await TcpClient.connect(broker.tcp.port)
       onTestFinished(() => client.close())
-      client.send(publishPacket(1, batchOf('a', ['hello'], { ...producerOfKey(key), firstSequence })))
-      await client.queue.take(PacketType.PUBACK)
+      await client.publish(1, batchOf('a', ['hello'], { ...producerOfKey(key), firstSequence }))
       return client
     }
     expect((await withKey('before')).status).toBe(200)

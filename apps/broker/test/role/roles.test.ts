@@ -2,26 +2,15 @@ import { type Offset, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { Broker } from '../../src/broker.js'
 import { MemoryClient } from '../harness/memory-client.js'
-import { type MemoryReplication, openMember } from '../harness/memory-replication.js'
+import { lead, openMember, openPair } from '../harness/memory-replication.js'
 import { batchOf, publishPacket, subscribePacket } from '../harness/packets.js'
 
-/** Two brokers of a cluster. The first one is the leader and serves clients. */
-async function openPair() {
-  const a = await openMember('a')
-  const b = await openMember('b')
-  b.replication.follow(a.replication)
-  await lead(a, 1)
-  return { a, b }
-}
-
-async function lead(member: { broker: Broker; replication: MemoryReplication }, epoch: number): Promise<void> {
-  member.replication.lead(epoch)
-  await expect.poll(() => member.broker.state).toBe('serving')
-}
-
-async function publish(client: MemoryClient, requestId: number, batch: Uint8Array) {
-  client.send(publishPacket(requestId, batch))
-  return client.queue.take(PacketType.PUBACK)
+/** A client that has subscribed to all new messages, and has no packets left to take. */
+async function tailing(broker: Broker): Promise<MemoryClient> {
+  const consumer = await MemoryClient.connect(broker)
+  await consumer.subscribe({ from: { kind: 'new' } })
+  await consumer.queue.take(PacketType.TAIL)
+  return consumer
 }
 
 /** The messages that a client has received, once the broker has sent everything. */
@@ -45,11 +34,10 @@ describe('a broker in a cluster', () => {
     const { a, b } = await openPair()
     const producer = await MemoryClient.connect(a.broker, 'p')
     const consumer = await MemoryClient.connect(a.broker, 'c')
-    consumer.send(subscribePacket({ name: 's', filters: ['t'] }))
-    await consumer.queue.take(PacketType.SUBACK)
-    const first = await publish(producer, 1, batchOf('t', ['m0', 'm1'], { producerId: 7, firstSequence: 0 }))
+    await consumer.subscribe({ name: 's', filters: ['t'] })
+    const first = await producer.publish(1, batchOf('t', ['m0', 'm1'], { producerId: 7, firstSequence: 0 }))
     expect(first.durability).toBe('replicated')
-    await publish(producer, 2, batchOf('r', ['kept'], { retain: true }))
+    await producer.publish(2, batchOf('r', ['kept'], { retain: true }))
     await consumer.queue.messages(2)
     const { baseOffset } = first
     consumer.send({ type: PacketType.ACK, requestId: 9, subscriptionId: 1, ranges: [baseOffset, baseOffset + 1] })
@@ -62,31 +50,27 @@ describe('a broker in a cluster', () => {
     expect(await producer.queue.take(PacketType.DISCONNECT)).toMatchObject({ code: 'NOT_LEADER', leader: 'b:9000' })
     await lead(b, 2)
     const again = await MemoryClient.connect(b.broker, 'p')
-    const resent = await publish(again, 1, batchOf('t', ['m0', 'm1'], { producerId: 7, firstSequence: 0 }))
+    const resent = await again.publish(1, batchOf('t', ['m0', 'm1'], { producerId: 7, firstSequence: 0 }))
     expect(resent.baseOffset).toBe(baseOffset)
     const back = await MemoryClient.connect(b.broker, 'c')
-    back.send(subscribePacket({ name: 's', filters: ['t'] }))
-    expect((await back.queue.take(PacketType.SUBACK)).resumed).toBe(true)
-    expect((await back.queue.messages(1)).map(({ value }) => value)).toEqual(['m1'])
-    await publish(again, 2, batchOf('t', ['m2'], { producerId: 7, firstSequence: 2 }))
+    expect((await back.subscribe({ name: 's', filters: ['t'] })).resumed).toBe(true)
+    expect(await back.values(1)).toEqual(['m1'])
+    await again.publish(2, batchOf('t', ['m2'], { producerId: 7, firstSequence: 2 }))
 
     await a.replication.copyFrom(b.replication)
     expect(a.replication.entries).toEqual(b.replication.entries)
     b.replication.follow(a.replication)
     await lead(a, 3)
     const third = await MemoryClient.connect(a.broker, 'p')
-    await publish(third, 3, batchOf('t', ['m3'], { producerId: 7, firstSequence: 3 }))
+    await third.publish(3, batchOf('t', ['m3'], { producerId: 7, firstSequence: 3 }))
     const reader = await MemoryClient.connect(a.broker)
     reader.send(subscribePacket({ filters: ['t'] }))
-    expect((await reader.queue.messages(4)).map(({ value }) => value)).toEqual(['m0', 'm1', 'm2', 'm3'])
+    expect(await reader.values(4)).toEqual(['m0', 'm1', 'm2', 'm3'])
   })
 
   test('acknowledges and delivers nothing uncommitted, and forgets it when it is truncated', async () => {
     const { a, b } = await openPair()
-    const consumer = await MemoryClient.connect(a.broker)
-    consumer.send(subscribePacket({ from: { kind: 'new' } }))
-    await consumer.queue.take(PacketType.SUBACK)
-    await consumer.queue.take(PacketType.TAIL)
+    const consumer = await tailing(a.broker)
     const producer = await MemoryClient.connect(a.broker)
     await b.replication.copyFrom(a.replication)
     a.replication.commitsAtOnce = false
@@ -102,14 +86,14 @@ describe('a broker in a cluster', () => {
     await lead(b, 2)
     await a.replication.truncate(cut)
     const again = await MemoryClient.connect(b.broker)
-    const { baseOffset } = await publish(again, 1, batchOf('t', ['lost'], { producerId: 7, firstSequence: 0 }))
+    const { baseOffset } = await again.publish(1, batchOf('t', ['lost'], { producerId: 7, firstSequence: 0 }))
     await a.replication.copyFrom(b.replication)
     expect(a.replication.entries).toEqual(b.replication.entries)
     a.replication.commitsAtOnce = true
     b.replication.follow(a.replication)
     await lead(a, 3)
     const third = await MemoryClient.connect(a.broker)
-    const resent = await publish(third, 1, batchOf('t', ['lost'], { producerId: 7, firstSequence: 0 }))
+    const resent = await third.publish(1, batchOf('t', ['lost'], { producerId: 7, firstSequence: 0 }))
     expect(resent.baseOffset).toBe(baseOffset)
   })
 
@@ -147,10 +131,7 @@ describe('a broker in a cluster', () => {
 
   test('sends and accepts nothing while its lease is not valid, keeps its clients, and then continues', async () => {
     const { a } = await openPair()
-    const consumer = await MemoryClient.connect(a.broker)
-    consumer.send(subscribePacket({ from: { kind: 'new' } }))
-    await consumer.queue.take(PacketType.SUBACK)
-    await consumer.queue.take(PacketType.TAIL)
+    const consumer = await tailing(a.broker)
     const producer = await MemoryClient.connect(a.broker)
     const end = a.replication.log.logEndOffset
     a.replication.suspend(true)
@@ -164,16 +145,13 @@ describe('a broker in a cluster', () => {
     expect(() => a.broker.localPublisher).toThrow(/cannot reach etcd/)
     a.replication.suspend(false)
     await producer.queue.take(PacketType.PUBACK)
-    expect((await consumer.queue.messages(2)).map(({ value }) => value)).toEqual(['x', 'live'])
+    expect(await consumer.values(2)).toEqual(['x', 'live'])
     expect(producer.isPaused).toBe(false)
   })
 
   test('acknowledges and delivers nothing after its lease has run out, even before it was told so', async () => {
     const { a } = await openPair()
-    const consumer = await MemoryClient.connect(a.broker)
-    consumer.send(subscribePacket({ from: { kind: 'new' } }))
-    await consumer.queue.take(PacketType.SUBACK)
-    await consumer.queue.take(PacketType.TAIL)
+    const consumer = await tailing(a.broker)
     const producer = await MemoryClient.connect(a.broker)
     a.replication.isLeaseValid = false
     producer.send(publishPacket(1, batchOf('t', ['x'])), publishPacket(0, batchOf('t', ['live'], { qos: 0 })))
@@ -213,12 +191,12 @@ describe('a broker in a cluster', () => {
     const { a } = await openPair()
     const producer = await MemoryClient.connect(a.broker, 'p')
     for (let i = 0; i < 5; i++)
-      await publish(producer, i + 1, batchOf(`t/${i}`, ['x'], { retain: true, producerId: 7, firstSequence: i }))
+      await producer.publish(i + 1, batchOf(`t/${i}`, ['x'], { retain: true, producerId: 7, firstSequence: i }))
     const source = await openMember('source', { snapshotIntervalBytes: 1 })
     await source.replication.copyFrom(a.replication)
     await expect.poll(() => source.disk.mount().list('data/snapshots')).toHaveLength(1)
     const [name] = await source.disk.mount().list('data/snapshots')
-    await publish(producer, 6, batchOf('t/6', ['x'], { retain: true, producerId: 7, firstSequence: 5 }))
+    await producer.publish(6, batchOf('t/6', ['x'], { retain: true, producerId: 7, firstSequence: 5 }))
 
     const c = await openMember('c', { isFilling: true })
     c.replication.follow(a.replication)
@@ -248,13 +226,13 @@ describe('a broker in a cluster', () => {
   test('starts as a member with the state of its snapshot and high watermark, and applies later records', async () => {
     const { a, b } = await openPair()
     const producer = await MemoryClient.connect(a.broker)
-    await publish(producer, 1, batchOf('t', ['x'], { retain: true, producerId: 7, firstSequence: 0 }))
+    await producer.publish(1, batchOf('t', ['x'], { retain: true, producerId: 7, firstSequence: 0 }))
     await b.replication.copyFrom(a.replication)
     await b.broker.shutdown()
     const again = await openMember('b', { disk: b.disk })
     expect(again.broker.state).toBe('following')
     again.replication.follow(a.replication)
-    await publish(producer, 2, batchOf('t', ['y'], { retain: true, producerId: 7, firstSequence: 1 }))
+    await producer.publish(2, batchOf('t', ['y'], { retain: true, producerId: 7, firstSequence: 1 }))
     await again.replication.copyFrom(a.replication)
     expect(again.replication.entries).toEqual(a.replication.entries)
     expect((await MemoryClient.connect(a.broker)).isEnded).toBe(false)

@@ -6,7 +6,7 @@ import type { Broker } from '../../src/broker.js'
 import { memoryDisk, openBroker } from '../harness/memory-broker.js'
 import { MemoryClient } from '../harness/memory-client.js'
 import { openMember } from '../harness/memory-replication.js'
-import { batchOf, publishPacket, subscribePacket } from '../harness/packets.js'
+import { batchOf } from '../harness/packets.js'
 
 /** Opens the broker on the disk and makes it the leader of an epoch. */
 async function lead(disk: SimDisk | undefined, epoch: number, isRecovered = false) {
@@ -21,10 +21,8 @@ async function lead(disk: SimDisk | undefined, epoch: number, isRecovered = fals
 async function leftBehind() {
   const { broker, replication, disk } = await lead(undefined, 1)
   const client = await MemoryClient.connect(broker, 'c')
-  client.send(subscribePacket({ name: 's', filters: ['t'] }))
-  await client.queue.take(PacketType.SUBACK)
-  client.send(publishPacket(1, batchOf('t', ['kept'], { producerId: 7, firstSequence: 0 })))
-  const { baseOffset } = await client.queue.take(PacketType.PUBACK)
+  await client.subscribe({ name: 's', filters: ['t'] })
+  const { baseOffset } = await client.publish(1, batchOf('t', ['kept'], { producerId: 7, firstSequence: 0 }))
   await client.queue.messages(1)
   client.send({ type: PacketType.ACK, requestId: 9, subscriptionId: 1, ranges: [baseOffset, baseOffset + 1] })
   await client.queue.take(PacketType.ACKED)
@@ -40,11 +38,11 @@ test('a copy that an operator names continues above the offsets of the others wi
   expect(skipped!.from).toBe(end)
   for (const epoch of [4, 5]) {
     const client = await MemoryClient.connect(broker, 'c')
-    client.send(subscribePacket({ name: 's', filters: ['t'] }))
-    expect((await client.queue.take(PacketType.SUBACK)).resumed).toBe(true)
+    expect((await client.subscribe({ name: 's', filters: ['t'] })).resumed).toBe(true)
     const value = `new ${epoch}`
-    client.send(publishPacket(1, batchOf('t', [value], { producerId: 7, firstSequence: epoch - 3 })))
-    expect((await client.queue.take(PacketType.PUBACK)).baseOffset).toBeGreaterThan(skipped!.to)
+    expect(
+      (await client.publish(1, batchOf('t', [value], { producerId: 7, firstSequence: epoch - 3 }))).baseOffset,
+    ).toBeGreaterThan(skipped!.to)
     expect((await client.queue.messages(1)).map((message) => message.value)).toEqual([value])
     const ranges = [0, replication.log.logEndOffset]
     client.send({ type: PacketType.ACK, requestId: 9, subscriptionId: 1, ranges })

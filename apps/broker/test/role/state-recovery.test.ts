@@ -1,9 +1,9 @@
-import { batchBytesOf, PacketType } from '@gomq/protocol'
+import { batchBytesOf } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { type BrokerLog, silentLog } from '../../src/broker-log.js'
 import { memoryDisk, openBroker } from '../harness/memory-broker.js'
 import { MemoryClient } from '../harness/memory-client.js'
-import { batchOf, publishPacket } from '../harness/packets.js'
+import { batchOf } from '../harness/packets.js'
 
 const ACTIVE = 'data/log/00000000000000000000.log'
 
@@ -16,8 +16,7 @@ test('the log names the position and size of an incomplete end that was removed'
   const disk = memoryDisk()
   const first = await openBroker({ disk, onFailure: () => undefined })
   const client = await MemoryClient.connect(first)
-  client.send(publishPacket(1, batchOf('a', ['kept'])))
-  await client.queue.take(PacketType.PUBACK)
+  await client.publish(1, batchOf('a', ['kept']))
   disk.crash()
   const file = disk.bytesOf(ACTIVE)
   const whole = file.subarray(0, batchBytesOf(file))

@@ -1,10 +1,10 @@
-import { FEATURE_LEVEL_MAX, PacketType } from '@gomq/protocol'
+import { FEATURE_LEVEL_MAX } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { type BrokerLog, silentLog } from '../../src/broker-log.js'
 import { memoryDisk, openBroker } from '../harness/memory-broker.js'
 import { MemoryClient } from '../harness/memory-client.js'
-import { openMember } from '../harness/memory-replication.js'
-import { batchOf, publishPacket } from '../harness/packets.js'
+import { openPair } from '../harness/memory-replication.js'
+import { batchOf } from '../harness/packets.js'
 
 const TOO_OLD = {
   code: 'UNSUPPORTED_FORMAT',
@@ -23,8 +23,7 @@ test('a single broker raises the feature level when it first needs to, and befor
   const disk = memoryDisk()
   const first = await openBroker({ disk })
   const client = await MemoryClient.connect(first)
-  client.send(publishPacket(1, batchOf('a', ['m'], { retain: true })))
-  await client.queue.take(PacketType.PUBACK)
+  await client.publish(1, batchOf('a', ['m'], { retain: true }))
   await first.shutdown()
 
   const older = await openBroker({ disk, featureLevelMax: 1 })
@@ -44,12 +43,8 @@ test('a single broker raises the feature level when it first needs to, and befor
 })
 
 test('a leader raises the level when all brokers can read it, and a member that was downgraded meanwhile stops there', async () => {
-  const a = await openMember('a')
   const failures: Error[] = []
-  const b = await openMember('b', { featureLevelMax: 1, onFailure: (error) => failures.push(error) })
-  b.replication.follow(a.replication)
-  a.replication.lead(1)
-  await expect.poll(() => a.broker.state).toBe('serving')
+  const { a, b } = await openPair({ featureLevelMax: 1, onFailure: (error) => failures.push(error) })
   const end = a.replication.log.logEndOffset
   await expect(
     a.broker.command((commands, nowMs) => commands.needFeatureLevel(2, 'a delayed message', nowMs)),

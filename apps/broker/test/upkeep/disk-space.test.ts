@@ -123,8 +123,7 @@ describe('a broker on a disk that fills', () => {
     const broker = await openBroker({ disk, ...options })
     const client = await MemoryClient.connect(broker, 'c')
     client.send(subscribePacket({ filters: ['a'], name: 'mine' }))
-    client.send(publishPacket(11, batchOf('a', ['stored'])))
-    const { baseOffset } = await client.queue.take(PacketType.PUBACK)
+    const { baseOffset } = await client.publish(11, batchOf('a', ['stored']))
     await client.queue.messages(1)
     disk.faults.bytesMax = Number.MAX_SAFE_INTEGER
     disk.faults.bytesMax -= disk.freeBytes() - roomBytes
@@ -148,8 +147,7 @@ describe('a broker on a disk that fills', () => {
     expect(broker.stats).toMatchObject({ isDiskLow: 1, isDiskFull: 0, refusedForRoom: 1 })
     disk.faults.bytesMax = undefined
     await until(() => broker.disk.noRoom === undefined)
-    client.send(publishPacket(14, batchOf('a', ['again'])))
-    expect((await client.queue.take(PacketType.PUBACK)).requestId).toBe(14)
+    expect((await client.publish(14, batchOf('a', ['again']))).requestId).toBe(14)
     await broker.shutdown()
   })
 
@@ -174,8 +172,7 @@ describe('a broker on a disk that fills', () => {
     const failures: Error[] = []
     const broker = await openBroker({ disk, ...options, onFailure: (error) => failures.push(error) })
     const client = await MemoryClient.connect(broker)
-    client.send(publishPacket(11, batchOf('a', ['stored'])))
-    await client.queue.take(PacketType.PUBACK)
+    await client.publish(11, batchOf('a', ['stored']))
     disk.faults.bytesMax = 1
     client.send(publishPacket(12, batchOf('a', [LARGE])))
     await until(() => broker.disk.isFull)
@@ -186,7 +183,7 @@ describe('a broker on a disk that fills', () => {
     const next = await openBroker({ disk, ...options })
     const reader = await MemoryClient.connect(next)
     reader.send(subscribePacket({ filters: ['a'] }))
-    expect((await reader.queue.messages(1)).map(({ value }) => value)).toEqual(['stored'])
+    expect(await reader.values(1)).toEqual(['stored'])
     await next.shutdown()
   }, 10_000)
 })

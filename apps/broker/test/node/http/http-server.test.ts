@@ -148,8 +148,7 @@ describe('HTTP', () => {
     const broker = await startBroker()
     const client = await TcpClient.connect(broker.tcp.port)
     client.send(publishPacket(1, batchOf('A', ['a', 'b', 'c'])), publishPacket(2, batchOf('B', ['x', 'y'])))
-    client.send(publishPacket(3, batchOf('A', ['d'])))
-    const first = (await client.queue.take(PacketType.PUBACK)).baseOffset
+    const first = (await client.publish(3, batchOf('A', ['d']))).baseOffset
     for (let i = 0; i < 2; i++) await client.queue.take(PacketType.PUBACK)
     client.close()
     const valuesFrom = async (offset: number): Promise<unknown[]> => {

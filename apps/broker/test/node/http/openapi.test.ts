@@ -10,7 +10,7 @@ import { startBroker } from '../../harness/broker-process.js'
 import { EventSource } from '../../harness/event-source.js'
 import { GroupConsumer } from '../../harness/group-consumer.js'
 import { call, get, publish } from '../../harness/http-client.js'
-import { batchOf, subscribePacket } from '../../harness/packets.js'
+import { batchOf } from '../../harness/packets.js'
 import { TcpClient } from '../../harness/tcp-client.js'
 
 interface Operation {
@@ -98,8 +98,7 @@ describe('GET /v1/openapi.json', () => {
     const client = await TcpClient.open(broker.tcp.port)
     client.send(connectPacket({ clientId: 'c', will: batchOf('w', ['x']) }))
     await client.queue.take(PacketType.CONNACK)
-    client.send(subscribePacket({ name: 'n' }))
-    await client.queue.take(PacketType.SUBACK)
+    await client.subscribe({ name: 'n' })
     await publish(broker, { topic: 'A', body: { n: [1] }, retain: true, key: 'k', headers: { a: 'b' }, ttlMs: 1e6 })
     const { json: stored } = await publish(broker, { topic: 'A', body: '/w==', encoding: 'base64' })
     await publish(broker, { topic: 'A', body: 'later', delayMs: 1e6 })

@@ -69,10 +69,9 @@ test('a test broker can refuse publishes with a reason, stores none of them, and
   client.send(publishPacket(1, batchOf('a', ['no'])))
   expect(await client.queue.take(PacketType.ERROR)).toMatchObject({ requestId: 1, code: 'DISK_FULL' })
   broker.acceptPublishes()
-  client.send(publishPacket(2, batchOf('a', ['yes'])))
-  await client.queue.take(PacketType.PUBACK)
+  await client.publish(2, batchOf('a', ['yes']))
   client.send(subscribePacket({ filters: ['a'] }))
-  expect((await client.queue.messages(1)).map(({ value }) => value)).toEqual(['yes'])
+  expect(await client.values(1)).toEqual(['yes'])
   client.close()
 })
 

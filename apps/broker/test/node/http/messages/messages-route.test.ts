@@ -1,4 +1,4 @@
-import { DEFLATE_FEATURE, type Epoch, GomqError, type Offset, PacketType, stampLeader } from '@gomq/protocol'
+import { DEFLATE_FEATURE, type Epoch, GomqError, type Offset, stampLeader } from '@gomq/protocol'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { describe, expect, test } from 'vitest'
 import type { Broker } from '../../../../src/broker.js'
@@ -7,18 +7,16 @@ import { HeldBytes } from '../../../../src/node/http/fields/held-bytes.js'
 import { type MessagePage, messagesRoute } from '../../../../src/node/http/messages/messages-route.js'
 import { startBroker } from '../../../harness/broker-process.js'
 import { get, publish } from '../../../harness/http-client.js'
-import { batchOf, compressedBatchOf, lyingBatchOf, publishPacket } from '../../../harness/packets.js'
+import { batchOf, compressedBatchOf, lyingBatchOf } from '../../../harness/packets.js'
 import { TcpClient } from '../../../harness/tcp-client.js'
 
 test('GET /messages shows the messages of compressed batches like others, page by page', async () => {
   const broker = await startBroker()
   const client = await TcpClient.connect(broker.tcp.port, null, [DEFLATE_FEATURE])
-  client.send(publishPacket(5, compressedBatchOf('a', ['1', '2', '3', '4', '5'])))
-  await client.queue.take(PacketType.PUBACK)
+  await client.publish(5, compressedBatchOf('a', ['1', '2', '3', '4', '5']))
   await publish(broker, { topic: 'b', body: 'of another topic' })
   await publish(broker, { topic: 'a', body: '6' })
-  client.send(publishPacket(6, compressedBatchOf('a', ['7', '8'])))
-  await client.queue.take(PacketType.PUBACK)
+  await client.publish(6, compressedBatchOf('a', ['7', '8']))
   const seen: string[] = []
   let pages = 0
   for (let path: string | undefined = '/messages?topic=a&limit=2'; path !== undefined; pages++) {
@@ -36,8 +34,7 @@ test('GET /messages shows the messages of compressed batches like others, page b
 test('GET /messages marks the messages of a batch that cannot be decompressed, and shows the others', async () => {
   const broker = await startBroker()
   const client = await TcpClient.connect(broker.tcp.port, null, [DEFLATE_FEATURE])
-  client.send(publishPacket(5, lyingBatchOf('a', ['1', '2'])))
-  await client.queue.take(PacketType.PUBACK)
+  await client.publish(5, lyingBatchOf('a', ['1', '2']))
   await publish(broker, { topic: 'a', body: 'sound' })
   const { json, status } = await get(broker, '/messages?topic=a')
   expect(status).toBe(200)

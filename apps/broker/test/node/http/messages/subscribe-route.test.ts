@@ -1,4 +1,4 @@
-import { DEFLATE_FEATURE, PacketType } from '@gomq/protocol'
+import { DEFLATE_FEATURE } from '@gomq/protocol'
 import { pino } from 'pino'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { createHttpServer } from '../../../../src/node/http/http-server.js'
@@ -50,8 +50,7 @@ describe('GET /v1/subscribe', () => {
     const source = await open(broker, 'topic=a')
     const publisher = await TcpClient.connect(broker.tcp.port, null, [DEFLATE_FEATURE])
     const values = Array.from({ length: 200 }, (_, i) => `v${i}`)
-    publisher.send(publishPacket(5, compressedBatchOf('a', values)))
-    await publisher.queue.take(PacketType.PUBACK)
+    await publisher.publish(5, compressedBatchOf('a', values))
     await expect.poll(() => source.values.length).toBe(200)
     // A stream that lags behind does not get messages of QoS 0, so the test waits before it publishes one.
     publisher.send(publishPacket(0, compressedBatchOf('a', ['unlogged'], { qos: 0 })))

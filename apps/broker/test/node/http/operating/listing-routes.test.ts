@@ -3,7 +3,7 @@ import { connectPacket } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
 import { allItems, get, publish } from '../../../harness/http-client.js'
-import { batchOf, subscribePacket } from '../../../harness/packets.js'
+import { batchOf } from '../../../harness/packets.js'
 import { TcpClient } from '../../../harness/tcp-client.js'
 
 describe('lists', () => {
@@ -30,8 +30,7 @@ describe('lists', () => {
     client.send(connectPacket({ clientId: 'c1', will, willDelaySec: 600, sessionExpirySec: 1000 }))
     await client.queue.take(PacketType.CONNACK)
     const other = await TcpClient.connect(broker.tcp.port, 'c0')
-    other.send(subscribePacket({ name: 'n' }))
-    await other.queue.take(PacketType.SUBACK)
+    await other.subscribe({ name: 'n' })
     await TcpClient.connect(broker.tcp.port, 'nothing to keep')
     const expected = [
       { clientId: 'c0', connected: true, expirySec: 604_800, closedAt: null, subscriptions: 1, hasWill: false },
@@ -49,8 +48,7 @@ describe('lists', () => {
   test('GET /v1/subscriptions shows the progress of each subscription', async () => {
     const broker = await startBroker()
     const client = await TcpClient.connect(broker.tcp.port, 'c')
-    client.send(subscribePacket({ name: 'n', filters: ['a', 'b/#'], qos: 1 }))
-    await client.queue.take(PacketType.SUBACK)
+    await client.subscribe({ name: 'n', filters: ['a', 'b/#'], qos: 1 })
     for (const body of ['1', '2', '3']) await publish(broker, { topic: 'a', body })
     const [first] = await client.queue.messages(3)
     client.send({
@@ -82,8 +80,7 @@ describe('lists', () => {
     for (const clientId of ['a', 'b', 'ü']) {
       const client = await TcpClient.connect(broker.tcp.port, clientId)
       for (let id = 1; id <= 7; id++) {
-        client.send(subscribePacket({ requestId: id, subscriptionId: id, name: `${id % 3}-${id}` }))
-        await client.queue.take(PacketType.SUBACK)
+        await client.subscribe({ requestId: id, subscriptionId: id, name: `${id % 3}-${id}` })
         expected.push(`${clientId} ${id % 3}-${id}`)
       }
       client.close()

@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { producerOfKey } from '../../../../src/node/http/messages/idempotency-key.js'
 import { startBroker } from '../../../harness/broker-process.js'
 import { type Answer, basic, call, get } from '../../../harness/http-client.js'
-import { batchOf, publishPacket, subscribePacket } from '../../../harness/packets.js'
+import { batchOf } from '../../../harness/packets.js'
 import { TcpClient } from '../../../harness/tcp-client.js'
 
 type Broker = Awaited<ReturnType<typeof startBroker>>
@@ -180,8 +180,7 @@ test('an idempotency key that another user guesses still belongs to its owner, b
   for (const [requestId, key] of ['order-1', 'order-2'].entries())
     for (const producerEpoch of [0, 1]) {
       const { producerId } = producerOfKey(key, 'root')
-      bob.send(publishPacket(requestId + 1, batchOf('a', ['guessed'], { producerId, producerEpoch })))
-      await bob.queue.take(PacketType.PUBACK)
+      await bob.publish(requestId + 1, batchOf('a', ['guessed'], { producerId, producerEpoch }))
     }
   expect((await publish('order-1')).json).toEqual(first.json)
   const second = await publish('order-2')
@@ -209,8 +208,7 @@ test('a token with the role monitor can see the state of everything but no messa
   const authData = encodePlainCredentials({ username: 'root', password: 'correct horse' })
   root.send(connectPacket({ clientId: 'c1', authMethod: PLAIN_METHOD, authData }))
   await root.queue.take(PacketType.CONNACK)
-  root.send(subscribePacket({ name: 'n' }))
-  await root.queue.take(PacketType.SUBACK)
+  await root.subscribe({ name: 'n' })
   expect((await get(broker, '/v1/subscriptions', scraper)).json).toMatchObject({
     items: [{ clientId: 'c1', user: 'root' }],
   })
