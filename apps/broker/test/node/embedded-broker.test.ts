@@ -1,17 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { startBroker } from '../../src/node/embedded-broker.js'
-
-function dataDir(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'gomq-embedded-'))
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
-  return directory
-}
+import { temporaryDirectory } from '../harness/broker-process.js'
 
 test('a broker inside a program publishes over HTTP, and has the stored messages after it was started again', async () => {
-  const directory = dataDir()
+  const directory = await temporaryDirectory()
   const first = await startBroker({ dataDir: directory, http: '127.0.0.1:0' })
   expect(first.url).toMatch(/^gomq:\/\/127\.0\.0\.1:\d+$/)
   const body = JSON.stringify({ topic: 'a', body: 'kept', qos: 1 })
@@ -29,7 +21,7 @@ test('a broker inside a program publishes over HTTP, and has the stored messages
 })
 
 test('a directory in use and an unknown option are refused with their code', async () => {
-  const directory = dataDir()
+  const directory = await temporaryDirectory()
   await using broker = await startBroker({ dataDir: directory })
   expect(broker.httpUrl).toBeUndefined()
   await expect(startBroker({ dataDir: directory })).rejects.toMatchObject({ code: 'DATA_DIR_LOCKED' })

@@ -1,13 +1,12 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { silentLog } from '../../src/broker-log.js'
 import { ReadyFile } from '../../src/node/ready-file.js'
+import { temporaryDirectory } from '../harness/broker-process.js'
 
-test('the file exists from the ready line until the end, and an old one is removed before', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'gomq-ready-'))
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+test('the file exists from the ready line until the end, and an old one is removed before', async () => {
+  const directory = await temporaryDirectory()
   const path = join(directory, 'ready')
   writeFileSync(path, 'of a process that was killed')
   const file = new ReadyFile(path, silentLog)

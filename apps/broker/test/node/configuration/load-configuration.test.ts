@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { decodeFileText, GomqError } from '@gomq/protocol'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -7,6 +6,7 @@ import { parseCommandLine } from '../../../src/node/configuration/command-line.j
 import type { Configuration } from '../../../src/node/configuration/configuration.js'
 import { loadConfiguration } from '../../../src/node/configuration/load-configuration.js'
 import { flagOf, OPTION_KEYS, OPTIONS } from '../../../src/node/configuration/option-table.js'
+import { temporaryDirectory } from '../../harness/broker-process.js'
 
 interface Sources {
   args?: string[]
@@ -131,12 +131,9 @@ describe('configuration', () => {
     expect(refusal({ args: [option, 'a.pem'] })).toBe(`unknown option '${option}'; the broker's option is ${meant}`)
   })
 
-  test("replaces a '~' that the shell has left by the home directory", () => {
-    const home = mkdtempSync(join(tmpdir(), 'gomq-home-'))
-    onTestFinished(() => {
-      vi.unstubAllEnvs()
-      rmSync(home, { recursive: true })
-    })
+  test("replaces a '~' that the shell has left by the home directory", async () => {
+    const home = await temporaryDirectory()
+    onTestFinished(() => void vi.unstubAllEnvs())
     vi.stubEnv('HOME', home)
     expect(load({ args: ['--data-dir=~/Büro Daten'] }).dataDir).toBe(join(home, 'Büro Daten'))
     expect(load({ file: 'tls-cert = "~/broker.pem"\ntls-key = "a~/b"' })).toMatchObject({
@@ -170,9 +167,8 @@ describe('configuration', () => {
     })
   })
 
-  test('keeps using a directory that an older release has created under the unchanged text', () => {
-    const directory = mkdtempSync(join(tmpdir(), 'gomq-'))
-    onTestFinished(() => rmSync(directory, { recursive: true }))
+  test('keeps using a directory that an older release has created under the unchanged text', async () => {
+    const directory = await temporaryDirectory()
     const dataDir = () => load({ environment: { GOMQ_DATA_DIR: `${directory}/data\r` } }).dataDir
     expect(dataDir()).toBe(`${directory}/data`)
     mkdirSync(`${directory}/data\r`)
@@ -204,9 +200,8 @@ describe('configuration', () => {
     expect(refusal({ file: 'log.level = "info"' })).toContain('options do not belong in a table')
   })
 
-  test('reads the same cluster secret however its file was saved, and also as older releases read it', () => {
-    const directory = mkdtempSync(join(tmpdir(), 'gomq-'))
-    onTestFinished(() => rmSync(directory, { recursive: true }))
+  test('reads the same cluster secret however its file was saved, and also as older releases read it', async () => {
+    const directory = await temporaryDirectory()
     const file = join(directory, 'secret')
     const secretIn = (content: string | Buffer) => {
       writeFileSync(file, content)
@@ -299,9 +294,8 @@ describe('configuration', () => {
     expect(refusal({ args: ['--cluster', 'a/b'] })).toContain('not a name')
   })
 
-  test('accepts a password file for etcd that was saved on Windows', () => {
-    const directory = mkdtempSync(join(tmpdir(), 'gomq-'))
-    onTestFinished(() => rmSync(directory, { recursive: true }))
+  test('accepts a password file for etcd that was saved on Windows', async () => {
+    const directory = await temporaryDirectory()
     const file = join(directory, 'etcd password.txt')
     writeFileSync(file, Buffer.from('\ufeffpass word\r\n', 'utf16le'))
     expect(load({ args: ['--etcd-password', `@${file}`] }).etcdPassword).toBe('pass word')
