@@ -61,6 +61,7 @@ export class MqttWire {
   readonly #parser: ReturnType<typeof mqtt.parser>
   readonly #handler: WireHandler
   #isClosed = false
+  #writes: Buffer[] | undefined
   #wake: (() => void) | undefined
 
   constructor(server: MqttServer, protocolVersion: 4 | 5) {
@@ -70,14 +71,10 @@ export class MqttWire {
     this.#handler = server.accept(this)
   }
 
-  /** Sends packets in one chunk. */
-  say(...packets: Packet[]): void {
-    this.sayBytes(Buffer.concat(packets.map((packet) => mqtt.generate(packet, this.#version))))
-  }
-
-  /** Sends bytes, which need not form a valid packet. */
-  sayBytes(bytes: Uint8Array): void {
-    this.#handler.handleBytes(Uint8Array.from(bytes))
+  /** Sends packets in one chunk. Bytes are sent as they are, and need not form a valid packet. */
+  say(...packets: (Packet | Uint8Array)[]): void {
+    const parts = packets.map((one) => (one instanceof Uint8Array ? one : mqtt.generate(one, this.#version)))
+    this.#handler.handleBytes(Uint8Array.from(Buffer.concat(parts)))
   }
 
   /** Sends CONNECT and returns the broker's answer. */
@@ -142,7 +139,14 @@ export class MqttWire {
     this.#handler.handleClosed()
   }
 
+  /** Returns a list to which the bytes of each write of the server are added from now on. */
+  recordWrites(): readonly Buffer[] {
+    this.#writes = []
+    return this.#writes
+  }
+
   write(chunks: readonly Uint8Array[]): void {
+    this.#writes?.push(Buffer.concat(chunks))
     if (!this.#isClosed) for (const chunk of chunks) this.#parser.parse(Buffer.from(chunk))
   }
 

@@ -121,7 +121,7 @@ test(`changed packets of every type in every state do not affect other clients (
     const packets = Array.from({ length: random.below(6) + 1 }, () => changed(random, anyPacket(random, version)))
     const bytes = Buffer.concat(packets)
     const cut = random.below(bytes.byteLength + 1)
-    for (const part of [bytes.subarray(0, cut), bytes.subarray(cut)]) if (part.byteLength > 0) client.sayBytes(part)
+    for (const part of [bytes.subarray(0, cut), bytes.subarray(cut)]) if (part.byteLength > 0) client.say(part)
     strangers.push(client)
     if (strangers.length > 20) strangers.splice(random.below(20), 1)[0]!.break()
     if (i % 20 > 0) continue

@@ -64,7 +64,7 @@ test.each<[string, Uint8Array, string[]]>([
   '[MQTT-3.1.4-1, MQTT-3.1.4-4, MQTT-3.2.0-1, MQTT-3.2.2-4, MQTT-3.2.2-5, MQTT-3.2.2-6] %s is answered as the specification has it',
   async (_, bytes, answers) => {
     const client = new MqttBench().client()
-    client.sayBytes(bytes)
+    client.say(bytes)
     expect(await client.hear(answers.length)).toEqual(answers)
   },
 )

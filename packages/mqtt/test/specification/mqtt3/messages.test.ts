@@ -128,8 +128,7 @@ test.each<[string, Packet | Uint8Array]>([
   await subscribe(witness, ['#', 0])
   const client = await bench.connected('c')
   client.say(message('before', 'x', 1))
-  if (wrong instanceof Uint8Array) client.sayBytes(wrong)
-  else client.say(wrong)
+  client.say(wrong)
   while ((await client.next()) !== '(closed)');
   expect(await witness.next()).toBe('before x q0')
 })

@@ -39,7 +39,7 @@ test.each<[string, Uint8Array, string]>([
   '[MQTT-3.1.4-1, MQTT-3.2.2-7] %s is answered with its reason, and the connection closes',
   async (_, bytes, reason) => {
     const client = new MqttBench().client(5)
-    client.sayBytes(bytes)
+    client.say(bytes)
     expect(await client.hear(2)).toEqual([`connack ${reason}`, '(closed)'])
   },
 )
@@ -60,8 +60,7 @@ test.each<[string, Packet | Uint8Array, string]>([
   ],
 ])('[MQTT-4.13.1-1] %s is answered by DISCONNECT with its reason', async (_, wrong, reason) => {
   const client = await new MqttBench().connected5('c')
-  if (wrong instanceof Uint8Array) client.sayBytes(wrong)
-  else client.say(wrong)
+  client.say(wrong)
   expect(await client.hear(2)).toEqual([`disconnect ${reason}`, '(closed)'])
 })
 
@@ -77,7 +76,7 @@ test('[MQTT-3.1.4-6, MQTT-3.2.2-6, MQTT-3.14.4-1] after a refused CONNECT the br
   await witness.subscribe('#')
   const stranger = bench.client(5)
   const publish = Uint8Array.of(0x30, 5, 0, 1, 97, 0, 120)
-  stranger.sayBytes(Buffer.concat([connectBytes({ properties: [21, ...text('SCRAM')] }), publish]))
+  stranger.say(Buffer.concat([connectBytes({ properties: [21, ...text('SCRAM')] }), publish]))
   expect(await stranger.hear(2)).toEqual(['connack 0x8c', '(closed)'])
   expect(await witness.messages()).toEqual([])
 })

@@ -1,4 +1,4 @@
-import type { MqttWire } from '@gomq/test-support/mqtt'
+import { KEPT, type MqttWire } from '@gomq/test-support/mqtt'
 import type { IPublishPacket, Packet } from 'mqtt-packet'
 import { expect, test } from 'vitest'
 import { MqttBench } from '../../support/mqtt-bench.js'
@@ -55,22 +55,15 @@ test('[MQTT-3.2.2-19, MQTT-3.4.2-2, MQTT-3.5.2-2, MQTT-3.9.2-1, MQTT-3.14.2-3] a
   const properties = { maximumPacketSize: 16 }
   const client = await bench.connected5('c', { properties })
   const stranger = bench.client(5)
-  const sizes: number[] = []
-  for (const one of [client, stranger]) {
-    const { write } = one
-    one.write = (chunks) => {
-      sizes.push(chunks.reduce((bytes, chunk) => bytes + chunk.byteLength, 0))
-      write.call(one, chunks)
-    }
-  }
+  const writes = [client.recordWrites(), stranger.recordWrites()]
   expect(await stranger.connect('x'.repeat(257), { properties })).toBe('connack 0x85')
   client.say(message('$x', 'x', { qos: 1, messageId: 1 }))
   expect(await client.next()).toBe('puback 1 0x87')
   client.say(message('$x', 'x', { qos: 2, messageId: 2 }))
   expect(await client.next()).toBe('pubrec 2 0x87')
-  client.sayBytes(Uint8Array.of(0xf0, 0))
+  client.say(Uint8Array.of(0xf0, 0))
   expect(await client.next()).toBe('disconnect 0x82')
-  expect(Math.max(...sizes)).toBeLessThanOrEqual(16)
+  expect(Math.max(...writes.flat().map(({ byteLength }) => byteLength))).toBeLessThanOrEqual(16)
 })
 
 // Also covers MQTT-3.1.2-27: the broker sends no topic alias to a client that has not asked for them.
@@ -94,21 +87,15 @@ test('[MQTT-3.3.2-18] user properties keep their order and their repetitions', a
   const pairs = ['b=1', 'a=2', 'b=3', '7=4', 'content-type=5', 'gomq-key=6']
   const field = (value: string) => [0, value.length, ...Buffer.from(value)]
   const list = pairs.flatMap((one) => [38, ...one.split('=').flatMap(field)])
-  let received = Buffer.alloc(0)
-  const { write } = reader
-  reader.write = (chunks) => {
-    received = Buffer.concat([received, ...chunks])
-    write.call(reader, chunks)
-  }
-  writer.sayBytes(Uint8Array.of(0x30, 3 + 1 + list.length, 0, 1, 97, list.length, ...list))
+  const writes = reader.recordWrites()
+  writer.say(Uint8Array.of(0x30, 3 + 1 + list.length, 0, 1, 97, list.length, ...list))
   await reader.next()
-  expect(received.includes(Buffer.from(list))).toBe(true)
+  expect(Buffer.concat(writes).includes(Buffer.from(list))).toBe(true)
 })
 
 test('[MQTT-3.3.2-5, MQTT-3.3.2-6] an expired message is not delivered, and others are delivered with their remaining time', async () => {
   const bench = new MqttBench()
-  const session = { clean: false, properties: { sessionExpiryInterval: 600 } }
-  const away = await bench.connected5('s', session)
+  const away = await bench.connected5('s', KEPT)
   await away.subscribe('a', { qos: 1 })
   away.break()
   const writer = await bench.connected5('w')
@@ -118,7 +105,7 @@ test('[MQTT-3.3.2-5, MQTT-3.3.2-6] an expired message is not delivered, and othe
     )
   await writer.hear(2)
   await bench.pass(20_000)
-  const back = await bench.connected5('s', session)
+  const back = await bench.connected5('s', KEPT)
   expect(await back.next()).toBe('a 60 q1 id 1 messageExpiryInterval=40')
 })
 
@@ -202,7 +189,7 @@ test("[MQTT-3.3.4-7] a client with more unacknowledged messages than the broker'
   const client = await new MqttBench().connected5('c')
   const publish = (id: number) => [0x32, 6, 0, 1, 97, id >> 8, id & 0xff, 0]
   const ids = Array.from({ length: 0x1_0000 }, (_, i) => (i % 0xffff) + 1)
-  client.sayBytes(Uint8Array.from(ids.flatMap(publish)))
+  client.say(Uint8Array.from(ids.flatMap(publish)))
   while ((await client.next()) !== 'disconnect 0x93');
   expect(await client.next()).toBe('(closed)')
 })
@@ -228,8 +215,7 @@ test('[MQTT-3.1.2-24] a topic alias that is longer than its topic does not make 
 
 test('[MQTT-4.4.0-2] a client that refuses a message of QoS 2 does not get it again', async () => {
   const bench = new MqttBench()
-  const session = { clean: false, properties: { sessionExpiryInterval: 600 } }
-  const reader = await bench.connected5('s', session)
+  const reader = await bench.connected5('s', KEPT)
   await reader.subscribe('a', { qos: 2 })
   const writer = await bench.connected5('w')
   writer.say(message('a', 'x', { qos: 2, messageId: 1 }))
@@ -237,7 +223,7 @@ test('[MQTT-4.4.0-2] a client that refuses a message of QoS 2 does not get it ag
   reader.say({ cmd: 'pubrec', messageId: 1, reasonCode: 0x80 })
   expect(await reader.messages()).toEqual([])
   reader.break()
-  const back = await bench.connected5('s', session)
+  const back = await bench.connected5('s', KEPT)
   expect(await back.messages()).toEqual([])
 })
 
@@ -245,14 +231,9 @@ test('[MQTT-3.1.2-29] a client that wants no reasons gets none in answers', asyn
   const bench = new MqttBench()
   for (const requestProblemInformation of [true, false]) {
     const client = await bench.connected5('c', { properties: { requestProblemInformation } })
-    let bytes = 0
-    const { write } = client
-    client.write = (chunks) => {
-      for (const chunk of chunks) bytes += chunk.byteLength
-      write.call(client, chunks)
-    }
+    const writes = client.recordWrites()
     client.say(message('$SYS/x', 'x', { qos: 1, messageId: 1 }))
     expect(await client.next()).toBe('puback 1 0x87')
-    expect(bytes > 10).toBe(requestProblemInformation)
+    expect(Buffer.concat(writes).byteLength > 10).toBe(requestProblemInformation)
   }
 })

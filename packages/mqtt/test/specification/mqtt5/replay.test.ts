@@ -1,4 +1,4 @@
-import { type MqttWire, message } from '@gomq/test-support/mqtt'
+import { KEPT, type MqttWire, message } from '@gomq/test-support/mqtt'
 import { expect, test } from 'vitest'
 import { MqttBench } from '../../support/mqtt-bench.js'
 
@@ -35,9 +35,8 @@ test.each([
 
 test('a replay delivers messages again that the client had, and its session continues where it was', async () => {
   const bench = new MqttBench()
-  const session = { clean: false, properties: { sessionExpiryInterval: 600 } }
   const writer = await bench.connected5('w')
-  let reader = await bench.connected5('r', session)
+  let reader = await bench.connected5('r', KEPT)
   await reader.subscribe('a')
   writer.say(message('a', '1'))
   expect(await reader.next()).toBe('a 1 q0')
@@ -51,7 +50,7 @@ test('a replay delivers messages again that the client had, and its session cont
   reader.break()
   writer.say(message('a', '3'))
   await writer.messages()
-  reader = await bench.connected5('r', session)
+  reader = await bench.connected5('r', KEPT)
   expect(await reader.messages()).toEqual(['a 3 q1 id 1'])
 })
 

@@ -4,6 +4,13 @@ import { idOf, KEPT, type MqttWire, message } from '@gomq/test-support/mqtt'
 import { expect, test } from 'vitest'
 import { MqttBench } from '../../support/mqtt-bench.js'
 
+/** A client that has the shared subscription `$share/g/a`, with QoS 1. */
+async function member(bench: MqttBench, clientId: string, fields = {}): Promise<MqttWire> {
+  const client = await bench.connected5(clientId, fields)
+  await client.subscribe('$share/g/a', { qos: 1 })
+  return client
+}
+
 test.each([0, 1, 2] as const)(
   '[MQTT-4.8.2-3] each message of QoS %i is delivered to one client of a shared subscription',
   async (qos) => {
@@ -67,13 +74,11 @@ test.each([
   'in %s session a late acknowledgement of what another client has by now does not count for another message',
   async (_, session) => {
     const bench = new MqttBench()
-    const first = await bench.connected5('first', session)
-    await first.subscribe('$share/g/a', { qos: 1 })
+    const first = await member(bench, 'first', session)
     const writer = await bench.connected5('w')
     writer.say(message('a', '1'))
     const messageId = idOf(await first.next(), 'a 1 q1')
-    const second = await bench.connected5('second')
-    await second.subscribe('$share/g/a', { qos: 1 })
+    const second = await member(bench, 'second')
     first.break()
     expect(await second.take()).toEqual(['1'])
     await second.messages()
@@ -85,8 +90,7 @@ test.each([
     back.say({ cmd: 'puback', messageId })
     await back.messages()
     back.break()
-    const third = await bench.connected5('third')
-    await third.subscribe('$share/g/a', { qos: 1 })
+    const third = await member(bench, 'third')
     expect(await third.take()).toEqual(['2'])
   },
 )
@@ -111,13 +115,11 @@ test('messages that wait for a client which leaves the group are delivered to an
 
 test('[MQTT-4.8.2-6] a message that a client refuses is not delivered to another one', async () => {
   const bench = new MqttBench()
-  const first = await bench.connected5('first')
-  await first.subscribe('$share/g/a', { qos: 1 })
+  const first = await member(bench, 'first')
   ;(await bench.connected5('w')).say(message('a', 'x'))
   first.say({ cmd: 'puback', messageId: idOf(await first.next(), 'a x q1'), reasonCode: 0x80 })
   await first.messages()
-  const second = await bench.connected5('second')
-  await second.subscribe('$share/g/a', { qos: 1 })
+  const second = await member(bench, 'second')
   first.break()
   expect(await second.take()).toEqual([])
 })

@@ -62,7 +62,7 @@ test.each(['a/#/b', 'a#', 'a+', ''])(
   '[MQTT-4.7.1-1, MQTT-4.7.1-2, MQTT-4.7.3-1] the filter %j ends the connection',
   async (topic) => {
     const client = await new MqttBench().connected5('c')
-    client.sayBytes(Uint8Array.of(0x82, 6 + topic.length, 0, 1, 0, 0, topic.length, ...Buffer.from(topic), 0))
+    client.say(Uint8Array.of(0x82, 6 + topic.length, 0, 1, 0, 0, topic.length, ...Buffer.from(topic), 0))
     expect(await client.next()).toBe('disconnect 0x81')
   },
 )
@@ -144,6 +144,6 @@ test.each<[string, number[]]>([
   ['the retain handling 3', [0x82, 7, 0, 1, 0, 0, 1, 97, 0x30]],
 ])('%s breaks the protocol', async (_, bytes) => {
   const client = await new MqttBench().connected5('c')
-  client.sayBytes(Uint8Array.from(bytes))
+  client.say(Uint8Array.from(bytes))
   expect(await client.next()).toBe('disconnect 0x82')
 })
