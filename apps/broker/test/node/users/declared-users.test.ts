@@ -1,8 +1,13 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { silentLog } from '../../../src/broker-log.js'
+import type { Authentication } from '../../../src/clients/authentication.js'
 import type { BrokerProcess } from '../../../src/node/broker-process.js'
+import { DeclaredUsers } from '../../../src/node/users/declared-users.js'
+import { secretOfGenerated } from '../../../src/node/users/secrets.js'
 import { startBroker, temporaryDirectory } from '../../harness/broker-process.js'
+import { openBroker } from '../../harness/memory-broker.js'
 
 const ANN = { name: 'ann', administer: ['#'], passwordFile: 'ann.txt' }
 
@@ -34,6 +39,27 @@ test('the file can be read as any editor saves it', async () => {
   const text = JSON.stringify({ users: [ANN] }, undefined, 2).replaceAll('\n', '\r\n')
   for (const bytes of [Buffer.from(`\ufeff${text}`), Buffer.from(`\ufeff${text}`, 'utf16le')])
     expect(await statusOf(await startWith(bytes))).toBe(401)
+})
+
+test('a file that is read again while the one before is being applied is applied, too', async () => {
+  const directory = await temporaryDirectory()
+  const file = join(directory, 'users.json')
+  await writeFile(join(directory, 'ann.txt'), 'correct horse')
+  await writeFile(file, '{}')
+  const broker = await openBroker()
+  // The broker hashes a password in the middle of applying a file. The second SIGHUP comes at that moment.
+  const secretOf = vi.fn(async (password: string) => {
+    await writeFile(file, JSON.stringify({ users: [ANN], roles: [{ name: 'late' }] }))
+    await declared.renew()
+    return secretOfGenerated(password)
+  })
+  const authentication = { secretOf } as unknown as Authentication
+  const declared: DeclaredUsers = await DeclaredUsers.start({ file, broker, authentication, log: silentLog })
+  onTestFinished(() => declared.close())
+  await writeFile(file, JSON.stringify({ users: [ANN] }))
+  await declared.renew()
+  expect(secretOf).toHaveBeenCalled()
+  await expect.poll(() => broker.users!.role('late'), { timeout: 10_000 }).toBeDefined()
 })
 
 describe('the start is refused, and the error names the mistake', () => {
