@@ -1,7 +1,7 @@
 import { invariant, type Offset } from '@gomq/protocol'
 import { flatEpochStarts, joinedEpochStarts } from './format/epoch-start.js'
 import type { LogParts } from './log-parts.js'
-import { readCleanedHead } from './segment/cleaned-segment-file.js'
+import { cleanedHeadAt } from './segment/cleaned-segment-file.js'
 import type { CleanedSegment } from './segment/cleaned-segment-writer.js'
 import { indexName, Segment } from './segment/segment.js'
 
@@ -94,8 +94,7 @@ async function check(
     `${path} covers up to ${endOffset}, above the high watermark ${state.highWatermark}`,
   )
   // Opened separately and not through the cache of open files: if the file is refused, another one may get its name.
-  const file = await context.fs.open(path, 'read')
-  const head = await readCleanedHead(file, path, cleaned, context.crc32).finally(() => file.close())
+  const head = await cleanedHeadAt(context.fs, path, cleaned, context.crc32)
   const epochs = joinedEpochStarts(covered.map((segment) => segment.summary.epochStarts))
   invariant(
     head.endOffset === endOffset &&

@@ -1,6 +1,7 @@
 import { type Crc32, GomqError, type Offset } from '@gomq/protocol'
 import { type Checkpoint, writeCheckpoint } from './checkpoint.js'
 import { emptyDirectory } from './empty-directory.js'
+import { withFile } from './file-access.js'
 import { type FileHandle, type FileSystem, replaceFile } from './file-system.js'
 import type { CleanedHead } from './format/cleaned-head.js'
 import { SegmentIndex } from './format/segment-index.js'
@@ -144,15 +145,14 @@ function checkEnd(last: SegmentFile | undefined, checkpoint: Checkpoint | undefi
 }
 
 /** @param endOffset  base offset of the next segment */
-async function openSealed(
+function openSealed(
   fs: FileSystem,
   folder: string,
   { path, baseOffset, generation, head }: SegmentFile,
   endOffset: Offset,
   crc32: Crc32,
 ): Promise<Segment> {
-  const file = await fs.open(path, 'read')
-  try {
+  return withFile(fs, path, 'read', async (file) => {
     if (head !== undefined && head.endOffset !== endOffset) throw gapBehind(path, head, endOffset)
     const stored = await readSummary(fs, `${folder}/${indexName(baseOffset, generation)}`, crc32)
     if (
@@ -171,9 +171,7 @@ async function openSealed(
         : await scanCleanedSegment(file, path, head, crc32)
     await writeIndex(fs, folder, index, crc32).catch(() => undefined)
     return new Segment(path, { summary: index.summary }, generation)
-  } finally {
-    await file.close()
-  }
+  })
 }
 
 /** Rebuilds the index of a segment that was never cleaned. It must be intact up to the next segment's base offset. */

@@ -1,4 +1,5 @@
 import type { Crc32, Offset } from '@gomq/protocol'
+import { withFile } from './file-access.js'
 import type { FileSystem } from './file-system.js'
 import { SEGMENT_SPAN_MAX, SKIPPED_OFFSETS_MIN } from './limits.js'
 import { createSegment } from './log-recovery.js'
@@ -76,9 +77,9 @@ export async function writeSkipped(
  */
 async function sealActive(fs: FileSystem, folder: string, crc32: Crc32): Promise<void> {
   const bases = (await fs.list(folder)).map(baseOffsetFromName).filter((base) => base !== undefined)
-  const path = `${folder}/${segmentName(Math.max(...bases) as Offset)}`
-  const file = await fs.open(path, 'read')
-  const { index } = await scanSegment(file, Math.max(...bases) as Offset, crc32).finally(() => file.close())
+  const baseOffset = Math.max(...bases) as Offset
+  const path = `${folder}/${segmentName(baseOffset)}`
+  const { index } = await withFile(fs, path, 'read', (file) => scanSegment(file, baseOffset, crc32))
   if (index.count === 0) await fs.remove(path)
   else await writeIndex(fs, folder, index, crc32)
 }

@@ -1,4 +1,5 @@
 import { type Crc32, concatBytes, GomqError, type Offset, readU32, writeU32 } from '@gomq/protocol'
+import { sizeOf } from './file-access.js'
 import { type FileHandle, type FileSystem, readFile, replaceFile } from './file-system.js'
 import { encodeSealed, readSealed, valueOfVersion } from './format/sealed-record.js'
 import { SNAPSHOT_SLICE_MS, SNAPSHOT_WALK_FLUSH_BYTES, SNAPSHOTS_KEPT } from './limits.js'
@@ -148,12 +149,7 @@ export async function keptSnapshots(
   const folder = folderOf(directory)
   const kept: { beginOffset: Offset; bytes: number }[] = []
   for (const name of (await fs.list(folder)).filter(isSnapshotName).sort()) {
-    const file = await fs.open(`${folder}/${name}`, 'read')
-    try {
-      kept.push({ beginOffset: Number.parseInt(name, 10) as Offset, bytes: await file.sizeBytes() })
-    } finally {
-      await file.close()
-    }
+    kept.push({ beginOffset: Number.parseInt(name, 10) as Offset, bytes: await sizeOf(fs, `${folder}/${name}`) })
   }
   return kept
 }

@@ -9,6 +9,7 @@ import {
   type Offset,
   topicBytesOf,
 } from '@gomq/protocol'
+import { withFile } from '../file-access.js'
 import type { FileHandle, FileSystem } from '../file-system.js'
 import { CLEANED_MAGIC, decodeCleanedHead } from '../format/cleaned-head.js'
 import { readSealed, SEALED_HEAD_BYTES } from '../format/sealed-record.js'
@@ -47,19 +48,12 @@ export class BatchReader {
   }
 
   /** Opens the segment's file and calls `work` with a reader at the first batch. */
-  static async over<T>(
-    context: WalkContext,
-    segment: SegmentView,
-    work: (reader: BatchReader) => Promise<T>,
-  ): Promise<T> {
-    const file = await context.fs.open(segment.path, 'read')
-    try {
+  static over<T>(context: WalkContext, segment: SegmentView, work: (reader: BatchReader) => Promise<T>): Promise<T> {
+    return withFile(context.fs, segment.path, 'read', async (file) => {
       const reader = new BatchReader(context, segment, file)
       await reader.#start()
-      return await work(reader)
-    } finally {
-      await file.close()
-    }
+      return work(reader)
+    })
   }
 
   /**

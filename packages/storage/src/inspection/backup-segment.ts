@@ -1,4 +1,5 @@
 import { baseOffsetOf, type Crc32, continuesUnit, type Epoch, epochOf, nextOffsetOf, type Offset } from '@gomq/protocol'
+import { withFile } from '../file-access.js'
 import type { FileHandle, FileSystem } from '../file-system.js'
 import { intactBatchAt } from '../segment/batch-at.js'
 import { FileWindow } from '../segment/file-window.js'
@@ -26,7 +27,7 @@ export interface CopiedSegment {
  * @throws GomqError CORRUPT_LOG  a batch is damaged
  * @internal
  */
-export async function copySegment(
+export function copySegment(
   options: { readonly fs: FileSystem; readonly target: string; readonly crc32: Crc32 },
   place: SegmentPlace,
   syncedOffset: Offset,
@@ -34,10 +35,9 @@ export async function copySegment(
 ): Promise<CopiedSegment> {
   const { fs, target, crc32 } = options
   const { path, name } = place.file
-  const file = await fs.open(path, 'read')
   let endOffset = place.baseOffset
   let epoch = 0 as Epoch
-  try {
+  return withFile(fs, path, 'read', async (file) => {
     const source = new GrowingSegment(file, await file.sizeBytes(), place, syncedOffset, crc32)
     const sum = await createFile(fs, `${target}/${name}`, crc32, async (writer) => {
       if (place.headBytes > 0) await writer.add((await source.head()).slice())
@@ -50,9 +50,7 @@ export async function copySegment(
         }
     })
     return { name, baseOffset: place.baseOffset, endOffset: place.endOffset ?? endOffset, epoch, sum }
-  } finally {
-    await file.close()
-  }
+  })
 }
 
 /** Reads the batches of a segment to which a broker may be appending. */

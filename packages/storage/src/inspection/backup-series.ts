@@ -1,10 +1,10 @@
 import { type Crc32, GomqError } from '@gomq/protocol'
 import { readCheckpoint } from '../checkpoint.js'
+import { sizeOf, unlessGone } from '../file-access.js'
 import { type FileSystem, isSystemError } from '../file-system.js'
 import { type BackupOptions, backUp } from './backup.js'
 import { type BackupManifest, MANIFEST_NAME, readManifest } from './backup-manifest.js'
-import { unlessGone } from './data-files.js'
-import { PreviousBackup, sizeOf } from './previous-backup.js'
+import { PreviousBackup } from './previous-backup.js'
 import { verifyBackup } from './restore.js'
 
 /** Name of a backup in a series: the time at which it began, as in `2026-01-31T030000Z`. */

@@ -1,5 +1,5 @@
 import type { Offset } from '@gomq/protocol'
-import { type FileSystem, isSystemError } from '../file-system.js'
+import type { FileSystem } from '../file-system.js'
 import { REPLICA_RECORD } from '../replication/replica-record.js'
 import { SYNC_FAILED_MARKER } from '../writing/sync-marker.js'
 
@@ -99,15 +99,5 @@ export async function listDataFiles(fs: FileSystem, directory: string): Promise<
     hasReplicaRecord,
     leftovers: leftovers.sort(),
     strangers: strangers.sort(),
-  }
-}
-
-/** Runs `work`. Returns undefined if it fails because a file does not exist. */
-export async function unlessGone<T>(work: () => Promise<T>): Promise<T | undefined> {
-  try {
-    return await work()
-  } catch (error) {
-    if (isSystemError(error, 'ENOENT')) return undefined
-    throw error
   }
 }

@@ -1,4 +1,5 @@
 import type { Crc32 } from '@gomq/protocol'
+import { withFile } from '../file-access.js'
 import type { FileHandle, FileSystem } from '../file-system.js'
 import { SCAN_CHUNK_BYTES, SNAPSHOT_FLUSH_BYTES } from '../limits.js'
 
@@ -46,20 +47,17 @@ export class SummedWriter {
 }
 
 /** Creates a file with the content that `write` adds. The file is synced, its directory is not. */
-export async function createFile(
+export function createFile(
   fs: FileSystem,
   path: string,
   crc32: Crc32,
   write: (writer: SummedWriter) => Promise<unknown>,
 ): Promise<FileSum> {
-  const file = await fs.open(path, 'create')
-  try {
+  return withFile(fs, path, 'create', async (file) => {
     const writer = new SummedWriter(file, crc32)
     await write(writer)
-    return await writer.finish()
-  } finally {
-    await file.close()
-  }
+    return writer.finish()
+  })
 }
 
 /** Reads a file in chunks, up to the size that it had when it was opened. */

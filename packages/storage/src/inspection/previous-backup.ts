@@ -1,10 +1,11 @@
 import { type Crc32, type Epoch, equalBytes } from '@gomq/protocol'
+import { sizeOf, unlessGone, withFile } from '../file-access.js'
 import { type FileSystem, isSystemError, readFile } from '../file-system.js'
 import { SegmentIndex } from '../format/segment-index.js'
 import { BACKUP_END_BYTES } from '../limits.js'
 import type { BackupFile, BackupManifest } from './backup-manifest.js'
 import type { CopiedSegment } from './backup-segment.js'
-import { type SegmentFile, unlessGone } from './data-files.js'
+import type { SegmentFile } from './data-files.js'
 import { sumFile } from './file-copy.js'
 import type { SegmentPlace } from './segment-places.js'
 
@@ -92,23 +93,10 @@ export class PreviousBackup {
   }
 }
 
-/** Size of a file in bytes. */
-export async function sizeOf(fs: FileSystem, path: string): Promise<number> {
-  const file = await fs.open(path, 'read')
-  try {
-    return await file.sizeBytes()
-  } finally {
-    await file.close()
-  }
-}
-
 /** The last bytes of a file with this size. */
-async function endOf(fs: FileSystem, path: string, bytes: number): Promise<Uint8Array> {
-  const file = await fs.open(path, 'read')
-  try {
+function endOf(fs: FileSystem, path: string, bytes: number): Promise<Uint8Array> {
+  return withFile(fs, path, 'read', async (file) => {
     const end = new Uint8Array(Math.min(bytes, BACKUP_END_BYTES))
     return end.subarray(0, await file.read(end, bytes - end.byteLength))
-  } finally {
-    await file.close()
-  }
+  })
 }

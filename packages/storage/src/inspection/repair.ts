@@ -1,6 +1,7 @@
 import { baseOffsetOf, epochOf, type Random, randomIdentity } from '@gomq/protocol'
 import { writeCheckpoint } from '../checkpoint.js'
 import { EpochStarts } from '../epoch-starts.js'
+import { withFile } from '../file-access.js'
 import type { EpochStart } from '../format/epoch-start.js'
 import type { SegmentIndex } from '../format/segment-index.js'
 import { createSegment } from '../log-recovery.js'
@@ -177,19 +178,12 @@ class Repair {
     }
   }
 
-  async #scan({ file: { path, baseOffset, generation } }: SegmentInspection): Promise<SegmentIndex> {
+  #scan({ file: { path, baseOffset, generation } }: SegmentInspection): Promise<SegmentIndex> {
     const { fs, crc32 } = this.#options
-    const file = await fs.open(path, 'read')
-    try {
+    return withFile(fs, path, 'read', async (file) => {
       if (generation === 0) return (await scanSegment(file, baseOffset, crc32)).index
-      return await scanCleanedSegment(
-        file,
-        path,
-        await readCleanedHead(file, path, { baseOffset, generation }, crc32),
-        crc32,
-      )
-    } finally {
-      await file.close()
-    }
+      const head = await readCleanedHead(file, path, { baseOffset, generation }, crc32)
+      return scanCleanedSegment(file, path, head, crc32)
+    })
   }
 }

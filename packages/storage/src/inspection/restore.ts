@@ -1,10 +1,10 @@
 import { type Crc32, GomqError, type Offset, type Random, randomIdentity } from '@gomq/protocol'
 import { readCheckpoint, writeCheckpoint } from '../checkpoint.js'
+import { unlessGone } from '../file-access.js'
 import type { FileSystem } from '../file-system.js'
 import { offsetAfterLoss, skipOffsets } from '../skipped-offsets.js'
 import { checkIsEmpty } from './backup.js'
 import { type BackupFile, type BackupManifest, MANIFEST_NAME, readManifest } from './backup-manifest.js'
-import { unlessGone } from './data-files.js'
 import { copyFile, type FileSum, sumFile } from './file-copy.js'
 import type { OnProgress } from './finding.js'
 

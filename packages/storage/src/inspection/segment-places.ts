@@ -1,10 +1,11 @@
 import { type Crc32, GomqError, type Offset } from '@gomq/protocol'
 import type { Checkpoint } from '../checkpoint.js'
+import { sizeOf, unlessGone } from '../file-access.js'
 import type { FileSystem } from '../file-system.js'
 import type { CleanedHead } from '../format/cleaned-head.js'
-import { readCleanedHead } from '../segment/cleaned-segment-file.js'
+import { cleanedHeadAt } from '../segment/cleaned-segment-file.js'
 import { chooseSegments } from '../segment/segment-choice.js'
-import { type DataFiles, type SegmentFile, unlessGone } from './data-files.js'
+import type { DataFiles, SegmentFile } from './data-files.js'
 
 /** What is known about a segment from the names of the files and from its head. */
 export interface SegmentPlace {
@@ -89,22 +90,10 @@ async function headOf(
   crc32: Crc32,
 ): Promise<CleanedHead | 'damaged' | undefined> {
   if (segment.generation === 0) return undefined
-  const file = await fs.open(segment.path, 'read')
   try {
-    return await readCleanedHead(file, segment.path, segment, crc32)
+    return await cleanedHeadAt(fs, segment.path, segment, crc32)
   } catch (error) {
     if (error instanceof GomqError && error.code === 'CORRUPT_LOG') return 'damaged'
     throw error
-  } finally {
-    await file.close()
-  }
-}
-
-async function sizeOf(fs: FileSystem, path: string): Promise<number> {
-  const file = await fs.open(path, 'read')
-  try {
-    return await file.sizeBytes()
-  } finally {
-    await file.close()
   }
 }

@@ -1,9 +1,10 @@
 import { type Crc32, GomqError, type Offset } from '@gomq/protocol'
 import { type Checkpoint, readCheckpoint } from '../checkpoint.js'
+import { unlessGone } from '../file-access.js'
 import { type FileSystem, readFile } from '../file-system.js'
 import { REPLICA_RECORD, readReplicaRecord } from '../replication/replica-record.js'
 import { inspectSnapshot } from '../snapshot.js'
-import { type DataFiles, listDataFiles, type SnapshotFile, unlessGone } from './data-files.js'
+import { type DataFiles, listDataFiles, type SnapshotFile } from './data-files.js'
 import type { Find, Finding, OnProgress } from './finding.js'
 import { inspectSegments, type LogInspection } from './log-inspection.js'
 

@@ -1,5 +1,6 @@
 import { GomqError, type Offset } from '@gomq/protocol'
-import { type FileHandle, isSystemError, replaceFile } from '../file-system.js'
+import { unlessGone } from '../file-access.js'
+import { replaceFile } from '../file-system.js'
 import { SNAPSHOT_FLUSH_BYTES } from '../limits.js'
 import { folderOf, isSnapshotName, type SnapshotLocation, snapshotName } from '../snapshot.js'
 import { orDiskFull } from '../writing/full-disk.js'
@@ -60,13 +61,8 @@ async function openNewest(location: SnapshotLocation): Promise<OpenSnapshot | un
 
 /** Returns undefined if the snapshot is damaged or no longer exists. */
 async function openWhole({ fs, directory, crc32 }: SnapshotLocation, name: string): Promise<OpenSnapshot | undefined> {
-  let file: FileHandle
-  try {
-    file = await fs.open(`${folderOf(directory)}/${name}`, 'read')
-  } catch (error) {
-    if (isSystemError(error, 'ENOENT')) return undefined
-    throw error
-  }
+  const file = await unlessGone(() => fs.open(`${folderOf(directory)}/${name}`, 'read'))
+  if (file === undefined) return undefined
   let isOpen = true
   const close = async () => {
     if (isOpen) {

@@ -1,9 +1,10 @@
 import { type Crc32, GomqError, type Offset, readU32 } from '@gomq/protocol'
-import type { FileHandle } from '../file-system.js'
+import { withFile } from '../file-access.js'
+import type { FileHandle, FileSystem } from '../file-system.js'
 import { CLEANED_MAGIC, type CleanedHead, decodeCleanedHead } from '../format/cleaned-head.js'
 import { readSealed, SEALED_HEAD_BYTES } from '../format/sealed-record.js'
 import type { SegmentIndex } from '../format/segment-index.js'
-import { remedyOf } from './segment.js'
+import { remedyOf, type SegmentName } from './segment.js'
 import { scanSegment } from './segment-scan.js'
 
 /**
@@ -16,7 +17,7 @@ import { scanSegment } from './segment-scan.js'
 export async function readCleanedHead(
   file: FileHandle,
   path: string,
-  expected: { readonly baseOffset: Offset; readonly generation: number },
+  expected: SegmentName,
   crc32: Crc32,
 ): Promise<CleanedHead> {
   const fileBytes = await file.sizeBytes()
@@ -31,6 +32,11 @@ export async function readCleanedHead(
     if (head?.baseOffset === expected.baseOffset && head.generation === expected.generation) return head
   }
   throw corruptCleanedAt(path, 0, expected.baseOffset)
+}
+
+/** Like {@link readCleanedHead}, for a file that is not open. */
+export function cleanedHeadAt(fs: FileSystem, path: string, expected: SegmentName, crc32: Crc32): Promise<CleanedHead> {
+  return withFile(fs, path, 'read', (file) => readCleanedHead(file, path, expected, crc32))
 }
 
 /**

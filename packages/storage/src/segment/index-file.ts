@@ -1,4 +1,5 @@
 import { type Crc32, readU32 } from '@gomq/protocol'
+import { withFile } from '../file-access.js'
 import { type FileHandle, type FileSystem, readFile, replaceFile } from '../file-system.js'
 import { INDEX_CRC_BYTES, SegmentIndex, type StoredSummary } from '../format/segment-index.js'
 import { INDEX_PIECE_BYTES, SUMMARY_BYTES_MAX, SUMMARY_BYTES_USUAL } from '../limits.js'
@@ -69,8 +70,7 @@ export async function readSummary(fs: FileSystem, path: string, crc32: Crc32): P
 async function readIndex(fs: FileSystem, path: string, crc32: Crc32): Promise<SegmentIndex | undefined> {
   const head = await readSummary(fs, path, crc32)
   if (head === undefined) return undefined
-  const file = await fs.open(path, 'read')
-  try {
+  return withFile(fs, path, 'read', async (file) => {
     const stored = new Uint8Array(INDEX_CRC_BYTES)
     await file.read(stored, head.summaryBytes)
     const bodyPosition = head.summaryBytes + INDEX_CRC_BYTES
@@ -82,9 +82,7 @@ async function readIndex(fs: FileSystem, path: string, crc32: Crc32): Promise<Se
       crc = crc32(piece, crc)
     }
     return crc === readU32(stored, 0) ? SegmentIndex.fromBody(head, body) : undefined
-  } finally {
-    await file.close()
-  }
+  })
 }
 
 async function rebuildIndex(segment: Segment, file: FileHandle, crc32: Crc32): Promise<SegmentIndex> {

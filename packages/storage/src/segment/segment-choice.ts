@@ -1,7 +1,7 @@
 import type { Crc32, Offset } from '@gomq/protocol'
 import type { FileSystem } from '../file-system.js'
 import type { CleanedHead } from '../format/cleaned-head.js'
-import { readCleanedHead } from './cleaned-segment-file.js'
+import { cleanedHeadAt } from './cleaned-segment-file.js'
 import { segmentFromName } from './segment.js'
 
 /** A segment file in the log's folder. */
@@ -40,16 +40,8 @@ export async function segmentFilesOf(
     const found = segmentFromName(name)
     if (found === undefined) continue
     const path = `${folder}/${name}`
-    if (found.generation === 0) {
-      files.push({ path, ...found, head: undefined })
-      continue
-    }
-    const file = await fs.open(path, 'read')
-    try {
-      files.push({ path, ...found, head: await readCleanedHead(file, path, found, crc32) })
-    } finally {
-      await file.close()
-    }
+    const head = found.generation === 0 ? undefined : await cleanedHeadAt(fs, path, found, crc32)
+    files.push({ path, ...found, head })
   }
   return files
 }

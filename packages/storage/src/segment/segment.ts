@@ -1,6 +1,12 @@
 import { GomqError, type Offset } from '@gomq/protocol'
-import type { EpochStart } from '../format/epoch-start.js'
 import type { SegmentIndex, SegmentSummary } from '../format/segment-index.js'
+
+/** What the name of a segment's file says. */
+export interface SegmentName {
+  readonly baseOffset: Offset
+  /** 0 if the segment was never cleaned. */
+  readonly generation: number
+}
 
 /**
  * Name of a segment's file: its base offset with 20 digits, so that names sort like offsets, and the generation if it
@@ -22,7 +28,7 @@ function stem(baseOffset: Offset, generation: number): string {
 }
 
 /** Parses the name of a segment file. Returns undefined for other files. */
-export function segmentFromName(name: string): { baseOffset: Offset; generation: number } | undefined {
+export function segmentFromName(name: string): SegmentName | undefined {
   const match = /^(\d{20})(?:\.([1-9]\d{0,8}))?\.log$/.exec(name)
   return match === null ? undefined : { baseOffset: Number(match[1]) as Offset, generation: Number(match[2] ?? 0) }
 }
@@ -36,21 +42,8 @@ export function baseOffsetFromName(name: string): Offset | undefined {
 }
 
 /** Data about a sealed segment for the cleaner. Plain values, so that they can be sent to a worker. */
-export interface SegmentView {
+export interface SegmentView extends SegmentName, SegmentSummary {
   readonly path: string
-  /** 0 if the segment was never cleaned. */
-  readonly generation: number
-  readonly baseOffset: Offset
-  /** End of the covered range; the base offset of the next segment. */
-  readonly endOffset: Offset
-  /** Bytes of the file. */
-  readonly bytes: number
-  /** Append time of the first remaining batch, ms since 1970; 0 without batches. */
-  readonly firstTimeMs: number
-  /** Append time of the last remaining batch, ms since 1970; 0 without batches. */
-  readonly lastTimeMs: number
-  /** The epochs of the covered range. */
-  readonly epochStarts: readonly EpochStart[]
 }
 
 /**
