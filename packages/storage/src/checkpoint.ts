@@ -1,6 +1,6 @@
 import { type Crc32, type Epoch, GomqError, type LogRun, type Offset } from '@gomq/protocol'
 import { type FileSystem, readFile, replaceFile } from './file-system.js'
-import { encodeSealed, readSealed, valueOfVersion } from './format/sealed-record.js'
+import { encodeSealed, optionalElements, readSealed, valueOfVersion } from './format/sealed-record.js'
 
 const NAME = 'checkpoint'
 const MAGIC = 0x43514d47 // "GMQC"
@@ -97,9 +97,8 @@ export function writeCheckpoint(
   const { storeId, syncedOffset, epoch, logStartOffset } = checkpoint
   const runs = checkpoint.runs?.flatMap(({ id, startOffset }) => [id, startOffset])
   const isEmptying = checkpoint.isEmptying === true || undefined
-  const more = [checkpoint.snapshotNeededFrom, checkpoint.receivingTo, isEmptying, runs]
-  const said = more.slice(0, more.findLastIndex((element) => element !== undefined) + 1)
-  const value = [storeId, syncedOffset, epoch, logStartOffset, ...said.map((element) => element ?? null)]
+  const more = optionalElements([checkpoint.snapshotNeededFrom, checkpoint.receivingTo, isEmptying, runs])
+  const value = [storeId, syncedOffset, epoch, logStartOffset, ...more]
   const bytes = encodeSealed(MAGIC, VERSION, value, crc32)
   return replaceFile(fs, directory, NAME, (file) => file.writev([bytes], 0))
 }

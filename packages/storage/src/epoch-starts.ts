@@ -1,5 +1,5 @@
 import type { Epoch, Offset } from '@gomq/protocol'
-import type { EpochStart } from './format/epoch-start.js'
+import { type EpochStart, epochStartsFrom } from './format/epoch-start.js'
 
 /** The end of an epoch in one copy of the log. */
 export interface EpochEnd {
@@ -59,12 +59,6 @@ export class EpochStarts {
    * next epoch must be greater than it.
    */
   advance(start: Offset): void {
-    const first = Math.max(
-      0,
-      this.#starts.findLastIndex((known) => known.startOffset <= start),
-    )
-    this.#starts = this.#starts
-      .slice(first)
-      .map(({ epoch, startOffset }) => ({ epoch, startOffset: Math.max(startOffset, start) as Offset }))
+    this.#starts = epochStartsFrom(this.#starts, start)
   }
 }

@@ -3,7 +3,7 @@ import { flatEpochStarts, joinedEpochStarts } from './format/epoch-start.js'
 import type { LogParts } from './log-parts.js'
 import { cleanedHeadAt } from './segment/cleaned-segment-file.js'
 import type { CleanedSegment } from './segment/cleaned-segment-writer.js'
-import { indexName, Segment } from './segment/segment.js'
+import { removeSegments, Segment } from './segment/segment.js'
 
 /**
  * Replaces sealed segments by a cleaned one that covers exactly their range and whose file is complete. Only one change
@@ -16,7 +16,7 @@ import { indexName, Segment } from './segment/segment.js'
  *   and the disk has no room for it
  */
 export async function replaceSegments(parts: LogParts, cleaned: CleanedSegment): Promise<void> {
-  const { state, tail, indexes, files, writer, coldReads } = parts
+  const { context, state, tail, indexes, files, writer, coldReads } = parts
   const covered = state.coveredBy(cleaned)
   await check(parts, cleaned, covered)
   // The checkpoint on disk may name a start inside the new segment, where no segment begins any more.
@@ -37,7 +37,7 @@ export async function replaceSegments(parts: LogParts, cleaned: CleanedSegment):
       await files.forget(old.path)
     }
   })
-  await removeFiles(parts, covered)
+  await removeSegments(context.fs, context.folder, covered)
 }
 
 /**
@@ -50,7 +50,7 @@ export async function replaceSegments(parts: LogParts, cleaned: CleanedSegment):
  *   to any segment later
  */
 export async function advanceStart(parts: LogParts, to: Offset): Promise<void> {
-  const { state, indexes, files, writer, coldReads } = parts
+  const { context, state, indexes, files, writer, coldReads } = parts
   if (to <= state.logStartOffset) return
   state.handleStartPromised(to)
   try {
@@ -69,7 +69,7 @@ export async function advanceStart(parts: LogParts, to: Offset): Promise<void> {
     }
     return below
   })
-  await removeFiles(parts, dropped)
+  await removeSegments(context.fs, context.folder, dropped)
 }
 
 /** Writes a checkpoint which says that control records below `offset` may be cleaned away. */
@@ -102,13 +102,4 @@ async function check(
       flatEpochStarts(head.epochStarts).join() === flatEpochStarts(epochs).join(),
     `${path} does not say what it was handed over with, or has lost epochs`,
   )
-}
-
-async function removeFiles({ context }: LogParts, segments: readonly Segment[]): Promise<void> {
-  const { fs, folder } = context
-  for (const { path, baseOffset, generation } of segments) {
-    await fs.remove(`${folder}/${indexName(baseOffset, generation)}`)
-    await fs.remove(path)
-  }
-  await fs.syncDirectory(folder)
 }

@@ -1,6 +1,6 @@
 import { invariant, type Offset } from '@gomq/protocol'
 import type { LogParts } from './log-parts.js'
-import { indexName, type Segment } from './segment/segment.js'
+import { indexName, removeSegments, type Segment } from './segment/segment.js'
 import { unitStartBefore } from './segment/unit-ends.js'
 
 /**
@@ -61,12 +61,9 @@ function isAppendable(segment: Segment | undefined): boolean {
 }
 
 async function dropLast({ context, state, indexes, files }: LogParts): Promise<void> {
-  const { fs, folder } = context
   const gone = state.active
   await files.forget(gone.path)
-  await fs.remove(`${folder}/${indexName(gone.baseOffset)}`)
-  await fs.remove(gone.path)
-  await fs.syncDirectory(folder)
+  await removeSegments(context.fs, context.folder, [gone])
   indexes.forget(gone)
   state.handleLastDropped()
 }

@@ -1,7 +1,7 @@
 import { invariant, type Offset, tableStartOf } from '@gomq/protocol'
 import { COMPACTION_KEY_BYTES_LIMIT } from '../limits.js'
 import type { CleanedSegment } from '../segment/cleaned-segment-writer.js'
-import { indexName, type SegmentView, segmentFromName } from '../segment/segment.js'
+import { folderOfSegment, removeSegments, type SegmentView, segmentFromName } from '../segment/segment.js'
 import type { WalkContext } from './batch-reader.js'
 import { CompactionPass } from './compaction.js'
 import { DamagedSegments, type SegmentDamage } from './damaged-segments.js'
@@ -204,7 +204,7 @@ export class LocalCleaningWork implements CleaningWork {
   }
 
   discard(cleaned: CleanedSegment): Promise<void> {
-    return this.#remove(cleaned)
+    return removeSegments(this.#context.fs, folderOfSegment(cleaned), [cleaned])
   }
 
   #sound(segments: readonly SegmentView[]): SegmentView[] {
@@ -231,23 +231,15 @@ export class LocalCleaningWork implements CleaningWork {
   async #removeStrays(): Promise<void> {
     const last = this.#segments.at(-1)
     if (this.#hasLooked || last === undefined) return
-    const folder = last.path.slice(0, last.path.lastIndexOf('/'))
+    const folder = folderOfSegment(last)
     const known = new Set(this.#segments.map(({ path }) => path))
     for (const name of await this.#context.fs.list(folder)) {
       const found = segmentFromName(name)
       const path = `${folder}/${name}`
       if (found === undefined || found.generation === 0 || known.has(path)) continue
-      if (found.baseOffset < last.endOffset) await this.#remove({ path, ...found })
+      if (found.baseOffset < last.endOffset) await removeSegments(this.#context.fs, folder, [found])
     }
     this.#hasLooked = true
-  }
-
-  async #remove({ path, baseOffset, generation }: Omit<CleanedSegment, 'endOffset' | 'summary'>): Promise<void> {
-    const { fs } = this.#context
-    const folder = path.slice(0, path.lastIndexOf('/'))
-    await fs.remove(`${folder}/${indexName(baseOffset, generation)}`)
-    await fs.remove(path)
-    await fs.syncDirectory(folder)
   }
 
   /**

@@ -1,7 +1,7 @@
 import { isControl, type Offset, presentRanges, withHoles } from '@gomq/protocol'
 import { joinedEpochStarts } from '../format/epoch-start.js'
 import { type CleanedSegment, CleanedSegmentWriter } from '../segment/cleaned-segment-writer.js'
-import type { SegmentView } from '../segment/segment.js'
+import { folderOfSegment, type SegmentView } from '../segment/segment.js'
 import { BatchReader, type WalkContext } from './batch-reader.js'
 import type { CompactionPass } from './compaction.js'
 import { factsOf, isDeadBatch, livesForPins } from './liveness.js'
@@ -63,14 +63,14 @@ async function write(
   living: Living,
 ): Promise<CleanedSegment> {
   const { fs, crc32 } = context
-  const { path, baseOffset } = segments[0]!
+  const first = segments[0]!
   const range = {
-    baseOffset,
+    baseOffset: first.baseOffset,
     endOffset: segments.at(-1)!.endOffset,
     generation: 1 + Math.max(...segments.map(({ generation }) => generation)),
     epochStarts: joinedEpochStarts(segments.map(({ epochStarts }) => epochStarts)),
   }
-  const writer = await CleanedSegmentWriter.create(fs, path.slice(0, path.lastIndexOf('/')), range, crc32)
+  const writer = await CleanedSegmentWriter.create(fs, folderOfSegment(first), range, crc32)
   try {
     for (const segment of segments) {
       await BatchReader.over(context, segment, async (reader) => {

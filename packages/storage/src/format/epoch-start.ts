@@ -26,3 +26,11 @@ export function joinedEpochStarts(ranges: Iterable<readonly EpochStart[]>): Epoc
     for (const start of starts) if (start.epoch > (joined.at(-1)?.epoch ?? -1)) joined.push(start)
   return joined
 }
+
+/** The epochs from `from` on. An epoch that began earlier gets `from` as its start. */
+export function epochStartsFrom(starts: readonly EpochStart[], from: Offset): EpochStart[] {
+  const current = starts.findLastIndex(({ startOffset }) => startOffset <= from)
+  return starts
+    .slice(Math.max(0, current))
+    .map(({ epoch, startOffset }) => ({ epoch, startOffset: Math.max(startOffset, from) as Offset }))
+}

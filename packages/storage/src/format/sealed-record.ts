@@ -33,6 +33,12 @@ export function encodeSealed(magic: number, version: number, value: unknown, crc
   return record
 }
 
+/** The optional last elements of a value: missing ones at the end are left out, and other missing ones are null. */
+export function optionalElements(elements: readonly unknown[]): unknown[] {
+  const end = elements.findLastIndex((element) => element !== undefined) + 1
+  return elements.slice(0, end).map((element) => element ?? null)
+}
+
 /** Reads the sealed record at the start of `bytes`, of any version. Returns undefined if there is no intact one. */
 export function readSealed(bytes: Uint8Array, magic: number, crc32: Crc32): SealedRecord | undefined {
   if (bytes.byteLength < SEALED_HEAD_BYTES || readU32(bytes, 0) !== magic) return undefined

@@ -2,6 +2,7 @@ import { type Crc32, GomqError } from '@gomq/protocol'
 import { readCheckpoint } from '../checkpoint.js'
 import { sizeOf, unlessGone } from '../file-access.js'
 import { type FileSystem, isSystemError } from '../file-system.js'
+import { isNoRoom } from '../writing/full-disk.js'
 import { type BackupOptions, backUp } from './backup.js'
 import { type BackupManifest, MANIFEST_NAME, readManifest } from './backup-manifest.js'
 import { PreviousBackup } from './previous-backup.js'
@@ -20,8 +21,6 @@ export interface ListedBackup {
   readonly problem: string | undefined
 }
 
-/** Error codes of a full disk or quota. */
-const FULL = ['ENOSPC', 'EDQUOT']
 const INTERRUPTED = 'it was interrupted; the next backup removes it'
 
 /** Options for a series of backups and for the next one. */
@@ -82,7 +81,7 @@ export async function backUpNext(options: SeriesOptions): Promise<SeriesBackup> 
       if (isVerified) await verifyBackup({ fs, backup: target, crc32, ...(onProgress && { onProgress }) })
     } catch (error) {
       await remove(fs, target).catch(() => undefined)
-      throw FULL.some((code) => isSystemError(error, code)) ? diskFull(series, error) : error
+      throw isNoRoom(error) ? diskFull(series, error) : error
     }
     return {
       directory: target,

@@ -216,7 +216,7 @@ class Copy {
 
   /** Copies the intact snapshots. Returns the begin offsets of all snapshots in the copy. */
   async #copySnapshots({ snapshots }: DataFiles): Promise<Offset[]> {
-    const { fs, crc32, target } = this.#options
+    const { fs, crc32 } = this.#options
     const begins: Offset[] = []
     const whole = { logStartOffset: 0 as Offset, logEndOffset: Number.POSITIVE_INFINITY as Offset }
     for (const { name, path, beginOffset } of snapshots) {
@@ -224,10 +224,7 @@ class Copy {
         const bytes = await unlessGone(() => readFile(fs, path))
         if (bytes === undefined) continue
         if (inspectSnapshot(bytes, name.slice('snapshots/'.length), whole, crc32).reason !== undefined) continue
-        this.#files.set(name, {
-          name,
-          ...(await createFile(fs, `${target}/${name}`, crc32, (writer) => writer.add(bytes))),
-        })
+        await this.#addFile(name, bytes)
       }
       begins.push(beginOffset)
     }
@@ -239,14 +236,16 @@ class Copy {
    * rebuilds it.
    */
   async #copyIndex({ indexPath, name }: SegmentFile, copied: CopiedSegment): Promise<void> {
-    const { fs, crc32, target } = this.#options
+    const { fs, crc32 } = this.#options
     const bytes = await readFile(fs, indexPath)
     const index = bytes && SegmentIndex.decode(bytes, crc32)
     if (index === undefined || index.endOffset !== copied.endOffset || index.bytes !== copied.sum.bytes) return
-    const indexName = name.replace(/\.log$/, '.index')
-    this.#files.set(indexName, {
-      name: indexName,
-      ...(await createFile(fs, `${target}/${indexName}`, crc32, (writer) => writer.add(bytes!))),
-    })
+    await this.#addFile(name.replace(/\.log$/, '.index'), bytes!)
+  }
+
+  async #addFile(name: string, bytes: Uint8Array): Promise<void> {
+    const { fs, crc32, target } = this.#options
+    const sum = await createFile(fs, `${target}/${name}`, crc32, (writer) => writer.add(bytes))
+    this.#files.set(name, { name, ...sum })
   }
 }

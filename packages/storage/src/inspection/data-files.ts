@@ -1,6 +1,8 @@
 import type { Offset } from '@gomq/protocol'
 import type { FileSystem } from '../file-system.js'
 import { REPLICA_RECORD } from '../replication/replica-record.js'
+import { segmentFromName } from '../segment/segment.js'
+import { isSnapshotName } from '../snapshot.js'
 import { SYNC_FAILED_MARKER } from '../writing/sync-marker.js'
 
 /** A segment file, described by its name. */
@@ -46,13 +48,12 @@ export interface DataFiles {
 
 /** Parses the name of a file in the log's folder. Returns undefined if it is not a segment. */
 export function segmentFileOf(directory: string, name: string): SegmentFile | undefined {
-  const match = /^(\d{20})(?:\.([1-9]\d{0,8}))?\.log$/.exec(name)
-  if (match === null) return undefined
+  const found = segmentFromName(name)
+  if (found === undefined) return undefined
   return {
     name: `log/${name}`,
     path: `${directory}/log/${name}`,
-    baseOffset: Number(match[1]) as Offset,
-    generation: Number(match[2] ?? 0),
+    ...found,
     indexPath: `${directory}/log/${name.replace(/\.log$/, '.index')}`,
   }
 }
@@ -81,12 +82,11 @@ export async function listDataFiles(fs: FileSystem, directory: string): Promise<
     else (name.endsWith('.tmp') ? leftovers : strangers).push(`log/${name}`)
   }
   for (const name of await fs.list(`${directory}/snapshots`)) {
-    const match = /^(\d{20})\.snapshot$/.exec(name)
-    if (match !== null)
+    if (isSnapshotName(name))
       snapshots.push({
         name: `snapshots/${name}`,
         path: `${directory}/snapshots/${name}`,
-        beginOffset: Number(match[1]) as Offset,
+        beginOffset: Number.parseInt(name, 10) as Offset,
       })
     else (/\.(tmp|rejected)$/.test(name) ? leftovers : strangers).push(`snapshots/${name}`)
   }

@@ -9,6 +9,7 @@ import { REPLICA_RECORD } from '../replication/replica-record.js'
 import { readCleanedHead, scanCleanedSegment } from '../segment/cleaned-segment-file.js'
 import { CleanedSegmentWriter } from '../segment/cleaned-segment-writer.js'
 import { writeIndex } from '../segment/index-file.js'
+import { removeSegments } from '../segment/segment.js'
 import { scanSegment } from '../segment/segment-scan.js'
 import { writeSkipped } from '../skipped-offsets.js'
 import { copyFile } from './file-copy.js'
@@ -127,7 +128,7 @@ class Repair {
   async #rewrite({ segment, endOffset, newActive }: Extract<RepairStep, { kind: 'rewrite' }>): Promise<void> {
     const { fs, directory, crc32 } = this.#options
     const folder = `${directory}/log`
-    const { file, place } = segment
+    const { file } = segment
     // Created first, because a cleaned segment must always be followed by another one.
     if (newActive) await (await createSegment(fs, folder, endOffset)).file.close()
     const range = {
@@ -144,9 +145,7 @@ class Repair {
       await writer.abandon().catch(() => undefined)
       throw error
     }
-    await fs.remove(place.file.indexPath)
-    await fs.remove(file.path)
-    await fs.syncDirectory(folder)
+    await removeSegments(fs, folder, [file])
   }
 
   async #skip({ from, to, newActive }: Extract<RepairStep, { kind: 'skip' }>): Promise<void> {

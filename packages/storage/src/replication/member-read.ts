@@ -1,5 +1,5 @@
 import { baseOffsetOf, continuesUnit, invariant, nextOffsetOf, type Offset } from '@gomq/protocol'
-import type { EpochStart } from '../format/epoch-start.js'
+import { type EpochStart, epochStartsFrom } from '../format/epoch-start.js'
 import type { Log } from '../log.js'
 
 /** A piece of the log for a member of the cluster. */
@@ -48,7 +48,7 @@ export async function readForMember(log: Log, from: Offset, bytesMax: number): P
     return (await wholeUnits(log, batches, bytesMax)) ?? readForMember(log, from, bytesMax)
   }
   const { endOffset } = cleanedSegment
-  return { batches, nextOffset, cleaned: { endOffset, epochStarts: epochsFrom(cleanedSegment.epochStarts, from) } }
+  return { batches, nextOffset, cleaned: { endOffset, epochStarts: epochStartsFrom(cleanedSegment.epochStarts, from) } }
 }
 
 /**
@@ -68,15 +68,4 @@ async function wholeUnits(log: Log, read: readonly Uint8Array[], bytesMax: numbe
     batches.push(...more.batches)
   }
   return { batches: batches.slice(0, last + 1), nextOffset: nextOffsetOf(batches[last]!) }
-}
-
-/** The epochs from `from` on. An epoch that began earlier gets `from` as its start. */
-function epochsFrom(starts: readonly EpochStart[], from: Offset): EpochStart[] {
-  const first = Math.max(
-    0,
-    starts.findLastIndex(({ startOffset }) => startOffset <= from),
-  )
-  return starts
-    .slice(first)
-    .map(({ epoch, startOffset }) => ({ epoch, startOffset: Math.max(startOffset, from) as Offset }))
 }

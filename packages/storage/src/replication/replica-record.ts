@@ -1,6 +1,6 @@
 import { type Crc32, type Epoch, GomqError, type Offset } from '@gomq/protocol'
 import { type FileSystem, readFile, replaceFile } from '../file-system.js'
-import { encodeSealed, readSealed, valueOfVersion } from '../format/sealed-record.js'
+import { encodeSealed, optionalElements, readSealed, valueOfVersion } from '../format/sealed-record.js'
 import { orDiskFull } from '../writing/full-disk.js'
 
 /** Name of the file with the {@link ReplicaRecord}. */
@@ -67,10 +67,9 @@ export function replicaRecordStore(location: {
   return {
     load: () => readReplicaRecord(fs, directory, crc32),
     save: ({ clusterUuid, epoch, coordinatorId, coordinatorRevision, isFilling, highWatermark, mark, isBehind }) => {
-      const more = [highWatermark, mark?.count, mark?.run, isBehind === true || undefined]
-      const said = more.slice(0, more.findLastIndex((element) => element !== undefined) + 1)
+      const more = optionalElements([highWatermark, mark?.count, mark?.run, isBehind === true || undefined])
       const value = [clusterUuid, epoch, coordinatorId, coordinatorRevision, isFilling]
-      const bytes = encodeSealed(MAGIC, VERSION, [...value, ...said.map((element) => element ?? null)], crc32)
+      const bytes = encodeSealed(MAGIC, VERSION, [...value, ...more], crc32)
       return orDiskFull(
         directory,
         'the broker cannot save its promises to the cluster until there is room',

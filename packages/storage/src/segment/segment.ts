@@ -1,4 +1,5 @@
 import { GomqError, type Offset } from '@gomq/protocol'
+import type { FileSystem } from '../file-system.js'
 import type { SegmentIndex, SegmentSummary } from '../format/segment-index.js'
 
 /** What the name of a segment's file says. */
@@ -105,6 +106,20 @@ export class Segment {
     this.#summary = this.summary
     this.#index = undefined
   }
+}
+
+/** The folder that holds the file of a segment. */
+export function folderOfSegment({ path }: { readonly path: string }): string {
+  return path.slice(0, path.lastIndexOf('/'))
+}
+
+/** Removes the files of segments in `folder`, each index before its segment, and syncs the folder. */
+export async function removeSegments(fs: FileSystem, folder: string, segments: readonly SegmentName[]): Promise<void> {
+  for (const { baseOffset, generation } of segments) {
+    await fs.remove(`${folder}/${indexName(baseOffset, generation)}`)
+    await fs.remove(`${folder}/${segmentName(baseOffset, generation)}`)
+  }
+  await fs.syncDirectory(folder)
 }
 
 /** Returns the advice, for an error message, on how to deal with damage in a file of the log. */
