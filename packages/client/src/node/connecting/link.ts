@@ -1,6 +1,7 @@
 import { GomqError, type Packet, type Random, type TlsCredentials } from '@gomq/protocol'
+import type { Waiter } from '../../session/waiter.js'
 import type { Address } from './address.js'
-import { Connection } from './connection.js'
+import { Connection, type ConnectionHandler } from './connection.js'
 import { Servers } from './servers.js'
 
 /**
@@ -49,15 +50,8 @@ const NETWORK_ERRORS: ReadonlySet<string> = new Set([
 const FIRST_WAIT_MS = 50
 const WAIT_MS_MAX = 1_000
 
-/** Events of a link. */
-export interface LinkHandler {
-  /** The socket is open. The session must send CONNECT. */
-  handleOpen(): void
-  handlePacket(packet: Packet): void
-  /** Another part of a large packet has arrived. */
-  handleProgress(): void
-  handlePause(): void
-  handleBlocked(isBlocked: boolean): void
+/** Events of a link, and those of its current connection. After `handleOpen` the session must send CONNECT. */
+export interface LinkHandler extends ConnectionHandler {
   /** The client was connected, and the connection is lost. */
   handleLost(error: GomqError): void
   /** There is no connection: an attempt failed, or the connection is lost. */
@@ -78,7 +72,7 @@ export class Link {
   #connection: Connection | null = null
   #address: Address | undefined
   #timer: NodeJS.Timeout | null = null
-  #attempt: { resolve(): void; reject(error: GomqError): void } | null = null
+  #attempt: Waiter<void> | null = null
   #failures = 0
   #isClosed = false
   #isEstablished = false
@@ -226,7 +220,7 @@ export class Link {
     }, delayMs)
   }
 
-  #settleAttempt(): { resolve(): void; reject(error: GomqError): void } | null {
+  #settleAttempt(): Waiter<void> | null {
     const attempt = this.#attempt
     if (attempt === null) return null
     this.#attempt = null

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { CORRELATION_ID_HEADER, GomqError, REPLY_TO_HEADER } from '@gomq/protocol'
 import { PENDING_REQUESTS_MAX } from '../../session/limits.js'
+import type { Waiter } from '../../session/waiter.js'
 import { abortError, withSignal } from '../abort.js'
 import { checkOptions, integer, optionRules, type RulesOf } from '../option-rules.js'
 import { PUBLISH_RULES, type PublishOptions, type SubscribeOptions } from '../options.js'
@@ -31,16 +32,11 @@ export interface RequesterPort {
   subscribe(filter: string, options: SubscribeOptions): Promise<Subscription>
 }
 
-interface Pending {
-  resolve(reply: Message): void
-  reject(error: GomqError): void
-}
-
 /** The requests of a client. All answers arrive through one subscription to the client's own reply topic. */
 export class Requester {
   readonly #port: RequesterPort
   readonly #topic = `reply/${randomUUID()}`
-  readonly #pending = new Map<string, Pending>()
+  readonly #pending = new Map<string, Waiter<Message>>()
   #lastId = 0
   #listening: Promise<void> | undefined
 
