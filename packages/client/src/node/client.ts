@@ -12,6 +12,7 @@ import {
   type TransactedPacket,
 } from '@gomq/protocol'
 import { crc32, deflate, inflate, systemRandom } from '@gomq/protocol/node'
+import type { Membership } from '../session/groups/membership.js'
 import type { Inquiry, InquiryAnswer } from '../session/inquiries.js'
 import {
   ACKS_GATHER_MS,
@@ -20,12 +21,11 @@ import {
   CLUSTER_PATIENCE_MS,
   PATIENCE_MS_DEFAULT,
 } from '../session/limits.js'
-import type { Membership } from '../session/membership.js'
-import type { PublishAck } from '../session/publish-batch.js'
-import type { PublishRequest } from '../session/publish-request.js'
+import type { PublishAck } from '../session/publishing/publish-batch.js'
+import type { PublishRequest } from '../session/publishing/publish-request.js'
+import type { TransactedMessage } from '../session/publishing/transacted-message.js'
 import { ClientSession } from '../session/session.js'
-import type { SubscriptionRequest, SubscriptionState } from '../session/subscription-state.js'
-import type { TransactedMessage } from '../session/transacted-message.js'
+import type { SubscriptionRequest, SubscriptionState } from '../session/subscribing/subscription-state.js'
 import type { Waiter } from '../session/waiter.js'
 import { abortError, onAbort, withSignal } from './abort.js'
 import { ClientClock } from './client-clock.js'

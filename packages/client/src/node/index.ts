@@ -8,7 +8,7 @@ export {
   type Offset,
   type RetryDelays,
 } from '@gomq/protocol'
-export type { PublishAck } from '../session/publish-batch.js'
+export type { PublishAck } from '../session/publishing/publish-batch.js'
 export { GomqClient } from './client.js'
 export type { ClientEvents } from './client-events.js'
 export type { CloseOptions } from './close-options.js'

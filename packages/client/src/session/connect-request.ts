@@ -14,7 +14,7 @@ import {
   randomIdentity,
   SCHEDULES_FEATURE,
 } from '@gomq/protocol'
-import type { PublishRequest } from './publish-request.js'
+import type { PublishRequest } from './publishing/publish-request.js'
 
 /** A message that the broker publishes when the client is lost. */
 export interface Will {

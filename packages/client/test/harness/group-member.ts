@@ -1,7 +1,7 @@
 import { BatchBuilder, DeliveredRecords, GROUP_DEFAULTS, PacketType, type ProducerId } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { GroupSubscription } from '../../src/node/groups/group-subscription.js'
-import { Membership } from '../../src/session/membership.js'
+import { Membership } from '../../src/session/groups/membership.js'
 
 /** A member of a group that has received these messages, and its subscription. */
 export function memberWith(

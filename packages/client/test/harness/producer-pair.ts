@@ -1,8 +1,8 @@
 import { type ErrorCode, type Packet, PacketType, type PublishPacket } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { Producer } from '../../src/session/producer.js'
-import type { PublishAck } from '../../src/session/publish-batch.js'
+import { Producer } from '../../src/session/publishing/producer.js'
+import type { PublishAck } from '../../src/session/publishing/publish-batch.js'
 import { message, Outcome } from './messages.js'
 import { ModelBroker } from './model-broker.js'
 

@@ -3,7 +3,7 @@ import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import type { ConnectRequestOptions } from '../../src/session/connect-request.js'
 import { ClientSession } from '../../src/session/session.js'
-import type { SubscriptionState } from '../../src/session/subscription-state.js'
+import type { SubscriptionState } from '../../src/session/subscribing/subscription-state.js'
 import { connack } from './scripted-broker.js'
 
 /** A client without credentials or will. */

@@ -16,7 +16,7 @@ import {
   SESSION_EXPIRY_SEC_DEFAULT,
   WILL_BYTES_MAX,
 } from '../../session/limits.js'
-import { withOwnBytes } from '../../session/publish-request.js'
+import { withOwnBytes } from '../../session/publishing/publish-request.js'
 import { type ClientHook, HOOKS_RULE } from '../hooks.js'
 import {
   abortSignal,

@@ -6,8 +6,8 @@ import {
   validateGroupName,
   validateTopicFilter,
 } from '@gomq/protocol'
+import type { MembershipRequest } from '../../session/groups/membership.js'
 import { GROUP_BYTES_MAX_DEFAULT, GROUP_HELD_MAX_DEFAULT } from '../../session/limits.js'
-import type { MembershipRequest } from '../../session/membership.js'
 import { checkOptions, integer, oneOf, optionRules, type RulesOf, refuse, text, unchecked } from '../option-rules.js'
 import { SUBSCRIBE_RULES, type SubscribeFrom, type SubscribeOptions, startPosition } from '../options.js'
 

@@ -1,7 +1,12 @@
 import type { GroupSettings } from '@gomq/protocol'
-import { type HeldMessage, type Membership, type MembershipListener, reassigned } from '../../session/membership.js'
-import type { PublishAck } from '../../session/publish-batch.js'
-import type { SettleAnswer, Settlement } from '../../session/settlements.js'
+import {
+  type HeldMessage,
+  type Membership,
+  type MembershipListener,
+  reassigned,
+} from '../../session/groups/membership.js'
+import type { SettleAnswer, Settlement } from '../../session/groups/settlements.js'
+import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { HookedDeliveries } from '../hooks.js'
 import type { PublishOptions } from '../options.js'
 import type { MessageOwner } from '../subscribing/message.js'

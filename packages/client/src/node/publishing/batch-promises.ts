@@ -1,5 +1,5 @@
 import { type Durability, type Epoch, type GomqError, NO_OFFSET, type Offset } from '@gomq/protocol'
-import type { BatchTail, PublishAck } from '../../session/publish-batch.js'
+import type { BatchTail, PublishAck } from '../../session/publishing/publish-batch.js'
 import type { Waiter } from '../../session/waiter.js'
 
 /**

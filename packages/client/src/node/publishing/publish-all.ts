@@ -1,5 +1,5 @@
 import type { GomqError, Offset } from '@gomq/protocol'
-import type { PublishAck } from '../../session/publish-batch.js'
+import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { Waiter } from '../../session/waiter.js'
 import { abortError, onAbort } from '../abort.js'
 import { refuse } from '../option-rules.js'

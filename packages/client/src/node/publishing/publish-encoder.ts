@@ -12,7 +12,7 @@ import {
   utf8Bytes,
   validateTopicName,
 } from '@gomq/protocol'
-import type { PublishRequest } from '../../session/publish-request.js'
+import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { encodeValue } from '../../session/value-codec.js'
 import { checkOptions, refuse } from '../option-rules.js'
 import { headersOption, PUBLISH_RULES, type PublishOptions } from '../options.js'

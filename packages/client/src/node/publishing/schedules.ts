@@ -9,7 +9,7 @@ import {
   validateScheduleName,
 } from '@gomq/protocol'
 import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
-import type { PublishRequest } from '../../session/publish-request.js'
+import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { checkOptions, optionRules, type RulesOf, refuseUnknown, unchecked } from '../option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options.js'
 import { singleBatch } from './single-batch.js'

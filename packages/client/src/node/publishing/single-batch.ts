@@ -1,5 +1,5 @@
 import { BatchBuilder, type Crc32, type ProducerId } from '@gomq/protocol'
-import type { PublishRequest } from '../../session/publish-request.js'
+import type { PublishRequest } from '../../session/publishing/publish-request.js'
 
 /** Encodes one message as a batch without a producer id. */
 export function singleBatch(request: PublishRequest, crc32: Crc32): Uint8Array {

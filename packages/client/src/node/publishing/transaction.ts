@@ -8,8 +8,8 @@ import {
   type Offset,
   type ProducerId,
 } from '@gomq/protocol'
-import type { PublishRequest } from '../../session/publish-request.js'
-import type { TransactedMessage } from '../../session/transacted-message.js'
+import type { PublishRequest } from '../../session/publishing/publish-request.js'
+import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { PublishOptions } from '../options.js'
 import type { Message } from '../subscribing/message.js'
 import type { TypedMessage } from '../typed/typed-message.js'

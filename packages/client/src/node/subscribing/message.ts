@@ -12,9 +12,9 @@ import {
   REPLY_TO_HEADER,
   stampLeader,
 } from '@gomq/protocol'
-import type { AckGroup } from '../../session/ack-group.js'
-import type { PublishAck } from '../../session/publish-batch.js'
-import type { TransactedMessage } from '../../session/transacted-message.js'
+import type { PublishAck } from '../../session/publishing/publish-batch.js'
+import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
+import type { AckGroup } from '../../session/subscribing/ack-group.js'
 import { decodeText, decodeValue } from '../../session/value-codec.js'
 import { checkOptions, optionRules, type RulesOf } from '../option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options.js'

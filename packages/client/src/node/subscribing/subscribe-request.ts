@@ -1,6 +1,6 @@
 import { GomqError, SUBSCRIPTION_NAME_BYTES_MAX, utf8Bytes, validateTopicFilter } from '@gomq/protocol'
 import { PREFETCH_BYTES_DEFAULT, PREFETCH_MESSAGES_DEFAULT } from '../../session/limits.js'
-import type { SubscriptionRequest } from '../../session/subscription-state.js'
+import type { SubscriptionRequest } from '../../session/subscribing/subscription-state.js'
 import { checkOptions, refuse } from '../option-rules.js'
 import { SUBSCRIBE_RULES, type SubscribeOptions, startPosition } from '../options.js'
 

@@ -1,5 +1,5 @@
 import { GomqError, type Headers, type Offset } from '@gomq/protocol'
-import type { PublishAck } from '../../session/publish-batch.js'
+import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { GroupMessage, NackOptions } from '../groups/group-message.js'
 import type { Message, ReplyOptions } from '../subscribing/message.js'
 import { issuesText, type SchemaIssue } from './standard-schema.js'

@@ -1,5 +1,5 @@
 import { type Offset, topicMatches } from '@gomq/protocol'
-import type { PublishAck } from '../../session/publish-batch.js'
+import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import type { GroupOptions } from '../groups/group-options.js'
 import type { GroupSubscription } from '../groups/group-subscription.js'

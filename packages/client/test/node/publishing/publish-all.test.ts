@@ -1,7 +1,7 @@
 import { type Epoch, GomqError, type Offset } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { publishAll } from '../../../src/node/publishing/publish-all.js'
-import type { PublishAck } from '../../../src/session/publish-batch.js'
+import type { PublishAck } from '../../../src/session/publishing/publish-batch.js'
 import type { Waiter } from '../../../src/session/waiter.js'
 
 function port(failAt = -1) {

@@ -1,0 +1,468 @@
+import {
+  ACK_RANGES_MAX,
+  type DeliveredRecords,
+  GomqError,
+  type GroupSettings,
+  type GroupSettingsPart,
+  type HandoutPacket,
+  type JoinedPacket,
+  type JoinPacket,
+  type Offset,
+  OffsetRanges,
+  PacketType,
+  type SettleOutcome,
+  type StartPosition,
+} from '@gomq/protocol'
+import { GROUP_AHEAD_MS, GROUP_SIGN_MS, GROUP_WAIT_MS_MAX } from '../limits.js'
+import type { TransactedMessage } from '../publishing/transacted-message.js'
+import { DeliveryQueue } from '../subscribing/delivery-queue.js'
+import { HeldMessages } from './held-messages.js'
+import { type NumberedHandout, type SettleDetails, type Settlement, Settlements } from './settlements.js'
+import { WorkSpeed } from './work-speed.js'
+
+/** Largest number of integers in a list of claims in JOIN. */
+const CLAIMS_MAX = 4 * ACK_RANGES_MAX
+
+/** What a consumer of a group asks for. */
+export interface MembershipRequest {
+  readonly group: string
+  readonly settings: GroupSettingsPart
+  readonly from: StartPosition
+  /** How many messages the consumer may hold at a time: waiting here, or with the program. */
+  readonly heldMax: number
+  /** How many bytes may be on their way or wait here. */
+  readonly bytesMax: number
+}
+
+/** Events of a membership. */
+export interface MembershipListener {
+  /** A message has arrived, or the membership has ended. */
+  handleReadable(): void
+  /** The group has stopped handing out new messages because `open` are not done (`isFull`), or has continued. */
+  handleWindow?(isFull: boolean, open: number): void
+  /** The group is new, and starts after a stored message at `offset`. */
+  handlePassedOver?(offset: Offset): void
+}
+
+/** A message that the program is working on. */
+export interface HeldMessage {
+  readonly handout: Handout
+  readonly offset: Offset
+  /** When the group takes the message back. The program may ask for more time. */
+  deadlineMs: number
+  isSettled: boolean
+  /** Whether a transaction on an earlier connection has acknowledged it, and it is unknown whether that was stored. */
+  isInDoubt: boolean
+  /** Why another consumer may have the message, although the program has not settled it. */
+  lostBy: GomqError | undefined
+  /** Called when `lostBy` is set. */
+  onLost: ((error: GomqError) => void) | undefined
+}
+
+/** Messages that were handed out together. */
+export interface Handout extends NumberedHandout {
+  readonly membership: Membership
+}
+
+/**
+ * One client's membership in a group, over any number of connections. When a connection ends, the program keeps the
+ * messages that it works on, and the client claims them when it joins again. Another consumer could be working on the
+ * messages that are queued here. So the client asks for only as many as the program finishes within
+ * {@link GROUP_AHEAD_MS}, and gives back those that wait for longer than {@link GROUP_WAIT_MS_MAX}.
+ */
+export class Membership {
+  readonly id: number
+  readonly request: MembershipRequest
+  /** Identifies this member to the broker on all its connections. */
+  readonly #key: number
+  readonly #listener: MembershipListener
+  readonly #onDirty: (membership: Membership) => void
+  readonly #settlements = new Settlements()
+  readonly #held = new HeldMessages<HeldMessage>()
+  #queue = new DeliveryQueue()
+  #handouts = new Map<DeliveredRecords, Handout>()
+  /** The handout of the last message that the program took. */
+  #handout: Handout | undefined
+  #settings: GroupSettings | undefined
+  /** Whether the broker keeps messages for a member whose connection is lost. */
+  #isKept = false
+  /** Messages and bytes that the broker may still send. */
+  #grantedMessages = 0
+  #grantedBytes = 0
+  /** Number of loops that wait for a message. */
+  #readers = 0
+  readonly #speed = new WorkSpeed()
+  #lastTickMs: number | undefined
+  /** Since when a message has been waiting here without a loop that wants it. */
+  #waitingSinceMs: number | undefined
+  #isLeaving = false
+  #end: GomqError | null | undefined
+
+  constructor(
+    { id, key }: { readonly id: number; readonly key: number },
+    request: MembershipRequest,
+    listener: MembershipListener,
+    onDirty: (membership: Membership) => void,
+  ) {
+    this.id = id
+    this.#key = key
+    this.request = request
+    this.#listener = listener
+    this.#onDirty = onDirty
+  }
+
+  /** The settings of the group; undefined until the client has joined. */
+  get settings(): GroupSettings | undefined {
+    return this.#settings
+  }
+
+  /** Undefined while the membership lasts, null after a normal end, or else the error that ended it. */
+  get end(): GomqError | null | undefined {
+    return this.#end
+  }
+
+  /** Whether the program gets no more messages. */
+  get isOver(): boolean {
+    return this.#isLeaving || this.#end !== undefined
+  }
+
+  /** Whether the program is working on messages, so that the broker must hear from this client regularly. */
+  get isWorking(): boolean {
+    return this.#held.count > 0
+  }
+
+  /** How long the broker keeps the messages of this member after a lost connection, in ms; 0 for an old broker. */
+  get keptMs(): number {
+    return this.#isKept ? this.#settings!.ackTimeoutMs : 0
+  }
+
+  /** Whether the broker can hand a message out later without counting the attempt. */
+  get canPostpone(): boolean {
+    return this.#isKept
+  }
+
+  /** Whether there are outcomes that can be sent on the next connection. */
+  get outlivesConnection(): boolean {
+    return this.#isKept && this.#settlements.waiting.some(({ mustArrive }) => mustArrive)
+  }
+
+  /** Whether there are outcomes that are not sent yet. */
+  get hasSettlements(): boolean {
+    return !this.#settlements.isEmpty
+  }
+
+  /** The delivery with the message that {@link advance} has moved to. */
+  get records(): DeliveredRecords {
+    return this.#queue.records
+  }
+
+  /** Position of the current message in {@link records}. */
+  get index(): number {
+    return this.#queue.index
+  }
+
+  /**
+   * The packet that joins the group.
+   *
+   * @param isNew  whether to send the settings that the program gave. A client that reconnects accepts the group's
+   *   settings as they are, because an operator may have changed them
+   */
+  joinPacket(requestId: number, isNew: boolean): JoinPacket {
+    const { group, from } = this.request
+    const settings = isNew ? this.request.settings : {}
+    const filters = isNew || !this.request.settings.filters ? null : [...this.request.settings.filters]
+    // The client grants credit when a loop asks for a message.
+    const credit = { creditMessages: 0, creditBytes: 0 }
+    const member = { member: this.#key, ...(this.#settings && this.#claims()) }
+    return {
+      type: PacketType.JOIN,
+      requestId,
+      subscriptionId: this.id,
+      group,
+      settings,
+      from,
+      ...credit,
+      ...member,
+      filters,
+    }
+  }
+
+  /**
+   * Called when the client has joined, or the group has changed.
+   *
+   * @param isNew  whether this is the first such packet on the connection
+   */
+  handleJoined({ settings, isKept, lost, passedOver }: JoinedPacket, isNew: boolean): void {
+    this.#settings = settings as GroupSettings
+    if (passedOver != null) this.#listener.handlePassedOver?.(passedOver)
+    if (isNew) {
+      this.#isKept = isKept ?? false
+      // Brokers of earlier releases give all messages to other consumers when the connection ends.
+      if (!this.#isKept) this.#loseAll(reassigned('the connection to the broker was lost'))
+    }
+    if (lost != null) {
+      const ranges = new OffsetRanges()
+      for (let i = 0; i < lost.length; i += 2) ranges.add(lost[i]!, lost[i + 1]!)
+      const error = reassigned(
+        isNew ? 'the connection to the broker was lost for too long' : 'the group has taken it back',
+      )
+      for (const message of this.#held.toArray())
+        if (ranges.has(message.offset)) {
+          this.#held.settle(message)
+          lose(message, error)
+        }
+    }
+    this.#markDirty()
+  }
+
+  /**
+   * Called when the connection is lost. The program continues with the messages that it has. Messages that wait here
+   * are given back on the next connection, because a new leader cannot know that the program has not started on them.
+   *
+   * @param asked  outcomes that were sent and not answered
+   */
+  handleClosed(asked: readonly Settlement[]): void {
+    this.#giveBack()
+    this.#queue = new DeliveryQueue()
+    this.#grantedMessages = 0
+    this.#grantedBytes = 0
+    this.#settlements.handleClosed(asked)
+    if (!this.#isKept) this.#loseAll(reassigned('the connection to the broker was lost'))
+  }
+
+  /** Queues messages that have arrived. If the client is leaving the group, it gives them back. */
+  handleHandout({ handout, attempt }: HandoutPacket, records: DeliveredRecords, nowMs: number): void {
+    this.#grantedMessages = Math.max(0, this.#grantedMessages - records.count)
+    // May fall below 0 after a message larger than the credit. The broker counts in the same way.
+    this.#grantedBytes -= records.bytes
+    if (this.#end !== undefined) return
+    this.#handouts.set(records, { membership: this, number: handout, attempt })
+    this.#queue.push(records, 0)
+    if (this.#isLeaving) return this.#giveBack()
+    this.#waitingSinceMs ??= nowMs
+    this.#listener.handleReadable()
+  }
+
+  handleWindow(isFull: boolean, open: number): void {
+    this.#listener.handleWindow?.(isFull, open)
+  }
+
+  /** Records how many loops are waiting for a message. */
+  handleReaders(count: number): void {
+    this.#readers = count
+    if (count > 0) this.#markDirty()
+  }
+
+  /**
+   * Moves to the next message and gives it to the program.
+   *
+   * @returns undefined if none waits
+   */
+  advance(nowMs: number): HeldMessage | undefined {
+    // After a handler has blocked the event loop, this runs before the next tick.
+    if (this.#hasStoodStill(nowMs)) this.#giveBack()
+    if (this.isOver || !this.#queue.advance()) return undefined
+    const { records, index } = this.#queue
+    if (index === 0) this.#handout = this.#handouts.get(records)!
+    if (index === records.count - 1) this.#handouts.delete(records)
+    this.#waitingSinceMs = this.#queue.messages > 0 ? nowMs : undefined
+    this.#speed.measure(nowMs)
+    const message: HeldMessage = {
+      handout: this.#handout!,
+      offset: records.offsetAt(index),
+      deadlineMs: nowMs + this.#settings!.ackTimeoutMs,
+      isSettled: false,
+      isInDoubt: false,
+      lostBy: undefined,
+      onLost: undefined,
+    }
+    this.#held.add(message)
+    if (this.#wantsCredit) this.#markDirty()
+    return message
+  }
+
+  /**
+   * Records the outcome of a message. Only the first outcome counts.
+   *
+   * @returns the settlement that will report it; undefined if the message is already settled or lost
+   */
+  settle(message: HeldMessage, outcome: SettleOutcome, details?: SettleDetails): Settlement | undefined {
+    if (message.isSettled) return undefined
+    if (!this.#isHere(message)) {
+      message.isSettled = true
+      return undefined
+    }
+    this.#held.settle(message)
+    this.#speed.handleFinished()
+    this.#markDirty()
+    return this.#settlements.add(message.handout, message.offset, outcome, details)
+  }
+
+  /** The message as a transaction acknowledges it. */
+  transacted(message: HeldMessage): TransactedMessage {
+    return {
+      receiver: this,
+      subscriptionId: this.id,
+      handout: message.handout.number,
+      offset: message.offset,
+      keptMs: this.keptMs,
+      reserve: () => {
+        if (message.isSettled || !this.#isHere(message)) return false
+        this.#held.settle(message)
+        return true
+      },
+      finish: () => undefined,
+      restore: () => {
+        if (this.#isHere(message)) this.#held.restore(message)
+      },
+      // If the transaction is stored, the broker ignores what the client says later about the message.
+      lose: () => {
+        message.isInDoubt = true
+        if (this.#isHere(message)) this.#held.restore(message)
+      },
+    }
+  }
+
+  /** Removes and returns the outcomes to send, in order. */
+  takeSettlements(): ReturnType<Settlements['take']> {
+    return this.#settlements.take()
+  }
+
+  /** Credit for the messages that the program will need soon; undefined if the broker may already send enough. */
+  takeCredit(): { readonly messages: number; readonly bytes: number } | undefined {
+    if (!this.#wantsCredit) return undefined
+    const messages = Math.max(0, this.#wantedMessages())
+    const bytes = Math.max(0, this.request.bytesMax - this.#grantedBytes - this.#queue.bytes)
+    this.#grantedMessages += messages
+    this.#grantedBytes += bytes
+    return { messages, bytes }
+  }
+
+  /** Called about every 100 ms. */
+  handleTick(nowMs: number): void {
+    this.#speed.measure(nowMs)
+    const ackTimeoutMs = this.#settings?.ackTimeoutMs ?? Number.POSITIVE_INFINITY
+    const hasStoodStill = this.#hasStoodStill(nowMs)
+    this.#lastTickMs = nowMs
+    for (const message of this.#held.toArray()) {
+      if (nowMs < message.deadlineMs) continue
+      const reason = `the consumer did not acknowledge it within ${ackTimeoutMs} ms`
+      this.settle(message, 'retry', { delayMs: null, reason })
+      lose(message, reassigned(reason))
+    }
+    const hasWaited = this.#waitingSinceMs !== undefined && nowMs - this.#waitingSinceMs >= GROUP_WAIT_MS_MAX
+    if (hasWaited || hasStoodStill) this.#giveBack()
+    if (this.#wantsCredit) this.#markDirty()
+  }
+
+  /**
+   * Stops taking messages and gives back those that wait here. The program may still settle the messages that it has.
+   * Calling it again does nothing.
+   */
+  leave(): void {
+    if (this.isOver) return
+    this.#giveBack()
+    this.#isLeaving = true
+    this.#listener.handleReadable()
+  }
+
+  /** Ends the membership; null is a normal end. Calling it again does nothing. */
+  finish(error: GomqError | null): void {
+    if (this.#end !== undefined) return
+    this.handleClosed([])
+    this.#loseAll(reassigned('the consumer has left the group'))
+    this.#end = error
+    this.#listener.handleReadable()
+  }
+
+  /** Whether this process was stopped for so long that the group may have given the waiting messages to others. */
+  #hasStoodStill(nowMs: number): boolean {
+    if (this.#lastTickMs === undefined || this.#settings === undefined) return false
+    // The broker counts from the last packet of this client.
+    return nowMs - this.#lastTickMs >= Math.max(this.#settings.ackTimeoutMs - GROUP_SIGN_MS, GROUP_SIGN_MS)
+  }
+
+  get #wantsCredit(): boolean {
+    // A large message may use up all bytes, so that the other granted messages cannot be sent.
+    const isShort = this.#grantedMessages > 0 && this.#grantedBytes <= 0 && this.#queue.messages === 0
+    return !this.isOver && (isShort || this.#wantedMessages() > 0)
+  }
+
+  /**
+   * How many messages to ask for: one for each waiting loop, and as many as the program finishes while they are on
+   * their way.
+   */
+  #wantedMessages(): number {
+    if (this.isOver || this.#settings === undefined) return 0
+    const target = this.#readers + this.#speed.finishedWithin(GROUP_AHEAD_MS)
+    const here = this.#grantedMessages + this.#queue.messages
+    const wanted = Math.min(target - here, this.request.heldMax - here - this.#held.count)
+    // Asks for several messages together, unless a loop is waiting.
+    return here > 0 && 4 * wanted < target ? 0 : wanted
+  }
+
+  #giveBack(): void {
+    this.#waitingSinceMs = undefined
+    while (this.#queue.advance()) {
+      const { records, index } = this.#queue
+      if (index === 0) this.#handout = this.#handouts.get(records)!
+      this.#settlements.add(this.#handout!, records.offsetAt(index), 'returned')
+    }
+    this.#handouts.clear()
+    this.#markDirty()
+  }
+
+  /**
+   * Builds the claims for JOIN: the messages that the program works on, and those whose outcome is not confirmed yet.
+   */
+  #claims(): Required<Pick<JoinPacket, 'claims' | 'givenUp' | 'done'>> {
+    const claims: number[] = []
+    const givenUp: number[] = []
+    const done: number[] = []
+    for (const { outcome, messages, attempts } of this.#settlements.waiting)
+      for (const [i, attempt] of attempts.entries())
+        (outcome === 'done' ? done : givenUp).push(
+          ...[messages[3 * i]!, attempt, messages[3 * i + 1]!, messages[3 * i + 2]!],
+        )
+    for (const message of this.#held.toArray()) {
+      const { handout, offset, isInDoubt } = message
+      const list = isInDoubt ? done : claims
+      const at = list.length - 4
+      if (list[at] === handout.number && list[at + 3] === offset) list[at + 3] = offset + 1
+      else if (list.length < CLAIMS_MAX) list.push(handout.number, handout.attempt, offset, offset + 1)
+      else {
+        this.#held.settle(message)
+        lose(message, reassigned('the consumer had too many of them when its connection was lost'))
+      }
+    }
+    return { claims, givenUp: givenUp.slice(0, CLAIMS_MAX), done: done.slice(0, CLAIMS_MAX) }
+  }
+
+  /** Marks all held messages as lost, and fails all unsent outcomes. */
+  #loseAll(error: GomqError): void {
+    for (const settlement of this.#settlements.take()) settlement.finish(() => error)
+    for (const message of this.#held.clear()) lose(message, error)
+  }
+
+  /** Whether the program can still settle the message. */
+  #isHere({ lostBy }: HeldMessage): boolean {
+    return lostBy === undefined && this.#end === undefined
+  }
+
+  #markDirty(): void {
+    this.#onDirty(this)
+  }
+}
+
+function lose(message: HeldMessage, error: GomqError): void {
+  message.lostBy = error
+  message.onLost?.(error)
+}
+
+/** The error for a message that another consumer has or will get. */
+export function reassigned(why: string): GomqError {
+  return new GomqError(
+    'MESSAGE_REASSIGNED',
+    `the message is not with this consumer any more: ${why}; it may be handed to another one`,
+  )
+}

@@ -1,0 +1,309 @@
+import {
+  DeliveredRecords,
+  type ErrorPacket,
+  GomqError,
+  type HandoutPacket,
+  type JoinedPacket,
+  OffsetRanges,
+  PASSING_REFUSALS,
+  PacketType,
+  type SettledPacket,
+  type WindowPacket,
+} from '@gomq/protocol'
+import { GROUP_LEAVING_MS_MAX, GROUP_SIGN_MS } from '../limits.js'
+import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
+import type { Waiter } from '../waiter.js'
+import { Membership, type MembershipListener, type MembershipRequest, reassigned } from './membership.js'
+import { type Settlement, settlePacket } from './settlements.js'
+
+/** Ids of memberships begin here. Ids of subscriptions on the same connection begin at 1. */
+const FIRST_ID = 0x8000_0000
+
+const NO_GROUPS = 'the broker has no consumer groups; they came with GoMQ 0.2.0'
+
+/** What the memberships need from their session. */
+export interface MembershipsPort extends SubscriptionsPort {
+  /** Whether the broker of this connection has groups. */
+  readonly hasGroups: boolean
+  /** A random number that cannot be guessed. */
+  nextMemberKey(): number
+}
+
+/** A membership that has not ended. */
+interface Entry {
+  readonly membership: Membership
+  /** Whether the client has joined on this connection. */
+  isStanding: boolean
+  /** Set until the client has joined for the first time. */
+  opening: { readonly waiter: Waiter<Membership>; readonly deadlineMs: number } | null
+  leaving: { readonly waiters: Waiter<void>[]; readonly deadlineMs: number; isSent: boolean } | null
+  /** When to tell the broker next that this client is still working. */
+  nextSignMs: number
+}
+
+/** A request of this connection that has no answer. */
+type Asked =
+  | { readonly what: 'join'; readonly entry: Entry; readonly isNew: boolean }
+  | { readonly what: 'leave'; readonly entry: Entry }
+  | { readonly what: 'settle'; readonly entry: Entry; readonly settlement: Settlement }
+
+/** The groups of a session. Joins them on each connection, and reports the outcomes of their messages. */
+export class Memberships {
+  readonly #port: MembershipsPort
+  readonly #entries = new Map<number, Entry>()
+  readonly #asked = new Map<number, Asked>()
+  readonly #dirty = new Set<Membership>()
+  #nextId = FIRST_ID
+
+  constructor(port: MembershipsPort) {
+    this.#port = port
+  }
+
+  /** Whether nothing waits for an answer or must be sent, except credit. */
+  get isIdle(): boolean {
+    for (const { membership, opening, leaving } of this.#entries.values())
+      if (opening !== null || leaving !== null || membership.hasSettlements) return false
+    return this.#asked.size === 0
+  }
+
+  /** Whether the program works on messages, or outcomes are not sent yet. */
+  get isWorking(): boolean {
+    for (const { membership } of this.#entries.values())
+      if (membership.isWorking || membership.hasSettlements) return true
+    return false
+  }
+
+  /** Whether the client has joined this group on the present connection. */
+  isStanding(membership: Membership): boolean {
+    return this.#entries.get(membership.id)?.isStanding ?? false
+  }
+
+  /**
+   * Joins a group. `waiter` gets the membership when the broker has answered, or else the error. The membership
+   * survives reconnects.
+   */
+  join(
+    request: MembershipRequest,
+    listener: MembershipListener,
+    waiter: Waiter<Membership>,
+    nowMs: number,
+  ): Membership {
+    const names = { id: this.#nextId++, key: this.#port.nextMemberKey() }
+    const membership = new Membership(names, request, listener, (each) => this.#dirty.add(each))
+    const opening = { waiter, deadlineMs: nowMs + this.#port.requestTimeoutMs }
+    const entry: Entry = { membership, isStanding: false, opening, leaving: null, nextSignMs: 0 }
+    this.#entries.set(membership.id, entry)
+    if (this.#port.isEstablished) this.#sendJoin(entry)
+    return membership
+  }
+
+  /**
+   * Leaves a group. Gives back waiting messages at once, and ends when the broker has the outcomes of the others.
+   * Messages without an outcome go to other consumers. Calling it again is safe.
+   *
+   * If the broker is unreachable, unsent outcomes wait as long as the broker keeps the messages (`ackTimeoutMs`), but
+   * not longer than {@link GROUP_LEAVING_MS_MAX}. Otherwise finished work would be done again.
+   */
+  leave(membership: Membership, waiter: Waiter<void>, nowMs: number): void {
+    const entry = this.#entries.get(membership.id)
+    if (entry === undefined) return waiter.resolve()
+    membership.leave()
+    const sent = this.#sentBy(entry)
+    const hasResults = membership.outlivesConnection || sent.some(({ mustArrive }) => mustArrive)
+    const keptMs = hasResults ? Math.min(membership.keptMs, GROUP_LEAVING_MS_MAX) : 0
+    const deadlineMs = nowMs + Math.max(this.#port.requestTimeoutMs, keptMs)
+    entry.leaving ??= { waiters: [], deadlineMs, isSent: false }
+    entry.leaving.waiters.push(waiter)
+    if (!this.#port.isEstablished) {
+      if (!membership.outlivesConnection) this.#end(entry, null)
+      return
+    }
+    this.#sendSettlements(entry)
+    this.#sendLeave(entry)
+  }
+
+  /** Sends outcomes and credit. */
+  flush(): void {
+    if (this.#dirty.size === 0) return
+    const dirty = [...this.#dirty]
+    this.#dirty.clear()
+    for (const membership of dirty) {
+      const entry = this.#entries.get(membership.id)
+      if (entry === undefined || !entry.isStanding) continue
+      this.#sendSettlements(entry)
+      const credit = membership.takeCredit()
+      if (credit !== undefined) this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, ...credit })
+    }
+  }
+
+  /** Joins all groups again after the client has connected. */
+  handleConnected(): void {
+    for (const entry of [...this.#entries.values()]) this.#sendJoin(entry)
+  }
+
+  /** Called when the connection is lost. Outcomes without an answer are sent again on the next one. */
+  handleClosed(): void {
+    const entries = [...this.#entries.values()].map((entry) => ({ entry, sent: this.#sentBy(entry) }))
+    this.#asked.clear()
+    for (const { entry, sent } of entries) {
+      const { membership, leaving } = entry
+      entry.isStanding = false
+      entry.nextSignMs = 0
+      membership.handleClosed(sent)
+      if (leaving !== null && (leaving.isSent || !membership.outlivesConnection)) this.#end(entry, null)
+    }
+  }
+
+  handleJoined(packet: JoinedPacket): void {
+    const { requestId, subscriptionId } = packet
+    const isNew = this.#asked.delete(requestId)
+    const entry = this.#entries.get(subscriptionId)
+    if (entry === undefined) {
+      if (isNew) this.#sendFarewell(subscriptionId)
+      return
+    }
+    entry.isStanding = true
+    entry.nextSignMs = 0
+    entry.membership.handleJoined(packet, isNew)
+    if (entry.leaving !== null) this.#sendSettlements(entry)
+    this.#sendLeave(entry)
+    if (entry.leaving !== null) return
+    const { opening } = entry
+    entry.opening = null
+    opening?.waiter.resolve(entry.membership)
+  }
+
+  /** @throws GomqError MALFORMED_BATCH, UNSUPPORTED_FEATURE */
+  handleHandout(packet: HandoutPacket, nowMs: number): void {
+    const { crc32, inflate } = this.#port
+    const records = DeliveredRecords.ofPacket(packet, crc32, inflate)
+    this.#entries.get(packet.subscriptionId)?.membership.handleHandout(packet, records, nowMs)
+  }
+
+  handleWindow({ subscriptionId, isFull, open }: WindowPacket): void {
+    this.#entries.get(subscriptionId)?.membership.handleWindow(isFull, open)
+  }
+
+  /** Called when the broker has stored outcomes. Ignores unknown ids. */
+  handleSettled({ requestId, late }: SettledPacket): void {
+    const asked = this.#asked.get(requestId)
+    if (asked?.what !== 'settle') return
+    this.#asked.delete(requestId)
+    const error = late === null ? null : reassigned('its time limit passed')
+    const ranges = new OffsetRanges()
+    for (let i = 0; i < (late?.length ?? 0); i += 2) ranges.add(late![i]!, late![i + 1]!)
+    asked.settlement.finish((offset) => (error !== null && ranges.has(offset) ? error : null))
+    this.#sendLeave(asked.entry)
+  }
+
+  /**
+   * Called when the broker answers an UNSUBSCRIBE.
+   *
+   * @returns whether this class sent the request
+   */
+  handleLeft(requestId: number): boolean {
+    const asked = this.#asked.get(requestId)
+    if (asked === undefined) return false
+    this.#asked.delete(requestId)
+    this.#end(asked.entry, null)
+    return true
+  }
+
+  /**
+   * Called when the broker has refused a request.
+   *
+   * @returns whether this class sent the request
+   */
+  handleRefused({ requestId, code, message }: ErrorPacket): boolean {
+    const asked = this.#asked.get(requestId)
+    if (asked === undefined) return false
+    // The broker will close the connection. The request stays pending, and is sent again on the next connection.
+    if (PASSING_REFUSALS.has(code)) return true
+    this.#asked.delete(requestId)
+    const error = new GomqError(code, message)
+    if (asked.what === 'settle') {
+      asked.settlement.finish(() => error)
+      this.#sendLeave(asked.entry)
+    } else if (asked.what === 'join' && !asked.isNew && code === 'NO_SUCH_GROUP') {
+      // The group was removed while it had no consumer: joining creates it again, but not for a client that leaves.
+      if (asked.entry.leaving === null) this.#sendJoin(asked.entry, true)
+      else this.#end(asked.entry, null)
+    } else this.#end(asked.entry, asked.what === 'join' ? error : null)
+    return true
+  }
+
+  handleTick(nowMs: number): void {
+    for (const entry of [...this.#entries.values()]) {
+      const { membership, opening, leaving } = entry
+      membership.handleTick(nowMs)
+      if (leaving !== null && nowMs >= leaving.deadlineMs) this.#end(entry, null)
+      else if (opening !== null && nowMs >= opening.deadlineMs)
+        this.#end(entry, new GomqError('TIMEOUT', `the broker did not answer within ${this.#port.requestTimeoutMs} ms`))
+      else if (membership.isWorking && entry.isStanding && nowMs >= entry.nextSignMs) {
+        // The group takes the messages of a silent member back.
+        entry.nextSignMs = nowMs + Math.min(GROUP_SIGN_MS, membership.settings!.ackTimeoutMs / 4)
+        this.#port.send({ type: PacketType.PINGREQ, requestId: this.#port.nextRequestId() })
+      }
+    }
+  }
+
+  /** The earliest deadline of a request; undefined if none waits. */
+  nextDeadlineMs(): number | undefined {
+    return earliestDeadlineMs(this.#entries.values())
+  }
+
+  /** Ends all memberships. Their loops end with `reason`, or normally if it is null. */
+  endAll(reason: GomqError | null): void {
+    for (const entry of [...this.#entries.values()]) this.#end(entry, reason)
+  }
+
+  #sendJoin(entry: Entry, isNew: boolean = entry.membership.settings === undefined): void {
+    if (!this.#port.hasGroups) return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_GROUPS))
+    const requestId = this.#port.nextRequestId()
+    this.#asked.set(requestId, { what: 'join', entry, isNew })
+    this.#port.send(entry.membership.joinPacket(requestId, isNew))
+  }
+
+  #sendSettlements(entry: Entry): void {
+    const { membership } = entry
+    if (!entry.isStanding) return
+    for (const settlement of membership.takeSettlements()) {
+      const requestId = this.#port.nextRequestId()
+      this.#asked.set(requestId, { what: 'settle', entry, settlement })
+      this.#port.send(settlePacket(settlement, membership.id, requestId))
+    }
+  }
+
+  /** Outcomes that were sent on this connection and have no answer. */
+  #sentBy(entry: Entry): Settlement[] {
+    return [...this.#asked.values()].flatMap((each) =>
+      each.what === 'settle' && each.entry === entry ? each.settlement : [],
+    )
+  }
+
+  /** Sends LEAVE when the broker has the outcomes of all messages. */
+  #sendLeave(entry: Entry): void {
+    const { leaving, membership } = entry
+    if (leaving === null || leaving.isSent || !entry.isStanding) return
+    if (this.#sentBy(entry).length > 0) return
+    leaving.isSent = true
+    const requestId = this.#port.nextRequestId()
+    this.#asked.set(requestId, { what: 'leave', entry })
+    this.#port.send({ type: PacketType.UNSUBSCRIBE, requestId, subscriptionId: membership.id, forget: false })
+  }
+
+  /** Leaves a group that the program gave up before the broker had answered. */
+  #sendFarewell(subscriptionId: number): void {
+    const requestId = this.#port.nextRequestId()
+    this.#port.send({ type: PacketType.UNSUBSCRIBE, requestId, subscriptionId, forget: false })
+  }
+
+  #end(entry: Entry, error: GomqError | null): void {
+    const { membership, opening, leaving } = entry
+    if (!this.#entries.delete(membership.id)) return
+    this.#dirty.delete(membership)
+    membership.finish(error)
+    for (const waiter of leaving?.waiters ?? []) waiter.resolve()
+    opening?.waiter.reject(error ?? new GomqError('CLOSED', 'the consumer left the group before it had joined'))
+  }
+}

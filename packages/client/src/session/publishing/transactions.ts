@@ -1,0 +1,271 @@
+import {
+  ACK_RANGES_MAX,
+  GomqError,
+  type Packet,
+  PacketType,
+  TRANSACTION_BATCHES_MAX,
+  type TransactedPacket,
+  type TransactionAck,
+  topicOf,
+} from '@gomq/protocol'
+import { reassigned } from '../groups/membership.js'
+import type { Waiter } from '../waiter.js'
+import type { TransactedMessage } from './transacted-message.js'
+
+/** The most bytes that one acknowledged message takes in the packet. */
+const NAME_BYTES_MAX = 27
+
+const NO_TRANSACTIONS = 'the broker has no transactions; they came with GoMQ 0.2.0'
+const NOT_HERE = 'its time limit passed, or it was already settled'
+const OTHER_CLIENT =
+  'the transaction acknowledges a message that came to another client; commit it with the client that received the message'
+const NO_CONNECTION =
+  'there is no connection to the broker, so nothing was stored; the messages that the transaction acknowledges come again'
+const UNKNOWN =
+  'the connection was lost before the broker said whether the transaction is stored; if it is not, the messages that it acknowledges come again'
+
+/** What transactions need from their session. */
+export interface TransactionsPort {
+  readonly isEstablished: boolean
+  /** Milliseconds that a transaction without acknowledgements may wait for a connection. */
+  readonly requestTimeoutMs: number
+  /** Whether the broker of this connection has transactions. */
+  readonly hasGroups: boolean
+  /** Largest frame that the broker accepts on this connection, in bytes. */
+  readonly frameBytesMax: number
+  /** Whether this membership or subscription belongs to the session. */
+  isReceiver(receiver: object): boolean
+  /** Whether the broker has confirmed the receiver on this connection. */
+  isStanding(receiver: object): boolean
+  nextRequestId(): number
+  send(packet: Packet): void
+  /** See {@link Producer.sendInOrder}. */
+  sendInOrder(topics: ReadonlySet<string>, send: () => void): void
+}
+
+/** A transaction without an answer. */
+interface Pending {
+  readonly batches: readonly Uint8Array[]
+  readonly done: readonly TransactedMessage[]
+  readonly waiter: Waiter<TransactedPacket>
+  /** Whether all earlier publishes to its topics are stored. */
+  isDue: boolean
+  /**
+   * Whether only this transaction may settle its messages. Without a connection the messages go back to the program, so
+   * that the client claims them when it reconnects.
+   */
+  isReserved: boolean
+  /** Request id on this connection; undefined if the transaction was not sent on it. */
+  requestId: number | undefined
+  /** Whether the transaction was sent on an earlier connection, and so may be stored. */
+  isDoubted: boolean
+  /** When the transaction stops waiting for a connection. */
+  deadlineMs: number
+}
+
+/**
+ * Transactions of a session: messages and acknowledgements that are stored together or not at all. If the connection is
+ * lost, a transaction waits for the next one, as long as the broker keeps its messages for this client.
+ */
+export class Transactions {
+  readonly #port: TransactionsPort
+  readonly #pending = new Set<Pending>()
+
+  constructor(port: TransactionsPort) {
+    this.#port = port
+  }
+
+  /** Whether no transaction waits for an answer. */
+  get isIdle(): boolean {
+    return this.#pending.size === 0
+  }
+
+  /** Sends a transaction. If it fails, the program can settle the messages as before. */
+  transact(
+    batches: readonly Uint8Array[],
+    done: readonly TransactedMessage[],
+    waiter: Waiter<TransactedPacket>,
+    nowMs: number,
+  ): void {
+    const { isEstablished } = this.#port
+    // In this client, the ids of another client's message would identify a different message.
+    if (!done.every(({ receiver }) => this.#port.isReceiver(receiver)))
+      return waiter.reject(new GomqError('INVALID_ARGUMENT', OTHER_CLIENT))
+    const waitMs = this.#waitMsOf(done)
+    if (!isEstablished && waitMs === 0) {
+      for (const message of done) if (message.reserve()) message.lose()
+      return waiter.reject(new GomqError('CONNECTION_LOST', NO_CONNECTION))
+    }
+    const refusal = isEstablished ? this.#whyNotSent(batches, done) : undefined
+    if (refusal !== undefined) return waiter.reject(refusal)
+    if (!reserveAll(done)) return waiter.reject(reassigned(NOT_HERE))
+    const transaction: Pending = {
+      ...{ batches, done, waiter, isReserved: true },
+      ...{ isDue: false, requestId: undefined, isDoubted: false, deadlineMs: nowMs + waitMs },
+    }
+    this.#pending.add(transaction)
+    if (!isEstablished) release(transaction)
+    this.#port.sendInOrder(new Set(batches.map(topicOf)), () => {
+      transaction.isDue = true
+      if (this.#pending.has(transaction)) this.#trySend(transaction)
+    })
+  }
+
+  /** Sends transactions that have waited for a connection and for the client to rejoin the groups of their messages. */
+  flush(): void {
+    for (const transaction of this.#pending) this.#trySend(transaction)
+  }
+
+  /** Called when the broker has stored a transaction. Ignores unknown ids. */
+  handleTransacted(packet: TransactedPacket): void {
+    const transaction = this.#find(packet.requestId)
+    if (transaction === undefined) return
+    this.#pending.delete(transaction)
+    for (const message of transaction.done) message.finish()
+    transaction.waiter.resolve(packet)
+  }
+
+  /**
+   * Called when the broker has refused a request.
+   *
+   * @returns whether it was a transaction
+   */
+  handleRefused(requestId: number, error: GomqError): boolean {
+    const transaction = this.#find(requestId)
+    if (transaction === undefined) return false
+    this.#reject(transaction, error)
+    return true
+  }
+
+  /** Called when the connection is lost. Transactions that can be repeated wait for the next one. */
+  handleClosed(nowMs: number): void {
+    for (const transaction of [...this.#pending]) {
+      const { done, requestId } = transaction
+      release(transaction)
+      const waitMs = this.#waitMsOf(done)
+      transaction.isDoubted ||= requestId !== undefined
+      transaction.requestId = undefined
+      transaction.deadlineMs = nowMs + waitMs
+      // Without acknowledged messages the broker cannot tell whether the transaction is stored.
+      if (waitMs === 0 || (transaction.isDoubted && done.length === 0)) this.#giveUp(transaction)
+    }
+  }
+
+  /** Gives up transactions that have waited too long for a connection. */
+  handleTick(nowMs: number): void {
+    for (const transaction of [...this.#pending])
+      if (transaction.requestId === undefined && !this.#port.isEstablished && nowMs >= transaction.deadlineMs)
+        this.#giveUp(transaction)
+  }
+
+  /** When {@link handleTick} has something to do; undefined if nothing waits. */
+  nextDeadlineMs(): number | undefined {
+    if (this.#port.isEstablished || this.#pending.size === 0) return undefined
+    return Math.min(...[...this.#pending].map(({ deadlineMs }) => deadlineMs))
+  }
+
+  /** Rejects all transactions. Called when the session ends. */
+  endAll(): void {
+    for (const transaction of [...this.#pending]) {
+      release(transaction)
+      transaction.isDoubted ||= transaction.requestId !== undefined
+      this.#giveUp(transaction)
+    }
+  }
+
+  /** How many milliseconds the transaction may wait for a connection. */
+  #waitMsOf(done: readonly TransactedMessage[]): number {
+    return done.length === 0 ? this.#port.requestTimeoutMs : Math.min(...done.map(({ keptMs }) => keptMs))
+  }
+
+  #trySend(transaction: Pending): void {
+    const { batches, done, isDue, isDoubted } = transaction
+    if (!this.#port.isEstablished || !isDue || transaction.requestId !== undefined) return
+    if (!done.every(({ receiver }) => this.#port.isStanding(receiver))) return
+    const refusal = this.#whyNotSent(batches, done)
+    if (refusal !== undefined) return this.#reject(transaction, refusal)
+    if (!transaction.isReserved && !reserveAll(done)) return this.#reject(transaction, reassigned(NOT_HERE))
+    transaction.isReserved = true
+    const requestId = this.#port.nextRequestId()
+    transaction.requestId = requestId
+    const isRepeated = isDoubted || null
+    this.#port.send({ type: PacketType.TRANSACT, requestId, acks: acksOf(done), batches: [...batches], isRepeated })
+  }
+
+  #whyNotSent(batches: readonly Uint8Array[], done: readonly TransactedMessage[]): GomqError | undefined {
+    const { hasGroups, frameBytesMax } = this.#port
+    if (!hasGroups) return new GomqError('UNSUPPORTED_FEATURE', NO_TRANSACTIONS)
+    if (batches.length > TRANSACTION_BATCHES_MAX)
+      return new GomqError(
+        'LIMIT_EXCEEDED',
+        `the transaction has ${batches.length} batches; the broker takes at most ${TRANSACTION_BATCHES_MAX}; messages in a row to one topic share one`,
+      )
+    const bytes = batches.reduce((sum, batch) => sum + batch.byteLength, done.length * NAME_BYTES_MAX)
+    if (bytes <= frameBytesMax) return undefined
+    return new GomqError(
+      'LIMIT_EXCEEDED',
+      `the transaction has ${bytes} bytes; the broker takes at most ${frameBytesMax}`,
+    )
+  }
+
+  #find(requestId: number): Pending | undefined {
+    for (const transaction of this.#pending) if (transaction.requestId === requestId) return transaction
+    return undefined
+  }
+
+  #giveUp(transaction: Pending): void {
+    this.#reject(transaction, new GomqError('CONNECTION_LOST', NO_CONNECTION))
+  }
+
+  #reject(transaction: Pending, error: GomqError): void {
+    if (transaction.isReserved) for (const message of transaction.done) message.restore()
+    this.#pending.delete(transaction)
+    // The retry has failed, but the broker may have stored the first attempt.
+    const isUnknown = transaction.isDoubted && error.code !== 'OUTCOME_UNKNOWN'
+    transaction.waiter.reject(isUnknown ? new GomqError('OUTCOME_UNKNOWN', UNKNOWN, { cause: error }) : error)
+  }
+}
+
+/** Returns the messages to the program, so that the client claims them on the next connection. */
+function release(transaction: Pending): void {
+  if (transaction.isReserved) for (const message of transaction.done) message.lose()
+  transaction.isReserved = false
+}
+
+/**
+ * Reserves all messages.
+ *
+ * @returns false if one is no longer with the program; then none is reserved
+ */
+function reserveAll(done: readonly TransactedMessage[]): boolean {
+  const refused = done.findIndex((message) => !message.reserve())
+  if (refused < 0) return true
+  for (const message of done.slice(0, refused)) message.restore()
+  return false
+}
+
+/**
+ * The acknowledgements for the packet. Neighbouring offsets share a range. A list has a limited length, so there may be
+ * several lists for one subscription.
+ */
+function acksOf(done: readonly TransactedMessage[]): TransactionAck[] {
+  const acks: TransactionAck[] = []
+  const open = new Map<number, number[]>()
+  for (const { subscriptionId, handout, offset } of done) {
+    const width = handout === undefined ? 2 : 3
+    let messages = open.get(subscriptionId)
+    const isNeighbour = messages?.at(-1) === offset && (handout === undefined || messages.at(-3) === handout)
+    if (messages !== undefined && isNeighbour) {
+      messages[messages.length - 1] = offset + 1
+      continue
+    }
+    if (messages === undefined || messages.length >= width * ACK_RANGES_MAX) {
+      messages = []
+      open.set(subscriptionId, messages)
+      acks.push({ subscriptionId, messages })
+    }
+    if (handout !== undefined) messages.push(handout)
+    messages.push(offset, offset + 1)
+  }
+  return acks
+}

@@ -1,0 +1,83 @@
+import {
+  decodePacket,
+  encodeFrame,
+  type GomqError,
+  GROUP_DEFAULTS,
+  GROUPS_FEATURE,
+  type Packet,
+  PacketType,
+  TRANSACTION_BATCHES_MAX,
+  type TransactedPacket,
+} from '@gomq/protocol'
+import { expect, test } from 'vitest'
+import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
+import { Outcome } from '../../harness/messages.js'
+import { batchAt, connack } from '../../harness/scripted-broker.js'
+import { SessionPair } from '../../harness/session-pair.js'
+
+const NAMED = { filters: ['t'], maxAttempts: 3 }
+
+/** A member of a group that has `count` messages. */
+function working(count: number): { pair: SessionPair; held: HeldMessage[]; answer: (packet: object) => void } {
+  const pair = new SessionPair()
+  const { session } = pair
+  const answer = (packet: object) => session.handlePacket(packet as Packet, 1000)
+  session.handleOpen(1000)
+  answer(connack({ features: [GROUPS_FEATURE] }))
+  const request = { group: 'g', settings: NAMED, from: { kind: 'new' }, heldMax: 10_000, bytesMax: 1_000_000 } as const
+  const membership = session.join(request, { handleReadable() {} }, new Outcome<Membership>(), 1000)
+  const { requestId } = pair.take().at(-1) as Packet & { requestId: number }
+  const settings = { ...GROUP_DEFAULTS, filters: ['t'], priorities: [0], deadLetterTopic: 'dead/g' }
+  answer({ type: PacketType.JOINED, requestId, subscriptionId: membership.id, settings })
+  const payload = batchAt(0, 't', ...Array<string>(count).fill('x'))
+  const handout = { type: PacketType.HANDOUT, handout: 1, attempt: 1, header: null, ranges: null, payload }
+  answer({ ...handout, subscriptionId: membership.id })
+  const held = Array.from({ length: count }, () => membership.advance(1000)!)
+  pair.take()
+  return { pair, held, answer }
+}
+
+const transacted = (held: HeldMessage) => held.handout.membership.transacted(held)
+
+test('a transaction can acknowledge all messages that a consumer may have, in a packet that the broker accepts', () => {
+  const { pair, held } = working(10_000)
+  const done = held.filter((_, i) => i % 2 === 0)
+  pair.session.transact([], done.map(transacted), new Outcome<TransactedPacket>(), 1000)
+  const packet = decodePacket(encodeFrame(pair.take()[0]!).subarray(4))
+  if (packet.type !== PacketType.TRANSACT) expect.fail('no transaction was sent')
+  const offsets = packet.acks.flatMap(({ messages }) => messages.filter((_, i) => i % 3 === 1))
+  expect(offsets).toEqual(done.map(({ offset }) => offset))
+})
+
+test('a transaction with too many batches is refused, and its messages stay with the member', () => {
+  const { pair, held } = working(1)
+  const batches = Array<Uint8Array>(TRANSACTION_BATCHES_MAX + 1).fill(batchAt(0, 'a', 'x'))
+  const outcome = new Outcome<TransactedPacket>()
+  pair.session.transact(batches, held.map(transacted), outcome, 1000)
+  expect((outcome.error as GomqError).code).toBe('LIMIT_EXCEEDED')
+  expect([pair.take(), held[0]!.isSettled]).toEqual([[], false])
+})
+
+test('a transaction with a message of another client is refused, and both clients keep their messages', () => {
+  const { pair, held } = working(1)
+  const other = working(1)
+  for (const isConnected of [true, false]) {
+    if (!isConnected) pair.session.handleClosed()
+    const outcome = new Outcome<TransactedPacket>()
+    pair.session.transact([], other.held.map(transacted), outcome, 1000)
+    expect((outcome.error as GomqError).code).toBe('INVALID_ARGUMENT')
+    expect([pair.take(), held[0]!.isSettled, other.held[0]!.isSettled]).toEqual([[], false, false])
+  }
+})
+
+test('a member that reconnects accepts the current settings of the group, and creates the group again if it was removed', () => {
+  const { pair, answer } = working(1)
+  pair.session.handleClosed()
+  pair.session.handleOpen(1000)
+  pair.take()
+  answer(connack({ features: [GROUPS_FEATURE] }))
+  const [join] = pair.take() as (Packet & { requestId: number })[]
+  expect(join).toMatchObject({ type: PacketType.JOIN, settings: {} })
+  answer({ type: PacketType.ERROR, requestId: join!.requestId, code: 'NO_SUCH_GROUP', message: '' })
+  expect(pair.take()).toMatchObject([{ type: PacketType.JOIN, settings: NAMED }])
+})

@@ -1,0 +1,121 @@
+import {
+  BatchBuilder,
+  DeliveredRecords,
+  type Offset,
+  type Packet,
+  PacketType,
+  type ProducerId,
+  stampLeader,
+} from '@gomq/protocol'
+import { crc32 } from '@gomq/protocol/node'
+import { expect, test } from 'vitest'
+import { Transactions } from '../../../src/session/publishing/transactions.js'
+import { type SubscriptionRequest, SubscriptionState } from '../../../src/session/subscribing/subscription-state.js'
+
+/**
+ * A durable subscription that has delivered the messages at offsets 0, 1 and 2, and transactions on the same
+ * connection.
+ */
+function working() {
+  const sent: Packet[] = []
+  const port = { isEstablished: true, hasGroups: true, frameBytesMax: 1_000_000, requestTimeoutMs: 10_000 }
+  const transactions = new Transactions({
+    ...port,
+    isReceiver: () => true,
+    isStanding: () => true,
+    nextRequestId: () => 7,
+    send: (packet) => void sent.push(packet),
+    sendInOrder: (_, send) => send(),
+  })
+  const request: SubscriptionRequest = {
+    filters: ['a'],
+    qos: 1,
+    name: 's',
+    from: { kind: 'earliest' },
+    retained: false,
+    untilEnd: false,
+    prefetchMessages: 10,
+    prefetchBytes: 10_000,
+    gathersAcks: false,
+  }
+  const ignore = () => undefined
+  const listener = { handleReadable: ignore, handleTail: ignore, handleLag: ignore, handleMissed: ignore }
+  const state = new SubscriptionState(1, request, listener)
+  const handedOut = () => {
+    const offsets: number[] = []
+    while (state.advance()) offsets.push(state.records.offsetAt(state.index))
+    return offsets
+  }
+  const deliver = (...values: string[]) => state.handleDeliver(recordsOf(values))
+  deliver('m0', 'm1', 'm2')
+  expect(handedOut()).toEqual([0, 1, 2])
+  const outcomes: string[] = []
+  const transact = (offset: number) => {
+    const message = state.transacted(offset as Offset, state.records)!
+    const waiter = {
+      resolve: () => void outcomes.push('stored'),
+      reject: (error: { code: string }) => void outcomes.push(error.code),
+    }
+    transactions.transact([], [message], waiter, 0)
+  }
+  const connectAgain = () => {
+    transactions.handleClosed(0)
+    state.subscribePacket(1)
+  }
+  return { sent, state, transactions, handedOut, deliver, transact, outcomes, connectAgain }
+}
+
+function recordsOf(values: readonly string[]): DeliveredRecords {
+  const builder = new BatchBuilder('a', 1)
+  for (const value of values) builder.append({ timestampDeltaMs: 0, key: null, value, headers: null })
+  const producer = { baseTimestampMs: 0, producerId: 0 as ProducerId, producerEpoch: 0, firstSequence: 0 }
+  const batch = builder.finish(producer, crc32)
+  stampLeader(batch, 0 as Offset, 1 as never, 0)
+  return DeliveredRecords.ofBatch(batch, crc32)
+}
+
+const transacted = { type: PacketType.TRANSACTED, requestId: 7, baseOffsets: [], epoch: 1, durability: 1 } as never
+
+test('a transaction names a message of a durable subscription by its offset, and only the transaction acknowledges it', () => {
+  const { sent, state, transactions, transact, outcomes } = working()
+  transact(1)
+  expect(sent).toMatchObject([{ type: PacketType.TRANSACT, acks: [{ subscriptionId: 1, messages: [1, 2] }] }])
+  expect(state.ack(1 as Offset)).toBeUndefined()
+  transactions.handleTransacted(transacted)
+  transact(1)
+  expect(outcomes).toEqual(['stored', 'MESSAGE_REASSIGNED'])
+})
+
+test('if a transaction is refused, the application still has its message', () => {
+  const { transactions, transact, outcomes } = working()
+  transact(1)
+  transactions.handleRefused(7, { code: 'LIMIT_EXCEEDED' } as never)
+  transact(1)
+  transactions.handleTransacted(transacted)
+  expect(outcomes).toEqual(['LIMIT_EXCEEDED', 'stored'])
+})
+
+test('if it is unknown whether a transaction is stored, its message is delivered again if the broker sends it again', () => {
+  const { state, handedOut, deliver, transact, outcomes, connectAgain } = working()
+  transact(1)
+  connectAgain()
+  expect(outcomes).toEqual(['OUTCOME_UNKNOWN'])
+  deliver('m0', 'm1', 'm2', 'm3')
+  expect(handedOut()).toEqual([1, 3])
+  expect(state.takeAcks(() => 8)).toEqual([])
+  transact(1)
+  expect(outcomes).toEqual(['OUTCOME_UNKNOWN'])
+})
+
+test('a transaction cannot acknowledge a message of an earlier connection until the message has arrived again', () => {
+  const { sent, handedOut, deliver, transact, outcomes, connectAgain } = working()
+  connectAgain()
+  transact(1)
+  expect(sent).toEqual([])
+  expect(outcomes).toEqual(['MESSAGE_REASSIGNED'])
+  deliver('m0', 'm1', 'm2')
+  expect(handedOut()).toEqual([1])
+  transact(1)
+  transact(2)
+  expect(sent).toHaveLength(2)
+})

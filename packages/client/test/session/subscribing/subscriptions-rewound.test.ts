@@ -1,0 +1,100 @@
+import { type LogRun, type Offset, type Packet, PacketType } from '@gomq/protocol'
+import { describe, expect, test } from 'vitest'
+import { Outcome } from '../../harness/messages.js'
+import { batchAt, connack } from '../../harness/scripted-broker.js'
+import { DEAF, DURABLE, drain, SessionPair } from '../../harness/session-pair.js'
+
+const run = (id: string, startOffset: number): LogRun => ({ id, startOffset: startOffset as Offset })
+
+/** A subscription that has received three messages, at 0, 1 and 2, of a log whose first run is `a`. */
+function subscribed(init: Partial<typeof DURABLE> = {}) {
+  const pair = new SessionPair()
+  const { session } = pair
+  const told: number[][] = []
+  const listener = { ...DEAF, handleRewound: (from: Offset, to: Offset) => void told.push([from, to]) }
+  const state = session.subscribe({ ...DURABLE, ...init }, listener, new Outcome(), 1000)
+  const receive = (packet: Packet) => session.handlePacket(packet, 1000)
+  const deliver = (offset: number, ...values: string[]) => {
+    const payload = batchAt(offset, 't/a', ...values)
+    receive({ type: PacketType.DELIVER, subscriptionId: 1, header: null, ranges: null, payload })
+  }
+  /** Connects to a broker whose log has these runs. @returns SUBSCRIBE and the acknowledgements that were sent */
+  const connect = (logRuns: LogRun[] | undefined, startOffset = 0) => {
+    session.handleClosed()
+    session.handleOpen(1000)
+    receive({ ...connack(), ...(logRuns && { logRuns }) } as Packet)
+    const subscribe = pair.take().findLast(({ type }) => type === PacketType.SUBSCRIBE)
+    if (subscribe?.type !== PacketType.SUBSCRIBE) throw new Error('no SUBSCRIBE was sent')
+    const { requestId } = subscribe
+    const resumed = startOffset > 0
+    receive({ type: PacketType.SUBACK, requestId, subscriptionId: 1, startOffset: startOffset as Offset, resumed })
+    return { subscribe, acks: pair.take().filter(({ type }) => type === PacketType.ACK) }
+  }
+  connect([run('a', 0)])
+  deliver(0, 'old 0', 'old 1', 'old 2')
+  return { session, pair, state, told, deliver, connect }
+}
+
+/** Takes all waiting messages, each with its delivery. */
+function takeAll({ state }: ReturnType<typeof subscribed>) {
+  const taken = []
+  while (state.advance()) taken.push({ offset: state.records.offsetAt(state.index), records: state.records })
+  return taken
+}
+
+describe('after a reconnect to a log that was reset, or to another log,', () => {
+  test('new messages at known offsets are delivered, and the subscription learns from which offset on', () => {
+    const all = subscribed({ name: null })
+    const { state, told, deliver, connect } = all
+    takeAll(all)
+    const { subscribe } = connect([run('a', 0), run('x', 1)])
+    expect(subscribe.from).toEqual({ kind: 'offset', offset: 1 })
+    expect(told).toEqual([[1, 3]])
+    deliver(1, 'new 1', 'new 2')
+    expect(drain(state)).toEqual([
+      [1, 'new 1'],
+      [2, 'new 2'],
+    ])
+    connect([run('q', 0)])
+    expect(told.slice(1)).toEqual([[0, 3]])
+  })
+
+  test('an acknowledgement of a lost message does not acknowledge the new one at its offset, whenever it was made', () => {
+    const all = subscribed()
+    const { session, pair, state, deliver, connect } = all
+    const [first, second, third] = takeAll(all)
+    const made = state.ack(first!.offset, first!.records)!
+    const gone = state.ack(second!.offset, second!.records)!
+    session.flush(1000)
+    pair.take()
+    // The group of acknowledgements was not answered. Only the part for messages that still exist is sent again.
+    const { acks } = connect([run('a', 0), run('x', 1)], 1)
+    expect(acks).toMatchObject([{ ranges: [0, 1] }])
+    expect([made.outcome, gone.outcome]).toEqual([undefined, undefined])
+    expect(state.ack(third!.offset, third!.records)).toBeUndefined()
+    deliver(1, 'new 1', 'new 2')
+    const news = takeAll(all)
+    expect(news.map(({ offset }) => offset)).toEqual([1, 2])
+    expect(state.ack(news[1]!.offset, news[1]!.records)).toBeDefined()
+    const { acks: later } = connect([run('q', 0)])
+    expect(later).toEqual([])
+    expect([made.outcome, gone.outcome]).toEqual([null, null])
+  })
+
+  test('messages that still wait in the client are delivered', () => {
+    const { state, deliver, connect } = subscribed()
+    connect([run('q', 0)])
+    deliver(0, 'new 0')
+    expect(drain(state).map(([, text]) => text)).toEqual(['old 0', 'old 1', 'old 2', 'new 0'])
+  })
+})
+
+test('a log that was only continued, or a broker that does not report the runs of its log, changes nothing', () => {
+  const { state, told, deliver, connect } = subscribed({ name: null })
+  drain(state)
+  for (const runs of [[run('a', 0), run('b', 3)], undefined, [run('c', 900)], [run('c', 900), run('d', 1000)]]) {
+    expect(connect(runs).subscribe.from).toEqual({ kind: 'offset', offset: 3 })
+    deliver(0, 'old 0', 'old 1', 'old 2')
+  }
+  expect([told, drain(state)]).toEqual([[], []])
+})
