@@ -1,5 +1,5 @@
 import type { Broker } from '@gomq/broker'
-import type { Fault } from './fault-schedule.js'
+import type { Fault } from './faults/fault-schedule.js'
 
 /** The machines of a service: one broker without a cluster, or a cluster. */
 export interface Site {

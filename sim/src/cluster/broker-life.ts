@@ -10,7 +10,7 @@ import {
 import type { MemoryTransport, SimCoordinatorClient } from '@gomq/cluster/testing'
 import { baseOffsetOf, continuesUnit, GomqError, nextOffsetOf, type Offset } from '@gomq/protocol'
 import { type Log, replicaLog, snapshotStore } from '@gomq/storage'
-import type { FaultyFileSystem } from '../faulty-file-system.js'
+import type { FaultyFileSystem } from '../faults/faulty-file-system.js'
 import type { World } from '../world.js'
 import type { ClusterPorts } from './cluster-ports.js'
 import { plantedCoordinator, plantedLog, plantedTransport } from './planted-ports.js'

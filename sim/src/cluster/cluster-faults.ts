@@ -1,4 +1,4 @@
-import { CLIENT_FAULTS, done, type Fault } from '../fault-schedule.js'
+import { CLIENT_FAULTS, done, type Fault } from '../faults/fault-schedule.js'
 import type { World } from '../world.js'
 import type { ClusterMachine } from './cluster-machine.js'
 import { ELECTION_FAULTS } from './election-faults.js'

@@ -1,8 +1,8 @@
 import type { Broker } from '@gomq/broker'
 import { delayedTopicOf, GomqError } from '@gomq/protocol'
-import { Caller } from '../caller.js'
+import { Caller } from '../clients/caller.js'
+import { messageBatch } from '../clients/message-batch.js'
 import type { Delivered, Outcome, Report } from '../history.js'
-import { messageBatch } from '../message-batch.js'
 import { reminderValue } from './reminder-value.js'
 
 const TOPIC = 'reminders'

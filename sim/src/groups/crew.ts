@@ -1,5 +1,5 @@
 import type { Broker } from '@gomq/broker'
-import { done, type Fault } from '../fault-schedule.js'
+import { done, type Fault } from '../faults/fault-schedule.js'
 import { type Served, watchCall } from '../served.js'
 import type { World } from '../world.js'
 import { GroupHistory } from './group-history.js'

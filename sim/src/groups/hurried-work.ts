@@ -1,7 +1,7 @@
 import type { Broker } from '@gomq/broker'
 import { GomqError, RETENTION_DEFAULTS } from '@gomq/protocol'
-import { Caller } from '../caller.js'
-import { messageBatch } from '../message-batch.js'
+import { Caller } from '../clients/caller.js'
+import { messageBatch } from '../clients/message-batch.js'
 import { HURRIED_TOPICS, hurriedValue } from './group-plan.js'
 
 const FILTER = 'x/#'

@@ -1,7 +1,7 @@
 import type { Broker } from '@gomq/broker'
-import { Caller } from '../caller.js'
+import { Caller } from '../clients/caller.js'
+import { messageBatch } from '../clients/message-batch.js'
 import type { Delivered, Report } from '../history.js'
-import { messageBatch } from '../message-batch.js'
 import { EVERY_MS } from './calendar.js'
 import { dueMsOf, isRun } from './run-name.js'
 

@@ -1,8 +1,8 @@
 import type { Broker } from '@gomq/broker'
 import { GomqError, type Offset } from '@gomq/protocol'
+import { messageValue } from '../checker.js'
+import type { Outcome, PublishCall } from '../history.js'
 import { Caller } from './caller.js'
-import { messageValue } from './checker.js'
-import type { Outcome, PublishCall } from './history.js'
 import { messageBatch } from './message-batch.js'
 import { TOPICS } from './publisher.js'
 

@@ -1,7 +1,7 @@
+import type { Publisher } from '../clients/publisher.js'
+import type { Subscriber } from '../clients/subscriber.js'
+import type { World } from '../world.js'
 import type { Connection } from './network.js'
-import type { Publisher } from './publisher.js'
-import type { Subscriber } from './subscriber.js'
-import type { World } from './world.js'
 
 /** The clients that faults may affect. */
 export interface FaultTargets {

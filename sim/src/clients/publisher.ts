@@ -1,10 +1,10 @@
 import { Attribute, type GomqError } from '@gomq/protocol'
-import { messageValue } from './checker.js'
+import { messageValue } from '../checker.js'
+import { WORK_TOPICS } from '../groups/group-plan.js'
+import type { Outcome, PublishCall } from '../history.js'
+import type { World } from '../world.js'
 import { ClientProcess } from './client-process.js'
-import { WORK_TOPICS } from './groups/group-plan.js'
-import type { Outcome, PublishCall } from './history.js'
 import { GOVERNED_TOPICS, KEPT_TOPIC } from './operator.js'
-import type { World } from './world.js'
 
 /** Topics without policies. */
 export const TOPICS: readonly string[] = ['a', 'a/b', 'a/b/c', 'd/b', 'd/e']

@@ -1,7 +1,7 @@
 import type { Broker } from '@gomq/broker'
 import type { SeededRandom } from '@gomq/protocol/testing'
-import { type Served, watchCall } from './served.js'
-import type { World } from './world.js'
+import { type Served, watchCall } from '../served.js'
+import type { World } from '../world.js'
 
 /** Calls the serving broker again and again, without a connection. */
 export abstract class Caller {

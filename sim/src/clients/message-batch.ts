@@ -1,5 +1,5 @@
 import { BatchBuilder, type ProducerId } from '@gomq/protocol'
-import type { World } from './world.js'
+import type { World } from '../world.js'
 
 /** Builds a batch without a producer id, for messages that the simulator passes directly to a broker. */
 export function messageBatch(

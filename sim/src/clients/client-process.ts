@@ -7,12 +7,12 @@ import {
   GomqError,
   type Packet,
 } from '@gomq/protocol'
-import { willValue } from './checker.js'
-import { ProcessClock } from './cluster/process-clock.js'
-import type { WillOwner } from './history.js'
-import type { Connection } from './network.js'
-import { plantedAnswer, plantedPacket } from './plant.js'
-import type { World } from './world.js'
+import { willValue } from '../checker.js'
+import { ProcessClock } from '../cluster/process-clock.js'
+import type { Connection } from '../faults/network.js'
+import type { WillOwner } from '../history.js'
+import { plantedAnswer, plantedPacket } from '../plant.js'
+import type { World } from '../world.js'
 
 const TICK_MS = 100
 const CONNECT_TIMEOUT_MS = 2_000

@@ -1,7 +1,7 @@
 import type { Broker } from '@gomq/broker'
 import { GomqError, RETENTION_DEFAULTS, type RetentionPolicy } from '@gomq/protocol'
+import type { PolicyCall } from '../history.js'
 import { Caller } from './caller.js'
-import type { PolicyCall } from './history.js'
 
 /** Topics with retention policies. */
 export const GOVERNED_TOPICS: readonly string[] = ['r/a', 'r/b', 'k/a', 'k/b', 'q/b', 'q/c']

@@ -7,11 +7,11 @@ import {
   PacketType,
   type StartPosition,
 } from '@gomq/protocol'
+import { letterValue } from '../groups/group-plan.js'
+import type { OtherCall, SubscriptionLife } from '../history.js'
+import { runName } from '../schedules/run-name.js'
+import type { World } from '../world.js'
 import { ClientProcess } from './client-process.js'
-import { letterValue } from './groups/group-plan.js'
-import type { OtherCall, SubscriptionLife } from './history.js'
-import { runName } from './schedules/run-name.js'
-import type { World } from './world.js'
 
 /** Time without a message after which a subscriber counts as finished. */
 const QUIET_MS = 3_000
