@@ -47,47 +47,25 @@ export interface Coordinator {
    * Elects a leader (R1). If there is no leader and the in-sync set has the revision `inSyncRevision`, this stores the
    * leader's key under `lease` and writes the new epoch to the in-sync set. The set's members stay the same.
    */
-  campaign(request: {
-    readonly lease: Lease
-    readonly leader: Replica & { readonly epoch: Epoch; readonly addresses: BrokerAddresses }
-    readonly members: readonly Replica[]
-    readonly inSyncRevision: number
-  }): Promise<WriteOutcome>
+  campaign(request: CampaignRequest): Promise<WriteOutcome>
   /**
    * Changes the in-sync set if the leader is still the one that was elected at `leaderRevision`, and the set has the
    * revision `inSyncRevision` (R7).
    */
-  changeInSync(request: {
-    readonly epoch: Epoch
-    readonly members: readonly Replica[]
-    readonly leaderRevision: number
-    readonly inSyncRevision: number
-  }): Promise<WriteOutcome>
+  changeInSync(request: InSyncRequest): Promise<WriteOutcome>
   /**
    * Makes one copy the only member of the in-sync set, with this epoch, and writes the cluster's identity. Used when an
    * operator has decided so (R19). Requires that there is no leader and that the set has the revision `inSyncRevision`
    * (0: there is none).
    */
-  appoint(request: {
-    readonly cluster: { readonly uuid: string; readonly replicas: number }
-    readonly epoch: Epoch
-    readonly member: Replica
-    readonly inSyncRevision: number
-  }): Promise<WriteOutcome>
+  appoint(request: AppointRequest): Promise<WriteOutcome>
   /** Changes the number of brokers, if the leader is still the one that was elected at `leaderRevision`. */
-  resize(request: {
-    readonly cluster: { readonly uuid: string; readonly replicas: number }
-    readonly leaderRevision: number
-  }): Promise<WriteOutcome>
+  resize(request: ResizeRequest): Promise<WriteOutcome>
   /**
    * Replaces the mark of a copy if it has the given `revision` (0: there is none), and removes the marks of the copies
    * in `gone`. Watches need not report this change.
    */
-  markCopy(request: {
-    readonly mark: Omit<CopyMark, 'modRevision'>
-    readonly revision: number
-    readonly gone: readonly Replica[]
-  }): Promise<WriteOutcome>
+  markCopy(request: MarkRequest): Promise<WriteOutcome>
   /**
    * Removes the leader's key if that leader was elected at `leaderRevision`. Used for a leader that resigns, or whose
    * process is known to have ended.
@@ -100,4 +78,41 @@ export interface Coordinator {
   watch(onChange: () => void): () => void
   /** Closes the connections. Nothing is called afterwards. */
   close(): Promise<void>
+}
+
+/** Argument of {@link Coordinator.campaign}. */
+export interface CampaignRequest {
+  readonly lease: Lease
+  readonly leader: Replica & { readonly epoch: Epoch; readonly addresses: BrokerAddresses }
+  readonly members: readonly Replica[]
+  readonly inSyncRevision: number
+}
+
+/** Argument of {@link Coordinator.changeInSync}. */
+export interface InSyncRequest {
+  readonly epoch: Epoch
+  readonly members: readonly Replica[]
+  readonly leaderRevision: number
+  readonly inSyncRevision: number
+}
+
+/** Argument of {@link Coordinator.appoint}. */
+export interface AppointRequest {
+  readonly cluster: { readonly uuid: string; readonly replicas: number }
+  readonly epoch: Epoch
+  readonly member: Replica
+  readonly inSyncRevision: number
+}
+
+/** Argument of {@link Coordinator.resize}. */
+export interface ResizeRequest {
+  readonly cluster: { readonly uuid: string; readonly replicas: number }
+  readonly leaderRevision: number
+}
+
+/** Argument of {@link Coordinator.markCopy}. */
+export interface MarkRequest {
+  readonly mark: Omit<CopyMark, 'modRevision'>
+  readonly revision: number
+  readonly gone: readonly Replica[]
 }

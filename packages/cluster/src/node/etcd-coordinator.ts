@@ -8,8 +8,17 @@ import {
   type IOptions,
   type IRequestOp,
 } from 'etcd3'
-import type { BrokerAddresses, ClusterView, CopyMark, RegisteredBroker, Replica } from '../cluster-view.js'
-import type { Coordinator, Lease, WriteOutcome } from '../coordinator.js'
+import type { ClusterView, RegisteredBroker, Replica } from '../cluster-view.js'
+import type {
+  AppointRequest,
+  CampaignRequest,
+  Coordinator,
+  InSyncRequest,
+  Lease,
+  MarkRequest,
+  ResizeRequest,
+  WriteOutcome,
+} from '../coordinator.js'
 import { EtcdKeys, encodeValue } from './etcd-keys.js'
 import { allowAddress } from './etcd-tls.js'
 import { describeTrouble } from './etcd-trouble.js'
@@ -141,13 +150,7 @@ export class EtcdCoordinator implements Coordinator {
     )
   }
 
-  campaign(request: {
-    readonly lease: Lease
-    readonly leader: Replica & { readonly epoch: Epoch; readonly addresses: BrokerAddresses }
-    readonly members: readonly Replica[]
-    readonly inSyncRevision: number
-  }): Promise<WriteOutcome> {
-    const { lease, leader, members, inSyncRevision } = request
+  campaign({ lease, leader, members, inSyncRevision }: CampaignRequest): Promise<WriteOutcome> {
     return this.#write(
       [created(this.#keys.leader, 0), modified(this.#keys.inSync, inSyncRevision)],
       [
@@ -157,26 +160,14 @@ export class EtcdCoordinator implements Coordinator {
     )
   }
 
-  changeInSync(request: {
-    readonly epoch: Epoch
-    readonly members: readonly Replica[]
-    readonly leaderRevision: number
-    readonly inSyncRevision: number
-  }): Promise<WriteOutcome> {
-    const { epoch, members, leaderRevision, inSyncRevision } = request
+  changeInSync({ epoch, members, leaderRevision, inSyncRevision }: InSyncRequest): Promise<WriteOutcome> {
     return this.#write(
       [created(this.#keys.leader, leaderRevision), modified(this.#keys.inSync, inSyncRevision)],
       [put(this.#keys.inSync, encodeValue({ epoch, members }))],
     )
   }
 
-  appoint(request: {
-    readonly cluster: { readonly uuid: string; readonly replicas: number }
-    readonly epoch: Epoch
-    readonly member: Replica
-    readonly inSyncRevision: number
-  }): Promise<WriteOutcome> {
-    const { cluster, epoch, member, inSyncRevision } = request
+  appoint({ cluster, epoch, member, inSyncRevision }: AppointRequest): Promise<WriteOutcome> {
     return this.#write(
       [created(this.#keys.leader, 0), modified(this.#keys.inSync, inSyncRevision)],
       [
@@ -186,20 +177,11 @@ export class EtcdCoordinator implements Coordinator {
     )
   }
 
-  resize(request: {
-    readonly cluster: { readonly uuid: string; readonly replicas: number }
-    readonly leaderRevision: number
-  }): Promise<WriteOutcome> {
-    const { cluster, leaderRevision } = request
+  resize({ cluster, leaderRevision }: ResizeRequest): Promise<WriteOutcome> {
     return this.#write([created(this.#keys.leader, leaderRevision)], [put(this.#keys.cluster, encodeValue(cluster))])
   }
 
-  markCopy(request: {
-    readonly mark: Omit<CopyMark, 'modRevision'>
-    readonly revision: number
-    readonly gone: readonly Replica[]
-  }): Promise<WriteOutcome> {
-    const { mark, revision, gone } = request
+  markCopy({ mark, revision, gone }: MarkRequest): Promise<WriteOutcome> {
     const key = this.#keys.copy(mark)
     const removals = gone.map((copy) => ({ request_delete_range: { key: this.#keys.copy(copy) } }))
     return this.#write([modified(key, revision)], [put(key, encodeValue(mark)), ...removals])

@@ -1,35 +1,19 @@
 import type { Epoch } from '@gomq/protocol'
 import type { Clock } from '../clock.js'
+import type { ClusterView, CopyMark, InSyncKey, LeaderKey, RegisteredBroker, Replica } from '../cluster-view.js'
 import type {
-  BrokerAddresses,
-  ClusterView,
-  CopyMark,
-  InSyncKey,
-  LeaderKey,
-  RegisteredBroker,
-  Replica,
-} from '../cluster-view.js'
-import type { Coordinator, Lease } from '../coordinator.js'
+  AppointRequest,
+  CampaignRequest,
+  InSyncRequest,
+  Lease,
+  MarkRequest,
+  ResizeRequest,
+} from '../coordinator.js'
 
 interface HeldLease {
   readonly ttlMs: number
   expiresAtMs: number
 }
-
-/** Argument of {@link CoordinatorStore.campaign}. */
-export type CampaignRequest = Parameters<Coordinator['campaign']>[0]
-
-/** Argument of {@link CoordinatorStore.changeInSync}. */
-export type InSyncRequest = Parameters<Coordinator['changeInSync']>[0]
-
-/** Argument of {@link CoordinatorStore.appoint}. */
-export type AppointRequest = Parameters<Coordinator['appoint']>[0]
-
-/** Argument of {@link CoordinatorStore.resize}. */
-export type ResizeRequest = Parameters<Coordinator['resize']>[0]
-
-/** Argument of {@link CoordinatorStore.markCopy}. */
-export type MarkRequest = Parameters<Coordinator['markCopy']>[0]
 
 /** Shortest lease that etcd grants, in ms. */
 const TTL_MS_MIN = 2000
@@ -111,8 +95,7 @@ export class CoordinatorStore {
     const stands = this.#leader === undefined && this.#inSync?.modRevision === inSyncRevision
     if (!stands || !this.#leases.has(lease.id)) return false
     this.#putInSync(leader.epoch, members)
-    const addresses: BrokerAddresses = leader.addresses
-    const { id, storeId, epoch } = leader
+    const { id, storeId, epoch, addresses } = leader
     const key = { id, storeId, epoch, addresses, createRevision: this.#revision }
     this.#leader = { key, leaseId: lease.id }
     return true

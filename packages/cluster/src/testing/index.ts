@@ -1,3 +1,4 @@
+export type { AppointRequest, CampaignRequest, InSyncRequest, MarkRequest, ResizeRequest } from '../coordinator.js'
 export * from './changed-ports.js'
 export * from './coordinator-store.js'
 export * from './memory-network.js'

@@ -1,4 +1,4 @@
-import type { Offset } from '@gomq/protocol'
+import { concatBytes, type Offset } from '@gomq/protocol'
 import type { ReplicaRecord, ReplicaRecordStore, SnapshotFile, SnapshotStore } from '../replica-log.js'
 
 /**
@@ -26,13 +26,7 @@ export class MemorySnapshotStore implements SnapshotStore {
   async install(beginOffset: Offset, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const parts: Uint8Array[] = []
     for await (const chunk of chunks) parts.push(chunk)
-    const bytes = new Uint8Array(parts.reduce((sum, part) => sum + part.byteLength, 0))
-    let at = 0
-    for (const part of parts) {
-      bytes.set(part, at)
-      at += part.byteLength
-    }
-    this.newest = { beginOffset, bytes }
+    this.newest = { beginOffset, bytes: concatBytes(parts) }
   }
 }
 

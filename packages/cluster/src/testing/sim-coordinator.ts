@@ -1,15 +1,17 @@
 import { GomqError, type Random, randomInteger } from '@gomq/protocol'
 import type { Clock } from '../clock.js'
 import type { ClusterView, RegisteredBroker, Replica } from '../cluster-view.js'
-import type { Coordinator, Lease, WriteOutcome } from '../coordinator.js'
-import {
-  type AppointRequest,
-  type CampaignRequest,
-  CoordinatorStore,
-  type InSyncRequest,
-  type MarkRequest,
-  type ResizeRequest,
-} from './coordinator-store.js'
+import type {
+  AppointRequest,
+  CampaignRequest,
+  Coordinator,
+  InSyncRequest,
+  Lease,
+  MarkRequest,
+  ResizeRequest,
+  WriteOutcome,
+} from '../coordinator.js'
+import { CoordinatorStore } from './coordinator-store.js'
 
 /** Timeout of a call, in ms on the caller's clock. */
 const DEADLINE_MS = 1500
