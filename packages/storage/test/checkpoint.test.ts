@@ -1,10 +1,11 @@
 import type { Epoch, Offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, expect, test } from 'vitest'
 import { type Checkpoint, readCheckpoint, writeCheckpoint } from '../src/checkpoint.js'
 import { encodeSealed } from '../src/format/sealed-record.js'
-import { SimDisk } from '../src/testing/sim-disk.js'
+import type { SimDisk } from '../src/testing/sim-disk.js'
+import { everyBitFlipped } from './support/damaged-log.js'
+import { simDisk } from './support/open-sim-log.js'
 
 const checkpoint = (n: number): Checkpoint => ({
   storeId: 'k3j9x',
@@ -15,7 +16,7 @@ const checkpoint = (n: number): Checkpoint => ({
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 
 test('a checkpoint can be read after it was written, and a missing one is not an error', async () => {
@@ -27,7 +28,7 @@ test('a checkpoint can be read after it was written, and a missing one is not an
 
 test('a crash at any operation of a replacement leaves the old checkpoint or the new one', async () => {
   for (let seed = 1; seed < 200; seed++) {
-    const own = new SimDisk(new SeededRandom(seed))
+    const own = simDisk(seed)
     await writeCheckpoint(own.mount(), 'data', checkpoint(1), crc32)
     await own.crashDuring(() => writeCheckpoint(own.mount(), 'data', checkpoint(2), crc32), 1 + (seed % 8))
     expect([1, 2]).toContain((await readCheckpoint(own.mount(), 'data', crc32))?.epoch)
@@ -37,9 +38,7 @@ test('a crash at any operation of a replacement leaves the old checkpoint or the
 test('a checkpoint with a flipped bit or a missing end is refused, and the error says what to do', async () => {
   await writeCheckpoint(disk.mount(), 'data', checkpoint(3), crc32)
   const whole = disk.bytesOf('data/checkpoint')
-  for (let bit = 0; bit < 8 * whole.byteLength; bit++) {
-    const bytes = whole.slice()
-    bytes[bit >> 3]! ^= 1 << (bit & 7)
+  for (const bytes of everyBitFlipped(whole)) {
     disk.put('data/checkpoint', bytes)
     await expect(readCheckpoint(disk.mount(), 'data', crc32)).rejects.toMatchObject({ code: 'CORRUPT_LOG' })
   }

@@ -1,19 +1,19 @@
-import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { fencedFileSystem } from '../src/fenced-file-system.js'
 import { type FileSystem, readFile, replaceFile } from '../src/file-system.js'
-import { SimDisk } from '../src/testing/sim-disk.js'
+import type { SimDisk } from '../src/testing/sim-disk.js'
 import { systemError } from './support/faulty-files.js'
 import { fileSystemSuite } from './support/file-system-suite.js'
+import { simDisk } from './support/open-sim-log.js'
 
 fileSystemSuite('a fenced disk in memory', async () => ({
-  fs: fencedFileSystem(new SimDisk(new SeededRandom(1)).mount()),
+  fs: fencedFileSystem(simDisk().mount()),
   root: 'root',
 }))
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 const write = async (fs: FileSystem, path: string, value: number) => {
   const file = await fs.open(path, 'create')

@@ -1,11 +1,10 @@
-import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { readFile, replaceFile } from '../src/file-system.js'
-import { SimDisk } from '../src/testing/sim-disk.js'
 import { faultyFiles, systemError } from './support/faulty-files.js'
+import { simDisk } from './support/open-sim-log.js'
 
 test('readFile reads a file from its start up to a limit, and returns undefined if there is none', async () => {
-  const disk = new SimDisk(new SeededRandom(1))
+  const disk = simDisk()
   disk.put('d/x', Uint8Array.from([1, 2, 3]))
   expect(await readFile(disk.mount(), 'd/x')).toEqual(Uint8Array.from([1, 2, 3]))
   expect(await readFile(disk.mount(), 'd/x', 2)).toEqual(Uint8Array.from([1, 2]))
@@ -15,7 +14,7 @@ test('readFile reads a file from its start up to a limit, and returns undefined 
 
 test('a replacement that fails leaves the old file, no temporary file and no open handle', async () => {
   for (const failing of ['writev', 'sync'] as const) {
-    const disk = new SimDisk(new SeededRandom(1))
+    const disk = simDisk()
     disk.put('d/x', Uint8Array.from([1]))
     const fs = faultyFiles(disk.mount(), (call) => {
       if (call === failing) throw systemError('ENOSPC')

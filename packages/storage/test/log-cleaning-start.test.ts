@@ -1,39 +1,23 @@
-import { type Epoch, epoch, type Offset } from '@gomq/protocol'
+import { type Epoch, epoch, offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { readCheckpoint } from '../src/checkpoint.js'
-import { loadSnapshot, writeSnapshot } from '../src/snapshot.js'
-import { SimDisk } from '../src/testing/sim-disk.js'
+import { loadSnapshot } from '../src/snapshot.js'
+import type { SimDisk } from '../src/testing/sim-disk.js'
 import { cleanSegments, writeCleaned } from './support/clean-segments.js'
-import { diskOf, filesOf } from './support/disk-files.js'
-import { faultyFiles, systemError } from './support/faulty-files.js'
-import { appendBatches, basesFrom, contentsOf, storeBatches } from './support/log-contents.js'
-import { openSimLog } from './support/open-sim-log.js'
-
-const offset = (value: number) => value as Offset
-const COLD = { segmentBytes: 1000, tailCacheBytes: 0 }
+import { diskOf, emptySnapshotAt, filesOf, logFiles } from './support/disk-files.js'
+import { failingFiles, faultyFiles, systemError } from './support/faulty-files.js'
+import { appendBatches, basesFrom, coldLog, contentsOf, storeBatches } from './support/log-contents.js'
+import { COLD, locationOf, openSimLog, simDisk } from './support/open-sim-log.js'
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
-
-/** A committed log with segments of 6 offsets, 0 to 47. The epoch changes at 0, 14, 28 and 42. */
-async function coldLog(own: SimDisk = disk, options: Parameters<typeof openSimLog>[1] = {}) {
-  const { log } = await openSimLog(own, { ...COLD, ...options })
-  for (let i = 0; i < 24; i++) {
-    await storeBatches(log, 1, { epoch: 1 + Math.floor(i / 7), valueBytes: 100 })
-  }
-  log.setHighWatermark(log.syncedOffset)
-  return log
-}
-
-const names = async (own: SimDisk) => (await own.mount().list('data/log')).sort()
 
 describe('moving the start of a log', () => {
   test('removes all segments below for good; readers below get an error, and readers above still see everything', async () => {
-    const log = await coldLog()
+    const log = await coldLog(disk)
     await cleanSegments(disk.mount(), log, 0, 2, () => false)
     expect(log.sealedSegments.map((view) => view.endOffset)).toEqual([12, 18, 24, 30, 36, 42])
     await log.advanceStart(offset(18))
@@ -43,20 +27,20 @@ describe('moving the start of a log', () => {
       message: expect.stringContaining('outside the log, 18 to 48'),
     })
     expect((await basesFrom(log, 18))[0]).toBe(18)
-    expect((await names(disk))[0]).toMatch(/^0*18\.index$/)
+    expect((await logFiles(disk))[0]).toMatch(/^0*18\.index$/)
     disk.crash()
     const next = await openSimLog(disk, COLD)
     expect([next.log.logStartOffset, (await contentsOf(next.log)).length]).toEqual([18, 15])
   })
 
   test('to an offset below the current start changes nothing, and to the inside of a segment or above committed records is an error of the caller', async () => {
-    const log = await coldLog()
+    const log = await coldLog(disk)
     await log.advanceStart(offset(12))
     for (const to of [0, 3, 12]) await log.advanceStart(offset(to))
     expect(log.logStartOffset).toBe(12)
     await expect(log.advanceStart(offset(20))).rejects.toThrow('where no segment begins')
     await expect(log.advanceStart(offset(48))).rejects.toThrow('where no segment begins')
-    const own = new SimDisk(new SeededRandom(2))
+    const own = simDisk(2)
     const { log: uncommitted } = await openSimLog(own, COLD)
     await storeBatches(uncommitted, 20)
     const { endOffset } = uncommitted.sealedSegments[0]!
@@ -65,20 +49,17 @@ describe('moving the start of a log', () => {
   })
 
   test('up to the active segment works, and the log keeps its epoch, even if it is empty', async () => {
-    const log = await coldLog()
+    const log = await coldLog(disk)
     await log.advanceStart(offset(42))
     expect(log.epochStarts).toEqual([{ epoch: 4, startOffset: 42 }])
     await storeBatches(log, 2, { valueBytes: 100, epoch: 5 })
     expect(await basesFrom(log, 42)).toEqual([42, 44, 46])
     await log.close()
 
-    const own = new SimDisk(new SeededRandom(1))
-    let isFull = false
-    const fs = faultyFiles(own.mount(), (call, path) => {
-      if (isFull && call === 'writev' && path.endsWith('.log')) throw systemError('EIO')
-    })
+    const own = simDisk()
+    const { fs, fault } = failingFiles(own, 'EIO', (call, path) => call === 'writev' && path.endsWith('.log'))
     const emptied = await coldLog(own, { fs })
-    isFull = true
+    fault.isOn = true
     // The next batch begins a new segment, but its write fails, so the segment stays empty.
     await storeBatches(emptied, 1, { valueBytes: 900, epoch: 7 })
     await emptied.close()
@@ -96,7 +77,7 @@ describe('moving the start of a log', () => {
   })
 
   test('keeps the epochs from the new start on, before and after a restart', async () => {
-    const log = await coldLog()
+    const log = await coldLog(disk)
     await log.advanceStart(offset(30))
     const expected = [
       { epoch: 3, startOffset: 30 },
@@ -109,18 +90,15 @@ describe('moving the start of a log', () => {
   })
 
   test('leaves everything unchanged if there is no space for the checkpoint, and the log continues', async () => {
-    let isFull = false
-    const fs = faultyFiles(disk.mount(), (call, path) => {
-      if (isFull && call === 'writev' && path.includes('checkpoint')) throw systemError('ENOSPC')
-    })
+    const { fs, fault } = failingFiles(disk, 'ENOSPC', (call, path) => call === 'writev' && path.includes('checkpoint'))
     const log = await coldLog(disk, { fs })
-    const before = await names(disk)
-    isFull = true
+    const before = await logFiles(disk)
+    fault.isOn = true
     await expect(log.advanceStart(offset(12))).rejects.toMatchObject({ code: 'DISK_FULL' })
     await expect(log.requireSnapshotFrom(offset(12))).rejects.toMatchObject({ code: 'DISK_FULL' })
-    expect([log.logStartOffset, await names(disk)]).toEqual([0, before])
+    expect([log.logStartOffset, await logFiles(disk)]).toEqual([0, before])
     expect(await basesFrom(log, 0)).toHaveLength(24)
-    isFull = false
+    fault.isOn = false
     await log.advanceStart(offset(6))
     expect(log.logStartOffset).toBe(6)
   })
@@ -155,7 +133,7 @@ describe('moving the start of a log', () => {
     const starts = new Set<number>()
     for (let crashAt = 1, isDone = false; !isDone; crashAt++) {
       for (let seed = 1; seed <= 4; seed++) {
-        const own = new SimDisk(new SeededRandom(10 * crashAt + seed))
+        const own = simDisk(10 * crashAt + seed)
         const log = await coldLog(own)
         await cleanSegments(own.mount(), log, 1, 3, () => false)
         const before = await contentsOf(log)
@@ -165,7 +143,7 @@ describe('moving the start of a log', () => {
         starts.add(next.logStartOffset)
         expect([0, 24]).toContain(next.logStartOffset)
         expect(await contentsOf(next)).toEqual(before.filter(([base]) => base >= next.logStartOffset))
-        const bases = (await names(own)).map((name) => Number(name.slice(0, 20)))
+        const bases = (await logFiles(own)).map((name) => Number(name.slice(0, 20)))
         expect(Math.min(...bases)).toBe(next.logStartOffset)
       }
     }
@@ -188,13 +166,13 @@ describe('moving the start of a log', () => {
     await expect(log.advanceStart(offset(12))).rejects.toMatchObject({ code: 'STORAGE_FAILED' })
     await expect(log.read({ from: offset(20), bytesMax: 1 })).rejects.toMatchObject({ code: 'STORAGE_FAILED' })
     await log.close()
-    expect((await names(disk))[0]).toMatch(/^0*\.log$/)
+    expect((await logFiles(disk))[0]).toMatch(/^0*\.log$/)
     expect((await openSimLog(disk, COLD)).log.logStartOffset).toBe(12)
-    expect((await names(disk))[0]).toMatch(/^0*12\.index$/)
+    expect((await logFiles(disk))[0]).toMatch(/^0*12\.index$/)
   })
 
   test('may leave any part of the old files, which the next start removes, while a missing first segment is refused', async () => {
-    const log = await coldLog()
+    const log = await coldLog(disk)
     await log.close()
     const files = await filesOf(disk)
     const segments = [...files.keys()].filter((path) => path.endsWith('.log')).sort()
@@ -217,7 +195,7 @@ describe('moving the start of a log', () => {
   })
 
   test('ends before the log is closed, and is refused afterwards', async () => {
-    const log = await coldLog()
+    const log = await coldLog(disk)
     const moved = log.advanceStart(offset(12))
     const late = log.advanceStart(offset(24)).catch((error) => error.code)
     const closed = log.close()
@@ -231,46 +209,42 @@ describe('moving the start of a log', () => {
 })
 
 describe('the snapshot that a log needs after cleaning', () => {
-  const location = (own: SimDisk) => ({ fs: own.mount(), directory: 'data', crc32 })
-  const snapshotAt = (begin: number) =>
-    writeSnapshot({ ...location(disk), beginOffset: offset(begin), endOffset: () => offset(begin), entries: [] })
-
   test('must begin at or above an offset, which every later start enforces and which only rises', async () => {
-    const log = await coldLog()
+    const log = await coldLog(disk)
     expect(log.snapshotNeededFrom).toBe(0)
-    await snapshotAt(10)
-    await snapshotAt(20)
+    await emptySnapshotAt(disk, 10)
+    await emptySnapshotAt(disk, 20)
     await log.requireSnapshotFrom(offset(20))
     await log.requireSnapshotFrom(offset(10))
     expect(log.snapshotNeededFrom).toBe(20)
     disk.crash()
     const { log: next } = await openSimLog(disk, COLD)
     expect(next.snapshotNeededFrom).toBe(20)
-    expect((await loadSnapshot({ ...location(disk), log: next }))?.beginOffset).toBe(20)
+    expect((await loadSnapshot({ ...locationOf(disk), log: next }))?.beginOffset).toBe(20)
     await disk.mount().remove('data/snapshots/00000000000000000020.snapshot')
     const rejected: string[] = []
     await expect(
-      loadSnapshot({ ...location(disk), log: next, onRejected: (_, reason) => rejected.push(reason) }),
+      loadSnapshot({ ...locationOf(disk), log: next, onRejected: (_, reason) => rejected.push(reason) }),
     ).rejects.toMatchObject({ code: 'CORRUPT_LOG', message: expect.stringContaining('cleaned away up to offset 20') })
     expect(rejected).toEqual(['it begins at offset 10 and control records were cleaned away up to 20'])
     await expect(next.requireSnapshotFrom(offset(50))).rejects.toThrow('above what is on disk')
   })
 
   test('is also known from a cleaned segment, even without the checkpoint', async () => {
-    const log = await coldLog()
+    const log = await coldLog(disk)
     await cleanSegments(disk.mount(), log, 0, 3, () => false)
     expect(log.snapshotNeededFrom).toBe(18)
     await log.close()
     await disk.mount().remove('data/checkpoint')
     const { log: next } = await openSimLog(disk, COLD)
     expect(next.snapshotNeededFrom).toBe(18)
-    await expect(loadSnapshot({ ...location(disk), log: next })).rejects.toMatchObject({ code: 'CORRUPT_LOG' })
-    await snapshotAt(18)
-    expect((await loadSnapshot({ ...location(disk), log: next }))?.beginOffset).toBe(18)
+    await expect(loadSnapshot({ ...locationOf(disk), log: next })).rejects.toMatchObject({ code: 'CORRUPT_LOG' })
+    await emptySnapshotAt(disk, 18)
+    expect((await loadSnapshot({ ...locationOf(disk), log: next }))?.beginOffset).toBe(18)
   })
 
   test('is not mentioned in the checkpoint if none is needed, so that older versions can read it', async () => {
-    const log = await coldLog()
+    const log = await coldLog(disk)
     expect(await readCheckpoint(disk.mount(), 'data', crc32)).not.toHaveProperty('snapshotNeededFrom')
     await log.requireSnapshotFrom(offset(6))
     expect(await readCheckpoint(disk.mount(), 'data', crc32)).toMatchObject({

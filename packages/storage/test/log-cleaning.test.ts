@@ -1,44 +1,39 @@
-import { baseOffsetOf, epoch, type Offset } from '@gomq/protocol'
+import { baseOffsetOf, epoch, offset } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, describe, expect, test } from 'vitest'
 import type { Log } from '../src/log.js'
-import { SimDisk } from '../src/testing/sim-disk.js'
+import type { SimDisk } from '../src/testing/sim-disk.js'
 import { batchesBetween, cleanSegments, keepOnly, writeCleaned } from './support/clean-segments.js'
-import { appendBatches, basesFrom, contentsOf, described, storeBatches } from './support/log-contents.js'
-import { openSimLog, settle } from './support/open-sim-log.js'
+import { logFiles } from './support/disk-files.js'
+import { appendBatches, basesFrom, contentsOf, described, storeBatches, storeSingly } from './support/log-contents.js'
+import { COLD, openSimLog, settle, simDisk } from './support/open-sim-log.js'
 import { stoppingFiles } from './support/stopping-files.js'
-
-const offset = (value: number) => value as Offset
-const COLD = { segmentBytes: 1000, tailCacheBytes: 0 }
 
 /** Tests with two faults try only every nth combination of their moments. */
 const STRIDE = process.env['GOMQ_LONG'] ? 1 : 7
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 
 /** A committed log of small segments on disk, each with two batches of different epochs. */
-async function coldLog(
+async function logOfTopics(
   options: { disk?: SimDisk; batches?: number } = {},
 ): Promise<{ log: Log; batches: Uint8Array[] }> {
   const { log } = await openSimLog(options.disk ?? disk, COLD)
-  const batches: Uint8Array[] = []
-  for (let i = 0; i < (options.batches ?? 40); i++) {
-    batches.push(...appendBatches(log, 1, { topic: `t/${i % 3}`, epoch: 1 + Math.floor(i / 7), valueBytes: 100 }))
-    await settle()
-  }
+  const batches = await storeSingly(log, options.batches ?? 40, (i) => ({
+    topic: `t/${i % 3}`,
+    epoch: 1 + Math.floor(i / 7),
+    valueBytes: 100,
+  }))
   log.setHighWatermark(log.syncedOffset)
   return { log, batches }
 }
 
-const logFiles = async (own: SimDisk) =>
-  (await own.mount().list('data/log')).filter((name) => name.endsWith('.log')).sort()
-
 describe('replacing segments', () => {
   test('removes the cleaned batches and keeps all others with their offsets, also after a crash', async () => {
-    const { log, batches } = await coldLog()
+    const { log, batches } = await logOfTopics()
     const views = log.sealedSegments
     const kept = batches.filter((batch) => baseOffsetOf(batch) >= views[5]!.endOffset || baseOffsetOf(batch) % 6 === 0)
     await cleanSegments(disk.mount(), log, 1, 3, (batch) => kept.includes(batch) || baseOffsetOf(batch) % 6 === 0)
@@ -51,7 +46,7 @@ describe('replacing segments', () => {
       [0, views[5]!.endOffset, views[6]!.endOffset],
     ])
     expect(await contentsOf(log)).toEqual(kept.map(described))
-    expect(await logFiles(disk)).toEqual([
+    expect(await logFiles(disk, '.log')).toEqual([
       ...log.sealedSegments.map((view) => view.path.slice('data/log/'.length)),
       `${String(views.at(-1)!.endOffset).padStart(20, '0')}.log`,
     ])
@@ -73,7 +68,7 @@ describe('replacing segments', () => {
   })
 
   test('leaves gaps over which a read from any offset to any other continues, returning what is left', async () => {
-    const { log, batches } = await coldLog()
+    const { log, batches } = await logOfTopics()
     const kept = batches.filter((batch, i) => baseOffsetOf(batch) >= 30 || i % 3 === 1)
     const keeps = (batch: Uint8Array) => kept.some((left) => baseOffsetOf(left) === baseOffsetOf(batch))
     await cleanSegments(disk.mount(), log, 0, 2, keeps)
@@ -97,7 +92,7 @@ describe('replacing segments', () => {
   })
 
   test('keeps the epochs of the removed batches, also after the next start', async () => {
-    const { log } = await coldLog()
+    const { log } = await logOfTopics()
     const before = log.epochStarts
     const ends = () => Array.from({ length: 9 }, (_, i) => log.epochEnd(epoch(i)))
     const answers = ends()
@@ -112,7 +107,7 @@ describe('replacing segments', () => {
   })
 
   test('lets a search by time find the first remaining batch', async () => {
-    const { log } = await coldLog()
+    const { log } = await logOfTopics()
     await cleanSegments(disk.mount(), log, 0, 1, () => false)
     await cleanSegments(disk.mount(), log, 1, 4, keepOnly(10, 14))
     const end = log.sealedSegments[1]!.endOffset
@@ -126,7 +121,7 @@ describe('replacing segments', () => {
   })
 
   test('accepts only whole sealed segments below the high watermark with their epochs; anything else is an error of the caller, and the log continues', async () => {
-    const { log } = await coldLog()
+    const { log } = await logOfTopics()
     const fs = disk.mount()
     const views = log.sealedSegments
     const refused = async (
@@ -149,7 +144,7 @@ describe('replacing segments', () => {
     const { cleaned } = await writeCleaned(fs, log, [first, views[1]!], () => false)
     await expect(log.replaceSegments(cleaned)).rejects.toThrow('has lost epochs')
     expect(await basesFrom(log, 0)).toHaveLength(40)
-    const own = new SimDisk(new SeededRandom(2))
+    const own = simDisk(2)
     const { log: uncommitted } = await openSimLog(own, COLD)
     await storeBatches(uncommitted, 20)
     await expect(cleanSegments(own.mount(), uncommitted, 0, 1, () => false)).rejects.toThrow(
@@ -158,7 +153,7 @@ describe('replacing segments', () => {
   })
 
   test('makes the log ignore an index that was not written, is damaged, or belongs to the old segment', async () => {
-    const { log } = await coldLog()
+    const { log } = await logOfTopics()
     await cleanSegments(disk.mount(), log, 0, 4, keepOnly(2, 10))
     const path = log.sealedSegments[0]!.path.replace('.log', '.index')
     const [first] = (await disk.mount().list('data/log')).filter((name) => /^\d+\.index$/.test(name)).sort()
@@ -182,9 +177,9 @@ describe('replacing segments', () => {
 
   test('does not disturb reads at any position, which return exactly the remaining batches, and closes the old files', async () => {
     for (let seed = 1; seed <= 30; seed++) {
-      const own = new SimDisk(new SeededRandom(seed))
+      const own = simDisk(seed)
       const random = new SeededRandom(seed)
-      const { log, batches } = await coldLog({ disk: own, batches: 24 })
+      const { log, batches } = await logOfTopics({ disk: own, batches: 24 })
       own.onOperation = () => settleSome(random.below(6))
       const before: number[] = batches.map(baseOffsetOf)
       let atLeast = before
@@ -226,8 +221,8 @@ describe('replacing segments', () => {
   test('leaves the old or the new segments after a crash at any moment, and old files are removed', async () => {
     let points = 0
     for (let crashAt = 1, isDone = false; !isDone; crashAt++) {
-      const own = new SimDisk(new SeededRandom(crashAt))
-      const { log, batches } = await coldLog({ disk: own, batches: 16 })
+      const own = simDisk(crashAt)
+      const { log, batches } = await logOfTopics({ disk: own, batches: 16 })
       await cleanSegments(own.mount(), log, 1, 2, keepOnly(6))
       const before = await contentsOf(log)
       const keeps = (batch: Uint8Array) => baseOffsetOf(batch) % 8 === 6
@@ -240,10 +235,8 @@ describe('replacing segments', () => {
       expect(batches).toHaveLength(16)
       expect([JSON.stringify(before), JSON.stringify(after)]).toContain(JSON.stringify(found))
       if (isDone) expect(found).toEqual(after)
-      expect(await logFiles(own)).toHaveLength(next.log.sealedSegments.length + 1)
-      expect((await own.mount().list('data/log')).filter((name) => name.endsWith('.index'))).toHaveLength(
-        next.log.sealedSegments.length,
-      )
+      expect(await logFiles(own, '.log')).toHaveLength(next.log.sealedSegments.length + 1)
+      expect(await logFiles(own, '.index')).toHaveLength(next.log.sealedSegments.length)
       points++
     }
     console.log(`replacing segments: ${points} crash points`)
@@ -253,8 +246,8 @@ describe('replacing segments', () => {
     let points = 0
     for (let stopAt = 1, isDone = false; !isDone; stopAt++) {
       for (let crashAt = 1 + (stopAt % STRIDE), isStarted = false; !isStarted; crashAt += STRIDE) {
-        const own = new SimDisk(new SeededRandom(100 * stopAt + crashAt))
-        const { log: appended } = await coldLog({ disk: own, batches: 16 })
+        const own = simDisk(100 * stopAt + crashAt)
+        const { log: appended } = await logOfTopics({ disk: own, batches: 16 })
         const before = await contentsOf(appended)
         await appended.close()
         const { fs, isStopped } = stoppingFiles(own.mount(), 9 + stopAt)

@@ -1,29 +1,25 @@
 import { nextOffsetOf } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, describe, expect, test } from 'vitest'
 import type { FileSystem } from '../src/file-system.js'
 import { encodeSealed } from '../src/format/sealed-record.js'
-import { SimDisk } from '../src/testing/sim-disk.js'
+import type { SimDisk } from '../src/testing/sim-disk.js'
 import { SYNC_FAILED_MARKER } from '../src/writing/sync-marker.js'
-import { diskOf, filesOf } from './support/disk-files.js'
+import { diskOf, filesOf, logFiles } from './support/disk-files.js'
 import { faultyFiles } from './support/faulty-files.js'
 import { appendBatches, basesFrom, contentsOf, described, storeBatches } from './support/log-contents.js'
-import { openSimLog, settle } from './support/open-sim-log.js'
+import { ACTIVE, LARGE, openSimLog, simDisk } from './support/open-sim-log.js'
 import { stampedBatch } from './support/stamped-batch.js'
-
-const ACTIVE = 'data/log/00000000000000000000.log'
-const LARGE = { segmentBytes: 1_000_000 }
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 
 describe('a start', () => {
   test('works in an empty directory after a crash at any moment of the first start', async () => {
     for (let crashAt = 1; crashAt < 40; crashAt++) {
-      const own = new SimDisk(new SeededRandom(crashAt))
+      const own = simDisk(crashAt)
       if (await own.crashDuring(() => openSimLog(own), crashAt)) break
       expect((await openSimLog(own)).log.logEndOffset).toBe(0)
       expect(crashAt).toBeLessThan(39)
@@ -36,18 +32,17 @@ describe('a start', () => {
       disk.put(`data/log/${name}`, new Uint8Array(10))
     disk.put('data/checkpoint.tmp', new Uint8Array(3))
     await openSimLog(disk)
-    expect((await disk.mount().list('data/log')).filter((name) => name.endsWith('.tmp'))).toEqual([])
+    expect(await logFiles(disk, '.tmp')).toEqual([])
     expect(await disk.mount().list('data')).not.toContain('checkpoint.tmp')
   })
 
   test('after a failed sync writes the active segment again, and survives a crash in the middle of that', async () => {
     for (let crashAt = 1, isDone = false; !isDone; crashAt++) {
-      const own = new SimDisk(new SeededRandom(crashAt))
+      const own = simDisk(crashAt)
       const { log, synced } = await openSimLog(own, LARGE)
       const batches = await storeBatches(log, 1)
       own.faults.syncsUntilError = 1
-      batches.push(...appendBatches(log, 3))
-      await settle()
+      batches.push(...(await storeBatches(log, 3)))
       own.faults.syncsUntilError = undefined
       await log.close()
       expect(await own.mount().list('data')).toContain('sync-failed')
@@ -64,7 +59,7 @@ describe('a start', () => {
 
   test('whose own sync fails is remembered, so that everything acknowledged after the next start survives a crash', async () => {
     for (let seed = 1; seed <= 20; seed++) {
-      const own = new SimDisk(new SeededRandom(seed))
+      const own = simDisk(seed)
       let isKilled = false
       const fs = faultyFiles(own.mount(), (call, path) => {
         if (isKilled && call === 'sync' && path === ACTIVE) throw new Error('the process is gone')
@@ -92,7 +87,7 @@ describe('a start', () => {
   test('writes what it finds to disk after a kill between a failed sync and its marker, so that a crash removes nothing acknowledged later', async () => {
     for (const zeroAheadBytes of [0, 1000]) {
       for (let seed = 1; seed <= 20; seed++) {
-        const own = new SimDisk(new SeededRandom(seed))
+        const own = simDisk(seed)
         const options = { ...LARGE, zeroAheadBytes }
         const killed = await openSimLog(own, { ...options, fs: withoutMarker(own) })
         await storeBatches(killed.log, 1)
@@ -115,14 +110,13 @@ describe('a start', () => {
 
   test('repeats the truncation after a kill between a failed truncation and its marker, so that removed batches do not come back', async () => {
     for (let seed = 1; seed <= 20; seed++) {
-      const own = new SimDisk(new SeededRandom(seed))
+      const own = simDisk(seed)
       const fs = faultyFiles(withoutMarker(own), (call, path) => {
         if (call === 'truncate' && path === ACTIVE) own.faults.syncsUntilError = 1
       })
       const killed = await openSimLog(own, { ...LARGE, fs })
       own.faults.syncsUntilError = undefined
-      const [first] = appendBatches(killed.log, 6)
-      await settle()
+      const [first] = await storeBatches(killed.log, 6)
       await expect(killed.log.truncate(nextOffsetOf(first!))).rejects.toThrow('EIO')
       await killed.log.close()
       own.faults.syncsUntilError = undefined
@@ -191,7 +185,7 @@ describe('a start', () => {
   })
 
   test('never trusts an index that is older than its segment, whatever it contains', async () => {
-    const other = new SimDisk(new SeededRandom(2))
+    const other = simDisk(2)
     const { log: twin } = await openSimLog(other)
     appendBatches(twin, 60, { topic: 'a' })
     await twin.close()

@@ -1,22 +1,19 @@
 import { GomqError, type Offset } from '@gomq/protocol'
-import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { loadSnapshot } from '../src/snapshot.js'
-import { SimDisk } from '../src/testing/sim-disk.js'
+import type { SimDisk } from '../src/testing/sim-disk.js'
 import { SMALL_SEGMENTS, segmentPaths, storedLog, withFlippedBit } from './support/damaged-log.js'
 import { diskOf, filesOf } from './support/disk-files.js'
 import { faultyFiles } from './support/faulty-files.js'
-import { appendBatches, contentsOf, described, storeBatches } from './support/log-contents.js'
-import { openSimLog, settle } from './support/open-sim-log.js'
+import { bytesOf, contentsOf, described, storeBatches, storeSingly } from './support/log-contents.js'
+import { ACTIVE, LARGE, locationOf, openSimLog, simDisk } from './support/open-sim-log.js'
 
 const FLIPS = process.env['GOMQ_LONG'] ? 10_000 : 1_500
-const ACTIVE = 'data/log/00000000000000000000.log'
-const LARGE = { segmentBytes: 1_000_000 }
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 
 /**
@@ -33,23 +30,14 @@ async function logWithUnsyncedRound(): Promise<{
     if (isDead && call === 'sync' && path === ACTIVE) throw new Error('the process is gone')
   })
   const { log, synced } = await openSimLog(disk, { ...LARGE, fs })
-  const batches: Uint8Array[] = []
-  for (let i = 0; i < 10; i++) {
-    batches.push(...appendBatches(log, 1))
-    await settle()
-  }
+  const batches = await storeSingly(log, 10)
   const acked = synced()
   isDead = true
   // The first batch is alone in its round, which succeeds. The others share the next round, which fails.
-  batches.push(...appendBatches(log, 3))
-  await settle()
+  batches.push(...(await storeBatches(log, 3)))
   const files = await filesOf(disk)
   files.delete('data/sync-failed')
   return { files, batches, acked }
-}
-
-function bytesOf(batches: readonly Uint8Array[]): number {
-  return batches.reduce((sum, batch) => sum + batch.byteLength, 0)
 }
 
 describe('an incomplete end of the log', () => {
@@ -59,13 +47,7 @@ describe('an incomplete end of the log', () => {
     disk.crash()
     const files = await filesOf(disk)
     const whole = files.get(ACTIVE)!
-    const ends = batches.map(
-      (
-        (end = 0) =>
-        (batch: Uint8Array) =>
-          (end += batch.byteLength)
-      )(),
-    )
+    const ends = batches.map((_, i) => bytesOf(batches.slice(0, i + 1)))
     expect(whole.byteLength).toBe(ends.at(-1))
     const random = new SeededRandom(3)
     let cuts = 0
@@ -113,7 +95,7 @@ describe('an incomplete end of the log', () => {
     await storeBatches(log, 5)
     disk.crash()
     const files = await filesOf(disk)
-    const { log: other } = await openSimLog(new SimDisk(new SeededRandom(1)), LARGE)
+    const { log: other } = await openSimLog(simDisk(), LARGE)
     await storeBatches(other, 500)
     const foreign: Uint8Array[] = []
     await other.replay(0 as Offset, (batch) => foreign.push(batch.slice()))
@@ -149,13 +131,7 @@ describe('damage', () => {
       try {
         const { log } = await openSimLog(own, SMALL_SEGMENTS)
         const rejected: string[] = []
-        const snapshot = await loadSnapshot({
-          fs: own.mount(),
-          directory: 'data',
-          crc32,
-          log,
-          onRejected: (path) => rejected.push(path),
-        })
+        const snapshot = await loadSnapshot({ ...locationOf(own), log, onRejected: (path) => rejected.push(path) })
         if (path.endsWith('60.snapshot')) {
           expect(rejected, what).toEqual([path])
           counts['snapshot'] = (counts['snapshot'] ?? 0) + 1
@@ -186,11 +162,7 @@ describe('damage', () => {
 
   test('in the active segment with later rounds after it is not treated as an incomplete end, and the error names file, byte and offset', async () => {
     const { log } = await openSimLog(disk, LARGE)
-    const batches: Uint8Array[] = []
-    for (let i = 0; i < 10; i++) {
-      batches.push(...appendBatches(log, 1))
-      await settle()
-    }
+    const batches = await storeSingly(log, 10)
     disk.crash()
     disk.flipBit(ACTIVE, 4 * batches[0]!.byteLength + 150, 2)
     await expect(openSimLog(disk, LARGE)).rejects.toMatchObject({
@@ -200,41 +172,27 @@ describe('damage', () => {
     expect(disk.bytesOf(ACTIVE).byteLength, 'nothing is cut').toBe(10 * batches[0]!.byteLength)
   })
 
-  test.each([
+  test.each<[string, (files: Map<string, Uint8Array>, segments: string[]) => unknown, RegExp]>([
     [
       'an old copy of the last segment',
-      (files: Map<string, Uint8Array>, last: string) => {
-        files.set(last, files.get(last)!.subarray(0, 0))
-      },
+      (files, segments) => files.set(segments.at(-1)!, new Uint8Array(0)),
       /ends at offset \d+, and its checkpoint says that it was complete up to 120/,
     ],
-    [
-      'a last segment that is gone',
-      (files: Map<string, Uint8Array>, last: string) => void files.delete(last),
-      /complete up to 120/,
-    ],
+    ['a last segment that is gone', (files, segments) => files.delete(segments.at(-1)!), /complete up to 120/],
     [
       'a first segment that is gone',
-      (files: Map<string, Uint8Array>) => void files.delete(ACTIVE),
+      (files) => files.delete(ACTIVE),
       /begins at offset \d+, and its checkpoint says that it begins at 0/,
     ],
     [
       'a middle segment that is gone',
-      (files: Map<string, Uint8Array>, last: string) => {
-        files.delete(segmentPaths(files).filter((path) => path !== last)[1]!)
-      },
+      (files, segments) => files.delete(segments[1]!),
       /at byte \d+, where offset \d+ should begin/,
     ],
-    [
-      'all segments gone',
-      (files: Map<string, Uint8Array>) => {
-        for (const path of segmentPaths(files)) files.delete(path)
-      },
-      /has no segment/,
-    ],
+    ['all segments gone', (files, segments) => segments.map((path) => files.delete(path)), /has no segment/],
   ])('%s is noticed', async (_, damage, message) => {
     const { files } = await storedLog()
-    damage(files, segmentPaths(files).at(-1)!)
+    damage(files, segmentPaths(files))
     const own = diskOf(files)
     await expect(openSimLog(own, SMALL_SEGMENTS)).rejects.toMatchObject({
       code: 'CORRUPT_LOG',
@@ -257,13 +215,7 @@ describe('damage', () => {
     const { log } = await openSimLog(own, SMALL_SEGMENTS)
     expect(log.logEndOffset).toBe(Number(base))
     const rejected: string[] = []
-    const snapshot = await loadSnapshot({
-      fs: own.mount(),
-      directory: 'data',
-      crc32,
-      log,
-      onRejected: (path) => rejected.push(path),
-    })
+    const snapshot = await loadSnapshot({ ...locationOf(own), log, onRejected: (path) => rejected.push(path) })
     expect([snapshot?.beginOffset, rejected]).toEqual([20, ['data/snapshots/00000000000000000060.snapshot']])
     await storeBatches(log, 30)
     expect(await contentsOf(log)).toHaveLength(Number(base) / 2 + 30)

@@ -1,18 +1,15 @@
-import { baseOffsetOf, epoch, type Offset } from '@gomq/protocol'
-import { SeededRandom } from '@gomq/protocol/testing'
+import { baseOffsetOf, epoch, offset } from '@gomq/protocol'
 import { beforeEach, describe, expect, test } from 'vitest'
-import { SimDisk } from '../src/testing/sim-disk.js'
+import type { SimDisk } from '../src/testing/sim-disk.js'
 import { cleanSegments } from './support/clean-segments.js'
-import { faultyFiles, systemError } from './support/faulty-files.js'
-import { appendBatches, basesFrom, contentsOf, described, storeBatches } from './support/log-contents.js'
-import { openSimLog, settle } from './support/open-sim-log.js'
+import { failingFiles } from './support/faulty-files.js'
+import { appendBatches, basesFrom, contentsOf, described, storeBatches, storeSingly } from './support/log-contents.js'
+import { openSimLog, settle, simDisk } from './support/open-sim-log.js'
 import { stampedBatch } from './support/stamped-batch.js'
-
-const offset = (value: number) => value as Offset
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 
 describe('truncating a log', () => {
@@ -58,13 +55,10 @@ describe('truncating a log', () => {
   })
 
   test('removes the old index even if the new one is never written', async () => {
-    let isFailing = false
-    const fs = faultyFiles(disk.mount(), (call, path) => {
-      if (isFailing && call === 'open' && path.endsWith('.index.tmp')) throw systemError('EIO')
-    })
+    const { fs, fault } = failingFiles(disk, 'EIO', (call, path) => call === 'open' && path.endsWith('.index.tmp'))
     const { log } = await openSimLog(disk, { fs })
     await storeBatches(log, 60, { topic: 'a' })
-    isFailing = true
+    fault.isOn = true
     await log.truncate(offset(2))
     appendBatches(log, 59, { topic: 'b', epoch: 2 })
     await log.close()
@@ -146,7 +140,7 @@ describe('truncating a log', () => {
 
   test('leaves a valid log with everything below the offset after a crash at any moment', async () => {
     for (let crashAt = 1, isDone = false; !isDone; crashAt++) {
-      const own = new SimDisk(new SeededRandom(crashAt))
+      const own = simDisk(crashAt)
       const { log } = await openSimLog(own)
       const batches = appendBatches(log, 60)
       await log.close()
@@ -167,9 +161,7 @@ describe('truncating a log', () => {
 describe('truncating a log with cleaned segments', () => {
   async function cleanedLog(own: SimDisk) {
     const { log } = await openSimLog(own, { segmentBytes: 1000 })
-    for (let i = 0; i < 24; i++) {
-      await storeBatches(log, 1, { valueBytes: 100 })
-    }
+    await storeSingly(log, 24, () => ({ valueBytes: 100 }))
     const committed = offset(18)
     log.setHighWatermark(committed)
     await cleanSegments(own.mount(), log, 1, 3, (batch) => baseOffsetOf(batch) === 8)
@@ -178,7 +170,7 @@ describe('truncating a log with cleaned segments', () => {
 
   test('removes everything after them, and at their end leaves an empty segment in which the log continues', async () => {
     for (const to of [18, 20, 24, 30, 48]) {
-      const own = new SimDisk(new SeededRandom(1))
+      const own = simDisk()
       const log = await cleanedLog(own)
       await log.truncate(offset(to))
       await storeBatches(log, 6, { epoch: 2 })
@@ -203,7 +195,7 @@ describe('truncating a log with cleaned segments', () => {
 
   test('leaves a valid log with everything below the offset after a crash at any moment', async () => {
     for (let crashAt = 1, isDone = false; !isDone; crashAt++) {
-      const own = new SimDisk(new SeededRandom(crashAt))
+      const own = simDisk(crashAt)
       const log = await cleanedLog(own)
       const before = await contentsOf(log)
       isDone = await own.crashDuring(() => log.truncate(offset(18)), crashAt)
@@ -246,7 +238,7 @@ describe('the offset at which two logs differ', () => {
   test("does not depend on the disks: a member keeps the leader's stamps, and seals the batches for its own disk", async () => {
     const leader = await openSimLog(disk)
     await storeBatches(leader.log, 20, { epoch: 4 })
-    const own = new SimDisk(new SeededRandom(2))
+    const own = simDisk(2)
     const member = await openSimLog(own)
     await leader.log.replay(offset(0), (batch) => member.log.append(batch.slice()))
     await settle()

@@ -1,19 +1,26 @@
-import { baseOffsetOf, GomqError, type Offset } from '@gomq/protocol'
+import { baseOffsetOf, GomqError, type Offset, offset } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, describe, expect, test } from 'vitest'
 import type { CountedOffsets } from '../src/format/segment-index.js'
 import type { Log } from '../src/log.js'
-import { SimDisk } from '../src/testing/sim-disk.js'
-import { faultyFiles, systemError } from './support/faulty-files.js'
-import { appendBatches, basesFrom, contentsOf, described, storeBatches } from './support/log-contents.js'
-import { openSimLog, settle } from './support/open-sim-log.js'
+import type { SimDisk } from '../src/testing/sim-disk.js'
+import { logFiles } from './support/disk-files.js'
+import { failingFiles, faultyFiles } from './support/faulty-files.js'
+import {
+  appendBatches,
+  basesFrom,
+  commitAll,
+  contentsOf,
+  described,
+  storeBatches,
+  storeSingly,
+} from './support/log-contents.js'
+import { openSimLog, settle, simDisk } from './support/open-sim-log.js'
 import { stampedBatch } from './support/stamped-batch.js'
-
-const offset = (value: number) => value as Offset
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 
 describe('appending', () => {
@@ -72,7 +79,7 @@ describe('appending', () => {
     const { log } = await openSimLog(disk, { segmentBytes: 500 })
     const batches = [...appendBatches(log, 1), ...appendBatches(log, 1, { valueBytes: 900 }), ...appendBatches(log, 1)]
     await settle()
-    expect((await disk.mount().list('data/log')).filter((name) => name.endsWith('.log'))).toHaveLength(3)
+    expect(await logFiles(disk, '.log')).toHaveLength(3)
     expect(await contentsOf(log)).toEqual(batches.map(described))
   })
 
@@ -80,8 +87,7 @@ describe('appending', () => {
     const { log } = await openSimLog(disk)
     const days = (n: number) => 1000 + n * 24 * 3600 * 1000
     for (const day of [0, 49, 50, 98, 100]) appendBatches(log, 1, { appendTimeMs: days(day) })
-    await settle()
-    log.setHighWatermark(log.syncedOffset)
+    await commitAll(log)
     const found = await Promise.all([0, 1, 49, 50, 51, 100, 101].map((day) => log.offsetForTime(days(day))))
     expect(found).toEqual([0, 2, 2, 4, 6, 8, 10])
   })
@@ -112,10 +118,9 @@ describe('reading', () => {
 
   test('returns at least one batch even if it exceeds the limit of bytes, and otherwise stays within it', async () => {
     for (const tailCacheBytes of [0, 1_000_000]) {
-      const own = new SimDisk(new SeededRandom(1))
+      const own = simDisk()
       const { log } = await openSimLog(own, { tailCacheBytes, segmentBytes: 1_000_000 })
-      const [first] = appendBatches(log, 20)
-      await settle()
+      const [first] = await storeBatches(log, 20)
       log.setHighWatermark(log.syncedOffset)
       const count = async (bytesMax: number) => (await log.read({ from: offset(4), bytesMax })).batches.length
       expect([await count(1), await count(3 * first!.byteLength), await count(4 * first!.byteLength - 1)]).toEqual([
@@ -126,11 +131,10 @@ describe('reading', () => {
 
   test('with a filter returns only matching topics and no control batches, and advances over all others', async () => {
     for (const tailCacheBytes of [0, 1_000_000]) {
-      const own = new SimDisk(new SeededRandom(1))
+      const own = simDisk()
       const { log } = await openSimLog(own, { tailCacheBytes })
       for (let i = 0; i < 60; i++) appendBatches(log, 1, { topic: i % 10 === 0 ? 'rare' : 'often' })
-      await settle()
-      log.setHighWatermark(log.syncedOffset)
+      await commitAll(log)
       expect(await basesFrom(log, 0, { wants: (topic) => topic === 'rare' })).toEqual([0, 20, 40, 60, 80, 100])
       expect(await basesFrom(log, 0, { wants: () => false })).toEqual([])
     }
@@ -161,8 +165,7 @@ describe('reading', () => {
 
   test('refuses a batch whose bytes have changed on disk, and names it', async () => {
     const { log } = await openSimLog(disk, { tailCacheBytes: 0 })
-    const [first] = appendBatches(log, 10)
-    await settle()
+    const [first] = await storeBatches(log, 10)
     log.setHighWatermark(log.syncedOffset)
     disk.flipBit('data/log/00000000000000000000.log', 3 * first!.byteLength + 110, 3)
     await expect(log.read({ from: offset(6), bytesMax: 1 })).rejects.toMatchObject({
@@ -224,13 +227,10 @@ describe('closing', () => {
   })
 
   test('reports if there is no space for the last checkpoint, and still releases the lock', async () => {
-    let isFull = false
-    const fs = faultyFiles(disk.mount(), (call, path) => {
-      if (isFull && call === 'writev' && path.includes('checkpoint')) throw systemError('ENOSPC')
-    })
+    const { fs, fault } = failingFiles(disk, 'ENOSPC', (call, path) => call === 'writev' && path.includes('checkpoint'))
     const { log } = await openSimLog(disk, { fs })
     await storeBatches(log, 1)
-    isFull = true
+    fault.isOn = true
     await expect(log.close()).rejects.toMatchObject({ code: 'DISK_FULL', cause: { code: 'ENOSPC' } })
     expect((await openSimLog(disk)).log.logEndOffset).toBe(2)
   })
@@ -340,9 +340,7 @@ describe('the directory', () => {
 
   test('has few open files, however many segments there are', async () => {
     const { log } = await openSimLog(disk, { segmentBytes: 300, tailCacheBytes: 0 })
-    for (let i = 0; i < 150; i++) {
-      await storeBatches(log, 1)
-    }
+    await storeSingly(log, 150)
     log.setHighWatermark(log.syncedOffset)
     expect(await basesFrom(log, 0)).toHaveLength(150)
     expect((await disk.mount().list('data/log')).length).toBeGreaterThan(140)
@@ -375,8 +373,7 @@ describe('counting', () => {
   test('leaves out expired records', async () => {
     const { log } = await openSimLog(disk)
     for (const ttlMs of [0, 100, 5000]) appendBatches(log, 1, { topic: 'a', ttlMs })
-    await settle()
-    log.setHighWatermark(log.syncedOffset)
+    await commitAll(log)
     const all = countIn(log, { nowMs: 1000 }).count
     const later = countIn(log, { nowMs: 3000 }).count
     expect([all, later]).toEqual([log.logEndOffset, log.logEndOffset - 2])
@@ -385,8 +382,7 @@ describe('counting', () => {
   test('returns a lower bound if it needs too many steps or an index from disk', async () => {
     const { log } = await openSimLog(disk, { segmentBytes: 500, indexCacheBytes: 0 })
     for (let i = 0; i < 12; i++) appendBatches(log, 1, { topic: 'a' })
-    await settle()
-    log.setHighWatermark(log.syncedOffset)
+    await commitAll(log)
     const end = log.logEndOffset
     const ofNewest = countIn(log, {})
     expect(ofNewest.isExact).toBe(false)
@@ -400,8 +396,7 @@ describe('counting', () => {
   test('pauses again and again', async () => {
     const { log } = await openSimLog(disk, { segmentBytes: 10_000_000 })
     for (let i = 0; i < 5_000; i++) appendBatches(log, 1, { topic: `a/${i}` })
-    await settle()
-    log.setHighWatermark(log.syncedOffset)
+    await commitAll(log)
     const count = log.countFrom({ ...WANTED, from: offset(0), stepsMax: 10_000 })
     let pauses = 0
     while (count.next().done !== true) pauses++

@@ -5,16 +5,18 @@ import { beforeEach, describe, expect, test } from 'vitest'
 import type { FileSystem } from '../src/file-system.js'
 import { SNAPSHOT_WALK_FLUSH_BYTES } from '../src/limits.js'
 import { loadSnapshot, type SnapshotSource, writeSnapshot } from '../src/snapshot.js'
-import { SimDisk } from '../src/testing/sim-disk.js'
+import type { SimDisk } from '../src/testing/sim-disk.js'
+import { everyBitFlipped } from './support/damaged-log.js'
 import { faultyFiles, systemError } from './support/faulty-files.js'
+import { locationOf, simDisk } from './support/open-sim-log.js'
 
 const log = (start: number, end: number) => ({ logStartOffset: start as Offset, logEndOffset: end as Offset })
 const WHOLE = log(0, 1_000_000)
-const bytesOf = (n: number, length = 10) => new Uint8Array(length).fill(n)
+const entryOf = (n: number, length = 10) => new Uint8Array(length).fill(n)
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 
 const write = (begin: number, options: Partial<SnapshotSource> = {}, fs: FileSystem = disk.mount()) =>
@@ -24,25 +26,19 @@ const write = (begin: number, options: Partial<SnapshotSource> = {}, fs: FileSys
     crc32,
     beginOffset: begin as Offset,
     endOffset: () => (begin + 5) as Offset,
-    entries: [bytesOf(begin & 255)],
+    entries: [entryOf(begin & 255)],
     ...options,
   })
 const load = (held = WHOLE, rejected: string[] = [], from = disk) =>
-  loadSnapshot({
-    fs: from.mount(),
-    directory: 'data',
-    crc32,
-    log: held,
-    onRejected: (path, reason) => rejected.push(`${path}: ${reason}`),
-  })
+  loadSnapshot({ ...locationOf(from), log: held, onRejected: (path, reason) => rejected.push(`${path}: ${reason}`) })
 const names = () => disk.mount().list('data/snapshots')
 
 describe('a snapshot', () => {
   test('returns every entry of any size, and the offset from which the log must be replayed', async () => {
     const entries = [
       new Uint8Array(0),
-      bytesOf(7, 3_000_000),
-      ...Array.from({ length: 3000 }, (_, i) => bytesOf(i & 255, i % 50)),
+      entryOf(7, 3_000_000),
+      ...Array.from({ length: 3000 }, (_, i) => entryOf(i & 255, i % 50)),
     ]
     await write(42, { entries })
     const loaded = await load()
@@ -65,10 +61,10 @@ describe('a snapshot', () => {
   test('is written with pauses: by the clock, or after every 1,000 entries without a clock', async () => {
     let pauses = 0
     const pause = async () => void pauses++
-    await write(1, { entries: Array.from({ length: 2500 }, () => bytesOf(1)), pause })
+    await write(1, { entries: Array.from({ length: 2500 }, () => entryOf(1)), pause })
     expect(pauses).toBe(2)
     let nowMs = 0
-    await write(2, { entries: Array.from({ length: 100 }, () => bytesOf(1)), pause, nowMs: () => (nowMs += 0.1) })
+    await write(2, { entries: Array.from({ length: 100 }, () => entryOf(1)), pause, nowMs: () => (nowMs += 0.1) })
     expect(pauses - 2).toBeGreaterThan(5)
   })
 
@@ -88,7 +84,7 @@ describe('a snapshot', () => {
         for (let i = 0; i < 3_000; i++) {
           lastTookMs = random.chance(0.01) ? 3 : random.below(100) / 1000
           nowMs += lastTookMs
-          yield bytesOf(1, random.below(100))
+          yield entryOf(1, random.below(100))
         }
       }
       await write(1, {
@@ -107,7 +103,7 @@ describe('a snapshot', () => {
   })
 
   test('is written piece by piece, so that little of it is in memory, whatever its size', async () => {
-    const entries = Array.from({ length: 2_000 }, (_, i) => bytesOf(i & 255, 1_000))
+    const entries = Array.from({ length: 2_000 }, (_, i) => entryOf(i & 255, 1_000))
     const written: number[] = []
     const fs = faultyFiles(disk.mount(), (call, _path, [chunks]) => {
       if (call !== 'writev') return
@@ -120,9 +116,9 @@ describe('a snapshot', () => {
 
   test('leaves the complete older one, or the new one, after a crash at any operation', async () => {
     for (let seed = 1; seed < 150; seed++) {
-      const own = new SimDisk(new SeededRandom(seed))
+      const own = simDisk(seed)
       await write(10, {}, own.mount())
-      await own.crashDuring(() => write(20, { entries: [bytesOf(20, 5000)] }, own.mount()), 1 + (seed % 12))
+      await own.crashDuring(() => write(20, { entries: [entryOf(20, 5000)] }, own.mount()), 1 + (seed % 12))
       own.crash()
       const rejected: string[] = []
       expect([10, 20]).toContain((await load(WHOLE, rejected, own))?.beginOffset)
@@ -146,11 +142,7 @@ describe('a snapshot that cannot be used', () => {
     await write(20)
     const path = 'data/snapshots/00000000000000000020.snapshot'
     const whole = disk.bytesOf(path)
-    const damaged: Uint8Array[] = [...Array(8 * whole.byteLength).keys()].map((bit) => {
-      const bytes = whole.slice()
-      bytes[bit >> 3]! ^= 1 << (bit & 7)
-      return bytes
-    })
+    const damaged = everyBitFlipped(whole)
     for (let bytes = 0; bytes < whole.byteLength; bytes++) damaged.push(whole.subarray(0, bytes))
     damaged.push(Buffer.concat([whole, new Uint8Array(1)]))
     for (const bytes of damaged) {

@@ -1,14 +1,13 @@
 import { offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
-import { describe, expect, test } from 'vitest'
-import { type CleanableLog, createCleaner } from '../../src/cleaning/cleaner.js'
+import { describe, expect, test, vi } from 'vitest'
+import { createCleaner } from '../../src/cleaning/cleaner.js'
 import { rewriteSegments } from '../../src/cleaning/rewriting.js'
 import { type CleaningRules, RuleBook } from '../../src/cleaning/rules.js'
 import type { FileSystem } from '../../src/file-system.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
 import { many, offsetsOf, SEGMENT_BYTES, start, upTo } from '../support/cleanable-log.js'
 import { faultyFiles, systemError } from '../support/faulty-files.js'
+import { simDisk } from '../support/open-sim-log.js'
 
 describe('a run of the cleaner', () => {
   test('drops the first segments if they contain nothing that must stay, and writes no segment for that', async () => {
@@ -43,8 +42,8 @@ describe('a run of the cleaner', () => {
     const { disk, log, put, rules } = await start()
     await put(many(2000), 20)
     const end = log.sealedSegments.at(-1)!.endOffset
-    const bytesOf = () => log.sealedSegments.reduce((sum, { bytes }) => sum + bytes, 0)
-    const before = bytesOf()
+    const sealedBytes = () => log.sealedSegments.reduce((sum, { bytes }) => sum + bytes, 0)
+    const before = sealedBytes()
     const pinned = Float64Array.from(upTo(2000).filter((at) => at % 20 === 7))
     const cleaner = createCleaner({ fs: disk.mount(), crc32, segmentBytes: SEGMENT_BYTES })
     // The second cleaning reads what the first one has written, and changes nothing.
@@ -52,7 +51,7 @@ describe('a run of the cleaner', () => {
       const { rewrittenBytes } = await cleaner.clean(log, rules({}, 2000, { pinned }), 1e9)
       expect(rewrittenBytes > 0).toBe(isFirst)
       expect((await offsetsOf(log)).filter((at) => at < end)).toEqual([...pinned].filter((at) => at < end))
-      expect(bytesOf()).toBeLessThan(before / 4)
+      expect(sealedBytes()).toBeLessThan(before / 4)
     }
   })
 
@@ -80,37 +79,16 @@ describe('a run of the cleaner', () => {
   test('stores on disk which snapshot is needed before it removes the first control record', async () => {
     const { disk, log, put, rules } = await start()
     await put(many(60, (i) => ({ control: i % 3 > 0 })))
-    const calls: unknown[] = []
-    const recorded = {
-      get sealedSegments() {
-        return log.sealedSegments
-      },
-      get logStartOffset() {
-        return log.logStartOffset
-      },
-      get highWatermark() {
-        return log.highWatermark
-      },
-      read: (request) => log.read(request),
-      replaceSegments: (cleaned) => {
-        calls.push('replace')
-        return log.replaceSegments(cleaned)
-      },
-      advanceStart: (to) => {
-        calls.push('advance')
-        return log.advanceStart(to)
-      },
-      requireSnapshotFrom: (from) => {
-        calls.push(from)
-        return log.requireSnapshotFrom(from)
-      },
-    } satisfies CleanableLog
+    const requires = vi.spyOn(log, 'requireSnapshotFrom')
+    const removals = [vi.spyOn(log, 'replaceSegments'), vi.spyOn(log, 'advanceStart')]
     const files = faultyFiles(disk.mount(), (call) => {
       if (call === 'writev' && log.snapshotNeededFrom !== 50) throw new Error('written too early')
     })
-    await createCleaner({ fs: files, crc32 }).clean(recorded, rules({}, 0, { cleanableTo: offset(50) }), 1e9)
-    expect(calls[0]).toBe(50)
-    expect(calls.slice(1)).toContain('replace')
+    await createCleaner({ fs: files, crc32 }).clean(log, rules({}, 0, { cleanableTo: offset(50) }), 1e9)
+    expect(requires).toHaveBeenNthCalledWith(1, 50)
+    expect(log.replaceSegments).toHaveBeenCalled()
+    const firstRemoval = Math.min(...removals.flatMap(({ mock }) => mock.invocationCallOrder))
+    expect(requires.mock.invocationCallOrder[0]).toBeLessThan(firstRemoval)
     expect((await offsetsOf(log)).filter((at) => at >= 50)).toEqual(upTo(60).slice(50))
   })
 
@@ -168,15 +146,9 @@ describe('a run of the cleaner', () => {
   test('removes a cleaned segment that the log does not accept', async () => {
     const { disk, log, put, rules } = await start()
     await put(many(100))
-    const refusing = new Proxy(log, {
-      get: (target, name) => {
-        if (name === 'replaceSegments') return () => Promise.reject(new Error('no'))
-        const value = Reflect.get(target, name, target)
-        return typeof value === 'function' ? value.bind(target) : value
-      },
-    })
+    vi.spyOn(log, 'replaceSegments').mockRejectedValue(new Error('no'))
     const cleaner = createCleaner({ fs: disk.mount(), crc32 })
-    await expect(cleaner.clean(refusing, rules({}, 100, { pinned: Float64Array.of(20) }), 1e9)).rejects.toThrow('no')
+    await expect(cleaner.clean(log, rules({}, 100, { pinned: Float64Array.of(20) }), 1e9)).rejects.toThrow('no')
     expect((await disk.mount().list('data/log')).filter((name) => name.includes('.1.'))).toEqual([])
   })
 
@@ -196,7 +168,7 @@ describe('a run of the cleaner', () => {
     let isOver = false
     let breaks = 0
     for (let nth = 1; !isOver; nth++) {
-      const { disk, log, put, rules } = await start(new SimDisk(new SeededRandom(nth)))
+      const { disk, log, put, rules } = await start(simDisk(nth))
       await put(many(60, (i) => ({ key: `k${i % 5}`, topic: i % 2 === 0 ? 'c' : 'd' })))
       const policy: CleaningRules = {
         ...rules({ filter: 'c', isCompacted: true }),

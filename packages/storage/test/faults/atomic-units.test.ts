@@ -1,28 +1,19 @@
-import { baseOffsetOf, continuesUnit, nextOffsetOf, type Offset } from '@gomq/protocol'
+import { baseOffsetOf, continuesUnit, nextOffsetOf, offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { readCheckpoint, writeCheckpoint } from '../../src/checkpoint.js'
 import { replicaLog } from '../../src/replication/replica-log.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
 import { cleanSegments, keepOnly } from '../support/clean-segments.js'
 import { diskOf, filesOf } from '../support/disk-files.js'
-import { faultyFiles, systemError } from '../support/faulty-files.js'
-import { appendBatches, appendUnit, contentsOf, described, storeBatches } from '../support/log-contents.js'
-import { openSimLog, settle } from '../support/open-sim-log.js'
-
-const ACTIVE = 'data/log/00000000000000000000.log'
-const LARGE = { segmentBytes: 1_000_000 }
-const offset = (value: number) => value as Offset
+import { faultyFiles, fill, systemError } from '../support/faulty-files.js'
+import { appendBatches, appendUnit, bytesOf, contentsOf, described, storeBatches } from '../support/log-contents.js'
+import { ACTIVE, LARGE, openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
-
-function bytesOf(batches: readonly Uint8Array[]): number {
-  return batches.reduce((sum, batch) => sum + batch.byteLength, 0)
-}
 
 describe('a start after a crash', () => {
   test('keeps all of an atomic unit or nothing, wherever the file ends, and the log can be appended to', async () => {
@@ -99,7 +90,7 @@ describe('a start after a crash', () => {
       await writeCheckpoint(own.mount(), 'data', { ...checkpoint, syncedOffset: offset(8) }, crc32)
       if (end === 'closed') {
         // A version without atomic units writes the same index as for a log of single batches.
-        const plain = new SimDisk(new SeededRandom(1))
+        const plain = simDisk()
         const { log: other } = await openSimLog(plain, LARGE)
         appendBatches(other, 4)
         await other.close()
@@ -153,13 +144,12 @@ describe('an atomic unit', () => {
 
   test('waits as a whole for disk space, and nothing of it is visible before all of it is written', async () => {
     for (let room = 0; room < 1200; room += 37) {
-      const own = new SimDisk(new SeededRandom(1))
+      const own = simDisk()
       let wake = () => {}
       const pause = () => new Promise<void>((resolve) => (wake = resolve))
       const { log, synced } = await openSimLog(own, { ...LARGE, pause })
       const before = await storeBatches(log, 1)
-      own.faults.bytesMax = Number.MAX_SAFE_INTEGER
-      own.faults.bytesMax -= own.freeBytes() - room
+      fill(own, room)
       const unit = appendUnit(log, 8)
       expect(bytesOf(unit)).toBeGreaterThan(1200)
       for (let tries = 0; tries < 3; tries++) {
@@ -210,7 +200,7 @@ describe('an atomic unit', () => {
 
   test('is sent to a member as a whole, from memory and from disk', async () => {
     for (const tailCacheBytes of [0, 1_000_000]) {
-      const own = new SimDisk(new SeededRandom(1))
+      const own = simDisk()
       const { log } = await openSimLog(own, { ...LARGE, tailCacheBytes })
       const ends: number[] = []
       for (const count of [1, 1, 5, 2, 1, 3]) {
@@ -236,7 +226,7 @@ describe('an atomic unit', () => {
   test('can be read, recovered and sent after a cleaner has removed some of its batches', async () => {
     const options = { segmentBytes: 1400, tailCacheBytes: 0 }
     for (const kept of [[2, 4], [6], [4, 12], [2, 4, 6, 8, 10, 12], []]) {
-      const own = new SimDisk(new SeededRandom(1))
+      const own = simDisk()
       const { log } = await openSimLog(own, options)
       appendBatches(log, 1)
       appendUnit(log, 4)

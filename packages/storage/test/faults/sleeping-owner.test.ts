@@ -1,15 +1,13 @@
 import { nextOffsetOf, type Offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { createCleaner } from '../../src/cleaning/cleaner.js'
 import { fencedFileSystem } from '../../src/fenced-file-system.js'
 import type { FileSystem } from '../../src/file-system.js'
 import type { Log } from '../../src/log.js'
 import { loadSnapshot, writeSnapshot } from '../../src/snapshot.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
 import { appendBatches, contentsOf, described } from '../support/log-contents.js'
-import { openSimLog, settle } from '../support/open-sim-log.js'
+import { locationOf, openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 import { sleepingFiles } from '../support/sleeping-files.js'
 
 /** Enough for about ten batches. */
@@ -29,7 +27,7 @@ const snapshotAt = (fs: FileSystem, offset: Offset) =>
 async function live(fs: FileSystem, handleAcked: (batches: Uint8Array[]) => void): Promise<void> {
   const written: Uint8Array[] = []
   let handleAllSynced: () => void = () => undefined
-  const { log } = await openSimLog(new SimDisk(new SeededRandom(1)), {
+  const { log } = await openSimLog(simDisk(), {
     fs,
     segmentBytes: SEGMENT_BYTES,
     zeroAheadBytes: 600,
@@ -84,7 +82,7 @@ test('an owner that is suspended in any call, and continues after another one ha
   let sleepAt = 1
   for (; !isDone; sleepAt++) {
     const at = `asleep in call ${sleepAt}`
-    const disk = new SimDisk(new SeededRandom(sleepAt))
+    const disk = simDisk(sleepAt)
     const sleeper = sleepingFiles(disk.mount(), sleepAt)
     let acked: Uint8Array[] = []
     const life = live(fencedFileSystem(sleeper.fs), (batches) => (acked = batches)).then(
@@ -120,7 +118,7 @@ test('an owner that is suspended in any call, and continues after another one ha
       .map(described)
       .filter(([base, , body]) => base >= third.log.snapshotNeededFrom && !ends.has(`${base} ${body}`))
     expect(lost, `acknowledged before, ${at}`).toEqual([])
-    const snapshot = await loadSnapshot({ fs: disk.mount(), directory: 'data', crc32, log: third.log })
+    const snapshot = await loadSnapshot({ ...locationOf(disk), log: third.log })
     expect(snapshot?.beginOffset, at).toBe(state)
     await third.log.close()
   }

@@ -3,6 +3,7 @@ import { crc32 } from '@gomq/protocol/node'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { encodeSealed, readSealed, SEALED_HEAD_BYTES, valueOfVersion } from '../../src/format/sealed-record.js'
+import { everyBitFlipped } from '../support/damaged-log.js'
 
 const MAGIC = 0x12345678
 const value = fc.array(fc.oneof(fc.maxSafeNat(), fc.string(), fc.boolean(), fc.constant(null)), { maxLength: 20 })
@@ -20,9 +21,7 @@ test('a sealed record can be read, whatever follows it', () => {
 
 test('a flipped bit, a missing end and a wrong magic number are damage', () => {
   const sealed = encodeSealed(MAGIC, 1, ['abc', 2 ** 40], crc32)
-  for (let bit = 0; bit < 8 * sealed.byteLength; bit++) {
-    const bytes = sealed.slice()
-    bytes[bit >> 3]! ^= 1 << (bit & 7)
+  for (const [bit, bytes] of everyBitFlipped(sealed).entries()) {
     expect(readSealed(bytes, MAGIC, crc32), `bit ${bit}`).toBeUndefined()
   }
   for (let bytes = 0; bytes < sealed.byteLength; bytes++)

@@ -17,6 +17,7 @@ import { crc32 } from '@gomq/protocol/node'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { SegmentIndex } from '../../src/format/segment-index.js'
+import { everyBitFlipped } from '../support/damaged-log.js'
 import { indexFileOf } from '../support/index-file.js'
 import { stampedBatch } from '../support/stamped-batch.js'
 
@@ -149,9 +150,7 @@ describe('a segment index', () => {
     const index = new SegmentIndex(5 as Offset)
     add(index, new Twin(5), Array(9).fill({ records: 2, topic: 'a', laterMs: 1, nextEpoch: false }))
     const file = indexFileOf(index)
-    for (let bit = 0; bit < 8 * file.byteLength; bit++) {
-      const bytes = Uint8Array.from(file)
-      bytes[bit >> 3]! ^= 1 << (bit & 7)
+    for (const [bit, bytes] of everyBitFlipped(file).entries()) {
       expect(SegmentIndex.decode(bytes, crc32), `bit ${bit}`).toBeUndefined()
     }
     for (let bytes = 0; bytes < file.byteLength; bytes++)

@@ -1,16 +1,14 @@
 import { decodeMsgpack, type Epoch, type Offset, sealHeader } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { readCheckpoint, writeCheckpoint } from '../../src/checkpoint.js'
 import { SegmentIndex } from '../../src/format/segment-index.js'
 import { replicaRecordStore } from '../../src/replication/replica-record.js'
 import { CleanedSegmentWriter } from '../../src/segment/cleaned-segment-writer.js'
 import { loadSnapshot, writeSnapshot } from '../../src/snapshot.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
 import { indexFileOf } from '../support/index-file.js'
 import { contentsOf } from '../support/log-contents.js'
-import { openSimLog, settle } from '../support/open-sim-log.js'
+import { locationOf, openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 import { stampedBatch } from '../support/stamped-batch.js'
 import { golden } from './golden-files.js'
 
@@ -29,13 +27,10 @@ const batches = () => [
   stampedBatch({ baseOffset: BASE + 3, topic: 'orders/eu', epoch: 5, appendTimeMs: 1_700_000_000_010 }),
 ]
 
-const emptyDisk = () => new SimDisk(new SeededRandom(1))
-const location = (disk: SimDisk) => ({ fs: disk.mount(), directory: 'data', crc32 })
-
 describe('golden bytes of the files in a data directory', () => {
   test('a segment is written with the bytes of the released format, and can be read', async () => {
     const name = `data/log/${String(BASE).padStart(20, '0')}.log`
-    const disk = emptyDisk()
+    const disk = simDisk()
     disk.put(name, new Uint8Array(0))
     const { log } = await openSimLog(disk)
     const [first, ...others] = batches()
@@ -45,7 +40,7 @@ describe('golden bytes of the files in a data directory', () => {
     for (const batch of others) log.append(batch)
     await log.close()
     golden.expectBytes('segment', disk.bytesOf(name))
-    const other = emptyDisk()
+    const other = simDisk()
     other.put(name, Uint8Array.from(golden.readBytes('segment')))
     const opened = await openSimLog(other)
     expect(await contentsOf(opened.log)).toEqual(await contentsOf((await openSimLog(disk)).log))
@@ -56,7 +51,7 @@ describe('golden bytes of the files in a data directory', () => {
   })
 
   test('a cleaned segment and its index are written with the bytes of the released format, and can be read', async () => {
-    const disk = emptyDisk()
+    const disk = simDisk()
     const range = {
       baseOffset: (BASE - 10) as Offset,
       endOffset: (BASE + 20) as Offset,
@@ -77,7 +72,7 @@ describe('golden bytes of the files in a data directory', () => {
     golden.expectBytes('cleaned-segment', disk.bytesOf(path))
     golden.expectBytes('cleaned-index', disk.bytesOf(path.replace('.log', '.index')))
 
-    const other = emptyDisk()
+    const other = simDisk()
     other.put(path, Uint8Array.from(golden.readBytes('cleaned-segment')))
     other.put(path.replace('.log', '.index'), Uint8Array.from(golden.readBytes('cleaned-index')))
     other.put(`data/log/${String(BASE + 20).padStart(20, '0')}.log`, new Uint8Array(0))
@@ -146,7 +141,7 @@ describe('golden bytes of the files in a data directory', () => {
   })
 
   test('a checkpoint is written with the bytes of the released format, and can be read', async () => {
-    const disk = emptyDisk()
+    const disk = simDisk()
     await writeCheckpoint(disk.mount(), 'data', CHECKPOINT, crc32)
     golden.expectBytes('checkpoint', disk.bytesOf('data/checkpoint'))
     disk.put('data/checkpoint', Uint8Array.from(golden.readBytes('checkpoint')))
@@ -154,7 +149,7 @@ describe('golden bytes of the files in a data directory', () => {
   })
 
   test('a checkpoint during a change of the log is written with the bytes of the released format, and can be read', async () => {
-    const disk = emptyDisk()
+    const disk = simDisk()
     const underWay = { ...CHECKPOINT, receivingTo: (2 ** 33 + 9) as Offset, isEmptying: true }
     await writeCheckpoint(disk.mount(), 'data', underWay, crc32)
     golden.expectBytes('checkpoint-under-way', disk.bytesOf('data/checkpoint'))
@@ -163,7 +158,7 @@ describe('golden bytes of the files in a data directory', () => {
   })
 
   test('a replica record is written with the bytes of the released format, and can be read', async () => {
-    const disk = emptyDisk()
+    const disk = simDisk()
     const record = {
       clusterUuid: '5b1a7c52-33c1-4a8e-9f5e-0d1d8f0c7b11',
       epoch: 7 as Epoch,
@@ -171,21 +166,21 @@ describe('golden bytes of the files in a data directory', () => {
       coordinatorRevision: 2 ** 40,
       isFilling: true,
     }
-    await replicaRecordStore(location(disk)).save(record)
+    await replicaRecordStore(locationOf(disk)).save(record)
     golden.expectBytes('replica', disk.bytesOf('data/replica'))
     disk.put('data/replica', Uint8Array.from(golden.readBytes('replica')))
-    expect(await replicaRecordStore(location(disk)).load()).toEqual(record)
+    expect(await replicaRecordStore(locationOf(disk)).load()).toEqual(record)
     expect(golden.readBytes('replica').subarray(0, 4).toString()).toBe('GMQR')
   })
 
   test('a snapshot is written with the bytes of the released format, and can be read', async () => {
     const path = 'data/snapshots/00000000000000000100.snapshot'
-    const disk = emptyDisk()
+    const disk = simDisk()
     const source = { beginOffset: 100 as Offset, endOffset: () => (2 ** 34) as Offset, entries: ENTRIES }
-    await writeSnapshot({ ...location(disk), ...source })
+    await writeSnapshot({ ...locationOf(disk), ...source })
     golden.expectBytes('snapshot', disk.bytesOf(path))
     disk.put(path, Uint8Array.from(golden.readBytes('snapshot')))
     const log = { logStartOffset: 0 as Offset, logEndOffset: (2 ** 35) as Offset }
-    expect(await loadSnapshot({ ...location(disk), log })).toMatchObject({ beginOffset: 100, entries: ENTRIES })
+    expect(await loadSnapshot({ ...locationOf(disk), log })).toMatchObject({ beginOffset: 100, entries: ENTRIES })
   })
 })

@@ -1,19 +1,17 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { epochOf, type Offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { beforeEach, expect, test } from 'vitest'
 import type { FileSystem } from '../../src/file-system.js'
 import { backUpNext, listBackups, removeOldBackups } from '../../src/inspection/backup-series.js'
 import { restore } from '../../src/inspection/restore.js'
 import type { Log } from '../../src/log.js'
 import { nodeFileSystem } from '../../src/node/node-file-system.js'
-import { openLog } from '../../src/open-log.js'
 import { SMALL_SEGMENTS } from '../support/damaged-log.js'
 import { faultyFiles, systemError } from '../support/faulty-files.js'
 import { appendBatches, contentsOf } from '../support/log-contents.js'
+import { openRealLog, temporaryDirectory } from '../support/real-disk.js'
 
 const random = new SeededRandom(7)
 const files = nodeFileSystem()
@@ -21,21 +19,10 @@ let folder = ''
 let hours = 0
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'gomq-series-'))
+  folder = temporaryDirectory()
 })
-afterEach(() => rmSync(folder, { recursive: true }))
 
-async function open(directory = 'data'): Promise<Log> {
-  const log = await openLog({
-    ...SMALL_SEGMENTS,
-    ...{ fs: files, directory: `${folder}/${directory}`, crc32, random },
-    onSynced: () => undefined,
-    onFailure: (error) => {
-      throw error
-    },
-  })
-  return log
-}
+const open = (directory = 'data') => openRealLog(`${folder}/${directory}`, { ...SMALL_SEGMENTS, random })
 
 /** Waits until everything in the log is on disk. The time limit allows for a busy machine. */
 const synced = (log: Log) => expect.poll(() => log.syncedOffset, { timeout: 20_000 }).toBe(log.logEndOffset)

@@ -12,8 +12,9 @@ import { loadSnapshot } from '../../src/snapshot.js'
 import { SimDisk } from '../../src/testing/sim-disk.js'
 import { SMALL_SEGMENTS, segmentPaths, storedLog, withFlippedBit } from '../support/damaged-log.js'
 import { diskOf, filesOf } from '../support/disk-files.js'
+import { succeedsBeforeCrash } from '../support/faulty-files.js'
 import { appendBatches, appendUnit, contentsOf, described, storeBatches } from '../support/log-contents.js'
-import { openSimLog, settle } from '../support/open-sim-log.js'
+import { openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 
 const random = new SeededRandom(5)
 const backupOf = (fs: FileSystem, directory = 'data') =>
@@ -108,7 +109,7 @@ describe('a backup', () => {
   })
 
   test('taken while an atomic unit is being written contains nothing of that unit', async () => {
-    const disk = new SimDisk(new SeededRandom(1))
+    const disk = simDisk()
     const { log } = await openSimLog(disk)
     const before = appendUnit(log, 2)
     const unit = appendUnit(log, 3)
@@ -155,15 +156,7 @@ describe('a backup', () => {
     let isDone = false
     for (let operations = 1; !isDone; operations += 7) {
       const disk = diskOf(files)
-      let left = operations
-      disk.onOperation = () => {
-        if (--left === 0) disk.crash()
-      }
-      isDone = await backupOf(disk.mount()).then(
-        () => true,
-        () => false,
-      )
-      disk.onOperation = () => {}
+      isDone = await succeedsBeforeCrash(disk, () => backupOf(disk.mount()), operations)
       const fs = disk.mount()
       if (isDone) expect(await restoreOn(fs)).toMatchObject({ manifest: { logEndOffset: 120 } })
       else {
@@ -218,15 +211,7 @@ describe('a restore', () => {
     const disk = await backedUp()
     for (let operations = 1; operations < 400; operations += 5) {
       const directory = `restored-${operations}`
-      let left = operations
-      disk.onOperation = () => {
-        if (--left === 0) disk.crash()
-      }
-      const isDone = await restoreOn(disk.mount(), directory).then(
-        () => true,
-        () => false,
-      )
-      disk.onOperation = () => {}
+      const isDone = await succeedsBeforeCrash(disk, () => restoreOn(disk.mount(), directory), operations)
       const names = await disk.mount().list(directory)
       const outcome = await openSimLog(disk, { ...SMALL_SEGMENTS, directory }).then(
         ({ log }) => log.logEndOffset,

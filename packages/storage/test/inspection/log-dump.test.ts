@@ -1,15 +1,14 @@
 import { baseOffsetOf, type Offset } from '@gomq/protocol'
-import { crc32 } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
 import { type DumpOptions, dumpLog } from '../../src/inspection/log-dump.js'
 import { SMALL_SEGMENTS, segmentPaths, storedLog, withFlippedBit } from '../support/damaged-log.js'
 import { diskOf } from '../support/disk-files.js'
-import { openSimLog } from '../support/open-sim-log.js'
+import { locationOf, openSimLog } from '../support/open-sim-log.js'
 
 async function dumped(files: Map<string, Uint8Array>, options: Partial<DumpOptions> = {}) {
   const disk = diskOf(files)
   const seen: unknown[] = []
-  for await (const piece of dumpLog({ fs: disk.mount(), directory: 'data', crc32, ...options }))
+  for await (const piece of dumpLog({ ...locationOf(disk), ...options }))
     seen.push(piece.kind === 'batch' ? baseOffsetOf(piece.batch) : piece.offsets)
   expect([disk.openHandles, disk.locks.size]).toEqual([0, 0])
   return seen
@@ -55,14 +54,14 @@ describe('a dump', () => {
     expect(await dumped(growing, { isLive: true })).toEqual(even(0, 120))
     const disk = diskOf(files)
     await openSimLog(disk, SMALL_SEGMENTS)
-    await expect(dumpLog({ fs: disk.mount(), directory: 'data', crc32 }).next()).rejects.toMatchObject({
+    await expect(dumpLog(locationOf(disk)).next()).rejects.toMatchObject({
       code: 'DATA_DIR_LOCKED',
     })
   })
 
   test('that is stopped early releases the lock', async () => {
     const disk = diskOf((await storedLog()).files)
-    for await (const piece of dumpLog({ fs: disk.mount(), directory: 'data', crc32 })) {
+    for await (const piece of dumpLog(locationOf(disk))) {
       expect(piece.kind).toBe('batch')
       break
     }

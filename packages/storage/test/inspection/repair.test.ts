@@ -10,16 +10,16 @@ import type { Log } from '../../src/log.js'
 import { offsetAfterLoss } from '../../src/skipped-offsets.js'
 import { loadSnapshot } from '../../src/snapshot.js'
 import type { SimDisk } from '../../src/testing/sim-disk.js'
-import { SMALL_SEGMENTS, segmentPaths, storedLog, withFlippedBit } from '../support/damaged-log.js'
+import { baseOfSegment, SMALL_SEGMENTS, segmentPaths, storedLog, withFlippedBit } from '../support/damaged-log.js'
 import { diskOf, filesOf } from '../support/disk-files.js'
+import { succeedsBeforeCrash } from '../support/faulty-files.js'
 import { contentsOf, described, storeBatches } from '../support/log-contents.js'
-import { openSimLog } from '../support/open-sim-log.js'
+import { locationOf, openSimLog } from '../support/open-sim-log.js'
 
 const random = new SeededRandom(3)
 const NOW_MS = Date.UTC(2026, 10, 24, 19, 10, 47)
-const planOn = (disk: SimDisk) => planRepair({ fs: disk.mount(), directory: 'data', crc32, nowMs: NOW_MS })
-const repairOn = (disk: SimDisk): Promise<RepairPlan> =>
-  repairDirectory({ fs: disk.mount(), directory: 'data', crc32, random, nowMs: NOW_MS })
+const planOn = (disk: SimDisk) => planRepair({ ...locationOf(disk), nowMs: NOW_MS })
+const repairOn = (disk: SimDisk): Promise<RepairPlan> => repairDirectory({ ...locationOf(disk), random, nowMs: NOW_MS })
 const open = (disk: SimDisk) => openSimLog(disk, { ...SMALL_SEGMENTS, random })
 
 /** The batches without those in the lost ranges. */
@@ -35,7 +35,7 @@ function without(batches: readonly Uint8Array[], lost: readonly (readonly [numbe
 function undamaged(files: Map<string, Uint8Array>, damaged: Map<string, Uint8Array>, batches: readonly Uint8Array[]) {
   const kept: Uint8Array[] = []
   for (const path of segmentPaths(files)) {
-    const first = Number(/(\d{20})\.log/.exec(path)![1]) / 2
+    const first = baseOfSegment(path) / 2
     const bytes = Buffer.from(damaged.get(path) ?? [])
     const whole = files.get(path)!
     for (let at = 0, i = first; at < whole.byteLength; at += batches[i++]!.byteLength) {
@@ -69,7 +69,7 @@ describe('a repair', () => {
       expect(lostIn(plan)).toHaveLength(1)
       expect(plan.consequences.join()).toContain('never delivered')
       expect(await repairOn(disk)).toEqual(plan)
-      expect((await verifyDirectory({ fs: disk.mount(), directory: 'data', crc32 })).isDamaged).toBe(false)
+      expect((await verifyDirectory(locationOf(disk))).isDamaged).toBe(false)
       const { log } = await open(disk)
       expect(await contentsOf(log)).toEqual(without(batches, lostIn(plan)))
       expect(log.logEndOffset).toBe(120)
@@ -99,7 +99,7 @@ describe('a repair', () => {
       const plan = await repairOn(disk)
       expect(plan).toMatchObject({ isNewIdentity: false, losses: [] })
       expect(plan.steps).toHaveLength(1)
-      expect((await verifyDirectory({ fs: disk.mount(), directory: 'data', crc32 })).findings).toEqual([])
+      expect((await verifyDirectory(locationOf(disk))).findings).toEqual([])
       expect(await idOf(disk)).toBe(before)
     }
   })
@@ -147,7 +147,7 @@ describe('a repair', () => {
       expect(passed).toEqual([{ from: expect.any(Number), to: nextOffset }])
       expect(passed[0]!.from).toBeLessThanOrEqual(120)
       expect(plan.consequences.join()).toContain('not used again')
-      const snapshot = await loadSnapshot({ fs: disk.mount(), directory: 'data', crc32, log })
+      const snapshot = await loadSnapshot({ ...locationOf(disk), log })
       expect(snapshot?.beginOffset).toBe(60)
       await expectToGoOn(log)
     }
@@ -181,11 +181,11 @@ describe('a repair', () => {
   test('leaves a gap in place of a missing segment', async () => {
     const { files, batches } = await storedLog()
     const [, , path, next] = segmentPaths(files)
-    const base = (each: string) => Number(/(\d{20})\.log/.exec(each)![1])
+
     const disk = diskOf(new Map([...files].filter(([each]) => each !== path)))
     await repairOn(disk)
     const { log } = await open(disk)
-    expect(await contentsOf(log)).toEqual(without(batches, [[base(path!), base(next!)]]))
+    expect(await contentsOf(log)).toEqual(without(batches, [[baseOfSegment(path!), baseOfSegment(next!)]]))
   })
 
   test('keeps a copy of a damaged checkpoint, and trusts the log', async () => {
@@ -240,10 +240,10 @@ describe('after any damage', () => {
       const { log } = await open(disk)
       expect(await contentsOf(log), `run ${i}`).toEqual(undamaged(files, damaged, batches))
       expect(log.logEndOffset).toBeGreaterThanOrEqual(plan.logEndOffset)
-      await loadSnapshot({ fs: disk.mount(), directory: 'data', crc32, log })
+      await loadSnapshot({ ...locationOf(disk), log })
       await expectToGoOn(log)
       await log.close()
-      expect((await verifyDirectory({ fs: disk.mount(), directory: 'data', crc32 })).isDamaged).toBe(false)
+      expect((await verifyDirectory(locationOf(disk))).isDamaged).toBe(false)
     }
     expect(repaired).toBeGreaterThan(runs / 2)
   })
@@ -260,15 +260,7 @@ describe('after any damage', () => {
       const expected = undamaged(files, damaged, batches)
       for (let operations = 1 + picks.below(12); ; operations += 1 + picks.below(25)) {
         const disk = diskOf(damaged)
-        let left = operations
-        disk.onOperation = () => {
-          if (--left === 0) disk.crash()
-        }
-        const isDone = await repairOn(disk).then(
-          () => true,
-          () => false,
-        )
-        disk.onOperation = () => {}
+        const isDone = await succeedsBeforeCrash(disk, () => repairOn(disk), operations)
         // After an interrupted repair the log must refuse to start, or must be complete.
         const half = await filesOf(disk)
         const started = await openSimLog(diskOf(half), { ...SMALL_SEGMENTS, random }).catch((error) => error.code)

@@ -3,15 +3,14 @@ import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { type Verification, verifyDirectory } from '../../src/inspection/verification.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
-import { SMALL_SEGMENTS, segmentPaths, storedLog, withFlippedBit } from '../support/damaged-log.js'
+import { baseOfSegment, SMALL_SEGMENTS, segmentPaths, storedLog, withFlippedBit } from '../support/damaged-log.js'
 import { diskOf, filesOf } from '../support/disk-files.js'
-import { appendUnit, storeBatches } from '../support/log-contents.js'
-import { openSimLog, settle } from '../support/open-sim-log.js'
+import { appendUnit, bytesOf, storeBatches } from '../support/log-contents.js'
+import { locationOf, openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 import { stampedBatch } from '../support/stamped-batch.js'
 
 function verify(files: Map<string, Uint8Array>, options: { isLive?: boolean } = {}): Promise<Verification> {
-  return verifyDirectory({ fs: diskOf(files).mount(), directory: 'data', crc32, ...options })
+  return verifyDirectory({ ...locationOf(diskOf(files)), ...options })
 }
 
 const bad = ({ findings }: Verification) => findings.filter(({ severity }) => severity !== 'harmless')
@@ -30,7 +29,7 @@ describe('a log without damage', () => {
         logEndOffset: 120,
         snapshots: 2,
       })
-      expect(verification.bytes).toBe(batches.reduce((sum, batch) => sum + batch.byteLength, 0))
+      expect(verification.bytes).toBe(bytesOf(batches))
     }
   })
 
@@ -58,7 +57,7 @@ describe('a log without damage', () => {
   })
 
   test('may end with the beginning of an atomic unit, which does not count', async () => {
-    const disk = new SimDisk(new SeededRandom(1))
+    const disk = simDisk()
     const { log } = await openSimLog(disk)
     const before = appendUnit(log, 2)
     const unit = appendUnit(log, 3)
@@ -66,7 +65,7 @@ describe('a log without damage', () => {
     disk.crash()
     const files = await filesOf(disk)
     const [path] = segmentPaths(files) as [string]
-    const bytesOf = (batches: readonly Uint8Array[]) => batches.reduce((sum, batch) => sum + batch.byteLength, 0)
+
     for (const torn of [30, 0]) {
       const end = bytesOf([...before, ...unit.slice(0, 2)]) + torn
       files.set(path, files.get(path)!.subarray(0, end))
@@ -102,7 +101,7 @@ describe('damage', () => {
   test('in the middle of a sealed segment is reported with its bytes, offsets, batches and topics', async () => {
     const { files, batches } = await storedLog()
     const [, path] = segmentPaths(files)
-    const first = Number(/(\d{20})\.log/.exec(path!)![1]) / 2
+    const first = baseOfSegment(path!) / 2
     const start = batches[first]!.byteLength
     const end = start + batches[first + 1]!.byteLength
     for (const position of [start, start + 13, start + 150]) {
@@ -125,7 +124,7 @@ describe('damage', () => {
   test('in a segment whose index is missing is reported, with a note that its end was found by searching for the next batch', async () => {
     const { files, batches } = await storedLog()
     const [, path] = segmentPaths(files)
-    const first = Number(/(\d{20})\.log/.exec(path!)![1]) / 2
+    const first = baseOfSegment(path!) / 2
     const start = batches[first]!.byteLength
     const damaged = files
       .get(path!)!
@@ -200,7 +199,7 @@ describe('damage', () => {
   ])('a segment that is gone is found: %s', async (_, which, expected) => {
     const { files } = await storedLog()
     const paths = segmentPaths(files)
-    const base = (path: string | undefined) => (path === undefined ? 120 : Number(/(\d{20})\.log/.exec(path)![1]))
+    const base = (path: string | undefined) => (path === undefined ? 120 : baseOfSegment(path))
     const at = which < 0 ? paths.length + which : which
     files.delete(paths[at]!)
     files.delete(paths[at]!.replace('.log', '.index'))
@@ -211,7 +210,7 @@ describe('damage', () => {
   test('in the active segment is reported as damage if later rounds follow, and as a torn tail if it is at the end without proof', async () => {
     const { files, batches } = await storedLog(false)
     const path = segmentPaths(files).at(-1)!
-    const first = Number(/(\d{20})\.log/.exec(path)![1]) / 2
+    const first = baseOfSegment(path) / 2
     expect(batches.length - first).toBeGreaterThan(2)
     const length = batches[first]!.byteLength
     expect(bad(await verify(withFlippedBit(files, path, length + 150)))).toMatchObject([
@@ -236,7 +235,7 @@ describe('the lock', () => {
     const { files } = await storedLog()
     const disk = diskOf(files)
     const { log } = await openSimLog(disk, SMALL_SEGMENTS)
-    const options = { fs: disk.mount(), directory: 'data', crc32 }
+    const options = locationOf(disk)
     await expect(verifyDirectory(options)).rejects.toMatchObject({ code: 'DATA_DIR_LOCKED' })
     expect((await verifyDirectory({ ...options, isLive: true })).findings).toEqual([])
     await log.close()
@@ -256,7 +255,7 @@ describe('the lock', () => {
 
   test('is not taken in a directory of another program, which is refused and stays unchanged', async () => {
     const disk = diskOf(new Map([['data/photo.jpg', new Uint8Array(5)]]))
-    const options = { fs: disk.mount(), directory: 'data', crc32 }
+    const options = locationOf(disk)
     await expect(verifyDirectory(options)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
     await expect(verifyDirectory({ ...options, directory: 'none' })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
   })
@@ -277,7 +276,7 @@ test('random damage of any length never hides an undamaged batch', async () => {
     const { findings } = await verify(damaged)
     const lost = bad({ findings } as Verification)
     let position = 0
-    const first = Number(/(\d{20})\.log/.exec(path)![1]) / 2
+    const first = baseOfSegment(path) / 2
     const touched: number[] = []
     for (let b = first; position < bytes.byteLength; b++) {
       const end = position + batches[b]!.byteLength

@@ -4,11 +4,11 @@ import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { lockDirectory } from '../../src/node/directory-lock.js'
+import { systemError } from '../support/faulty-files.js'
 
 const PLATFORM = process.platform
 /** A process id that is never used. */
 const NOBODY = 4_194_303
-const systemError = (code: string) => Object.assign(new Error(code), { code })
 
 let directory: string
 /** Simulates a system without /proc. */

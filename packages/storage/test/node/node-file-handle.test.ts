@@ -1,6 +1,4 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readFile } from 'node:fs/promises'
 import { afterEach, expect, test, vi } from 'vitest'
 import type { FileSystem } from '../../src/file-system.js'
 import { QUICK_SYNC_SAMPLES, SMALL_ROUND_BYTES_MAX } from '../../src/limits.js'
@@ -8,18 +6,9 @@ import { NodeFileHandle } from '../../src/node/node-file-handle.js'
 import { nodeFileSystem } from '../../src/node/node-file-system.js'
 import { QuickSyncs } from '../../src/node/quick-syncs.js'
 import { fileSystemSuite } from '../support/file-system-suite.js'
+import { temporaryDirectory } from '../support/real-disk.js'
 
-const roots: string[] = []
-afterEach(async () => {
-  vi.restoreAllMocks()
-  for (const root of roots.splice(0)) await rm(root, { recursive: true })
-})
-
-async function temporary(): Promise<string> {
-  const root = await mkdtemp(join(tmpdir(), 'gomq-storage-'))
-  roots.push(root)
-  return root
-}
+afterEach(() => void vi.restoreAllMocks())
 
 /** A disk that counts as fast. */
 function quick(): QuickSyncs {
@@ -30,10 +19,10 @@ function quick(): QuickSyncs {
 
 const quickFiles: FileSystem = { ...nodeFileSystem(), open: (path, mode) => NodeFileHandle.open(path, mode, quick()) }
 
-fileSystemSuite('a quick disk', async () => ({ fs: quickFiles, root: `${await temporary()}/r` }))
+fileSystemSuite('a quick disk', async () => ({ fs: quickFiles, root: `${temporaryDirectory()}/r` }))
 
 test('on a quick disk a small write and its sync have ended when the calls return, while a large one runs in the background', async () => {
-  const path = `${await temporary()}/x`
+  const path = `${temporaryDirectory()}/x`
   const syncs = quick()
   // It stays fast, whatever the speed of this machine's disk is.
   const handleSynced = vi.spyOn(syncs, 'handleSynced').mockReturnValue(undefined)
@@ -57,7 +46,7 @@ test('on a quick disk a small write and its sync have ended when the calls retur
 test('the bytes of several writes are added up', async () => {
   const syncs = quick()
   const handleSynced = vi.spyOn(syncs, 'handleSynced')
-  const file = await NodeFileHandle.open(`${await temporary()}/x`, 'create', syncs)
+  const file = await NodeFileHandle.open(`${temporaryDirectory()}/x`, 'create', syncs)
   for (let i = 0; i <= SMALL_ROUND_BYTES_MAX / 1024; i++) await file.writev([new Uint8Array(1024)], 1024 * i)
   await file.sync()
   expect(handleSynced).not.toHaveBeenCalled()
@@ -65,7 +54,7 @@ test('the bytes of several writes are added up', async () => {
 })
 
 test('an error on a quick disk rejects the promise, and is not thrown', async () => {
-  const path = `${await temporary()}/x`
+  const path = `${temporaryDirectory()}/x`
   await (await NodeFileHandle.open(path, 'create')).close()
   const file = await NodeFileHandle.open(path, 'read', quick())
   const refused = file.writev([new Uint8Array(1)], 0)

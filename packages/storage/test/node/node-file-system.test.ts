@@ -1,43 +1,18 @@
-import { mkdtemp, readFile, rm, stat } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readFile, stat } from 'node:fs/promises'
 import { baseOffsetOf, type Offset } from '@gomq/protocol'
-import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { afterEach, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { nodeFileSystem } from '../../src/node/node-file-system.js'
-import { openLog } from '../../src/open-log.js'
 import { writeCleaned } from '../support/clean-segments.js'
 import { fileSystemSuite } from '../support/file-system-suite.js'
 import { appendBatches, basesFrom, contentsOf, described } from '../support/log-contents.js'
+import { openRealLog, temporaryDirectory } from '../support/real-disk.js'
 
-const roots: string[] = []
-afterEach(async () => {
-  for (const root of roots.splice(0)) await rm(root, { recursive: true })
-})
-
-async function temporary(): Promise<string> {
-  const root = await mkdtemp(join(tmpdir(), 'gomq-storage-'))
-  roots.push(root)
-  return root
-}
-
-fileSystemSuite('the real disk', async () => ({ fs: nodeFileSystem(), root: `${await temporary()}/r` }))
+fileSystemSuite('the real disk', async () => ({ fs: nodeFileSystem(), root: `${temporaryDirectory()}/r` }))
 
 async function openOn(directory: string, segmentBytes = 20_000) {
   let onSynced: (offset: number) => unknown = () => undefined
-  const log = await openLog({
-    fs: nodeFileSystem(),
-    directory,
-    crc32,
-    random: new SeededRandom(1),
-    segmentBytes,
-    tailCacheBytes: 0,
-    onSynced: (offset) => onSynced(offset),
-    onFailure: (error) => {
-      throw error
-    },
-  })
+  const log = await openRealLog(directory, { segmentBytes, tailCacheBytes: 0, onSynced: (offset) => onSynced(offset) })
   const synced = (to: number) =>
     new Promise<void>((resolve) => {
       onSynced = (offset) => offset >= to && resolve()
@@ -47,7 +22,7 @@ async function openOn(directory: string, segmentBytes = 20_000) {
 
 test('only the owner can read new files and directories, or also the group with another mode', async ({ skip }) => {
   skip(process.platform === 'win32', 'Windows has no modes')
-  const root = await temporary()
+  const root = temporaryDirectory()
   for (const [fileMode, modes] of [
     [undefined, [0o700, 0o600]],
     [0o640, [0o750, 0o640]],
@@ -64,7 +39,7 @@ test('only the owner can read new files and directories, or also the group with 
 })
 
 test('a log on a real disk can be rolled, closed, truncated across segments, and read again', async () => {
-  const directory = `${await temporary()}/data`
+  const directory = `${temporaryDirectory()}/data`
   const open = () => openOn(directory)
   const first = await open()
   const batches = appendBatches(first.log, 3000)
@@ -87,7 +62,7 @@ test('a log on a real disk can be rolled, closed, truncated across segments, and
 })
 
 test('a log on a real disk can be cleaned, and its start moved, during reads, and exactly the necessary files are left', async () => {
-  const directory = `${await temporary()}/data`
+  const directory = `${temporaryDirectory()}/data`
   const { log, synced } = await openOn(directory, 4000)
   const batches = appendBatches(log, 600)
   await synced(1200)

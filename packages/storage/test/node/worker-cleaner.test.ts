@@ -8,7 +8,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { createCleaner } from '../../src/cleaning/cleaner.js'
 import type { CleaningRules } from '../../src/cleaning/rules.js'
 import type { Log } from '../../src/log.js'
-import { openLog } from '../../src/open-log.js'
+import { openRealLog } from '../support/real-disk.js'
 import { stampedBatch } from '../support/stamped-batch.js'
 
 const SEGMENT_BYTES = 20_000
@@ -30,19 +30,8 @@ afterEach(async () => {
 })
 
 async function open(): Promise<Log> {
-  const opened = await openLog({
-    fs: nodeFileSystem(),
-    directory,
-    crc32,
-    random: { next: () => 0.5 },
-    segmentBytes: SEGMENT_BYTES,
-    // Otherwise reads would be served from the tail cache and not from the files.
-    tailCacheBytes: 0,
-    onSynced: () => undefined,
-    onFailure: (error) => {
-      throw error
-    },
-  })
+  // With a tail cache, reads would be served from memory and not from the files.
+  const opened = await openRealLog(directory, { segmentBytes: SEGMENT_BYTES, tailCacheBytes: 0 })
   opened.setHighWatermark(opened.logEndOffset)
   return opened
 }

@@ -1,11 +1,9 @@
-import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import { SimDisk } from '../../src/testing/sim-disk.js'
 import { appendBatches, storeBatches } from '../support/log-contents.js'
-import { openSimLog, settle } from '../support/open-sim-log.js'
+import { openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 
 test('topics that are only in old segments are read from disk, a part at a time', async () => {
-  const { log } = await openSimLog(new SimDisk(new SeededRandom(1)), { segmentBytes: 500, indexCacheBytes: 1 })
+  const { log } = await openSimLog(simDisk(), { segmentBytes: 500, indexCacheBytes: 1 })
   const topics = Array.from({ length: 20 }, (_, at) => `topic ${10 + at}`)
   for (const topic of topics) {
     await storeBatches(log, 3, { topic })
@@ -24,7 +22,7 @@ test('topics that are only in old segments are read from disk, a part at a time'
 })
 
 test('reading many topics lets other work run in between', async () => {
-  const { log } = await openSimLog(new SimDisk(new SeededRandom(1)), { segmentBytes: 400_000, indexCacheBytes: 1 })
+  const { log } = await openSimLog(simDisk(), { segmentBytes: 400_000, indexCacheBytes: 1 })
   for (let at = 0; at < 6_000; at++) appendBatches(log, 1, { topic: `topic ${at}` })
   await settle()
   let pauses = 0

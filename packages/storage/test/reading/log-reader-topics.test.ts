@@ -1,11 +1,9 @@
 import { baseOffsetOf, type Offset, topicMatches } from '@gomq/protocol'
-import { SeededRandom } from '@gomq/protocol/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Log } from '../../src/log.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
-import { appendBatches } from '../support/log-contents.js'
-import { openSimLog, settle } from '../support/open-sim-log.js'
+import { appendBatches, commitAll } from '../support/log-contents.js'
+import { openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 
 const level = fc.constantFrom('a', 'b', 'c')
 const topic = fc.array(level, { minLength: 1, maxLength: 3 }).map((levels) => levels.join('/'))
@@ -38,7 +36,7 @@ test('a read with topic filters finds the matching batches, in memory and on dis
       fc.constantFrom(1, 1000, 100_000),
       fc.constantFrom(0, 100_000),
       async (topics, later, filters, start, bytesMax, tailCacheBytes) => {
-        const { log } = await openSimLog(new SimDisk(new SeededRandom(1)), { tailCacheBytes })
+        const { log } = await openSimLog(simDisk(), { tailCacheBytes })
         const append = async (names: readonly string[]) => {
           for (const name of names) appendBatches(log, 1, { topic: name })
           await settle()
@@ -64,7 +62,7 @@ test('a read with topic filters finds the matching batches, in memory and on dis
   ))
 
 test('a read from disk does not advance over uncommitted batches', async () => {
-  const { log } = await openSimLog(new SimDisk(new SeededRandom(1)), { tailCacheBytes: 0 })
+  const { log } = await openSimLog(simDisk(), { tailCacheBytes: 0 })
   for (const name of ['a', 'b', 'b', 'a', 'b']) appendBatches(log, 1, { topic: name, records: 1 })
   await settle()
   log.setHighWatermark(2 as Offset)
@@ -73,15 +71,14 @@ test('a read from disk does not advance over uncommitted batches', async () => {
 })
 
 test('a few batches among many are found in a few reads, and a search for a rare topic does not delay other readers', async () => {
-  const { log } = await openSimLog(new SimDisk(new SeededRandom(1)), {
+  const { log } = await openSimLog(simDisk(), {
     segmentBytes: 100_000_000,
     tailCacheBytes: 10_000_000,
   })
   const count = 20_000
   for (let i = 0; i < count; i++)
     appendBatches(log, 1, { topic: i === 15_000 ? 'rare/one' : `busy/${i % 100}`, records: 1 })
-  await settle()
-  log.setHighWatermark(log.syncedOffset)
+  await commitAll(log)
   for (const filter of ['rare/#', '+/one', '+/one/#'])
     expect(await read(log, 0, [filter], 1000), filter).toEqual({ bases: [15_000], reads: 1 })
   for (const filter of ['none', '+/none', 'busy/+/none'])
@@ -91,14 +88,13 @@ test('a few batches among many are found in a few reads, and a search for a rare
 })
 
 test('topics without new messages cost little, however many of them match', async () => {
-  const { log } = await openSimLog(new SimDisk(new SeededRandom(1)), {
+  const { log } = await openSimLog(simDisk(), {
     segmentBytes: 100_000_000,
     tailCacheBytes: 10_000_000,
   })
   for (let i = 0; i < 6_000; i++) appendBatches(log, 1, { topic: `config/${i}`, records: 1 })
   for (let i = 0; i < 10_000; i++) appendBatches(log, 1, { topic: i === 9_000 ? 'config/7' : 'busy', records: 1 })
-  await settle()
-  log.setHighWatermark(log.syncedOffset)
+  await commitAll(log)
   // The first reads fill the lookup table.
   await read(log, 6_000, ['config/#'], 1000)
   expect(await read(log, 6_000, ['config/#'], 1000)).toEqual({ bases: [15_000], reads: 1 })

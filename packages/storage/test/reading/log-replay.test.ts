@@ -1,17 +1,16 @@
 import { baseOffsetOf, offset } from '@gomq/protocol'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { REPLAY_BYTES } from '../../src/limits.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
 import { appendBatches, contentsOf, described } from '../support/log-contents.js'
-import { openSimLog } from '../support/open-sim-log.js'
+import { openSimLog, simDisk } from '../support/open-sim-log.js'
 
 const SEGMENT_BYTES = 3 * 1024 * 1024
 const BATCHES = 60
 
 /** A log of about 18 MB whose process was killed, and the appended batches. */
 async function killedLog(): Promise<{ disk: SimDisk; appended: [number, number, string][] }> {
-  const disk = new SimDisk(new SeededRandom(1))
+  const disk = simDisk()
   const { log, synced } = await openSimLog(disk, { segmentBytes: SEGMENT_BYTES })
   const appended: [number, number, string][] = []
   for (let i = 0; i < BATCHES; i++) {
@@ -53,7 +52,7 @@ describe('a replay', () => {
   })
 
   test('returns all batches of a segment that was scanned after a kill, also across the parts of the scan', async () => {
-    const disk = new SimDisk(new SeededRandom(1))
+    const disk = simDisk()
     const { log, synced } = await openSimLog(disk, { segmentBytes: 64 * 1024 * 1024 })
     const appended = appendBatches(log, 40, { valueBytes: 170_001 }).map(described)
     while (synced() < log.logEndOffset) await new Promise(setImmediate)

@@ -1,10 +1,8 @@
 import { baseOffsetOf, nextOffsetOf, type Offset } from '@gomq/protocol'
-import { SeededRandom } from '@gomq/protocol/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { SimDisk } from '../../src/testing/sim-disk.js'
-import { appendBatches } from '../support/log-contents.js'
-import { openSimLog, settle } from '../support/open-sim-log.js'
+import { appendBatches, commitAll } from '../support/log-contents.js'
+import { openSimLog, simDisk } from '../support/open-sim-log.js'
 
 test('a read of single offsets finds the batch of each, in memory and on disk, whatever is between them', () =>
   fc.assert(
@@ -14,11 +12,10 @@ test('a read of single offsets finds the batch of each, in memory and on disk, w
       fc.constantFrom(1, 20_000, 1_000_000),
       fc.constantFrom(0, 20_000, 10_000_000),
       async (sizes, chosen, bytesMax, tailCacheBytes) => {
-        const { log } = await openSimLog(new SimDisk(new SeededRandom(1)), { tailCacheBytes, segmentBytes: 100_000 })
+        const { log } = await openSimLog(simDisk(), { tailCacheBytes, segmentBytes: 100_000 })
         // Unwanted batches of these sizes make some gaps too large for one read to span.
         for (const size of sizes) appendBatches(log, 1, { records: size, valueBytes: size * 200 })
-        await settle()
-        log.setHighWatermark(log.syncedOffset)
+        await commitAll(log)
         const offsets = [...new Set(chosen.map((offset) => offset % log.highWatermark))].sort((a, b) => a - b)
         const found = new Set<number>()
         let left = offsets as Offset[]

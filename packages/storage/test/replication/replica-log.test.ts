@@ -1,38 +1,33 @@
-import { baseOffsetOf, type Epoch, type Offset, sealHeader } from '@gomq/protocol'
+import { baseOffsetOf, type Epoch, offset, sealHeader } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { createCleaner } from '../../src/cleaning/cleaner.js'
-import type { LogOptions } from '../../src/log-options.js'
 import type { openLog } from '../../src/open-log.js'
 import { type ReplicatedLog, replicaLog } from '../../src/replication/replica-log.js'
-import { keptSnapshots, loadSnapshot, writeSnapshot } from '../../src/snapshot.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
+import { keptSnapshots, loadSnapshot } from '../../src/snapshot.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
 import { cleanSegments, keepOnly } from '../support/clean-segments.js'
-import { faultyFiles, systemError } from '../support/faulty-files.js'
-import { appendBatches, basesFrom, contentsOf, described, storeBatches } from '../support/log-contents.js'
-import { openSimLog, settle } from '../support/open-sim-log.js'
+import { emptySnapshotAt, logFiles } from '../support/disk-files.js'
+import { faultyFiles, fill, systemError } from '../support/faulty-files.js'
+import {
+  appendBatches,
+  basesFrom,
+  bytesOf,
+  coldLog,
+  contentsOf,
+  described,
+  storeBatches,
+} from '../support/log-contents.js'
+import { COLD, locationOf, openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 import { withoutOwnFields } from '../support/replica-node.js'
 import { stampedBatch } from '../support/stamped-batch.js'
 
-const offset = (value: number) => value as Offset
 const start = (epoch: number, startOffset: number) => ({ epoch: epoch as Epoch, startOffset: offset(startOffset) })
-const COLD = { segmentBytes: 1000, tailCacheBytes: 0 }
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
-
-/** A log with segments of 6 offsets, 0 to 47. The epoch changes at 0, 14, 28 and 42. */
-async function logOf(own: SimDisk, options: Partial<LogOptions> = {}, batches = 24) {
-  const { log } = await openSimLog(own, { ...COLD, ...options })
-  for (let i = 0; i < batches; i++) {
-    await storeBatches(log, 1, { epoch: 1 + Math.floor(i / 7), valueBytes: 100 })
-  }
-  log.setHighWatermark(log.syncedOffset)
-  return log
-}
 
 /** The batches of a cleaned range after offset 8, in which epoch 1 continues up to 20. */
 const STRETCH = { endOffset: offset(30), epochStarts: [start(1, 8), start(3, 20)] }
@@ -59,7 +54,7 @@ describe('appending the batches of a leader', () => {
   test('keeps their common buffer, and copies none of them', async () => {
     const { log } = await openSimLog(disk, { tailCacheBytes: 100_000 })
     const batches = [0, 2, 4].map((baseOffset) => stampedBatch({ baseOffset, records: 2 }))
-    const frame = new Uint8Array(batches.reduce((sum, batch) => sum + batch.byteLength, 0))
+    const frame = new Uint8Array(bytesOf(batches))
     let at = 0
     for (const batch of batches) {
       frame.set(batch, at)
@@ -102,8 +97,7 @@ describe('reading for a member', () => {
     await release()
     await release()
     expect([said, replicated.syncedOffset]).toEqual([['written 2', 'synced 2', 'written 4', 'synced 4'], 4])
-    disk.faults.bytesMax = Number.MAX_SAFE_INTEGER
-    disk.faults.bytesMax -= disk.freeBytes()
+    fill(disk)
     appendBatches(log, 1)
     await release()
     expect([replicated.writtenOffset, replicated.logEndOffset]).toEqual([4, 6])
@@ -112,7 +106,7 @@ describe('reading for a member', () => {
 
   test('returns whole batches from any of them on, at least one, up to the last synced one, committed or not', async () => {
     for (const tailCacheBytes of [0, 100_000]) {
-      const own = new SimDisk(new SeededRandom(2))
+      const own = simDisk(2)
       const { log } = await openSimLog(own, { segmentBytes: 1000, tailCacheBytes })
       const batches = await storeBatches(log, 6, { valueBytes: 100 })
       expect(log.highWatermark).toBe(0)
@@ -130,7 +124,7 @@ describe('reading for a member', () => {
   })
 
   test("reports a cleaned range with its end and its epochs, from the member's position on", async () => {
-    const log = await logOf(disk)
+    const log = await coldLog(disk)
     await cleanSegments(disk.mount(), log, 1, 4, keepOnly(8, 16))
     const read = (from: number) => replicaLog(log).readForMember(offset(from), 1_000_000)
     const pieces = await Promise.all([0, 6, 10, 14, 18, 24].map(read))
@@ -154,8 +148,8 @@ describe('reading for a member', () => {
 
 describe('what a member appends', () => {
   test("equals the leader's log, except for the two fields that differ between disks", async () => {
-    const leader = await logOf(disk)
-    const own = new SimDisk(new SeededRandom(2))
+    const leader = await coldLog(disk)
+    const own = simDisk(2)
     const { log: member } = await openSimLog(own, { segmentBytes: 1400 })
     const sent: Uint8Array[] = []
     await leader.replay(offset(0), (batch) => sent.push(batch.slice()))
@@ -172,7 +166,7 @@ describe('what a member appends', () => {
 
 describe('a cleaned range that a member receives', () => {
   test('is not removed by a cleaner that begins before the range has committed', async () => {
-    const log = await logOf(disk, {}, 4)
+    const log = await coldLog(disk, {}, 4)
     await receive(replicaLog(log))
     expect([log.highWatermark, log.sealedSegments.length]).toEqual([8, 3])
     const cleaner = createCleaner({ fs: disk.mount(), crc32, segmentBytes: 1000 })
@@ -184,8 +178,8 @@ describe('a cleaned range that a member receives', () => {
 
   test('becomes the end of the log, which continues after it, also after a crash', async () => {
     for (const batches of [0, 4]) {
-      const own = new SimDisk(new SeededRandom(2))
-      const log = await logOf(own, { tailCacheBytes: 100_000 }, 4)
+      const own = simDisk(2)
+      const log = await coldLog(own, { tailCacheBytes: 100_000 }, 4)
       if (batches === 0) await replicaLog(log).reset(offset(8))
       await receive(replicaLog(log))
       const expected = {
@@ -212,8 +206,8 @@ describe('a cleaned range that a member receives', () => {
     for (const batches of [0, 4])
       for (let at = 1; at < 45; at++)
         for (let seed = 1; seed < 4; seed++) {
-          const own = new SimDisk(new SeededRandom(seed))
-          const log = await logOf(own, { zeroAheadBytes: seed === 2 ? 500 : 0 }, batches)
+          const own = simDisk(seed)
+          const log = await coldLog(own, { zeroAheadBytes: seed === 2 ? 500 : 0 }, batches)
           if (batches === 0) await replicaLog(log).reset(offset(8))
           const acked = await own.crashDuring(() => receive(replicaLog(log)), at)
           own.crash()
@@ -223,14 +217,14 @@ describe('a cleaned range that a member receives', () => {
           expect(offsets.slice(1)).toEqual(acked || offsets[2] === 30 ? [30, 30] : [8, 8])
           expect(bases.filter((base) => base >= 8)).toEqual(offsets[2] === 30 ? [11, 25] : [])
           expect(next.snapshotNeededFrom).toBe(offsets[2] === 30 ? 30 : batches === 0 ? 8 : 0)
-          expect((await own.mount().list('data/log')).filter((name) => name.endsWith('.tmp'))).toEqual([])
+          expect(await logFiles(own, '.tmp')).toEqual([])
         }
     expect([...seen].sort()).toEqual([30, 8])
   })
 
   test('leaves the log unchanged if there is no space for it, and the log continues', async () => {
     for (let call = 1; call < 12; call++) {
-      const own = new SimDisk(new SeededRandom(2))
+      const own = simDisk(2)
       let left = Number.POSITIVE_INFINITY
       const opened = new Set<string>()
       const fs = faultyFiles(own.mount(), (name, path) => {
@@ -238,7 +232,7 @@ describe('a cleaned range that a member receives', () => {
         if (name === 'open') opened.add(path)
         if ((name === 'writev' || makes) && --left === 0) throw systemError('ENOSPC')
       })
-      const log = await logOf(own, { fs }, 4)
+      const log = await coldLog(own, { fs }, 4)
       left = call
       const failed = await receive(replicaLog(log)).then(
         () => undefined,
@@ -252,7 +246,7 @@ describe('a cleaned range that a member receives', () => {
   })
 
   test('leaves nothing if it is given up or replaced by another one', async () => {
-    const log = await logOf(disk, {}, 4)
+    const log = await coldLog(disk, {}, 4)
     const replica = replicaLog(log)
     const first = await replica.receiveCleaned(STRETCH)
     await first.add(stretchBatches()[0]!)
@@ -265,7 +259,7 @@ describe('a cleaned range that a member receives', () => {
   })
 
   test('is refused if its epochs do not follow those of the log', async () => {
-    const log = await logOf(disk, {}, 4)
+    const log = await coldLog(disk, {}, 4)
     const replica = replicaLog(log)
     for (const epochStarts of [[start(0, 8)], [start(1, 7)], [start(1, 8), start(1, 9)], [start(1, 8), start(2, 30)]])
       await expect(replica.receiveCleaned({ endOffset: offset(30), epochStarts })).rejects.toThrow('in a stretch')
@@ -273,22 +267,12 @@ describe('a cleaned range that a member receives', () => {
 })
 
 describe('a reset', () => {
-  const write = (own: SimDisk, begin: number) =>
-    writeSnapshot({
-      fs: own.mount(),
-      directory: 'data',
-      crc32,
-      beginOffset: offset(begin),
-      endOffset: () => offset(begin),
-      entries: [],
-    })
-
   test('leaves an empty log at the offset, wherever that is, without snapshots and with the same identity', async () => {
     for (const to of [0, 6, 12, 25, 48, 1000]) {
-      const own = new SimDisk(new SeededRandom(2))
-      const log = await logOf(own)
+      const own = simDisk(2)
+      const log = await coldLog(own)
       const { storeId } = log
-      await write(own, 20)
+      await emptySnapshotAt(own, 20)
       appendBatches(log, 3)
       await replicaLog(log).reset(offset(to))
       const expected = { bases: [], offsets: [to, to, to], epochs: [], snapshotNeededFrom: to }
@@ -297,11 +281,10 @@ describe('a reset', () => {
       const { log: next } = await openSimLog(own, COLD)
       expect(await outline(next)).toEqual(expected)
       expect([next.storeId, await keptSnapshots(own.mount(), 'data')]).toEqual([storeId, []])
-      const load = (isFilling: boolean) =>
-        loadSnapshot({ fs: own.mount(), directory: 'data', crc32, log: next, isFilling })
+      const load = (isFilling: boolean) => loadSnapshot({ ...locationOf(own), log: next, isFilling })
       expect(await load(true)).toBeUndefined()
       if (to > 0) await expect(load(false)).rejects.toMatchObject({ code: 'CORRUPT_LOG' })
-      await write(own, to + 500)
+      await emptySnapshotAt(own, to + 500)
       expect(await load(true), 'what reaches further than the log stays').toBeUndefined()
       expect(await keptSnapshots(own.mount(), 'data')).toHaveLength(1)
       await storeBatches(next, 2, { epoch: 1 })
@@ -313,9 +296,9 @@ describe('a reset', () => {
     let olds = 0
     for (const to of [6, 30, 100])
       for (let at = 1; at < 40; at++) {
-        const own = new SimDisk(new SeededRandom(at))
-        const log = await logOf(own)
-        await write(own, 20)
+        const own = simDisk(at)
+        const log = await coldLog(own)
+        await emptySnapshotAt(own, 20)
         const before = await outline(log)
         let left = at
         own.onOperation = () => {

@@ -1,10 +1,11 @@
 import type { Epoch } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, expect, test } from 'vitest'
 import { encodeSealed } from '../../src/format/sealed-record.js'
 import { type ReplicaRecord, replicaRecordStore } from '../../src/replication/replica-record.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
+import { everyBitFlipped } from '../support/damaged-log.js'
+import { locationOf, simDisk } from '../support/open-sim-log.js'
 
 const record = (epoch: number): ReplicaRecord => ({
   clusterUuid: '5b1a7c52-33c1-4a8e-9f5e-0d1d8f0c7b11',
@@ -16,10 +17,10 @@ const record = (epoch: number): ReplicaRecord => ({
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 
-const store = (own: SimDisk = disk) => replicaRecordStore({ fs: own.mount(), directory: 'data', crc32 })
+const store = (own: SimDisk = disk) => replicaRecordStore(locationOf(own))
 
 test('a record is the same after saving and loading, also after a crash, and a missing one is not an error', async () => {
   expect(await store().load()).toBeUndefined()
@@ -32,7 +33,7 @@ test('a record is the same after saving and loading, also after a crash, and a m
 
 test('a crash at any operation of a replacement leaves the old record or the new one', async () => {
   for (let seed = 1; seed < 100; seed++) {
-    const own = new SimDisk(new SeededRandom(seed))
+    const own = simDisk(seed)
     await store(own).save(record(1))
     await own.crashDuring(() => store(own).save(record(2)), 1 + (seed % 8))
     expect([record(1), record(2)]).toContainEqual(await store(own).load())
@@ -42,9 +43,7 @@ test('a crash at any operation of a replacement leaves the old record or the new
 test('a record with a flipped bit, a missing end or another version is refused, and the error says what to do', async () => {
   await store().save(record(3))
   const whole = disk.bytesOf('data/replica')
-  for (let bit = 0; bit < 8 * whole.byteLength; bit++) {
-    const bytes = whole.slice()
-    bytes[bit >> 3]! ^= 1 << (bit & 7)
+  for (const bytes of everyBitFlipped(whole)) {
     disk.put('data/replica', bytes)
     await expect(store().load()).rejects.toMatchObject({ code: 'CORRUPT_LOG' })
   }

@@ -1,23 +1,21 @@
-import type { Offset } from '@gomq/protocol'
-import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
+import { offset } from '@gomq/protocol'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { snapshotStore } from '../../src/replication/snapshot-store.js'
 import { keptSnapshots, loadSnapshot, writeSnapshot } from '../../src/snapshot.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
+import { everyBitFlipped } from '../support/damaged-log.js'
+import { locationOf, simDisk } from '../support/open-sim-log.js'
 
-const offset = (value: number) => value as Offset
 const ENTRIES = [Uint8Array.from([1, 2, 3]), new Uint8Array(0), new Uint8Array(3000).fill(7)]
 const pathOf = (begin: number) => `data/snapshots/${String(begin).padStart(20, '0')}.snapshot`
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 
-const at = (own: SimDisk) => ({ fs: own.mount(), directory: 'data', crc32 })
 const write = (own: SimDisk, begin: number, entries: readonly Uint8Array[] = ENTRIES) =>
-  writeSnapshot({ ...at(own), beginOffset: offset(begin), endOffset: () => offset(begin + 5), entries })
+  writeSnapshot({ ...locationOf(own), beginOffset: offset(begin), endOffset: () => offset(begin + 5), entries })
 const begins = async (own: SimDisk) => (await keptSnapshots(own.mount(), 'data')).map(({ beginOffset }) => beginOffset)
 
 async function* inChunks(bytes: Uint8Array, size: number): AsyncGenerator<Uint8Array> {
@@ -26,7 +24,7 @@ async function* inChunks(bytes: Uint8Array, size: number): AsyncGenerator<Uint8A
 
 describe('opening a snapshot', () => {
   test('returns the newest complete one piece by piece, even if it is removed meanwhile, and a missing one is not an error', async () => {
-    const store = snapshotStore(at(disk))
+    const store = snapshotStore(locationOf(disk))
     expect(await store.open()).toBeUndefined()
     await write(disk, 10)
     await write(disk, 20)
@@ -47,13 +45,11 @@ describe('opening a snapshot', () => {
     const whole = disk.bytesOf(pathOf(20))
     const openedWith = async (bytes: Uint8Array) => {
       disk.put(pathOf(20), bytes)
-      const opened = await snapshotStore(at(disk)).open()
+      const opened = await snapshotStore(locationOf(disk)).open()
       await opened?.close()
       return opened?.beginOffset
     }
-    for (let bit = 0; bit < 8 * whole.byteLength; bit++) {
-      const bytes = whole.slice()
-      bytes[bit >> 3]! ^= 1 << (bit & 7)
+    for (const [bit, bytes] of everyBitFlipped(whole).entries()) {
       expect(await openedWith(bytes), `bit ${bit}`).toBe(10)
     }
     for (let cut = 0; cut < whole.byteLength; cut++) expect(await openedWith(whole.subarray(0, cut))).toBe(10)
@@ -67,29 +63,29 @@ describe('opening a snapshot', () => {
 
 describe('installing a snapshot', () => {
   test('in pieces of any size puts it in its place and removes all others', async () => {
-    const other = new SimDisk(new SeededRandom(2))
+    const other = simDisk(2)
     await write(other, 50)
     const bytes = other.bytesOf(pathOf(50))
     for (const size of [1, 7, 16, 1000, bytes.byteLength]) {
-      const own = new SimDisk(new SeededRandom(3))
+      const own = simDisk(3)
       await write(own, 10)
       await write(own, 60)
       own.put(`${pathOf(70)}.rejected`, bytes)
-      await snapshotStore(at(own)).install(offset(50), inChunks(bytes, size))
+      await snapshotStore(locationOf(own)).install(offset(50), inChunks(bytes, size))
       own.crash()
       expect(await own.mount().list('data/snapshots')).toEqual([pathOf(50).slice('data/snapshots/'.length)])
       const log = { logStartOffset: offset(40), logEndOffset: offset(90) }
-      expect(await loadSnapshot({ ...at(own), log })).toMatchObject({ beginOffset: 50, entries: ENTRIES })
+      expect(await loadSnapshot({ ...locationOf(own), log })).toMatchObject({ beginOffset: 50, entries: ENTRIES })
     }
   })
 
   test('refuses one that is damaged, incomplete or begins elsewhere, and the existing one stays', async () => {
-    const other = new SimDisk(new SeededRandom(2))
+    const other = simDisk(2)
     await write(other, 50)
     const bytes = other.bytesOf(pathOf(50))
     await write(disk, 10)
     const install = (chunks: AsyncIterable<Uint8Array>, begin = 50) =>
-      snapshotStore(at(disk)).install(offset(begin), chunks)
+      snapshotStore(locationOf(disk)).install(offset(begin), chunks)
     const flipped = bytes.slice()
     flipped[60]! ^= 1
     for (const wrong of [flipped, bytes.subarray(0, -1), Uint8Array.from([...bytes, 0]), new Uint8Array(0)])
@@ -104,16 +100,19 @@ describe('installing a snapshot', () => {
   })
 
   test('leaves the old snapshots or the new one after a crash at any operation', async () => {
-    const other = new SimDisk(new SeededRandom(2))
+    const other = simDisk(2)
     await write(other, 50)
     const bytes = other.bytesOf(pathOf(50))
     for (let seed = 1; seed < 120; seed++) {
-      const own = new SimDisk(new SeededRandom(seed))
+      const own = simDisk(seed)
       await write(own, 10)
       await write(own, 20)
-      await own.crashDuring(() => snapshotStore(at(own)).install(offset(50), inChunks(bytes, 1000)), 1 + (seed % 16))
+      await own.crashDuring(
+        () => snapshotStore(locationOf(own)).install(offset(50), inChunks(bytes, 1000)),
+        1 + (seed % 16),
+      )
       own.crash()
-      const opened = (await snapshotStore(at(own)).open())!
+      const opened = (await snapshotStore(locationOf(own)).open())!
       expect([20, 50]).toContain(opened.beginOffset)
     }
   })

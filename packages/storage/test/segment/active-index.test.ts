@@ -1,22 +1,19 @@
-import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { verifyDirectory } from '../../src/inspection/verification.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
 import { withFlippedBit } from '../support/damaged-log.js'
 import { diskOf, filesOf } from '../support/disk-files.js'
 import { faultyFiles, systemError } from '../support/faulty-files.js'
 import { appendBatches, contentsOf, described, storeBatches } from '../support/log-contents.js'
-import { openSimLog, settle } from '../support/open-sim-log.js'
+import { ACTIVE, locationOf, openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 
-const ACTIVE = 'data/log/00000000000000000000.log'
 const INDEX = 'data/log/00000000000000000000.index'
 const CHECKPOINT = 'data/checkpoint'
 const LARGE = { segmentBytes: 1_000_000, tailCacheBytes: 1 }
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 
 /** Opens the log, appends batches and closes it. */
@@ -63,7 +60,7 @@ describe('after an orderly close', () => {
 
   test('the next start removes the index before anything is appended, and a crash does not bring it back', async () => {
     for (let crashAt = 1, isOver = false; !isOver; crashAt++) {
-      const own = new SimDisk(new SeededRandom(crashAt))
+      const own = simDisk(crashAt)
       const batches = await life(own, 5)
       let operations = 0
       own.onOperation = () => {
@@ -114,7 +111,7 @@ describe('after an orderly close', () => {
     const lastAt = byteLength - batches.at(-1)!.byteLength
     for (let position = 0; position < byteLength; position += 7) {
       const damaged = withFlippedBit(files, ACTIVE, position)
-      const { isDamaged } = await verifyDirectory({ fs: diskOf(damaged).mount(), directory: 'data', crc32 })
+      const { isDamaged } = await verifyDirectory(locationOf(diskOf(damaged)))
       expect(isDamaged).toBe(true)
       const start = openSimLog(diskOf(damaged), LARGE)
       if (position >= lastAt) await expect(start).rejects.toMatchObject({ code: 'CORRUPT_LOG' })
@@ -144,7 +141,7 @@ test('a log leaves no index if it has failed, if the disk is full, or if it is e
   await (await openSimLog(disk, LARGE)).log.close()
   expect((await filesOf(disk)).has(INDEX)).toBe(false)
   for (const call of ['sync', 'writev'] as const) {
-    const own = new SimDisk(new SeededRandom(1))
+    const own = simDisk()
     let isBroken = false
     const fs = faultyFiles(own.mount(), (asked, path) => {
       if (isBroken && asked === call && path === (call === 'sync' ? ACTIVE : `${INDEX}.tmp`))

@@ -1,15 +1,12 @@
 import { baseOffsetOf, GomqError, type Offset } from '@gomq/protocol'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { SimDisk } from '../../src/testing/sim-disk.js'
 import { cleanSegments } from '../support/clean-segments.js'
 import { diskOf, filesOf } from '../support/disk-files.js'
-import { appendBatches, contentsOf } from '../support/log-contents.js'
-import { openSimLog, settle } from '../support/open-sim-log.js'
+import { appendBatches, bytesOf, contentsOf, storeSingly } from '../support/log-contents.js'
+import { COLD, openSimLog, simDisk } from '../support/open-sim-log.js'
 
 const CLEANED = 'data/log/00000000000000000006.1.log'
 const INDEX = 'data/log/00000000000000000006.1.index'
-const COLD = { segmentBytes: 1000, tailCacheBytes: 0 }
 
 let files: Map<string, Uint8Array>
 let batches: Uint8Array[]
@@ -18,13 +15,9 @@ let contents: object[]
 let positions: number[]
 
 beforeAll(async () => {
-  const disk = new SimDisk(new SeededRandom(1))
+  const disk = simDisk()
   const { log } = await openSimLog(disk, COLD)
-  batches = []
-  for (let i = 0; i < 24; i++) {
-    batches.push(...appendBatches(log, 1, { epoch: 1 + Math.floor(i / 5), valueBytes: 100 }))
-    await settle()
-  }
+  batches = await storeSingly(log, 24, (i) => ({ epoch: 1 + Math.floor(i / 5), valueBytes: 100 }))
   log.setHighWatermark(log.syncedOffset)
   const keeps = (batch: Uint8Array) => baseOffsetOf(batch) % 4 === 0
   await cleanSegments(disk.mount(), log, 1, 4, keeps)
@@ -32,7 +25,7 @@ beforeAll(async () => {
   await log.close()
   files = await filesOf(disk)
   const left = batches.filter((batch) => baseOffsetOf(batch) >= 6 && baseOffsetOf(batch) < 24 && keeps(batch))
-  let end = files.get(CLEANED)!.byteLength - left.reduce((sum, batch) => sum + batch.byteLength, 0)
+  let end = files.get(CLEANED)!.byteLength - bytesOf(left)
   positions = [end, ...left.map((batch) => (end += batch.byteLength))]
   expect(positions).toHaveLength(5)
 })

@@ -1,10 +1,11 @@
 import { baseOffsetOf, type Epoch, type Offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, expect, test } from 'vitest'
 import { SegmentIndex } from '../../src/format/segment-index.js'
 import { type CleanedSegment, CleanedSegmentWriter } from '../../src/segment/cleaned-segment-writer.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
+import { bytesOf } from '../support/log-contents.js'
+import { simDisk } from '../support/open-sim-log.js'
 import { stampedBatch } from '../support/stamped-batch.js'
 
 const RANGE = {
@@ -20,7 +21,7 @@ const PATH = 'd/00000000000000000010.2.log'
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 
 const create = () => CleanedSegmentWriter.create(disk.mount(), 'd', RANGE, crc32)
@@ -53,9 +54,7 @@ test('the added batches are in the file under its final name, with its index, wh
   })
   expect(structuredClone(cleaned)).toEqual(cleaned)
   expect(bytes).toBe(stored.byteLength)
-  expect(Buffer.from(stored).subarray(-batches.reduce((sum, batch) => sum + batch.byteLength, 0))).toEqual(
-    Buffer.concat(batches),
-  )
+  expect(Buffer.from(stored).subarray(-bytesOf(batches))).toEqual(Buffer.concat(batches))
   const index = SegmentIndex.decode(disk.bytesOf(PATH.replace('.log', '.index')), crc32)!
   expect([index.count, index.generation, index.endOffset, index.nextOffset]).toEqual([3, 2, 50, 50])
 })
@@ -122,7 +121,7 @@ test('a full disk is reported, and leaves no file after the segment is given up'
 test('a crash at any moment leaves the whole file under its final name, or none', async () => {
   const outcomes = new Set<boolean>()
   for (let crashAt = 1, isDone = false; !isDone; crashAt++) {
-    const own = new SimDisk(new SeededRandom(crashAt))
+    const own = simDisk(crashAt)
     let cleaned: CleanedSegment | undefined
     const write = async () => {
       const writer = await CleanedSegmentWriter.create(own.mount(), 'd', RANGE, crc32)

@@ -1,13 +1,12 @@
 import type { Crc32, Offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { SegmentIndex } from '../../src/format/segment-index.js'
 import { INDEX_PIECE_BYTES } from '../../src/limits.js'
 import { loadIndex, writeIndex } from '../../src/segment/index-file.js'
 import { Segment, segmentName } from '../../src/segment/segment.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
 import { faultyFiles } from '../support/faulty-files.js'
+import { simDisk } from '../support/open-sim-log.js'
 import { stampedBatch } from '../support/stamped-batch.js'
 
 const FOLDER = 'log'
@@ -22,7 +21,7 @@ function indexOf(topics: number): SegmentIndex {
 
 /** A disk that measures the largest number of bytes checksummed between two disk operations. */
 async function watchedDisk() {
-  const fs = new SimDisk(new SeededRandom(1)).mount()
+  const fs = simDisk().mount()
   await fs.makeDirectory(FOLDER)
   const turns = { count: 0, bytesMax: 0 }
   let bytes = 0

@@ -1,11 +1,11 @@
-import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, expect, test } from 'vitest'
 import { SegmentFiles } from '../../src/segment/segment-files.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
+import { simDisk } from '../support/open-sim-log.js'
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
   for (let i = 0; i < 20; i++) disk.put(`d/${i}`, new Uint8Array([i]))
 })
 

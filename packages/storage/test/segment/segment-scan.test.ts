@@ -1,9 +1,8 @@
 import { nextOffsetOf, type Offset, sealHeader } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { scanSegment, wasSyncedBehind } from '../../src/segment/segment-scan.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
+import { simDisk } from '../support/open-sim-log.js'
 import { stampedBatch } from '../support/stamped-batch.js'
 
 function sealed(baseOffset: number, synced = baseOffset, options: object = {}): Uint8Array {
@@ -13,7 +12,7 @@ function sealed(baseOffset: number, synced = baseOffset, options: object = {}): 
 }
 
 async function fileOf(...parts: Uint8Array[]) {
-  const disk = new SimDisk(new SeededRandom(1))
+  const disk = simDisk()
   disk.put('d/f', Buffer.concat(parts))
   return disk.mount().open('d/f', 'read')
 }

@@ -11,11 +11,10 @@ import {
   stampLeader,
 } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
 import type { CleaningRules } from '../../src/cleaning/rules.js'
 import type { Log } from '../../src/log.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
-import { openSimLog, settle } from './open-sim-log.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
+import { openSimLog, settle, simDisk } from './open-sim-log.js'
 
 /** Bytes of a segment of {@link start}. */
 export const SEGMENT_BYTES = 2500
@@ -30,7 +29,7 @@ export interface Put {
 }
 
 /** A log with small segments and without a cache, with functions to append to it, and rules of one policy for it. */
-export async function start(disk: SimDisk = new SimDisk(new SeededRandom(1))) {
+export async function start(disk: SimDisk = simDisk()) {
   const { log } = await openSimLog(disk, { segmentBytes: SEGMENT_BYTES, tailCacheBytes: 0 })
   log.setHighWatermark(log.logEndOffset)
   const put = async (records: Put[], perBatch = 1) => {

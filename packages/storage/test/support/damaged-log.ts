@@ -1,11 +1,8 @@
 import type { Offset } from '@gomq/protocol'
-import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
 import { writeSnapshot } from '../../src/snapshot.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
 import { filesOf } from './disk-files.js'
-import { appendBatches } from './log-contents.js'
-import { openSimLog, settle } from './open-sim-log.js'
+import { storeSingly } from './log-contents.js'
+import { locationOf, openSimLog, simDisk } from './open-sim-log.js'
 
 /** Segments of about ten batches. */
 export const SMALL_SEGMENTS = { segmentBytes: 2500 } as const
@@ -19,18 +16,12 @@ export const SMALL_SEGMENTS = { segmentBytes: 2500 } as const
 export async function storedLog(
   isClosed = true,
 ): Promise<{ files: Map<string, Uint8Array>; batches: readonly Uint8Array[] }> {
-  const disk = new SimDisk(new SeededRandom(1))
+  const disk = simDisk()
   const { log } = await openSimLog(disk, SMALL_SEGMENTS)
-  const batches: Uint8Array[] = []
-  for (let i = 0; i < 60; i++) {
-    batches.push(...appendBatches(log, 1, { topic: `t/${i % 7}` }))
-    await settle()
-  }
+  const batches = await storeSingly(log, 60, (i) => ({ topic: `t/${i % 7}` }))
   for (const at of [20, 60])
     await writeSnapshot({
-      fs: disk.mount(),
-      directory: 'data',
-      crc32,
+      ...locationOf(disk),
       beginOffset: at as Offset,
       endOffset: () => (at + 10) as Offset,
       entries: [1, 2, 3].map((n) => new Uint8Array(50).fill(n)),
@@ -55,4 +46,18 @@ export function withFlippedBit(
 /** Paths of the segments, the oldest first. */
 export function segmentPaths(files: ReadonlyMap<string, Uint8Array>): string[] {
   return [...files.keys()].filter((path) => path.endsWith('.log')).sort()
+}
+
+/** The base offset in the path of a segment. */
+export function baseOfSegment(path: string): number {
+  return Number(/(\d{20})\.log/.exec(path)![1])
+}
+
+/** One copy of `bytes` for each bit, with that bit flipped. */
+export function everyBitFlipped(bytes: Uint8Array): Uint8Array[] {
+  return Array.from({ length: 8 * bytes.byteLength }, (_, bit) => {
+    const flipped = Uint8Array.from(bytes)
+    flipped[bit >> 3]! ^= 1 << (bit & 7)
+    return flipped
+  })
 }

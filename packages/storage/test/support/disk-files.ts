@@ -1,5 +1,7 @@
-import { SeededRandom } from '@gomq/protocol/testing'
-import { SimDisk } from '../../src/testing/sim-disk.js'
+import { offset } from '@gomq/protocol'
+import { writeSnapshot } from '../../src/snapshot.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
+import { locationOf, simDisk } from './open-sim-log.js'
 
 /** All files of a simulated disk, without the staging directories. */
 export async function filesOf(disk: SimDisk): Promise<Map<string, Uint8Array>> {
@@ -12,7 +14,22 @@ export async function filesOf(disk: SimDisk): Promise<Map<string, Uint8Array>> {
 
 /** A simulated disk with exactly these files. */
 export function diskOf(files: Map<string, Uint8Array>): SimDisk {
-  const disk = new SimDisk(new SeededRandom(1))
+  const disk = simDisk()
   for (const [path, bytes] of files) disk.put(path, bytes)
   return disk
+}
+
+/** The sorted names of the files in the folder of the log: all, or those with this ending. */
+export async function logFiles(disk: SimDisk, ending = ''): Promise<string[]> {
+  return (await disk.mount().list('data/log')).filter((name) => name.endsWith(ending)).sort()
+}
+
+/** The size of all segments together. */
+export async function logBytes(disk: SimDisk): Promise<number> {
+  return (await logFiles(disk, '.log')).reduce((sum, name) => sum + disk.bytesOf(`data/log/${name}`).byteLength, 0)
+}
+
+/** Writes a snapshot without entries. */
+export function emptySnapshotAt(disk: SimDisk, begin: number): Promise<void> {
+  return writeSnapshot({ ...locationOf(disk), beginOffset: offset(begin), endOffset: () => offset(begin), entries: [] })
 }

@@ -1,4 +1,5 @@
 import type { FileHandle, FileSystem } from '../../src/file-system.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
 
 /**
  * The same file system, but `before` is called before each call with its arguments. `before` may delay the call, or
@@ -43,4 +44,30 @@ export function faultyFiles(
 /** An error as the operating system would throw it. */
 export function systemError(code: string): Error {
   return Object.assign(new Error(`${code}: injected`), { code })
+}
+
+/** The files of a disk on which the calls that match `fails` fail with `code`, while the test has switched that on. */
+export function failingFiles(
+  disk: SimDisk,
+  code: string,
+  fails: (call: keyof FileHandle | 'open', path: string) => boolean,
+): { fs: FileSystem; fault: { isOn: boolean } } {
+  const fault = { isOn: false }
+  const fs = faultyFiles(disk.mount(), (call, path) => {
+    if (fault.isOn && fails(call, path)) throw systemError(code)
+  })
+  return { fs, fault }
+}
+
+/** Leaves only `roomBytes` free on the disk. */
+export function fill(disk: SimDisk, roomBytes = 0): void {
+  disk.faults.bytesMax = Number.MAX_SAFE_INTEGER
+  disk.faults.bytesMax -= disk.freeBytes() - roomBytes
+}
+
+/** Crashes the disk at its operation number `at`, and returns whether `work` has succeeded all the same. */
+export async function succeedsBeforeCrash(disk: SimDisk, work: () => Promise<unknown>, at: number): Promise<boolean> {
+  let isDone = false
+  await disk.crashDuring(() => work().then(() => (isDone = true)), at)
+  return isDone
 }

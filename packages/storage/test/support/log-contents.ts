@@ -1,16 +1,15 @@
 import { baseOffsetOf, markUnitContinues, nextOffsetOf, type Offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import type { Log } from '../../src/log.js'
-import { settle } from './open-sim-log.js'
+import type { LogOptions } from '../../src/log-options.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
+import { COLD, openSimLog, settle } from './open-sim-log.js'
 import { stampedBatch } from './stamped-batch.js'
 
+type BatchOptions = Omit<Parameters<typeof stampedBatch>[0], 'baseOffset'>
+
 /** Appends `count` batches of two records and returns copies of them. */
-export function appendBatches(
-  log: Log,
-  count: number,
-  options: Omit<Parameters<typeof stampedBatch>[0], 'baseOffset'> = {},
-  isUnit = false,
-): Uint8Array[] {
+export function appendBatches(log: Log, count: number, options: BatchOptions = {}, isUnit = false): Uint8Array[] {
   const batches: Uint8Array[] = []
   for (let i = 0; i < count; i++) {
     const batch = stampedBatch({
@@ -34,12 +33,33 @@ export async function storeBatches(...append: Parameters<typeof appendBatches>):
   return batches
 }
 
-/** Appends `count` batches of two records as one atomic unit and returns copies of them. */
-export function appendUnit(
+/** Stores `count` batches, each in a round of its own, and returns copies of them. */
+export async function storeSingly(
   log: Log,
   count: number,
-  options: Omit<Parameters<typeof stampedBatch>[0], 'baseOffset'> = {},
-): Uint8Array[] {
+  optionsOf?: (i: number) => BatchOptions,
+): Promise<Uint8Array[]> {
+  const batches: Uint8Array[] = []
+  for (let i = 0; i < count; i++) batches.push(...(await storeBatches(log, 1, optionsOf?.(i))))
+  return batches
+}
+
+/** Waits until the appended batches are synced, and commits them. */
+export async function commitAll(log: Log): Promise<void> {
+  await settle()
+  log.setHighWatermark(log.syncedOffset)
+}
+
+/** A committed log on disk with segments of 6 offsets, by default 0 to 47. The epoch changes at 0, 14, 28 and 42. */
+export async function coldLog(disk: SimDisk, options: Partial<LogOptions> = {}, batches = 24): Promise<Log> {
+  const { log } = await openSimLog(disk, { ...COLD, ...options })
+  await storeSingly(log, batches, (i) => ({ epoch: 1 + Math.floor(i / 7), valueBytes: 100 }))
+  log.setHighWatermark(log.syncedOffset)
+  return log
+}
+
+/** Appends `count` batches of two records as one atomic unit and returns copies of them. */
+export function appendUnit(log: Log, count: number, options: BatchOptions = {}): Uint8Array[] {
   return appendBatches(log, count, options, true)
 }
 
@@ -75,4 +95,9 @@ export async function basesFrom(
     at = nextOffset
   }
   return bases
+}
+
+/** The bytes of all these batches together. */
+export function bytesOf(batches: readonly Uint8Array[]): number {
+  return batches.reduce((sum, batch) => sum + batch.byteLength, 0)
 }

@@ -1,9 +1,20 @@
 import type { Offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
+import { SeededRandom } from '@gomq/protocol/testing'
 import type { Log } from '../../src/log.js'
 import type { LogOptions } from '../../src/log-options.js'
 import { openLog } from '../../src/open-log.js'
-import type { SimDisk } from '../../src/testing/sim-disk.js'
+import type { SnapshotLocation } from '../../src/snapshot.js'
+import { SimDisk } from '../../src/testing/sim-disk.js'
+
+/** Path of the first segment, which stays the active one in a {@link LARGE} log. */
+export const ACTIVE = 'data/log/00000000000000000000.log'
+
+/** Options of a log that never fills its first segment. */
+export const LARGE = { segmentBytes: 1_000_000 } as const
+
+/** Options of a log with tiny segments, which is always read from disk. */
+export const COLD = { segmentBytes: 1000, tailCacheBytes: 0 } as const
 
 /** A log on a simulated disk, with the offsets that it has reported. */
 export interface SimLog {
@@ -20,9 +31,7 @@ export async function openSimLog(disk: SimDisk, options: Partial<LogOptions> = {
   let synced = 0
   let failure: Error | undefined
   const log = await openLog({
-    fs: disk.mount(),
-    directory: 'data',
-    crc32,
+    ...locationOf(disk),
     random: { next: () => 0.5 },
     segmentBytes: 4000,
     tailCacheBytes: 2000,
@@ -45,4 +54,14 @@ export async function openSimLog(disk: SimDisk, options: Partial<LogOptions> = {
 /** Lets pending promises run, so that work on a simulated disk can finish. */
 export async function settle(): Promise<void> {
   for (let i = 0; i < 200; i++) await Promise.resolve()
+}
+
+/** An empty disk. The seed decides what a crash loses. */
+export function simDisk(seed = 1): SimDisk {
+  return new SimDisk(new SeededRandom(seed))
+}
+
+/** The data directory of a disk, as functions of the storage take it. */
+export function locationOf(disk: SimDisk): SnapshotLocation {
+  return { fs: disk.mount(), directory: 'data', crc32 }
 }

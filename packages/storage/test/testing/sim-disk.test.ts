@@ -1,14 +1,14 @@
-import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
-import { SimDisk } from '../../src/testing/sim-disk.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
 import { fileSystemSuite } from '../support/file-system-suite.js'
+import { simDisk } from '../support/open-sim-log.js'
 
-fileSystemSuite('the simulated disk', async () => ({ fs: new SimDisk(new SeededRandom(1)).mount(), root: 'r' }))
+fileSystemSuite('the simulated disk', async () => ({ fs: simDisk().mount(), root: 'r' }))
 
 /** The different results of `run` on 300 disks. */
 async function outcomes(run: (disk: SimDisk) => Promise<string>): Promise<Set<string>> {
   const found = new Set<string>()
-  for (let seed = 1; seed <= 300; seed++) found.add(await run(new SimDisk(new SeededRandom(seed))))
+  for (let seed = 1; seed <= 300; seed++) found.add(await run(simDisk(seed)))
   return found
 }
 
@@ -59,7 +59,7 @@ describe('a crash of the simulated disk', () => {
   })
 
   test('ends all handles, file systems and locks', async () => {
-    const disk = new SimDisk(new SeededRandom(1))
+    const disk = simDisk()
     const fs = disk.mount()
     await fs.lock('d')
     const file = await fs.open('d/x', 'create')
@@ -72,7 +72,7 @@ describe('a crash of the simulated disk', () => {
 
 describe('faults of the simulated disk', () => {
   test('a failed sync makes the disk lie: the data is visible, later syncs succeed, and a crash removes it', async () => {
-    const disk = new SimDisk(new SeededRandom(1))
+    const disk = simDisk()
     const file = await disk.mount().open('d/x', 'create')
     await disk.mount().syncDirectory('d')
     disk.faults.syncsUntilError = 1
@@ -99,7 +99,7 @@ describe('faults of the simulated disk', () => {
 
 test('an operation under way during a crash has no effect, and does not succeed', async () => {
   for (let turns = 0; turns < 12; turns++) {
-    const disk = new SimDisk(new SeededRandom(1))
+    const disk = simDisk()
     const file = await disk.mount().open('d/x', 'create')
     await disk.mount().syncDirectory('d')
     await file.writev([Uint8Array.from([97])], 0)
@@ -115,7 +115,7 @@ test('an operation under way during a crash has no effect, and does not succeed'
 })
 
 test('a write on a disk of limited size may add as much as is free', async () => {
-  const disk = new SimDisk(new SeededRandom(1))
+  const disk = simDisk()
   const fs = disk.mount()
   expect(await fs.freeBytes('d')).toBe(Number.POSITIVE_INFINITY)
   disk.faults.bytesMax = 100
@@ -126,7 +126,7 @@ test('a write on a disk of limited size may add as much as is free', async () =>
 })
 
 test('the simulated disk refuses what Windows refuses: replacing an open file, and syncing a file opened for reading', async () => {
-  const disk = new SimDisk(new SeededRandom(1))
+  const disk = simDisk()
   for (const name of ['a', 'b']) disk.put(`d/${name}`, Uint8Array.of(1))
   const fs = disk.mount()
   const file = await fs.open('d/b', 'read')

@@ -1,15 +1,12 @@
-import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { fencedFileSystem } from '../../src/fenced-file-system.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
 import { appendBatches, contentsOf, described, storeBatches } from '../support/log-contents.js'
-import { openSimLog, settle } from '../support/open-sim-log.js'
-
-const ACTIVE = 'data/log/00000000000000000000.log'
+import { ACTIVE, openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 
 describe('the file of the active segment', () => {

@@ -2,16 +2,17 @@ import { nextOffsetOf, type Offset, partingOffset } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, describe, expect, test } from 'vitest'
 import type { LogOptions } from '../../src/log-options.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
-import { faultyFiles, systemError } from '../support/faulty-files.js'
-import { appendBatches, contentsOf, described, storeBatches } from '../support/log-contents.js'
-import { openSimLog, type SimLog, settle } from '../support/open-sim-log.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
+import { logBytes, logFiles } from '../support/disk-files.js'
+import { failingFiles, faultyFiles, fill, systemError } from '../support/faulty-files.js'
+import { appendBatches, bytesOf, contentsOf, described, storeBatches } from '../support/log-contents.js'
+import { openSimLog, type SimLog, settle, simDisk } from '../support/open-sim-log.js'
 
 const SEEDS = process.env['GOMQ_LONG'] ? 400 : 40
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 
 /** A log that waits for disk space. The test ends its pauses. */
@@ -39,36 +40,23 @@ async function openWaiting(own: SimDisk, options: Partial<LogOptions> = {}) {
   return { ...opened, events, pauses, pass }
 }
 
-function fill(own: SimDisk, roomBytes = 0): void {
-  own.faults.bytesMax = Number.MAX_SAFE_INTEGER
-  own.faults.bytesMax -= own.freeBytes() - roomBytes
-}
-
-async function logBytes(own: SimDisk): Promise<number> {
-  const names = (await own.mount().list('data/log')).filter((name) => name.endsWith('.log'))
-  return names.reduce((sum, name) => sum + own.bytesOf(`data/log/${name}`).byteLength, 0)
-}
-
 describe('a log on a disk that fills', () => {
   test('waits, acknowledges nothing that has no space, and writes everything in order when there is space', async () => {
     for (let seed = 1; seed <= SEEDS; seed++) {
-      const own = new SimDisk(new SeededRandom(seed))
+      const own = simDisk(seed)
       own.faults.bytesMax = 2_000 + 97 * seed
       const { log, synced, failure, events, pass } = await openWaiting(own)
       const batches: Uint8Array[] = []
       while (events.length === 0) {
-        batches.push(...appendBatches(log, 1 + (seed % 4)))
-        await settle()
+        batches.push(...(await storeBatches(log, 1 + (seed % 4))))
       }
       batches.push(...appendBatches(log, 3))
       await pass(3)
       const acked = batches.filter((batch) => nextOffsetOf(batch) <= synced())
       expect(acked.length, `seed ${seed}`).toBeLessThan(batches.length)
-      expect(await logBytes(own), 'the files end where the acknowledged ends').toBe(
-        acked.reduce((sum, batch) => sum + batch.byteLength, 0),
-      )
+      expect(await logBytes(own), 'the files end where the acknowledged ends').toBe(bytesOf(acked))
       expect(events, 'it is told once').toHaveLength(1)
-      expect((await own.mount().list('data/log')).filter((name) => name.endsWith('.tmp'))).toEqual([])
+      expect(await logFiles(own, '.tmp')).toEqual([])
       own.faults.bytesMax = undefined
       await pass()
       expect([failure(), synced()], `seed ${seed}`).toEqual([undefined, log.logEndOffset])
@@ -81,7 +69,7 @@ describe('a log on a disk that fills', () => {
 
   test('keeps everything acknowledged if the power fails while it waits', async () => {
     for (let seed = 1; seed <= SEEDS; seed++) {
-      const own = new SimDisk(new SeededRandom(seed))
+      const own = simDisk(seed)
       const { log, synced, pass } = await openWaiting(own)
       const batches = await storeBatches(log, 1 + (seed % 30))
       fill(own, 37 * seed)
@@ -133,32 +121,26 @@ describe('a log on a disk that fills', () => {
   })
 
   test('treats a quota like a full disk', async () => {
-    let isFull = false
-    const fs = faultyFiles(disk.mount(), (call, path) => {
-      if (isFull && call === 'writev' && path.endsWith('.log')) throw systemError('EDQUOT')
-    })
+    const { fs, fault } = failingFiles(disk, 'EDQUOT', (call, path) => call === 'writev' && path.endsWith('.log'))
     const { log, synced, events, pass } = await openWaiting(disk, { fs })
-    isFull = true
+    fault.isOn = true
     await storeBatches(log, 1)
     expect(events).toHaveLength(1)
-    isFull = false
+    fault.isOn = false
     await pass()
     expect(synced()).toBe(2)
   })
 
   test('waits with a new segment if there is no space for its file', async () => {
-    let isFull = false
-    const fs = faultyFiles(disk.mount(), (call, path) => {
-      if (isFull && call === 'open' && path.endsWith('.log')) throw systemError('ENOSPC')
-    })
+    const { fs, fault } = failingFiles(disk, 'ENOSPC', (call, path) => call === 'open' && path.endsWith('.log'))
     const { log, synced, events, failure, pass } = await openWaiting(disk, { fs })
-    isFull = true
+    fault.isOn = true
     const batches = await storeBatches(log, 60)
     await pass(2)
     expect(events).toHaveLength(1)
     expect(synced()).toBeLessThan(log.logEndOffset)
-    expect((await disk.mount().list('data/log')).filter((name) => name.endsWith('.log'))).toHaveLength(1)
-    isFull = false
+    expect(await logFiles(disk, '.log')).toHaveLength(1)
+    fault.isOn = false
     await pass()
     expect([failure(), synced(), events.at(-1)]).toEqual([undefined, log.logEndOffset, 'goes on'])
     disk.crash()
@@ -166,12 +148,9 @@ describe('a log on a disk that fills', () => {
   })
 
   test('has failed if a sync reports ENOSPC, because the state of the disk is then unknown', async () => {
-    let isFull = false
-    const fs = faultyFiles(disk.mount(), (call) => {
-      if (isFull && call === 'sync') throw systemError('ENOSPC')
-    })
+    const { fs, fault } = failingFiles(disk, 'ENOSPC', (call) => call === 'sync')
     const { log, failure, events } = await openWaiting(disk, { fs })
-    isFull = true
+    fault.isOn = true
     await storeBatches(log, 1)
     expect([failure(), events]).toMatchObject([{ code: 'STORAGE_FAILED' }, []])
   })
@@ -268,8 +247,7 @@ describe('stopping a log that waits for space', () => {
     await truncated
     expect(events.at(-1)).toBe('goes on')
     disk.faults.bytesMax = undefined
-    batches.push(...appendBatches(log, 2))
-    await settle()
+    batches.push(...(await storeBatches(log, 2)))
     expect([synced(), log.logEndOffset]).toEqual([14, 14])
     expect(await contentsOf(log)).toEqual(batches.map(described))
   })

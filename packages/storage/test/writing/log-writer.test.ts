@@ -1,27 +1,25 @@
-import { GomqError, nextOffsetOf, type Offset } from '@gomq/protocol'
-import { crc32 } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
+import { GomqError, nextOffsetOf, type Offset, offset } from '@gomq/protocol'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { writeSnapshot } from '../../src/snapshot.js'
-import { SimDisk } from '../../src/testing/sim-disk.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
+import { logBytes, logFiles } from '../support/disk-files.js'
 import { faultyFiles, systemError } from '../support/faulty-files.js'
-import { appendBatches, appendUnit, contentsOf, described, storeBatches } from '../support/log-contents.js'
-import { openSimLog, settle } from '../support/open-sim-log.js'
+import { appendBatches, appendUnit, bytesOf, contentsOf, described, storeBatches } from '../support/log-contents.js'
+import { ACTIVE, locationOf, openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 import { stampedBatch } from '../support/stamped-batch.js'
 
 const SYNCS = process.env['GOMQ_LONG'] ? 120 : 40
-const ACTIVE = 'data/log/00000000000000000000.log'
 
 let disk: SimDisk
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(1))
+  disk = simDisk()
 })
 
 describe('a sync that fails', () => {
   test(`number 1 to ${SYNCS}: nothing is acknowledged afterwards, and the next start is correct, also after a power failure`, async () => {
     let failed = 0
     for (let k = 1; k <= SYNCS; k++) {
-      const own = new SimDisk(new SeededRandom(k))
+      const own = simDisk(k)
       const reported: number[] = []
       const { log } = await openSimLog(own, {
         onSynced: (offset) => {
@@ -35,8 +33,7 @@ describe('a sync that fails', () => {
       own.faults.syncsUntilError = k
       const batches: Uint8Array[] = []
       while (own.faults.syncsUntilError > 0 && batches.length < 200) {
-        batches.push(...appendBatches(log, 1 + (k % 3)))
-        await settle()
+        batches.push(...(await storeBatches(log, 1 + (k % 3))))
       }
       failed++
       expect(() => log.append(stampedBatch({ baseOffset: log.logEndOffset }))).toThrow('nothing more is acknowledged')
@@ -57,15 +54,14 @@ describe('a sync that fails', () => {
   test('while the log is closed: everything acknowledged after the next start survives a power failure', async () => {
     let failed = 0
     for (let k = 1; k <= 6; k++) {
-      const own = new SimDisk(new SeededRandom(k))
+      const own = simDisk(k)
       const { log } = await openSimLog(own, { zeroAheadBytes: 4_096, segmentBytes: 16_384 })
       const batches = await storeBatches(log, 3)
       own.faults.syncsUntilError = k
       await log.close().catch(() => failed++)
       own.faults.syncsUntilError = undefined
       const next = await openSimLog(own)
-      batches.push(...appendBatches(next.log, 3))
-      await settle()
+      batches.push(...(await storeBatches(next.log, 3)))
       expect(next.synced()).toBe(nextOffsetOf(batches.at(-1)!))
       own.crash()
       expect(await contentsOf((await openSimLog(own)).log)).toEqual(batches.map(described))
@@ -86,20 +82,19 @@ describe('a sync that fails', () => {
 describe('a full disk', () => {
   test('fails with DISK_FULL, removes the incomplete write, and a start with free space continues', async () => {
     for (let seed = 1; seed <= 40; seed++) {
-      const own = new SimDisk(new SeededRandom(seed))
+      const own = simDisk(seed)
       own.faults.bytesMax = 3_000 + 97 * seed
       const { log, synced, failure } = await openSimLog(own)
       const batches: Uint8Array[] = []
       while (failure() === undefined) {
-        batches.push(...appendBatches(log, 1 + (seed % 4)))
-        await settle()
+        batches.push(...(await storeBatches(log, 1 + (seed % 4))))
       }
       expect(failure()).toMatchObject({ code: 'DISK_FULL', cause: { code: 'ENOSPC' } })
       expect(failure()!.message).toContain('make room and start again')
-      const names = (await own.mount().list('data/log')).filter((name) => name.endsWith('.log')).sort()
+
       const acked = batches.filter((batch) => nextOffsetOf(batch) <= synced())
-      const bytes = names.reduce((sum, name) => sum + own.bytesOf(`data/log/${name}`).byteLength, 0)
-      expect(bytes, 'the files end where the acknowledged ends').toBe(acked.reduce((sum, b) => sum + b.byteLength, 0))
+      const bytes = await logBytes(own)
+      expect(bytes, 'the files end where the acknowledged ends').toBe(bytesOf(acked))
       expect(await own.mount().list('data')).not.toContain('sync-failed')
       await log.close()
       own.faults.bytesMax = undefined
@@ -131,7 +126,7 @@ describe('a crash', () => {
     let crashes = 0
     for (let seed = 1; seed <= seeds; seed++) {
       for (let crashAt = 1; ; crashAt++) {
-        const own = new SimDisk(new SeededRandom(1000 * seed + crashAt))
+        const own = simDisk(1000 * seed + crashAt)
         const done = await crashingProgram(own, crashAt)
         if (done) break
         crashes++
@@ -168,11 +163,9 @@ async function crashingProgram(disk: SimDisk, crashAt: number): Promise<boolean>
     const second = await openSimLog(disk, options)
     second.log.setHighWatermark(40 as Offset)
     await writeSnapshot({
-      fs: disk.mount(),
-      directory: 'data',
-      crc32,
-      beginOffset: 40 as Offset,
-      endOffset: () => 40 as Offset,
+      ...locationOf(disk),
+      beginOffset: offset(40),
+      endOffset: () => offset(40),
       entries: [new Uint8Array(700)],
     })
     acked = Math.min(acked, 60)
@@ -201,10 +194,10 @@ test('an index that could not be written is built and written by the next start'
   const batches = appendBatches(log, 60)
   await log.close()
   expect(failure()).toBeUndefined()
-  expect((await disk.mount().list('data/log')).filter((name) => name.endsWith('.index'))).toEqual([])
+  expect(await logFiles(disk, '.index')).toEqual([])
   const next = await openSimLog(disk)
   expect(await contentsOf(next.log)).toEqual(batches.map(described))
-  expect((await disk.mount().list('data/log')).filter((name) => name.endsWith('.index'))).not.toEqual([])
+  expect(await logFiles(disk, '.index')).not.toEqual([])
   expect(disk.bytesOf(ACTIVE).byteLength).toBeGreaterThan(0)
 })
 

@@ -1,17 +1,16 @@
-import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, describe, expect, test } from 'vitest'
-import { SimDisk } from '../../src/testing/sim-disk.js'
+import type { SimDisk } from '../../src/testing/sim-disk.js'
+import { logBytes } from '../support/disk-files.js'
 import { faultyFiles, systemError } from '../support/faulty-files.js'
-import { appendBatches, contentsOf, described, storeBatches } from '../support/log-contents.js'
-import { openSimLog, settle } from '../support/open-sim-log.js'
+import { appendBatches, bytesOf, contentsOf, described, storeBatches, storeSingly } from '../support/log-contents.js'
+import { ACTIVE, openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 
-const FIRST = 'data/log/00000000000000000000.log'
 const AHEAD = { segmentBytes: 20_000, zeroAheadBytes: 4096 }
 
 let disk: SimDisk
 
 beforeEach(() => {
-  disk = new SimDisk(new SeededRandom(11))
+  disk = simDisk(11)
 })
 
 function sizeOf(path: string): number {
@@ -21,13 +20,12 @@ function sizeOf(path: string): number {
 describe('zeros after the end of the log', () => {
   test('are on disk after a small round, so that the next rounds do not change the size of the file', async () => {
     const { log } = await openSimLog(disk, AHEAD)
-    const [batch] = appendBatches(log, 1)
-    await settle()
-    const bytes = sizeOf(FIRST)
+    const [batch] = await storeBatches(log, 1)
+    const bytes = sizeOf(ACTIVE)
     expect(bytes).toBe(batch!.byteLength + 4096)
     for (let round = 0; round < 10; round++) {
       await storeBatches(log, 1)
-      expect(sizeOf(FIRST)).toBe(bytes)
+      expect(sizeOf(ACTIVE)).toBe(bytes)
     }
   })
 
@@ -36,7 +34,7 @@ describe('zeros after the end of the log', () => {
     const sizes = new Set<number>()
     while (log.logEndOffset < 220) {
       await storeBatches(log, 1)
-      sizes.add(sizeOf(FIRST))
+      sizes.add(sizeOf(ACTIVE))
     }
     expect(sizes.size).toBeGreaterThan(2)
     expect(Math.max(...sizes)).toBeLessThanOrEqual(20_000)
@@ -46,30 +44,22 @@ describe('zeros after the end of the log', () => {
     const { log } = await openSimLog(disk, { ...AHEAD, segmentBytes: 2000 })
     const batches = appendBatches(log, 1)
     while (log.logEndOffset < 60) {
-      batches.push(...appendBatches(log, 1))
-      await settle()
+      batches.push(...(await storeBatches(log, 1)))
     }
     await log.close()
-    let bytes = 0
-    for (const name of await disk.mount().list('data/log'))
-      if (name.endsWith('.log')) bytes += sizeOf(`data/log/${name}`)
-    expect(bytes).toBe(batches.reduce((sum, batch) => sum + batch.byteLength, 0))
+    expect(await logBytes(disk)).toBe(bytesOf(batches))
     const { log: again } = await openSimLog(disk, AHEAD)
     expect(await contentsOf(again)).toEqual(batches.map(described))
   })
 
   test('do not count as an incomplete end after a crash: every batch is there, and only zeros were removed', async () => {
     const { log } = await openSimLog(disk, AHEAD)
-    const batches: Uint8Array[] = []
-    for (let round = 0; round < 5; round++) {
-      batches.push(...appendBatches(log, 1))
-      await settle()
-    }
+    const batches = await storeSingly(log, 5)
     disk.crash()
     const { log: recovered } = await openSimLog(disk, AHEAD)
     expect(await contentsOf(recovered)).toEqual(batches.map(described))
     expect(recovered.tornTail).toBeUndefined()
-    expect(sizeOf(FIRST)).toBe(batches.reduce((sum, batch) => sum + batch.byteLength, 0))
+    expect(sizeOf(ACTIVE)).toBe(bytesOf(batches))
   })
 
   test('are removed by a truncation, and later batches survive a crash', async () => {
@@ -87,14 +77,14 @@ describe('zeros after the end of the log', () => {
     const { log } = await openSimLog(disk, { ...AHEAD, segmentBytes: 1_000_000 })
     const batches = await storeBatches(log, 400)
     expect(log.syncedOffset).toBe(log.logEndOffset)
-    expect(sizeOf(FIRST)).toBe(batches.reduce((sum, batch) => sum + batch.byteLength, 0))
+    expect(sizeOf(ACTIVE)).toBe(bytesOf(batches))
   })
 
   test('are given up if there is no space for them, and the log continues', async () => {
     const zeros = 4096
     let refused = 0
     const fs = faultyFiles(disk.mount(), (call, path) => {
-      if (call === 'writev' && path === FIRST && sizeOf(FIRST) > 0 && sizeOf(FIRST) < zeros && refused++ % 2 === 0)
+      if (call === 'writev' && path === ACTIVE && sizeOf(ACTIVE) > 0 && sizeOf(ACTIVE) < zeros && refused++ % 2 === 0)
         throw systemError('ENOSPC')
     })
     const { log, failure } = await openSimLog(disk, { ...AHEAD, fs })
@@ -107,10 +97,10 @@ describe('zeros after the end of the log', () => {
 
   test('are removed for good if there was no space for them, so a sealed segment is complete after a crash', async () => {
     for (let seed = 1; seed <= 20; seed++) {
-      disk = new SimDisk(new SeededRandom(seed))
+      disk = simDisk(seed)
       let isFull = false
       const fs = faultyFiles(disk.mount(), (call, path) => {
-        if (call === 'truncate' && path === FIRST) isFull = false
+        if (call === 'truncate' && path === ACTIVE) isFull = false
       })
       const halfWritten: typeof fs = {
         ...fs,
@@ -118,7 +108,7 @@ describe('zeros after the end of the log', () => {
           const file = await fs.open(path, mode)
           const writev: typeof file.writev = async (chunks, position) => {
             await file.writev(chunks, position)
-            if (isFull && path === FIRST && chunks[0]!.every((byte) => byte === 0)) throw systemError('ENOSPC')
+            if (isFull && path === ACTIVE && chunks[0]!.every((byte) => byte === 0)) throw systemError('ENOSPC')
           }
           return { ...file, writev }
         },
@@ -127,8 +117,7 @@ describe('zeros after the end of the log', () => {
       isFull = true
       const batches = await storeBatches(log, 1)
       expect(isFull).toBe(false)
-      batches.push(...appendBatches(log, 1, { valueBytes: 1500 }))
-      await settle()
+      batches.push(...(await storeBatches(log, 1, { valueBytes: 1500 })))
       expect(log.sealedSegments.length).toBe(1)
       disk.crash()
       const { log: recovered } = await openSimLog(disk, AHEAD)
@@ -139,7 +128,7 @@ describe('zeros after the end of the log', () => {
   test('end the log if their sync fails: nothing is acknowledged after a failed sync', async () => {
     let syncs = 0
     const fs = faultyFiles(disk.mount(), (call, path) => {
-      if (call === 'sync' && path === FIRST && ++syncs === 3) throw systemError('EIO')
+      if (call === 'sync' && path === ACTIVE && ++syncs === 3) throw systemError('EIO')
     })
     const { log, failure } = await openSimLog(disk, { ...AHEAD, fs })
     await storeBatches(log, 1)
