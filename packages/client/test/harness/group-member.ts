@@ -1,7 +1,19 @@
-import { BatchBuilder, DeliveredRecords, GROUP_DEFAULTS, PacketType, type ProducerId } from '@gomq/protocol'
+import { DeliveredRecords, GROUP_DEFAULTS, type HandoutPacket, PacketType } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { GroupSubscription } from '../../src/node/groups/group-subscription.js'
-import { Membership } from '../../src/session/groups/membership.js'
+import { Membership, type MembershipListener } from '../../src/session/groups/membership.js'
+import { batchAt } from './scripted-broker.js'
+
+/** The settings of group `g`, as its broker reports them. */
+export const SETTINGS = { ...GROUP_DEFAULTS, filters: ['t'], priorities: [0], deadLetterTopic: 'dead/g' }
+
+/** A membership in group `g` that may have 10 messages and 1,000 bytes, and that has joined. */
+export function joinedMembership(listener: MembershipListener): Membership {
+  const request = { group: 'g', settings: {}, from: { kind: 'new' }, heldMax: 10, bytesMax: 1000 } as const
+  const membership = new Membership({ id: 1, key: 9 }, request, listener, () => {})
+  membership.handleJoined({ type: PacketType.JOINED, requestId: 1, subscriptionId: 1, settings: SETTINGS }, true)
+  return membership
+}
 
 /** A member of a group that has received these messages, and its subscription. */
 export function memberWith(
@@ -26,16 +38,21 @@ export function memberWith(
     handlePassedOver: () => undefined,
   }
   const subscription = new GroupSubscription(owner, false)
-  const request = { group: 'g', settings: {}, from: { kind: 'new' }, heldMax: 10, bytesMax: 1000 } as const
-  const membership = new Membership({ id: 1, key: 9 }, request, subscription.listener, () => {})
+  const membership = joinedMembership(subscription.listener)
   subscription.attach(membership)
-  const settings = { ...GROUP_DEFAULTS, filters: ['a'], priorities: [0], deadLetterTopic: 'dead/g' }
-  membership.handleJoined({ type: PacketType.JOINED, requestId: 1, subscriptionId: 1, settings }, true)
-  const builder = new BatchBuilder('a', 1)
-  for (const value of values) builder.append({ timestampDeltaMs: 0, key: null, value, headers: null })
-  const producer = { baseTimestampMs: 0, producerId: 0 as ProducerId, producerEpoch: 0, firstSequence: 0 }
-  const payload = builder.finish(producer, crc32)
-  const packet = { type: PacketType.HANDOUT, subscriptionId: 1, handout: 1, attempt: 1, header: null, ranges: null }
-  membership.handleHandout({ ...packet, payload } as const, DeliveredRecords.ofBatch(payload, crc32), 0)
+  handOut(membership, 1, values)
   return { subscription, membership }
+}
+
+/** Hands messages to a membership, as its session does. @returns their records */
+export function handOut(membership: Membership, handout: number, values: readonly string[]): DeliveredRecords {
+  const packet = handoutOf(membership, handout, 1, batchAt(0, 't', ...values))
+  const records = DeliveredRecords.ofBatch(packet.payload, crc32)
+  membership.handleHandout(packet, records, 0)
+  return records
+}
+
+/** The packet that gives a batch to a member. */
+export function handoutOf({ id }: Membership, handout: number, attempt: number, payload: Uint8Array): HandoutPacket {
+  return { type: PacketType.HANDOUT, subscriptionId: id, handout, attempt, header: null, ranges: null, payload }
 }

@@ -9,6 +9,8 @@ import {
   topicMatches,
   topicOf,
 } from '@gomq/protocol'
+import { onTestFinished } from 'vitest'
+import { type ConnectOptions, connect, type GomqClient } from '../../src/node/index.js'
 import { connack } from './scripted-broker.js'
 import { TcpBroker } from './tcp-broker.js'
 
@@ -108,4 +110,15 @@ export class LoopbackBroker {
         return []
     }
   }
+}
+
+/** Starts a broker and connects a client to it. Both end with the test. */
+export async function loopbackClient(
+  options: ConnectOptions = {},
+): Promise<{ server: LoopbackBroker; mq: GomqClient }> {
+  const server = await LoopbackBroker.start()
+  onTestFinished(() => server.stop())
+  const mq = await connect(server.url, { clientId: 'c', ...options })
+  onTestFinished(() => mq.close())
+  return { server, mq }
 }

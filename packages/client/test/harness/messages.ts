@@ -1,4 +1,4 @@
-import { Attribute } from '@gomq/protocol'
+import { Attribute, type GomqError } from '@gomq/protocol'
 import type { PublishRequest } from '../../src/session/publishing/publish-request.js'
 
 /** A QoS 1 message with plain text. */
@@ -10,7 +10,7 @@ export function message(topic: string, value: string, init: Partial<PublishReque
 /** A waiter that remembers its outcome, and throws if it gets a second one. */
 export class Outcome<T> {
   value: T | undefined
-  error: Error | undefined
+  error: GomqError | undefined
   get isSettled(): boolean {
     return this.value !== undefined || this.error !== undefined
   }
@@ -18,7 +18,7 @@ export class Outcome<T> {
     this.#once()
     this.value = value ?? (true as T)
   }
-  readonly reject = (error: Error): void => {
+  readonly reject = (error: GomqError): void => {
     this.#once()
     this.error = error
   }

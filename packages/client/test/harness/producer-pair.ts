@@ -1,13 +1,13 @@
 import { type ErrorCode, type Packet, PacketType, type PublishPacket } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { Producer } from '../../src/session/publishing/producer.js'
+import { Producer, type ProducerPort } from '../../src/session/publishing/producer.js'
 import type { PublishAck } from '../../src/session/publishing/publish-batch.js'
 import { message, Outcome } from './messages.js'
 import { ModelBroker } from './model-broker.js'
 
 /** A producer with a window of four batches, and a model of its broker. The test carries the packets between them. */
-export function producerPair(bufferBytesMax: number = 1024 * 1024, keepsOrder: boolean = false) {
+export function producerPair(bufferBytesMax: number = 1024 * 1024, port: Partial<ProducerPort> = {}) {
   const sent: PublishPacket[] = []
   const line = { isOpen: true, nowMs: 1000 }
   let id = 0
@@ -15,12 +15,12 @@ export function producerPair(bufferBytesMax: number = 1024 * 1024, keepsOrder: b
     random: new SeededRandom(1),
     crc32,
     bufferBytesMax,
-    keepsOrder,
     patientTimeoutMs: 30_000,
     wallMs: (nowMs) => nowMs,
     nextRequestId: () => ++id,
     send: (packet: Packet) => void sent.push({ ...(packet as PublishPacket) }),
     isWritable: () => line.isOpen,
+    ...port,
   })
   const broker = new ModelBroker()
   const answer = (refusal: ErrorCode | null = null): void => {

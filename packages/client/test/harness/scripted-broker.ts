@@ -1,6 +1,7 @@
 import {
   BatchBuilder,
   type ConnackPacket,
+  DeliveredRecords,
   type Epoch,
   type Offset,
   OffsetRanges,
@@ -24,6 +25,11 @@ export function batchAt(offset: number, topic: string, ...values: (string | Uint
   const batch = builder.finish(producer, crc32)
   stampLeader(batch, offset as Offset, 1 as Epoch, 0)
   return batch
+}
+
+/** The records of such a batch of topic `t`, as a subscription gets them. */
+export function recordsAt(offset: number, ...values: string[]): DeliveredRecords {
+  return DeliveredRecords.ofBatch(batchAt(offset, 't', ...values), crc32)
 }
 
 interface Durable {

@@ -1,12 +1,9 @@
 import { PacketType } from '@gomq/protocol'
-import { expect, onTestFinished, test } from 'vitest'
-import { connect } from '../../src/node/connect.js'
-import { LoopbackBroker } from '../harness/loopback-broker.js'
+import { expect, test } from 'vitest'
+import { loopbackClient } from '../harness/loopback-broker.js'
 
 test('a client that is closing also waits for acknowledgements that a handler makes meanwhile', async () => {
-  const server = await LoopbackBroker.start()
-  onTestFinished(() => server.stop())
-  const mq = await connect(server.url, { clientId: 'c' })
+  const { server, mq } = await loopbackClient()
   const messages = await mq.subscribe('t', { qos: 1, name: 'd' })
   await mq.publish('t', 'x', { qos: 1 })
   const message = (await messages.next()).value!

@@ -14,6 +14,7 @@ import { crc32, inflate } from '@gomq/protocol/node'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { connect } from '../../src/node/connect.js'
 import type { ConnectOptions } from '../../src/node/connecting/connect-options.js'
+import type { GomqClient } from '../../src/node/index.js'
 import { connack } from '../harness/scripted-broker.js'
 import { TcpBroker } from '../harness/tcp-broker.js'
 
@@ -24,9 +25,20 @@ let server: TcpBroker
 beforeEach(async () => {
   server = await TcpBroker.start()
 })
-afterEach(() => server.stop())
+const clients: GomqClient[] = []
+afterEach(async () => {
+  for (const mq of clients.splice(0)) await mq.close()
+  await server.stop()
+})
 const FAST = { reconnect: { minMs: 5, maxMs: 20 } }
-const open = (options: ConnectOptions = {}) => connect(server.url, { clientId: 'c', ...FAST, ...options })
+
+/** Connects a client, which is closed after the test. */
+async function open(options: ConnectOptions = {}): Promise<GomqClient> {
+  const mq = await connect(server.url, { clientId: 'c', ...FAST, ...options })
+  clients.push(mq)
+  return mq
+}
+
 const text = (values: { text: string }[]) => values.map((each) => each.text)
 
 describe('connect', () => {
@@ -70,14 +82,12 @@ describe('a session', () => {
       [false, 0, 'PLAIN', 3],
     ])
     expect(new Set(connects.map((each) => producerIdOf(each.will!))).size).toBe(2)
-    await mq.close()
   })
 
   test('names a subscription by its filters if all subscriptions of the client are durable', async () => {
     const mq = await open({ cleanSession: false })
     await mq.subscribe(['t/b', 't/a'])
     expect([...server.broker.durables.keys()]).toEqual(['t/a t/b'])
-    await mq.close()
   })
 })
 
@@ -106,7 +116,6 @@ describe('a client', () => {
     const broken = ['all/1', 'all/#', 'all/1'].map((topic) => ({ topic, value: 'x' }))
     await expect(mq.publishAll(broken)).rejects.toMatchObject({ code: 'INVALID_TOPIC' })
     await expect(mq.publishAll(broken, { signal: AbortSignal.abort() })).rejects.toMatchObject({ code: 'ABORTED' })
-    await mq.close()
   })
 
   test('reconnects if another client uses its producer id, and publishes unanswered messages again', async () => {
@@ -119,7 +128,6 @@ describe('a client', () => {
         : undefined
     expect((await mq.publish('t', 'x')).offset).toBe(0)
     expect([lost, server.connections]).toEqual([['PRODUCER_FENCED'], 2])
-    await mq.close()
   })
 
   test('reconnects, emits events about that, and publishes unanswered messages once', async () => {
@@ -139,7 +147,6 @@ describe('a client', () => {
     expect((await mq.publish('t', 'x')).offset).toBe(0)
     expect(server.broker.model.stored.length).toBe(1)
     expect(events).toEqual(['disconnected', 'reconnecting 1', 'connected'])
-    await mq.close()
   })
 
   test('waits longer and longer between connections that break at once', async () => {
@@ -157,7 +164,6 @@ describe('a client', () => {
       expect(delay).toBeGreaterThanOrEqual(5 * 2 ** i)
       expect(delay).toBeLessThanOrEqual(10 * 2 ** i)
     })
-    await mq.close()
   })
 
   test('continues after a listener has thrown an error', async () => {
@@ -174,7 +180,6 @@ describe('a client', () => {
     process.removeAllListeners('uncaughtException')
     for (const listener of before) process.on('uncaughtException', listener)
     expect(String(uncaught[0])).toContain('mine')
-    await mq.close()
   })
 
   test('is closed for good when another client takes over its id', async () => {
@@ -196,7 +201,6 @@ describe('a client', () => {
         : undefined
     await expect(mq.publish('t', 'x')).rejects.toMatchObject({ code: 'CLOSED', cause: { code: 'NOT_AUTHORIZED' } })
     await expect(mq.publish('t', 'y')).rejects.toMatchObject({ code: 'NOT_AUTHORIZED' })
-    await mq.close()
   })
 
   test('closes in time while it has no connection, and fails the calls that are left', async () => {
@@ -214,18 +218,16 @@ describe('a client', () => {
 
   test('refuses invalid calls itself, without sending them to the broker', async () => {
     const mq = await open()
-    const code = (promise: Promise<unknown>) =>
-      promise.then(
-        () => 'none',
-        (error) => error.code,
-      )
-    expect(await code(mq.publish('a/#', 'x'))).toBe('INVALID_TOPIC')
-    expect(await code(mq.publish('a', undefined))).toBe('INVALID_ARGUMENT')
-    expect(await code(mq.publish('a', 'x', { qos: 3 as never }))).toBe('INVALID_ARGUMENT')
-    expect(await code(mq.publish('a', new Uint8Array(4_000_001)))).toBe('MESSAGE_TOO_LARGE')
-    expect(await code(mq.publish('a', 'x', { signal: AbortSignal.abort() }))).toBe('ABORTED')
-    expect(await code(mq.subscribe([]))).toBe('INVALID_ARGUMENT')
-    expect(await code(mq.subscribe('a/#/b'))).toBe('INVALID_FILTER')
+    const refusals: [() => Promise<unknown>, string][] = [
+      [() => mq.publish('a/#', 'x'), 'INVALID_TOPIC'],
+      [() => mq.publish('a', undefined), 'INVALID_ARGUMENT'],
+      [() => mq.publish('a', 'x', { qos: 3 as never }), 'INVALID_ARGUMENT'],
+      [() => mq.publish('a', new Uint8Array(4_000_001)), 'MESSAGE_TOO_LARGE'],
+      [() => mq.publish('a', 'x', { signal: AbortSignal.abort() }), 'ABORTED'],
+      [() => mq.subscribe([]), 'INVALID_ARGUMENT'],
+      [() => mq.subscribe('a/#/b'), 'INVALID_FILTER'],
+    ]
+    for (const [call, code] of refusals) await expect(call(), String(call)).rejects.toMatchObject({ code })
     await mq.close()
     expect(server.count(PacketType.PUBLISH)).toBe(0)
   })
@@ -247,7 +249,6 @@ describe('a subscription', () => {
     await subscription.close()
     expect(server.broker.durables.get('d')!.unacked.toArray()).toEqual([1, 3])
     expect(await one.next()).toEqual({ done: true, value: undefined })
-    await mq.close()
   })
 
   test('with automatic acknowledgement acknowledges a little later, or when it is closed', async () => {
@@ -279,7 +280,6 @@ describe('a subscription', () => {
       [qos, false],
     ]
     expect(properties).toEqual([of(0), of(1), of(1)])
-    await mq.close()
   })
 
   test('loses no message when a loop is left', async () => {
@@ -291,7 +291,6 @@ describe('a subscription', () => {
     expect((await waiting[0]).done).toBe(true)
     fill('a')
     expect((await waiting[1]).value!.text).toBe('a')
-    await mq.close()
   })
 
   test('acknowledges over a lost connection, and fails an acknowledgement that was not confirmed in time', async () => {
@@ -314,7 +313,6 @@ describe('a subscription', () => {
     await subscription.close()
     await expect(messages[1]!.ack()).rejects.toMatchObject({ code: 'CLOSED' })
     await messages[0]!.ack()
-    await mq.close()
   })
 
   test('ends when its signal is aborted, and leaves no listener on a signal that never is', async () => {
@@ -327,7 +325,6 @@ describe('a subscription', () => {
     const { signal } = new AbortController()
     await (await mq.subscribe('t', { signal })).close()
     expect(getEventListeners(signal, 'abort')).toEqual([])
-    await mq.close()
   })
 
   test('delivers a record that cannot be decoded as a message that can be acknowledged', async () => {
@@ -345,7 +342,6 @@ describe('a subscription', () => {
     expect([bad.offset, bad.topic]).toEqual([0, 't/a'])
     await bad.ack()
     expect((await loop.next()).value!.value).toBe('good')
-    await mq.close()
   })
 
   test('with untilEnd ends after the stored messages, and says at which offset', async () => {
@@ -355,6 +351,5 @@ describe('a subscription', () => {
     const seen: string[] = []
     for await (const message of subscription) seen.push(message.text)
     expect([seen, await subscription.caughtUp(), (await subscription.next()).done]).toEqual([['a', 'b'], 10, true])
-    await mq.close()
   })
 })

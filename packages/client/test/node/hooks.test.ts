@@ -1,20 +1,17 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { DeliveredRecords } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { connect } from '../../src/node/connect.js'
 import type { ClientHook, PublishOutcome } from '../../src/node/hooks.js'
-import { LoopbackBroker } from '../harness/loopback-broker.js'
+import { loopbackClient } from '../harness/loopback-broker.js'
 
 /**
  * Starts a client with hooks.
  * @returns the client, its broker, and a function that reads the headers of published messages
  */
 async function start(...hooks: ClientHook[]) {
-  const server = await LoopbackBroker.start()
-  onTestFinished(() => server.stop())
-  const mq = await connect(server.url, { clientId: 'c', hooks })
-  onTestFinished(() => mq.close({ timeoutMs: 100 }))
+  const { server, mq } = await loopbackClient({ hooks })
   const headers = (topic: string) =>
     server.batches(topic).flatMap((batch) => {
       const records = DeliveredRecords.ofBatch(batch, crc32)

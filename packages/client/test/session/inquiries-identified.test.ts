@@ -3,16 +3,10 @@ import { crc32 } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
 import { singleBatch } from '../../src/node/publishing/single-batch.js'
 import { message, Outcome } from '../harness/messages.js'
-import { connack } from '../harness/scripted-broker.js'
-import { SessionPair } from '../harness/session-pair.js'
+import { connectedPair } from '../harness/session-pair.js'
 
 function connected() {
-  const pair = new SessionPair()
-  const open = () => {
-    pair.session.handleOpen(pair.nowMs)
-    pair.take()
-    pair.session.handlePacket(connack({ features: ['dedupe'] }), pair.nowMs)
-  }
+  const pair = connectedPair({ features: ['dedupe'] })
   const publishId = (text: string, callId: number) => {
     const outcome = new Outcome<unknown>()
     const id = { dedupeId: 'x', dedupeMs: 60_000, isReplacing: true, callId, heldMs: 0 }
@@ -20,8 +14,7 @@ function connected() {
     pair.session.inquire({ type: PacketType.PUBID, ...id, batch }, outcome, pair.nowMs)
     return outcome
   }
-  open()
-  return { pair, open, publishId }
+  return { pair, publishId }
 }
 
 test('a message with an id fails like any other if no broker answers or the client is closed', () => {
@@ -39,11 +32,10 @@ test('a message with an id fails like any other if no broker answers or the clie
 })
 
 test('of several messages that replace each other, only the last is sent again', () => {
-  const { pair, open, publishId } = connected()
+  const { pair, publishId } = connected()
   publishId('a', 1)
   publishId('b', 2)
   pair.take()
-  pair.session.handleClosed()
-  open()
-  expect(pair.take().flatMap((packet) => (packet.type === PacketType.PUBID ? [packet.callId] : []))).toEqual([2])
+  pair.reconnect({ features: ['dedupe'] })
+  expect(pair.takeAll(PacketType.PUBID).map(({ callId }) => callId)).toEqual([2])
 })

@@ -1,23 +1,15 @@
-import { type Packet, PacketType } from '@gomq/protocol'
+import { PacketType } from '@gomq/protocol'
 import { expect, test, vi } from 'vitest'
 import { message, Outcome } from '../harness/messages.js'
-import { connack } from '../harness/scripted-broker.js'
-import { SessionPair } from '../harness/session-pair.js'
+import { connectedPair, type SessionPair } from '../harness/session-pair.js'
 
 /** A connected session that has published one message with this QoS. */
 function published(qos: 0 | 1): SessionPair {
-  const pair = new SessionPair()
-  pair.session.handleOpen(pair.nowMs)
-  pair.session.handlePacket(connack(), pair.nowMs)
+  const pair = connectedPair()
   pair.session.publish(message('t', 'x', { attributes: qos }), new Outcome(), pair.nowMs)
   pair.session.flush(pair.nowMs)
   pair.take()
   return pair
-}
-
-const answerTo = ([packet]: Packet[]): Packet => {
-  expect(packet).toMatchObject({ type: PacketType.PINGREQ })
-  return { type: PacketType.PINGRESP, requestId: (packet as { requestId: number }).requestId }
 }
 
 test('a closing client waits for an answer that follows its messages of QoS 0', () => {
@@ -25,10 +17,10 @@ test('a closing client waits for an answer that follows its messages of QoS 0', 
   const { session, nowMs } = pair
   const done = vi.fn()
   session.askLastWord(done, nowMs)
-  const answer = answerTo(pair.take())
-  session.handlePacket({ type: PacketType.PINGRESP, requestId: 0 }, nowMs)
+  const { requestId } = pair.takeOnly(PacketType.PINGREQ)
+  pair.receive({ type: PacketType.PINGRESP, requestId: 0 })
   expect(done).not.toHaveBeenCalled()
-  session.handlePacket(answer, nowMs)
+  pair.receive({ type: PacketType.PINGRESP, requestId })
   expect(done).toHaveBeenCalledOnce()
 })
 

@@ -29,6 +29,10 @@ class Story {
   readonly broker = new ScriptedBroker()
   readonly lines: string[] = []
 
+  constructor() {
+    this.open()
+  }
+
   say(line: string): void {
     this.lines.push(`# ${line}`)
   }
@@ -87,7 +91,9 @@ class Story {
       ...DEAF,
       handleMissed: (from: Offset, to: Offset) => void this.lines.push(`  missed ${from} to ${to}`),
     }
-    return this.pair.session.subscribe(DURABLE, listener, waiter, this.pair.nowMs)
+    const state = this.pair.session.subscribe(DURABLE, listener, waiter, this.pair.nowMs)
+    this.run()
+    return state
   }
 
   read(state: SubscriptionState): void {
@@ -105,13 +111,11 @@ class Story {
 
 test('connect', async () => {
   const story = new Story()
-  story.open()
   await story.matches('connect')
 })
 
 test('publish: the first message is sent at once, the others together', async () => {
   const story = new Story()
-  story.open()
   for (const text of ['one', 'two', 'three']) story.publish(text)
   story.run()
   await story.matches('publish')
@@ -119,7 +123,6 @@ test('publish: the first message is sent at once, the others together', async ()
 
 test('reconnect: unanswered messages are sent again and stored once', async () => {
   const story = new Story()
-  story.open()
   story.publish('one')
   story.say('the broker stores it and the answer is lost')
   story.pair.session.flush(story.pair.nowMs)
@@ -133,9 +136,7 @@ test('reconnect: unanswered messages are sent again and stored once', async () =
 
 test('durable resume: no message arrives twice, and an unanswered acknowledgement is repeated', async () => {
   const story = new Story()
-  story.open()
   const state = story.subscribe()
-  story.run()
   story.receive(...story.broker.append('t/a', 'x', 'y', 'z'))
   story.read(state)
   story.ack(state, 0)
@@ -150,9 +151,7 @@ test('durable resume: no message arrives twice, and an unanswered acknowledgemen
 
 test('overtaken by retention: the missed range is reported, and the subscription continues after it', async () => {
   const story = new Story()
-  story.open()
   const state = story.subscribe()
-  story.run()
   story.receive(...story.broker.append('t/a', 'x'))
   story.read(state)
   story.broker.append('t/a', 'gone')
@@ -165,9 +164,7 @@ test('overtaken by retention: the missed range is reported, and the subscription
 
 test('expelled by a take-over: everything ends with the reason', async () => {
   const story = new Story()
-  story.open()
   const state = story.subscribe()
-  story.run()
   story.publish('late')
   story.receive({
     type: PacketType.DISCONNECT,

@@ -4,7 +4,7 @@ import type { PublishAck } from '../../src/session/publishing/publish-batch.js'
 import type { SubscriptionState } from '../../src/session/subscribing/subscription-state.js'
 import { message, Outcome } from '../harness/messages.js'
 import { connack, ScriptedBroker } from '../harness/scripted-broker.js'
-import { connect, DEAF, DURABLE, SessionPair } from '../harness/session-pair.js'
+import { connectedPair, DEAF, DURABLE, SessionPair } from '../harness/session-pair.js'
 
 interface Story {
   readonly outcomes: Record<string, Outcome<unknown>>
@@ -152,7 +152,7 @@ describe('a session', () => {
     const state = pair.session.subscribe(DURABLE, DEAF, outcomes[1], 1000)
     pair.session.unsubscribe(state, true, outcomes[2], 1000)
     pair.session.end(new GomqError('CLOSED', ''), null)
-    expect(outcomes.map((each) => (each.error as GomqError).code)).toEqual(['CLOSED', 'CLOSED', 'CLOSED'])
+    expect(outcomes.map((each) => each.error?.code)).toEqual(['CLOSED', 'CLOSED', 'CLOSED'])
     expect(state.end).toBe(null)
     expect(pair.session.isIdle).toBe(true)
   })
@@ -160,34 +160,34 @@ describe('a session', () => {
   test.each(['SESSION_TAKEN_OVER', 'AUTH_FAILED', 'NOT_AUTHORIZED', 'UNSUPPORTED_VERSION'] as const)(
     'is over for good when the broker says %s',
     (code) => {
-      const pair = established()
-      pair.session.handlePacket({ type: PacketType.DISCONNECT, code, message: 'so' }, 1000)
+      const pair = connectedPair()
+      pair.receive({ type: PacketType.DISCONNECT, code, message: 'so' })
       expect(pair.expelled.map((each) => each.code)).toEqual([code])
     },
   )
 
   test('reports why messages of QoS 0 are refused, and continues', () => {
-    const pair = established()
-    pair.session.handlePacket({ type: PacketType.ERROR, requestId: 0, code: 'NOT_AUTHORIZED', message: 'so' }, 1000)
+    const pair = connectedPair()
+    pair.receive({ type: PacketType.ERROR, requestId: 0, code: 'NOT_AUTHORIZED', message: 'so' })
     expect(pair.refused).toMatchObject([{ code: 'NOT_AUTHORIZED', message: 'so' }])
     expect([pair.expelled, pair.disconnects]).toEqual([[], []])
   })
 
   test('waits for another connection if the broker is stopping', () => {
-    const pair = established()
-    pair.session.handlePacket({ type: PacketType.DISCONNECT, code: 'SHUTTING_DOWN', message: '' }, 1000)
+    const pair = connectedPair()
+    pair.receive({ type: PacketType.DISCONNECT, code: 'SHUTTING_DOWN', message: '' })
     expect([pair.expelled.length, pair.disconnects.map((each) => each?.code)]).toEqual([0, ['SHUTTING_DOWN']])
   })
 
   test('refuses a packet that only clients may send', () => {
-    const pair = established()
+    const pair = connectedPair()
     const packet: Packet = { type: PacketType.CREDIT, subscriptionId: 1, messages: 1, bytes: 1 }
-    expect(() => pair.session.handlePacket(packet, 1000)).toThrow(/not allowed here/)
+    expect(() => pair.receive(packet)).toThrow(/not allowed here/)
   })
 
   test('answers pings, sends pings while nothing happens, and gives up a broker that is silent for 1.5 times the keep-alive', () => {
-    const pair = established()
-    pair.session.handlePacket({ type: PacketType.PINGREQ, requestId: 9 }, 1000)
+    const pair = connectedPair()
+    pair.receive({ type: PacketType.PINGREQ, requestId: 9 })
     expect(pair.take()).toEqual([{ type: PacketType.PINGRESP, requestId: 9 }])
     pair.session.handleTick(1000 + 15_000)
     expect(pair.take().map((each) => each.type)).toEqual([PacketType.PINGREQ])
@@ -205,14 +205,7 @@ describe('a session', () => {
       get: () => 0,
       set: () => pair.session.subscribe(DURABLE, DEAF, outcome, 1000),
     })
-    pair.session.handlePacket(connack(), 1000)
+    pair.receive(connack())
     expect(pair.take().filter((each) => each.type === PacketType.SUBSCRIBE).length).toBe(1)
   })
 })
-
-function established(): SessionPair {
-  const pair = new SessionPair()
-  connect(pair.session)
-  pair.take()
-  return pair
-}

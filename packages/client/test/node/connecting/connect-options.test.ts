@@ -68,18 +68,11 @@ test('a user name and a password are sent as PLAIN credentials, with an empty pa
 })
 
 test('a will is checked like a publish, and must fit into the first frame', () => {
-  const code = (topic: string, value: unknown) => {
-    try {
-      resolveConnectOptions({ will: { topic, value } })
-      return 'none'
-    } catch (error) {
-      return (error as { code: string }).code
-    }
-  }
-  expect(code('a/#', 'x')).toBe('INVALID_TOPIC')
-  expect(code('a', undefined)).toBe('INVALID_ARGUMENT')
-  expect(code('a', 'x'.repeat(61_000))).toBe('none')
-  expect(code('a', 'x'.repeat(62_000))).toBe('MESSAGE_TOO_LARGE')
+  const resolving = (topic: string, value: unknown) => () => resolveConnectOptions({ will: { topic, value } })
+  expect(resolving('a/#', 'x')).toThrow(expect.objectContaining({ code: 'INVALID_TOPIC' }))
+  expect(resolving('a', undefined)).toThrow(expect.objectContaining({ code: 'INVALID_ARGUMENT' }))
+  expect(resolving('a', 'x'.repeat(61_000))).not.toThrow()
+  expect(resolving('a', 'x'.repeat(62_000))).toThrow(expect.objectContaining({ code: 'MESSAGE_TOO_LARGE' }))
 })
 
 test('a program may reuse the bytes of its will', () => {

@@ -160,11 +160,8 @@ test("a client ignores a leader's address that is not valid", async () => {
 
 test('a client resets a connection that it gives up, so that no pending bytes arrive late', async () => {
   const ends: string[] = []
-  const server = createServer((socket) => socket.resume().on('error', (error) => ends.push(error.message)))
-  servers.push(server)
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  const { port } = server.address() as { port: number }
-  const { link } = linkTo([`127.0.0.1:${port}`], 30, () => undefined)
+  const { link } = linkTo([await listen()], 30, () => undefined)
+  servers[0]!.on('connection', (socket) => socket.on('error', (error) => ends.push(error.message)))
   await expect(link.connect()).rejects.toMatchObject({ code: 'UNAVAILABLE' })
   await expect.poll(() => ends).toEqual([expect.stringContaining('ECONNRESET')])
 })

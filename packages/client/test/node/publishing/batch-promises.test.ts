@@ -1,18 +1,9 @@
 import { PacketType } from '@gomq/protocol'
-import { expect, onTestFinished, test } from 'vitest'
-import { connect } from '../../../src/node/connect.js'
-import { LoopbackBroker } from '../../harness/loopback-broker.js'
-
-async function start() {
-  const server = await LoopbackBroker.start()
-  onTestFinished(() => server.stop())
-  const mq = await connect(server.url, { clientId: 'c' })
-  onTestFinished(() => mq.close({ timeoutMs: 100 }))
-  return { server, mq }
-}
+import { expect, test } from 'vitest'
+import { loopbackClient } from '../../harness/loopback-broker.js'
 
 test('messages of one batch get offsets in the order of their calls, however the program awaits them', async () => {
-  const { server, mq } = await start()
+  const { server, mq } = await loopbackClient()
   const { signal } = new AbortController()
   const acks = await Promise.all([
     mq.publish('t', 'a', { signal }),
@@ -26,7 +17,7 @@ test('messages of one batch get offsets in the order of their calls, however the
 })
 
 test('a refused batch rejects each of its publishes with the reason', async () => {
-  const { server, mq } = await start()
+  const { server, mq } = await loopbackClient()
   server.intercept = (packet) =>
     packet.type === PacketType.PUBLISH
       ? [{ type: PacketType.ERROR, requestId: packet.requestId, code: 'NOT_AUTHORIZED', message: 'not yours' }]

@@ -1,40 +1,31 @@
 import {
   decodePacket,
   encodeFrame,
-  type GomqError,
-  GROUP_DEFAULTS,
   GROUPS_FEATURE,
-  type Packet,
   PacketType,
   TRANSACTION_BATCHES_MAX,
   type TransactedPacket,
 } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
+import { handoutOf, SETTINGS } from '../../harness/group-member.js'
 import { Outcome } from '../../harness/messages.js'
-import { batchAt, connack } from '../../harness/scripted-broker.js'
-import { SessionPair } from '../../harness/session-pair.js'
+import { batchAt } from '../../harness/scripted-broker.js'
+import { connectedPair, type SessionPair } from '../../harness/session-pair.js'
 
 const NAMED = { filters: ['t'], maxAttempts: 3 }
 
 /** A member of a group that has `count` messages. */
-function working(count: number): { pair: SessionPair; held: HeldMessage[]; answer: (packet: object) => void } {
-  const pair = new SessionPair()
-  const { session } = pair
-  const answer = (packet: object) => session.handlePacket(packet as Packet, 1000)
-  session.handleOpen(1000)
-  answer(connack({ features: [GROUPS_FEATURE] }))
+function working(count: number): { pair: SessionPair; held: HeldMessage[] } {
+  const pair = connectedPair({ features: [GROUPS_FEATURE] })
   const request = { group: 'g', settings: NAMED, from: { kind: 'new' }, heldMax: 10_000, bytesMax: 1_000_000 } as const
-  const membership = session.join(request, { handleReadable() {} }, new Outcome<Membership>(), 1000)
-  const { requestId } = pair.take().at(-1) as Packet & { requestId: number }
-  const settings = { ...GROUP_DEFAULTS, filters: ['t'], priorities: [0], deadLetterTopic: 'dead/g' }
-  answer({ type: PacketType.JOINED, requestId, subscriptionId: membership.id, settings })
-  const payload = batchAt(0, 't', ...Array<string>(count).fill('x'))
-  const handout = { type: PacketType.HANDOUT, handout: 1, attempt: 1, header: null, ranges: null, payload }
-  answer({ ...handout, subscriptionId: membership.id })
+  const membership = pair.session.join(request, { handleReadable() {} }, new Outcome<Membership>(), 1000)
+  const { requestId } = pair.takeOnly(PacketType.JOIN)
+  pair.receive({ type: PacketType.JOINED, requestId, subscriptionId: membership.id, settings: SETTINGS })
+  pair.receive(handoutOf(membership, 1, 1, batchAt(0, 't', ...Array<string>(count).fill('x'))))
   const held = Array.from({ length: count }, () => membership.advance(1000)!)
   pair.take()
-  return { pair, held, answer }
+  return { pair, held }
 }
 
 const transacted = (held: HeldMessage) => held.handout.membership.transacted(held)
@@ -54,7 +45,7 @@ test('a transaction with too many batches is refused, and its messages stay with
   const batches = Array<Uint8Array>(TRANSACTION_BATCHES_MAX + 1).fill(batchAt(0, 'a', 'x'))
   const outcome = new Outcome<TransactedPacket>()
   pair.session.transact(batches, held.map(transacted), outcome, 1000)
-  expect((outcome.error as GomqError).code).toBe('LIMIT_EXCEEDED')
+  expect(outcome.error?.code).toBe('LIMIT_EXCEEDED')
   expect([pair.take(), held[0]!.isSettled]).toEqual([[], false])
 })
 
@@ -65,19 +56,16 @@ test('a transaction with a message of another client is refused, and both client
     if (!isConnected) pair.session.handleClosed()
     const outcome = new Outcome<TransactedPacket>()
     pair.session.transact([], other.held.map(transacted), outcome, 1000)
-    expect((outcome.error as GomqError).code).toBe('INVALID_ARGUMENT')
+    expect(outcome.error?.code).toBe('INVALID_ARGUMENT')
     expect([pair.take(), held[0]!.isSettled, other.held[0]!.isSettled]).toEqual([[], false, false])
   }
 })
 
 test('a member that reconnects accepts the current settings of the group, and creates the group again if it was removed', () => {
-  const { pair, answer } = working(1)
-  pair.session.handleClosed()
-  pair.session.handleOpen(1000)
-  pair.take()
-  answer(connack({ features: [GROUPS_FEATURE] }))
-  const [join] = pair.take() as (Packet & { requestId: number })[]
-  expect(join).toMatchObject({ type: PacketType.JOIN, settings: {} })
-  answer({ type: PacketType.ERROR, requestId: join!.requestId, code: 'NO_SUCH_GROUP', message: '' })
+  const { pair } = working(1)
+  pair.reconnect({ features: [GROUPS_FEATURE] })
+  const join = pair.takeOnly(PacketType.JOIN)
+  expect(join.settings).toEqual({})
+  pair.refuse(join, 'NO_SUCH_GROUP')
   expect(pair.take()).toMatchObject([{ type: PacketType.JOIN, settings: NAMED }])
 })

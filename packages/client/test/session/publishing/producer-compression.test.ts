@@ -1,52 +1,19 @@
-import {
-  Attribute,
-  batchBytesOf,
-  Compression,
-  compressionOf,
-  type GomqError,
-  type Packet,
-  PacketType,
-  type PublishPacket,
-} from '@gomq/protocol'
-import { crc32, deflate, inflate } from '@gomq/protocol/node'
-import { SeededRandom } from '@gomq/protocol/testing'
+import { Attribute, batchBytesOf, Compression, compressionOf, type PublishPacket } from '@gomq/protocol'
+import { deflate, inflate } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
-import { Producer } from '../../../src/session/publishing/producer.js'
-import type { PublishAck } from '../../../src/session/publishing/publish-batch.js'
-import { message, Outcome } from '../../harness/messages.js'
-import { ModelBroker } from '../../harness/model-broker.js'
+import { producerPair } from '../../harness/producer-pair.js'
 
 const WIDE = (text: string) => text.padEnd(1200)
 
+/** A producer that can compress, and that sends each message at once if its window allows. */
 function pair() {
-  const sent: PublishPacket[] = []
-  let id = 0
-  const producer = new Producer({
-    random: new SeededRandom(1),
-    crc32,
-    deflate,
-    inflate,
-    bufferBytesMax: 1024 * 1024,
-    wallMs: (nowMs) => nowMs,
-    nextRequestId: () => ++id,
-    send: (packet: Packet) => void sent.push({ ...(packet as PublishPacket) }),
-    isWritable: () => true,
-  })
-  const broker = new ModelBroker()
-  const publish = (value: string, init = {}): Outcome<PublishAck> => {
-    const outcome = new Outcome<PublishAck>()
-    producer.publish(message('t', value, init), outcome, 1000)
-    producer.flush()
+  const made = producerPair(undefined, { deflate, inflate })
+  const publish = (value: string, init = {}) => {
+    const outcome = made.publish('t', value, init)
+    made.producer.flush()
     return outcome
   }
-  const answer = (packets: readonly PublishPacket[]): void => {
-    for (const packet of packets) {
-      const reply = broker.handlePublish(packet, null)
-      if (reply?.type === PacketType.PUBACK) producer.handlePuback(reply)
-      if (reply?.type === PacketType.ERROR) producer.handleRefused(reply, 0)
-    }
-  }
-  return { producer, sent, broker, publish, answer }
+  return { ...made, publish }
 }
 
 const compressionsOf = (packets: readonly PublishPacket[]) => packets.map(({ batch }) => compressionOf(batch))
@@ -59,7 +26,7 @@ describe('the producer', () => {
     outcomes.push(publish(WIDE('d'), { attributes: 0 }))
     const { DEFLATE, NONE } = Compression
     expect(compressionsOf(sent)).toEqual([DEFLATE, NONE, NONE, DEFLATE])
-    answer(sent.splice(0))
+    answer()
     expect(broker.stored.map(({ text }) => text.trimEnd())).toEqual(['a', 'b', 'c'])
     expect(outcomes.map((each) => each.value?.offset)).toEqual([0, 1, 2, -1])
     producer.handleConnected(10, false)
@@ -91,24 +58,22 @@ describe('the producer', () => {
     producer.handleConnected(10, false)
     expect(compressionsOf(sent)).toEqual([Compression.NONE, Compression.NONE])
     expect(batchBytesOf(sent[0]!.batch)).toBeGreaterThan(batchBytesOf(compressed!.batch))
-    answer(sent.splice(0))
+    answer()
     expect(outcomes.map((each) => each.value?.offset)).toEqual([0, 1, 2])
     expect(broker.stored.map(({ text }) => text.trimEnd())).toEqual(['a', 'b', 'c'])
   })
 
   test('sends compressed batches with a new producer epoch after a refusal', () => {
-    const { producer, sent, publish, answer, broker } = pair()
+    const { producer, sent, publish, answer, reply, broker } = pair()
     producer.handleConnected(10, true)
     const refused = publish(WIDE('a'))
     const kept = publish(WIDE('b'))
-    const [first, second] = sent.splice(0)
-    const reply = broker.handlePublish(first!, 'LIMIT_EXCEEDED')!
-    if (reply.type === PacketType.ERROR) producer.handleRefused(reply, 0)
-    answer([second!])
+    reply(broker.handlePublish(sent.shift()!, 'LIMIT_EXCEEDED'))
+    answer()
     producer.flush()
     expect(compressionsOf(sent)).toEqual([Compression.DEFLATE])
-    answer(sent.splice(0))
-    expect([(refused.error as GomqError).code, kept.value?.offset]).toEqual(['LIMIT_EXCEEDED', 0])
+    answer()
+    expect([refused.error?.code, kept.value?.offset]).toEqual(['LIMIT_EXCEEDED', 0])
     expect(broker.stored.map(({ text }) => text.trimEnd())).toEqual(['b'])
   })
 })

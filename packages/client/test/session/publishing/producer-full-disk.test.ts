@@ -1,4 +1,3 @@
-import type { GomqError } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { producerPair as pair } from '../../harness/producer-pair.js'
 
@@ -52,7 +51,7 @@ describe('a batch refused because the disk of the broker is full', () => {
     const { producer, sent, answer, broker, outcomes, publish, untilRetry, line } = waiting()
     line.nowMs = 1000 + 100_000
     producer.handleTick(1000 + 100_000)
-    expect(outcomes.map((each) => (each.error as GomqError).code)).toEqual(['DISK_FULL', 'DISK_FULL', 'DISK_FULL'])
+    expect(outcomes.map((each) => each.error?.code)).toEqual(['DISK_FULL', 'DISK_FULL', 'DISK_FULL'])
     sent.splice(0)
     const next = publish('a', 'next', {}, line.nowMs)
     producer.flush()

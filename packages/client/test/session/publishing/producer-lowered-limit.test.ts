@@ -1,4 +1,3 @@
-import type { GomqError } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { producerPair as pair } from '../../harness/producer-pair.js'
 
@@ -16,14 +15,9 @@ test('a batch that is too large for the new limit of a broker is rejected, sent 
     answer()
     producer.flush()
   }
-  expect(outcomes.map(({ value, error }) => value?.offset ?? (error as GomqError).code)).toEqual([
-    0,
-    'MESSAGE_TOO_LARGE',
-    1,
-    2,
-  ])
-  expect((outcomes[1]!.error as GomqError).message).toMatch(/at most 5000; .* The message may still be stored/)
-  expect((later[0]!.error as GomqError).message).toMatch(/raise --message-bytes-max$/)
+  expect(outcomes.map(({ value, error }) => value?.offset ?? error?.code)).toEqual([0, 'MESSAGE_TOO_LARGE', 1, 2])
+  expect(outcomes[1]!.error?.message).toMatch(/at most 5000; .* The message may still be stored/)
+  expect(later[0]!.error?.message).toMatch(/raise --message-bytes-max$/)
   expect(broker.stored.map(({ text }) => text)).toEqual(['first', 'third', 'fourth', 'sixth'])
   expect([producer.isIdle, producer.bufferedBytes]).toEqual([true, 0])
 })

@@ -1,13 +1,4 @@
-import {
-  Attribute,
-  epoch,
-  GomqError,
-  offset,
-  PacketType,
-  type PublishPacket,
-  recordCountOf,
-  ttlMsOf,
-} from '@gomq/protocol'
+import { Attribute, GomqError, PacketType, type PublishPacket, recordCountOf, ttlMsOf } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { BATCH_OPEN_SHARE, BUFFER_SHARE, BULK_BUFFER_SHARE, PARKED_PUBLISHES_MAX } from '../../../src/session/limits.js'
@@ -34,7 +25,7 @@ describe('the producer', () => {
   test('keeps the order over all topics if that is requested, and otherwise the order of each topic', () => {
     const steps = ['clamp 1', 'clamp 2', 'stamp 3', 'clamp 4', 'stamp 5', 'stamp 6']
     for (const keepsOrder of [true, false]) {
-      const { line, answerAll, publish, broker } = pair(1024 * 1024, keepsOrder)
+      const { line, answerAll, publish, broker } = pair(undefined, { keepsOrder })
       line.isOpen = false
       for (const step of steps) publish(step.slice(0, 5), step)
       line.isOpen = true
@@ -109,7 +100,7 @@ describe('the producer', () => {
       producer.flush()
       reply(broker.handlePublish(sent.shift()!, code))
       answerAll()
-      expect((refused.error as GomqError).code).toBe(code)
+      expect(refused.error?.code).toBe(code)
       expect(behind.map((each) => each.value?.offset)).toEqual([0, 1])
       expect(broker.stored.map((each) => each.text)).toEqual(['behind', 'behind too'])
     },
@@ -127,7 +118,7 @@ describe('the producer', () => {
       const reply = forgetful.handlePublish(packet, null)
       if (reply?.type === PacketType.ERROR) producer.handleRefused(reply, 1000)
     }
-    expect((lost.error as GomqError).code).toBe('OUTCOME_UNKNOWN')
+    expect(lost.error?.code).toBe('OUTCOME_UNKNOWN')
     expect(broker.stored.length).toBe(1)
     const next = publish('t', 'z')
     expect(forgetful.handlePublish(sent[0]!, null)?.type).toBe(PacketType.PUBACK)
@@ -174,7 +165,7 @@ describe('the producer', () => {
     producer.flush()
     const [first, second] = sent.splice(0)
     producer.handleTick(1100)
-    expect((behind.error as GomqError).code).toBe('TIMEOUT')
+    expect(behind.error?.code).toBe('TIMEOUT')
     reply(broker.handlePublish(first!, 'LIMIT_EXCEEDED'))
     reply(broker.handlePublish(second!, null))
     expect(sent).toEqual([])
@@ -208,19 +199,10 @@ describe('the producer', () => {
   })
 
   test('reports buffer space earlier for bulk publishes, which share a promise, than for single publishes', () => {
-    const { producer, publish, sent } = pair(800)
+    const { producer, publish, sent, broker, reply } = pair(800)
     // Each message gets a batch of its own.
     for (const topic of ['a', 'b', 'c']) publish(topic, topic.repeat(100))
-    const answerOne = () => {
-      const { requestId } = sent.shift()!
-      producer.handlePuback({
-        type: PacketType.PUBACK,
-        requestId,
-        baseOffset: offset(0),
-        epoch: epoch(1),
-        durability: 'synced',
-      })
-    }
+    const answerOne = () => reply(broker.handlePublish(sent.shift()!, null))
     const [each, bulk] = [new Outcome<void>(), new Outcome<void>()]
     producer.waitForBufferSpace(BUFFER_SHARE, each)
     producer.waitForBufferSpace(BULK_BUFFER_SHARE, bulk)
@@ -242,13 +224,13 @@ describe('the producer', () => {
     producer.handleTick(10_999)
     expect(space.isSettled).toBe(false)
     producer.handleTick(11_000)
-    expect((stuck.error as GomqError).code).toBe('TIMEOUT')
+    expect(stuck.error?.code).toBe('TIMEOUT')
     expect(space.value).toBe(true)
     expect(producer.bufferedBytes).toBeGreaterThan(100)
     const parked = publish('t', 'y', {}, 11_000)
     expect(producer.hasBufferSpace(BUFFER_SHARE)).toBe(false)
     producer.handleTick(21_000)
-    expect((parked.error as GomqError).code).toBe('TIMEOUT')
+    expect(parked.error?.code).toBe('TIMEOUT')
     expect(producer.hasBufferSpace(BUFFER_SHARE)).toBe(true)
   })
 
@@ -292,7 +274,7 @@ describe('the producer', () => {
     const space = new Outcome<void>()
     producer.waitForBufferSpace(BUFFER_SHARE, space)
     producer.abandon(new GomqError('CLOSED', ''))
-    expect([...outcomes, space].map((each) => (each.error as GomqError).code)).toEqual(['CLOSED', 'CLOSED', 'CLOSED'])
+    expect([...outcomes, space].map((each) => each.error?.code)).toEqual(['CLOSED', 'CLOSED', 'CLOSED'])
     expect(producer.isIdle).toBe(true)
     expect(producer.bufferedBytes).toBe(0)
   })
@@ -361,7 +343,7 @@ function live(seed: number): void {
   expect(new Set(texts).size, `${label}: nothing is stored twice`).toBe(texts.length)
   for (const { text, topic, outcome } of published) {
     if (outcome.value === undefined) {
-      if (['DISK_FULL', 'NOT_AUTHORIZED'].includes((outcome.error as GomqError).code))
+      if (['DISK_FULL', 'NOT_AUTHORIZED'].includes(outcome.error!.code))
         expect(texts, `${label}: what was refused is not stored`).not.toContain(text)
       continue
     }
@@ -383,7 +365,7 @@ test('a producer settles every publish, and acknowledged messages are stored onc
 })
 
 test('a message that the next broker would refuse by closing the connection is rejected, and the others are stored', () => {
-  const { producer, broker, answer, answerAll, publish } = pair()
+  const { producer, answer, answerAll, publish } = pair()
   const [small, large] = [publish('a', 'x'), publish('b', 'x'.repeat(5000))]
   const waiting = publish('c', 'y'.repeat(5000))
   // The answers to the sent packets are lost with the connection.
@@ -391,13 +373,13 @@ test('a message that the next broker would refuse by closing the connection is r
   answerAll()
   const after = publish('d', 'x')
   answer()
-  expect([small, large, waiting, after].map((each) => (each.error as { code?: string } | undefined)?.code)).toEqual([
+  expect([small, large, waiting, after].map((each) => each.error?.code)).toEqual([
     undefined,
     'MESSAGE_TOO_LARGE',
     'MESSAGE_TOO_LARGE',
     undefined,
   ])
-  expect([small.isSettled, after.isSettled, broker !== undefined]).toEqual([true, true, true])
+  expect([small.isSettled, after.isSettled]).toEqual([true, true])
 })
 
 test('a program may reuse its bytes as soon as publish has returned, also if the message waits for buffer space', () => {

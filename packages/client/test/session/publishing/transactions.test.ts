@@ -1,16 +1,9 @@
-import {
-  BatchBuilder,
-  DeliveredRecords,
-  type Offset,
-  type Packet,
-  PacketType,
-  type ProducerId,
-  stampLeader,
-} from '@gomq/protocol'
-import { crc32 } from '@gomq/protocol/node'
+import { type Offset, type Packet, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { Transactions } from '../../../src/session/publishing/transactions.js'
-import { type SubscriptionRequest, SubscriptionState } from '../../../src/session/subscribing/subscription-state.js'
+import { SubscriptionState } from '../../../src/session/subscribing/subscription-state.js'
+import { recordsAt } from '../../harness/scripted-broker.js'
+import { DEAF, DURABLE, drain } from '../../harness/session-pair.js'
 
 /**
  * A durable subscription that has delivered the messages at offsets 0, 1 and 2, and transactions on the same
@@ -27,26 +20,9 @@ function working() {
     send: (packet) => void sent.push(packet),
     sendInOrder: (_, send) => send(),
   })
-  const request: SubscriptionRequest = {
-    filters: ['a'],
-    qos: 1,
-    name: 's',
-    from: { kind: 'earliest' },
-    retained: false,
-    untilEnd: false,
-    prefetchMessages: 10,
-    prefetchBytes: 10_000,
-    gathersAcks: false,
-  }
-  const ignore = () => undefined
-  const listener = { handleReadable: ignore, handleTail: ignore, handleLag: ignore, handleMissed: ignore }
-  const state = new SubscriptionState(1, request, listener)
-  const handedOut = () => {
-    const offsets: number[] = []
-    while (state.advance()) offsets.push(state.records.offsetAt(state.index))
-    return offsets
-  }
-  const deliver = (...values: string[]) => state.handleDeliver(recordsOf(values))
+  const state = new SubscriptionState(1, DURABLE, DEAF)
+  const handedOut = () => drain(state).map(([offset]) => offset)
+  const deliver = (...values: string[]) => state.handleDeliver(recordsAt(0, ...values))
   deliver('m0', 'm1', 'm2')
   expect(handedOut()).toEqual([0, 1, 2])
   const outcomes: string[] = []
@@ -63,15 +39,6 @@ function working() {
     state.subscribePacket(1)
   }
   return { sent, state, transactions, handedOut, deliver, transact, outcomes, connectAgain }
-}
-
-function recordsOf(values: readonly string[]): DeliveredRecords {
-  const builder = new BatchBuilder('a', 1)
-  for (const value of values) builder.append({ timestampDeltaMs: 0, key: null, value, headers: null })
-  const producer = { baseTimestampMs: 0, producerId: 0 as ProducerId, producerEpoch: 0, firstSequence: 0 }
-  const batch = builder.finish(producer, crc32)
-  stampLeader(batch, 0 as Offset, 1 as never, 0)
-  return DeliveredRecords.ofBatch(batch, crc32)
 }
 
 const transacted = { type: PacketType.TRANSACTED, requestId: 7, baseOffsets: [], epoch: 1, durability: 1 } as never

@@ -1,28 +1,20 @@
-import { type Offset, type Packet, PacketType } from '@gomq/protocol'
+import { PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { Outcome } from '../../harness/messages.js'
-import { batchAt, connack } from '../../harness/scripted-broker.js'
-import { connect, DEAF, DURABLE, SessionPair } from '../../harness/session-pair.js'
+import { batchAt } from '../../harness/scripted-broker.js'
+import { connectedPair, DEAF, DURABLE } from '../../harness/session-pair.js'
 
 function subscribed() {
-  const pair = new SessionPair()
+  const pair = connectedPair()
   const { session } = pair
-  connect(session)
   const lags: number[] = []
   const listener = { ...DEAF, handleLag: (lagRecords: number) => void lags.push(lagRecords) }
   const state = session.subscribe(DURABLE, listener, new Outcome(), 1000)
-  const { requestId } = pair.take().at(-1) as Packet & { requestId: number }
-  session.handlePacket(
-    { type: PacketType.SUBACK, requestId, subscriptionId: 1, startOffset: 0 as Offset, resumed: false },
-    1000,
-  )
-  const asked = () => pair.take().filter((packet) => packet.type === PacketType.LAGREQ)
+  pair.suback(pair.takeOnly(PacketType.SUBSCRIBE))
+  const asked = () => pair.takeAll(PacketType.LAGREQ)
   const answer = (requestId: number, position: number, highWatermark: number) =>
-    session.handlePacket(
-      { type: PacketType.LAGRESP, requestId, position: position as Offset, highWatermark: highWatermark as Offset },
-      1000,
-    )
-  return { session, state, lags, asked, answer }
+    pair.receive({ type: PacketType.LAGRESP, requestId, position, highWatermark })
+  return { pair, session, state, lags, asked, answer }
 }
 
 test('without a listener for lag, the client does not ask for it', () => {
@@ -49,17 +41,14 @@ test('with a listener the client asks once a second, but not before the last ans
 })
 
 test('the lag includes messages that wait in the client, and is reported when it changes', () => {
-  const { session, state, lags, asked, answer } = subscribed()
+  const { pair, session, state, lags, asked, answer } = subscribed()
   session.watchLag(true, 1000)
   const ask = (nowMs: number, position: number, highWatermark: number) => {
     session.handleTick(nowMs)
     answer(asked()[0]!.requestId, position, highWatermark)
   }
   ask(1000, 0, 0)
-  session.handlePacket(
-    { type: PacketType.DELIVER, subscriptionId: 1, header: null, ranges: null, payload: batchAt(0, 't/a', 'x', 'y') },
-    1000,
-  )
+  pair.deliver(batchAt(0, 't/a', 'x', 'y'))
   ask(2000, 2, 10)
   ask(3000, 2, 10)
   while (state.advance());
@@ -68,19 +57,15 @@ test('the lag includes messages that wait in the client, and is reported when it
 })
 
 test('a lag request that was lost with its connection is repeated on the next one, and a refusal is ignored', () => {
-  const { session, asked } = subscribed()
+  const { pair, session, asked } = subscribed()
   session.watchLag(true, 1000)
   session.handleTick(1000)
-  session.handleClosed()
-  session.handleOpen(1500)
-  session.handlePacket(connack(), 1500)
+  pair.nowMs = 1500
+  pair.reconnect()
   asked()
   session.handleTick(2000)
-  const [again] = asked()
-  session.handlePacket(
-    { type: PacketType.ERROR, requestId: again!.requestId, code: 'NO_SUCH_SUBSCRIPTION', message: '' },
-    2000,
-  )
+  pair.nowMs = 2000
+  pair.refuse(asked()[0]!, 'NO_SUCH_SUBSCRIPTION')
   session.handleTick(3000)
   expect(asked().length).toBe(1)
 })

@@ -1,7 +1,7 @@
-import { type Offset, type Packet, PacketType } from '@gomq/protocol'
+import { type Offset, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { Outcome } from '../../harness/messages.js'
-import { batchAt, connack } from '../../harness/scripted-broker.js'
+import { batchAt } from '../../harness/scripted-broker.js'
 import { DEAF, DURABLE, drain, SessionPair } from '../../harness/session-pair.js'
 
 function subscribed(init: Partial<typeof DURABLE> = {}) {
@@ -10,27 +10,14 @@ function subscribed(init: Partial<typeof DURABLE> = {}) {
   const told: number[][] = []
   const listener = { ...DEAF, handleMissed: (from: Offset, to: Offset) => void told.push([from, to]) }
   const state = session.subscribe({ ...DURABLE, ...init }, listener, new Outcome(), 1000)
-  const receive = (packet: Packet) => session.handlePacket(packet, 1000)
   const missed = (from: number, to: number, subscriptionId = 1) =>
-    receive({ type: PacketType.MISSED, subscriptionId, from: from as Offset, to: to as Offset })
-  const deliver = (offset: number, ...values: string[]) =>
-    receive({
-      type: PacketType.DELIVER,
-      subscriptionId: 1,
-      header: null,
-      ranges: null,
-      payload: batchAt(offset, 't/a', ...values),
-    })
+    pair.receive({ type: PacketType.MISSED, subscriptionId, from, to })
+  const deliver = (offset: number, ...values: string[]) => pair.deliver(batchAt(offset, 't/a', ...values))
   /** Connects and answers SUBSCRIBE. @returns the SUBSCRIBE packet */
   const connect = (startOffset: number) => {
-    session.handleClosed()
-    session.handleOpen(1000)
-    receive(connack())
-    const packet = pair.take().findLast(({ type }) => type === PacketType.SUBSCRIBE)
-    if (packet?.type !== PacketType.SUBSCRIBE) throw new Error('no SUBSCRIBE was sent')
-    const { requestId } = packet
-    const resumed = startOffset > 0
-    receive({ type: PacketType.SUBACK, requestId, subscriptionId: 1, startOffset: startOffset as Offset, resumed })
+    pair.reconnect()
+    const packet = pair.takeOnly(PacketType.SUBSCRIBE)
+    pair.suback(packet, startOffset)
     return packet
   }
   connect(0)

@@ -1,7 +1,7 @@
-import { type LogRun, type Offset, type Packet, PacketType } from '@gomq/protocol'
+import { type LogRun, type Offset, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { Outcome } from '../../harness/messages.js'
-import { batchAt, connack } from '../../harness/scripted-broker.js'
+import { batchAt } from '../../harness/scripted-broker.js'
 import { DEAF, DURABLE, drain, SessionPair } from '../../harness/session-pair.js'
 
 const run = (id: string, startOffset: number): LogRun => ({ id, startOffset: startOffset as Offset })
@@ -13,22 +13,13 @@ function subscribed(init: Partial<typeof DURABLE> = {}) {
   const told: number[][] = []
   const listener = { ...DEAF, handleRewound: (from: Offset, to: Offset) => void told.push([from, to]) }
   const state = session.subscribe({ ...DURABLE, ...init }, listener, new Outcome(), 1000)
-  const receive = (packet: Packet) => session.handlePacket(packet, 1000)
-  const deliver = (offset: number, ...values: string[]) => {
-    const payload = batchAt(offset, 't/a', ...values)
-    receive({ type: PacketType.DELIVER, subscriptionId: 1, header: null, ranges: null, payload })
-  }
+  const deliver = (offset: number, ...values: string[]) => pair.deliver(batchAt(offset, 't/a', ...values))
   /** Connects to a broker whose log has these runs. @returns SUBSCRIBE and the acknowledgements that were sent */
   const connect = (logRuns: LogRun[] | undefined, startOffset = 0) => {
-    session.handleClosed()
-    session.handleOpen(1000)
-    receive({ ...connack(), ...(logRuns && { logRuns }) } as Packet)
-    const subscribe = pair.take().findLast(({ type }) => type === PacketType.SUBSCRIBE)
-    if (subscribe?.type !== PacketType.SUBSCRIBE) throw new Error('no SUBSCRIBE was sent')
-    const { requestId } = subscribe
-    const resumed = startOffset > 0
-    receive({ type: PacketType.SUBACK, requestId, subscriptionId: 1, startOffset: startOffset as Offset, resumed })
-    return { subscribe, acks: pair.take().filter(({ type }) => type === PacketType.ACK) }
+    pair.reconnect(logRuns && { logRuns })
+    const subscribe = pair.takeOnly(PacketType.SUBSCRIBE)
+    pair.suback(subscribe, startOffset)
+    return { subscribe, acks: pair.takeAll(PacketType.ACK) }
   }
   connect([run('a', 0)])
   deliver(0, 'old 0', 'old 1', 'old 2')

@@ -1,29 +1,21 @@
-import { type ErrorCode, type GomqError, type Offset, type Packet, PacketType } from '@gomq/protocol'
+import { type Offset, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { SubscriptionState } from '../../../src/session/subscribing/subscription-state.js'
 import { Outcome } from '../../harness/messages.js'
-import { batchAt, connack } from '../../harness/scripted-broker.js'
-import { connect, DEAF, DURABLE, drain, reconnect, SessionPair } from '../../harness/session-pair.js'
+import { batchAt } from '../../harness/scripted-broker.js'
+import { connectedPair, DEAF, DURABLE, drain } from '../../harness/session-pair.js'
 
 function opened(isAnswered = true, init: Partial<typeof DURABLE> = {}) {
-  const pair = new SessionPair()
+  const pair = connectedPair()
   const { session } = pair
-  connect(session)
-  pair.take()
   const standing = new Outcome<SubscriptionState>()
   const state = session.subscribe({ ...DURABLE, ...init }, DEAF, standing, 1000)
-  const asked = pair.take()[0] as Packet & { requestId: number }
-  const answer = (packet: object) => session.handlePacket(packet as Packet, 1000)
-  const suback = () =>
-    answer({
-      type: PacketType.SUBACK,
-      requestId: asked.requestId,
-      subscriptionId: 1,
-      startOffset: 0 as Offset,
-      resumed: false,
-    })
-  const refuse = (requestId: number, code: ErrorCode) =>
-    answer({ type: PacketType.ERROR, requestId, code, message: '' })
+  const asked = pair.takeOnly(PacketType.SUBSCRIBE)
+  const suback = () => pair.suback(asked)
+  const unsuback = () => {
+    const { requestId } = pair.takeOnly(PacketType.UNSUBSCRIBE)
+    pair.receive({ type: PacketType.UNSUBACK, requestId })
+  }
   if (isAnswered) suback()
   const leave = (forget = false) => {
     const outcome = new Outcome<void>()
@@ -31,60 +23,48 @@ function opened(isAnswered = true, init: Partial<typeof DURABLE> = {}) {
     return outcome
   }
   const deliver = () => {
-    answer({
-      type: PacketType.DELIVER,
-      subscriptionId: 1,
-      header: null,
-      ranges: null,
-      payload: batchAt(0, 't/a', 'x', 'y'),
-    })
+    pair.deliver(batchAt(0, 't/a', 'x', 'y'))
     return drain(state)
   }
   const types = () => pair.take().map((packet) => packet.type)
-  return { pair, session, standing, state, asked, answer, suback, refuse, leave, deliver, types }
+  return { pair, session, standing, state, asked, suback, unsuback, leave, deliver, types }
 }
-const codeOf = (outcome: { error: Error | undefined }) => (outcome.error as GomqError | undefined)?.code
 
 describe('closing a subscription', () => {
   test('waits for earlier acknowledgements', () => {
-    const { session, state, answer, leave, deliver, pair } = opened()
+    const { session, state, leave, deliver, unsuback, pair, types } = opened()
     deliver()
     const ack = state.ack(0 as Offset)!
     const left = leave()
-    const packets = pair.take()
-    expect(packets.map((packet) => packet.type)).toEqual([PacketType.ACK])
-    answer({ type: PacketType.ACKED, requestId: ack.requestId })
+    expect(types()).toEqual([PacketType.ACK])
+    pair.receive({ type: PacketType.ACKED, requestId: ack.requestId })
     expect(ack.outcome).toBe(null)
-    const last = pair.take()[0] as Packet & { requestId: number }
-    expect([last.type, left.isSettled]).toEqual([PacketType.UNSUBSCRIBE, false])
-    answer({ type: PacketType.UNSUBACK, requestId: last.requestId })
+    expect(left.isSettled).toBe(false)
+    unsuback()
     expect([left.value, state.end, session.isIdle]).toEqual([true, null, true])
   })
 
   test('a second time meanwhile waits for the same end, and sends one UNSUBSCRIBE', () => {
-    const { answer, leave, pair } = opened()
+    const { leave, unsuback } = opened()
     const outcomes = [leave(), leave()]
-    const packets = pair.take() as (Packet & { requestId: number })[]
-    expect(packets.length).toBe(1)
-    answer({ type: PacketType.UNSUBACK, requestId: packets[0]!.requestId })
+    unsuback()
     expect(outcomes.map((each) => each.value)).toEqual([true, true])
-    expect([leave().value, codeOf(leave(true))]).toEqual([true, 'CLOSED'])
+    expect([leave().value, leave(true).error?.code]).toEqual([true, 'CLOSED'])
   })
 
   test('before it was confirmed rejects its subscribe call', () => {
-    const { answer, leave, pair, standing, suback } = opened(false)
+    const { leave, pair, standing, suback, unsuback } = opened(false)
     const left = leave()
     expect(pair.take(), 'the broker may not know it yet').toEqual([])
     suback()
-    const asked = pair.take()[0] as Packet & { requestId: number }
-    answer({ type: PacketType.UNSUBACK, requestId: asked.requestId })
-    expect([codeOf(standing), left.value]).toEqual(['CLOSED', true])
+    unsuback()
+    expect([standing.error?.code, left.value]).toEqual(['CLOSED', true])
   })
 
   test('succeeds if the broker does not know it', () => {
-    const { refuse, leave, pair } = opened()
+    const { leave, pair } = opened()
     const left = leave()
-    refuse((pair.take()[0] as Packet & { requestId: number }).requestId, 'NO_SUCH_SUBSCRIPTION')
+    pair.refuse(pair.takeOnly(PacketType.UNSUBSCRIBE), 'NO_SUCH_SUBSCRIPTION')
     expect(left.value).toBe(true)
   })
 
@@ -96,12 +76,12 @@ describe('closing a subscription', () => {
     forgotten.session.handleClosed()
     const left = forgotten.leave(true)
     expect(left.isSettled).toBe(false)
-    connect(forgotten.session)
-    expect(forgotten.types()).toEqual([PacketType.CONNECT, PacketType.SUBSCRIBE])
+    forgotten.pair.connect()
+    expect(forgotten.types()).toEqual([PacketType.SUBSCRIBE])
     forgotten.suback()
     expect(forgotten.types()).toEqual([PacketType.UNSUBSCRIBE])
     forgotten.session.handleTick(11_000)
-    expect(codeOf(left)).toBe('TIMEOUT')
+    expect(left.error?.code).toBe('TIMEOUT')
   })
 })
 
@@ -113,29 +93,28 @@ describe('opening a subscription', () => {
     // The client sends a ping while it waits.
     expect(types()).toEqual([PacketType.PINGREQ])
     session.handleTick(11_000)
-    expect([codeOf(standing), types()]).toEqual(['TIMEOUT', [PacketType.UNSUBSCRIBE]])
+    expect([standing.error?.code, types()]).toEqual(['TIMEOUT', [PacketType.UNSUBSCRIBE]])
     suback()
     expect(types()).toEqual([PacketType.UNSUBSCRIBE])
   })
 
   test('fails with the reason if it is refused', () => {
-    const { standing, refuse, asked, state } = opened(false)
-    refuse(asked.requestId, 'LIMIT_EXCEEDED')
-    expect([codeOf(standing), state.end?.code]).toEqual(['LIMIT_EXCEEDED', 'LIMIT_EXCEEDED'])
+    const { pair, standing, asked, state } = opened(false)
+    pair.refuse(asked, 'LIMIT_EXCEEDED')
+    expect([standing.error?.code, state.end?.code]).toEqual(['LIMIT_EXCEEDED', 'LIMIT_EXCEEDED'])
   })
 
   test('is repeated on the next connection if the broker was stopping', () => {
-    const { session, standing, refuse, asked, types } = opened(false)
-    refuse(asked.requestId, 'SHUTTING_DOWN')
-    reconnect(session)
-    expect([standing.isSettled, types()]).toEqual([false, [PacketType.CONNECT, PacketType.SUBSCRIBE]])
+    const { pair, standing, asked, types } = opened(false)
+    pair.refuse(asked, 'SHUTTING_DOWN')
+    pair.reconnect()
+    expect([standing.isSettled, types()]).toEqual([false, [PacketType.SUBSCRIBE]])
   })
 
   test('again after a reconnect ends the iteration with the reason if it is refused', () => {
-    const { session, pair, refuse, state } = opened()
-    reconnect(session)
-    const again = pair.take()[1] as Packet & { requestId: number }
-    refuse(again.requestId, 'OFFSET_OUT_OF_RANGE')
+    const { pair, state } = opened()
+    pair.reconnect()
+    pair.refuse(pair.takeOnly(PacketType.SUBSCRIBE), 'OFFSET_OUT_OF_RANGE')
     expect(state.end?.code).toBe('OFFSET_OUT_OF_RANGE')
   })
 })
@@ -147,31 +126,24 @@ test('on another connection acknowledgements, credit and closing wait until the 
   state.ack(0 as Offset)
   flush()
   expect(types()).toEqual([PacketType.ACK])
-  reconnect(session)
+  pair.reconnect()
   state.ack(1 as Offset)
   deliver()
   flush()
-  expect(types(), 'the broker may carry out SUBSCRIBE later').toEqual([PacketType.CONNECT, PacketType.SUBSCRIBE])
+  expect(types(), 'the broker may carry out SUBSCRIBE later').toEqual([PacketType.SUBSCRIBE])
   leave(true)
   expect(types()).toEqual([])
   suback()
-  const [ack, ...more] = pair.take() as (Packet & { requestId: number })[]
-  expect([ack!.type, more]).toEqual([PacketType.ACK, []])
+  expect(types()).toEqual([PacketType.ACK])
 })
 
 test('credit for messages that were consumed before the subscription is confirmed again is sent afterwards', () => {
-  const { session, state, answer, suback, types } = opened()
-  answer({
-    type: PacketType.DELIVER,
-    subscriptionId: 1,
-    header: null,
-    ranges: null,
-    payload: batchAt(0, 't/a', ...'abcdef'),
-  })
-  reconnect(session)
+  const { session, state, pair, suback, types } = opened()
+  pair.deliver(batchAt(0, 't/a', ...'abcdef'))
+  pair.reconnect()
   expect(drain(state)).toHaveLength(6)
   session.flush(1000)
-  expect(types()).toEqual([PacketType.CONNECT, PacketType.SUBSCRIBE])
+  expect(types()).toEqual([PacketType.SUBSCRIBE])
   suback()
   expect(types()).toEqual([PacketType.CREDIT])
 })
@@ -192,14 +164,11 @@ describe('acknowledgements that may be delayed', () => {
   })
 
   test('delay neither credit nor another subscription', () => {
-    const { session, state, answer, types, pair } = gathering()
-    const payload = batchAt(0, 't/a', ...'abcdef')
-    answer({ type: PacketType.DELIVER, subscriptionId: 1, header: null, ranges: null, payload })
+    const { session, state, types, pair } = gathering()
+    pair.deliver(batchAt(0, 't/a', ...'abcdef'))
     const other = session.subscribe(DURABLE, DEAF, new Outcome<SubscriptionState>(), 1000)
-    const asked = pair.take()[0] as Packet & { requestId: number }
-    const startOffset = 0 as Offset
-    answer({ type: PacketType.SUBACK, requestId: asked.requestId, subscriptionId: 2, startOffset, resumed: false })
-    answer({ type: PacketType.DELIVER, subscriptionId: 2, header: null, ranges: null, payload: batchAt(0, 't/a', 'x') })
+    pair.suback(pair.takeOnly(PacketType.SUBSCRIBE))
+    pair.deliver(batchAt(0, 't/a', 'x'), other.id)
     expect(drain(state)).toHaveLength(6)
     drain(other)
     state.ack(0 as Offset)
@@ -220,21 +189,21 @@ describe('acknowledgements that may be delayed', () => {
     lost.deliver()
     lost.state.ack(0 as Offset)
     lost.session.flush(1000, false)
-    reconnect(lost.session)
+    lost.pair.reconnect()
     lost.types()
     lost.suback()
     expect(lost.types()).toEqual([PacketType.ACK])
   })
 
   test('wait for the answer to earlier ones, and then for their time again', () => {
-    const { session, state, deliver, answer, pair, types } = gathering()
+    const { session, state, deliver, pair, types } = gathering()
     deliver()
     state.ack(0 as Offset)
     session.flush(1000, true)
-    const first = pair.take()[0] as Packet & { requestId: number }
+    const first = pair.takeOnly(PacketType.ACK)
     state.ack(1 as Offset)
     expect([session.flush(1000, true), types()]).toEqual([false, []])
-    answer({ type: PacketType.ACKED, requestId: first.requestId })
+    pair.receive({ type: PacketType.ACKED, requestId: first.requestId })
     expect([session.flush(1001, false), types()]).toEqual([true, []])
     session.flush(1006, true)
     expect(types()).toEqual([PacketType.ACK])
@@ -244,43 +213,34 @@ describe('acknowledgements that may be delayed', () => {
 describe('a subscription for which the broker would close the connection', () => {
   const many = { filters: Array.from({ length: 65 }, (_, i) => `t/${i}`) }
 
-  const codeOf = (outcome: Outcome<SubscriptionState>) => (outcome.error as GomqError | undefined)?.code
-
   test('fails without being sent if it has too many filters', () => {
     const outcome = (filtersMax?: number) => {
-      const pair = new SessionPair()
-      connect(pair.session, { filtersMax })
-      pair.take()
+      const pair = connectedPair({ filtersMax })
       const standing = new Outcome<SubscriptionState>()
       pair.session.subscribe({ ...DURABLE, ...many }, DEAF, standing, 1000)
-      return [pair.take().length, codeOf(standing)]
+      return [pair.take().length, standing.error?.code]
     }
     expect(outcome()).toEqual([0, 'LIMIT_EXCEEDED'])
     expect(outcome(1000)).toEqual([1, undefined])
   })
 
   test('ends if another broker accepts fewer filters', () => {
-    const pair = new SessionPair()
-    connect(pair.session, { filtersMax: 1000 })
+    const pair = connectedPair({ filtersMax: 1000 })
     const state = pair.session.subscribe({ ...DURABLE, ...many }, DEAF, new Outcome<SubscriptionState>(), 1000)
-    pair.session.handleClosed()
-    pair.session.handleOpen(1000)
     pair.take()
-    pair.session.handlePacket(connack(), 1000)
+    pair.reconnect()
     expect([pair.take().length, state.end?.code]).toEqual([0, 'LIMIT_EXCEEDED'])
   })
 
   test('is not sent again: the first one without an answer fails, and the later ones are opened', () => {
-    const pair = new SessionPair()
-    connect(pair.session)
+    const pair = connectedPair()
     const [first, second] = [new Outcome<SubscriptionState>(), new Outcome<SubscriptionState>()]
     for (const outcome of [first, second]) pair.session.subscribe({ ...DURABLE, name: null }, DEAF, outcome, 1000)
     pair.session.handlePacket({ type: PacketType.DISCONNECT, code: 'MALFORMED_FRAME', message: 'no' }, 1000)
     pair.session.handleClosed()
-    expect([codeOf(first), codeOf(second)]).toEqual(['MALFORMED_FRAME', undefined])
-    pair.session.handleOpen(1000)
+    expect([first.error?.code, second.error?.code]).toEqual(['MALFORMED_FRAME', undefined])
     pair.take()
-    pair.session.handlePacket(connack(), 1000)
+    pair.connect()
     expect(pair.take().map((packet) => packet.type)).toEqual([PacketType.SUBSCRIBE])
   })
 })
