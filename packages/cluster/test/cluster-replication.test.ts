@@ -10,6 +10,9 @@ const described = (batch: Uint8Array) => ({
   message: messageOf(batch),
 })
 
+/** A disk that replaces the one of a broker. */
+const NEW_DISK: Disk = { log: { storeId: 'new' }, record: undefined, snapshot: undefined }
+
 describe('a cluster', () => {
   it('forms when f + 1 brokers are there, elects a leader, and commits what all brokers in sync have', async () => {
     const { clock, start } = world()
@@ -217,7 +220,7 @@ describe('members that are behind', () => {
     const { clock, coordinator, others, start, inSync, leader } = await cluster()
     const id = others[0]!.node.id
     others[0]!.crash()
-    const again = start(id, { log: { storeId: 'new' }, record: undefined, snapshot: undefined })
+    const again = start(id, NEW_DISK)
     await clock.run(5000)
     expect(inSync()).toEqual(['a', 'b', 'c'])
     expect(coordinator.store.view().inSync!.members.find((member) => member.id === id)?.storeId).toBe('new')
@@ -231,7 +234,7 @@ describe('members that are behind', () => {
     leader.node.snapshots.newest = { beginOffset: end, bytes: new Uint8Array(1_000_000).fill(7) }
     const { boundaries } = leader.node.log
     leader.node.log.advanceStart(boundaries[8]!)
-    const again = start(id, { log: { storeId: 'new' }, record: undefined, snapshot: undefined })
+    const again = start(id, NEW_DISK)
     await clock.run(5000)
     expect(inSync()).toEqual(['a', 'b', 'c'])
     expect(again.node.snapshots.newest?.beginOffset).toBe(end)
@@ -252,7 +255,7 @@ describe('members that are behind', () => {
       others[0]!.crash()
       leader.node.snapshots.newest = { beginOffset: end, bytes: new Uint8Array(1_000_000).fill(7) }
       leader.node.log.advanceStart(leader.node.log.boundaries[8]!)
-      const again = start(id, { log: { storeId: 'new' }, record: undefined, snapshot: undefined })
+      const again = start(id, NEW_DISK)
       const { snapshots } = again.node
       const install = snapshots.install.bind(snapshots)
       let refusals = 2

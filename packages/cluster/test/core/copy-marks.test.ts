@@ -14,9 +14,9 @@ const ACKED = Array.from({ length: 10 }, (_, i) => 100 + i)
 /**
  * A cluster in which the directory of one broker was copied while the broker was stopped. 10 messages have committed
  * since.
- * @param which  chooses the brokers to copy; by default any but the leader
+ * @param which  chooses the brokers to copy; by default one that does not lead. `id` and `copy` are those of the first
  */
-async function copied(which: (made: Cluster) => readonly Started[]) {
+async function copied(which = ({ others }: Cluster): readonly Started[] => [others[0]!]) {
   const made = await cluster()
   const copies = new Map<string, Disk>()
   const brokers = new Map(made.brokers.map((broker) => [broker.node.id, broker]))
@@ -34,7 +34,8 @@ async function copied(which: (made: Cluster) => readonly Started[]) {
   expect(leading.node.log.highWatermark).toBe(leading.node.log.logEndOffset)
   /** Simulates a power failure of all machines. Returns the disks in their current state. */
   const crashAll = () => new Map([...brokers].map(([id, broker]) => [id, broker.crash()]))
-  return { ...made, brokers, copies, leading, crashAll }
+  const [[id, copy]] = [...copies] as [[string, Disk]]
+  return { ...made, brokers, copies, id, copy, leading, crashAll }
 }
 
 /** The messages of {@link ACKED} in a log. */
@@ -45,8 +46,7 @@ const stored = ({ node }: Started) =>
     .filter((message) => ACKED.includes(message))
 
 it('[R25] does not lead when it starts first, says why, and gets what it lacks from the others', async () => {
-  const { clock, start, copies, crashAll, inSync, failures } = await copied(({ others }) => [others[0]!])
-  const [[id, copy]] = [...copies] as [[string, Disk]]
+  const { clock, start, id, copy, crashAll, inSync, failures } = await copied()
   const disks = crashAll()
   const old = start(id, copy)
   await clock.run(20_000)
@@ -63,8 +63,7 @@ it('[R25] does not lead when it starts first, says why, and gets what it lacks f
 })
 
 it('[R25] may lead again when it has everything', async () => {
-  const { clock, start, copies, brokers, leading, failures } = await copied(({ others }) => [others[0]!])
-  const [[id, copy]] = [...copies] as [[string, Disk]]
+  const { clock, start, id, copy, brokers, leading, failures } = await copied()
   brokers.get(id)!.crash()
   const old = start(id, copy)
   await clock.run(10_000)
@@ -81,8 +80,7 @@ it.each([
   ['the leader continues', true],
   ['the leader starts after it', false],
 ])('[R25] gets what it lacks although nothing commits without it: %s', async (_, goesOn) => {
-  const { clock, start, copies, brokers, leading, inSync, failures } = await copied(({ others }) => [others[0]!])
-  const [[id, copy]] = [...copies] as [[string, Disk]]
+  const { clock, start, id, copy, brokers, leading, inSync, failures } = await copied()
   for (const [other, broker] of brokers) if (other !== id && broker !== leading) broker.crash()
   await clock.run(10_000)
   expect(inSync()).toHaveLength(2)
@@ -113,8 +111,7 @@ it('if two of three directories are older copies, the intact one leads, whicheve
 })
 
 it('the newest directory is still recognized when it is found after an older one was in use', async () => {
-  const { clock, start, copies, crashAll, failures } = await copied(({ others }) => [others[0]!])
-  const [[id, copy]] = [...copies] as [[string, Disk]]
+  const { clock, start, id, copy, crashAll, failures } = await copied()
   const disks = crashAll()
   const old = start(id, copy)
   await clock.run(10_000)
@@ -135,8 +132,7 @@ it.each([
 ])(
   '[R24] an older copy that leads, because no mark has revealed it, %s, and nothing committed is removed',
   async (_, received) => {
-    const { clock, start, copies, crashAll, coordinator, inSync, failures } = await copied(({ others }) => [others[0]!])
-    const [[id, copy]] = [...copies] as [[string, Disk]]
+    const { clock, start, id, copy, crashAll, coordinator, inSync, failures } = await copied()
     // Gives the brokers time to write the marks to their disks.
     await clock.run(3000)
     const disks = crashAll()
@@ -158,8 +154,7 @@ it.each([
 )
 
 it('the newest directory is still recognized after a copy was in use that had not caught up yet', async () => {
-  const { clock, start, copies, crashAll } = await copied(({ others }) => [others[0]!])
-  const [[id, copy]] = [...copies] as [[string, Disk]]
+  const { clock, start, id, copy, crashAll } = await copied()
   const disks = crashAll()
   const old = start(id, { ...copy, record: { ...copy.record!, isFilling: true } })
   await clock.run(10_000)
@@ -170,12 +165,11 @@ it('the newest directory is still recognized after a copy was in use that had no
 })
 
 it('if both are started, the process with the older copy ends, and says why', async () => {
-  const { clock, start, brokers, copies, leading, failures } = await copied(({ others }) => [others[0]!])
-  const [id] = copies.keys()
-  const first = brokers.get(id!)!
+  const { clock, start, brokers, id, leading, failures } = await copied()
+  const first = brokers.get(id)!
   const { log, records, snapshots } = first.node
   await clock.run(3000)
-  const second = start(id!, { log: log.crash(), record: records.saved, snapshot: snapshots.newest })
+  const second = start(id, { log: log.crash(), record: records.saved, snapshot: snapshots.newest })
   await clock.run(10_000)
   expect(failures).toEqual([expect.stringMatching(/another process was started as . with this data directory/)])
   expect([first.node.failure === undefined, second.node.failure]).toEqual([false, undefined])

@@ -3,60 +3,27 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { alignmentOf, type History, partingPoint } from '../../src/core/divergence.js'
 
-function history(
-  logEndOffset: number,
-  starts: readonly (readonly [epoch: number, start: number])[],
-  logStartOffset = 0,
-): History {
+/** @param starts  the first offset of each epoch */
+function history(logEndOffset: number, starts: Record<number, number>, logStartOffset = 0): History {
   return {
     logStartOffset: logStartOffset as Offset,
     logEndOffset: logEndOffset as Offset,
-    epochStarts: starts.map(([epoch, start]) => ({ epoch: epoch as Epoch, startOffset: start as Offset })),
+    epochStarts: Object.entries(starts).map(([epoch, start]) => ({
+      epoch: Number(epoch) as Epoch,
+      startOffset: start as Offset,
+    })),
   }
 }
 
-const leader = history(90, [
-  [1, 0],
-  [2, 40],
-  [5, 70],
-])
+const leader = history(90, { 1: 0, 2: 40, 5: 70 })
 
 describe('the offset at which two logs differ', () => {
   it.each([
-    [
-      'a member that is behind goes on where it ends',
-      history(60, [
-        [1, 0],
-        [2, 40],
-      ]),
-      60,
-    ],
-    [
-      'a member that has more of an old epoch is cut at the end of it',
-      history(80, [
-        [1, 0],
-        [2, 40],
-      ]),
-      70,
-    ],
-    [
-      'an epoch that only the member knows is divergent, with all behind it',
-      history(80, [
-        [1, 0],
-        [2, 40],
-        [3, 60],
-      ]),
-      60,
-    ],
-    [
-      'an epoch that only the leader knows ends what is common before it',
-      history(50, [
-        [1, 0],
-        [4, 30],
-      ]),
-      30,
-    ],
-    ['an empty member begins at 0', history(0, []), 0],
+    ['a member that is behind goes on where it ends', history(60, { 1: 0, 2: 40 }), 60],
+    ['a member that has more of an old epoch is cut at the end of it', history(80, { 1: 0, 2: 40 }), 70],
+    ['an epoch that only the member knows is divergent, with all behind it', history(80, { 1: 0, 2: 40, 3: 60 }), 60],
+    ['an epoch that only the leader knows ends what is common before it', history(50, { 1: 0, 4: 30 }), 30],
+    ['an empty member begins at 0', history(0, {}), 0],
     ['a member with the same log is not cut', leader, 90],
   ])('[R13] %s', (_, member, offset) => {
     expect(alignmentOf(leader, member, false)).toEqual({ kind: 'cut', offset })
@@ -80,38 +47,31 @@ describe('the offset at which two logs differ', () => {
   })
 
   it('is undefined if the logs have no epoch in common', () => {
-    expect(partingPoint(leader, history(30, [[3, 0]]))).toBeUndefined()
+    expect(partingPoint(leader, history(30, { 3: 0 }))).toBeUndefined()
   })
 })
 
 describe('a leader whose log does not begin at offset 0', () => {
-  const late = history(
-    200,
-    [
-      [5, 100],
-      [6, 150],
-    ],
-    100,
-  )
+  const late = history(200, { 5: 100, 6: 150 }, 100)
 
   it('makes a member whose log ends below its start begin again there', () => {
-    expect(alignmentOf(late, history(60, [[5, 0]]), false)).toEqual({ kind: 'reset', offset: 100 })
+    expect(alignmentOf(late, history(60, { 5: 0 }), false)).toEqual({ kind: 'reset', offset: 100 })
   })
   it('makes an empty member begin at its start', () => {
-    expect(alignmentOf(late, history(0, []), false)).toEqual({ kind: 'reset', offset: 100 })
+    expect(alignmentOf(late, history(0, {}), false)).toEqual({ kind: 'reset', offset: 100 })
   })
   it('makes a member with a log of other epochs begin again', () => {
-    expect(alignmentOf(late, history(180, [[4, 0]]), false)).toEqual({ kind: 'reset', offset: 100 })
+    expect(alignmentOf(late, history(180, { 4: 0 }), false)).toEqual({ kind: 'reset', offset: 100 })
   })
   it('never empties a copy that is in sync, because that copy has everything below the start', () => {
-    expect(alignmentOf(late, history(100, [[4, 0]]), true)).toEqual({ kind: 'cut', offset: 100 })
+    expect(alignmentOf(late, history(100, { 4: 0 }), true)).toEqual({ kind: 'cut', offset: 100 })
   })
   it('makes a member whose log begins above the common part begin again', () => {
-    expect(alignmentOf(late, history(300, [[5, 170]], 170), false)).toEqual({ kind: 'reset', offset: 100 })
+    expect(alignmentOf(late, history(300, { 5: 170 }, 170), false)).toEqual({ kind: 'reset', offset: 100 })
   })
 })
 
 function ofEpochs(epochs: readonly number[]): History {
   const starts = epochs.flatMap((epoch, i): [number, number][] => (epochs[i - 1] === epoch ? [] : [[epoch, i]]))
-  return history(epochs.length, starts)
+  return history(epochs.length, Object.fromEntries(starts))
 }

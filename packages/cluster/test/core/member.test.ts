@@ -76,6 +76,13 @@ const batch = (base: number, epoch = 2, message = 1) => testBatch(message, base 
 /** A batch that belongs to the same atomic unit as the next one. */
 const part = (base: number) => testBatch(1, base as Offset, 2 as Epoch, 5, true)
 
+/** Follows a leader of epoch 2 that has the same log, and forgets the actions so far. */
+function align(highWatermark?: number): void {
+  member.follow(LINK, 2 as Epoch)
+  hear(cut(30, highWatermark))
+  taken()
+}
+
 describe('a follower', () => {
   it('[R3] answers only when the new epoch is on its disk', () => {
     records.update({ epoch: 2 as Epoch })
@@ -97,8 +104,7 @@ describe('a follower', () => {
   })
 
   it('[R26] appends atomic units whole or not at all, whatever a leader sends', () => {
-    member.follow(LINK, 2 as Epoch)
-    hear(cut(30))
+    align()
     hear(append([part(30), batch(35)]))
     taken()
     hear(append([batch(40), part(45)]))
@@ -106,9 +112,7 @@ describe('a follower', () => {
   })
 
   it('[R26] appends nothing of a message if one of its batches does not follow the one before', () => {
-    member.follow(LINK, 2 as Epoch)
-    hear(cut(30))
-    taken()
+    align()
     hear(append([part(30), batch(36)]))
     expect(taken()).toEqual(['closeLink'])
   })
@@ -141,9 +145,7 @@ describe('a follower', () => {
   })
 
   it('[R4] confirms only synced records, and commits no further than they go', () => {
-    member.follow(LINK, 2 as Epoch)
-    hear(cut(30))
-    taken()
+    align()
     hear(append([batch(30), batch(35)], 40))
     Object.assign(log, { logEndOffset: 40 })
     expect(taken()).toEqual(['append to 35', 'append to 40', 'commit 30'])
@@ -153,9 +155,7 @@ describe('a follower', () => {
   })
 
   it('answers a heartbeat', () => {
-    member.follow(LINK, 2 as Epoch)
-    hear(cut(30, 10))
-    taken()
+    align(10)
     hear(append([], 10))
     expect(taken()).toEqual(['send synced 30'])
   })
@@ -180,9 +180,7 @@ describe('a follower', () => {
     ['has a newer epoch than its leader', () => batch(30, 3)],
     ['has an epoch that goes back', () => batch(30, 0)],
   ])('ends the link when a batch %s', (_, made) => {
-    member.follow(LINK, 2 as Epoch)
-    hear(cut(30, 10))
-    taken()
+    align(10)
     hear(append([made()]))
     expect(taken()).toEqual(['closeLink'])
     expect(member.link).toBeUndefined()
@@ -250,8 +248,7 @@ describe('a follower whose log is filled from the start', () => {
   })
 
   it('first gives up what it is receiving when the link closes', () => {
-    member.follow(LINK, 2 as Epoch)
-    hear(cut(30, 10))
+    align(10)
     hear({ kind: 'cleaned', endOffset: 50 as Offset, epochStarts: [] })
     taken()
     member.follow(2, 2 as Epoch)
@@ -263,8 +260,7 @@ describe('a follower whose log is filled from the start', () => {
   })
 
   it('closes the link if the disk has no room for what it receives, and begins again on the next link', () => {
-    member.follow(LINK, 2 as Epoch)
-    hear(cut(30, 10))
+    align(10)
     hear({ kind: 'cleaned', endOffset: 50 as Offset, epochStarts: [] })
     taken()
     member.handleLogUnchanged()
@@ -276,8 +272,7 @@ describe('a follower whose log is filled from the start', () => {
   })
 
   it('answers on the next link if the disk had no room for what came on the last one', () => {
-    member.follow(LINK, 2 as Epoch)
-    hear(cut(30, 10))
+    align(10)
     hear({ kind: 'cleaned', endOffset: 50 as Offset, epochStarts: [] })
     member.follow(2, 2 as Epoch)
     taken()

@@ -76,10 +76,16 @@ function reach(from: TcpTransport, address: string): Promise<End | LinkFailure> 
   })
 }
 
+/** A broker that listens, and the end of a link that another one has opened to it. */
+async function linked() {
+  const server = await listening()
+  const from = transport()
+  return { server, from, mine: (await reach(from, server.address)) as End }
+}
+
 describe('links between brokers', () => {
   test('carry messages in both directions, in order, also large ones', async () => {
-    const server = await listening()
-    const mine = (await reach(transport(), server.address)) as End
+    const { server, mine } = await linked()
     await expect.poll(() => server.ends.length).toBe(1)
     const batches = [sealedBatch(0, 1, 'x'.repeat(3 << 20)), sealedBatch(1)]
     mine.link.send({ kind: 'hello', clusterUuid: 'u', id: 'a', storeId: 's', epoch: 1 as Epoch })
@@ -96,8 +102,7 @@ describe('links between brokers', () => {
   })
 
   test('report that a large message is under way before it has arrived', async () => {
-    const server = await listening()
-    const mine = (await reach(transport(), server.address)) as End
+    const { server, mine } = await linked()
     mine.link.send({ kind: 'append', highWatermark: 0 as Offset, batches: [sealedBatch(0, 1, 'x'.repeat(8 << 20))] })
     await expect.poll(() => server.ends[0]?.messages.length, { timeout: 10_000 }).toBe(1)
     expect(server.ends[0]!.progress).toBeGreaterThan(1)
@@ -106,9 +111,7 @@ describe('links between brokers', () => {
   })
 
   test('send everything from one turn of the event loop together, and report when it was sent', async () => {
-    const server = await listening()
-    const from = transport()
-    const mine = (await reach(from, server.address)) as End
+    const { from, mine } = await linked()
     // Sends like a log that is read from memory.
     const sent = Promise.resolve().then(() => {
       for (let i = 0; i < 3; i++)
@@ -122,8 +125,7 @@ describe('links between brokers', () => {
   })
 
   test('keep messages waiting that do not fit into the socket, and report when they were sent', async () => {
-    const server = await listening()
-    const mine = (await reach(transport(), server.address)) as End
+    const { mine } = await linked()
     const batches = [sealedBatch(0, 1, 'x'.repeat(8 << 20))]
     for (let i = 0; i < 4; i++) mine.link.send({ kind: 'append', highWatermark: 0 as Offset, batches })
     expect(mine.link.pendingBytes).toBeGreaterThan(0)
@@ -132,8 +134,7 @@ describe('links between brokers', () => {
   })
 
   test('are closed at both ends when one end closes them', async () => {
-    const server = await listening()
-    const mine = (await reach(transport(), server.address)) as End
+    const { server, mine } = await linked()
     await expect.poll(() => server.ends.length).toBe(1)
     mine.link.close()
     expect(mine.isClosed).toBe(true)
@@ -195,8 +196,7 @@ describe('links between brokers', () => {
   }, 20_000)
 
   test('are closed by an invalid frame, which has no other effect', async () => {
-    const server = await listening()
-    const mine = (await reach(transport(), server.address)) as End
+    const { server, mine } = await linked()
     const other = (await reach(transport(), server.address)) as End
     await expect.poll(() => server.ends.length).toBe(2)
     mine.link.send({ kind: 'append', highWatermark: 0 as Offset, batches: [new Uint8Array(200)] })
