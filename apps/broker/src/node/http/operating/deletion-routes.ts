@@ -22,7 +22,7 @@ const LOOK_BYTES = 64 * 1024
 /** Largest length of a client id or subscription name. */
 const NAME_LENGTH_MAX = 65_535
 
-const CLIENT_ID = required(text(NAME_LENGTH_MAX, 'The user that the session belongs to.'))
+const CLIENT_ID = required(text(NAME_LENGTH_MAX, 'The client id of the session.'))
 const TOPIC_QUERY = {
   topic: topicName('The topic, no wildcards.'),
   dryRun: flag('Whether to say only what would be removed.'),

@@ -111,7 +111,7 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
       '/v1/users',
       'Users by name; users who are not administrators see only themselves.',
       USER_SCHEMA,
-      usersFor,
+      (users, requester) => usersFor(users, requester, broker.nowMs()),
       nameOf,
     ),
     {
@@ -139,7 +139,7 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
           roles: fields.roles ?? [],
         }
         await change(request, { kind: 'addUser', user, keepsAnonymous: fields.keepAnonymous === true })
-        return { ...userJson(user), ...made }
+        return { ...userJson(user, broker.nowMs()), ...made }
       },
     },
     {
@@ -171,7 +171,7 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
           fields: { ...changes, ...(secret !== undefined && { secret }) },
           ...(fields.keepOldFor != null && { oldUntilMs: broker.nowMs() + fields.keepOldFor }),
         })
-        return { ...userJson(usersOf(broker).get(name)!), ...made }
+        return { ...userJson(usersOf(broker).get(name)!, broker.nowMs()), ...made }
       },
     },
     listingRoute(held, {
@@ -196,7 +196,7 @@ export function usersRoutes(broker: Broker, held: HeldBytes, authentication: Aut
         const { name } = parseQuery(request, NAME_QUERY)
         const user = usersOf(broker).get(name)
         await change(request, { kind: 'removeUser', name })
-        return user && userJson(user)
+        return user && userJson(user, broker.nowMs())
       },
     },
     list(
@@ -291,13 +291,13 @@ function usersOf(broker: Broker): Users {
   return users
 }
 
-function* usersFor(users: Users, requester: Requester) {
+function* usersFor(users: Users, requester: Requester, nowMs: number) {
   const mayChange = requester.isAdministrator
   for (const user of users.values())
     if (mayChange || user.name === requester.user) {
       const { administer, roles } = user
       const isManager = administer.length > 0 || roles.some((role) => users.role(role)?.administer.length)
-      yield { ...userJson(user), mayChange, isManager }
+      yield { ...userJson(user, nowMs), mayChange, isManager }
     }
 }
 
@@ -316,8 +316,8 @@ const remoteOf = ({ remote }: { readonly remote: string }): string => remote
 const placeOfToken = ({ user, name }: { readonly user: string; readonly name: string }): string => `${user}/${name}`
 
 /** A user without its password hash. */
-function userJson({ name, secret, roles, publish, subscribe, administer, deny, old }: User) {
-  const until = old !== undefined && Date.now() < old.untilMs ? { oldPasswordUntil: old.untilMs } : {}
+function userJson({ name, secret, roles, publish, subscribe, administer, deny, old }: User, nowMs: number) {
+  const until = old !== undefined && nowMs < old.untilMs ? { oldPasswordUntil: old.untilMs } : {}
   return { name, login: loginOf(secret), roles, publish, subscribe, administer, ...(deny && { deny }), ...until }
 }
 
