@@ -1,4 +1,6 @@
-import { writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { rmSync, writeFileSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { expect, test, vi } from 'vitest'
@@ -60,4 +62,21 @@ test('users and roles from a file exist from the start, change with the file on 
     expect.objectContaining({ user: 'ann', request: 'POST /v1/users', name: 'bob' }),
   )
   for (const secret of ['correct horse', 'battery staple', 'added by hand']) expect(broker.stderr).not.toContain(secret)
+})
+
+test('a SIGHUP during the start does not end the broker, and the users file is read again afterwards', async () => {
+  using files = new CertificateAuthority()
+  const file = join(files.directory, 'users.json')
+  // The start waits while it reads from a named pipe.
+  execFileSync('mkfifo', [file])
+  await using broker = BrokerProcess.prepare({ args: ['--users-file', file] })
+  const starting = broker.restart()
+  const pipe = await open(file, 'w')
+  rmSync(file)
+  writeFileSync(file, JSON.stringify({ roles: [{ name: 'first' }] }))
+  process.kill(broker.pid, 'SIGHUP')
+  await pipe.writeFile('{}')
+  await pipe.close()
+  await starting
+  await vi.waitFor(() => expect(broker.stderr).toContain('users and roles are as --users-file says'), 10_000)
 })

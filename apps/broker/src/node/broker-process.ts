@@ -266,11 +266,6 @@ export class BrokerProcess {
     ].join(' ')
   }
 
-  /** Whether there are files that {@link renew} reads. */
-  get hasFiles(): boolean {
-    return this.#certificates !== undefined || this.#declared !== undefined
-  }
-
   /** Reads the certificates and the declared users again. */
   async renew(): Promise<void> {
     await Promise.all([this.#certificates?.renew(), this.#declared?.renew()])

@@ -74,21 +74,21 @@ async function run({ configuration, emptyFile, unknownVariables }: LoadedConfigu
   const readyFile = new ReadyFile(configuration.readyFile, log)
   process.on('exit', () => readyFile.remove())
   const startedMs = performance.now()
-  let started: BrokerProcess
-  try {
-    started = await BrokerProcess.start(
-      configuration,
-      log,
-      (error) => fail(stderr, error, 'the broker has failed and exits'),
-      { droppedLogLines: () => output.droppedLines },
-    )
-  } catch (error) {
+  const starting = BrokerProcess.start(
+    configuration,
+    log,
+    (error) => fail(stderr, error, 'the broker has failed and exits'),
+    { droppedLogLines: () => output.droppedLines },
+  ).catch((error: unknown) => {
     output.write(`gomq: ${error instanceof Error ? error.message : String(error)}\n`)
-    fail(stderr, error, 'the broker cannot start')
-  }
+    return fail(stderr, error, 'the broker cannot start')
+  })
+  // A SIGHUP during the start waits for the start. If there are no files to reload, SIGHUP ends the process, as is
+  // usual when a terminal is closed.
+  const hasFiles = configuration.tlsCert !== undefined || configuration.usersFile !== undefined
+  if (hasFiles && !IS_WINDOWS) process.on('SIGHUP', async () => (await starting).renew())
+  const started = await starting
   stopOnSignals(started, stderr)
-  // If there are no files to reload, SIGHUP ends the process, as is usual when a terminal is closed.
-  if (started.hasFiles && !IS_WINDOWS) process.on('SIGHUP', () => void started.renew())
   log.info({ version: GOMQ_VERSION, startMs: Math.round(performance.now() - startedMs) }, 'ready')
   readyFile.write(started.readyLine)
   new DiagnosticOutput(1).write(`${started.readyLine}\n`)
