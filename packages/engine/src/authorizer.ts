@@ -2,7 +2,7 @@ import type { GomqError } from '@gomq/protocol'
 
 /** The part of a subscription that a client may read. */
 export interface Readable {
-  /** Topic filters that together match exactly the readable topics. */
+  /** Topic filters that together match exactly the readable topics, except for those in `denied`. */
   readonly filters: readonly string[]
   /** Topics that match one of these filters are excluded. */
   readonly denied: readonly string[]
@@ -24,7 +24,7 @@ export interface Credentials {
   readonly remote: string
   /** The user that the client has already authenticated as; missing: none. */
   readonly user?: string | undefined
-  /** Set for a connection inside the broker that many users share. Their permissions were checked before. */
+  /** Set for a connection inside the broker that many users share. The broker has already checked each request. */
   readonly isOwn?: true | undefined
 }
 
@@ -34,12 +34,12 @@ export interface Credentials {
  */
 export interface Authorizer {
   connect(credentials: Credentials): Identity | GomqError
-  /** Also called for wills, when the client connects and when the will is due. */
+  /** Also called for a will: when the client connects, and when the will is due. */
   mayPublish(identity: Identity, topic: string): GomqError | undefined
   maySubscribe(identity: Identity, filter: string): GomqError | undefined
   /**
    * The part of the filters that the user may read, or the error if the subscription is refused. Without this method,
-   * the user may read everything that the filters match if {@link maySubscribe} allows them.
+   * {@link maySubscribe} allows or refuses each filter as a whole.
    * @param isPartial  whether the client accepts a part of what the filters match
    */
   readableOf?(identity: Identity, filters: readonly string[], isPartial: boolean): Readable | GomqError

@@ -11,8 +11,8 @@ import type { UserKeeper } from './users/user-keeper.js'
 
 /**
  * Commands that operators, and the broker itself, give to the leader. A command checks everything and appends control
- * records in one step. It takes effect when the records have committed. To add a command, add a method to the part of
- * the engine that it belongs to.
+ * records in one step. It takes effect when the records have committed. To add a command, add a method to the
+ * responsible part of the engine.
  */
 export interface Commands {
   /** Retention policies and the removal of topics. */
@@ -24,9 +24,9 @@ export interface Commands {
   /** Durable subscriptions without a connection. */
   readonly subscriptions: Pick<Subscribing, 'forget'>
   readonly publishing: Pick<Publishing, 'publishTogether'>
-  /** The names of publishers that have no connection of their own. */
+  /** Records who has published a batch, for publishers that have no connection of their own. */
   readonly naming: Pick<NamingPublishers, 'name'>
-  /** Publishing of messages with an id, of which only the first one within a window is stored. */
+  /** Messages with a `dedupeId`. Within the deduplication window, only the first one with each id is stored. */
   readonly deduplicating: Pick<Deduplicating, 'publish'>
   readonly schedules: Pick<Scheduling, 'put' | 'pause' | 'resume' | 'run' | 'remove'>
   /** Delayed messages that are not due yet. */

@@ -33,7 +33,7 @@ export interface PendingBatch {
   readonly requestId: number
   readonly onCommitted: (() => void) | undefined
   /**
-   * Functions to call, in order, directly after the commit. They deliver unlogged messages that the publisher has sent
+   * Functions to call, in order, directly after the commit. They deliver unlogged messages that the publisher sent
    * after this batch.
    */
   followers: (() => void)[] | undefined
@@ -45,9 +45,8 @@ interface CommitWaiter {
 }
 
 /**
- * The pending layer of state: batches that this leader has appended and that have not committed, in the order of the
- * log. Nothing in here is acknowledged or delivered. Decisions about a client wait until its pending records have
- * committed.
+ * The batches that this leader has appended and that have not committed, in the order of the log. Nothing in here is
+ * acknowledged or delivered. Decisions about a client wait until its pending records have committed.
  */
 export class CommitQueue {
   readonly #outbox: Outbox
@@ -83,7 +82,6 @@ export class CommitQueue {
     this.#state = init.state
   }
 
-  /** Whether everything appended has committed. */
   get isEmpty(): boolean {
     return this.#first === this.#pending.length
   }
@@ -101,8 +99,8 @@ export class CommitQueue {
   }
 
   /**
-   * Appends a checked data batch and returns its offset. When it has committed, the connection gets the answer to
-   * `requestId`; 0 means no answer.
+   * Appends a checked data batch and returns its base offset. When the batch has committed, the connection gets the
+   * answer to `requestId`; 0 means no answer.
    */
   append(batch: Uint8Array, topic: string, nowMs: number, connectionId: number, requestId: number): Offset {
     return this.#append({ batch, topic, connectionId, requestId }, nowMs)
@@ -175,7 +173,7 @@ export class CommitQueue {
     }
   }
 
-  /** The same records, each with its offset. */
+  /** Like {@link pendingControl}, with the offset of each record. */
   *pendingControlAt(): Generator<{ readonly record: ControlRecord; readonly offset: number }> {
     for (let at = this.#first; at < this.#pending.length; at++) {
       const { batch } = this.#pending[at]!
@@ -190,7 +188,6 @@ export class CommitQueue {
     return this.#comingRetained
   }
 
-  /** Whether a retained message of the topic is pending. */
   hasRetained(topic: string): boolean {
     const isRetained = ({ batch, topic: its }: PendingBatch) =>
       its === topic && (attributesOf(batch) & Attribute.RETAIN) !== 0
@@ -291,7 +288,10 @@ export class CommitQueue {
     return baseOffset
   }
 
-  /** A retained batch has committed. If it clears the topic, a newer message may still be pending. */
+  /**
+   * Called when a retained batch has committed. If the batch clears the topic's retained message and a newer one is
+   * pending, the topic counts in {@link comingRetained} again.
+   */
   #settleRetained({ batch, topic }: PendingBatch): void {
     const newest = this.#newestRetained.get(topic)
     if (newest === undefined) return

@@ -16,7 +16,7 @@ export interface ConnectionPeer {
   readonly user?: string | undefined
 }
 
-/** The connection of a client. It is volatile state. */
+/** The connection of a client. This state is not stored in the log. */
 export class Connection {
   readonly id: number
   readonly remote: string
@@ -25,17 +25,15 @@ export class Connection {
   readonly isShared: boolean
   /** `connecting`: the CONNECT waits until pending records of the client have committed. */
   state: 'new' | 'connecting' | 'established' = 'new'
-  /** Whether the permissions of its requests were checked before. */
+  /** Whether the connection is inside the broker, which has already checked the permissions of each request. */
   readonly isOwn: boolean
   /** The authenticated user; undefined: none. */
   user: string | undefined
-  /**
-   * Key of its session, see `sessionKeyOf`. It is the client id if the session belongs to no user. Empty until CONNECT.
-   */
+  /** The session key, see `sessionKeyOf`. For a client without a user, it equals the client id. Empty until CONNECT. */
   clientId: string = ''
   /** Whether the client has chosen its own id. Only such a client may have durable subscriptions. */
   isNamed: boolean = false
-  /** Number of the client's process, from CONNECT; null if the client sends none. */
+  /** The number that identifies the client's process, from CONNECT; null if the client sends none. */
   instance: number | null = null
   /** The client's CONNECT, kept while a PINGREQ checks that the client's process still exists. */
   asking: ConnectPacket | undefined
@@ -50,14 +48,15 @@ export class Connection {
   isSessionKept: boolean = false
   /** The producer that publishes over this connection; 0: none. See `Connections.claimProducer`. */
   producerId: number = 0
-  /** The producer whose user is recorded in the log or pending; 0: none. */
+  /** The producer for which the log, or a pending record, already names this client's user as owner; 0: none. */
   ownedProducerId: number = 0
   /**
    * The number that identifies this client in its stored batches, see `publisherNumberOf`; 0: no batch was stored yet.
    */
   publisherNumber: number = 0
   /**
-   * Producer of the last batch that was refused because it may already be stored. Batches with a greater epoch are new.
+   * Producer and producer epoch of the last batch that was refused because it may already be stored. If the client
+   * sends a batch of this producer with a greater epoch, that batch counts as new.
    */
   doubted: { readonly producerId: number; readonly epoch: number } | undefined
   /** Unlogged messages of the client must wait until everything below this offset has committed. */
@@ -67,14 +66,13 @@ export class Connection {
   /** Functions that send the waiting unlogged messages, in order. */
   readonly unlogged: (() => void)[] = []
   /**
-   * Subscriptions that were refused because the client may not read them now, by name or filters. When it may read them
-   * again, the connection is closed. The client then connects and subscribes again; some clients, such as those of
-   * MQTT, subscribe only when they connect.
+   * Subscriptions that were refused for lack of permission, by name or filters. When the client gets the permission,
+   * the broker closes the connection, so that the client reconnects and subscribes again. This is needed because some
+   * clients, such as MQTT clients, subscribe only when they connect.
    */
   readonly refused: Map<string, AskedSubscription> = new Map()
   /** Earliest time at which the client is told again that messages of QoS 0 were refused. */
   nextRefusalMs: number = 0
-  /** Whether the client has a will. */
   hasWill: boolean = false
   /** Whether the client can decompress batches and may publish compressed ones. */
   readsDeflate: boolean = false
@@ -101,7 +99,7 @@ export class Connection {
     this.followers = queue.followersOfNewest
   }
 
-  /** When the connection must be closed if nothing is received before [MQTT-3.1.2-22]. */
+  /** When the connection must be closed if no further packet arrives [MQTT-3.1.2-22]. */
   get deadlineMs(): number {
     return this.lastHeardMs + 1.5 * this.keepAliveMs
   }

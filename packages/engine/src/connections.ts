@@ -8,7 +8,7 @@ interface EndedConnection {
   readonly user: string | null
 }
 
-/** Every open connection, with the current one of each client id and of each producer. Volatile state. */
+/** All open connections. Also knows the current connection of each client id and of each producer. */
 export class Connections {
   readonly #byId = new Map<number, Connection>()
   readonly #byClient = new Map<string, Connection>()
@@ -20,7 +20,6 @@ export class Connections {
    */
   readonly #silences = new Deadlines<Connection>()
 
-  /** Number of subscriptions of all connections. */
   get subscriptionCount(): number {
     let count = 0
     for (const connection of this.values()) count += connection.subscriptions.size
@@ -53,8 +52,8 @@ export class Connections {
   }
 
   /**
-   * Whether no newer connection, open or ended, has published as this producer. Of ended connections only the last
-   * {@link ENDED_PRODUCERS_MAX} are known.
+   * Whether no newer connection, open or ended, has published as this producer. Only the last
+   * {@link ENDED_PRODUCERS_MAX} ended connections are known.
    */
   isNewestOf(connection: Connection, producerId: number): boolean {
     const newestId = this.#byProducer.get(producerId)?.id ?? this.#endedByProducer.get(producerId)?.id ?? 0
@@ -81,8 +80,8 @@ export class Connections {
   }
 
   /**
-   * Makes this the current connection of the producer, and releases its previous producer. So there are never more
-   * entries than connections.
+   * Makes this the current connection of the producer, and removes the entry of the connection's previous producer. So
+   * `#byProducer` never has more entries than there are connections.
    */
   claimProducer(connection: Connection, producerId: number): void {
     this.#leaveProducer(connection)
@@ -126,7 +125,7 @@ export class Connections {
     }
   }
 
-  /** @returns whether it was the current connection of a producer */
+  /** @returns whether `connection` was the current connection of a producer */
   #leaveProducer(connection: Connection): boolean {
     const { producerId } = connection
     return this.#byProducer.get(producerId) === connection && this.#byProducer.delete(producerId)

@@ -11,7 +11,6 @@ export class Deadlines<T> {
     return this.#byTime.count
   }
 
-  /** The earliest deadline; undefined if there is none. */
   get nextMs(): number | undefined {
     return this.#byTime.lowest
   }

@@ -12,11 +12,11 @@ import type { Turns } from './turns.js'
 export interface EngineContext {
   readonly options: EngineOptions
   readonly authorizer: Authorizer
-  /** The committed layer. */
+  /** The committed layer: the state that results from the committed records. */
   readonly state: CommittedState
-  /** The pending layer. */
+  /** The pending layer: batches that are appended and have not committed. */
   readonly queue: CommitQueue
-  /** The volatile layer: connections and deliveries. */
+  /** The volatile layer, which is not stored: connections and deliveries. */
   readonly connections: Connections
   readonly delivery: Delivery
   readonly turns: Turns

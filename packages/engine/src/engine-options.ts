@@ -41,11 +41,11 @@ export interface EngineOptions {
   /** Runs of the log, by which reconnecting clients recognize it; none by default. */
   readonly logRuns?: readonly LogRun[]
   readonly outbox: Outbox
-  /** The state of the log up to its end, with which the engine continues. Empty by default. */
+  /** The state that results from the whole log. The engine continues with it. Empty by default. */
   readonly state?: CommittedState
   /**
    * The highest feature level that every broker with a copy of the log can read. Only called if the log's level must
-   * rise. Without this function, the highest level of this version counts.
+   * rise. Without this function, the highest level of this version is used.
    */
   readableLevel?(): ReadableLevel
   /**

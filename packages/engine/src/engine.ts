@@ -60,14 +60,14 @@ type ConnectionEnd = 'left' | 'lost' | 'stopped'
 
 /**
  * The broker without IO. It gets input through methods named `handle*`, and calls the {@link Outbox} for everything
- * that must be done, in order. Time is an argument that never goes back. {@link nextDeadlineMs} says when
+ * that must be done, in order. The time is passed as an argument, and never decreases. {@link nextDeadlineMs} says when
  * {@link handleTick} is due. The engine is synchronous, and must not be called recursively.
  *
  * Usage: call `restoreEntry` for each entry of a snapshot and `replay` for each batch after it, or pass a state that
  * was loaded in this way. Then call `start`, and after that the other methods.
  */
 export class Engine {
-  /** Read-only access to state and connections, for people. */
+  /** Read-only access to state and connections, for lists that people read. */
   readonly listing: Listing
   readonly #context: EngineContext
   readonly #naming: NamingPublishers
@@ -190,7 +190,6 @@ export class Engine {
     return this.#role === 'leading'
   }
 
-  /** The committed users. */
   get users(): Users {
     return this.#context.state.users
   }
@@ -234,9 +233,9 @@ export class Engine {
   }
 
   /**
-   * From now on, refuses new publishes that need storage with the error `noRoom`. Undefined ends this. Publishes that
-   * are already stored are still acknowledged. Acknowledgements, sessions, wills and unlogged messages are not
-   * affected.
+   * From now on, refuses new publishes that need storage with the error `noRoom`. Pass undefined to accept them again.
+   * Publishes that are already stored are still acknowledged. Acknowledgements, sessions, wills and unlogged messages
+   * are not affected.
    */
   handleRoom(noRoom: GomqError | undefined): void {
     this.#publishing.handleRoom(noRoom)
@@ -244,8 +243,8 @@ export class Engine {
   }
 
   /**
-   * Called when clients can connect, if the broker opens its ports only after it has become the leader. Starts the time
-   * in which group members may return after a restart.
+   * Called when the broker opens its ports, if it does so only after it has become the leader. Starts the period in
+   * which group members may return after a restart.
    */
   handleListening(nowMs: number): void {
     this.#consumerGroups.handleListening(nowMs)
@@ -335,7 +334,7 @@ export class Engine {
 
   /**
    * This broker no longer leads, and its log was truncated at `toOffset`, which is at or above the high watermark.
-   * Nothing above it was ever acknowledged. Disconnects every client and appends nothing more.
+   * Nothing from `toOffset` on was ever acknowledged. Disconnects every client and appends nothing more.
    */
   handleTruncated(toOffset: Offset, nowMs: number): void {
     const { connections, queue, state } = this.#context
@@ -352,7 +351,7 @@ export class Engine {
       this.#disconnect(connection, 'NOT_LEADER', NOT_LEADER, 'stopped', nowMs)
   }
 
-  /** Handles the result of `Outbox.read`. Ignores it if it is no longer needed. */
+  /** Handles the result of `Outbox.read`. Ignores a result that is no longer needed. */
   handleRead(token: number, result: EngineReadResult, nowMs: number): void {
     const { connections, delivery } = this.#context
     delivery.nowMs = nowMs
@@ -408,7 +407,7 @@ export class Engine {
 
   /**
    * Publishes a status message of the broker to the current subscribers. It is not stored.
-   * @param batch  of QoS 0, with a topic below `$SYS/`, to which clients cannot publish
+   * @param batch  must have QoS 0 and a topic below `$SYS/`, to which clients cannot publish
    */
   tellStatus(batch: Uint8Array, nowMs: number): void {
     this.#publishing.tellStatus(batch, nowMs)

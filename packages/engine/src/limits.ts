@@ -1,6 +1,6 @@
 /** Limits of the engine. Each comment names the unit, and the attack or problem that the limit prevents. */
 
-/** Number of batches of a producer that may be unacknowledged, and that are remembered to find duplicates. */
+/** Number of unacknowledged batches that a producer may have. As many are remembered to find duplicates. */
 export const PRODUCER_WINDOW_BATCHES = 256
 
 /** Idle time after which a producer is forgotten: 7 days. Keeps random producer ids from filling the memory. */
@@ -31,8 +31,8 @@ export const PRODUCERS_LOOK_MS = 60_000
 export const PRODUCERS_FORGOTTEN_AT_ONCE = 10_000
 
 /**
- * Number of producers that are remembered after their connection has ended, so that data of an older connection that is
- * read late can be recognized. Keeps short connections from filling the memory.
+ * Number of producers that are remembered after their connection has ended, so that the broker can recognize late data
+ * from an older connection of such a producer. Keeps short connections from filling the memory.
  */
 export const ENDED_PRODUCERS_MAX = 10_000
 
@@ -44,8 +44,8 @@ export const ENDED_PRODUCERS_MAX = 10_000
 export const SHORT_CREDIT_SHARE: number = 3 / 8
 
 /**
- * Longest time in milliseconds that a publisher is paused. Longer than a healthy subscriber is delayed by its garbage
- * collector or by other processes. Limits how much a stopped subscriber slows down publishers.
+ * Longest time in milliseconds that a publisher is paused. Garbage collection or other processes delay a healthy
+ * subscriber for less than this. Limits how much a stopped subscriber slows down publishers.
  */
 export const HOLD_MS_MAX = 100
 
@@ -102,8 +102,9 @@ export const SESSION_EXPIRY_SEC_MAX: number = 7 * 24 * 60 * 60
 export const SESSIONS_MAX = 50_000
 
 /**
- * Number of sessions that are opened at the same time. Those whose records commit together are handled in one turn of
- * the event loop, which takes about 5 ms. When all clients reconnect at once, others are served between these turns.
+ * Number of sessions that are opened at the same time. Sessions whose records commit together are handled in one turn
+ * of the event loop, which takes about 5 ms. When all clients reconnect at once, other requests are served between
+ * these turns.
  */
 export const SESSIONS_OPENED_AT_ONCE = 50
 
@@ -145,7 +146,7 @@ export const RETAINED_PER_DURABLE_MAX = 100_000
 export const POLICIES_MAX = 1000
 
 /**
- * Number of filters for which a policy can keep messages longer than for its other topics, because they are not
+ * Number of topic filters that may have a lower floor than the rest of their policy, because their messages are not
  * acknowledged yet. At most 32, because the cleaner stores a bit for each.
  */
 export const POLICY_KEPT_TOPICS_MAX = 32
@@ -161,8 +162,8 @@ export const DELETION_POLICIES_KEPT = 500
 
 /**
  * If a policy waits for acknowledgements, the position of a durable subscription or group is stored after it has moved
- * by this many offsets. The limit grows by two for each subscription or group, so that these records do not cause
- * further ones.
+ * by this many offsets. Two offsets are added to this limit for each subscription or group. Otherwise the records that
+ * store positions would move the log end far enough to cause more such records.
  */
 export const ACKED_CURSOR_OFFSETS = 10_000
 
@@ -217,7 +218,7 @@ export const DELAYED_MAX = 2_000_000
 /** Number of delayed messages that are published in one atomic unit. This takes one or two milliseconds. */
 export const DELAYED_AT_ONCE = 1_000
 
-/** Bytes of the batches that are read for one such unit. A larger message is published alone. */
+/** Bytes of the batches that are read for one atomic unit of delayed messages. A larger message is published alone. */
 export const DELAYED_BYTES_AT_ONCE: number = 1024 * 1024
 
 /** Delayed messages are read from the log this many milliseconds before they are due. */
@@ -251,8 +252,8 @@ export const GROUPS_MAX = 10_000
 export const GROUP_OPEN_RANGES_MAX = 100_000
 
 /**
- * Number of reads to find the first stored message that a new group does not get. Keeps the first consumer of a group
- * from waiting while a large log is searched.
+ * Largest number of reads in one search for a group, such as for the first stored message that a new group does not
+ * get. Keeps a joining consumer from waiting while a large log is searched.
  */
 export const STORED_READS_MAX = 1_000
 
@@ -299,18 +300,18 @@ export const DEAD_LETTERS_AT_ONCE = 1000
 export const REFUSAL_INTERVAL_MS = 10_000
 
 /**
- * Milliseconds after which the log records a lease: that a member works on a message. Shorter jobs need no record.
- * After a crash of the broker, a message with a lease still belongs to its member, even if the member returns late.
+ * Milliseconds for which a member holds a message before the log records a lease. Shorter jobs need no record. After a
+ * crash of the broker, a message with a lease still belongs to its member, even if the member returns late.
  */
 export const LEASE_AFTER_MS = 10
 
 /**
- * Replaces {@link LEASE_AFTER_MS} in a group with more than {@link LEASED_SOON_MAX} messages in work. Such jobs are
- * short, and most are done within this time.
+ * Replaces {@link LEASE_AFTER_MS} in a group with more than {@link LEASED_SOON_MAX} messages held by its members. The
+ * jobs of such a group are short, and most are done within this time.
  */
 export const LEASE_AFTER_MS_MAX = 250
 
-/** Largest number of messages in work for which a group records leases after {@link LEASE_AFTER_MS}. */
+/** Largest number of held messages for which a group records leases after {@link LEASE_AFTER_MS}. */
 export const LEASED_SOON_MAX = 100
 
 /** Smallest `ackTimeoutMs` for which leases are recorded. A shorter lease would end before a broker has restarted. */
@@ -323,8 +324,8 @@ export const LEASE_MS_MIN = 1_000
 export const GROUP_RETURN_MS = 2_000
 
 /**
- * Milliseconds that a member keeps its messages after its connection has ended. This is longer than the restart of a
- * proxy takes. It limits how long the messages of a killed process wait.
+ * Milliseconds that a member keeps its messages after its connection has ended. Long enough for a proxy to restart.
+ * Limits how long the messages of a killed process wait.
  */
 export const GROUP_AWAY_MS = 8_000
 

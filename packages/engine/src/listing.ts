@@ -22,7 +22,6 @@ export interface ClientView {
   readonly clientId: string
   /** Null: the client has no user. */
   readonly user: string | null
-  /** Address of the client. */
   readonly remote: string
   readonly connectedAtMs: number
   /** Number of subscriptions, without consumer groups. */
@@ -54,7 +53,6 @@ export interface SubscriptionView {
   readonly unacked: number
   /** Number of offsets of all topics from `position` to the end of the committed records. */
   readonly lag: number
-  /** Whether a connection uses it. */
   readonly isAttached: boolean
 }
 
@@ -119,7 +117,6 @@ export class Listing {
     return this.#context.state.schedules.values()
   }
 
-  /** The schedule with this name; undefined if there is none. */
   schedule(name: string): Schedule | undefined {
     return this.#context.state.schedules.get(name)
   }
@@ -129,7 +126,6 @@ export class Listing {
     return ids(this.#context.state.sessions.values())
   }
 
-  /** Connected clients. */
   *clients(): Generator<ClientView> {
     for (const connection of this.#context.connections.values()) {
       const { state, isOwn, isShared, identity, clientId, remote, openedMs, subscriptions } = connection
@@ -160,12 +156,11 @@ export class Listing {
     return this.#context.state.delays.dueMsOf(offset)
   }
 
-  /** Offset of the topic's retained message; undefined if there is none. */
   retainedOffsetOf(topic: string): Offset | undefined {
     return this.#context.state.retained.offsetOf(topic)
   }
 
-  /** Every retention policy with its floor; at most 1,000. */
+  /** Every retention policy with its floor: at most 1,000, plus the policies for deleted topics. */
   policies(): PolicyView[] {
     const idle = this.#idleGroups()
     return [...this.#context.state.policies.values()].map(({ policy, floor }) => viewOf(policy, floor, idle))
@@ -199,7 +194,6 @@ export class Listing {
     return names(this.#context.state.groups.values())
   }
 
-  /** The group with this name; undefined if there is none. */
   group(name: string): GroupView | undefined {
     const group = this.#context.state.groups.get(name)
     return group && groupView(group, this.#workOf(name), this.#context)
@@ -215,7 +209,7 @@ export class Listing {
   deadOf(name: string, from: number, countMax: number): DeadMessageView[] {
     const found: DeadMessageView[] = []
     const group = this.#context.state.groups.get(name)
-    // There may be many more than `countMax`.
+    // The loop stops early, because there may be many more dead messages than `countMax`.
     for (const [offset, letterOffset] of group?.dead.ascendingFrom(from) ?? []) {
       if (found.length === countMax) break
       const last = group!.failed.of(offset).at(-1)
@@ -270,7 +264,6 @@ export class Listing {
     return standings
   }
 
-  /** The publisher of a stored batch. */
   publisherOf(batch: Uint8Array): Publisher {
     const key = this.#naming.keyOf(batch)
     const owner = this.#context.state.producerOwners.of(producerIdOf(batch)) ?? null
@@ -302,7 +295,6 @@ export class Listing {
     return this.#context.state.isDeleted(topic, batch)
   }
 
-  /** The session of the client id; undefined if there is none. */
   session(clientId: string): SessionView | undefined {
     const { connections, state } = this.#context
     const session = state.sessions.get(clientId)
@@ -318,7 +310,9 @@ export class Listing {
     }
   }
 
-  /** The durable subscriptions of a client. If a connection uses one, its current position is returned. */
+  /**
+   * The durable subscriptions of a client. For one that is in use, the position is the current one, not the stored one.
+   */
   subscriptionsOf(clientId: string): SubscriptionView[] {
     const { state, delivery } = this.#context
     const attached = this.#attachedOf(clientId)

@@ -33,7 +33,6 @@ export type EngineReadResult =
 /** A consumer that a group has lost. */
 export interface LostConsumer {
   readonly clientId: string
-  /** Address of the consumer. */
   readonly remote: string
   readonly cause: string
   /** Number of messages that the consumer held. */
@@ -52,7 +51,7 @@ export interface Outbox {
   send(connectionId: number, packet: EngineAnswer): void
   /** Closes the connection after all earlier packets have been written. */
   close(connectionId: number): void
-  /** Appends a stamped batch to the log. */
+  /** Appends a batch to the log. The engine has already set its base offset, epoch and append time. */
   append(batch: Uint8Array): void
   /** Reads committed batches. The driver answers with `handleRead(token, ...)`. */
   read(token: number, read: EngineRead): void
@@ -73,7 +72,7 @@ export interface Outbox {
   release(connectionId: number): void
   /**
    * A durable subscription gets nothing more until some of its messages are acknowledged, because there are too many
-   * separate ranges of unacknowledged offsets. Reported once, until most of them are acknowledged.
+   * separate ranges of unacknowledged offsets. Not reported again until most of them were acknowledged.
    */
   stalled?(clientId: string, name: string, unackedRanges: number): void
   /** A group was created, or its settings have changed: what has changed, and by whom. */
@@ -82,7 +81,9 @@ export interface Outbox {
   consumerLost?(group: string, lost: LostConsumer): void
   /** Messages of a group became dead letters. */
   messagesDied?(group: string, died: DiedMessages): void
-  /** A run of a schedule could not be published, and will be tried again. Reported once, until a run succeeds. */
+  /**
+   * A run of a schedule could not be published, and will be tried again. Not reported again until a run has succeeded.
+   */
   scheduleFailed?(name: string, error: GomqError): void
   /** A delayed message is damaged on the disk, and this broker cannot deliver it. Other messages are not affected. */
   delayedDamaged?(offset: Offset, error: GomqError): void

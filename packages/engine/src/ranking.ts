@@ -1,4 +1,3 @@
-/** A value with its rank. */
 interface Entry<T> {
   readonly value: T
   readonly rank: number
@@ -21,7 +20,6 @@ export class Ranking<T> {
     return this.#heap[0]?.value
   }
 
-  /** The lowest rank; undefined if there is none. */
   get lowest(): number | undefined {
     return this.#heap[0]?.rank
   }
@@ -31,7 +29,6 @@ export class Ranking<T> {
     this.#settle(this.#places.get(value) ?? this.#heap.length, { value, rank })
   }
 
-  /** Removes a value. Does nothing if it is not there. */
   delete(value: T): void {
     const place = this.#places.get(value)
     if (place === undefined) return

@@ -61,7 +61,6 @@ export class ScatteredOffsets {
     }
   }
 
-  /** Whether `offset` is in the set. */
   has(offset: number): boolean {
     return this.#parts[this.#partOf(offset)]!.ranges.has(offset)
   }
@@ -95,7 +94,6 @@ export class ScatteredOffsets {
     return to
   }
 
-  /** The ranges as a flat array. */
   toArray(): number[] {
     return this.within(0, Number.POSITIVE_INFINITY)
   }

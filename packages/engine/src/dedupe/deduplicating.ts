@@ -33,8 +33,8 @@ export interface IdentifiedAck {
 }
 
 /**
- * Publishes messages with an id, of which only the first one within a window is stored. Message and id are stored as
- * one atomic unit, so that a crash cannot separate them.
+ * Publishes messages with an id. Within the deduplication window, only the first message with each id is stored.
+ * Message and id are stored as one atomic unit, so that a crash cannot separate them.
  */
 export class Deduplicating {
   readonly #context: EngineContext
@@ -66,7 +66,7 @@ export class Deduplicating {
   /**
    * Stores the message, unless another one with its id was stored within the window. The answer is valid when
    * everything appended so far has committed.
-   * @param connection  the publisher; undefined: its permission to publish to the topic was checked before
+   * @param connection  the publisher; undefined: the caller has already checked the permission to publish
    * @param more        stored together with the message, or alone if the message is a duplicate
    * @throws GomqError  nothing was stored
    */
@@ -79,7 +79,7 @@ export class Deduplicating {
     const { options, queue, state, needFeatureLevel } = this.#context
     const { batch, dedupeId: id, dedupeMs, isReplacing, callId, heldMs } = message
     const storedIn = this.#publishing.check(connection, batch)
-    // A delayed message shares its ids with the other messages of its topic.
+    // The id of a delayed message belongs to the topic to which the message will be published.
     const topic = isDelayed(batch) ? topicOfDelayed(storedIn) : storedIn
     if (recordCountOf(batch) !== 1 || id === '')
       throw new GomqError('INVALID_ARGUMENT', 'a dedupeId is text of 1 to 256 characters, and each message has its own')
@@ -95,7 +95,8 @@ export class Deduplicating {
     this.#checkLimit(nowMs)
     needFeatureLevel(DEDUPE_LEVEL, 'a message with a dedupeId', nowMs)
     const offset = queue.logEndOffset
-    // If the stored message was published without `replace`, its window does not limit how long others may wait.
+    // A replacement keeps the window of the message that it replaces, and must be due within that window. But if the
+    // replaced message was published without `replace`, a new window starts.
     const untilMs = replaced?.isReplacing ? replaced.untilMs : nowMs + dedupeMs
     const now: KnownId = { offset, untilMs, callId, isReplacing }
     if (isReplacing) this.#limitDelay(batch, now.untilMs, nowMs)

@@ -54,12 +54,13 @@ export class DelayedMessages implements Timed {
   readonly #ahead: ReadAhead
   readonly #readable: ReadableBatches | undefined
   /**
-   * Messages that cannot be released now. Most have a pending record that publishes, cancels or reschedules them. The
-   * others are damaged on this broker's disk, and stay in the log for a broker with an intact copy.
+   * Messages that cannot be released (published to their topic) now. Most have a pending record that publishes, cancels
+   * or reschedules them. The others are damaged on this broker's disk, and stay in the log for a broker with an intact
+   * copy.
    */
   readonly #leaving = new Set<number>()
   #isReleasing = false
-  /** Deleted topics whose messages may still wait, with the end of the log when they were deleted. */
+  /** Deleted topics that may still have delayed messages, each with the log end offset at the deletion. */
   readonly #deleted = new Map<string, number>()
   /** The topics in `#deleted` whose deletion has committed, and whose messages must now be removed. */
   readonly #removals: [topic: string, before: number][] = []
@@ -82,7 +83,7 @@ export class DelayedMessages implements Timed {
     this.#ahead = new ReadAhead(this.#reads, {
       handleRead: (error) => {
         const { nowMs } = context.delivery
-        // The error is not reported here: the log itself reports that it cannot be read.
+        // A read error is not reported here, because the log reports it itself.
         if (error === undefined) this.handleTick(nowMs)
         else this.#notBeforeMs = nowMs + DELAYED_RETRY_MS
       },
@@ -152,7 +153,7 @@ export class DelayedMessages implements Timed {
   }
 
   /**
-   * Reserves a waiting message that another one is about to replace. It can no longer be released, cancelled or
+   * Reserves a waiting message that is about to be replaced. The message can no longer be released, cancelled or
    * rescheduled.
    * @returns a function to call when the replacement has committed
    */
@@ -232,8 +233,8 @@ export class DelayedMessages implements Timed {
 
   /**
    * Cancels messages that wait to be published to `topic`, or publishes them at once.
-   * @param then  called when this has committed, with the number of messages that were cancelled or published. Other
-   *   messages in `offsets` do not wait any more, or never existed.
+   * @param then  called when the change has committed, with the number of messages that were cancelled or published.
+   *   Other messages in `offsets` do not wait any more, or never existed.
    */
   settle(
     topic: string,
@@ -288,8 +289,8 @@ export class DelayedMessages implements Timed {
       this.#reads.read(from, KEYS_READ_BYTES_MAX, [...topics.keys()], (result) => {
         if ('error' in result) {
           if ((result.logStartOffset ?? 0) > from) return goOn(result.logStartOffset!)
-          // A damaged message is never published either. After other errors the rest stays in the log, and is not
-          // published because the deletion of the topic is stored.
+          // A damaged message is skipped, because it is never published anyway. After any other error, the remaining
+          // messages stay in the log. They are not published, because the log records the deletion of their topic.
           return goOn(GomqError.from(result.error).code === 'CORRUPT_BATCH' ? from + 1 : end)
         }
         const offsets: number[] = []

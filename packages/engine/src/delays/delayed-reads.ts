@@ -24,7 +24,6 @@ export interface FoundMessages<T> {
   readonly kept: ReadonlyMap<number, T>
   /** Offsets whose messages are no longer in the log. */
   readonly gone: readonly number[]
-  /** Offsets whose batch is damaged. */
   readonly damaged: ReadonlyMap<number, GomqError>
   /** Why the log could not be read further. */
   readonly error?: GomqError
@@ -112,7 +111,6 @@ export class DelayedReads {
     return true
   }
 
-  /** Ignores the answers to all pending reads. */
   clear(): void {
     this.#reads.clear()
   }

@@ -25,7 +25,7 @@ export interface DueMessage {
 export interface ReleasedBatch {
   readonly batch: Uint8Array
   readonly topic: string
-  /** A batch that the messages come from; undefined: they have several publishers. */
+  /** One of the delayed batches that the messages come from; undefined: the messages have several publishers. */
   readonly source: Uint8Array | undefined
 }
 
@@ -34,7 +34,7 @@ const NO_PRODUCER = { producerId: 0 as ProducerId, producerEpoch: 0, firstSequen
 /**
  * Makes new batches of the messages, in the same order and with the same value, key, headers and time of publishing.
  * Consecutive messages with the same topic and attributes share a batch. The time to live begins when a message is due,
- * so a message that is overdue by more than that is left out.
+ * so a message that is overdue by more than its time to live is left out.
  */
 export function releasedBatches(messages: readonly DueMessage[], nowMs: number, crc32: Crc32): ReleasedBatch[] {
   const released: ReleasedBatch[] = []
@@ -70,7 +70,7 @@ export function releasedBatches(messages: readonly DueMessage[], nowMs: number, 
   return released
 }
 
-/** A message with QoS 0 is published with QoS 1: it was stored while it waited, so it may as well stay stored. */
+/** QoS 0 becomes QoS 1, so that the message is stored. It was already stored while it waited. */
 function releasedAttributes(attributes: number): number {
   const qos = Math.max(1, attributes & Attribute.QOS_MASK)
   return qos | (attributes & (Attribute.RETAIN | Attribute.KEYED))

@@ -41,15 +41,13 @@ const NOBODY: readonly Subscription[] = []
 
 /**
  * Delivers committed batches to subscriptions. A subscription that is `tailing` is found through the trie when a batch
- * commits. One without credit, or with a blocked connection, goes back to `catchingUp`: it then only needs memory for
- * its position, and reads the log later.
+ * commits. A subscription without credit, or with a blocked connection, goes back to `catchingUp`. It then only needs
+ * memory for its position, and reads the log later.
  */
 export class Delivery {
   /** Time of the current input. Messages that have expired by then are not delivered. */
   nowMs: number = 0
-  /** Finds the retained messages for new subscriptions. */
   readonly searches: RetainedSearches
-  /** Pauses publishers that must wait for a subscription. */
   readonly holds: Holds
   readonly #outbox: Outbox
   readonly #state: CommittedState
@@ -103,7 +101,7 @@ export class Delivery {
     return Math.max(0, end - position - countSkipped(this.#skipped, position, end))
   }
 
-  /** Called when the log begins at `offset`. A lower offset than before is ignored. */
+  /** Called when the log start has moved to `offset`. A lower offset than before is ignored. */
   handleLogStart(offset: Offset): void {
     if (offset > this.#logStartOffset) this.#logStartOffset = offset
   }
@@ -201,7 +199,7 @@ export class Delivery {
     this.#outbox.read(token, { from: position, bytesMax, ...wanted })
   }
 
-  /** Whether the subscription must acknowledge messages before it gets more. */
+  /** Whether the subscription has too many ranges of unacknowledged offsets to get more messages. */
   #isFull(subscription: Subscription): boolean {
     const { count } = subscription.unacked
     if (count <= OUTSTANDING_RANGES_MAX) {
@@ -249,8 +247,8 @@ export class Delivery {
       const isWanted = subscription.wants(topic)
       if (!isWanted && !subscription.readsAllTopics) continue
       if (!this.#offsetSkipper.skipGap(subscription, baseOffsetOf(batch), isThinned)) return true
-      // An unacknowledged message whose topic is no longer subscribed to is kept. It is delivered if the topic is
-      // subscribed to again.
+      // If the subscription no longer includes the topic, the message stays unacknowledged. It is delivered if the
+      // client subscribes to the topic again.
       if (!isWanted) subscription.position = nextOffsetOf(batch)
       else if (this.#state.isDead(topic, batch)) this.#offsetSkipper.skipDead(subscription, batch)
       else if (!this.#deliver(subscription, batch)) return false
@@ -289,8 +287,8 @@ export class Delivery {
     for (let i = 0; i < wanted.length && isComplete; i += 2) {
       const rangeFrom = wanted[i]!
       const rangeTo = wanted[i + 1]!
-      // Each delivery of a compressed batch contains the whole batch. So it is sent only once, even if that exceeds the
-      // credit; the difference is subtracted from later credit.
+      // Each delivery of a compressed batch contains the whole batch. So all wanted ranges go into one delivery, even
+      // if they exceed the credit. The excess is subtracted from later credit.
       const isUnderWay = isCompressed && i > 0
       if (!isUnderWay && (!subscription.hasCredit || subscription.connection.isBlocked)) {
         from = rangeFrom
@@ -353,7 +351,7 @@ export class Delivery {
 
   /**
    * Moves the position to the next offset that may have something to deliver, at least to the start of the log. Below
-   * the subscription's own start, only offsets in `unacked` matter.
+   * `resumeAt`, only offsets in `unacked` matter.
    */
   #skipAhead(subscription: Subscription): void {
     this.#skipDone(subscription)
@@ -368,7 +366,7 @@ export class Delivery {
     if (position < end) subscription.position = Math.min(unacked.firstFrom(position) ?? end, end) as Offset
   }
 
-  /** Whether the batch is a retained message for a new subscription that was replaced by a newer one meanwhile. */
+  /** Whether the batch is a retained message that was found for a new subscription, but has been replaced since. */
   #isReplaced(subscription: Subscription, batch: Uint8Array): boolean {
     if (subscription.isResumed || baseOffsetOf(batch) >= subscription.resumeAt) return false
     return (
@@ -435,7 +433,7 @@ export class Delivery {
   }
 
   #matching(topic: string): readonly Subscription[] {
-    // With many topics the cache lookup takes time, and there may be no subscription at all.
+    // Without subscriptions the cache is skipped, because a lookup takes time if there are many topics.
     if (this.#trie.isEmpty) return NOBODY
     let matching = this.#matches.get(topic)
     if (matching === undefined) {

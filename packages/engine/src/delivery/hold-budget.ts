@@ -1,8 +1,8 @@
 import { HOLD_MS_MAX, HOLD_SHARE_MAX } from '../limits.js'
 
 /**
- * Limits how long a subscription may pause publishers: {@link HOLD_MS_MAX} for one pause, and the share
- * {@link HOLD_SHARE_MAX} of the time for all pauses together. The budget refills at that rate, up to
+ * Limits how long a subscription may pause publishers. One pause lasts at most {@link HOLD_MS_MAX}. All pauses together
+ * take at most the share {@link HOLD_SHARE_MAX} of the time: the budget refills at that rate, up to
  * {@link HOLD_MS_MAX}.
  */
 export class HoldBudget {

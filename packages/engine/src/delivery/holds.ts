@@ -3,18 +3,18 @@ import type { Outbox } from '../outbox.js'
 import type { Subscription } from './subscription.js'
 
 /**
- * Pauses the publishers of unlogged messages while a subscriber is a moment behind, because a subscriber without credit
+ * Pauses the publishers of unlogged messages while a subscriber is briefly behind, because a subscriber without credit
  * would lose such messages (docs/decisions/0028).
  *
  *     credit runs short -> pause the publisher -> credit comes     -> resume it; if the budget of the subscription is used up, it is slow
  *                                              -> HOLD_MS_MAX over -> resume it; the subscription is slow, and stalled
  *
- * For a slow subscription no publisher is paused until SLOW_SUBSCRIBER_MS have passed. For a stalled one, it must also
- * have got credit again.
+ * A slow subscription pauses no publisher until SLOW_SUBSCRIBER_MS have passed. A stalled subscription must also get
+ * new credit before it may pause publishers again.
  */
 export class Holds {
   readonly #outbox: Outbox
-  /** Paused publishers with the subscriptions that they wait for, and the reverse. */
+  /** For each paused publisher, the subscriptions that it waits for. `#waitedFor` is the reverse map. */
   readonly #held = new Map<number, Set<Subscription>>()
   readonly #waitedFor = new Map<Subscription, Set<number>>()
 

@@ -27,11 +27,11 @@ export class OffsetSkipper {
   /**
    * Moves the position to `to`, after a read has found nothing for the subscription up to there.
    *
-   * If batches were removed from the log there, offsets in `unacked` may be gone. They may also belong to a topic that
-   * the subscription no longer wants. To find out, the position moves only to the first of these offsets, and the range
-   * must be read again with all topics.
+   * An offset in `unacked` that the read did not return may have been removed from the log. But it may also belong to a
+   * topic that the subscription no longer wants. If both are possible, the position moves only to the first such
+   * offset, and the range must be read again with all topics.
    *
-   * @param isThinned  whether batches may have been removed there
+   * @param isThinned  whether batches below `to` may have been removed
    * @returns whether the position is now at `to`
    */
   skipGap(subscription: Subscription, to: Offset, isThinned: boolean): boolean {
@@ -47,7 +47,7 @@ export class OffsetSkipper {
       }
       this.#lose(subscription, to, lost)
     } else if (!subscription.isResumed && subscription.readable.denied.length > 0)
-      // The search also finds retained messages of denied topics, which are not delivered.
+      // The search for retained messages also adds those of denied topics to `unacked`. They are never delivered.
       this.forget(subscription, subscription.position, to)
     this.#moveTo(subscription, to)
     return true
@@ -117,8 +117,8 @@ export class OffsetSkipper {
     const { position, resumeAt, earlyAcks, isResumed } = subscription
     if (lost.length > 0) {
       this.forget(subscription, lost[0]!, lost.at(-1)!)
-      // For a new subscription these are retained messages that were replaced. It gets the newer ones, so nothing is
-      // missed.
+      // For a new subscription, the lost offsets are retained messages that were replaced. The subscription gets the
+      // newer ones, so nothing is missed.
       if (isResumed) this.#miss(subscription, lost[0]!, lost.at(-1)!)
     }
     const rest = Math.max(position, resumeAt)

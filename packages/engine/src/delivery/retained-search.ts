@@ -61,7 +61,7 @@ function* search(
   let held = 0
   // Most searches find few offsets, or none.
   let run: number[] = []
-  /** From this offset on there are more messages than may be found. */
+  /** The search ignores offsets from here on. Lowered when more than `max` messages were found. */
   let end = before
   for (const filter of filters) {
     for (const offset of retained.visit(filter)) {

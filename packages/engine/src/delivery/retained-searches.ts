@@ -4,7 +4,6 @@ import type { Turns } from '../turns.js'
 import { RetainedSearch } from './retained-search.js'
 import type { Subscription } from './subscription.js'
 
-/** A subscription whose next retained messages are being searched for. */
 interface OpenSearch {
   readonly subscription: Subscription
   readonly search: RetainedSearch
@@ -27,7 +26,7 @@ export class RetainedSearches {
   }
 
   /**
-   * Adds the next retained messages to the subscription's `unacked`, and moves `retainedTo` past them.
+   * Adds the next retained messages to the subscription's `unacked`, and moves its `retainedTo` past them.
    * @param onFound  called when the search has ended, perhaps at once, even if the subscription was closed meanwhile
    */
   find(subscription: Subscription, nowMs: number, onFound: (nowMs: number) => void): void {

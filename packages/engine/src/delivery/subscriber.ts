@@ -1,6 +1,5 @@
 /** The parts of a connection that a subscription uses. */
 export interface Subscriber {
-  /** Number of the connection. */
   readonly id: number
   readonly clientId: string
   /** Whether the client can decompress batches. */

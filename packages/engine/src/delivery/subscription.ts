@@ -20,7 +20,7 @@ export interface AckRequest {
   readonly position: number
 }
 
-/** A subscription on a connection. Volatile state that ends with the connection. */
+/** A subscription on a connection. This object is not stored, and ends with the connection. */
 export class Subscription {
   readonly connection: Subscriber
   readonly id: number
@@ -28,7 +28,7 @@ export class Subscription {
   readonly asked: readonly string[]
   /** Whether the client accepts a part of what the filters match. */
   readonly isPartial: boolean
-  /** The part that the client may read. */
+  /** The part of {@link asked} that the client may read. */
   readonly readable: Readable
   readonly qos: number
   /** Name of the durable subscription; null if it is not durable. */
@@ -38,7 +38,7 @@ export class Subscription {
   state: SubscriptionState = 'waiting'
   creditMessages: number
   creditBytes: number
-  /** Next offset to read while catching up. While tailing it is out of date, and the high watermark counts instead. */
+  /** Next offset to read while catching up. While tailing, it is out of date and the high watermark is used instead. */
   position: Offset
   /**
    * Start of the subscription. Below it only the offsets in {@link unacked} are delivered. The others were acknowledged
@@ -67,8 +67,9 @@ export class Subscription {
   /** The last stored position. */
   persistedPosition: number
   /**
-   * Acknowledged offsets that were not yet delivered on this connection, because the client got them on an earlier one.
-   * They are skipped when the position reaches them. All are at or above {@link resumeAt} and the position.
+   * Early acknowledgements: offsets that the client got on an earlier connection, and has acknowledged before this
+   * connection delivered them. They are skipped when the position reaches them. All are at or above {@link resumeAt}
+   * and the position.
    */
   readonly earlyAcks: OffsetRanges = new OffsetRanges()
   /** Whether early acknowledgements were dropped because there were too many, and the client was not told yet. */
@@ -83,7 +84,7 @@ export class Subscription {
   missedTo: number = 0
   /** Whether reads below {@link resumeAt} return all topics. An offset that such a read does not return was removed. */
   readsAllTopics: boolean = false
-  /** The range in which retention may have removed messages of the subscription, computed from these floors. */
+  /** Cache: `bounds` is the range in which retention may have removed wanted messages, computed from `floors`. */
   thinned: { readonly floors: Floors; readonly bounds: ThinnedBounds } | undefined
   /** ACKs that wait until the cursor includes them. */
   ackRequests: AckRequest[] = []
@@ -144,7 +145,7 @@ export class Subscription {
     this.position = Math.min(this.position, this.unacked.min ?? this.position) as Offset
   }
 
-  /** The topic filters of the part that the client may read. */
+  /** The topic filters that the client may read. */
   get filters(): readonly string[] {
     return this.readable.filters
   }
@@ -175,7 +176,7 @@ export class Subscription {
     this.#fullBytes = Math.max(this.#fullBytes, this.creditBytes)
   }
 
-  /** Whether one of the filters matches the topic and it is not denied; the result is cached. */
+  /** Whether one of the filters matches the topic, and the topic is not denied. The result is cached. */
   wants(topic: string): boolean {
     let wanted = this.#decisions.get(topic)
     if (wanted === undefined) {

@@ -30,7 +30,6 @@ function without<K, C extends Set<K> | Map<K, unknown>>(collection: C | undefine
 export class TopicTrie<T> {
   readonly #root: Node<T> = emptyNode()
 
-  /** Whether there are no filters. */
   get isEmpty(): boolean {
     return isEmpty(this.#root)
   }

@@ -28,7 +28,7 @@ import { GroupRecords } from './group-records.js'
 import { type GroupPort, GroupWork } from './group-work.js'
 import type { Member } from './members/member.js'
 
-/** Number of topics whose groups are cached until a group changes. */
+/** Largest number of topics whose matching groups are cached. The cache is cleared when a group changes. */
 const MATCHES_MAX = 10_000
 
 const NO_GROUPS: readonly GroupWork[] = []
@@ -100,7 +100,8 @@ export class ConsumerGroups {
       },
       flush: (nowMs) => this.records.flush(nowMs),
       post: (topic, letters, nowMs) =>
-        // In one atomic unit. Otherwise a crash in between could lose the message, or write a second letter.
+        // The dead letters and the progress record form one atomic unit. Otherwise a crash between them could lose a
+        // message, or cause a second dead letter for it.
         void this.records.write(
           letters.map((batch) => ({ batch, topic })),
           nowMs,
@@ -113,12 +114,12 @@ export class ConsumerGroups {
     return this.#deadlines.nextMs
   }
 
-  /** The work of a group; undefined: this leader has not created it yet, see {@link begin}. */
+  /** The {@link GroupWork} of a group; undefined: this leader has not created it yet, see {@link begin}. */
   workOf(name: string): GroupWork | undefined {
     return this.#works.get(name)
   }
 
-  /** Creates the work of a group that {@link workOf} does not find. */
+  /** Creates the {@link GroupWork} of a group that {@link workOf} does not find. */
   begin(group: Group, nowMs: number): GroupWork {
     const work = new GroupWork(this.#port, group, nowMs, this.#inherited.has(group.name) ? this.#returnUntilMs : 0)
     this.#works.set(group.name, work)
@@ -127,12 +128,11 @@ export class ConsumerGroups {
     return work
   }
 
-  /** The member with this number on the connection, and its group; undefined: there is none. */
+  /** The member with this subscription id on the connection, and its group; undefined: there is none. */
   membershipOf(connection: Connection, subscriptionId: number): Membership | undefined {
     return this.#memberships.get(connection.id)?.get(subscriptionId)
   }
 
-  /** Makes a client a member. */
   enroll({ id }: Connection, subscriptionId: number, membership: Membership): void {
     const memberships = this.#memberships.get(id)
     if (memberships === undefined) this.#memberships.set(id, new Map([[subscriptionId, membership]]))
@@ -148,7 +148,10 @@ export class ConsumerGroups {
     }
   }
 
-  /** Called when the broker has opened its ports. Members of an earlier leader can only return from now on. */
+  /**
+   * Called when the broker has opened its ports. Members that joined under an earlier leader could not return before,
+   * so their time to return starts again.
+   */
   handleListening(nowMs: number): void {
     this.#awaitMembers(nowMs)
     for (const work of this.#works.values()) work.away.extendReturn(this.#returnUntilMs)
@@ -223,7 +226,6 @@ export class ConsumerGroups {
     this.records.flushIfIdle(nowMs)
   }
 
-  /** Must be called when the connection can take more output again. */
   handleWritable(connection: Connection, nowMs: number): void {
     for (const { member, work } of this.#memberships.get(connection.id)?.values() ?? [])
       work.handleWritable(member, nowMs)
@@ -324,7 +326,8 @@ export class ConsumerGroups {
   /** Handles retries that are due, silent consumers, and groups that have expired. */
   handleTick(nowMs: number): void {
     for (let work = this.#deadlines.takeDue(nowMs); work !== undefined; work = this.#deadlines.takeDue(nowMs)) {
-      // The group sets its next deadline when the change has committed. Setting it now could repeat the same deadline.
+      // The group sets its next deadline when the change has committed. A deadline that is set now could be due at once
+      // again.
       if (this.records.changing.has(work.name)) continue
       const { idleExpirySec } = work.settings
       if (work.members.size === 0 && idleExpirySec > 0 && nowMs >= work.emptySinceMs + 1000 * idleExpirySec)
@@ -354,8 +357,8 @@ export class ConsumerGroups {
   }
 
   /**
-   * Records which messages members hold, and the positions of groups that have been idle for a long time. Retention
-   * only considers what is in the log.
+   * Records the messages that members hold, and the position of each group whose stored position is far out of date.
+   * This is needed because retention only considers what is in the log.
    */
   keepWork(nowMs: number): void {
     const { state, delivery } = this.#context
@@ -433,14 +436,12 @@ export class ConsumerGroups {
     }
   }
 
-  /** Starts the time in which members of an earlier leader may return. */
+  /** Starts the period in which members of an earlier leader may return. */
   #awaitMembers(nowMs: number): void {
     this.#returnUntilMs = nowMs + (this.#context.options.limits.groupReturnMs ?? GROUP_RETURN_MS)
   }
 
-  /**
-   * Creates the work of a group that can expire, so that the group expires even if no member joins under this leader.
-   */
+  /** Creates the {@link GroupWork} of a group that can expire, so that it expires even if no member ever joins. */
   #watch(group: Group, nowMs: number): void {
     if (group.settings.idleExpirySec > 0) this.begin(group, nowMs).handOut(nowMs)
   }

@@ -30,10 +30,11 @@ export interface GroupReadsPort {
   handleFailed(error: GomqError): void
 }
 
-/** Reads the log for a group. For each purpose there is one read at a time. */
+/**
+ * Reads the log for a group. Each read has a purpose: an object, such as a lane, that can have only one pending read.
+ */
 export class GroupReads {
   readonly #port: GroupReadsPort
-  /** Purposes of the pending reads. */
   #reading = new Set<object>()
 
   constructor(port: GroupReadsPort) {

@@ -15,7 +15,7 @@ const NOTHING_ELSE = { done: [], retries: [], dead: [] }
 /** What {@link GroupRecords} needs from the groups. */
 export interface GroupRecordsPort {
   readonly read: GroupReadsPort['read']
-  /** The work of a group; undefined: this leader has not created it yet. */
+  /** The {@link GroupWork} of a group; undefined: this leader has not created it yet. */
   workOf(name: string): GroupWork | undefined
   /** Called when the progress record of the group has committed. */
   handleWritten(work: GroupWork): void

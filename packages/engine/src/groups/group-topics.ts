@@ -24,13 +24,14 @@ export class GroupTopics {
     const known = this.#remembered.get(topic)
     if (known !== undefined) return known
     const lane = this.#search(topic)
-    // A full cache is not cleared: searching is cheaper than caching topics that are evicted before their next use.
+    // A full cache is not cleared: with many topics, entries would be evicted before their next use, and that costs
+    // more than searching.
     if (this.#remembered.size < REMEMBERED_MAX) this.#remembered.set(topic, lane)
     return lane
   }
 
   #search(topic: string): number {
-    // Otherwise a dead letter that fails would become another dead letter, without end.
+    // A group never gets its own dead letters. Otherwise each one that fails would cause another, without end.
     if (topic === this.#deadLetterTopic) return -1
     let lane = -1
     for (let i = 0; i < this.#filters.length; i++)

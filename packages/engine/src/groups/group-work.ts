@@ -79,12 +79,12 @@ export const NO_COUNTS: GroupCounts = { handedOut: 0, done: 0, failed: 0, dead: 
  */
 const MESSAGE_BYTES_USUAL = 1024
 
-/** A batch stays whole for a member if it is at most this many times as large as the member's share. */
+/** A batch stays whole for a member if it has at most this many times the member's share of the available messages. */
 const WHOLE_SHARE_MAX = 1.25
 
 /**
- * Decides which member of a group works on which messages. Volatile state: each leader builds it from the committed
- * group. {@link GroupMessages} handles the messages that no member holds.
+ * Decides which member of a group works on which messages. This state is not stored: each leader builds it from the
+ * committed group. {@link GroupMessages} handles the messages that no member holds.
  */
 export class GroupWork {
   readonly name: string
@@ -177,7 +177,6 @@ export class GroupWork {
     return this.#roster.members
   }
 
-  /** The messages that no member holds. */
   get messages(): GroupMessages {
     return this.#messages
   }
@@ -188,8 +187,8 @@ export class GroupWork {
   }
 
   /**
-   * Number of messages that were handed out, are not done, and that no member holds. Messages with a pending record may
-   * count twice.
+   * Number of unfinished messages that were handed out before, and that no member holds now. Messages with a pending
+   * record may count twice.
    */
   get unheld(): number {
     return Math.max(0, this.#messages.openMessages + unfinished(this.#group) - this.inWork)
@@ -225,7 +224,6 @@ export class GroupWork {
     return this.#messages.stock.positions
   }
 
-  /** Whether the group gets messages of the topic. */
   wants(topic: string): boolean {
     return this.#topics.laneOf(topic) >= 0
   }
@@ -244,14 +242,13 @@ export class GroupWork {
       this.#tell(member, lost)
     })
     this.#leases.look(ackTimeoutMs, nowMs, (ranges) =>
-      // The lease is renewed after half of `ackTimeoutMs`, so it always has at least `ackTimeoutMs` left. It is rounded
-      // because the log stores whole milliseconds.
+      // The lease is renewed after half of `ackTimeoutMs`, so it always has at least `ackTimeoutMs` left. Its end is
+      // rounded because the log stores whole milliseconds.
       this.#messages.lease(ranges, nowMs + Math.ceil(1.5 * ackTimeoutMs)),
     )
     this.handOut(nowMs)
   }
 
-  /** Continues the work that did not fit in an earlier turn. */
   handleTurn(nowMs: number): void {
     this.#messages.handleTurn(nowMs)
     this.handOut(nowMs)
@@ -306,7 +303,7 @@ export class GroupWork {
     else this.#messages.takeBack(this.#roster.releaseAll(member), nowMs)
     if (this.members.size === 0) {
       this.emptySinceMs = nowMs
-      // No member needs these messages now, and there may be many groups.
+      // Frees the buffered messages: no member needs them now, and there may be many groups.
       this.#messages.stock.forgetRead()
     }
     this.handOut(nowMs)
@@ -335,7 +332,7 @@ export class GroupWork {
   /**
    * Called when the settings or the position of the group have changed. Nothing is handed out before {@link release}.
    * @param hasMoved    whether the group has another position, so that members lose their messages
-   * @param isLevelled  whether all priorities have reached the same position
+   * @param isLevelled  whether the change has moved all lanes to the same position
    */
   handleChanged(group: Group, hasMoved: boolean, isLevelled: boolean): void {
     this.#isHeld = true
@@ -358,7 +355,7 @@ export class GroupWork {
     if (hasMoved || isReordered || isLevelled) {
       this.#reads.forget()
       this.#messages.close()
-      // The log has recorded these messages as handed out and not done, so they are handed out again anyway.
+      // The log lists the messages that were set aside as handed out and not done, so they are handed out again anyway.
       this.#aside.clear()
       const before = hasMoved ? undefined : { messages: this.#messages, held: this.held }
       this.#messages = new GroupMessages(this.#messagesPort, group, before)
@@ -366,7 +363,7 @@ export class GroupWork {
       const { stock } = this.#messages
       stock.forgetRead()
       if (areTopicsNew) stock.changeLanes(lanePriorities(group.settings).length)
-      // With the new settings, other members may accept these messages.
+      // With the new settings, other members may accept the messages that were set aside.
       const { nowMs } = this.#port.context.delivery
       this.#messages.giveBack(
         this.#aside.take(() => Number.POSITIVE_INFINITY),
@@ -441,7 +438,7 @@ export class GroupWork {
     }
   }
 
-  /** Topic filters that apply to all members, in addition to the filters that their programs set. */
+  /** Topic filters that an operator has added. They apply to all members, in addition to the members' own filters. */
   get #addedFilters(): readonly string[] {
     return this.#group.history?.addedFilters ?? []
   }
@@ -504,7 +501,7 @@ export class GroupWork {
     const messages = countOf(all)
     this.#port.context.options.outbox.consumerLost?.(this.name, { clientId, remote, cause, messages })
     this.counts.failed += countOf(begun)
-    // They are retried at once, because the cause of this failure may affect only this member.
+    // The started messages are retried at once, because the cause of this failure may affect only this member.
     this.#messages.fail(begun, { cause, clientId, isPresumed: true, isFinal: false, delayMs: 0, atMs: nowMs })
     this.#messages.takeBack(waiting, nowMs)
     return all

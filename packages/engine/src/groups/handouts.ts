@@ -25,7 +25,6 @@ export class Handouts {
   readonly #outbox: Pick<Outbox, 'send'>
   readonly #readable: ReadableBatches | undefined
   readonly #roster: Roster
-  /** Number of QoS 0 batches so far. */
   #unloggedCount = 0
 
   constructor(outbox: Pick<Outbox, 'send'>, readable: ReadableBatches | undefined, roster: Roster) {

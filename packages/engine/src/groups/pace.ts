@@ -9,7 +9,7 @@ const BURST_MS = 100
 /** Limits the messages that are handed out in each second, and spreads them evenly. */
 export class Pace {
   readonly #perSec: number
-  /** Number of messages that may be handed out at once, plus the part of a message that a late tick would lose. */
+  /** Upper limit of `#left`: the quota for `BURST_MS`, plus 1 so that a late tick loses no fraction of a message. */
   readonly #burst: number
   #left = 1
   #countedMs = 0

@@ -27,9 +27,9 @@ export function lowestPlaces(places: Iterable<AckedPlace>): LowestPlaces {
 }
 
 /**
- * The floor of a policy that removes messages which all consumers have acknowledged. It is the lowest offset that a
- * subscription or group whose filters overlap the policy has not acknowledged yet. Undefined if there is no such
- * subscription or group, because then nothing was acknowledged.
+ * The floor of a policy that removes messages after all consumers have acknowledged them. It is the lowest
+ * unacknowledged offset among the subscriptions and groups whose filters overlap the policy's filter. Undefined if
+ * there is no such subscription or group, because then nothing was acknowledged.
  *
  * Subscriptions and groups that make no progress keep only the messages of their own topics. So a group that is no
  * longer used does not keep the messages of all others:
@@ -53,7 +53,8 @@ export function ackedFloor(
       return { before, kept: inOrder(kept) }
     kept.push({ filter: subscribed, before })
   }
-  // None of them makes progress. The highest position is the floor for topics to which nobody has subscribed.
+  // No subscription or group makes progress. The highest of their positions is the floor for topics to which nobody has
+  // subscribed.
   const last = kept.pop()
   return last && { before: last.before, kept: inOrder(kept) }
 }

@@ -75,7 +75,7 @@ export class Acknowledging {
           `the message at offset ${from} was acknowledged, or did not come on this connection; nothing of the transaction is stored`,
         )
     }
-    // The cursor is stored together with the batches, and must fit there.
+    // The cursor record must fit into one atomic unit with the batches of the transaction.
     if (subscription.unacked.count > OUTSTANDING_RANGES_MAX)
       throw new GomqError(
         'LIMIT_EXCEEDED',
@@ -153,8 +153,8 @@ export class Acknowledging {
   }
 
   /**
-   * Stores the moved cursors in one control batch, or in several if they are large. Answers the waiting clients when it
-   * has committed.
+   * Stores the moved cursors in one control batch, or in several if they are large. Answers the waiting clients when
+   * the last batch has committed.
    */
   flush(nowMs: number): void {
     if (this.#dirty.size === 0) return
@@ -182,7 +182,6 @@ export class Acknowledging {
     const answer = () => {
       for (const { connectionId, requestId } of answers) send(connectionId, { type: PacketType.ACKED, requestId })
     }
-    // All clients are answered when the last batch commits.
     if (hasMoved) queue.appendControl(records, nowMs, answer)
     // No cursor has moved: the offsets were acknowledged before, perhaps by a pending record.
     else if (answers.length > 0) this.#afterPending(answer)

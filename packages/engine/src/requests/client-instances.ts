@@ -1,6 +1,6 @@
 import { CLIENT_IDS_REMEMBERED_MAX, INSTANCES_PER_CLIENT_MAX } from '../limits.js'
 
-/** The fields of CONNECT that identify the client's process. Both are null for a version that does not send them. */
+/** The fields of CONNECT that identify the client's process. Both are null if the client does not send them. */
 export interface Attempt {
   readonly instance?: number | null | undefined
   readonly attempt?: number | null | undefined
@@ -21,7 +21,7 @@ export type Admission = 'admitted' | 'late' | 'replaced'
 /**
  * Decides which process may use a client id. A process that connects for the first time is the newest and takes over
  * the session. It does not become newer by reconnecting. A CONNECT that was delayed in the network cannot take the
- * session from a later connection of the same process. This is volatile state: after a restart of the broker all
+ * session from a later connection of the same process. This state is not stored: after a restart of the broker all
  * connections are new, so no CONNECT can be late.
  */
 export class ClientInstances {

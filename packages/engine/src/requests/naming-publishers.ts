@@ -46,8 +46,8 @@ export class NamingPublishers implements Timed {
   }
 
   /**
-   * Stamps a batch without a producer with the tag of its client. Used for messages that are stored together with
-   * control records: those of a transaction, or with a deduplication id.
+   * Writes the client's tag, a hash of its session key, into a batch that has no producer. Used for messages that are
+   * stored together with control records: those of a transaction, or with a deduplication id.
    */
   sign(batch: Uint8Array, { clientId, isShared }: Connection, nowMs: number): void {
     if (isShared) return
@@ -56,7 +56,7 @@ export class NamingPublishers implements Timed {
     this.name(batch, clientId, nowMs)
   }
 
-  /** Stamps a batch without a producer with the publisher of `source`, from which its messages were copied. */
+  /** Writes the tag of the publisher of `source` into `batch`, which has no producer and copies its messages. */
   signAs(batch: Uint8Array, source: Uint8Array, nowMs: number): void {
     const key = this.keyOf(source)
     if (key === undefined) return
@@ -81,7 +81,7 @@ export class NamingPublishers implements Timed {
     const [numbers, keys] = [named.map(([number]) => number), named.map(([, key]) => key)]
     this.#context.queue.appendControl([{ kind: 'namePublishers', numbers, keys }], nowMs, () => {
       for (const number of numbers) this.#unnamed.delete(number)
-      // Publishers that were added meanwhile have already set a later time.
+      // The rest is recorded at once. This replaces a later time that new publishers may have set meanwhile.
       if (hasMore) this.#nextMs = this.#context.delivery.nowMs
     })
   }

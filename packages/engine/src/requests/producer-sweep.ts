@@ -17,8 +17,8 @@ export class ProducerSweep implements Timed {
 
   /** Called when this broker becomes the leader. */
   start(nowMs: number): void {
-    // Starts only after the wills of the previous leader's clients were handled, because the producers are needed to
-    // know which wills were already published.
+    // The first sweep waits until the wills of the previous leader's clients were handled. The state of the producers
+    // shows which wills were already published.
     this.#nextMs = nowMs + 2 * CLIENTS_LOST_GRACE_MS
   }
 

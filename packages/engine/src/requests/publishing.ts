@@ -52,8 +52,8 @@ const NO_RECORDS: readonly ControlRecord[] = []
 const NOT_GRANTED = `the batch is compressed and the connection was not granted the feature '${DEFLATE_FEATURE}'; ask for it in CONNECT, or publish uncompressed`
 
 /**
- * Handles published batches: checks them, finds duplicates of their producers, and appends them, or delivers them
- * directly if they are not stored.
+ * Handles published batches: checks them, recognizes batches that a producer has sent again, and appends the new ones.
+ * Unlogged batches are delivered directly.
  */
 export class Publishing {
   readonly #context: EngineContext
@@ -83,12 +83,13 @@ export class Publishing {
     return this.#refusedForRoom
   }
 
-  /** Whether the disk has room for further messages. */
   get hasRoom(): boolean {
     return this.#noRoom === undefined
   }
 
-  /** From now on, refuses new batches that need storage with `noRoom`, a retriable error. Undefined ends this. */
+  /**
+   * From now on, refuses new batches that need storage with `noRoom`, a retriable error. Undefined: accepts them again.
+   */
   handleRoom(noRoom: GomqError | undefined): void {
     this.#noRoom = noRoom
   }
@@ -169,10 +170,10 @@ export class Publishing {
    */
   publishWill(will: Uint8Array, nowMs: number): void {
     const { options, state, queue } = this.#context
-    // The copy is stamped; the will of the session stays unchanged.
+    // Publishing changes header fields, so it uses a copy. The will in the session stays unchanged.
     const batch = will.slice()
     const topic = topicOf(batch)
-    // The client has gone and cannot get an error.
+    // The client has gone and cannot get an error, so the will loses its retain flag instead.
     if (attributesOf(batch) & Attribute.RETAIN && !this.fitsRetainedLimit(batch, topic))
       clearRetain(batch, options.crc32)
     if ((attributesOf(batch) & (Attribute.QOS_MASK | Attribute.RETAIN)) === 0) {
@@ -183,7 +184,8 @@ export class Publishing {
       return
     }
     try {
-      // Older versions published wills with the epoch of their clients.
+      // An older version may have stored this will already, with the client's producer epoch instead of the reserved
+      // one.
       if (state.producers.judge(batch).kind === 'duplicate') return
     } catch (error) {
       // The sequence number is lower than the last one of the producer, so the will was stored long ago.
@@ -199,7 +201,6 @@ export class Publishing {
     this.#remember(batch, nowMs)
   }
 
-  /** Delivers a status message of the broker to the current subscribers. */
   tellStatus(batch: Uint8Array, nowMs: number): void {
     const { options, delivery } = this.#context
     stampUnlogged(batch, nowMs, options.crc32)
@@ -207,7 +208,7 @@ export class Publishing {
   }
 
   /**
-   * Stores batches of the broker itself as one atomic unit. They have no producer, so a repetition is stored again.
+   * Stores batches of the broker itself as one atomic unit. They have no producer, so duplicates are not found.
    * @returns base offset of each batch
    * @throws GomqError  nothing was stored
    */
@@ -269,9 +270,9 @@ export class Publishing {
   }
 
   /**
-   * Refuses the first batch of a producer that may have been forgotten, because the batch may be a repetition. Only the
+   * Refuses the first batch of a producer that may have been forgotten, because the batch may be a duplicate. Only the
    * client knows whether it has sent the batch before. If not, the batch was not stored, and the client sends it again
-   * with the next epoch on the same connection.
+   * with the next producer epoch on the same connection.
    * @throws GomqError OUTCOME_UNKNOWN
    */
   #doubt(connection: Connection, batch: Uint8Array, nowMs: number): void {
@@ -303,7 +304,8 @@ export class Publishing {
     if (isNewest) connections.claimProducer(connection, producerId)
     const older = isNewest ? other : connection
     const message = `producer ${producerId} publishes over a newer connection; give each process a producer of its own`
-    // The session stays: a client that uses another client's producer id only causes a connection to close.
+    // Only the connection ends, not its session. So a client that uses another client's producer id can do no more harm
+    // than this.
     if (older !== undefined) disconnect(older, 'PRODUCER_FENCED', message, nowMs)
     return isNewest
   }
@@ -464,7 +466,7 @@ export class Publishing {
   /**
    * Whether the number of topics with a retained message stays within the limit.
    * @param together  for batches that will be appended together: the topics that get their first retained message from
-   *   earlier batches of the unit. This call adds `topic` if it is such a topic, too
+   *   the earlier of these batches. This call adds `topic` if `batch` is its first retained message
    */
   fitsRetainedLimit(batch: Uint8Array, topic: string, together?: Set<string>): boolean {
     const { delivery, options, queue, state } = this.#context
@@ -481,7 +483,7 @@ export class Publishing {
   }
 }
 
-/** A client that has reached this epoch must continue with another producer id. */
+/** The error for a producer that has reached a reserved epoch. Its client must use another producer id. */
 function reservedEpoch(producerId: number): GomqError {
   return new GomqError(
     'OUT_OF_SEQUENCE',

@@ -141,7 +141,10 @@ export class Retention {
     return spent.map(({ filter }) => ({ kind: 'removePolicy', filter }))
   }
 
-  /** Removes the delayed messages from before the deletion of a topic. Only this policy remembers the deletion. */
+  /**
+   * Removes the delayed messages from before the deletion of a topic. Called before the topic's policy is removed,
+   * because only that policy remembers the deletion.
+   */
   #removeDelayed({ filter, deletedBefore }: PolicyEntry): void {
     if (deletedBefore > 0) this.#delayed.handleDeleted(filter, deletedBefore)()
   }
@@ -176,11 +179,11 @@ export class Retention {
 
   /**
    * Removes all stored messages of a topic, for every reader at once. Clears its retained message, and raises the floor
-   * of its policy to the end of the log. If the topic has no policy of its own, it gets one with the limits that have
-   * applied to it so far.
+   * of its policy to the end of the log. If the topic has no policy of its own, it gets one with the same limits as
+   * before.
    *
    * @param onCommitted  called when all messages are removed
-   * @throws GomqError LIMIT_EXCEEDED  it needs a policy, and there are too many
+   * @throws GomqError LIMIT_EXCEEDED  the topic needs a policy, and there are too many
    */
   deleteTopic(topic: string, nowMs: number, onCommitted?: () => void): void {
     const { state, queue, options } = this.#context
@@ -201,7 +204,6 @@ export class Retention {
     })
   }
 
-  /** Appends records that raise floors. */
   #appendFloors(records: readonly ControlRecord[], nowMs: number, onCommitted?: () => void): void {
     const floors = records.flatMap((record) => (record.kind === 'retentionTick' ? floorsOf(record) : []))
     for (const [filter, floor] of floors) this.#coming.set(filter, floor)

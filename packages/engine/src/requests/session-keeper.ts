@@ -53,9 +53,7 @@ const OWN_FEATURES: readonly string[] = [
   DELAY_FEATURE,
 ]
 
-/**
- * Milliseconds after which a session is checked again, if its records are pending or its client is just reconnecting.
- */
+/** Milliseconds after which a session is checked again, if its records are pending or its client is reconnecting. */
 const UNSETTLED_RETRY_MS = 100
 
 const NO_ROOM = `the broker keeps ${SESSIONS_MAX} sessions, its limit; do without a will and durable subscriptions, or wait until some expire`
@@ -140,7 +138,8 @@ export class SessionKeeper {
     connection.state = 'connecting'
     connection.isNamed = packet.clientId !== null
     connections.claim(connection, clientId)
-    // State that is stored under the client id alone is from the time before there were users, see `#adopt`.
+    // Also waits for the records under the client id without a user, because the session may take over that data. See
+    // `#keyToAdopt`.
     this.#openings.run((onOpened) =>
       queue.whenSettled(ownId, () =>
         queue.whenSettled(clientId, () => this.#resume(connection, packet, nowMs, onOpened)),
@@ -311,7 +310,7 @@ export class SessionKeeper {
     return [...state.durables.ofClient(before)].every(({ filters }) => filters.every(mayRead)) ? before : undefined
   }
 
-  /** The records that move the data of another key to this client. */
+  /** The records that move the data of the session key `before` to this client. */
   #adopt(clientId: string, before: string): ControlRecord[] {
     const { state, options } = this.#context
     const { durables, packetIds } = state
@@ -359,7 +358,7 @@ export class SessionKeeper {
       brokerId: options.brokerId,
       epoch: options.epoch,
       brokerVersion: options.brokerVersion,
-      // Larger messages may have been stored when the limit was higher, and are still delivered.
+      // Not derived from `messageBytesMax`: larger messages, stored under a higher limit, are still delivered.
       frameBytesMax: frameBytesMaxFor(MESSAGE_BYTES_LIMIT),
       messageBytesMax: options.limits.messageBytesMax,
       keepAliveSec,
@@ -376,8 +375,8 @@ export class SessionKeeper {
     const session = state.sessions.get(clientId)
     if (session === undefined) return
     const connection = connections.ofClient(clientId)
-    // A connection that has stored the session handles the will when it ends. Any other connection may end without
-    // doing so.
+    // If the connection has stored the session, `handleEnded` handles the will. For any other connection it does not,
+    // so the session must be checked again later.
     if (connection?.isSessionKept) return
     if (connection !== undefined || queue.isUnsettled(clientId)) {
       this.#deadlines.set(clientId, nowMs + UNSETTLED_RETRY_MS)

@@ -30,7 +30,6 @@ interface TimeSearch {
 /** A subscription that is not active yet. */
 interface Opening {
   readonly subscription: Subscription
-  /** Id of the SUBSCRIBE request to answer. */
   readonly requestId: number
   /** Options that a durable subscription stores for the client's protocol. */
   readonly options: number
@@ -57,8 +56,8 @@ export class Subscribing {
   /** Handles SUBSCRIBE. @throws GomqError  the subscription is refused */
   subscribe(connection: Connection, packet: SessionSubscribePacket, nowMs: number): void {
     const subscribe = () => this.#subscribe(connection, packet, nowMs)
-    // Messages that the client has published before must commit first, so that they are not delivered as new ones but,
-    // if at all, as retained ones.
+    // Messages that the client has published before must commit first. Otherwise the subscription would get them as new
+    // messages. It may only get them as retained messages.
     if (packet.retained && connection.followsTo > this.#context.delivery.highWatermark)
       connection.followers.push(() => answerErrors(this.#context, connection.id, packet.requestId, subscribe))
     else subscribe()
@@ -69,7 +68,7 @@ export class Subscribing {
     const { delivery, send } = this.#context
     const { highWatermark } = delivery
     const cursor = this.of(connection, subscriptionId).cursorPosition(highWatermark)
-    // The client subtracts the two numbers to get a count of messages, so skipped offsets must not be included.
+    // The client computes its lag as `highWatermark - position`, and skipped offsets must not count in it.
     const position = (highWatermark - delivery.lagFrom(cursor)) as Offset
     send(connection.id, { type: PacketType.LAGRESP, requestId, position, highWatermark })
   }
@@ -109,7 +108,6 @@ export class Subscribing {
     queue.appendControl([{ kind: 'forgetSubscription', clientId, name }], nowMs, onCommitted)
   }
 
-  /** Handles the result of a search by time. */
   handleOffset(token: number, result: { readonly offset: Offset } | { readonly error: unknown }, nowMs: number): void {
     const search = this.#timeSearches.get(token)
     this.#timeSearches.delete(token)
@@ -208,7 +206,7 @@ export class Subscribing {
   /** Continues after all pending records of the client have committed. */
   #openDurable(connection: Connection, packet: SessionSubscribePacket, nowMs: number): void {
     const { state, queue } = this.#context
-    // Thousands of requests may have waited for the same commit. The later ones wait for the next.
+    // Thousands of requests may have waited for the same commit. Those above the limit wait for the next commit.
     if (connection.pendingSubscriptions >= PENDING_SUBSCRIPTIONS_MAX)
       return queue.whenSettled(connection.clientId, () => this.#openDurable(connection, packet, nowMs))
     answerErrors(this.#context, connection.id, packet.requestId, () => {
@@ -271,7 +269,8 @@ export class Subscribing {
 
   /**
    * Searches for the retained messages before the start of a new subscription [MQTT-3.3.1-6]. A durable subscription
-   * needs all of them before it starts; other subscriptions need only the first ones.
+   * starts when all of them were found. Other subscriptions start after the first search, and search for the rest
+   * later.
    */
   #search(opening: Opening, nowMs: number): void {
     this.#context.delivery.searches.find(opening.subscription, nowMs, (foundMs) => this.#found(opening, foundMs))
@@ -333,8 +332,8 @@ export class Subscribing {
       nowMs,
       () => {
         connection.pendingSubscriptions--
-        // If only this record was appended since, there is nothing to read. The subscription then gets the next batch
-        // directly.
+        // If the subscription starts at its own record, there is nothing to read. The subscription then gets the next
+        // batch directly.
         if (subscription.position === recordOffset) subscription.position = delivery.highWatermark
         if (subscription.state === 'waiting') this.#attach(opening)
         else

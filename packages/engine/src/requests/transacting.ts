@@ -96,9 +96,9 @@ export class Transacting {
   }
 
   /**
-   * Answers a TRANSACT that is repeated after a lost connection, if the first one was stored. In that case its messages
-   * are done, and no other consumer has settled them.
-   * @returns false if it was not stored
+   * Answers a TRANSACT that is repeated after a lost connection, if the first one was stored. The first one was stored
+   * if the messages that it acknowledges are done, and no other consumer has settled them.
+   * @returns false if the first TRANSACT was not stored
    * @throws GomqError OUTCOME_UNKNOWN  only an earlier leader knew whether it was stored
    */
   #confirm(connection: Connection, requestId: number, acks: readonly TransactionAck[], batchCount: number): boolean {

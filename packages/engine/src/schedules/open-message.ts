@@ -6,9 +6,10 @@ import type { Group } from '../state/groups/groups.js'
 const OPEN: ReadonlySet<MessageStanding['state'] | undefined> = new Set(['ahead', 'inWork', 'waiting', 'returned'])
 
 /**
- * Whether a group has not finished a message: it waits for a consumer or for a retry, or a consumer works on it.
+ * Whether a message is unfinished in a group: the message waits for a consumer or for a retry, or a consumer works on
+ * it.
  * @param group  undefined: there is no such group
- * @param work   undefined: this leader has not created the group's work yet
+ * @param work   undefined: this leader has not created it yet
  */
 export function isOpenIn(
   group: Group | undefined,
@@ -17,7 +18,7 @@ export function isOpenIn(
   offset: number,
 ): boolean {
   if (group === undefined) return false
-  // There is no record yet of a message that has just failed.
+  // `work` is asked directly, because no record lists a message that has just failed.
   const hasFailed = (work?.messages.failuresOf(offset) ?? 0) > 0
   return hasFailed || OPEN.has(messageStanding(group, work, topic, offset as Offset)?.state)
 }

@@ -9,7 +9,7 @@ export type NextRun = (cron: string, timeZone: string, afterMs: number) => numbe
 
 const AHEAD_MS_MAX = 24 * 60 * 60 * 1000
 
-/** Whether `pastMs`, a time that has passed, is more than a day after `nowMs`. If so, the clock was wrong earlier. */
+/** Whether `pastMs`, an earlier reading of the clock, is more than a day after `nowMs`. If so, it was wrong. */
 export function isByWrongClock(pastMs: number, nowMs: number): boolean {
   return pastMs > nowMs + AHEAD_MS_MAX
 }

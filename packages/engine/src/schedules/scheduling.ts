@@ -59,7 +59,7 @@ export class Scheduling {
   /** Schedules whose next run was computed by an earlier leader or a wrong clock and must be computed again. */
   #inherited: string[] = []
   #lastTickMs: number | undefined
-  /** Whether the clock has jumped ahead since the last tick. */
+  /** Whether the clock jumped ahead by more than a day between the last two ticks. */
   #isDoubtful = false
 
   constructor(context: EngineContext, port: SchedulingPort) {
@@ -90,8 +90,8 @@ export class Scheduling {
    * Creates or changes a schedule. Changes nothing if the schedule is already the same, or was set by a newer version
    * of the program. So each process of a deployment can call this when it starts.
    *
-   * @param connection   the client; undefined: its permission to publish to the topic was checked before
-   * @param onCommitted  called with the current schedule when that has committed
+   * @param connection   the client; undefined: the caller has already checked the permission to publish
+   * @param onCommitted  called with the current schedule when its records have committed
    * @throws GomqError  the schedule was refused
    */
   put(
@@ -104,8 +104,7 @@ export class Scheduling {
     const { options, needFeatureLevel } = this.#context
     validateScheduleName(name)
     const settings = completeScheduleSettings(part)
-    // Most calls of a deployment change nothing and do not need this value. It is computed anyway, so that invalid
-    // settings always cause an error.
+    // Only a new schedule needs this value. It is computed anyway, so that invalid settings always cause an error.
     const firstMs = this.#timesOf(settings).next(nowMs, nowMs)
     // This comes before `publishing.check`, which would raise the feature level for a delayed message.
     if (isDelayed(batch))
@@ -137,7 +136,8 @@ export class Scheduling {
   }
 
   /**
-   * Stops the runs until the schedule is resumed. These runs do not count as missed. Calling it again does nothing.
+   * Stops the runs until the schedule is resumed. Runs in the pause do not count as missed. Calling it again does
+   * nothing.
    * @throws GomqError NO_SUCH_SCHEDULE, NOT_AUTHORIZED
    */
   pause(name: string, mayPublish: MayPublish, nowMs: number, onCommitted?: (schedule: Schedule) => void): void {
@@ -180,7 +180,7 @@ export class Scheduling {
     const lastTickMs = this.#lastTickMs ?? nowMs
     this.#lastTickMs = nowMs
     // A clock that has jumped ahead may soon be set back. A deadline that was computed with the wrong time would then
-    // be too far away.
+    // be too far away. So after a jump, `nextDeadlineMs` asks for the next tick at once.
     this.#isDoubtful = isByWrongClock(nowMs, lastTickMs) && this.#context.state.schedules.count > 0
     if (isByWrongClock(lastTickMs, nowMs)) this.start(nowMs)
     for (let left = SCHEDULES_PER_TURN; left > 0; left--) {
@@ -191,7 +191,6 @@ export class Scheduling {
     if ((this.nextDeadlineMs ?? Number.POSITIVE_INFINITY) <= nowMs) this.#context.turns.wake()
   }
 
-  /** Continues work that did not fit into an earlier turn of the event loop. */
   handleWake(nowMs: number): void {
     this.handleTick(nowMs)
     for (const name of this.#inherited.splice(0, SCHEDULES_PER_TURN)) this.#computeAnew(name, nowMs)
@@ -348,7 +347,6 @@ function progressOf({ lastMs, nextMs, publishedMs, offset }: ScheduleProgress): 
   return { lastMs, nextMs, publishedMs, offset }
 }
 
-/** Whether two schedules have the same run times. */
 function hasTimesOf(known: ScheduleSettings, { cron, timeZone, everyMs }: ScheduleSettings): boolean {
   return known.cron === cron && known.timeZone === timeZone && known.everyMs === everyMs
 }

@@ -29,8 +29,8 @@ import { elementsOf, packedRows, type Row, StateRows } from './state-rows.js'
 const FEATURE_LEVEL_KIND = 16
 
 /**
- * Number of state entries in one snapshot entry. Reading them in blocks is several times as fast as one by one, and
- * writing a block takes much less than one turn.
+ * Number of state entries in one snapshot entry. A state entry is one item, such as a session. Reading them in blocks
+ * is several times as fast as one by one, and writing a block takes much less than one turn.
  */
 const ENTRIES_PER_BLOCK = 64
 
@@ -54,10 +54,11 @@ export interface CommittedStateOptions {
 
 /**
  * The state that results from every batch below the high watermark. It depends on nothing but the log, so it is the
- * same on a leader, on a follower and after a recovery. Each part ignores records that are older than its own state. So
- * a range of the log may be applied twice, which is necessary because snapshots are written while the state changes.
+ * same on a leader, on a member of a cluster and after a recovery. Each part ignores records that are older than its
+ * own state. So a range of the log may be applied twice, which is necessary because snapshots are written while the
+ * state changes.
  *
- * Only the state of producers includes pending batches, because these also decide whether a batch is new.
+ * Only the state of producers includes pending batches, because a resent batch may duplicate a pending one.
  */
 export class CommittedState extends Features {
   readonly #features = featuresOf(this)

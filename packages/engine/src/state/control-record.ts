@@ -59,7 +59,7 @@ export function levelOf(record: ControlRecord): number {
   return format.levelOf?.(record as never) ?? format.level ?? FEATURE_LEVEL_MIN
 }
 
-/** Encodes a control batch, which the leader must still stamp. */
+/** Encodes a control batch. The leader must still set its base offset, epoch and append time. */
 export function encodeControlBatch(records: readonly ControlRecord[], nowMs: number, crc32: Crc32): Uint8Array {
   const builder = new BatchBuilder('', Attribute.CONTROL)
   for (const record of records)

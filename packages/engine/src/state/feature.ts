@@ -2,7 +2,7 @@ import type { Row, StateRows } from './state-rows.js'
 
 /**
  * The body of a control record, after its type and version on disk. A checksum covers it, so its values are not
- * checked. The type `never` can be assigned to every field.
+ * checked. The values have the type `never`, so that they can be assigned to any field without a cast.
  */
 export type RecordBody = readonly [never, never, never, never, never, never, never, never]
 
@@ -36,7 +36,8 @@ export interface SnapshotPart {
   /** Number of rows in a block, if the rows are too long for the default. */
   readonly rowsPerBlock?: number
   /**
-   * The part is left out of the snapshot if the log has a lower feature level, so that earlier versions can read it.
+   * The part is left out of the snapshot if the log has a lower feature level, so that earlier versions can read the
+   * snapshot.
    */
   readonly level?: number
   /** The rows of the committed state. Reads the state while it is iterated. */

@@ -1,4 +1,3 @@
-/** Number of offsets in a page. */
 const PAGE_OFFSETS = 1024
 
 /** Number of offsets in a volume, which has as many pages as a page has offsets. */
@@ -91,8 +90,8 @@ export class OffsetNumbers {
   }
 
   /**
-   * Removes all entries from `from` to `to` (exclusive) in a few thousand steps, however many there are, because whole
-   * pages are moved.
+   * Removes all entries from `from` to `to` (exclusive) and moves them into a new map. Whole pages are moved, so this
+   * takes a few thousand steps however many entries there are.
    * @returns the removed entries
    */
   take(from: number, to: number): OffsetNumbers {
@@ -156,7 +155,7 @@ export class OffsetNumbers {
     this.#size--
     volume.count--
     page.count--
-    // A running iteration keeps the old array, which stays unchanged. It does not see new values in the map.
+    // A running iteration continues with the old array, and does not see later changes of this page.
     if (page.count < FEW_BELOW && !(page.values instanceof Map))
       page.values = new Map(entriesIn(page.values, pageNumber))
     if (page.values instanceof Map) page.values.delete(offset)

@@ -1,6 +1,9 @@
 import { decodeMsgpack, encodeMsgpack } from '@gomq/protocol'
 
-/** No limit on the elements of msgpack that a broker has written. Only frames from clients need a limit. */
+/**
+ * Limit for the number of msgpack elements in data that a broker has written: none. Only frames from clients need a
+ * limit.
+ */
 export const OWN_ELEMENTS_MAX: number = Number.POSITIVE_INFINITY
 
 const NONE: readonly number[] = []
@@ -13,8 +16,8 @@ export type Row = readonly unknown[]
 
 /**
  * State entries of one kind, read value by value. The text of all entries is stored as one string, and all other values
- * in one flat list. A start reads hundreds of thousands of entries, and an array for each would take more time than its
- * content.
+ * in one flat list. A start reads hundreds of thousands of entries, and creating an array for each would take longer
+ * than decoding its values.
  *
  *     rows      ['c1', 60, null] ['c2', 0, null]
  *     on disk   [kind, 2, 'c1c2', 2, 60, null, 2, 0, null]        text is its length, in UTF-16 units; a list is its length and its elements
@@ -22,7 +25,6 @@ export type Row = readonly unknown[]
  * The values are not checked, because this program has written them and each block has a checksum.
  */
 export class StateRows {
-  /** Number of rows. */
   readonly count: number
   readonly #text: string
   readonly #values: readonly unknown[]
@@ -47,19 +49,16 @@ export class StateRows {
     return new StateRows(packer.take())
   }
 
-  /** Reads a text. */
   text(): string {
     const from = this.#textAt
     this.#textAt = from + (this.#values[this.#at++] as number)
     return this.#text.slice(from, this.#textAt)
   }
 
-  /** Reads a number. */
   number(): number {
     return this.#values[this.#at++] as number
   }
 
-  /** Reads a number or null. */
   numberOrNull(): number | null {
     return this.#values[this.#at++] as number | null
   }
@@ -69,7 +68,6 @@ export class StateRows {
     return this.#values[this.#at++] as Uint8Array | null
   }
 
-  /** Reads a list of texts. */
   texts(): string[] {
     const length = this.number()
     if (length === 0) return []

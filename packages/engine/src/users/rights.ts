@@ -73,7 +73,7 @@ export class Rights {
   /**
    * The part of the filter that the user may read: everything that it matches, except denied topics.
    * @param isPartial  whether a part is enough if the user may not read everything. Ignored for shared subscriptions,
-   *   whose messages are also for others
+   *   because other clients share their messages
    * @returns undefined if the user may read nothing, so that the subscription is refused
    */
   readableOf(filter: string, isPartial: boolean): Readable | undefined {
@@ -98,8 +98,9 @@ export class Rights {
   }
 
   /**
-   * The filters with their placeholders replaced. A client can choose its id, so `%c/#` gives the client `hr` no
-   * permission if another filter begins with `hr`. A client cannot choose its user name.
+   * The filters with their placeholders replaced. A client can choose its id, and could so reach the topics of others.
+   * So `%c/#` gives the client `hr` no permission if another filter begins with `hr`. `%u` needs no such check, because
+   * a client cannot choose its user name.
    */
   #filledIn(filters: readonly string[], holder: PermissionHolder, isNamed: (level: string) => boolean): string[] {
     const filledIn: string[] = []

@@ -24,7 +24,7 @@ export interface AskedSubscription {
   readonly readable: Readable | undefined
 }
 
-/** The identity of a connected user, or of one whose request is being answered. */
+/** The identity of an authenticated user, for a connection or for a single request. */
 class KnownIdentity implements Identity {
   readonly user: string
   readonly clientId: string | null
@@ -67,7 +67,7 @@ class KnownIdentity implements Identity {
   }
 }
 
-/** Decides by the users in the log. While there are none, everything is allowed. */
+/** Decides by the permissions of the users in the log. While there are none, everything is allowed. */
 export class UserAuthorizer implements Authorizer {
   readonly #users: Users
   /** The identity of clients without a user name. */
@@ -157,7 +157,8 @@ export class UserAuthorizer implements Authorizer {
   }
 
   /**
-   * Why a client should reconnect after a change of the users: it may now read another part of its subscriptions.
+   * Why a client should reconnect after a change of the users: the part of its subscriptions that it may read has
+   * changed.
    * @param subscriptions  its subscriptions, and those of its session that were refused
    */
   reasonToReturn(identity: Identity, subscriptions: Iterable<AskedSubscription>): GomqError | undefined {

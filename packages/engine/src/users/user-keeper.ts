@@ -62,7 +62,7 @@ export class UserKeeper {
         `the password of ${JSON.stringify(by)} is being changed; try again in a moment`,
       )
     const records = recordsOf(change, ahead)
-    // Reset, in case one of the checks below fails.
+    // `ahead` is changed now. If a check below fails, it must be built again without this change.
     this.#ahead = undefined
     for (const [i, record] of records.entries()) ahead.apply(record, queue.logEndOffset + i)
     // Roles may exist before the first user.
@@ -94,7 +94,7 @@ export class UserKeeper {
         authorizer.reasonToReturn(identity, connection.subscriptions.values()) ??
         authorizer.reasonToReturn(identity, connection.refused.values())
       if (refusal === undefined) continue
-      // The session of a removed user is not kept, because a new user with the same name must not inherit it.
+      // A removed user's session is not kept, because a new user with the same name must not inherit it.
       if (identity.user !== null && state.users.get(identity.user) === undefined) connection.sessionExpirySec = 0
       disconnect(connection, refusal.code, refusal.message, nowMs)
     }

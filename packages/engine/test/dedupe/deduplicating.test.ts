@@ -94,7 +94,7 @@ test('a message that is sent again after a short window is stored once, and does
   b.take(1)
   b.pass(3000)
   expect(b.publishId('a', { dedupeMs: 1000, callId: 7, heldMs: 3001 })).toEqual(ack)
-  // A duplicate that was sent within the window is recognized, too.
+  // A duplicate that was first sent within the window is recognized, even if it arrives after the window.
   expect(b.publishId('a', { dedupeMs: 1000, heldMs: 2500 })).toEqual([ack![0], true])
   expect(b.publishId('a', { dedupeMs: 1000 })[1]).toBe(false)
 })

@@ -237,7 +237,7 @@ describe('delayed messages survive', () => {
       bench.subscribe(3, 1, ['jobs/#'], { from: { kind: 'earliest' } })
       expect(bench.takeTexts(3).sort(), `${steps} steps`).toEqual(['0', '1', '2', '3', '4'])
     }
-    // Before the release has committed, and after.
+    // The broker has crashed both before and after the release had committed.
     expect(crashedAfter.size).toBeGreaterThan(1)
   })
 

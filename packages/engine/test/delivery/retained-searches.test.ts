@@ -19,7 +19,7 @@ function withMany(): EngineBench {
   return bench
 }
 
-/** Offset 0 has the record of the epoch. */
+/** Offset 0 is the record that starts the epoch. */
 const offsetOf = (i: number) => 2 * i + 1
 
 /** Counts the work of a search until the test ends: visited nodes and added ranges. */

@@ -222,7 +222,7 @@ class World {
     return [member, messages.map(({ message }) => message)]
   }
 
-  /** The end of some uncommitted batches, never inside an atomic unit. */
+  /** The offset after a random number of uncommitted batches. It is never inside an atomic unit. */
   #endOfSome(): number {
     const { log, highWatermark } = this.bench
     const coming = log.filter((batch) => nextOffsetOf(batch) > highWatermark)
@@ -254,7 +254,7 @@ describe.each(seeds)('seed %i', (seed) => {
       world.look()
     }
 
-    // All messages are handled.
+    // At the end, members finish all remaining messages.
     bench.engine.commands.groups.pause('g', false, bench.nowMs)
     const isOver = () => {
       const { lag, inWork, waiting } = bench.engine.listing.group('g')!

@@ -81,7 +81,7 @@ describe('a transaction', () => {
 })
 
 describe('a transaction whose connection was lost before its answer', () => {
-  /** A member with a key has committed a transaction of its only message, and joins again on connection 3. */
+  /** A member with a key joins again on connection 3. `isStored`: its transaction for its only message was stored. */
   function doubted({ isStored, hasCrashed = false }: { isStored: boolean; hasCrashed?: boolean }) {
     const bench = new GroupBench()
     bench.join(1, 'g', { member: 4711 })

@@ -6,7 +6,7 @@ import { CommittedState } from '../../src/state/committed-state.js'
 import { GroupBench, type Handed } from '../support/group-bench.js'
 
 const STEPS_MAX = 400
-/** Longer programs always finish some messages. */
+/** A random program with more steps than this always finishes some messages. */
 const STEPS_TO_WORK = 200
 
 /** What became of each message, derived only from the answers to clients. */
@@ -178,7 +178,7 @@ function run(seed: number, steps: number): void {
       join()
     } else {
       const isRevived = chance(0.7)
-      // Dead messages may be delivered again while the group starts, or twice at the same time.
+      // Without a commit, the redrive may happen while the group starts, or while another redrive is pending.
       if (!isRevived || chance(0.5)) bench.commitAll()
       look()
       const { groups } = bench.engine.commands
@@ -201,7 +201,7 @@ function run(seed: number, steps: number): void {
     look()
   }
 
-  // All messages are handled.
+  // At the end, members finish all remaining messages.
   join()
   for (let round = 0; round < 300; round++) {
     bench.commitAll()

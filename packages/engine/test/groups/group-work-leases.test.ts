@@ -113,7 +113,7 @@ describe('a member whose connection is lost', () => {
     },
   )
 
-  /** The member gets a message back that another one has failed on in the same attempt. */
+  /** A member returns and claims a message on which another member has failed with the same attempt number. */
   function afterFailureOfOther(hasOtherReturned: boolean) {
     const { bench, handed } = withLostMember()
     bench.publishFrom('jobs/a', ['b'])
@@ -121,12 +121,12 @@ describe('a member whose connection is lost', () => {
     bench.lose(1)
     bench.join(2, 'g', { member: 2 })
     live(bench, 8_100)
-    // The first member may not have begun with it, so it has not failed.
+    // The first member may not have started `b`, so `b` has not failed.
     const [first, second] = bench.takeHanded(2) as [Handed, Handed]
     expect(second).toMatchObject({ text: 'b', attempt: 1 })
     if (hasOtherReturned) {
       bench.publishFrom('jobs/a', ['c'])
-      // An answer for a later message shows that it has begun with this one.
+      // Settling the later message `c` shows that the second member has started `b`.
       expect(settled(bench, 2, bench.takeHanded(2))).toEqual([null])
       bench.lose(2)
       bench.join(4, 'g', { member: 4, messages: 1 })
@@ -483,7 +483,7 @@ describe('after a crash of the broker', () => {
     bench.answerRead()
     const again = bench.takeHanded(2)
     if (hasCommitted) bench.settle(2, again)
-    // Otherwise the failure would seem to be from the time of the next leader.
+    // Time must pass. Otherwise the failure would seem to have happened under the next leader.
     bench.nowMs += 1
     bench.crash()
     bench.join(4, 'g', { member: 2, claims: [], done: again })

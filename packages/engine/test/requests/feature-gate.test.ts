@@ -6,7 +6,6 @@ import { encodeControlBatch } from '../../src/state/control-record.js'
 import { golden } from '../golden/golden-files.js'
 import { connected, EngineBench } from '../support/engine-bench.js'
 
-/** The feature level records in the log. */
 const raised = (bench: EngineBench) => bench.controlRecords().filter(({ kind }) => kind === 'featureLevel')
 
 const need = (bench: EngineBench, level = 2) =>

@@ -4,7 +4,6 @@ import { PUBLISHERS_NAMED_AT_ONCE, PUBLISHERS_NAMED_MS } from '../../src/limits.
 import { batchOf } from '../support/client-batch.js'
 import { EngineBench } from '../support/engine-bench.js'
 
-/** Client ids of the publishers of all messages. */
 function publishers({ engine }: EngineBench, messages: readonly Uint8Array[]): (string | null)[] {
   return messages.map((batch) => engine.listing.publisherOf(batch).clientId)
 }

@@ -37,7 +37,6 @@ function expectAfter(bench: EngineBench, ms: number, text: string): void {
   expect(wills(bench)).toEqual([text])
 }
 
-/** The number of wills in the log. */
 function logged(bench: EngineBench): number {
   return bench.dataBatches().length
 }

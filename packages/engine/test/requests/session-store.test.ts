@@ -5,7 +5,6 @@ import { connected, type EngineBench } from '../support/engine-bench.js'
 
 const NOTHING: PacketIdChanges = { received: [], released: [], sending: [], delivered: [], done: [] }
 
-/** The answers to a request. */
 const answers = (bench: EngineBench, requestId: number): EngineAnswer[] =>
   ((bench.sent.get(1) as EngineAnswer[] | undefined) ?? []).filter(
     (packet) => 'requestId' in packet && packet.requestId === requestId,

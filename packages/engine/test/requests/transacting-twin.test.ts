@@ -9,8 +9,8 @@ const STEPS = 60
 const PUBLISHER = 1
 
 /**
- * A message that the consumer has received. `name` identifies it in a transaction, and belongs to the connection that
- * delivered the message last.
+ * A message that the consumer has received. `name` identifies the message in a transaction. It is valid only on the
+ * connection that delivered the message last.
  */
 interface Held {
   readonly offset: number
@@ -71,7 +71,6 @@ class Chain {
     else bench.commit(bench.log.length - this.#random.below(3))
   }
 
-  /** Handles the received packets. */
   hear(): void {
     const packets = this.bench.take(this.#connection)
     this.bench.sent.set(this.#connection, packets)

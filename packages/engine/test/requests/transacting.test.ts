@@ -64,7 +64,7 @@ describe('a transaction that acknowledges a message of a durable subscription', 
     const subscriptions = Array.from({ length: 12 }, (_, i) => i + 1)
     for (const id of subscriptions) bench.sendSubscribe(1, id, ['a'], { name: `s${id}` })
     bench.commitAll()
-    // The values need numbers of five bytes, and every second message is acknowledged.
+    // So many messages that their offsets take five bytes in a record. Of the last ones, every second is acknowledged.
     const values = Array.from({ length: BATCH_RECORDS_MAX }, () => '')
     for (let i = 0; i < 2; i++) bench.publishFrom('a', values)
     const [first, last] = [bench.highWatermark - 20_000, bench.highWatermark]

@@ -128,7 +128,6 @@ const RECORDS: ControlRecord[] = [
   { kind: 'namePublishers', numbers: [5_000_000_000, -7], keys: ['shop-1', 'ann\0sensor-1'] },
 ]
 
-/** A control batch with values of any kind. */
 function batchWith(...values: unknown[]): Uint8Array {
   const builder = new BatchBuilder('', Attribute.CONTROL)
   for (const value of values)

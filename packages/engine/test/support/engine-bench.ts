@@ -55,7 +55,6 @@ export function restoredFrom(entries: Iterable<Uint8Array>): CommittedState {
   return state
 }
 
-/** How a client subscribes. */
 interface SubscribeOptions {
   name?: string
   qos?: number
@@ -90,7 +89,6 @@ export class EngineBench {
   reads: { token: number; read: EngineRead }[] = []
   /** Searches by time that wait for an answer. */
   searches: { token: number; timeMs: number }[] = []
-  /** Number of turns that the engine has requested. */
   wakes = 0
   /** Whether the committed state has requested a turn. */
   isStateWaiting = false
@@ -194,7 +192,6 @@ export class EngineBench {
     this.commitAll()
   }
 
-  /** Changes users and commits. */
   changeUsers(...changes: readonly UserChange[]): void {
     this.command(({ users }, nowMs) => {
       for (const change of changes) users.change(change, nowMs)
@@ -259,7 +256,7 @@ export class EngineBench {
 
   /**
    * Reports the result of a retention survey, which asks for these floors.
-   * @returns whether the engine logged a tick, which has not committed yet
+   * @returns whether the engine has appended a record, such as a `retentionTick`; it has not committed yet
    */
   survey(...floors: readonly (readonly [filter: string, before: number])[]): boolean {
     const wanted = floors.map(([filter, before]) => ({ filter, before: before as Offset }))
@@ -297,12 +294,10 @@ export class EngineBench {
     this.engine.handleLogStart(offset as Offset)
   }
 
-  /** All control records in the log. */
   controlRecords(): ControlRecord[] {
     return this.log.filter(isControl).flatMap(decodeControlBatch)
   }
 
-  /** All data batches in the log. */
   dataBatches(): Uint8Array[] {
     return this.log.filter((batch) => !isControl(batch))
   }

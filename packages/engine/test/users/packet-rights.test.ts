@@ -56,8 +56,8 @@ const SAMPLES: { readonly [name: string]: Packet } = {
 }
 
 const needy = Object.entries(PACKET_RIGHTS).filter(
-  // Packets that ask about a group are tested in groups/inquiring.test.ts, and those that ask about schedules in
-  // schedules/schedule-requests.test.ts.
+  // Packets that ask about a group are tested in groups/operating/inquiring.test.ts, and those that ask about schedules
+  // in schedules/schedule-requests.test.ts.
   ([name, right]) => (right === 'publish' || right === 'subscribe') && name !== 'LISTREQ' && name !== 'SCHEDREQ',
 )
 

@@ -10,9 +10,7 @@ export interface BurialsPort {
   readonly context: EngineContext
   readonly reads: GroupReads
   readonly name: string
-  /** The current settings. */
   settings(): GroupSettings
-  /** Whether the group gets messages of the topic. */
   wants(topic: string): boolean
   /** Whether a change of the group is pending. Until it has committed, no message becomes a dead letter. */
   isChanging(): boolean
@@ -24,7 +22,7 @@ export interface BurialsPort {
   handleDead(count: number): void
 }
 
-/** Turns the messages that a group has given up into dead letters. They are read from the log again for this. */
+/** Turns the messages that a group has given up into dead letters. Reads them from the log again to do so. */
 export class Burials {
   readonly #port: BurialsPort
 
@@ -48,15 +46,16 @@ export class Burials {
   }
 
   /**
-   * Appends dead letters, and records the letter of each message. A message that is itself the dead letter of another
-   * group gets no new letter. Otherwise groups that read each other's letters would write new ones forever.
+   * Appends dead letters, and records the offset of each message's dead letter. A message that is itself the dead
+   * letter of another group gets no new letter. Otherwise groups that read each other's letters would write new ones
+   * forever.
    */
   #post(messages: GroupMessages, dead: readonly DeadMessage[]): void {
     const { context, name, settings, flush, post, handleDead } = this.#port
     const { queue, options } = context
     const { nowMs } = context.delivery
     const { deadLetterTopic } = settings()
-    // A separate record, because many retries together with the letters may not fit into one atomic unit.
+    // Earlier progress gets a record of its own: many retries and the letters may not fit into one atomic unit.
     flush(nowMs)
     let letterOffset: number = queue.logEndOffset
     const others = new Set(dead.filter((message) => !this.#isLetter(message)))

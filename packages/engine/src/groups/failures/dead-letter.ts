@@ -22,7 +22,6 @@ export interface DeadMessage {
   readonly cause: string
 }
 
-/** QoS of dead letters. */
 const QOS = 1
 
 /** Names of the headers that a dead letter has besides those of its message. */

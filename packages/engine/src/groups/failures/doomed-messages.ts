@@ -6,7 +6,7 @@ import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { TopicBatch } from '../group-reads.js'
 import type { DeadMessage } from './dead-letter.js'
 
-/** The result of a read of doomed messages. */
+/** The result of a read of {@link DoomedMessages}. */
 export interface Burial {
   /** Messages that become dead letters now, in one atomic unit. */
   readonly dead: readonly DeadMessage[]

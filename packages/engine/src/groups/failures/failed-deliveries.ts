@@ -5,11 +5,16 @@ export interface Failure {
   readonly cause: string
   /** Consumer that had the message. */
   readonly clientId: string
-  /** The text for a dead letter, if its readers may not see {@link cause}. */
+  /**
+   * The text that replaces {@link cause} in a dead letter, if the consumer may not publish to the dead-letter topic.
+   */
   readonly letterCause?: string | undefined
   /** Whether the member has only postponed the message: the attempt does not count. */
   readonly isPostponed?: boolean
-  /** Whether the member was only lost. If it returns to the message in time, it has not failed. */
+  /**
+   * Whether the failure is only assumed, because the member was lost. If the member returns and claims the message in
+   * time, the attempt has not failed.
+   */
   readonly isPresumed?: boolean
   /** Whether there is no further attempt. */
   readonly isFinal: boolean
@@ -26,7 +31,10 @@ interface FailedTogether {
   readonly onTaken: (() => void) | undefined
 }
 
-/** Failed deliveries that no record names yet. Many may fail at once, and a record has room for a limited number. */
+/**
+ * Failed deliveries that wait to be listed in a progress record. Many may fail at once, and one record can list only a
+ * limited number.
+ */
 export class FailedDeliveries {
   #failed: FailedTogether[] = []
 
@@ -36,7 +44,7 @@ export class FailedDeliveries {
 
   /**
    * @param ranges   half-open ranges of offsets
-   * @param onTaken  called when the last of these was taken, or when they are dropped
+   * @param onTaken  called when {@link take} returns the last of these offsets, or when they are dropped
    */
   add(ranges: readonly number[], failure: Failure, onTaken?: () => void): void {
     const others = offsetsOf(ranges)
@@ -59,7 +67,6 @@ export class FailedDeliveries {
     return { offset, failure }
   }
 
-  /** Drops what is left. */
   clear(): void {
     const failed = this.#failed
     this.#failed = []

@@ -11,23 +11,24 @@ import {
 import { OffsetNumbers } from '../../state/offset-numbers.js'
 
 /**
- * Counts the failed deliveries of each message. The committed counts, perhaps a million, are in the group. Only newer
- * ones are stored here.
+ * Counts the failed deliveries of each message. The committed counts, perhaps a million, are in `Group.waiting`. Only
+ * newer ones are stored here.
  */
 export class Failures {
   readonly #waiting: Group['waiting']
   /**
    * Counts and due times that are newer than the committed ones: of messages that have failed, were given back or were
-   * redriven. The entry of a leased message has the true count, and stays after the lease has committed.
+   * redriven. For a message with a lease, the log counts one failure too many. So its entry here has the true count,
+   * and stays after the lease has committed.
    */
   readonly #recent = new OffsetNumbers()
-  /** Messages whose member was lost, with the attempt that counts as failed only for this reason. */
+  /** By offset, the attempt that counts as failed only because its member was lost. */
   readonly #presumed = new Map<number, number>()
-  /** Messages that a member still processes, although another member has already failed in the same attempt. */
+  /** Messages that two members got with the same attempt number: one has failed, and the other still works on it. */
   readonly #overtaken = new Set<number>()
   /**
-   * Failure counts that are known only from a member's claim, because the previous leader's last records were lost.
-   * They stay when the message is done, because the member that failed may return later.
+   * Failure counts that are known only from a member's claim, because the previous leader's last records were lost. A
+   * count stays when its message is done, because the member that failed may return later.
    */
   readonly #unrecorded = new Map<number, number>()
 
@@ -57,14 +58,14 @@ export class Failures {
 
   /**
    * Whether the message becomes a dead letter if it cannot be handed out again: it has failed, was postponed, or was
-   * dead and sent back.
+   * redriven.
    */
   endsInLetter(offset: number): boolean {
     const known = this.#of(offset)
     return known !== undefined && (known.failures > 0 || known.dueMs !== GIVEN_BACK_DUE)
   }
 
-  /** Whether the message was {@link set} and its record may not have committed. */
+  /** Whether {@link set} was called for the message, and the record of that change may not have committed. */
   isRecent(offset: number): boolean {
     return this.#recent.has(offset)
   }
@@ -86,8 +87,8 @@ export class Failures {
   }
 
   /**
-   * Notes whether another member has already failed in the attempt that the message's member is processing. Then the
-   * failure count already includes this attempt.
+   * Notes whether another member got the message with the same attempt number and has already failed. Then the failure
+   * count already includes this attempt.
    */
   setOvertaken(offset: number, isOvertaken: boolean): void {
     if (isOvertaken) this.#overtaken.add(offset)
@@ -104,7 +105,7 @@ export class Failures {
     return this.#unrecorded.get(offset) ?? 0
   }
 
-  /** Number of the attempt that is being processed by the member that holds the message. */
+  /** The attempt number of the member that holds the message. */
   attemptOf(offset: number): number {
     return this.of(offset) + (this.#overtaken.has(offset) ? 0 : 1)
   }

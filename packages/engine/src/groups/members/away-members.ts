@@ -48,16 +48,16 @@ export class AwayMembers {
   }
 
   /**
-   * Until when members from the time of an earlier leader may come back, in ms. Nothing is handed out before. 0: there
-   * were none.
+   * Until when members that joined under an earlier leader may come back, in ms. Nothing is handed out before this
+   * time. 0: there were no such members.
    */
   get returnUntilMs(): number {
     return this.#returnUntilMs
   }
 
   /**
-   * Gives the members of an earlier leader time until `untilMs` to come back. They could not connect while the broker's
-   * ports were closed.
+   * Gives members that joined under an earlier leader until `untilMs` to come back. They could not connect while the
+   * broker's ports were closed.
    */
   extendReturn(untilMs: number): void {
     if (this.#returnUntilMs > 0) this.#returnUntilMs = untilMs
@@ -78,7 +78,7 @@ export class AwayMembers {
    */
   add(member: Member, silentMs: number, ackTimeoutMs: number, nowMs: number): void {
     const awayMs = Math.min(GROUP_AWAY_MS, Math.max(ackTimeoutMs, GROUP_SILENCE_MS_MIN))
-    // After a long silence, the client's process is probably busy, and cannot connect until it has finished.
+    // If the client was silent for long, its process is probably busy, and cannot reconnect until that work ends.
     const untilMs = nowMs + (silentMs >= GROUP_BUSY_MS ? Math.max(awayMs, ackTimeoutMs - silentMs) : awayMs)
     this.#byKey.set(member.key!, { member, untilMs })
     this.#nextMs = Math.min(this.#nextMs, untilMs)
@@ -109,7 +109,7 @@ export class AwayMembers {
     const messages = this.#messages()
     const { highWatermark } = this.#context.delivery
     let newTo = 0
-    // After the group has moved, the members' old messages no longer show the group's position.
+    // Claims show how far the earlier leader had handed out messages. After a seek, that no longer matters.
     const lists = this.#hasMoved ? [] : [claims, done, givenUp]
     for (const [, , from, end] of lists.flatMap((list) => [...claimsOf(list)])) {
       if (end > highWatermark) continue
@@ -122,7 +122,7 @@ export class AwayMembers {
     return false
   }
 
-  /** Whether members from the time of an earlier leader may still come back. If so, `again` is called later. */
+  /** Whether members that joined under an earlier leader may still come back. If so, `again` is called later. */
   waitsForReturn(nowMs: number, again: () => void): boolean {
     if (nowMs >= this.returnUntilMs) return false
     this.#waiting.push(again)
@@ -167,7 +167,7 @@ export class AwayMembers {
   }
 
   /**
-   * Gives a member from the time of an earlier leader the messages that it claims.
+   * Gives a member that joined under an earlier leader the messages that it claims.
    * @returns half-open ranges of the messages that it has lost
    */
   #restore(member: Member, { claims, givenUp, done }: SessionJoinPacket, nowMs: number): readonly number[] {
@@ -206,8 +206,8 @@ export class AwayMembers {
   }
 
   /**
-   * Whether an attempt that a member has given up counts as failed. A done message is no proof: the group may
-   * have taken it back without counting the attempt, and skipped it when it expired.
+   * Whether an attempt that a member has given up counts as failed. That the message is done does not prove this: the
+   * group may have taken the message back without counting the attempt, and skipped it when it expired.
    */
   #hasCounted(offset: number, attempt: number, isDone: boolean): boolean {
     const messages = this.#messages()

@@ -22,7 +22,6 @@ export class HeldMessages {
   #count = 0
   #handoutCount = 0
 
-  /** Number of messages. */
   get count(): number {
     return this.#count
   }
@@ -69,7 +68,7 @@ export class HeldMessages {
     for (const page of this.#pages.values()) yield* page.values()
   }
 
-  /** The handouts numbered above `after`, up to `last`. Visits these numbers or all handouts, whichever is less. */
+  /** The handouts numbered above `after`, up to `last`. Visits these numbers or all handouts, whichever are fewer. */
   *between(after: number, last: number): Generator<Handout> {
     if (last - after < this.#handoutCount)
       for (let number = after + 1; number <= last; number++) {

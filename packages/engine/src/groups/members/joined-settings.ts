@@ -2,9 +2,9 @@ import { completeGroupSettings, type GroupSettings, type GroupSettingsPart } fro
 import type { Member } from './member.js'
 
 /**
- * The settings of a group after a new program has joined it. Settings that the program specifies replace the old ones,
- * and the others stay. Two versions of a service may specify different topics. Topics that only the other version
- * specifies stay as long as that version has members.
+ * The settings of a group after a new program (a client that was not a member before) has joined it. Settings that the
+ * program specifies replace the old ones, and the others stay. Two versions of a service may specify different topics.
+ * Topics that only the other version specifies stay as long as that version has members.
  *
  * @param said    the settings that the program specifies
  * @param others  the current members of the group

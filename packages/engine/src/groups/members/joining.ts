@@ -38,8 +38,8 @@ interface JoinProgress {
 }
 
 /**
- * Handles JOIN: makes clients members of groups. The first member creates the group, and new programs change its
- * settings.
+ * Handles JOIN: makes clients members of groups. The first member creates the group. A client's program that joins
+ * later may change the group's settings.
  */
 export class Joining {
   readonly #context: EngineContext
@@ -134,7 +134,7 @@ export class Joining {
       subscriptionId,
       settings,
       isKept: member.key !== undefined,
-      // A client cannot claim more ranges than fit here.
+      // JOINED has room for as many ranges as a client may send in `claims`.
       lost: lost.length === 0 ? null : lost.slice(0, 2 * ACK_RANGES_MAX),
       passedOver: (progress.passedOver ?? null) as Offset | null,
     })
@@ -179,7 +179,7 @@ export class Joining {
       if (refusal !== undefined) throw refusal
     }
     if (settings.deadLetterTopic === deadLetterTopic) return
-    // Otherwise the client could publish anything there through the group.
+    // Without this check, the client could use dead letters to publish to a topic for which it has no permission.
     const refusal = authorizer.mayPublish(identity, settings.deadLetterTopic)
     if (refusal !== undefined) throw refusal
   }

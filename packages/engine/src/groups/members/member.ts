@@ -4,7 +4,7 @@ import { offsetsOf, pairsOf } from '../../flat-ranges.js'
 import { LEASE_AFTER_MS_MAX } from '../../limits.js'
 import { HeldMessages } from './held-messages.js'
 
-/** A member of a group. With a key from its client, it stays the same member on later connections. Volatile state. */
+/** A member of a group. If its client sends a key, it stays the same member on later connections. Not stored. */
 export class Member {
   connection: Connection
   /** Number that the client chose. Identifies the membership on its connection. */
@@ -16,8 +16,8 @@ export class Member {
   /** Whether the member is an MQTT subscriber. It sends nothing while it works, and also gets unlogged messages. */
   readonly isSubscriber: boolean
   /**
-   * Messages from an earlier leader that the member gave up. That leader may not have learned of this, so the member
-   * reports them again.
+   * Messages that the member got from an earlier leader and gave up. That leader may not have learned of this, so the
+   * member reports them again.
    */
   readonly givenUp: readonly Claim[]
   creditMessages: number
@@ -27,7 +27,7 @@ export class Member {
    * a packet.
    */
   isSilent: boolean = false
-  /** Value of the roster's turn counter when the member last got messages. */
+  /** Orders the members by when they last got messages. `Roster` sets it from a counter. */
   servedTurn: number = 0
   /**
    * When the member last got messages, in ms. Its silence counts from this time or from its client's last packet,
@@ -44,8 +44,8 @@ export class Member {
   readonly #held = new HeldMessages()
   #nextHandout = 1
   /**
-   * The end of the last settled message. Members process messages in order, so the member has started all earlier
-   * messages.
+   * The handout of the last settled message, and the offset after that message. Members process messages in order, so
+   * the member has started all earlier messages.
    */
   #begunTo = { handout: 0, offset: 0 }
   /** The messages that the group most recently took from the member. Its client may not know that yet. */
@@ -213,8 +213,8 @@ export class Member {
   /** Takes all messages from the member before its client knows. @returns half-open ranges, ascending */
   forgetAll(): number[] {
     if (this.heldCount === 0) return []
-    // Only the latest loss must be remembered. The member got these messages after its client had learned of the
-    // earlier one.
+    // The messages in `#lost` can be forgotten. The client had already learned of that loss when the member got its
+    // current messages.
     this.#lost.clear()
     for (const [from, to] of pairsOf(this.releaseAll())) this.#lost.add(from, to)
     return this.#lost.toArray()
@@ -274,7 +274,7 @@ export class Member {
     // A member without a key cannot claim its messages after a crash, so the log need not record them.
     if (this.key === undefined) return
     const last = this.#served.at(-1)
-    // Merged with the previous delivery, so its time is slightly too early.
+    // A handout that closely follows the last entry shares that entry, so its lease starts slightly early.
     if (last !== undefined && nowMs - last.atMs < LEASE_AFTER_MS_MAX / 4) last.handout = handout
     else this.#served.push({ handout, atMs: nowMs })
   }
@@ -289,7 +289,7 @@ export class Member {
   /**
    * Returns the messages that need a lease in the log, because the member has held them for `afterMs`. Returns all
    * leased messages again after each half of `ackTimeoutMs`, to renew their leases.
-   * @returns half-open ranges of the oldest handouts. The list ends with the handout that reaches `rangesMax`
+   * @returns half-open ranges of the oldest handouts. No further handout is added once there are `rangesMax` ranges
    */
   takeLongHeld(afterMs: number, ackTimeoutMs: number, rangesMax: number, nowMs: number): number[] {
     let leasedTo = this.#leasedTo

@@ -3,8 +3,8 @@ import { Ranking } from '../../ranking.js'
 import type { Member } from './member.js'
 
 /**
- * A rank is the number of held messages times this value, plus the turn modulo this value. Even the largest rank fits
- * into 53 bits.
+ * A member's rank is `heldCount` times this value, plus `servedTurn` modulo this value. Even the largest rank fits into
+ * 53 bits.
  */
 const TURNS = 2 ** 20
 
@@ -43,7 +43,6 @@ export class Roster {
     return next
   }
 
-  /** The member with this key; undefined: there is none. */
   withKey(key: number | null | undefined): Member | undefined {
     return key == null ? undefined : this.#byKey.get(key)
   }

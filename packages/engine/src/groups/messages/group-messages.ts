@@ -43,11 +43,10 @@ export interface GroupMessagesPort {
   readonly reads: GroupReads
   /** Most messages whose state changes in one turn of the event loop, or in one record. */
   readonly perTurn: number
-  /** The current settings. */
   settings(): GroupSettings
   /** The lane of a topic; -1: it is not for the group. */
   laneOf(topic: string): number
-  /** Whether every member may read the topic. It is one of the group's current or former topics. */
+  /** Whether every member may read the topic, which is one of the group's current or former topics. */
   mayRead(topic: string): boolean
   /** Whether new messages have to wait. */
   isWindowFull(): boolean
@@ -72,13 +71,12 @@ export interface GroupMessagesPort {
  *     due times <- failed -> doomed
  */
 export class GroupMessages {
-  /** Messages that can be handed out. */
   readonly stock: Stock
   /** Messages that were given up and are to become dead letters. */
   readonly doomed: DoomedMessages
   readonly #port: GroupMessagesPort
   readonly #group: Group
-  /** When this leader began with the group, in ms. */
+  /** When this leader loaded the group, in ms. */
   readonly #beganMs: number
   readonly #dueTimes = new DueTimes()
   readonly #failures: Failures
@@ -102,7 +100,7 @@ export class GroupMessages {
   #hasMore = false
 
   /**
-   * @param before  passed if the group is set up again without a move, for example after a change of `orderBy`.
+   * @param before  passed if the group is set up again at the same position, for example after a change of `orderBy`.
    *   `messages` is the previous instance. `held` has the messages that members keep; other messages do not wait for
    *   these, even if they have the same key
    */
@@ -187,12 +185,10 @@ export class GroupMessages {
     return this.#givenBack.size
   }
 
-  /** Number of messages in {@link openRanges}. */
   get openMessages(): number {
     return this.#notes.openMessages
   }
 
-  /** Continues what did not fit into an earlier turn. */
   handleTurn(nowMs: number): void {
     this.#hasMore = false
     if (this.#beginning !== undefined) return this.#goOnBeginning()
@@ -323,8 +319,8 @@ export class GroupMessages {
     // Messages that were read for other members, but not handed to them, can still be claimed.
     if (redeliveries.count > 0) redeliveries.release()
     const failures = this.#failures.of(offset)
-    // The log may count fewer failures than the member has seen. With a lease it counts one more, which equals
-    // `attempt`.
+    // The member has seen `attempt - 1` failures. The log may count fewer, or one more if the message has a lease. So a
+    // count of up to `attempt` is accepted.
     const isFree =
       attempt > 0 &&
       failures <= attempt &&
@@ -358,9 +354,9 @@ export class GroupMessages {
   }
 
   /**
-   * Whether a committed record says that this attempt has failed since this leader began. The member that failed need
-   * not be the member that now returns with this attempt. A failure that counts only because a member was lost is
-   * ignored.
+   * Whether a committed record says that this attempt has failed since this leader began. The failure may be that of
+   * another member, which got the message with the same attempt number. A failure that counts only because a member was
+   * lost is ignored.
    */
   hasRecordedFailure(offset: number, attempt: number): boolean {
     if (this.#failures.isPresumed(offset, attempt)) return false
@@ -379,7 +375,7 @@ export class GroupMessages {
    */
   inherit(to: number): boolean {
     if (to <= Math.min(...this.stock.positions)) return true
-    // Also updates the `nextOffset` of each lane.
+    // `forgetRead` also updates the `nextOffset` of each lane, which `passOver` needs.
     this.stock.forgetRead()
     return this.stock.passOver(to, (from, end) => {
       this.#notes.open(from, end)
@@ -399,7 +395,7 @@ export class GroupMessages {
   /** Hands out dead messages again as if they were new. */
   revive(offsets: readonly number[]): void {
     for (const offset of offsets) {
-      // An earlier request has revived this message, and its record has not committed yet.
+      // An earlier request has redriven this message, and its record has not committed yet.
       if (this.#failures.isRecent(offset)) continue
       this.#notes.retry(offset, 0, SENT_BACK_DUE)
       this.#failures.set(offset, 0)
@@ -425,7 +421,7 @@ export class GroupMessages {
     this.#noteCancelled(cancelled, nowMs)
   }
 
-  /** Gives up dead messages for good. */
+  /** Discards dead messages permanently. */
   discard(offsets: readonly number[], nowMs: number): void {
     // A message that is handed out again is no longer dead.
     const discarded = offsets.filter((offset) => !this.#failures.isRecent(offset))
@@ -434,7 +430,6 @@ export class GroupMessages {
     this.#port.handleProgress()
   }
 
-  /** Number of failed deliveries of the message. */
   failuresOf(offset: number): number {
     return this.#failures.of(offset)
   }
@@ -447,14 +442,14 @@ export class GroupMessages {
     this.#port.handleProgress()
   }
 
-  /** Takes out what has changed since the last record, for the next one. */
+  /** Returns the changes since the last progress record, as the content of the next record. */
   takeNotes(): GroupProgress {
     if (!this.#failed.isEmpty || this.#leases.hasReleased) this.#goOnLater()
     this.#leases.handleNotesTaken()
     return this.#notes.take(this.stock.positions)
   }
 
-  /** Must be called when the record has committed. */
+  /** Must be called when a progress record has committed. */
   handleWritten({ retries }: GroupProgress): void {
     this.#failures.handleCommitted(retries, this.#leases)
   }
@@ -526,9 +521,9 @@ export class GroupMessages {
   }
 
   /**
-   * Ends messages that can no longer be handed out again, because their topic was deleted, their time to live has
-   * ended, or a member may not read them. A message on which a consumer has failed becomes a dead letter if its topic
-   * still exists.
+   * Ends messages that cannot be redelivered, because their topic was deleted, their time to live has ended, or a
+   * member may not read them. Messages of a deleted topic count as done. So do expired messages, unless
+   * {@link Failures.endsInLetter} is true for them. All others become dead letters.
    * @returns whether they were ended
    */
   #endIfGone({ batch, topic, offsets }: Portion, nowMs: number): boolean {

@@ -2,8 +2,9 @@ import { baseOffsetOf, nextOffsetOf, presentRanges } from '@gomq/protocol'
 import { Portion } from './portion.js'
 
 /**
- * The messages of one priority that no member has got yet. Buffers the results of reads and, when everything was read,
- * the messages that commit. When the buffer is full, it continues with reads.
+ * The messages of one priority that no member has got yet. The lane buffers what it reads from the log. When it has
+ * read everything, it is tailing: it buffers batches as they commit. If the buffer gets full, the lane goes back to
+ * reading.
  *
  *     handed out | portions | to be read        tailing: nothing is to be read
  *                ^position  ^nextOffset
@@ -50,7 +51,6 @@ export class Lane {
     this.nextOffset = baseOffsetOf(batch)
   }
 
-  /** Adds a batch that was read. */
   add(batch: Uint8Array, topic: string): void {
     if (nextOffsetOf(batch) <= this.nextOffset) return
     this.#push(batch, topic)
@@ -69,7 +69,6 @@ export class Lane {
     if (this.portions[0]!.count === 0) this.dropFirst()
   }
 
-  /** Drops the first portion. */
   dropFirst(): void {
     const first = this.portions.shift()!
     this.count -= first.count

@@ -18,9 +18,9 @@ export interface LeasesParts {
 }
 
 /**
- * The leases of a group's messages. While a message has a lease, the log counts one failure too many for it and says
- * when it is due. So if this broker is lost, the next leader hands the message out at that time, unless its member
- * comes back before.
+ * The leases of a group's messages. While a message has a lease, the log lists it as if its current attempt had failed,
+ * with the end of the lease as its due time. So if this broker is lost, the next leader hands the message out at that
+ * time, unless its member comes back before.
  */
 export class Leases {
   readonly #parts: LeasesParts
@@ -96,7 +96,10 @@ export class Leases {
     }
   }
 
-  /** Ends the leases of the free messages in [from, to). The next record takes back the failures that they added. */
+  /**
+   * Ends the leases of the free messages in [from, to). The next record removes the extra failure that each lease has
+   * added.
+   */
   end(from: number, to: number, nowMs: number): void {
     if (this.#released.isEmpty) return
     const { failures, notes } = this.#parts

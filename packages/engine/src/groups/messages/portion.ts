@@ -8,7 +8,6 @@ export class Portion {
   readonly attempt: number
   /** Bytes of memory that the portion keeps in use. */
   readonly heldBytes: number
-  /** Number of messages that are left. */
   count: number = 0
   #batch: Uint8Array
   /** Half-open ranges of record positions, from {@link #at} on. */

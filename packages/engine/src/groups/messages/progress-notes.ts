@@ -15,8 +15,8 @@ const ERRORS_LENGTH_MAX = 500_000
  */
 export class ProgressNotes {
   /**
-   * Messages that were handed out, are not done, and are in no record. Every other unfinished message is listed in a
-   * record, so a later record must list it as done.
+   * Messages that were handed out, are not done, and are in no record. Any other unfinished message is listed in a
+   * record. When such a message is done, a later record must say so.
    */
   readonly #opened = new OffsetRanges()
   readonly #done = new OffsetRanges()

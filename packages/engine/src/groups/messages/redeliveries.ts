@@ -10,13 +10,11 @@ import { Portion } from './portion.js'
  */
 export class Redeliveries {
   readonly portions: Portion[] = []
-  /** Messages in the portions. */
   count: number = 0
   /** Offsets that are not read yet. */
   readonly unread: ScatteredOffsets = new ScatteredOffsets()
   readonly #failuresOf: (offset: number) => number
 
-  /** @param failuresOf  how often the delivery of a message has failed */
   constructor(failuresOf: (offset: number) => number) {
     this.#failuresOf = failuresOf
   }
@@ -30,7 +28,6 @@ export class Redeliveries {
     this.unread.remove(from, to)
   }
 
-  /** Adds the offsets in [from, to). */
   add(from: number, to: number): void {
     this.unread.add(from, to)
   }
@@ -67,7 +64,6 @@ export class Redeliveries {
     if (this.portions[0]!.count === 0) this.portions.shift()
   }
 
-  /** Drops the first portion. */
   dropFirst(): void {
     this.count -= this.portions.shift()!.count
   }

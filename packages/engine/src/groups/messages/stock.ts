@@ -11,7 +11,6 @@ export interface StockPort {
   readonly highWatermark: number
   /** The lane of a topic; -1: it is not for the group. */
   laneOf(topic: string): number
-  /** How often the delivery of a message has failed. */
   failuresOf(offset: number): number
   /** Whether a record, committed or pending, says that the message is to be handed out again. */
   isKnown(offset: number): boolean
@@ -21,9 +20,7 @@ export interface StockPort {
   endIfGone(portion: Portion, nowMs: number): boolean
   /** Called for messages to redeliver that are no longer in the log. @param ranges  half-open */
   handleGone(ranges: readonly number[]): void
-  /** Whether new messages have to wait. */
   isWindowFull(): boolean
-  /** Bytes of new messages that are worth reading ahead. */
   bufferBytes(): number
 }
 
@@ -57,7 +54,7 @@ export class Stock {
     this.#readAgain()
     if (this.#port.isWindowFull()) return undefined
     for (const lane of this.#lanes) {
-      // This comes first, because it decides whether more must be read.
+      // Messages are dropped first, because the rest of the buffer decides whether more must be read.
       this.#dropGone(lane, nowMs)
       if (!lane.isTailing && lane.isLow(this.#port.bufferBytes())) this.#readLane(lane)
       if (lane.count > 0) return lane
@@ -77,7 +74,7 @@ export class Stock {
 
   /**
    * Treats all messages up to `to` as redeliveries. An earlier leader has handed out some of them, and the log does not
-   * say which. Call it before anything is handed out. If the lanes are at different positions, it reads the log. Does
+   * say which. Call it before anything is handed out. Reads the log if the lanes are at different positions. Does
    * nothing if the range is larger than {@link GROUP_CLAIMED_MAX}.
    * @param onPassed  gets half-open ranges of these messages
    * @returns whether it is finished; if not, call it again when a read has ended

@@ -21,7 +21,7 @@ export interface GroupChange extends GroupSettingsPart {
   readonly isPaused?: boolean | undefined
   /** The author of the change, as text for people. */
   readonly by?: string | undefined
-  /** A stored message that a new group will not get, because it begins after it; null: there is none. */
+  /** Offset of a stored message that a new group will not get, because the group starts later; null: there is none. */
   readonly passedOver?: number | null
 }
 
@@ -155,7 +155,7 @@ export class GroupCommands {
     return group
   }
 
-  /** Dead messages whose redrive is pending. They may be done before the redrive has committed. */
+  /** Dead messages whose redrive is pending. A member may finish them before the redrive has committed. */
   #comingBack(name: string): Set<number> {
     const offsets = new Set<number>()
     for (const record of this.#context.queue.pendingControl())

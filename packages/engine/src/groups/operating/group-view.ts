@@ -11,7 +11,6 @@ export interface MemberView {
   readonly clientId: string
   /** The user that the client has logged in as; null: none. */
   readonly user: string | null
-  /** Address of the client. */
   readonly remote: string
   /** Number of messages that the consumer holds. */
   readonly inWork: number
@@ -35,8 +34,8 @@ export interface GroupView {
   /** Undefined: the group was created by an earlier version and has not changed since. */
   readonly history: GroupHistory | undefined
   /**
-   * All messages of the group's topics below this offset were handed out. With priorities, the lowest of their
-   * positions.
+   * All messages of the group's topics below this offset were handed out. If the group has several priorities, this is
+   * the lowest of their positions.
    */
   readonly position: Offset
   /** One position for each priority. */
@@ -60,7 +59,7 @@ export interface GroupView {
   readonly counts: GroupCounts
 }
 
-/** The current state of a group. @param work  undefined: this leader has not created the group's work yet */
+/** The current state of a group. @param work  undefined: this leader has not created it yet */
 export function groupView(
   group: Group,
   work: GroupWork | undefined,

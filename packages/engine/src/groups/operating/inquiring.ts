@@ -12,7 +12,7 @@ import type { Listing } from '../../listing.js'
 import type { Group } from '../../state/groups/groups.js'
 import type { GroupCommands } from './group-commands.js'
 
-/** The consumer of a message, as shown to clients that may only read the topics of the group. */
+/** Replaces the details of other consumers, for clients that may read the group's topics but not administer them. */
 const HIDDEN = { clientId: '', remote: '' }
 
 /** Handles client requests to list the messages of a group, and to retry or cancel waiting messages. */

@@ -23,7 +23,7 @@ export type MessageStanding =
 
 /**
  * The state of the message at `offset` in a group; undefined if its topic is not for the group.
- * @param work  undefined: this leader has not created the group's work yet
+ * @param work  undefined: this leader has not created it yet
  */
 export function messageStanding(
   group: Group,

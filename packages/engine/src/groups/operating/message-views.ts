@@ -11,7 +11,6 @@ export interface MessageInWork {
   /** When the consumer got the message, ms since 1970. */
   readonly sinceMs: number
   readonly clientId: string
-  /** Address of the consumer. */
   readonly remote: string
 }
 

@@ -36,7 +36,6 @@ export class Delays implements Feature {
   ]
   readonly #due = new DueOffsets()
 
-  /** Number of waiting messages. */
   get count(): number {
     return this.#due.count
   }
@@ -66,7 +65,6 @@ export class Delays implements Feature {
     return this.#due.offsets() as Generator<Offset>
   }
 
-  /** Applies a control record. */
   apply(record: DelayRecord): void {
     if (record.kind !== 'delays') return
     const { due } = record

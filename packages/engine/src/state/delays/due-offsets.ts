@@ -28,14 +28,12 @@ export class DueOffsets {
     return place === undefined ? undefined : this.#times[place]
   }
 
-  /** Sets or replaces the time at which an offset is due. */
   set(offset: number, dueMs: number): void {
     const place = this.#places.get(offset) ?? this.count
     if (place === this.#times.length) this.#grow()
     this.#settle(place, dueMs, offset)
   }
 
-  /** Removes an offset. Does nothing if there is no such offset. */
   delete(offset: number): void {
     const place = this.#places.get(offset)
     if (place === undefined) return

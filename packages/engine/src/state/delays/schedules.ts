@@ -36,12 +36,10 @@ export class Schedules implements Feature {
   ]
   readonly #byName = new Map<string, Schedule>()
 
-  /** Number of schedules. */
   get count(): number {
     return this.#byName.size
   }
 
-  /** The schedule with this name. */
   get(name: string): Schedule | undefined {
     return this.#byName.get(name)
   }

@@ -9,7 +9,6 @@ export interface FailedAttempt {
   readonly attempt: number
   /** When it failed, ms since 1970. */
   readonly atMs: number
-  /** Consumer that had the message. */
   readonly clientId: string
   readonly error: string
   /** Whether the dead letter of the message must not contain the error. */
@@ -24,8 +23,8 @@ export interface FailedDelivery extends FailedAttempt {
 }
 
 /**
- * The failed attempts for the messages of a group, including messages that are already done or dead. Above the limit,
- * the message whose last failure is the oldest is forgotten.
+ * The failed attempts for the messages of a group, including messages that are already done or dead. Above
+ * {@link GROUP_ERRORS_MAX} messages, the one whose last failure is the oldest is forgotten.
  */
 export class FailedAttempts {
   readonly #byOffset = new Map<number, readonly FailedAttempt[]>()

@@ -7,7 +7,6 @@ export interface GroupHistory {
   readonly changedAtMs: number
   /** The client or operator that made the change. */
   readonly changedBy: string
-  /** What was changed. */
   readonly change: string
   /**
    * Offset of the first message in the group's topics that the group does not get, because it was stored before the

@@ -62,8 +62,8 @@ export interface Group {
   /** Undefined if an earlier version has created the group and nobody has changed it since. */
   history: GroupHistory | undefined
   /**
-   * For each lane (see {@link lanePriorities}): everything below this offset is done, except the offsets in the sets
-   * below.
+   * For each lane (see {@link lanePriorities}): everything below this offset is done, except the offsets in `open`,
+   * `waiting` and `dead`.
    */
   positions: number[]
   /** Offsets that the group never got, see {@link skippedAfterMove}. Empty in groups created by an earlier version. */
@@ -75,7 +75,10 @@ export interface Group {
    * again.
    */
   readonly open: ScatteredOffsets
-  /** Messages that have failed and will be handed out again. Each value is packed, see {@link waitingOf}. Pinned. */
+  /**
+   * Messages that wait for a retry, for the end of their lease, or for their dead letter. They are pinned. Each value
+   * is packed, see {@link waitingOf}.
+   */
   readonly waiting: OffsetNumbers
   /** Dead messages, each with the offset of its dead letter. Pinned, because they may be handed out again. */
   readonly dead: OffsetNumbers
@@ -133,12 +136,10 @@ export class Groups implements Feature {
     this.#pins = pins
   }
 
-  /** Number of groups. */
   get count(): number {
     return this.#byName.size
   }
 
-  /** The group with this name. */
   get(name: string): Group | undefined {
     return this.#byName.get(name)
   }
@@ -153,7 +154,6 @@ export class Groups implements Feature {
     for (const { open } of this.#byName.values()) yield* offsetsOf(open.toArray()) as Iterable<Offset>
   }
 
-  /** Applies a control record at `offset`. */
   apply(record: GroupRecord, offset: number): void {
     if (record.kind === 'group') this.#put(record, offset + 1)
     else if (record.kind === 'forgetGroup') this.#forget(record.name)

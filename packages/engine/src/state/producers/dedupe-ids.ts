@@ -14,7 +14,10 @@ const KEPT_MS = 5 * 60 * 1000
 /** Number of ids that are checked for each new one, so that expired ids are removed as fast as new ones are added. */
 const LOOKS = 4
 
-/** After this number of deleted topics, all ids have been checked once. This keeps the list of deleted topics short. */
+/**
+ * Each deletion of a topic checks a part of the ids, so that all are checked after this many deletions. This keeps the
+ * list of deleted topics short.
+ */
 const DELETIONS_PER_ROUND = 64
 
 /** The first message with an id. */
@@ -24,7 +27,7 @@ export interface KnownId {
   readonly untilMs: number
   /** Identifies the publish call that sent the message. */
   readonly callId: number
-  /** Whether the message replaces earlier ones with its id. If so, the window limits its delay. */
+  /** Whether the message replaces earlier ones with its id. If so, it must be due by `untilMs`. */
   readonly isReplacing?: boolean
 }
 
@@ -65,12 +68,11 @@ export class DedupeIds implements Feature {
   readonly #byKey = new Map<string, KnownId>()
   readonly #keyByOffset = new Map<number, string>()
   /**
-   * Deleted topics whose ids may not all be removed yet. The search removes these ids. After a full round over all ids,
-   * it also removes the topic from this map.
+   * Deleted topics whose ids may not all be removed yet. {@link forget} removes these ids. After a full round over all
+   * ids, it also removes the topic from this map.
    */
   readonly #deleted = new Map<string, { readonly before: number; readonly round: number }>()
   #round = 0
-  /** Position of the search for expired ids. */
   #search: Iterator<[string, KnownId]> = this.#byKey.entries()
   #textLength = 0
 

@@ -37,7 +37,6 @@ export class ProducerOwners implements Feature {
     return this.#users.get(producerId)
   }
 
-  /** Applies a control record. */
   apply(record: ProducerOwner | ForgetProducers): void {
     if (record.kind === 'producerOwner') this.#users.set(record.producerId, record.user)
     else if (record.kind === 'forgetProducers') for (const id of record.producerIds) this.#users.delete(id)

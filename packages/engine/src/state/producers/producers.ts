@@ -17,9 +17,9 @@ import type { StateRows } from '../state-rows.js'
 import { ProducerWindow } from './producer-window.js'
 
 /**
- * Epoch of the producers that represent idempotency keys of users. Keys can be guessed, and so can the producer ids
- * computed from them. Clients cannot publish with this epoch, so a client's producer with the same id is a separate
- * producer.
+ * Producer epoch of batches that a user publishes with an idempotency key. Their producer id is computed from the key,
+ * so another client could guess it. But clients cannot publish with this epoch, so a client's producer with the same id
+ * is a separate producer.
  */
 export const KEY_PRODUCER_EPOCH = 0xffff
 
@@ -28,7 +28,7 @@ export function isOfKey(batch: Uint8Array): boolean {
   return producerEpochOf(batch) === KEY_PRODUCER_EPOCH && producerIdOf(batch) !== 0
 }
 
-/** Epoch of the producers for wills, each of which has published one will. Clients cannot publish with this epoch. */
+/** Producer epoch of stored wills. Each will has a producer of its own. Clients cannot publish with this epoch. */
 export const WILL_PRODUCER_EPOCH = 0xfffe
 
 /** Whether clients may not publish the batch, because only the broker may use its producer's epoch. */
@@ -79,8 +79,8 @@ export type SequenceVerdict =
   | { readonly kind: 'duplicate'; readonly baseOffset: Offset; readonly endOffset: number }
 
 /**
- * The last batches of all producers, both committed and pending, which decide whether a batch is new. After a
- * truncation the caller must restore them from the committed log.
+ * The last batches of all producers, both committed and pending, which decide whether a batch is new. After the log was
+ * truncated, the caller must call {@link truncate}.
  */
 export class Producers implements Feature {
   readonly records: RecordFormats<ForgetProducers> = RECORDS
@@ -96,12 +96,11 @@ export class Producers implements Feature {
   /** The latest time, by the leader's clock, at which a forgotten producer had published. 0: none was forgotten. */
   #forgottenSeenMs = 0
   /**
-   * Stored separately: devices that connect and disconnect leave many wills, which would otherwise use up the limit of
-   * producers.
+   * Wills are stored apart from other producers: devices that connect and disconnect leave many wills, which would
+   * otherwise use up the limit of producers.
    */
   readonly #wills = new PublishedWills()
 
-  /** Number of known producers. */
   get count(): number {
     return this.#producers.size
   }
@@ -169,8 +168,7 @@ export class Producers implements Feature {
 
   /**
    * Records a batch that is in the log. Batches that are already known are ignored.
-   * @param highWatermark  everything below has committed; pending batches stay in the window in addition to the
-   *   remembered ones
+   * @param highWatermark  everything below has committed; pending batches do not count towards the size of the window
    */
   applyBatch(batch: Uint8Array, highWatermark: number = Number.POSITIVE_INFINITY): void {
     const id = producerOf(batch)
@@ -211,9 +209,9 @@ export class Producers implements Feature {
   }
 
   /**
-   * Whether the batch may already be stored by a producer that has been forgotten since. True if the producer is
-   * unknown, and the client created the batch at a time when forgotten producers still published. The check allows for
-   * an error in the client's clock of half the time since then.
+   * Whether the batch may already be stored, although its producer is now forgotten. True if the producer is unknown,
+   * and the client created the batch at a time when forgotten producers still published. The client's clock may be
+   * ahead, by up to half the time since a forgotten producer last published.
    *
    *     forgotten: last seen at 10:00         now 18:00        created before 14:00: may be stored
    */
@@ -264,8 +262,8 @@ export class Producers implements Feature {
   }
 
   /**
-   * All producers as rows for a snapshot. Reads the state while it is iterated. The time of the forgotten producers
-   * comes last, as producer 0, so that it includes those forgotten meanwhile.
+   * All producers as rows for a snapshot. Reads the state while it is iterated. `#forgottenSeenMs` comes last, as
+   * producer 0, so that it includes the producers that were forgotten meanwhile.
    */
   *entries(highWatermark: number): Generator<unknown[]> {
     for (const [id, producer] of this.#producers) {

@@ -20,8 +20,8 @@ const RECORDS: RecordFormats<NamePublishers> = {
 }
 
 /**
- * The number that identifies the publisher of a batch: the number of its producer, or the negative tag of a batch
- * without a producer. 0: the batch has neither.
+ * The number that identifies the publisher of a batch: its producer id or, without a producer, its tag (see
+ * `publisherTagOf`) as a negative number. 0: the batch has neither.
  */
 export function publisherNumberOf(batch: Uint8Array): number {
   return producerIdOf(batch) || -(producerEpochOf(batch) * 2 ** 32 + firstSequenceOf(batch))
@@ -43,7 +43,6 @@ export class PublisherNames implements Feature {
     return this.#keys.get(number)
   }
 
-  /** Applies a control record. */
   apply(record: NamePublishers): void {
     if (record.kind !== 'namePublishers') return
     for (const [at, number] of record.numbers.entries()) this.#add(number, record.keys[at]!)

@@ -23,12 +23,10 @@ export class RetainedMessages implements Feature {
   readonly #root = new RetainedLevel()
   #count = 0
 
-  /** Number of topics with a retained message. */
   get count(): number {
     return this.#count
   }
 
-  /** Offset of the topic's retained message; undefined if there is none. */
   offsetOf(topic: string): Offset | undefined {
     let node: RetainedNode | undefined = this.#root
     for (const name of topic.split('/')) {
@@ -38,7 +36,6 @@ export class RetainedMessages implements Feature {
     return node instanceof RetainedLevel ? node.offset : node
   }
 
-  /** Sets the offset of the topic's retained message. */
   set(topic: string, offset: Offset): void {
     const names = topic.split('/')
     const last = names.pop()!

@@ -26,7 +26,6 @@ export class RetainedLevel {
     return this.offset === undefined && this.#below === undefined
   }
 
-  /** The child with this name; undefined if there is none. */
   get(name: string): RetainedNode | undefined {
     const below = this.#below
     if (this.#name !== undefined) return this.#name === name ? (below as RetainedNode) : undefined
@@ -36,7 +35,6 @@ export class RetainedLevel {
     return listed[indexOf(listed, name) + 1] as RetainedNode | undefined
   }
 
-  /** Adds or replaces a child. */
   set(name: string, node: RetainedNode): void {
     const below = this.#below
     if (this.#name === name || below === undefined) {

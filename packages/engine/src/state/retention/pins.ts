@@ -57,7 +57,7 @@ export class Pins {
   removeAll(offsets: OffsetNumbers): void {
     if (offsets.size === 0) return
     this.#leaving.push(offsets)
-    // If the list was not empty, another turn is already requested.
+    // If `#leaving` was not empty before, another turn is already requested.
     if (this.#leaving.length === 1) this.handleTurn()
   }
 

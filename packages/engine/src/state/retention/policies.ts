@@ -77,7 +77,6 @@ export class Policies implements Feature {
     return this.#floorMax
   }
 
-  /** The current floors. */
   get floors(): Floors {
     this.#floors ??=
       this.#floorMax === 0 && this.#removedBefore === 0
@@ -112,7 +111,6 @@ export class Policies implements Feature {
     return this.#byFilter.values()
   }
 
-  /** Applies the control record at `offset`. */
   apply(record: PolicyRecord, offset: number): void {
     if (record.kind === 'policy') {
       const known = this.#byFilter.get(record.policy.filter)
@@ -125,8 +123,8 @@ export class Policies implements Feature {
       const known = this.#byFilter.get(record.filter)
       if (known === undefined || known.changedAt >= offset) return
       this.#byFilter.delete(record.filter)
-      // Policies for deleted topics are not included here. Otherwise every reader would be told that it may have missed
-      // messages.
+      // The floor of a policy for a deleted topic does not count in `#removedBefore`. Otherwise every reader would be
+      // told that it may have missed messages.
       if (!known.isForDeletion) this.#removedBefore = Math.max(this.#removedBefore, known.floor.before)
       this.#handleChanged()
     }

@@ -42,7 +42,7 @@ export function lowestFor({ before, kept }: PolicyFloor, filters: readonly strin
  * Raises a floor. The floor does not decrease for any topic.
  *
  * @param lowest  the new floor of all topics
- * @param next    a higher floor with exceptions; by default the topics that are kept stay the same
+ * @param next    a higher floor with exceptions; by default `kept` lists the same filters as before
  */
 export function raise(floor: PolicyFloor, lowest: Offset, next: PolicyFloor = floor): PolicyFloor {
   const before = Math.max(floor.before, next.before, lowest) as Offset
@@ -56,8 +56,8 @@ export function raise(floor: PolicyFloor, lowest: Offset, next: PolicyFloor = fl
 
 /**
  * Raises `floor` towards `next`. The result removes only messages that `floor` or `next` removes. A filter stays in
- * `kept` until `next` has passed its topics, even if `next` does not list it. Returns `floor` if `kept` would get too
- * long.
+ * `kept`, even if `next` does not list it, as long as its topics have a lower floor than the others. Returns `floor` if
+ * `kept` would get too long.
  */
 export function keeping(floor: PolicyFloor, next: PolicyFloor): PolicyFloor {
   const before = Math.max(floor.before, next.before) as Offset

@@ -34,8 +34,9 @@ export interface PinnedOffsets {
  * Offsets of retained messages, delayed messages, and messages that groups will read again. They may be iterated in
  * several parts while the state changes. Every offset that is pinned during the whole iteration is returned.
  *
- * A message that becomes retained meanwhile is above everything that had committed at the start. A message that a group
- * pins meanwhile was either above the floors, or may be gone anyway because another broker has removed it.
+ * Offsets that are pinned during the iteration may be missing. That is safe: a new retained message is above everything
+ * that had committed at the start. A message that a group pins meanwhile was either above the floors, or another broker
+ * may have removed it anyway.
  */
 export function pinnedOffsetsOf(state: CommittedState): PinnedOffsets {
   return { count: state.retained.count + state.pins.count + state.delays.count, offsets: offsetsOf(state) }

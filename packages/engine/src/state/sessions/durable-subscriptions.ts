@@ -10,7 +10,7 @@ export type DurableRecord =
       readonly name: string
       readonly filters: readonly string[]
       readonly qos: number
-      /** Options that the client's protocol stores, 1 to 2^30 - 1; missing: none. */
+      /** Options of the client's protocol, such as MQTT, as a number from 1 to 2^30 - 1; missing: none. */
       readonly options?: number
       /** Position of the subscription. Everything below it that is not in `unacked` is done. */
       readonly position: number
@@ -61,7 +61,7 @@ export interface DurableSubscription {
   readonly name: string
   filters: readonly string[]
   qos: number
-  /** Options that the client's protocol stores. */
+  /** Options of the client's protocol, such as MQTT; 0: none. */
   options: number
   position: number
   unacked: readonly number[]
@@ -79,19 +79,16 @@ export class DurableSubscriptions implements Feature {
   readonly #byClient = new Map<string, DurableSubscription | Map<string, DurableSubscription>>()
   #count = 0
 
-  /** Number of durable subscriptions of all clients. */
   get count(): number {
     return this.#count
   }
 
-  /** The subscription of this client with this name. */
   get(clientId: string, name: string): DurableSubscription | undefined {
     const ofClient = this.#byClient.get(clientId)
     if (ofClient instanceof Map) return ofClient.get(name)
     return ofClient?.name === name ? ofClient : undefined
   }
 
-  /** Number of subscriptions of a client. */
   countOf(clientId: string): number {
     const ofClient = this.#byClient.get(clientId)
     return ofClient instanceof Map ? ofClient.size : ofClient === undefined ? 0 : 1
@@ -188,7 +185,6 @@ function packQos({ qos, options = 0 }: { readonly qos: number; readonly options?
   return qos + 4 * options
 }
 
-/** The reverse of {@link packQos}. */
 function unpackQos(packed: number): { readonly qos: number; readonly options?: number } {
   return packed < 4 ? { qos: packed } : { qos: packed & 3, options: Math.floor(packed / 4) }
 }

@@ -33,7 +33,6 @@ const RECORDS: RecordFormats<PacketIdsRecord> = {
   },
 }
 
-/** The packet ids of one session. */
 interface SessionIds {
   /** Maps each packet id to the offset of the record that added it. */
   readonly received: Map<number, number>
@@ -83,7 +82,6 @@ export class PacketIds implements Feature {
     }
   }
 
-  /** Applies the control record at `offset`. */
   apply(record: PacketIdsRecord | ForgetSession, offset: number): void {
     if (record.kind === 'forgetSession') this.#byClient.delete(record.clientId)
     else if (record.kind === 'packetIds') this.#change(record.clientId, record, offset)
@@ -111,7 +109,7 @@ export class PacketIds implements Feature {
 
   #change(clientId: string, { received, released, sending, delivered, done }: PacketIdChanges, offset: number): void {
     const ids = this.#byClient.get(clientId) ?? emptyIds()
-    // Released ids come first, because they may already be used again.
+    // Ids are removed first, because the same record may add them again for new messages.
     for (const packetId of released) ids.received.delete(packetId)
     for (const packetId of done) ids.sent.delete(packetId)
     for (const packetId of received) ids.received.set(packetId, offset)

@@ -22,7 +22,6 @@ export class PublishedWills {
     this.add(producerIdOf(will), baseOffsetOf(will))
   }
 
-  /** Like {@link apply}, but takes the will's producer id and offset. */
   add(producerId: number, offset: number): void {
     if (this.#offsets.has(producerId)) return
     this.#offsets.set(producerId, offset)

@@ -1,6 +1,6 @@
 /**
- * The key for the stored data and the connection of a client. It contains the user, so that different users can have
- * the same client id.
+ * The session key, under which a client's stored data and its connection are found. It contains the user, so that
+ * different users can have the same client id.
  */
 export function sessionKeyOf(user: string | null, clientId: string): string {
   return user === null ? clientId : `${user}\0${clientId}`

@@ -34,8 +34,9 @@ export interface OldSecret {
 }
 
 /**
- * The user whose permissions apply to clients without a user name. Without this user they are refused as soon as there
- * are users. So an operator can add users to a running broker, and remove this one when all clients have user names.
+ * The user whose permissions apply to clients without a user name. Without this user, such clients are refused as soon
+ * as any user exists. So an operator can add users to a running broker, and remove this one when all clients have user
+ * names.
  */
 export const ANONYMOUS: User = {
   name: 'anonymous',

@@ -145,7 +145,6 @@ export class Users implements Feature {
     return false
   }
 
-  /** Applies the control record at `offset`. */
   apply(record: UserRecord, offset: number): void {
     if (record.kind === 'user') this.#putUser(record.user, offset)
     else if (record.kind === 'role') this.#putRole(record.role, offset)
@@ -187,7 +186,7 @@ export class Users implements Feature {
   #putUser(user: User, offset: number): void {
     const known = this.get(user.name)
     if (!this.#put(this.#users, user.name, user, offset)) return
-    // Someone who knew the old password may have made these tokens.
+    // A new password revokes the user's tokens, because someone who knew the old one may have made them.
     if (known === undefined || known.secret === user.secret) return
     this.#secretChangedAt.set(user.name, offset)
     this.#removeTokens(user.name, offset)

@@ -22,7 +22,7 @@ function workQuickly(key: number | null, ackTimeoutMs: number): number[] {
     leases.look(ackTimeoutMs, nowMs, (ranges) => named.push(...ranges))
     const handout = roster.hold(member, [nowMs, nowMs + 1])
     leases.handleServed(member, nowMs)
-    // If earlier messages were remembered, they would be due.
+    // If the member still remembered earlier handouts, their lease would be due by now.
     expect(member.nextLeaseMs(LEASE_AFTER_MS)).toBeGreaterThan(nowMs)
     roster.release(member, handout, nowMs, nowMs + 1)
   }

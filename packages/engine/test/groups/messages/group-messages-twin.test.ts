@@ -31,7 +31,7 @@ function run(seed: number, steps: number): void {
   const done = new Set<number>()
   /** Messages that a consumer has reported as done without getting an answer. */
   const unanswered = new Set<number>()
-  /** Messages that have failed at a consumer, which got an answer. */
+  /** Messages that a consumer has reported as failed, and for which it got an answer. */
   const failed = new Set<number>()
   /** Messages that consumers had when the floor moved above them. */
   const passed = new Set<number>()
@@ -111,7 +111,7 @@ function run(seed: number, steps: number): void {
     else if (choice < 78) {
       look()
       const floor = random.chance(0.5) ? bench.highWatermark : random.below(bench.highWatermark)
-      // From now on messages in work must be kept.
+      // Messages that were handed out must be kept, although the floor is above them now.
       for (const offset of handed) passed.add(offset)
       excuse(({ topic, end }, offset) => topic === 'jobs/a' && end <= floor && !passed.has(offset))
       bench.survey(['jobs/a', floor])
@@ -133,7 +133,7 @@ function run(seed: number, steps: number): void {
     look()
   }
 
-  // All messages are handled.
+  // At the end, members finish all remaining messages.
   bench.commitAll()
   changeTopics(...TOPICS)
   const isOver = () => {

@@ -19,7 +19,6 @@ const GROUP: ControlRecord = {
   isPaused: false,
 }
 
-/** The state after these records. */
 function stateOf(...records: readonly ControlRecord[]): CommittedState {
   const state = new CommittedState()
   for (const record of records) state.replay(encodeControlBatch([record], 1, crc32))
