@@ -38,9 +38,9 @@ export interface Checkpoint {
    */
   readonly snapshotNeededFrom?: Offset
   /**
-   * A cleaned segment that ends here may be the last one of the log: this broker was receiving it from the leader, and
-   * had not yet created the segment after it. Left out at all other times; then a cleaned segment at the end of the log
-   * means that the segment after it was lost.
+   * End offset of a cleaned segment that this broker is receiving from the leader; left out at all other times. A log
+   * that ends with a cleaned segment has normally lost the next segment. Only the received segment may be the last one,
+   * because a crash may come before the next segment is created.
    */
   readonly receivingTo?: Offset
   /**

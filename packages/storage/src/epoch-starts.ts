@@ -34,7 +34,7 @@ export class EpochStarts {
    */
   add(epoch: Epoch, startOffset: Offset): void {
     if (this.last >= epoch) return
-    // {@link advance} kept this epoch although no record of it is left. It ends where it begins.
+    // {@link advance} keeps the newest epoch even without records. The new epoch replaces such an empty one.
     if (this.#starts.at(-1)?.startOffset === startOffset) this.#starts.pop()
     this.#starts.push({ epoch, startOffset })
   }

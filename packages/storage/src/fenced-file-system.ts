@@ -7,7 +7,7 @@ type FencedFiles = FileSystem & Required<Pick<FileSystem, 'removeDirectory'>>
 
 /** Prefix of the name of each owner's staging directory; the owner's name follows. */
 const STAGING_PREFIX = 'staging.'
-/** A file that exists in the staging directory as long as the directory does. */
+/** A file in each staging directory. An owner opens it to check that its staging directory still exists. */
 const HELD = 'held'
 
 /**
@@ -64,8 +64,8 @@ export function fencedFileSystem(inner: FileSystem, held: readonly Fence[] = [])
         const fence = { directory, staging: `${directory}/${STAGING_PREFIX}${lock.owner ?? 'owner'}` }
         await inner.makeDirectory(fence.staging)
         await (await inner.open(`${fence.staging}/${HELD}`, 'create')).close()
-        // Checked after the staging directory was created: any broker that takes over from now on finds and removes it.
-        // All later checks rely on this.
+        // The lock is checked after the staging directory was created. So any broker that takes over later finds this
+        // directory and removes it. That is why later checks only need to look for the directory.
         if ((await lock.isHeld?.()) === false) throw lockLost(directory)
         const staging = new Staging(inner, fence)
         const isAlone = await staging.dropOthers(lock.goneOwners ?? [])
@@ -113,7 +113,8 @@ class Staging {
   async open(path: string, mode: 'write' | 'create'): Promise<FileHandle> {
     if (mode === 'write') {
       const file = await this.#inner.open(path, mode)
-      // Checked after opening: if the lock is still held now, the next owner will replace this file by a copy.
+      // The lock is checked after opening. If it is still held, any later owner will replace the file by a copy, so
+      // writes through this handle cannot damage that owner's log.
       await this.#checkHeld().catch(async (error) => {
         await file.close()
         throw error
@@ -161,13 +162,12 @@ class Staging {
     const names = (await this.#inner.list(directory)).filter((name) => name.startsWith(STAGING_PREFIX))
     const others = names.filter((name) => `${directory}/${name}` !== staging)
     const isAlone = gone.length > 0 && others.every((name) => gone.includes(name.slice(STAGING_PREFIX.length)))
-    // If this process ends before recovery has copied the active segment to a new file, the next start must still know
-    // that an earlier owner may write to the old one.
+    // An earlier owner may still write to the active segment, so recovery must copy the segment to a new file. The
+    // marker tells this to the next start, in case this process ends before the copy is made.
     if (others.length > 0 && !isAlone) await putSyncMarker(this.#inner, directory)
     for (const name of others) {
-      // The `held` file is first moved into this owner's staging directory. If this owner was paused too, the other
-      // directory may belong to a broker that has taken over since. Then the rename fails, because this owner's staging
-      // directory is gone.
+      // If this process was paused, `name` may belong to a broker that has taken over since, and must stay. Moving its
+      // `held` file first is the check: after a takeover the rename fails, because our own staging directory is gone.
       await this.#held(this.#inner.rename(`${directory}/${name}/${HELD}`, `${staging}/dropped`)).catch((error) => {
         if (!isSystemError(error, 'ENOENT')) throw error
       })

@@ -13,7 +13,7 @@ export interface FileSystem {
    */
   open(path: string, mode: 'read' | 'write' | 'create'): Promise<FileHandle>
   /**
-   * Renames a file and replaces an existing one. Open handles stay with the file that is renamed. The rename survives a
+   * Renames a file and replaces an existing one. Open handles of the renamed file stay valid. The rename survives a
    * crash once both directories are synced.
    * @throws EXDEV  the two directories are on different volumes
    * @throws EPERM  the file that would be replaced is open, on Windows
@@ -127,8 +127,8 @@ export interface DirectoryLock {
    * this process was paused for so long that another one may have taken the lock, it returns a promise that settles
    * when the answer is known; if the lock is lost, `onLost` is called before the promise settles.
    *
-   * @param isForAck  true before an acknowledgement. Then the lock is checked on the volume if clocks or caches could
-   *   hide its loss
+   * @param isForAck  true before an acknowledgement. Then the lock file is always checked if the volume is not local,
+   *   because clocks and caches could hide that the lock is lost
    */
   confirm(isForAck?: boolean): Promise<void> | undefined
   /**

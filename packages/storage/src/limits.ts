@@ -32,7 +32,7 @@ export const COLD_READS_MAX = 2
 
 /**
  * Bytes that a round of the group commit takes at least, if that many are waiting: 512 KiB. If more than 1 MiB is
- * waiting, the round takes half of it. For a round of this size, a third of the time is the sync. With this rule, a
+ * waiting, the round takes half of it. A round of 512 KiB spends a third of its time in the sync. With the halving, a
  * producer that sent 100-byte messages without a pause reached 3.2 million messages a second; without it 2.6 million.
  */
 export const WHOLE_ROUND_BYTES_MAX: number = 512 * 1024
@@ -44,14 +44,15 @@ export const WHOLE_ROUND_BYTES_MAX: number = 512 * 1024
 export const ROUND_BYTES_MAX: number = 8 * 1024 * 1024
 
 /**
- * Synced batches that are reported in one turn of the event loop, not counting the rest of the last atomic unit. One
- * client can send ten thousand subscriptions at once, and batches that are reported together commit together.
+ * Synced batches that are reported in one turn of the event loop, not counting the rest of the last atomic unit.
+ * Batches that are reported together commit in the same turn. Without this bound, one client that sends ten thousand
+ * subscriptions at once would block the loop.
  */
 export const SYNCED_BATCHES_PER_TURN = 1_000
 
 /**
- * Bytes of log between two checkpoints: 16 MiB. If a disk loses the end of the log, the checkpoint reveals it. So this
- * bounds how much can be lost without being noticed.
+ * Bytes of log between two checkpoints: 16 MiB. A start notices that a disk has lost the end of the log only if the
+ * checkpoint covers that part. So this bounds how much can be lost unnoticed.
  */
 export const CHECKPOINT_INTERVAL_BYTES: number = 16 * 1024 * 1024
 
@@ -63,7 +64,7 @@ export const BATCHES_PASSED_MAX = 4_000
 
 /**
  * Maximum number of batches, and of topic names, that one lookup by topic returns: half a millisecond of work. With
- * more results, a linear scan of the batches costs little more for each result.
+ * more results the reader scans all batches instead, which then costs little more for each result.
  */
 export const ENTRIES_FOUND_MAX = 4_000
 
@@ -84,7 +85,7 @@ export const PREFIX_TABLE_PLACES: number = 64 * 1024
 /** Batches that one read adds to the lookup table for topics: a millisecond or less. */
 export const ENTRIES_TAKEN_AT_ONCE = 50_000
 
-/** Names of old segments that are decoded without a pause: half a millisecond. */
+/** Topic names in old segments that are decoded without a pause: half a millisecond. */
 export const NAMES_LEARNED_AT_ONCE = 1_000
 
 /** Batches that are checked without a pause when the records of some topics are counted: half a millisecond. */
@@ -162,8 +163,9 @@ export const ZERO_AHEAD_BYTES_DEFAULT: number = 128 * 1024
 export const STAT_INTERVAL_MS = 100
 
 /**
- * Largest round that counts as small: 16 KiB. After a larger round no zeros are written ahead, because its bytes would
- * be written twice. A larger round is not synced on the event loop either, because it would block the loop.
+ * Largest round that counts as small: 16 KiB. After a larger round no zeros are written ahead of the log's end, because
+ * zeros double the bytes written. A larger round is not synced on the event loop either, because it would block the
+ * loop.
  */
 export const SMALL_ROUND_BYTES_MAX: number = 16 * 1024
 
@@ -180,22 +182,22 @@ export const QUICK_SYNC_SAMPLES = 8
 export const BUSY_SHARE_MAX = 0.75
 
 /**
- * Syncs of few batches stay on the event loop only if other work keeps the loop busy at most this share of the time.
- * HTTP with a new connection for each request reaches 0.6 to 0.7, with one batch for each sync; two clients that await
- * each publish reach 0.3.
+ * Syncs of few batches move to the thread pool if other work keeps the event loop busy for more than this share of the
+ * time. The share is 0.6 to 0.7 for HTTP with a new connection for each request and one batch for each sync. It is 0.3
+ * for two clients that await each publish.
  */
 export const LONELY_BUSY_SHARE_MAX = 0.5
 
 /** Syncs that average at least this many batches stay on the event loop, however busy the loop is. */
 export const FULL_ROUND_BATCHES = 3
 
-/** Small syncs on the event loop between two measurements of how busy it is. */
+/** Number of small syncs on the event loop after which the loop's load is measured again. */
 export const QUICK_SYNCS_A_LOOK = 64
 
 /** A sync on the event loop is slow if it takes longer than this: 2 ms. */
 export const SLOW_SYNC_MS_MIN = 2
 
-/** Syncs move to the thread pool if the slow ones among {@link QUICK_SYNCS_A_LOOK} take longer together: 10 ms. */
+/** Syncs move to the thread pool if the slow ones among {@link QUICK_SYNCS_A_LOOK} add up to more than 10 ms. */
 export const SLOW_SYNCS_MS_MAX = 10
 
 /** Bytes that the cleaner reads at once from a segment: 256 KiB. It skips the bodies of larger batches. */
@@ -239,7 +241,7 @@ export const SEGMENT_SPAN_MAX = 0xffff_ffff
  */
 export const SKIPPED_OFFSETS_MIN = 10_000_000_000
 
-/** Memory for the cached columns of surveyed segments, in bytes: 32 MiB, about 800,000 batches. */
+/** Memory for the cleaner's cached facts about batches, in bytes: 32 MiB, about 750,000 batches. */
 export const DIGEST_CACHE_BYTES: number = 32 * 1024 * 1024
 
 /** Bytes of segments that one cleaning turn reads again to compute their live size: 256 MiB. */
@@ -273,8 +275,8 @@ export const FULL_DISK_PAUSE_MS_MIN = 50
 export const FULL_DISK_PAUSE_MS_MAX = 1_000
 
 /**
- * How long closing or truncating the log waits for room on a full disk, in milliseconds. Without it a broker could
- * never stop.
+ * How long closing or truncating the log waits for room on a full disk, in milliseconds. Without this bound, a broker
+ * with a full disk could never stop.
  */
 export const FULL_DISK_GRACE_MS = 2_000
 

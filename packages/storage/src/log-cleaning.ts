@@ -19,7 +19,8 @@ export async function replaceSegments(parts: LogParts, cleaned: CleanedSegment):
   const { context, state, tail, indexes, files, writer, coldReads } = parts
   const covered = state.coveredBy(cleaned)
   await check(parts, cleaned, covered)
-  // The checkpoint on disk may name a start inside the new segment, where no segment begins any more.
+  // After a failed move of the log's start, the checkpoint on disk may have a start inside the new segment's range. No
+  // segment will begin there any more, so the checkpoint is corrected first.
   if (state.isStartInDoubt) {
     await writer.checkpoint()
     state.handleStartWritten()
@@ -93,7 +94,7 @@ async function check(
     endOffset <= state.highWatermark,
     `${path} covers up to ${endOffset}, above the high watermark ${state.highWatermark}`,
   )
-  // Opened separately and not through the cache of open files: if the file is refused, another one may get its name.
+  // Not opened through the cache of open files: if this file is refused, a later file may get the same name.
   const head = await cleanedHeadAt(context.fs, path, cleaned, context.crc32)
   const epochs = joinedEpochStarts(covered.map((segment) => segment.summary.epochStarts))
   invariant(

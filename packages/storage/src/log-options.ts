@@ -29,8 +29,8 @@ export interface LogOptions {
   /** Segment files kept open for readers, 0 or more; 64 by default. */
   readonly openFilesMax?: number
   /**
-   * Bytes of zeros written after the log's end when the load is low, so that small rounds sync faster. 0 for none; 128
-   * KiB by default. The active segment's file is longer than the log by up to this number.
+   * Bytes of zeros written after the log's end when the load is low. Small rounds sync faster if the file need not
+   * grow. 0 for none; 128 KiB by default. The active segment's file is longer than the log by up to this number.
    */
   readonly zeroAheadBytes?: number
   /**

@@ -230,11 +230,11 @@ async function openActive(
     }
     if (known === undefined) await cutUnfinishedUnit(fs, directory, file, index, checkpoint, crc32)
     const tornBytes = writtenBytes - index.bytes
-    // The next append would make this index wrong. It was written at the last close, or when the segment was sealed
-    // before a truncation.
+    // The segment may have an index file, from the last close or from the time when it was sealed before a truncation.
+    // The next append would make that file wrong.
     await fs.remove(`${folder}/${indexName(base)}`)
-    // If the sync below fails, the next start must not trust the page cache. After the failure it may be too late to
-    // write this marker.
+    // The marker tells the next start not to trust the page cache if the sync below fails. It is written first, because
+    // after such a failure the disk may accept no more writes.
     await putSyncMarker(fs, directory)
     if (known === undefined) await writeAgain(file, syncedBytes, index.bytes, fileBytes)
     await file.sync()
@@ -261,8 +261,9 @@ async function cutUnfinishedUnit(
   crc32: Crc32,
 ): Promise<void> {
   const end = index.offsetAt(await unitStartBefore(file, index, index.count))
-  // An older version without atomic units may have been started on this log. Such a version keeps an incomplete unit
-  // and writes its end to the checkpoint, before it finds that it cannot read the log.
+  // An older version without atomic units may have been started on this log. That version keeps an incomplete unit and
+  // writes the unit's end to the checkpoint. Only then does it find that it cannot read the log. So the checkpoint is
+  // lowered again here.
   if (checkpoint !== undefined && end < checkpoint.syncedOffset)
     await writeCheckpoint(fs, directory, { ...checkpoint, syncedOffset: end }, crc32)
   index.truncate(end)
@@ -274,7 +275,8 @@ async function cutUnfinishedUnit(
  * to the disk.
  *
  * @param isInPlace  whether the old file still has this name. If so, it is closed first, because Windows cannot replace
- *   an open file. If not, it may hold the only copy of its bytes, so it stays open until the new file has the name
+ *   an open file. If not, the old file may be removed and exist only through its handle, so it stays open until the
+ *   copy has the name
  * @returns the new file, open for writing
  */
 export async function movedToNewFile(
@@ -316,7 +318,7 @@ export async function writtenBytesOf(file: FileHandle): Promise<number> {
  */
 async function writeAgain(file: FileHandle, from: number, goodBytes: number, fileBytes: number): Promise<void> {
   await copyBytes(file, file, from, goodBytes)
-  // The system writes the file's size to disk only if it changes.
+  // The system writes a file's size to disk only if it has changed, so the size is changed and set back.
   if (goodBytes === fileBytes) await file.truncate(goodBytes + 1)
   await file.truncate(goodBytes)
 }

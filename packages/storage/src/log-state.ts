@@ -43,11 +43,11 @@ export class LogState {
     this.#segments = segments
     this.#promisedStartOffset = this.logStartOffset
     // If the checkpoint has no `snapshotNeededFrom`, assume the worst: control records may be missing below the end of
-    // the last cleaned segment. A repair also makes such segments, but removes no control records; then the checkpoint
-    // says so.
+    // the last cleaned segment. A repair also makes cleaned segments but removes no control records, so it always sets
+    // the field.
     const cleanedTo = segments.findLast((segment) => segment.generation > 0)?.endOffset ?? 0
     this.#snapshotNeededFrom = (checkpoint?.snapshotNeededFrom ?? cleanedTo) as Offset
-    // This segment was received just before a crash.
+    // The last cleaned segment came from the leader just before a crash, so `snapshotNeededFrom` may not cover it yet.
     if (checkpoint?.receivingTo === cleanedTo)
       this.#snapshotNeededFrom = Math.max(this.#snapshotNeededFrom, cleanedTo) as Offset
     const end = this.active.endOffset
@@ -228,13 +228,11 @@ export class LogState {
     this.#set({ writtenOffset: offset })
   }
 
-  /** Called when everything below `offset` is on disk. */
   handleSynced(offset: Offset): void {
     invariant(offset >= this.syncedOffset, `the synced offset goes back from ${this.syncedOffset} to ${offset}`)
     this.#set({ syncedOffset: offset })
   }
 
-  /** Called when everything below `offset` has committed. */
   handleCommitted(offset: Offset): void {
     invariant(offset >= this.highWatermark, `the high watermark goes back from ${this.highWatermark} to ${offset}`)
     this.#set({ highWatermark: offset })
@@ -280,7 +278,7 @@ export class LogState {
     this.#set({ highWatermark: at, syncedOffset: at, writtenOffset: at, logEndOffset: at })
   }
 
-  /** Runs for each batch, so it uses parameter defaults and does not build an object with all four offsets. */
+  /** Sets offsets. Parameter defaults avoid building an object with all four, because this runs for each batch. */
   #set({
     highWatermark = this.#highWatermark,
     syncedOffset = this.#syncedOffset,

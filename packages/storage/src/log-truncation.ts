@@ -15,7 +15,7 @@ export async function truncateLog(parts: LogParts, to: Offset): Promise<void> {
   const { context, state, tail, indexes, writer } = parts
   const { fs, folder } = context
   await checkBoundary(parts, to)
-  // Writing an index uses the index's current state, so it must end before the index changes.
+  // A running write of an index file reads the index in memory, so it must end before that index changes.
   await writer.indexWrites
   await writer.checkpoint({ syncedOffset: to })
   const wasActive = state.active
@@ -34,8 +34,8 @@ export async function truncateLog(parts: LogParts, to: Offset): Promise<void> {
 }
 
 /**
- * Checks `to` before anything is changed. Truncating inside a batch or an atomic unit is a bug. So is truncating below
- * the end of a cleaned segment, because all of it had committed.
+ * Checks `to` before anything is changed. Truncating inside a batch or an atomic unit is a bug. Truncating below the
+ * end of a cleaned segment is a bug too, because only committed records are cleaned.
  */
 async function checkBoundary(parts: LogParts, to: Offset): Promise<void> {
   const cleaned = parts.state.segments.findLast((segment) => segment.generation > 0)

@@ -239,7 +239,7 @@ export class Log {
     if (isNeeded) return this.#writer.checkpoint()
     if (await this.#writer.checkpointIfRoom()) return
     // The new run is not on disk, so the next start would not know it. A client that had seen this run would then
-    // conclude that the log was rolled back.
+    // conclude that the log was rolled back. So the previous run continues.
     const { context } = this.#parts
     context.runs = context.runs.slice(0, -1)
   }
@@ -253,10 +253,11 @@ export class Log {
    * Appends a batch and returns at once. `onSynced` reports when the batch is on disk, in the order of appends. A
    * leader calls `stampLeader` on the batch first; a member appends the leader's batches unchanged.
    *
-   * From now on the bytes belong to the log. The log writes two header fields that differ on each broker, the synced
-   * offset and the header checksum, and shares the bytes with readers. If the batch is a small part of a much larger
-   * buffer, the log copies it; pass `sharesBuffer` if the neighbouring batches use the same buffer. The log does not
-   * limit how many bytes wait for the disk. The caller can watch `logEndOffset - syncedOffset`, or count bytes.
+   * From now on the bytes belong to the log. The log shares them with readers. It also writes two header fields that
+   * differ on each broker: the synced offset and the header checksum. If the batch is a small part of a much larger
+   * buffer, the log copies it. To avoid the copy when neighbouring batches fill the same buffer, pass `sharesBuffer`.
+   * The log does not limit how many bytes wait for the disk. The caller can watch `logEndOffset - syncedOffset`, or
+   * count bytes.
    *
    * All batches of an atomic unit (`continuesUnit`) must be appended synchronously, without a pause in between. They
    * are written and synced in one round, so that a crash keeps all of them or none.
@@ -286,8 +287,8 @@ export class Log {
       epochOf(batch) >= this.#state.epochs.last,
       `the epoch goes back from ${this.#state.epochs.last} to ${epochOf(batch)}`,
     )
-    // Recovery needs one record for each offset. To distinguish a torn tail from damage, it computes how many offsets
-    // fit into the bytes of the tail (segment-scan.ts).
+    // To distinguish a torn tail from damage, recovery computes how many offsets fit into the bytes of the tail
+    // (segment-scan.ts). That works only if each offset has a record.
     invariant(lastOffsetDeltaOf(batch) === recordCountOf(batch) - 1, 'a sparse batch cannot be appended')
     this.#writer.append(batch, sharesBuffer)
   }

@@ -31,9 +31,9 @@ const OFFSETS_PER_MS_MAX = 5_000
  *
  * It is unknown how much was lost, and the same backup may be restored more than once, so the result depends on the
  * time. A log that began in 2026 and uses at most 5,000 offsets a millisecond cannot have reached the result yet. The
- * result is at least the log's end plus {@link SKIPPED_OFFSETS_MIN}. This minimum covers a clock that shows a time
- * before 2026 or was set back between two losses. It also replaces the result of a clock that is decades ahead, which
- * would leave no offsets for the log.
+ * result is at least the log's end plus {@link SKIPPED_OFFSETS_MIN}. This minimum applies if the clock shows a time
+ * before 2026, or was set back between two losses. It also applies if the clock is decades ahead, because a result from
+ * that time would leave too few offsets for the log.
  */
 export function offsetAfterLoss(logEndOffset: Offset, nowMs: number): Offset {
   const byTime = Math.floor(nowMs - FIRST_LOG_MS) * OFFSETS_PER_MS_MAX

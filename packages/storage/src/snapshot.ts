@@ -15,7 +15,7 @@ export const SNAPSHOT_END_MAGIC = 0x45514d47
 export const SNAPSHOT_VERSION = 1
 /** Before each entry: u32 length, u32 checksum. */
 export const SNAPSHOT_ENTRY_HEAD_BYTES = 8
-/** Entries in a slice if there is no clock. */
+/** Entries that are encoded between two pauses (one slice) if there is no clock. */
 const SLICE_ENTRIES = 1000
 
 /** Where snapshots are stored: the folder `snapshots` in the data directory. */
@@ -113,7 +113,7 @@ export async function loadSnapshot(
   const folder = folderOf(directory)
   const all = await fs.list(folder)
   for (const name of all) if (name.endsWith('.tmp')) await fs.remove(`${folder}/${name}`)
-  // The snapshot that was received ends beyond the part of the log that is here so far.
+  // The received snapshot would be rejected below, because the log does not reach its end offset yet.
   if (options.isFilling === true) return undefined
   for (const name of all.filter(isSnapshotName).sort().reverse()) {
     const path = `${folder}/${name}`

@@ -215,7 +215,7 @@ describe('a start', () => {
   })
 })
 
-/** The disk of a process that is killed before it can write the marker. */
+/** The disk of a process that is killed before it can write the `sync-failed` marker. */
 function withoutMarker(disk: SimDisk): FileSystem {
   return faultyFiles(disk.mount(), (call, path) => {
     if (call === 'open' && path.endsWith(SYNC_FAILED_MARKER) && disk.faults.syncsUntilError !== undefined)

@@ -98,7 +98,7 @@ export class BatchReader {
     this.#head = undefined
   }
 
-  /** Skips the head of a cleaned segment. */
+  /** Skips the `CleanedHead` record with which a cleaned segment begins. */
   async #start(): Promise<void> {
     if (this.#segment.generation === 0) return
     const record = readSealed(await this.#window.view(0, SEALED_HEAD_BYTES), CLEANED_MAGIC, this.#crc32)

@@ -99,7 +99,7 @@ export function createCleaner(options: CleanerOptions): Cleaner {
 export class LogCleaner implements Cleaner {
   readonly #work: CleaningWork
   readonly #segmentBytes: number
-  /** How far `#work` has read the open part of the log, and with which filters. Undefined if it must start again. */
+  /** How far `#work` has read the log after the sealed segments, and with which filters. Undefined: it starts again. */
   #open: { readonly baseOffset: Offset; readonly nextOffset: Offset; readonly filters: string } | undefined
 
   /** @param segmentBytes  largest size of a merged segment */
@@ -114,7 +114,7 @@ export class LogCleaner implements Cleaner {
     const baseOffset = segments.at(-1)?.endOffset ?? log.logStartOffset
     const { filters } = new RuleBook(rules)
     const known = this.#open
-    // If the survey fails, it is unknown how much of the open part `#work` has read.
+    // Cleared first: if the survey fails, it is unknown how far `#work` has read.
     this.#open = undefined
     const isKnown = known?.baseOffset === baseOffset && known.filters === filters
     const to = log.highWatermark

@@ -18,7 +18,7 @@ import { SegmentLedger } from './segment-ledger.js'
  */
 export interface OpenPart {
   readonly baseOffset: Offset
-  /** Whether the heads begin at `baseOffset`. Otherwise they continue the previous ones. */
+  /** Whether `heads` begins at `baseOffset`. Otherwise it continues the `heads` of the previous call. */
   readonly isAnew: boolean
   /**
    * Headers and topics of the batches, one after the other. They are in one array, because sending thousands of arrays
@@ -89,7 +89,7 @@ export interface CleaningWork {
   endCompaction(request: { readonly isWhole: boolean }): Promise<void>
   /** The damaged segments that any call has found so far, as long as they are still in the log. */
   damages(): Promise<readonly SegmentDamage[]>
-  /** Removes a cleaned segment that the log did not accept. Otherwise the next start would use it. */
+  /** Removes a cleaned segment that the log did not accept, so that the next start does not use the file. */
   discard(cleaned: CleanedSegment): Promise<void>
 }
 
@@ -189,7 +189,7 @@ export class LocalCleaningWork implements CleaningWork {
     invariant(pass !== undefined, 'a segment is compacted outside a pass')
     if (this.#damaged.has(segment)) return undefined
     const cleaned = await this.#damaged.until(() => compactSegment(this.#context, segment, this.#book, pass))
-    // Records that the pass considered dead stay in this segment.
+    // A damaged segment is not rewritten, so it keeps records that the pass expects to be removed.
     if (this.#damaged.has(segment)) pass.handleDamaged(segment)
     return cleaned
   }
@@ -243,8 +243,8 @@ export class LocalCleaningWork implements CleaningWork {
   }
 
   /**
-   * Whether a compaction pass is worth its cost. A pass reads and writes everything that is already compacted, so there
-   * must be at least as much new data.
+   * Whether a compaction pass is worth its cost. A pass also rewrites the data that is already compacted, so it runs
+   * only if there is at least as much new data as compacted data.
    */
   async #isCompactionDue(segments: readonly SegmentView[]): Promise<boolean> {
     const book = this.#book

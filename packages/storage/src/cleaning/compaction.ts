@@ -28,15 +28,17 @@ import type { RuleBook } from './rules.js'
  * `to` is below `cleanableTo` if the keys do not fit into memory. A record below `to` is dead if there is a later
  * record with the same key.
  *
- * The pass skips keys that occur only below `from`, except the keys of tombstones that are old enough to be removed. A
- * tombstone is removed only in a pass that finds no older record of its key: a reader that has just read the old value
- * must still get the tombstone.
+ * Keys that occur only below `from` are already compacted, so the pass does not learn them. It does learn the keys of
+ * tombstones there that are old enough to be removed. A tombstone is removed only in a pass that finds no older record
+ * of its key: a reader that has just read the old value must still get the tombstone.
  */
 export class CompactionPass {
   readonly #book: RuleBook
   readonly #keys: LatestKeys
   readonly #to: Offset
-  /** Topics with batches that were not decoded. All later tombstones of these topics stay. */
+  /**
+   * Topics with compressed batches. The keys in those batches are unknown, so all later tombstones of the topic stay.
+   */
   readonly #unseen = new Set<string>()
   /**
    * Base offset of the first damaged segment. It may contain older records of any key, so all tombstones above it stay.
@@ -125,7 +127,7 @@ export class CompactionPass {
   }
 }
 
-/** @returns the end offset of the last batch that was read if the memory for keys is full; otherwise undefined */
+/** @returns undefined if the whole segment was read; if `keys` became full, the end offset of the last batch read */
 async function learnSegment(
   reader: BatchReader,
   book: RuleBook,
@@ -143,8 +145,8 @@ async function learnSegment(
     visitRecords(batch, (index, record) => {
       const offset = (facts.baseOffset + index) as Offset
       if (record === undefined || record.key === null || (isForPins && !book.isPinned(offset))) return
-      // If a tombstone's key was learnt, any later record of the key must be added too, so that the tombstone no longer
-      // counts as the last one.
+      // Below `from`, only old tombstones add a key. A later record of such a key must be added too, or the tombstone
+      // would count as the key's last record.
       const isKnown = !isLearnt && keys.latest(topic, record.key) !== undefined
       if (isLearnt || isKnown || isRipe(record, batch, book)) keys.add(topic, record.key, offset)
     })

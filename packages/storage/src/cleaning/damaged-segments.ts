@@ -6,7 +6,6 @@ import { corruptAt, type SegmentView } from '../segment/segment.js'
  */
 export interface SegmentDamage {
   readonly file: string
-  /** Position of the damage in the file. */
   readonly byte: number
   /** The offset that should begin there. */
   readonly offset: Offset
@@ -29,8 +28,9 @@ export class DamagedSegmentError extends GomqError {
 }
 
 /**
- * Remembers the segments in which damage was found. They stay unchanged for a repair or a backup while all others are
- * cleaned. Their content is unknown, so the cleaner must assume that they can contain any record.
+ * Remembers the segments in which damage was found. The cleaner leaves them unchanged, so that a repair or a backup can
+ * still use them, and cleans all others. Their content is unknown, so the cleaner must assume that they can contain any
+ * record.
  */
 export class DamagedSegments {
   readonly #byPath = new Map<string, DamagedSegmentError>()

@@ -12,7 +12,7 @@ export interface PolicySurvey {
   readonly before: Offset
   /** The floor that results from the limits for age, bytes and count; at least {@link before}. */
   readonly wanted: Offset
-  /** `kept*`: the batches above the current floor of their topic. `going*`: the part that `wanted` would remove. */
+  /** `kept*`: the batches above the current floor of their topic. `going*`: those of them that `wanted` removes. */
   readonly keptBytes: number
   readonly keptCount: number
   readonly goingBytes: number
@@ -25,8 +25,8 @@ export interface PolicySurvey {
  * Computes the floor of one policy. The caller adds the policy's batches from the newest to the oldest, either one by
  * one or a whole part of the log at once.
  *
- * A batch is removed if it is too old, or if the batches after it already reach the limit. So the newest `maxCount`
- * messages are always kept, plus the other messages in the oldest of their batches.
+ * A batch is removed if it is too old, or if the batches after it already reach `maxBytes` or `maxCount`. So the newest
+ * `maxCount` messages are always kept, plus the other messages in the oldest of their batches.
  *
  *     maxCount 5     batches of 2 3 2 1 2, oldest first
  *     after them:               8 5 3 2 0   -> the floor is the end of the second batch

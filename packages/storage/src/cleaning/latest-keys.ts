@@ -11,7 +11,7 @@ const TOPIC_OVERHEAD_BYTES = 400
  */
 export class LatestKeys {
   readonly #bytesMax: number
-  /** The offset of a key; `-1 - offset` if an older record of the key was seen. */
+  /** By topic and key: the offset of the last record, or `-1 - offset` if an older record was seen too. */
   readonly #topics = new Map<string, Map<string, number>>()
   #bytes = 0
 
@@ -20,12 +20,10 @@ export class LatestKeys {
     this.#bytesMax = bytesMax
   }
 
-  /** Whether the memory limit is reached. */
   get isFull(): boolean {
     return this.#bytes >= this.#bytesMax
   }
 
-  /** Whether half of the memory limit is reached. */
   get isHalfFull(): boolean {
     return 2 * this.#bytes >= this.#bytesMax
   }
@@ -58,7 +56,6 @@ export class LatestKeys {
     if (offset !== undefined && offset >= 0) keys!.set(text, -1 - offset)
   }
 
-  /** Whether {@link markOlder} was called for the key. */
   hasOlder(topic: string, key: string | Uint8Array): boolean {
     return (this.#topics.get(topic)?.get(textOf(key)) ?? 0) < 0
   }

@@ -46,8 +46,8 @@ export function factsOf(head: Uint8Array, book: RuleBook): BatchFacts {
 }
 
 /**
- * When a batch expires, ms since 1970; 0: never. A delayed batch counts as expired. It is kept only because its
- * messages are pinned until they are published or cancelled.
+ * When a batch expires, ms since 1970; 0: never. A delayed batch counts as expired. It stays only while its messages
+ * are pinned, which is until they are published or cancelled.
  */
 function expiresAtMsOf(head: Uint8Array): number {
   if (isDelayed(head)) return 1
@@ -60,7 +60,7 @@ function expiresAtMsOf(head: Uint8Array): number {
  * - it ends above `cleanableTo`: live
  * - it is a control batch: dead, because the snapshot contains its effect
  * - its topic was deleted after it: dead
- * - it has a pinned message: live, though perhaps only this message is, see {@link livesForPins}
+ * - it has a pinned message: live, but its other messages may be dead; see {@link livesForPins}
  * - it was delayed and is not pinned any more: dead
  * - it expired at least {@link EXPIRY_MARGIN_MS} ago: dead
  * - it ends at or below the floor of its rule for its topic: dead

@@ -38,9 +38,9 @@ export interface CleaningPlan {
  *
  * - Leading segments without live data are dropped. Nothing is written for this.
  * - A segment that is less than half live is rewritten if the budget allows it. Below 5 %, it is always rewritten.
- * - Neighbours are merged into one segment as long as it has room: segments that are rewritten anyway, and segments
- *   that are small compared to the rewritten ones. So a log with little live data has few files, and each byte is
- *   merged only a few times.
+ * - A rewritten segment is merged with its neighbours, up to `segmentBytes`. A neighbour is merged if it would be
+ *   rewritten anyway, or if it is small compared to the rewritten data. So a log with little live data has few files,
+ *   and each byte is merged only a few times.
  *
  * @param segments      the segments that may be cleaned, oldest first, from the log's start on
  * @param budgetBytes   how many bytes may be written

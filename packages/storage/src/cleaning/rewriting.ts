@@ -83,7 +83,7 @@ async function write(
           const isPinned = (index: number) => book.isPinned((facts.baseOffset + index) as Offset)
           if (records !== undefined) await writer.add(withHoles(batch, (index) => records.has(index), crc32))
           else if (!livesForPins(facts, book)) await writer.add(batch)
-          // An earlier compaction may have removed a pinned record.
+          // Checked first, because an earlier compaction may have removed all pinned records of the batch.
           else if (indexesOf(batch).some(isPinned)) await writer.add(withHoles(batch, isPinned, crc32))
         }
       })

@@ -35,8 +35,9 @@ export interface SurveyRules {
   /** In any order. The most specific filter that matches a topic decides. */
   readonly rules: readonly RetentionRule[]
   /**
-   * Batches that end above this offset are not cleaned. It is the high watermark, or the begin offset of the older
-   * snapshot if that is lower. Control batches below it are dead, because the snapshot contains their effect.
+   * Batches that end above this offset are not cleaned. It is the high watermark, or the begin offset of the older of
+   * the two kept snapshots if that is lower. Control batches below it are dead, because the snapshot contains their
+   * effect.
    */
   readonly cleanableTo: Offset
   /** The current time, ms since 1970, from the clock that sets append times. */
@@ -61,7 +62,7 @@ export class RuleBook {
   readonly rules: readonly RetentionRule[]
   readonly cleanableTo: Offset
   readonly nowMs: number
-  /** All filters as one string. Stored rule indexes stay valid as long as this string does not change. */
+  /** All filters as one string. Indexes into `rules` from an earlier book stay valid if this string is the same. */
   readonly filters: string
   readonly #sorted: Float64Array | undefined
   readonly #table: PolicyTable<{ readonly filter: string; readonly index: number }>
@@ -92,7 +93,7 @@ export class RuleBook {
   }
 
   /**
-   * Floor of a rule for its topics with these {@link keptFor} bits; 0 for {@link NO_RULE}.
+   * The floor of a topic, given its rule and its bits from {@link keptFor}; 0 for {@link NO_RULE}.
    *
    * @param kept  0, the default, for topics that match no entry of the rule's `kept`
    */
@@ -110,12 +111,10 @@ export class RuleBook {
     return this.rules[rule]?.deletedBefore ?? (0 as Offset)
   }
 
-  /** Whether the rule asks for compaction by key. */
   isCompacted(rule: number): boolean {
     return rule !== NO_RULE && this.rules[rule]!.policy.isCompacted
   }
 
-  /** Whether the message at this offset is pinned. */
   isPinned(offset: Offset): boolean {
     return this.hasPinnedWithin(offset, offset + 1)
   }

@@ -43,7 +43,6 @@ export class SegmentDigest {
   #bytes = new Uint32Array(INITIAL_BATCHES)
   #timesMs = new Float64Array(INITIAL_BATCHES)
   #expiresAtMs = new Float64Array(INITIAL_BATCHES)
-  /** 1 for a compressed batch. */
   #compressed = new Uint8Array(INITIAL_BATCHES)
   /** Index of the rule; -2 for a control batch. */
   #rules = new Int32Array(INITIAL_BATCHES)
@@ -53,16 +52,14 @@ export class SegmentDigest {
   get count(): number {
     return this.#count
   }
-  /** Approximate memory of the columns, in bytes. */
   get memoryBytes(): number {
     return this.#rules.length * BATCH_ROW_BYTES
   }
 
-  /** Reads all batches of a segment. */
   static async of(reader: BatchReader, book: RuleBook): Promise<SegmentDigest> {
     const digest = new SegmentDigest()
     for (let head = await reader.head(); head !== undefined; head = await reader.head()) {
-      // For a batch with holes, only its record table says how many are left.
+      // A batch with holes is read whole, because only its record table says how many records are left.
       digest.add(hasHoles(head) ? await reader.batch() : head, book)
       reader.advance()
     }
@@ -146,7 +143,7 @@ export class SegmentDigest {
       if (isDeadBatch(facts, book)) continue
       const pinned = livesForPins(facts, book) ? book.pinnedWithin(facts.baseOffset, facts.endOffset).count : Infinity
       bytes += Math.ceil(this.#bytes[at]! * Math.min(1, pinned / this.#records[at]!))
-      // A batch that has expired and is live only because it is pinned does not change with time.
+      // An expiry in the past is ignored: only a pin keeps such a batch live, and time does not change that.
       const expires = this.#expiresAtMs[at]!
       if (expires + EXPIRY_MARGIN_MS > book.nowMs && expires > 0) expiresAtMs = Math.min(expiresAtMs, expires)
     }

@@ -6,11 +6,10 @@ import type { WeighedSegment } from './planning.js'
 import { NO_RULE, type RetentionRule, type RuleBook } from './rules.js'
 import { type RuleTotals, SegmentDigest } from './segment-digest.js'
 
-/** What is known about a sealed segment. */
 interface Entry {
   readonly totals: ReadonlyMap<number, RuleTotals>
   readonly batchBytes: number
-  /** Dropped if memory is short; then it can be read from the segment again. */
+  /** The facts of each batch. Dropped if memory is short, and read from the segment again when needed. */
   digest: SegmentDigest | undefined
   /** The live size, computed with the rules that `basis` describes. */
   weighed: { readonly basis: string; readonly liveBytes: number; readonly expiresAtMs: number } | undefined
@@ -49,7 +48,6 @@ export class SegmentLedger {
     return (await this.#entry(segment, book)).totals
   }
 
-  /** The facts of the segment's batches. */
   async digest(segment: SegmentView, book: RuleBook): Promise<SegmentDigest> {
     const entry = await this.#entry(segment, book)
     const digest = entry.digest ?? (await this.#read(segment, book))

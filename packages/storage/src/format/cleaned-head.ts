@@ -28,8 +28,8 @@ export interface CleanedHead {
   /** The epochs of the covered range, including those whose batches were all removed. */
   readonly epochStarts: readonly EpochStart[]
   /**
-   * Position of the first batch. The head's space is reserved before its numbers are known, so the head may be followed
-   * by zeros.
+   * Position of the first batch. Space for the head is reserved before its values are known, so zeros may fill the rest
+   * of that space.
    */
   readonly headBytes: number
 }

@@ -17,8 +17,8 @@ export class NameLevels {
   }
 
   /**
-   * Returns the numbers of the names that may match a filter; some may not match. Uses the level of the filter that the
-   * fewest names have.
+   * Returns the numbers of the names that may match a filter; some may not match. Of the filter's literal levels, it
+   * searches by the one that occurs in the fewest names.
    * @returns undefined if each level of the filter occurs in more than `countMax` names, or if all levels after the
    *   first are wildcards
    */

@@ -42,17 +42,16 @@ export class NamesByHash {
     this.#tables.at(-1)!.put(hash, number)
   }
 
-  /** The numbers that were put under this hash. */
   *under(hash: number): Generator<number> {
     for (const table of this.#tables) yield* table.under(hash)
   }
 }
 
-/** A chained hash table of bounded size, because growing a table with a million entries would block the event loop. */
+/** A chained hash table. Its size is bounded: growing a table of a million entries would block the event loop. */
 class HashTable {
   /**
-   * Indexed by the hash's low bits: 1 + the newest entry in this chain; 0 if there is none. At least as long as the
-   * number of entries.
+   * The buckets, indexed by a hash's low bits. Each holds 1 + the index of its newest entry, or 0 if it is empty. There
+   * are at least as many buckets as entries.
    */
   #heads = new Uint32Array(256)
   /** Three numbers for each entry: 1 + the previous entry in the chain, the hash, and the number of the name. */

@@ -36,9 +36,7 @@ export interface SegmentSummary {
   readonly firstTimeMs: number
   /** Append time of the last batch, ms since 1970; 0 without batches. */
   readonly lastTimeMs: number
-  /**
-   * The epochs in the segment. The first one begins at the first batch here, even if it began in an earlier segment.
-   */
+  /** The epochs in the segment. An epoch that began in an earlier segment gets the first batch here as its start. */
   readonly epochStarts: readonly EpochStart[]
 }
 
@@ -163,7 +161,6 @@ export class SegmentIndex {
     if (cleaned !== undefined) this.#deltas = new Uint32Array(INITIAL_ENTRIES)
   }
 
-  /** Batches in the index. */
   get count(): number {
     return this.#count
   }
@@ -191,7 +188,6 @@ export class SegmentIndex {
     return this.#names
   }
 
-  /** Approximate memory that the index uses, in bytes. */
   get memoryBytes(): number {
     const columnBytes = this.#offsets.length * (this.#deltas === undefined ? 16 : 20)
     const expiryBytes = 8 * (this.#expiresAtMs?.length ?? 0)
@@ -297,7 +293,7 @@ export class SegmentIndex {
 
   /**
    * Counts the offsets that belong to batches of wanted topics, and finds the append time of the first such batch. In a
-   * cleaned segment a batch may have only one record left, so each batch counts as one.
+   * cleaned segment each batch counts as one offset, because compaction may have removed all its other records.
    *
    * Yields after each {@link STEPS_COUNTED_AT_ONCE} steps, so that the caller can let other work run. Batches may be
    * added meanwhile.
@@ -503,8 +499,8 @@ export class SegmentIndex {
   }
 
   /**
-   * Prepares an index that was read from a file for {@link add}. Otherwise the first `add` does it, which takes a
-   * second with a million topics.
+   * Decodes the topic names of an index that was read from a file, as {@link add} needs them. Otherwise the first `add`
+   * decodes them, which takes a second with a million topics.
    */
   prepareToAdd(): void {
     this.#growingNames()

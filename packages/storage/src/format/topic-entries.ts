@@ -16,7 +16,7 @@ import type { TopicNames } from './topic-names.js'
 export class TopicEntries {
   readonly #prefixes = new NamePrefixes()
   #nameCount = 0
-  /** Created for the first filter whose beginning matches too many names. */
+  /** Created when a filter first needs it, because the levels before its first wildcard match too many names. */
   #levels: NameLevels | undefined
   /** Names in {@link #levels}. */
   #levelNameCount = 0

@@ -33,9 +33,9 @@ export class GrowingNames implements TopicNames {
   readonly #numbers = new Map<string, number>()
   #bytes = 0
   /**
-   * Indexed by a hash of a name's UTF-8 bytes: the number of the last name with this hash; 0 if there is none. A name
-   * found here need not be decoded. A name is decoded and looked up in the map only if it is new, not ASCII, or shares
-   * its slot with another name. So even badly chosen names cost no more than one decoding each.
+   * A cache that finds a name without decoding it. Its index is a hash of the name's UTF-8 bytes. Each slot holds the
+   * number of the last name with this hash, or 0. A name is decoded and looked up in the map only if it is new, not
+   * ASCII, or shares its slot with another name. So even badly chosen names cost no more than one decoding each.
    */
   #found = new Uint32Array(FOUND_MIN)
 

@@ -117,8 +117,8 @@ class GrowingSegment {
   }
 
   /**
-   * Reads an incomplete batch again, because the broker may have been writing it. If there is proof that the batch was
-   * complete before, and it is still not intact, it is damaged.
+   * Reads an incomplete batch again, because the broker may have been writing it. The batch is damaged if it is still
+   * not intact, although the segment is sealed or the log was synced beyond the batch.
    */
   async #followerNow(): Promise<Uint8Array | undefined> {
     const isProved =

@@ -11,7 +11,7 @@ import { verifyBackup } from './restore.js'
 /** Name of a backup in a series: the time at which it began, as in `2026-01-31T030000Z`. */
 const IN_SERIES = /^\d{4}-\d\d-\d\dT\d{6}Z$/
 
-/** A backup in a folder of a directory. */
+/** A backup that {@link listBackups} has found. */
 export interface ListedBackup {
   /** Name of its folder. */
   readonly name: string
@@ -38,7 +38,6 @@ export interface SeriesOptions extends Omit<BackupOptions, 'target' | 'previous'
 
 /** The result of {@link backUpNext}. */
 export interface SeriesBackup {
-  /** Directory of the new backup. */
   readonly directory: string
   readonly manifest: BackupManifest
   /** Bytes that the new backup shares with the previous backup. */
@@ -95,8 +94,8 @@ export async function backUpNext(options: SeriesOptions): Promise<SeriesBackup> 
 }
 
 /**
- * Removes the oldest backups of a series. Keeps `keep` backups of each log, so if a broker starts again with an empty
- * disk, its new backups do not replace the backups of its old log.
+ * Removes the oldest backups of a series. Keeps `keep` backups for each store id. So if a broker starts again with an
+ * empty disk, its new backups do not replace the backups of its old log.
  * @returns the names of the removed backups
  * @throws GomqError DATA_DIR_LOCKED  a backup is being made there
  */
@@ -155,7 +154,7 @@ async function removeBeyond(fs: FileSystem, series: string, keep: number, crc32:
   return removed.reverse()
 }
 
-/** Removes the manifest first. If a crash interrupts this, the remaining files do not count as a backup. */
+/** Removes a backup, its manifest first, so that files that a crash leaves do not count as a backup. */
 async function remove(fs: FileSystem, backup: string): Promise<void> {
   await fs.remove(`${backup}/${MANIFEST_NAME}`)
   await fs.syncDirectory(backup)

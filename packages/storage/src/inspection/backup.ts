@@ -61,7 +61,7 @@ export async function backUp(options: BackupOptions): Promise<BackupManifest> {
   for (const folder of [target, `${target}/log`, `${target}/snapshots`]) await fs.makeDirectory(folder)
   const storeId = randomIdentity(random).toString(36)
   const copy = new Copy(options, before?.syncedOffset ?? (0 as Offset))
-  // With this checkpoint, a broker that is started on an interrupted backup finds that something is missing.
+  // This checkpoint says how far the log must reach, so a broker refuses to start on an interrupted backup.
   await writeCheckpoint(fs, target, { ...(before ?? NOTHING), storeId }, crc32)
   for (let attempt = 1; !(await copy.bringUpToDate()); attempt++)
     if (attempt === ATTEMPTS)
@@ -166,8 +166,8 @@ class Copy {
   }
 
   /**
-   * Copies a segment. Returns undefined if this or another segment was removed or replaced meanwhile, because then a
-   * read error does not prove damage.
+   * Copies a segment. Returns undefined if the segment is gone, or if reading failed while the list of segments
+   * changed: such an error does not prove damage.
    */
   async #copySegment(listed: DataFiles, place: SegmentPlace, totalBytes: number): Promise<CopiedSegment | undefined> {
     const { fs, directory, target, previous, onProgress } = this.#options
@@ -232,8 +232,8 @@ class Copy {
   }
 
   /**
-   * Copies an index, so that the first start need not scan the segment. If it is missing or does not fit, the start
-   * rebuilds it.
+   * Copies an index, so that the first start need not scan the segment. An index that is missing or does not match its
+   * segment is skipped; the start rebuilds it.
    */
   async #copyIndex({ indexPath, name }: SegmentFile, copied: CopiedSegment): Promise<void> {
     const { fs, crc32 } = this.#options

@@ -13,13 +13,12 @@ export interface Finding {
   readonly severity: Severity
   /** Path relative to the data directory. */
   readonly file: string
-  /** Description of the finding. */
   readonly what: string
   /** The affected bytes of the file, half-open. */
   readonly bytes: readonly [from: number, to: number] | undefined
   /** The offsets that are lost, half-open. The end is null if it is unknown. */
   readonly offsets: readonly [from: Offset, to: Offset | null] | undefined
-  /** Number of lost batches, and up to 100 of their topics. */
+  /** Number of lost batches. `topics` lists up to 100 of their topics. */
   readonly batches: number | undefined
   readonly topics: readonly string[] | undefined
 }

@@ -92,8 +92,8 @@ export async function inspectSegments(options: {
 }
 
 /**
- * @param live  the checkpoint if a broker may be using the log. Damage above its synced offset is not reported, because
- *   the broker may still be writing there
+ * @param live  the checkpoint, given only if a broker may be using the log. Damage above its synced offset is not
+ *   reported, because the broker may still be writing there
  */
 function report(
   {

@@ -35,8 +35,8 @@ export async function openWalk(
     baseOffset,
     endOffset,
     mayHaveGaps,
-    // The index of the active segment exists only after an orderly close. The check must work without it, from the
-    // segment's bytes and the checkpoint.
+    // The active segment has an index only after an orderly close. So its index is never used here: the check relies on
+    // the segment's bytes and the checkpoint.
     index: isOurs && !place.isActive ? index : undefined,
     syncedOffset,
     crc32,

@@ -40,7 +40,6 @@ export class PreviousBackup {
     this.#isRead = isRead
   }
 
-  /** Number of bytes in the shared segments. */
   get sharedBytes(): number {
     return [...this.#shared.values()].reduce((sum, bytes) => sum + bytes, 0)
   }
@@ -84,8 +83,9 @@ export class PreviousBackup {
   }
 
   /**
-   * Whether two files end with the same batches, and so have the same content. Equal names are not enough: a member of
-   * a cluster can truncate its log and continue it with the batches of another leader, which have another epoch.
+   * Whether two files end with the same bytes. Equal names do not prove equal content: a member of a cluster can
+   * truncate its log and continue with the batches of another leader. Those batches have another epoch, so the ends of
+   * the files differ then.
    */
   async #endAlike(one: string, other: string, bytes: number): Promise<boolean> {
     const [end, otherEnd] = await Promise.all([one, other].map((path) => endOf(this.#fs, path, bytes)))

@@ -123,8 +123,8 @@ export function decideRepair(directory: string, inspection: Inspection, nowMs: n
 function stepsFor(segment: SegmentInspection, gapTo: Offset | undefined, newActive: boolean): RepairStep[] {
   const { file, isActive, damages, isHeadDamaged, isPaddingDamaged, index } = segment
   const isEmpty = segment.endOffset === file.baseOffset
-  // A segment with batches cannot cover more offsets than its index allows. The rest of a wide gap becomes a segment of
-  // its own.
+  // A segment with batches cannot cover more offsets than its index allows. So a gap that is too wide becomes an empty
+  // segment of its own.
   const isWide = gapTo !== undefined && !isEmpty && gapTo - file.baseOffset > SEGMENT_SPAN_MAX
   const endOffset = isWide ? segment.endOffset : (gapTo ?? segment.endOffset)
   const skip: RepairStep[] = isWide ? [{ kind: 'skip', from: segment.endOffset, to: gapTo, newActive }] : []

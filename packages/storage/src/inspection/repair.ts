@@ -89,7 +89,7 @@ class Repair {
     // The checkpoint keeps the old offsets until the segments are complete again, so that a start on a partly repaired
     // log is refused.
     if (checkpoint !== undefined) {
-      // The replica record holds this broker's promises to its cluster. They are not true for a log that now has gaps.
+      // The replica record says what this copy has confirmed to its cluster. That is false after a loss of records.
       await fs.remove(`${directory}/${REPLICA_RECORD}`)
       await writeCheckpoint(fs, directory, { ...checkpoint, storeId: randomIdentity(random).toString(36) }, crc32)
     }

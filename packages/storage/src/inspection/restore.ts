@@ -52,8 +52,8 @@ export async function restore(options: RestoreOptions): Promise<Restored> {
     const nextOffset = offsetAfterLoss(logEndOffset, nowMs)
     // The skipped offsets never had control records, so no snapshot is needed for them.
     const { runs: _, snapshotNeededFrom = 0 as Offset, ...known } = checkpoint
-    // The runs of the backup are dropped. Clients of a cluster never see the runs of a single member, so they would
-    // mistake this log for a different one. Offsets are never used twice anyway.
+    // The backup's runs are dropped. Clients of a cluster never learn the runs of one member, so with these runs they
+    // would take this log for a different one. The runs are not needed here, because no offset is used twice.
     await writeCheckpoint(fs, directory, { ...known, storeId, syncedOffset: nextOffset, snapshotNeededFrom }, crc32)
     for (const folder of ['log', 'snapshots']) await fs.makeDirectory(`${directory}/${folder}`)
     const onBytes = progressOf(manifest, options.onProgress)

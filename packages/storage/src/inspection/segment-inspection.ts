@@ -44,8 +44,8 @@ export interface DamagedRange {
 }
 
 /**
- * State of an index file: it matches its segment, does not exist, fails its checksum, or does not match. An index of
- * the active segment from an earlier close counts as missing, because a start ignores it, too.
+ * State of an index file. `damaged`: it fails its checksum. `stale`: it does not match its segment. An outdated index
+ * of the active segment counts as `missing`, because a start ignores it, too.
  */
 export type IndexState = 'intact' | 'missing' | 'damaged' | 'stale'
 
@@ -55,7 +55,6 @@ export interface SegmentInspection {
   readonly place: SegmentPlace
   readonly isActive: boolean
   readonly fileBytes: number
-  /** Whether the head of a cleaned segment is damaged. */
   readonly isHeadDamaged: boolean
   /** Whether unused bytes between its head and its first batch have changed. */
   readonly isPaddingDamaged: boolean
@@ -194,7 +193,6 @@ class IndexAgreement {
     return this.#agrees && this.#entry === this.#index?.count
   }
 
-  /** Checks the next batch. */
   check(batch: Uint8Array, position: number): void {
     const index = this.#index
     const entry = this.#entry++

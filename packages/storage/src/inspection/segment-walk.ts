@@ -37,8 +37,8 @@ export type SegmentPiece =
       readonly isSearched: boolean
     }
   /**
-   * Bytes that were never acknowledged and that the next start cuts off: a torn round, perhaps with the first batches
-   * of an incomplete atomic unit before it, or zeros written ahead.
+   * Bytes that were never acknowledged and that the next start cuts off. They are a torn tail, or zeros that the log
+   * wrote ahead of its end. The intact batches of an incomplete atomic unit count as part of the torn tail.
    */
   | { readonly kind: 'tail'; readonly position: number; readonly endPosition: number }
   /** The next piece is an intact batch that a broker would not have written here. */
@@ -237,8 +237,8 @@ async function isFollowed(walk: SegmentWalk, at: number, nextOffset: Offset): Pr
 }
 
 /**
- * Whether the batch can belong to the log: the missing records would fit into the `bytes` of damage before it, and its
- * offsets are consistent.
+ * Whether the batch can belong to the log: the records between `expected` and the batch would fit into the damaged
+ * `bytes`, and its offsets are consistent.
  */
 function fits(walk: SegmentWalk, batch: Uint8Array, bytes: number, expected: Offset): boolean {
   const base = baseOffsetOf(batch)
@@ -246,7 +246,10 @@ function fits(walk: SegmentWalk, batch: Uint8Array, bytes: number, expected: Off
   return isBehind(walk, base, expected) && hasRoom && syncedOffsetOf(batch) <= base && isWithin(walk, batch)
 }
 
-/** A damaged batch had at least one offset. But after a damaged head, the first batch may begin at `expected`. */
+/**
+ * Whether the first batch after damage can begin at `offset`. A damaged batch used at least the offset `expected`. In a
+ * cleaned segment the damage may be in the head, which uses no offset.
+ */
 function isBehind({ mayHaveGaps }: SegmentWalk, offset: Offset, expected: Offset): boolean {
   return mayHaveGaps ? offset >= expected : offset > expected
 }

@@ -14,8 +14,8 @@ export interface VerifyOptions {
   readonly directory: string
   readonly crc32: Crc32
   /**
-   * Reads without locking the directory, while a broker may be using it. Batches at or above the checkpoint's synced
-   * offset are not checked, because the broker may still be writing them.
+   * Reads without locking the directory, while a broker may be using it. Damage at or above the checkpoint's synced
+   * offset is not reported, because the broker may still be writing there.
    */
   readonly isLive?: boolean
   readonly onProgress?: OnProgress
@@ -87,7 +87,7 @@ export async function checkIsDataDirectory(fs: FileSystem, directory: string): P
     )
 }
 
-/** Runs the check. The caller holds the lock. @internal */
+/** Runs the check. The caller holds the lock, unless `isLive` is set. @internal */
 export async function inspectDirectory(options: VerifyOptions): Promise<Inspection> {
   const { fs, directory, crc32, isLive = false } = options
   const findings: Finding[] = []
@@ -123,7 +123,7 @@ export async function inspectDirectory(options: VerifyOptions): Promise<Inspecti
       crc32,
     )
     inspectedSnapshots.push({ file, reason, endOffset })
-    // A snapshot that was received from another broker ends beyond the part of the log that is here so far.
+    // While the log still grows, an intact snapshot may end beyond it, such as one received from another broker.
     if (reason === undefined || ((isLive || isFilling) && !isDamaged)) continue
     find(isDamaged ? 'repairable' : 'harmless', name, `${reason}; the next start renames it and does not use it`)
   }

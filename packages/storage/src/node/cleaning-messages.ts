@@ -8,7 +8,6 @@ export interface CleaningThreadData {
   readonly fence: Fence | undefined
   readonly keyBytesMax: number
   readonly pauseMs: number
-  /** Permissions of new files. */
   readonly fileMode: number
 }
 

@@ -30,7 +30,6 @@ export class DescriptorWait {
     this.#options = options
   }
 
-  /** Number of waiting files. */
   get waiting(): number {
     return this.#waiting
   }

@@ -12,8 +12,8 @@ import { type Volume, volumeOf } from './volume.js'
 /** Prefix of the names of claim files. */
 const PREFIX = 'LOCK.'
 /**
- * File that only one process at a time can open, on systems that support this. `gomqctl log verify` knows names of this
- * form.
+ * File that only one process at a time can open, on systems that support this. The name begins with `claim.`, so
+ * `gomqctl log verify` does not report the file as unknown.
  */
 const SOLE_FILE = 'claim.lock'
 /** How often an owner touches its claim to show that it is alive. */
@@ -36,16 +36,16 @@ const ATTEMPTS = 5
 const CONTEST_MS = 2_000
 
 /**
- * Locks a directory. Node has no `flock`. So a process that finds no living claim creates its own, a file with a unique
- * name, and checks again: it has the lock if there is no other living claim. If several processes try at once, the one
- * with the lowest name stays, and the others withdraw.
+ * Locks a directory. Node has no `flock`, so processes use claims: lock files with unique names. A process that finds
+ * no living claim creates its own and checks again. It has the lock if there is still no other living claim. If several
+ * processes try at once, the one with the lowest name stays, and the others withdraw.
  *
  * A claim is alive if its process is. A process in another pid namespace or on another machine cannot be checked; in
  * containers every broker may have pid 1. Without /proc, a process cannot be distinguished from a later one with the
- * same pid. So each owner touches its claim every second, and other processes watch such a claim for 4 seconds. If an
- * owner was paused for that long, its claim may be removed. The owner is then notified through `onLost`.
- * `fencedFileSystem` stops changes that the owner had already begun; for this, the lock reports which earlier owners
- * are proven to be gone.
+ * same pid. So each owner touches its claim (sets the file's time) every second. A claim whose process cannot be
+ * checked is watched for 4 seconds, and is dead if it is not touched. If an owner was paused for that long, its claim
+ * may be removed. The owner is then notified through `onLost`. `fencedFileSystem` stops changes that the owner had
+ * already begun; for this, the lock reports which earlier owners are proven to be gone.
  *
  * macOS and Windows have files that only one process can open ({@link openSole}). There such a file refuses a second
  * process on the same machine at once, even while the first one is paused.
@@ -173,7 +173,6 @@ class Contest {
   }
 }
 
-/** A claim that has the lock. */
 interface WonClaim {
   readonly directory: string
   readonly path: string
@@ -192,7 +191,9 @@ class ClaimLock implements DirectoryLock {
    */
   #touchedMs: number
   #touchedWallMs: number = Date.now()
-  /** The last time at which this process knew that it had not lost the lock during a pause. */
+  /**
+   * The last time at which this process was sure to hold the lock: it had not been paused, or had checked its claim.
+   */
   #awakeMs: number = performance.now()
   #awakeWallMs: number = Date.now()
   /** The lock was released or lost. Results of a touch that is still running are then ignored. */
@@ -280,7 +281,6 @@ function isRecent(atMs: number, atWallMs: number): boolean {
   return performance.now() - atMs < SAFE_MS && Math.abs(Date.now() - atWallMs) < SAFE_MS
 }
 
-/** The part of a claim's name that identifies its owner. */
 function ownerOf(name: string): string {
   return name.slice(PREFIX.length)
 }
@@ -293,7 +293,6 @@ async function putClaim(path: string): Promise<void> {
   await fs.promises.rename(temporary, path)
 }
 
-/** A claim file in the directory. */
 interface Claim {
   readonly name: string
   /** Undefined if the file cannot be parsed. */

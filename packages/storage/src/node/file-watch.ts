@@ -16,7 +16,7 @@ interface Found {
  *
  * `stat` answers both, but makes the next sync slower: since Linux 6.13, the first write after a `stat` always changes
  * the file's timestamps, so the inode must be written, too (docs/decisions/0040). Therefore `stat` is called only every
- * {@link STAT_INTERVAL_MS}, or when calls that do not read timestamps show a change.
+ * {@link STAT_INTERVAL_MS}, or when a cheaper check, which reads no timestamps, shows a change.
  */
 export class FileWatch {
   readonly #fd: number
@@ -56,7 +56,7 @@ export class FileWatch {
     // The name changes if the file or a directory above it is renamed, or if the file is removed or replaced.
     if (!fs.existsSync(path) || this.#name() !== found.name) return false
     try {
-      // Exactly one byte is read if the file ends where it should.
+      // Asks for two bytes from the last byte on. Exactly one is read if the file has the expected size.
       return fs.readSync(this.#fd, TWO_BYTES, 0, 2, this.#sizeBytes - 1) === 1
     } catch {
       return false

@@ -19,7 +19,7 @@ export interface DiskFacts {
   readonly bavail: number
 }
 
-/** Units that `stat` reported, by type and transfer size of the disk. */
+/** Block sizes that the program `stat` reported, by type and transfer size of the disk. */
 const asked = new Map<string, Promise<number>>()
 
 /**
@@ -36,7 +36,7 @@ export async function freeBytes(directory: string): Promise<number> {
 /**
  * The unit of the free blocks.
  * @param ask  finds out `f_frsize` in another way. If that fails, a FUSE disk is assumed to have blocks of the usual
- *   size. With too low an estimate the broker only refuses publishes, with a message; with too high an estimate the
+ *   size. A low estimate is safer: the broker only refuses publishes too early, and says why. With a high estimate the
  *   disk fills up
  */
 export function blockBytes(facts: DiskFacts, ask: () => Promise<number>): number | Promise<number> {

@@ -17,7 +17,7 @@ export interface LockOwner {
  * What this process can find out about an owner:
  * - `living`: its process exists, or one of its threads is still in a system call
  * - `gone`: proven; the process cannot write any more
- * - `absent`: there is no such process on this machine, but another machine may have the same name
+ * - `absent`: there is no such process here, but it may run on another machine with the same host name
  * - `unseen`: cannot be checked from here
  */
 type OwnerSight = 'living' | 'gone' | 'absent' | 'unseen'
@@ -70,8 +70,8 @@ function linkOf(path: string): string | undefined {
 /** Undefined if there is no such process, or if it is not visible. */
 function readStat(pid: number): { startTime: string; isDead: boolean } | undefined {
   try {
-    // The name in parentheses can contain any character, including a parenthesis. After it: state, 14 numbers, number
-    // of threads, 1 number, start time.
+    // The line has the process name in parentheses, which may contain any character, even `)`. The fields after the
+    // name are: state (index 0), number of threads (17) and start time (19); see proc(5).
     const stat = fs.readFileSync(`/proc/${pid}/stat`, 'utf8')
     const fields = stat.slice(stat.lastIndexOf(') ') + 2).split(' ')
     const hasEnded = fields[0] === 'Z' || fields[0] === 'X'

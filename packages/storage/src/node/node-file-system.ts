@@ -20,7 +20,7 @@ const BUSY_OR_DENIED = ['EBUSY', 'EPERM', 'EACCES']
  * cannot fence the process.
  * @param descriptors  waits for a free file descriptor when none is left; the default reports no shortage
  * @param held         directories that another thread of this process has locked
- * @param fileMode     permissions of new files; accounts that may read them may also enter new directories
+ * @param fileMode     permissions of new files; a user or group that may read files may also enter new directories
  */
 export function nodeFileSystem(
   descriptors: DescriptorWait = new DescriptorWait(),

@@ -18,8 +18,8 @@ import {
  *                   have few batches each while the loop has much other work
  *
  * The shortest of the 8 syncs counts, because a busy machine makes syncs seem slower than the disk is. For the same
- * reason one sync of a few milliseconds changes nothing. If syncs have many batches each, they are rare, so they may
- * stay on the loop even if it is busy.
+ * reason one sync of a few milliseconds changes nothing. Syncs with many batches each may stay on a busy loop, because
+ * few such syncs are needed.
  */
 export class QuickSyncs {
   #isQuick = false

@@ -4,7 +4,7 @@ import { promisify } from 'node:util'
 
 /** Properties of the volume of a directory. */
 export interface Volume {
-  /** Whether only this machine can write to the volume, so that its view is always current. False if unknown. */
+  /** Whether only this machine can write to the volume, so that cached file data is never stale. False if unknown. */
   readonly isLocal: boolean
   /** How long this machine may still see the old times of a file that another machine has touched, in ms. */
   readonly cachedMs: number
@@ -26,7 +26,6 @@ export async function volumeOf(directory: string): Promise<Volume> {
   }
 }
 
-/** A mounted volume. */
 interface Mount {
   readonly where: string
   readonly type: string

@@ -26,8 +26,8 @@ export interface WorkerCleaner extends Cleaner {
 }
 
 /**
- * Node does not run TypeScript. So when this file runs from source, the thread runs the built files, without the
- * options that make this thread prefer the sources.
+ * Whether this file runs from its TypeScript source, as in tests. A worker cannot run TypeScript, so it runs the built
+ * files then. It does not inherit Node's options (`execArgv`), which would resolve imports to the sources.
  */
 const IS_SOURCE = import.meta.url.endsWith('.ts')
 const THREAD = new URL(IS_SOURCE ? '../../dist/node/cleaning-thread.js' : './cleaning-thread.js', import.meta.url)

@@ -5,7 +5,8 @@ import type { Segment } from '../segment/segment.js'
 
 /**
  * Names of the topics in segments whose indexes are on disk. They are read when a list of topics is first requested,
- * and then cached. When more than half of these segments have been removed, the cache is cleared and filled again.
+ * and then cached. When more than half of the segments that were read have been removed from the log, the cache is
+ * cleared and filled again.
  */
 export class ColdTopics {
   readonly #state: LogState

@@ -105,8 +105,9 @@ export class LogReader {
   }
 
   /**
-   * Like {@link read}, but reads everything that was written, even if it is not synced yet. A crash may remove these
-   * batches here, so use this only for replication: members confirm only what they have synced themselves.
+   * Like {@link read}, but reads everything that was written, even if it is not synced yet. This broker may lose such
+   * batches in a crash, so use this only for replication. It is safe there, because members confirm only what they have
+   * synced themselves.
    */
   async readWritten(request: Omit<ReadRequest, 'to'>): Promise<ReadResult> {
     this.#checkAlive()
@@ -236,7 +237,7 @@ export class LogReader {
       if (bytes >= request.bytesMax) break
     }
     const batches = await this.#readRuns(segment, index, runs, request.buffer)
-    // Continues after a gap between batches, but never beyond `to`, which may be inside the gap.
+    // In a cleaned segment the next read skips the gap after the last batch, but only up to `to`.
     const lookedTo = entry === 0 ? segment.baseOffset : index.endAt(entry - 1)
     const nextOffset = Math.max(lookedTo, Math.min(index.offsetAt(entry), to)) as Offset
     return { batches, nextOffset, ...cleanedView(segment) }
@@ -284,7 +285,7 @@ export class LogReader {
       const reading = this.#files
         .use(segment.path, (file) => file.read(run, start))
         .then((count) => run.subarray(0, count))
-      // Handled here, because the promise may be awaited only after it has rejected, or never.
+      // Prevents an unhandled rejection: the promise may be awaited late, or never.
       reading.catch(() => undefined)
       return reading
     }

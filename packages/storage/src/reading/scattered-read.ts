@@ -2,7 +2,7 @@ import type { Offset } from '@gomq/protocol'
 import type { SegmentIndex } from '../format/segment-index.js'
 import { NEAR_BYTES_MAX, READ_RUN_BYTES_MAX, SCATTERED_READS_AT_ONCE } from '../limits.js'
 
-/** Entries of a segment that are read together, with everything between them. */
+/** Index entries whose batches are read with one `read`, together with the bytes between them. */
 export interface Stretch {
   /** Positions in the file. */
   readonly start: number

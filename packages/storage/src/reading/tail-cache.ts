@@ -14,9 +14,9 @@ const GONE_MAX = 1024
 
 /**
  * The newest batches, kept in memory by reference, so that readers that keep up do not touch the disk. The size is
- * limited, but the newest batch always stays. If all batches went through {@link unpinned}, they keep at most twice the
- * limit alive. Batches that share a buffer leave the cache one after the other, so only the buffer of the oldest batch
- * can contain evicted batches.
+ * limited, but the newest batch always stays. A cached batch keeps its whole buffer in memory. If all batches went
+ * through {@link unpinned}, the buffers take at most twice the limit. Batches that share a buffer waste little: they
+ * are evicted in order, so only the oldest buffer contains evicted batches.
  */
 export class TailCache {
   readonly #bytesMax: number
@@ -35,7 +35,6 @@ export class TailCache {
     return first === undefined ? undefined : baseOffsetOf(first)
   }
 
-  /** Total size of the cached batches. */
   get bytes(): number {
     return this.#bytes
   }

@@ -127,7 +127,7 @@ export class CleanedStretch {
     if (refusal !== undefined) throw refusal
   }
 
-  /** Returns the error if there was no room. */
+  /** Adds the stretch to the log. If the disk is full, returns the error and does not throw it. */
   async #finish(parts: LogParts): Promise<unknown> {
     const { context, state, tail, files, writer } = parts
     const { fs, folder } = context
@@ -151,7 +151,7 @@ export class CleanedStretch {
 
   /**
    * Creates the final files of the cleaned segment and of the active segment after it. First writes `receivingTo` to
-   * the checkpoint, so that a start accepts the cleaned segment without the active one.
+   * the checkpoint, so that a start after a crash between the two accepts a log that ends with the cleaned segment.
    */
   async #place({ context, writer }: LogParts): Promise<{ cleaned: Segment; active: Segment } | { refusal: unknown }> {
     const { fs, folder } = context
@@ -171,8 +171,8 @@ export class CleanedStretch {
   }
 
   /**
-   * Removes the active segment first: without the cleaned segment before it, the log would have a gap and count as
-   * damaged.
+   * Undoes {@link #place}. The new active segment is removed before the cleaned one. In the other order, a crash would
+   * leave a gap, and the log would count as damaged.
    */
   async #takeBack({ fs, folder }: LogParts['context']): Promise<void> {
     await fs.remove(`${folder}/${segmentName(this.#endOffset)}`)

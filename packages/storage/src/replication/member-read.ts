@@ -19,9 +19,9 @@ export interface MemberPiece {
 }
 
 /**
- * Reads whole batches from `from` up to the written end of the log, whether they are synced or committed or not,
- * including control batches. Returns at least one batch, unless only a gap follows up to the end of a cleaned segment.
- * New batches come from memory; older ones are read from disk and verified.
+ * Reads whole batches from `from` up to `writtenOffset`, including control batches and batches that are not yet synced
+ * or committed. Returns at least one batch, unless `from` is in a cleaned segment that has no further batches. New
+ * batches come from memory; older ones are read from disk and verified.
  *
  *     0.1.log [0..9][40..49] gap   100.log [100..109]      log start 0, end 110
  *     from 10  -> [40..49], next 100, cleaned to 100       from 100 -> [100..109], next 110
@@ -52,9 +52,9 @@ export async function readForMember(log: Log, from: Offset, bytesMax: number): P
 }
 
 /**
- * Turns batches that end inside an atomic unit into a piece that ends with a complete unit. The piece is shorter, or
- * longer if all batches belong to one unit. Returns undefined if the log has changed meanwhile, because cleaning may
- * have removed the end of the unit.
+ * Makes a piece from batches that end inside an atomic unit. It drops the incomplete unit, or reads the rest of it if
+ * there is no other unit. Returns undefined if the log has changed meanwhile, because cleaning may have removed the end
+ * of the unit.
  */
 async function wholeUnits(log: Log, read: readonly Uint8Array[], bytesMax: number): Promise<MemberPiece | undefined> {
   const batches = [...read]

@@ -19,8 +19,8 @@ export interface ReplicaRecord {
   /** The greatest revision of the coordinator that the broker has seen. */
   readonly coordinatorRevision: number
   /**
-   * The log was emptied and is being copied from another broker. It has no state until it reaches the end of its
-   * snapshot.
+   * The log was emptied and is being copied from another broker. The broker's state is not usable until the log reaches
+   * the end offset of the received snapshot.
    */
   readonly isFilling: boolean
   /** A lower bound of the high watermark. Left out until something has committed. */

@@ -13,7 +13,7 @@ export class SnapshotCheck {
   #part: Part = 'head'
   /** The beginning of the current part, as far as it has arrived. */
   #start: Uint8Array = new Uint8Array(0)
-  /** Length of {@link #start} that is needed for the next decision. */
+  /** Length that {@link #start} must reach before it can be parsed. */
   #wanted = SEALED_HEAD_BYTES
   #entryBytesLeft = 0
   #entryCrc = 0

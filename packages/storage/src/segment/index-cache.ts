@@ -49,10 +49,7 @@ export class IndexCache {
     return loading
   }
 
-  /**
-   * Adds a sealed segment whose index is already loaded. The index can be unloaded later, so its file must have been
-   * written.
-   */
+  /** Adds a sealed segment whose index is loaded. Write the index file first, because the index may be unloaded. */
   add(segment: Segment): void {
     this.#loaded.delete(segment)
     this.#loaded.add(segment)

@@ -59,8 +59,8 @@ export async function segmentFilesOf(
  * @param logStartOffset  the log's start in the checkpoint
  */
 export function chooseSegments(files: readonly SegmentFile[], logStartOffset: Offset): SegmentChoice {
-  // The start always moves by whole segments. So files that begin below the segment at the start are obsolete and
-  // cannot replace others.
+  // The start always moves by whole segments. So if a segment begins at the log's start, all files that begin lower are
+  // obsolete, and must not replace other files.
   const isStartThere = files.some((file) => file.baseOffset === logStartOffset)
   const isBelow = (file: SegmentFile) => isStartThere && file.baseOffset < logStartOffset
   const cleaned = files.filter((file) => file.head !== undefined && !isBelow(file))

@@ -61,10 +61,10 @@ export async function scanSegment(
  * Decides whether the bytes at `position` are damage or the torn tail of the last round (docs/decisions/0001). They are
  * damage if a later batch proves that the log had once been synced beyond `endOffset`.
  *
- * Later batches can begin at any byte, so the function tries every "GMQB". A message may contain the bytes of a batch,
- * from another log or placed there by an attacker. Therefore a batch is a proof only if its offsets fit this position:
- * its synced offset is not above its base offset, and the records between the damage and the batch would fit into the
- * bytes in between.
+ * Later batches can begin at any byte, so the function tries every position with a batch's magic number, "GMQB". A
+ * message may contain the bytes of a batch, from another log or placed there by an attacker. Therefore a batch is a
+ * proof only if its offsets fit this position: its synced offset is not above its base offset, and the records between
+ * the damage and the batch would fit into the bytes in between.
  */
 export async function wasSyncedBehind(
   file: FileHandle,

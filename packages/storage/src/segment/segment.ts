@@ -80,7 +80,6 @@ export class Segment {
     return this.#index
   }
 
-  /** Data that is available without loading the index. */
   get summary(): SegmentSummary {
     return this.#index?.summary ?? this.#summary!
   }
@@ -89,13 +88,11 @@ export class Segment {
     return this.#index?.endOffset ?? this.#summary!.endOffset
   }
 
-  /** The data that the cleaner gets. */
   get view(): SegmentView {
     const { path, generation } = this
     return { path, generation, ...this.summary }
   }
 
-  /** Stores a loaded index. */
   load(index: SegmentIndex): void {
     this.#index = index
     this.#summary = undefined

@@ -21,14 +21,12 @@ export class FileImage {
     this.#length = Math.max(this.#length, end)
   }
 
-  /** Truncates the file, or extends it with zeros. */
   resize(length: number): void {
     this.#reserve(length)
     if (length < this.#length) this.#memory.fill(0, length, this.#length)
     this.#length = length
   }
 
-  /** Inverts one bit. */
   flipBit(position: number, bit: number): void {
     if (position < this.#length) this.#memory[position]! ^= 1 << bit
   }

@@ -40,7 +40,6 @@ export class SimDisk {
   readonly faults: SimFaults = {}
   /** Awaited before each operation, so that a simulator can delay it. */
   onOperation: () => Promise<void> | void = () => {}
-  /** Number of file syncs so far. */
   syncs: number = 0
   /** Number of handles that were opened since the last crash and not closed. */
   openHandles: number = 0
@@ -99,7 +98,7 @@ export class SimDisk {
   /** Creates another disk with everything that is certainly on this one: a snapshot of the volume. */
   copy(random: Random): SimDisk {
     const copy = new SimDisk(random)
-    // The copy also has the staging directories of earlier owners. A later owner must get another name.
+    // The copy has the staging directories of earlier owners, so later owners must not reuse their names.
     for (const [path, owners] of this.#owners) copy.#owners.set(path, [...owners])
     for (const [path, { durable }] of this.#directories) {
       const directory = copy.directory(path)
@@ -109,12 +108,10 @@ export class SimDisk {
     return copy
   }
 
-  /** Inverts one bit of a file, to test damage. */
   flipBit(path: string, position: number, bit: number): void {
     this.#find(path).flipBit(position, bit)
   }
 
-  /** The current bytes of a file. */
   bytesOf(path: string): Uint8Array {
     return this.#find(path).bytes.slice()
   }
@@ -235,7 +232,6 @@ export class SimDisk {
 class SimFileSystem implements FileSystem {
   readonly #disk: SimDisk
   readonly #life: number
-  /** Number of open handles for each file. */
   readonly #open: Map<SimFile, number> = new Map()
 
   constructor(disk: SimDisk, life: number) {

@@ -14,8 +14,9 @@ export class FilePlace {
   readonly #lock: DirectoryLock
   readonly #forgetReaders: (path: string) => Promise<void>
   /**
-   * Path of the file. With a fence it has the form `<staging>/../<file>`, so that the check also fails if this process
-   * has lost its staging directory. Undefined if the file system cannot tell whether a path names an open file.
+   * Path of the file. If the lock has a staging directory, the path has the form `<staging>/../<file>`, so that the
+   * check also fails if this process has lost its staging directory. Undefined if the file system cannot tell whether a
+   * path names an open file.
    */
   #path: string | undefined
 
@@ -30,7 +31,8 @@ export class FilePlace {
   watch(file: FileHandle, path: string): void {
     const { fence } = this.#lock
     const through = fence === undefined ? path : `${fence.staging}/..${path.slice(fence.directory.length)}`
-    // Some volumes report a new inode number for a file at each call.
+    // Some volumes report a new inode number at each call, so that `sizeAt` never finds the file. The check is off
+    // there.
     this.#path = file.sizeAt?.(through) === undefined ? undefined : through
   }
 

@@ -36,7 +36,6 @@ export class FullDisk {
   #isWaiting = false
   #pauseMs = 0
   #roundBytesMax = ROUND_BYTES_MAX
-  /** Remaining time to wait for room. */
   #leftMs = Number.POSITIVE_INFINITY
 
   constructor(context: LogContext) {

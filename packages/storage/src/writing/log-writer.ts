@@ -55,7 +55,6 @@ export class LogWriter {
   #reportedOffset: Offset
   #failure: GomqError | undefined
   #bytesSinceCheckpoint = 0
-  /** Whether the next batch begins a new segment. */
   #mustRoll = false
   /** Writes of index files run one after the other. */
   #indexWrites: Promise<void> = Promise.resolve()
@@ -85,7 +84,6 @@ export class LogWriter {
     this.#reportedOffset = state.syncedOffset
   }
 
-  /** The error that stopped the writer; undefined as long as it works. */
   get failure(): GomqError | undefined {
     return this.#failure
   }
@@ -138,8 +136,7 @@ export class LogWriter {
   }
 
   /**
-   * Writes to the segment file `path` from now on, because this sealed segment is active again. No round may be under
-   * way.
+   * Writes to the file `path` from now on, because its segment has become the active one. No round may be under way.
    */
   async reopen(path: string): Promise<void> {
     await this.#file.close()
@@ -272,10 +269,10 @@ export class LogWriter {
   /** Waits for further batches of this turn of the event loop, and checks the file before the next round. */
   async #gather(): Promise<void> {
     // All batches that arrive in the same turn, from any socket, are in one round. Otherwise the first one would get a
-    // round of its own. If nothing is queued, this run only checks the file; it still awaits once, so that `#rounds` is
-    // set before it ends.
+    // round of its own. If nothing is queued, `#run` only checks the file. It must still await once, so that its caller
+    // sets `#rounds` before `#run` clears it.
     await (this.#queue.length > 0 ? this.#context.gather() : Promise.resolve())
-    // If the file was truncated by another program, writing would leave a gap.
+    // The file is checked before the write: if another program has truncated it, writing would leave a gap.
     const restored = this.#keptPlace()
     if (restored !== undefined) await restored
   }
@@ -287,8 +284,8 @@ export class LogWriter {
    */
   async #next(): Promise<Round | undefined> {
     try {
-      // If another broker has taken over the directory, it may have written where this log ends. While this awaits, a
-      // truncation may drop the queued batches.
+      // The lock is checked first, because a broker that has taken over may have written after this log's end. The
+      // queue is checked afterwards, because a truncation may empty it during the wait.
       const confirmed = this.#lock.confirm()
       if (confirmed !== undefined) await confirmed
       if (this.#failure !== undefined || this.#queue.length === 0) return undefined
@@ -325,8 +322,8 @@ export class LogWriter {
       this.#tail.add(batch)
     }
     this.#state.handleWritten(index.endOffset)
-    // Called before the sync, so that the batches are sent to other members while the disk syncs. The sync may already
-    // be over when `sync()` returns, because quick disks are synced synchronously.
+    // Called before the sync, so that the batches are sent to other members while the disk syncs. Calling it after
+    // `sync()` would be too late: on a quick disk, that call blocks until the sync is over.
     if (this.#truncatingTo === undefined && this.#failure === undefined) await this.#context.onWritten(index.endOffset)
     await this.#file.sync()
     this.#full.handleWritten(this.#queue.length === 0)
@@ -336,8 +333,8 @@ export class LogWriter {
       // be acknowledged.
       const confirmed = this.#lock.confirm(true)
       if (confirmed !== undefined) await confirmed
-      // No clock shows how long a suspended machine slept, so check the file, too. If another broker has taken over the
-      // directory, that broker has replaced the file.
+      // `confirm` relies on clocks, which may not show that the machine was suspended. So the file is checked too: a
+      // broker that has taken over the directory has replaced it.
       const restored = this.#keptPlace()
       if (restored !== undefined) await restored
       if (this.#failure !== undefined) return
@@ -424,7 +421,6 @@ export class LogWriter {
     await file.close()
   }
 
-  /** Drops queued batches that will be truncated. */
   #dropTruncated(): void {
     const to = this.#truncatingTo
     if (to !== undefined) this.#queue.keep((batch) => nextOffsetOf(batch) <= to)

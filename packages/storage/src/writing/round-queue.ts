@@ -20,7 +20,6 @@ export class RoundQueue {
   #batches: Uint8Array[] = []
   #bytes = 0
 
-  /** Number of waiting batches. */
   get length(): number {
     return this.#batches.length
   }
@@ -30,13 +29,11 @@ export class RoundQueue {
     this.#bytes += batch.byteLength
   }
 
-  /** Puts a round back in front of all other batches. */
   putBack({ batches, bytes }: Round): void {
     this.#batches = [...batches, ...this.#batches]
     this.#bytes += bytes
   }
 
-  /** Drops the batches for which `isKept` is false. */
   keep(isKept: (batch: Uint8Array) => boolean): void {
     this.#batches = this.#batches.filter(isKept)
     this.#bytes = this.#batches.reduce((bytes, batch) => bytes + batch.byteLength, 0)

@@ -7,8 +7,8 @@ import { isNoRoom } from './full-disk.js'
  * already has, and its sync writes only these blocks. If the file grew instead, each sync would also write to the file
  * system's journal (docs/decisions/0017).
  *
- * This is useful only for small rounds, because the bytes are written twice. A file that is sealed or closed is
- * truncated to the log's end; after a crash, recovery does this.
+ * This pays only for small rounds, because each block is written twice: first with zeros, then with batches. A file
+ * that is sealed or closed is truncated to the log's end; after a crash, recovery does this.
  */
 export class ZeroedAhead {
   readonly #zeros: Uint8Array
@@ -35,8 +35,8 @@ export class ZeroedAhead {
       await file.writev([this.#zeros.subarray(0, end - from)], from)
     } catch (error) {
       if (!isNoRoom(error)) throw error
-      // The little room that is left is for batches. The truncation is synced, because a segment that is sealed next
-      // must end with its last batch.
+      // The zeros are removed, so that batches get the room that is left. The truncation is synced, because the segment
+      // may be sealed next, and must then end with its last batch.
       await file.truncate(usedBytes)
       await file.sync()
       this.forget()

@@ -133,7 +133,7 @@ class Program {
     }
     const producer = { baseTimestampMs: 0, producerId: producerId(0), producerEpoch: 0, firstSequence: 0 }
     const batch = builder.finish(producer, crc32)
-    // The first record is no longer an array of four elements.
+    // Makes the first record undecodable: its msgpack array gets three elements instead of four.
     if (isBad) batch[recordsStartOf(batch)] = 0x93
     if (isCompressed) writeU32(batch, 52, attributes | (ttlMs > 0 ? Attribute.EXPIRING : 0) | 0x200)
     writeU32(batch, 44, bodyCrc(batch, crc32))
@@ -181,7 +181,7 @@ class Program {
 
   #rules(): CleaningRules {
     const log = this.#log
-    // `cleanableTo` never decreases, like the begin offset of the older snapshot.
+    // `cleanableTo` never decreases, as in a broker, where it is the begin offset of the older snapshot.
     const bases = [...new Set(this.#twin.records.map(({ batch }) => batch.base)), log.highWatermark as number]
     if (this.#random.chance(0.7))
       this.#cleanableTo = Math.max(
@@ -201,7 +201,7 @@ class Program {
       }))
       return { policy, before, deletedBefore, kept }
     })
-    // The rules are in any order.
+    // The cleaner must accept the rules in any order.
     return {
       rules,
       pinned: Float64Array.from(pinned).reverse(),

@@ -63,7 +63,7 @@ describe('a run of the cleaner', () => {
     const cleaner = createCleaner({ fs: disk.mount(), crc32, segmentBytes: 1 })
     const left = async (nowMs: number, ...pinned: number[]) => {
       await cleaner.clean(log, rules({}, 60, { nowMs, pinned: Float64Array.from(pinned) }), 1e9)
-      // Leaves out the segment that contains records of both kinds.
+      // Leaves out the segment that has both expiring and other records.
       return (await offsetsOf(log)).filter((at) => at < end && (at < 40 || at >= 75))
     }
     const expiring = upTo(end).slice(75)

@@ -26,7 +26,7 @@ describe('a start after a crash', () => {
     const whole = files.get(ACTIVE)!
     const start = bytesOf(before)
     expect(whole.byteLength).toBe(start + bytesOf(unit))
-    // The checkpoint of the first start covers neither the batches nor the unit.
+    // The only checkpoint was written before the appends, so a shorter file does not count as a loss.
     for (let cut = start; cut <= whole.byteLength; cut++) {
       for (const zeros of [0, 1000]) {
         const torn = Buffer.concat([whole.subarray(0, cut), new Uint8Array(zeros)])

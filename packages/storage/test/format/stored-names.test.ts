@@ -44,7 +44,7 @@ test('names keep their numbers when others are added, also after decoding', () =
 })
 
 test('equal names have one number, however many names there are and whatever characters they have', () => {
-  // Uses few different characters, so that names repeat; some are not ASCII, and one begins with a byte of another.
+  // Uses few different characters, so that names repeat. Some are not ASCII, and `é` and `ÿ` share their first byte.
   const name = fc.string({
     unit: fc.constantFrom('a', 'b', '/', '\x7f', 'é', 'ÿ', '€', '😀'),
     minLength: 1,

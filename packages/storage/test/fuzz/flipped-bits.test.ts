@@ -68,7 +68,7 @@ test(`after any of ${FLIPS} flipped bits in any file the log is refused or repai
 
     if (i % REPAIRED_EVERY === 0) {
       const disk = diskOf(damaged)
-      // Control records before this snapshot were cleaned away, so there is no state without it.
+      // Control records before this snapshot were cleaned away, so the state cannot be rebuilt without it.
       if (path.endsWith('60.snapshot')) {
         const repair = repairDirectory({ fs: disk.mount(), directory: 'data', crc32, random, nowMs: i })
         await expect(repair, what).rejects.toMatchObject({ code: 'CORRUPT_LOG' })

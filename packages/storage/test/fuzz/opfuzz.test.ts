@@ -13,8 +13,8 @@ const FAILURES_MAX = 10
 
 /**
  * Seeds of cleaning programs that have once found an error; they always run. Errors found by earlier versions of these
- * programs have their own tests: zeros written ahead on a full disk whose removal was not synced
- * (zeroed-ahead.test.ts), and a kill between a failed sync and its marker (log-recovery-start.test.ts).
+ * programs have their own tests. In zeroed-ahead.test.ts: zeros are removed from a full disk without a sync. In
+ * log-recovery-start.test.ts: the process is killed after a failed sync, before it writes the `sync-failed` marker.
  */
 const FOUND_PROGRAMS: readonly number[] = [31_390, 40_106, 41_307, 41_934, 200_113]
 

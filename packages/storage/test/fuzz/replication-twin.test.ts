@@ -82,7 +82,7 @@ class Program {
       if (node.crashIn > 0) continue
       this.#counts.crashes++
       this.#link = undefined
-      // A member learns what has committed after it has truncated records that the leader does not have.
+      // A member starts with high watermark 0, because it must first truncate records that the leader does not have.
       await node.boot(node === this.#leader ? committed : 0)
       this.#epoch++
     }
@@ -153,10 +153,7 @@ class Program {
     }
   }
 
-  /**
-   * Reads from the start of any batch, existing or removed. The result must be the batches that must stay, and no
-   * others.
-   */
+  /** Reads from the start of any batch, existing or removed. The result must have all live batches, and no others. */
   async #read(): Promise<void> {
     const node = this.#random.pick([this.#leader, this.#member])
     const { log, batches } = node

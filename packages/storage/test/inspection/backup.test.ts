@@ -32,7 +32,7 @@ describe('a backup', () => {
     const fs = disk.mount()
     const manifest = await backupOf(fs)
     expect(manifest).toMatchObject({ logStartOffset: 0, logEndOffset: 120, createdAtMs: 1_700_000_000_000 })
-    // The first start of a copy reads the whole active segment.
+    // The index of the active segment is not copied: the first start on a copy reads that segment.
     const activeIndex = `${segmentPaths(files).at(-1)!.slice(5, -4)}.index`
     const copied = [...files.keys()].map((path) => path.slice(5)).filter((name) => name !== activeIndex)
     expect(manifest.files.map(({ name }) => name).sort()).toEqual(copied.sort())
@@ -227,7 +227,7 @@ describe('a restore', () => {
     const disk = await backedUp()
     let given = 120
     for (const [i, nowMs] of [RESTORED_MS, RESTORED_MS + 60_000, 0, 0].entries()) {
-      // Includes a backup of a restored log, even if nothing was published since the restore.
+      // The last two restores use a backup of a restored log. Nothing was published to one of these logs.
       if (i >= 2)
         await backUp({ fs: disk.mount(), directory: `restored-${i - 1}`, target: `backup-${i}`, crc32, random, nowMs })
       const directory = `restored-${i}`

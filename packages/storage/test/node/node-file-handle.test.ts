@@ -24,7 +24,7 @@ fileSystemSuite('a quick disk', async () => ({ fs: quickFiles, root: `${temporar
 test('on a quick disk a small write and its sync have ended when the calls return, while a large one runs in the background', async () => {
   const path = `${temporaryDirectory()}/x`
   const syncs = quick()
-  // It stays fast, whatever the speed of this machine's disk is.
+  // Ignores the measured times, so that the disk counts as fast on any machine.
   const handleSynced = vi.spyOn(syncs, 'handleSynced').mockReturnValue(undefined)
   const file = await NodeFileHandle.open(path, 'create', syncs)
   const written = file.writev([new Uint8Array(9).fill(1)], 0)

@@ -29,7 +29,7 @@ test('reading many topics lets other work run in between', async () => {
   const pause = async () => {
     pauses++
   }
-  // Loading one segment's index may unload another index. The next call learns that segment.
+  // A call skips loaded indexes, but may unload one of them. The next call then reads its topics.
   for (let calls = 0; calls < 3; calls++) await log.learnTopics(() => false, pause)
   expect(pauses).toBeGreaterThan(1)
   expect(new Set(log.knownTopics()).size).toBe(6_000)

@@ -28,7 +28,7 @@ describe('a replay', () => {
     const memory = new Set<ArrayBufferLike>()
     const seen: [number, number, string][] = []
     await log.replay(offset(0), (batch) => {
-      // The first two steps of 4 MiB show how much memory is needed.
+      // Skips the first half: the two buffers grow to their size only after the first two reads of 4 MiB.
       if (seen.length > BATCHES / 2) memory.add(batch.buffer)
       seen.push(described(batch))
     })

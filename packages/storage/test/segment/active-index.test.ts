@@ -34,7 +34,6 @@ async function readByStart(on: SimDisk): Promise<number> {
   return bytes
 }
 
-/** The files without the index. */
 function withoutIndex(files: Map<string, Uint8Array>): Map<string, Uint8Array> {
   return new Map([...files].filter(([path]) => path !== INDEX))
 }

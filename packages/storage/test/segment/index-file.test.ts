@@ -19,7 +19,7 @@ function indexOf(topics: number): SegmentIndex {
   return index
 }
 
-/** A disk that measures the largest number of bytes checksummed between two disk operations. */
+/** A disk and a `crc32` that measure the most bytes that are checksummed between two reads or writes. */
 async function watchedDisk() {
   const fs = simDisk().mount()
   await fs.makeDirectory(FOLDER)

@@ -2,7 +2,7 @@ import type { Offset } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { chooseSegments, type SegmentFile } from '../../src/segment/segment-choice.js'
 
-/** `base` or `base.generation-end`. */
+/** A segment file from a short name: `base`, or `base.generation-end` if it is cleaned. */
 function file(name: string): SegmentFile {
   const [, base, generation, end] = /^(\d+)(?:\.(\d+)-(\d+))?$/.exec(name)!
   const baseOffset = Number(base) as Offset

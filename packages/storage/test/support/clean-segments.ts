@@ -51,7 +51,6 @@ export async function cleanSegments(
   await log.replaceSegments(cleaned)
 }
 
-/** Keeps the batches with these base offsets. */
 export function keepOnly(...bases: number[]): (batch: Uint8Array) => boolean {
   return (batch) => bases.includes(baseOffsetOf(batch))
 }

@@ -28,7 +28,7 @@ export interface Put {
   ttlMs?: number
 }
 
-/** A log with small segments and without a cache, with functions to append to it, and rules of one policy for it. */
+/** Opens a log with small segments and no cache. `put` appends to it, and `rules` makes rules with one policy. */
 export async function start(disk: SimDisk = simDisk()) {
   const { log } = await openSimLog(disk, { segmentBytes: SEGMENT_BYTES, tailCacheBytes: 0 })
   log.setHighWatermark(log.logEndOffset)

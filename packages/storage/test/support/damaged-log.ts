@@ -31,7 +31,6 @@ export async function storedLog(
   return { files: await filesOf(disk), batches }
 }
 
-/** The same files with one bit changed. */
 export function withFlippedBit(
   files: ReadonlyMap<string, Uint8Array>,
   path: string,
@@ -48,7 +47,6 @@ export function segmentPaths(files: ReadonlyMap<string, Uint8Array>): string[] {
   return [...files.keys()].filter((path) => path.endsWith('.log')).sort()
 }
 
-/** The base offset in the path of a segment. */
 export function baseOfSegment(path: string): number {
   return Number(/(\d{20})\.log/.exec(path)![1])
 }

@@ -29,7 +29,6 @@ export async function logBytes(disk: SimDisk): Promise<number> {
   return (await logFiles(disk, '.log')).reduce((sum, name) => sum + disk.bytesOf(`data/log/${name}`).byteLength, 0)
 }
 
-/** Writes a snapshot without entries. */
 export function emptySnapshotAt(disk: SimDisk, begin: number): Promise<void> {
   return writeSnapshot({ ...locationOf(disk), beginOffset: offset(begin), endOffset: () => offset(begin), entries: [] })
 }

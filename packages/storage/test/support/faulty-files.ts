@@ -46,7 +46,7 @@ export function systemError(code: string): Error {
   return Object.assign(new Error(`${code}: injected`), { code })
 }
 
-/** The files of a disk on which the calls that match `fails` fail with `code`, while the test has switched that on. */
+/** A file system on `disk`. While `fault.isOn` is set, the calls that match `fails` throw `code`. */
 export function failingFiles(
   disk: SimDisk,
   code: string,

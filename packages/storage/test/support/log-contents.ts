@@ -70,7 +70,7 @@ export async function contentsOf(log: Log): Promise<[number, number, string][]> 
   return batches.map(described)
 }
 
-/** A batch in the form of {@link contentsOf}, without the storage's own stamps before byte 48. */
+/** A batch in the form of {@link contentsOf}, without the broker's header fields before byte 48. */
 export function described(batch: Uint8Array): [number, number, string] {
   return [baseOffsetOf(batch), nextOffsetOf(batch), Buffer.from(batch.subarray(48)).toString('hex')]
 }
@@ -97,7 +97,6 @@ export async function basesFrom(
   return bases
 }
 
-/** The bytes of all these batches together. */
 export function bytesOf(batches: readonly Uint8Array[]): number {
   return batches.reduce((sum, batch) => sum + batch.byteLength, 0)
 }

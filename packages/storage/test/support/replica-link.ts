@@ -7,8 +7,8 @@ import { settle } from './open-sim-log.js'
 import { known, type ReplicaNode } from './replica-node.js'
 
 /**
- * The offset at which two logs diverge: the smaller end of the greatest epoch that both have. Undefined if they have
- * none in common.
+ * The offset at which two logs diverge. Takes the greatest epoch that both have, and the lower of its two end offsets.
+ * Undefined if they have no epoch in common.
  */
 export function partingOf(a: ReplicatedLog, b: ReplicatedLog): Offset | undefined {
   const shared = a.epochStarts.findLast(({ epoch }) => b.epochStarts.some((start) => start.epoch === epoch))
@@ -44,7 +44,7 @@ export class ReplicaLink {
     const own = member.log
     // A log without epochs is empty, and continues at its end.
     const cut = own.epochStarts.length === 0 ? own.logEndOffset : partingOf(from, own)
-    // There was a crash before the reset: this is an older log, and the leader's snapshot may be too old for it.
+    // A member that crashed before its reset still has its old log. The leader's snapshot may be too old for that log.
     const isTooOld = member.isFilling && leader.snapshot < own.snapshotNeededFrom
     if (
       isTooOld ||
@@ -140,7 +140,7 @@ export class ReplicaLink {
   }
 
   /**
-   * Passes the high watermark to the member. The member has a state as soon as it has everything that its snapshot
+   * Passes the high watermark to the member. The member stops filling when its log has everything that its snapshot
    * needs.
    */
   async #follow(): Promise<void> {

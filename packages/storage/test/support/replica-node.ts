@@ -20,7 +20,6 @@ export interface KnownBatch {
   readonly bytes: string
 }
 
-/** The batch as {@link KnownBatch}. */
 export function known(batch: Uint8Array): KnownBatch {
   return {
     base: baseOffsetOf(batch),

@@ -108,7 +108,7 @@ export class RetentionTwin {
     return removable
   }
 
-  /** Whether there is an older record of a tombstone's key before the cleaning, or may be one after it. */
+  /** Whether a live older record has the tombstone's key, or may have it because its batch is compressed. */
   #hasLeftover(tombstone: TwinRecord, here: readonly TwinRecord[], rules: CleaningRules): boolean {
     return here.some(
       (other) =>

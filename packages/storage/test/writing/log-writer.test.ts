@@ -44,7 +44,7 @@ describe('a sync that fails', () => {
       const recovered = await contentsOf(next.log)
       expect(next.log.syncedOffset).toBeGreaterThanOrEqual(reported.at(-1) ?? 0)
       expect(recovered).toEqual(batches.slice(0, recovered.length).map(described))
-      // The start has synced the data that it found only in the page cache.
+      // Recovery has synced the data that was only in the page cache, so a crash now loses nothing.
       own.crash()
       expect(await contentsOf((await openSimLog(own)).log)).toEqual(recovered)
     }

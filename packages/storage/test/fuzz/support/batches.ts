@@ -17,7 +17,6 @@ import { type Command, RETAINED_MARK } from './folded-state.js'
 import { foundBatch, type TwinBatch } from './log-twin.js'
 
 const TOPICS = ['a/1', 'a/2', 'b/1', 'b', 'c/x/y']
-/** Filters of policies. */
 export const FILTERS: readonly string[] = ['#', 'a/#', 'a/+', 'a/1', 'b/#', 'b', '+/1', 'c/+/y']
 
 /** A batch to append, with its description for the reference implementation. */
@@ -63,7 +62,6 @@ export function dataBatch(random: SeededRandom, place: Place): MadeBatch {
   return made(messages, topic, random.chance(0.1) ? 1 + random.below(60_000) : 0, [], place)
 }
 
-/** A random policy for the filter. */
 export function randomPolicy(random: SeededRandom, filter: string): RetentionPolicy {
   const some = (p: number, max: number) => (random.chance(p) ? 1 + random.below(max) : null)
   return {

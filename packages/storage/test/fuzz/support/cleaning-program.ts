@@ -13,7 +13,6 @@ import { checkThorough } from './thoroughness.js'
 
 const STEPS = 70
 
-/** Counts of everything that the programs did. */
 export interface CleaningCounts {
   crashes: number
   kills: number
@@ -48,9 +47,8 @@ const WEIGHTS: readonly (readonly [number, keyof CleaningProgram['operations']])
 ]
 
 /**
- * A random program that uses all functions of a log: messages and control records, policies and floors that are logged
- * and commit, snapshots, and cleanings by the real cleaner while everything else continues. The disk crashes, fails and
- * fills up at any call.
+ * A random program that uses all functions of a log. It appends and commits messages, control records, policies and
+ * floors, and writes snapshots. The real cleaner runs meanwhile. The disk crashes, fails and fills up at any call.
  */
 export class CleaningProgram {
   readonly #random: SeededRandom
@@ -380,6 +378,6 @@ export class CleaningProgram {
 function isBug(error: unknown): boolean {
   if (error instanceof InvariantError) return true
   if (error instanceof GomqError) return ['CORRUPT_LOG', 'CORRUPT_BATCH', 'INTERNAL'].includes(error.code)
-  // A failed check of this test has no `code`, unlike a system error.
+  // An error without `code` is a failed assertion of this test; system errors have one.
   return !(error instanceof Error && 'code' in error)
 }

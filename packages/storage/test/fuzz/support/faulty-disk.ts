@@ -46,7 +46,6 @@ export class FaultyDisk {
     this.#crashIn = calls
   }
 
-  /** Simulates a power failure. */
   crash(): void {
     this.#life++
     this.#crashes++

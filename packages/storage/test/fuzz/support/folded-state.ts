@@ -60,7 +60,6 @@ export function foldAll(batches: Iterable<Folded>, end: number): State {
   return state
 }
 
-/** The rules of the state for a cleaner. */
 export function rulesOf(state: State, cleanableTo: number, nowMs: number): CleaningRules {
   const rules: { policy: RetentionPolicy; before: Offset }[] = []
   const pinned: number[] = []
@@ -74,12 +73,10 @@ export function rulesOf(state: State, cleanableTo: number, nowMs: number): Clean
   return { rules, pinned: Float64Array.from(pinned), cleanableTo: offset(cleanableTo), nowMs }
 }
 
-/** Encodes an entry of a snapshot. */
 export function encodeEntry(entry: readonly [string, string]): Uint8Array {
   return Buffer.from(JSON.stringify(entry))
 }
 
-/** Decodes an entry of a snapshot. */
 export function decodeEntry(bytes: Uint8Array): [string, string] {
   return JSON.parse(Buffer.from(bytes).toString()) as [string, string]
 }

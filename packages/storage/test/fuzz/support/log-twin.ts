@@ -22,7 +22,6 @@ export interface FoundBatch {
   readonly records: readonly [offset: number, bytes: string][]
 }
 
-/** Describes a batch of the log. */
 export function foundBatch(batch: Uint8Array): FoundBatch {
   const base = baseOffsetOf(batch)
   const records: [number, string][] = []
@@ -52,7 +51,6 @@ export class LogTwin {
   readonly batches: TwinBatch[] = []
   /** Everything below this offset was reported as synced, and not truncated since. */
   acked = 0
-  /** Everything below this offset has committed. */
   committed = 0
   /** Start of the log at the last check; it never decreases. */
   start = 0
@@ -60,7 +58,7 @@ export class LogTwin {
   cleanedTo = 0
   /** Records that were missing at the last check. They must not come back. */
   readonly #gone = new Set<number>()
-  /** Records that could be removed with their whole batch by the rules of some cleaning. */
+  /** Records whose whole batch was dead by the rules of any cleaning so far. */
   readonly #wasDead = new Set<number>()
 
   get end(): number {
@@ -80,7 +78,6 @@ export class LogTwin {
     this.acked = Math.min(this.acked, to)
   }
 
-  /** The state of everything below `end`. */
   stateAt(end: number): State {
     return foldAll(this.batches, end)
   }

@@ -11,17 +11,14 @@ import { type FaultyDisk, settleSome } from './faulty-disk.js'
 import { applyCommand, commandsOf, decodeEntry, encodeEntry, type Folded, rulesOf, type State } from './folded-state.js'
 import { type FoundBatch, foundBatch } from './log-twin.js'
 
-/** Bytes of a segment. */
 export const SEGMENT_BYTES = 2500
 
 const DIRECTORY = 'data'
 
-/** Result of a start. */
 export interface Started {
   readonly machine: Machine
   /** Begin offset of the snapshot that was used; 0 without one. */
   readonly snapshotBegin: number
-  /** Snapshots that were rejected. */
   readonly rejected: readonly string[]
   /** All batches in the log. */
   readonly found: readonly FoundBatch[]
@@ -36,10 +33,9 @@ export class Machine {
   readonly #open: SimLog
   /** The committed state. */
   readonly #state: State
-  /** Batches that have not committed. */
   #pending: Folded[]
   #olderBegin: number
-  /** End of the log that the start has made durable. */
+  /** End of the log after recovery, which has synced all of it. */
   #startEnd: number
   #cleaner: Cleaner
 
@@ -84,7 +80,6 @@ export class Machine {
   get log(): Log {
     return this.#open.log
   }
-  /** Why the log has stopped; undefined while it works. */
   get failure(): Error | undefined {
     return this.#open.failure()
   }
@@ -147,7 +142,6 @@ export class Machine {
     return beginOffset
   }
 
-  /** How many snapshots are kept. */
   async snapshotsKept(): Promise<number> {
     return (await keptSnapshots(this.#fs, DIRECTORY)).length
   }
@@ -196,7 +190,6 @@ export async function snapshotPaths(fs: FileSystem): Promise<string[]> {
   return names.sort().map((name) => `${DIRECTORY}/snapshots/${name}`)
 }
 
-/** Begin offset of the snapshot with this path. */
 export function beginOf(path: string): Offset {
   return offset(Number(path.slice(path.lastIndexOf('/') + 1, -'.snapshot'.length)))
 }

@@ -35,7 +35,7 @@ interface Batch {
   readonly epoch: number
   /** Whether the next batch belongs to the same atomic unit. */
   readonly continues: boolean
-  /** The bytes of the producer, without the broker's stamps before byte 48. */
+  /** The batch from byte 48 on. The broker writes the header fields before that. */
   readonly body: Uint8Array
 }
 
@@ -60,7 +60,6 @@ interface Twin {
   snapshot: number
 }
 
-/** Counts of everything that the programs did. */
 export interface Counts {
   crashes: number
   insideOperations: number
@@ -76,11 +75,11 @@ export interface Counts {
 export class SegmentProgram {
   readonly #random: SeededRandom
   readonly #disk: SimDisk
-  /** Every other program writes zeros ahead. */
+  /** In every second program the log writes zeros ahead of its end. */
   readonly #options: Partial<LogOptions>
   /**
-   * How often a batch belongs to the same atomic unit as the next one. Never for seeds that found an error before there
-   * were atomic units.
+   * Probability that a batch belongs to the same atomic unit as the next one. 0 for seeds that found an error before
+   * there were atomic units.
    */
   readonly #continues: number
   /**

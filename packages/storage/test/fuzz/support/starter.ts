@@ -9,7 +9,6 @@ import type { FaultyDisk } from './faulty-disk.js'
 import type { LogTwin } from './log-twin.js'
 import { beginOf, Machine, type Started, snapshotPaths } from './machine.js'
 
-/** Counts of the starts of all programs. */
 export interface StartCounts {
   crashes: number
   kills: number
@@ -33,7 +32,6 @@ export class Starter {
    * damaged one, because records after it may have been cleaned away.
    */
   #written: number[] = []
-  /** Snapshots with a flipped bit. */
   readonly #flipped: Set<string> = new Set()
 
   constructor(
@@ -160,8 +158,8 @@ export class Starter {
   }
 
   /**
-   * Checks that the log contains the appended batches up to some offset, except removed ones, and that the state is the
-   * result of all of them.
+   * Checks that the log contains the appended batches up to some offset, except removed ones. The state must be the
+   * result of all these batches, including the removed ones.
    */
   #check({ machine, found }: Started): void {
     const twin = this.#twin
