@@ -21,7 +21,6 @@ export const SOLO_ADDRESS = 'broker'
 /** One run of the broker's process. Its timers and file operations wait while it is paused, and end with it. */
 class Process {
   readonly clock: ProcessClock
-  /** The files that the broker uses. */
   readonly files: FileSystem
   readonly #disk: FaultyFileSystem
 
@@ -58,7 +57,6 @@ export class BrokerMachine implements Site {
     this.#start()
   }
 
-  /** The broker, if it serves. */
   get serving(): Broker | undefined {
     return this.#broker?.state === 'serving' ? this.#broker : undefined
   }
@@ -122,7 +120,8 @@ export class BrokerMachine implements Site {
     const sleeper = this.#process
     if (sleeper === undefined || this.serving === undefined || this.#isStopping) return false
     trace.add('broker', 'falls asleep')
-    // A broker whose clock stopped cannot notice the pause. It could hand out messages that are already done.
+    // With groups the clock never stops. A broker whose clock stopped cannot notice the pause, so it could hand out
+    // messages that are already done.
     const stopsTime = random.chance(0.5) && !this.#world.hasGroups
     sleeper.clock.pause(stopsTime)
     this.disk.takeLock('data')
@@ -203,7 +202,7 @@ export class BrokerMachine implements Site {
 
   /**
    * Ends the process of a broker that failed or could not start. Reports a damaged log or a bug, because no fault may
-   * cause them. A full disk may only end a broker that is starting or stopping.
+   * cause them. A full disk is reported too, unless the broker is starting or stopping.
    */
   #fail(process: Process, error: unknown): void {
     if (this.#process !== process) return
@@ -249,7 +248,7 @@ function faultsOf(machine: BrokerMachine): readonly Fault[] {
       strike: ({ random, clock }) => {
         const { faults } = machine.disk
         faults.bytesMax = Number.MAX_SAFE_INTEGER
-        // Leaves either so little space that the log itself runs out, or enough that the reserve is reached first.
+        // Leaves so little space that the log's writes fail, or enough that the broker refuses publishes before that.
         faults.bytesMax -= machine.disk.freeBytes() - random.below(random.chance(0.5) ? 2_000 : 60_000)
         clock.schedule(500 + random.below(4_000), () => (faults.bytesMax = undefined))
         return true

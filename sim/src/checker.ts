@@ -177,7 +177,7 @@ function checkGaps(life: SubscriptionLife, seen: ReadonlySet<number>, losses: Lo
   }
 }
 
-/** Checks that the last run of a durable subscription gets all messages that were never acknowledged. */
+/** Checks that the last process of a durable subscriber gets all messages that were never acknowledged. */
 function checkDurables(history: History, losses: Losses, report: Report): void {
   for (const identity of new Set(history.lives.map((life) => life.durable))) {
     if (identity === null) continue
@@ -221,7 +221,7 @@ function maxOf(offsets: ReadonlySet<number>): number {
   return max
 }
 
-/** Whether the message comes from a publisher. Wills, results and dead letters have their own checks. */
+/** Whether the message comes from a publisher. The other kinds of messages have their own checks. */
 function isFromPublisher({ value }: Delivered): boolean {
   return !value.startsWith(WILL) && !isOfGroup(value) && !isRun(value) && !isReminder(value)
 }

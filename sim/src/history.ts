@@ -100,12 +100,11 @@ export class History {
   endMs = 0
   /** Number of times that something was removed from the log. */
   cleanings = 0
-  /** The first messages that a new subscriber got after the last fault. */
+  /** The retained messages that a new subscriber got after the last fault. */
   retained: Delivered[] = []
   /** All messages of the log from its start, read after the last fault. */
   readBack: Delivered[] = []
 
-  /** Adds a call with the outcome `pending`. */
   call(what: string): OtherCall {
     const call: OtherCall = { what, outcome: 'pending' }
     this.calls.push(call)
@@ -114,8 +113,8 @@ export class History {
 
   /**
    * Checks messages that arrive at a process, which may have received them before. Another process of the same client
-   * may have acknowledged a message while it was in transit or queued here. So a delivery is an error only if the
-   * broker sent it after it confirmed the acknowledgement.
+   * may have acknowledged a message while it was in transit or queued here. So a delivery is an error only if it was
+   * sent after the acknowledgement was confirmed.
    *
    * @param sentMs  when the broker sent the messages
    */

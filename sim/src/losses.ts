@@ -69,7 +69,7 @@ export class Losses {
     return may
   }
 
-  /** The publish that the message comes from; undefined for a will. */
+  /** The publish that the message comes from; undefined if the history has none, as for a will. */
   callOf({ value }: Delivered): PublishCall | undefined {
     return this.#calls.get(value)
   }
@@ -117,7 +117,7 @@ export class Losses {
     return offsets.filter((each) => each > offset).length + unknown
   }
 
-  /** Whether every durable subscription that overlaps the filter and existed before the message has acknowledged it. */
+  /** Whether the message is acknowledged by all matching durable subscriptions that existed before it. */
   #isAcked(policy: RetentionPolicy, message: Delivered, call: PublishCall): boolean {
     const lives = new Map<string, SubscriptionLife[]>()
     for (const life of this.#history.lives)

@@ -10,7 +10,7 @@ import {
 import type { Cleaner, CleaningRules, FileSystem } from '@gomq/storage'
 
 /**
- * Bugs that can be planted to prove that the simulator finds them:
+ * Bugs that can be planted to prove that the simulator finds them, in the order of the list:
  *
  * - A log acknowledges before the sync. A producer has no identity. A consumer resumes one message too late. An
  *   acknowledgement is lost.
@@ -45,11 +45,11 @@ export const PLANTS = [
 ] as const
 
 /**
- * Bugs of a cluster. A follower confirms records that it has not synced. A leader counts its own records before they
- * are synced. A broker accepts leaders of older epochs. A candidate uses an outdated in-sync set. The in-sync set
- * shrinks to one copy. A new disk has the identity of the lost one. Logs are compared only by their length, or cut at
- * their high watermark. Every broker may be elected. The coordinator does not store the marks of copies, so that an
- * older copy can lead.
+ * Bugs of a cluster, in the order of the list. A follower confirms records that it has not synced. A leader counts its
+ * own records before they are synced. A broker accepts leaders of older epochs. A candidate uses an outdated in-sync
+ * set. The in-sync set shrinks to one copy. A new disk has the identity of the lost one. Logs are compared only by
+ * their length, or cut at their high watermark. Every broker may be elected. The coordinator does not store the marks
+ * of copies, so that an older copy can lead.
  */
 export const CLUSTER_PLANTS = [
   'early-confirmations',

@@ -11,7 +11,7 @@ export interface PutBack {
 
 /**
  * Checks the guarantees after a reset. Messages stored after the copy was made are lost, even acknowledged ones. But a
- * client that keeps running must not skip a new message because it mistakes it for one that it already has.
+ * client that keeps running must not skip a new message as a duplicate of a lost one.
  */
 export function checkRestored(history: History, { isBackup, replacedMs }: PutBack, report: Report): void {
   const fresh = history.publishes.filter(
@@ -30,7 +30,7 @@ export function checkRestored(history: History, { isBackup, replacedMs }: PutBac
 }
 
 /**
- * Subscriptions that must have received every message: all runs of a durable subscription together, or an ephemeral
+ * Subscriptions that must have received every message: all processes of a durable subscriber together, or an ephemeral
  * subscription that lasted to the end.
  */
 function readers({ lives }: History): SubscriptionLife[][] {

@@ -22,9 +22,9 @@ export class Restorer {
   #replacedMs = Number.POSITIVE_INFINITY
 
   /**
-   * @param random      a separate generator, so that runs without a reset do not change
-   * @param durationMs  length of the fault phase; the copy is made in its first half, and restored at least half of
-   *   this time later
+   * @param random      a separate generator, so that the reset does not shift the random numbers of other parts
+   * @param durationMs  length of the fault phase; the copy is made in its first half, and restored `durationMs / 2` or
+   *   more after that
    */
   constructor(world: World, machine: Restored, random: SeededRandom, durationMs: number) {
     this.#world = world

@@ -26,8 +26,8 @@ function checkResurrections(history: History, losses: Losses, report: Report): v
 }
 
 /**
- * Checks that nothing is missed on topics without policies. A removed policy counts for all topics, because the broker
- * then remembers only the offset up to which it has removed messages.
+ * Checks that the broker reports no missed messages for topics without policies. Skipped once any policy was removed:
+ * the broker then remembers only up to which offset it has removed messages, and not their topics.
  */
 function checkMissed({ policies }: History, life: SubscriptionLife, report: Report): void {
   const isGoverned = policies.some(

@@ -68,7 +68,6 @@ export interface SimulationOptions {
   readonly faults?: readonly string[] | undefined
   /** Whether the run ends when a guarantee is broken. */
   readonly stopsWhenCaught?: boolean
-  /** Number of lines of the trace to keep. */
   readonly traceLinesMax?: number
   /** Resolves when no promise can continue without a timer. */
   settle(): Promise<void>
@@ -84,7 +83,7 @@ export interface SimulationResult {
   readonly faults: Readonly<Record<string, number>>
   readonly traceHash: number
   readonly trace: readonly string[]
-  /** Publishes by outcome, delivered and stored messages, ... */
+  /** Statistics, such as the publishes by outcome and the delivered and stored messages. */
   readonly counts: Readonly<Record<string, number>>
 }
 
@@ -246,8 +245,8 @@ async function drain(world: World, site: Site, { subscribers }: FaultTargets, ru
   reader.drain()
   const newcomer = new Subscriber({ ...plan, clientId: 'newcomer', from: { kind: 'new' }, retained: true }, world)
   newcomer.drain()
-  // A new run of a durable subscription adds records to the log, so its end is known only when all subscriptions are
-  // active.
+  // A durable subscriber that restarts adds control records to the log. So the log's end is known only when all
+  // subscriptions are active.
   await run(2_000)
   const endOffset = site.serving?.highWatermark ?? Number.POSITIVE_INFINITY
   const all = [...subscribers, reader, newcomer]

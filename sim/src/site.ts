@@ -7,7 +7,6 @@ export interface Site {
   readonly serving: Broker | undefined
   /** All faults that may happen, including those of clients. */
   readonly faults: readonly Fault[]
-  /** Average time between two faults. */
   readonly faultIntervalMs: number
   /** How long the first start may take. */
   readonly startMs: number

@@ -18,15 +18,12 @@ export interface World {
   /** How often each fault was injected. */
   readonly faults: Tally
   readonly crc32: Crc32
-  /** Addresses of the brokers. */
   readonly addresses: readonly string[]
   /** Checks the brokers of a cluster; null without a cluster. */
   readonly witness: Witness | null
-  /** The planted bug; null if there is none. */
   readonly plant: Plant | null
   /** Whether an operator sets policies. If not, nothing is published to the topics meant for policies. */
   readonly isGoverned: boolean
-  /** Whether the run has consumer groups. */
   readonly hasGroups: boolean
   /** Whether the brokers of a cluster start with an older version and are upgraded. */
   readonly isUpgraded: boolean

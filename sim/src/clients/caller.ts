@@ -3,14 +3,14 @@ import type { SeededRandom } from '@gomq/protocol/testing'
 import { type Served, watchCall } from '../served.js'
 import type { World } from '../world.js'
 
-/** Calls the serving broker again and again, without a connection. */
+/** Calls methods of the serving broker again and again, directly and not through a connection. */
 export abstract class Caller {
   protected readonly world: World
   protected readonly random: SeededRandom
   protected readonly site: Served
   #isStopped = false
 
-  /** @param random  a separate generator, so that runs without this caller do not change */
+  /** @param random  a separate generator, so that this caller does not shift the random numbers of other parts */
   constructor(world: World, site: Served, random: SeededRandom) {
     this.world = world
     this.site = site

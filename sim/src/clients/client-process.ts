@@ -18,7 +18,10 @@ const TICK_MS = 100
 const CONNECT_TIMEOUT_MS = 2_000
 const RECONNECT_MS_MAX = 400
 
-/** The process of a client. It keeps one session across reconnects, until it is killed, expelled or ended. */
+/**
+ * The process of a client. It keeps one session across reconnects, until it is killed or ended, or the broker expels it
+ * (refuses it for good).
+ */
 export class ClientProcess {
   readonly name: string
   readonly session: ClientSession
@@ -98,7 +101,6 @@ export class ClientProcess {
     this.#world.clock.schedule(durationMs, () => this.#clock.resume())
   }
 
-  /** Sends the collected packets. */
   flush(): void {
     if (this.isRunning) this.session.flush(this.nowMs())
   }
@@ -110,7 +112,7 @@ export class ClientProcess {
     this.session.end(new GomqError('CLOSED', 'the client is closed'), null)
   }
 
-  /** Like {@link kill}, but for use after the last fault: the broker must then publish the will. */
+  /** Like {@link kill}, and records that the broker must publish the will. Use it only after the last fault. */
   lose(): void {
     if (this.isRunning && this.session.isEstablished && this.#will !== undefined) this.#will.isLost = true
     this.kill()
@@ -187,7 +189,7 @@ export class ClientProcess {
   #expel(error: GomqError): void {
     this.#world.trace.add(this.name, `expelled: ${error.code}`)
     this.#state = 'ended'
-    // CLOSED leaves the outcome of pending messages unknown, because they may be stored.
+    // Pending publishes may be stored, so they fail with CLOSED, which counts as an unknown outcome.
     this.session.end(new GomqError('CLOSED', 'the client was expelled', { cause: error }), error)
     this.#onExpelled()
   }

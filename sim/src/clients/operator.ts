@@ -74,7 +74,7 @@ export class Operator extends Caller {
         if (!(error instanceof GomqError) || error.code !== 'NO_SUCH_POLICY') return settle('info', String(error))
         if (before !== null && before !== undefined)
           this.world.report('policies stay', `${filter} had a policy, and now it has none`)
-        // An earlier call with an unknown outcome has removed the policy, or soon will.
+        // If the policy was unknown before this call, it stays unknown: an earlier call may still take effect.
         this.#expected.set(filter, before === null ? null : undefined)
         settle('fail', error.code)
       },

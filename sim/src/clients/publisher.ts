@@ -13,15 +13,14 @@ export const TOPICS: readonly string[] = ['a', 'a/b', 'a/b/c', 'd/b', 'd/e']
 const ALL_TOPICS: readonly string[] = [...TOPICS, ...GOVERNED_TOPICS, ...GOVERNED_TOPICS, KEPT_TOPIC]
 
 /**
- * This topic gets retained messages only early in a run. The last one must stay, however many later messages retention
- * removes.
+ * This topic gets retained messages only early in a run. The last retained message must stay, even when retention
+ * removes later messages.
  */
 const EARLY_TOPIC = 'r/b'
 const EARLY_PUBLISHES = 150
 
 const KEYS = ['x', 'y', 'z', 'w']
 
-/** Topic for the wills of publishers. */
 const WILL_TOPIC = 'wills'
 
 /** The broker refuses messages to this topic, which leaves a gap in the producer's sequence numbers. */
@@ -79,7 +78,6 @@ export class Publisher {
     this.#isStopped = true
   }
 
-  /** Kills the process. */
   lose(): void {
     this.#process.lose()
   }

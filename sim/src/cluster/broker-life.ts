@@ -30,16 +30,14 @@ export interface Host {
   readonly wallOffsetMs: number
   readonly featureLevelMax: number
   storeId: string
-  /** Called when the broker has a warning for the operator. */
   handleWarning(reason: string): void
 }
 
 /**
- * One run of a broker's process. Its clock, files, network links and coordinator calls end with it. Compares its
- * committed records with the records of other brokers.
+ * One run of a broker's process. Its clock, files, network links and coordinator calls end with it. It compares the
+ * broker's committed records with those of other brokers.
  */
 export class BrokerLife {
-  /** The highest feature level that this version reads. */
   readonly featureLevelMax: number
   readonly clock: ProcessClock
   readonly fs: FaultyFileSystem

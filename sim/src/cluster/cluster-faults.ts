@@ -16,7 +16,7 @@ const MACHINE_FAULTS: readonly { readonly name: string; readonly weight: number;
   {
     name: 'crash behind writes',
     weight: 4,
-    // Normally syncs are fast, and a power failure rarely finds unsynced data that the disk could lose.
+    // Syncs are slowed down first. With fast syncs, a power failure would rarely find unsynced data to lose.
     strike: (world, _, machine) => {
       const { pace } = machine
       pace.syncMsMax = 3_000
@@ -102,8 +102,8 @@ const MACHINE_FAULTS: readonly { readonly name: string; readonly weight: number;
   {
     name: 'clock jump',
     weight: 2,
-    // A process reads the wall clock's offset when it starts. Runs with policies skip this fault, because policies use
-    // the wall clock.
+    // The process is killed, because it reads the wall clock's offset only when it starts. Runs with policies skip this
+    // fault, because policies use the wall clock.
     strike: (world, _, machine) => {
       if (world.isGoverned) return false
       machine.wallOffsetMs = (world.random.next() - 0.5) * 7_200_000

@@ -53,7 +53,6 @@ export class ClusterMachine {
     this.start()
   }
 
-  /** The current process, if there is one. */
   get life(): BrokerLife | undefined {
     return this.#life
   }
@@ -82,7 +81,6 @@ export class ClusterMachine {
     this.#startLater(restartMs)
   }
 
-  /** Copies the current content of the disk. */
   backUp(): void {
     this.#backup = {
       disk: this.disk.copy(new SeededRandom(this.#world.random.below(0x7fff_ffff))),
@@ -91,8 +89,8 @@ export class ClusterMachine {
   }
 
   /**
-   * Whether the backup can be restored and will be recognized as old. This needs a newer copy mark in the coordinator.
-   * Without that mark, only the other brokers could notice, and only if they recorded what has committed.
+   * Whether there is a backup that the broker will recognise as old, because the coordinator has a newer mark for this
+   * disk. Without that mark, only the other brokers could notice, and only if they recorded what has committed.
    */
   get hasOldBackup(): boolean {
     return this.#backup !== undefined && !this.isOld && this.#markCount > this.#backup.count + 1
@@ -214,7 +212,7 @@ export class ClusterMachine {
     this.#left = this.#nothing()
   }
 
-  /** The number of this disk's latest copy mark in the coordinator; 0 if there is none. */
+  /** The count of this disk's latest mark in the coordinator; 0 if there is none. */
   get #markCount(): number {
     const { copies } = this.#ports.coordinator.store.view()
     return copies.find(({ id, storeId }) => id === this.id && storeId === this.storeId)?.count ?? 0

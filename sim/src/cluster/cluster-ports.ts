@@ -9,6 +9,5 @@ export interface ClusterPorts {
   readonly count: number
   /** Whether an older copy of a disk was ever restored. */
   hasOldCopies(): boolean
-  /** The replicas of all brokers. */
   replicas(): NonNullable<ClusterView['inSync']>['members']
 }

@@ -26,7 +26,6 @@ export class Cluster implements Site, Vulnerable {
   readonly machines: readonly ClusterMachine[]
   /** Whether the coordinator's clock is stopped, so that leases last longer than granted. */
   isLeaseClockStopped = false
-  /** Whether an older copy of a disk was ever restored. */
   hasOldCopies = false
   readonly #world: World
   /** Reused at each event, to avoid garbage. */

@@ -8,18 +8,17 @@ const ALONE_MS = 2_000
 
 /** Time after which a disconnected follower has certainly been removed from the in-sync set. */
 const LEFT_BEHIND_MS_MAX = 8_000
-/** Range of the age of a disk copy when it is restored. */
+/** Lowest and highest age of a disk copy when it is restored. */
 const OLD_MS_MIN = 2_000
 const OLD_MS_MAX = 10_000
-/** Longer than the lease of a crashed leader. */
+/** How long the other machines stay down after a restore: longer than the lease of a crashed leader. */
 const OLD_ALONE_MS = 7_000
 
-/** Interval between checks. */
 const LOOK_MS = 250
 
 /**
  * Faults with several steps, which would rarely happen by chance. They choose which broker may ask for leadership, to
- * test the rules that must refuse an election.
+ * test the rules that must refuse an election. R3, R5 and so on are rules in docs/internals/replication.md.
  */
 export const ELECTION_FAULTS: readonly {
   readonly name: string
@@ -34,8 +33,9 @@ export const ELECTION_FAULTS: readonly {
 ]
 
 /**
- * Removes the leader's key early, without the leader noticing. The old leader can reach neither the coordinator nor the
- * new leader. It can still reach the third broker, and keeps sending records there (R3).
+ * Removes the leader's key from the coordinator before its lease ends, without the leader noticing. The old leader can
+ * reach neither the coordinator nor the new leader. It can still reach the third broker, and keeps sending records
+ * there (R3).
  */
 function deposeUnawares(world: World, cluster: Vulnerable): boolean {
   const { leader } = cluster

@@ -12,7 +12,6 @@ export interface Planted {
   isLeading(): boolean
   /** The epoch that the broker knows. */
   epoch(): Epoch
-  /** The replicas of all brokers. */
   replicas(): readonly Replica[]
 }
 

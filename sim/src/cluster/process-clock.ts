@@ -60,7 +60,6 @@ export class ProcessClock implements Scheduler, Clock {
     }
   }
 
-  /** Resolves after `delayMs`. */
   sleep(delayMs: number): Promise<void> {
     return new Promise((resolve) => void this.schedule(delayMs, resolve))
   }

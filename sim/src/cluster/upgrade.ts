@@ -11,9 +11,9 @@ export interface Upgraded {
 }
 
 /**
- * Installs a newer version on one machine after another. A broker uses it from its next start. Meanwhile, features are
- * requested that only the newer version has. The log's feature level may rise only when all brokers can read the new
- * level, because a broker that cannot would stop.
+ * Installs a newer version on one machine after another. A broker uses it from its next start. Meanwhile this class
+ * asks the leader for the feature level of the newer version. The log's feature level may rise only when all brokers
+ * can read the new level, because a broker that cannot would stop.
  */
 export class Upgrade {
   readonly #world: World
@@ -21,7 +21,7 @@ export class Upgrade {
   readonly #random: SeededRandom
   #isDone = false
 
-  /** @param random  a separate generator, so that runs without an upgrade do not change */
+  /** @param random  a separate generator, so that the upgrade does not shift the random numbers of other parts */
   constructor(world: World, cluster: Upgraded, random: SeededRandom) {
     this.#world = world
     this.#cluster = cluster

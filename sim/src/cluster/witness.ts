@@ -50,7 +50,6 @@ export class Witness {
   #isThin = false
   reigns = 0
   compared = 0
-  /** Number of calls of {@link inspect}. */
   inspections = 0
 
   constructor(report: Report, crc32: Crc32, copiesMin: number, nowMs: () => number) {
@@ -78,7 +77,6 @@ export class Witness {
       )
   }
 
-  /** Called when a leader commits records. */
   handleCommitted({ id, epoch, marks, highWatermark, hasLostTime }: Commit): void {
     this.#claim(id, epoch)
     this.#newestEpoch = Math.max(this.#newestEpoch, epoch)
@@ -91,8 +89,8 @@ export class Witness {
 
   /**
    * Called after each event. Checks that committed records are the same on every disk that has them, and that they are
-   * on f+1 disks, counting lost ones. Also checks that no broker's high watermark falls, or is above what a leader has
-   * committed.
+   * on a majority of the disks (f+1 of 2f+1), counting lost ones. Also checks that no broker's high watermark falls, or
+   * is above what a leader has committed.
    */
   inspect(copies: readonly Copy[]): void {
     this.inspections++

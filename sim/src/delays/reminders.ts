@@ -30,8 +30,9 @@ interface Reminder {
 }
 
 /**
- * Publishes delayed messages, some with a dedupe id, and cancels some of the others. Each message must be published
- * once, whatever happens to the brokers and their clocks. A cancelled message or a duplicate must not be published.
+ * Publishes delayed messages. Some have a dedupe id, and some of those without one are cancelled. Each message must be
+ * published once, whatever happens to the brokers and their clocks. A cancelled message or a duplicate must not be
+ * published.
  */
 export class Reminders extends Caller {
   readonly #all: Reminder[] = []
@@ -104,7 +105,9 @@ export class Reminders extends Caller {
     this.#send(broker, reminder, 1 + this.random.below(DELAY_MS_MAX))
   }
 
-  /** Publishes a message. Like the client, retries a message with an id until the outcome is known. */
+  /**
+   * Publishes a message. Like the real client, it retries a message that has a dedupe id until the outcome is known.
+   */
   #send(broker: Broker, reminder: Reminder, delayMs: number): void {
     const { clock } = this.world
     const { id: dedupeId, callId, value, calledMs } = reminder

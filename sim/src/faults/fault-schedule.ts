@@ -58,7 +58,7 @@ export const CLIENT_FAULTS: readonly Fault[] = [
   },
 ]
 
-/** Ignores its argument and returns true. `done(action())` is the result of a fault that always has a target. */
+/** Ignores its argument and returns true, so that a fault that cannot miss is written `done(action())`. */
 export function done(_struck: unknown): true {
   return true
 }

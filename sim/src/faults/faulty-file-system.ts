@@ -5,13 +5,11 @@ import type { DirectoryLock, FileHandle, FileSystem } from '@gomq/storage'
 export interface Sleeper {
   /** Whether the process was paused while its clock ran. */
   readonly hasSlept: boolean
-  /** Resolves after `delayMs`. */
   sleep(delayMs: number): Promise<void>
 }
 
 /** How long operations of a disk take. */
 export interface DiskPace {
-  /** Longest duration of a slow sync. */
   syncMsMax: number
   /** A planted bug: syncs do nothing. */
   readonly ignoresSyncs: boolean
@@ -83,7 +81,8 @@ export class FaultyFileSystem implements FileSystem {
     const clock = this.#clock
     return {
       ...lock,
-      // A single broker is only paused when another process takes its lock. It ends before it checks the lock on disk.
+      // Without a cluster, a broker is paused only so that another process can take its lock. The simulator ends the
+      // paused broker before it would check the lock on disk, so this value stays true.
       get mayBeTaken() {
         return clock.hasSlept
       },

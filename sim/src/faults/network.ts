@@ -24,7 +24,6 @@ export interface ClientEndHandler {
   handleClosed(): void
 }
 
-/** Events at the end of a pipe. */
 interface PipeHandler {
   handleBytes(chunk: Uint8Array, sentMs: number): void
   handleEnd(): void
@@ -145,7 +144,6 @@ export class Connection implements Wire, ClientEnd {
     return this.#toClient.pendingBytes
   }
 
-  /** Sets the handler of the broker's side. */
   attach(handler: WireHandler): void {
     this.#broker = handler
   }

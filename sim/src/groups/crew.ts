@@ -54,7 +54,6 @@ export class Crew {
     this.#look()
   }
 
-  /** Ends all clients. */
   end(): void {
     for (const member of this.#members) member.end()
   }

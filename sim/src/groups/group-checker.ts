@@ -14,7 +14,7 @@ interface Fate {
   readonly words: Word[]
   /** The members' answers after which the message is certainly done. */
   readonly ends: Word[]
-  /** The answers in {@link ends} that themselves completed the message, rather than found it done. */
+  /** The answers in {@link ends} that completed the message. The others may have come when it was already done. */
   readonly ownEnds: Word[]
 }
 
@@ -37,8 +37,8 @@ export function checkGroups(history: History, groups: readonly GroupHistory[], r
 }
 
 /**
- * Checks a group whose messages may be removed or expire. A message may disappear before a member has failed on it, but
- * not afterwards. A message that is done must not be delivered again.
+ * Checks a group whose messages may be removed or expire. A message may disappear only as long as no member has failed
+ * on it. A message that is done must not be delivered again.
  */
 function checkHurried({ plan, words, handouts, dead }: GroupHistory, report: Report): void {
   const ends = new Map<number, number>()
@@ -132,8 +132,8 @@ function checkLosses({ plan, losses }: GroupHistory, report: Report): void {
 }
 
 /**
- * Checks that each dead message has exactly one dead letter, and that a member gave the message up or it reached
- * `maxAttempts`.
+ * Checks that each dead message has exactly one dead letter. A message may be dead only if a member gave it up, or if
+ * it reached `maxAttempts`.
  */
 function checkLetters(group: GroupHistory, fates: ReadonlyMap<number, Fate>, history: History, report: Report): void {
   const { name, settings } = group.plan

@@ -17,7 +17,7 @@ export interface Word {
   readonly offset: number
   readonly said: SettleOutcome
   readonly saidMs: number
-  /** Send time of the last packet from the broker that reached the member without delay before this answer. */
+  /** When the broker sent the last packet that the member got without delay, before the member gave this answer. */
   readonly heardMs: number
   /** Value of the result that was published in the same transaction; null if there was none. */
   readonly result: string | null

@@ -6,7 +6,7 @@ import type { World } from '../world.js'
 import type { GroupHistory, Word } from './group-history.js'
 import { isPoison, resultTopic, resultValue } from './group-plan.js'
 
-/** Each other client in the process tries about one in this many of a member's transactions first. */
+/** Each other member tries about 1 in 40 of a member's transactions as its own, which must be refused. */
 const STRANGER_EVERY = 40
 
 /** Number of messages that a member asks for at the same time. */
@@ -19,8 +19,8 @@ const SILENCE_MS_MIN = 100
 const SAY_NOTHING_OF_WORK: ReadonlySet<number> = new Set([PacketType.CONNACK, PacketType.DISCONNECT])
 
 /**
- * How members behave. `faulty` members fail at random, forget messages and answer late. `calm` members fail only on
- * poison messages. `mended` members never fail.
+ * How members behave. `faulty` members fail at random, forget messages and answer late. `calm` members fail only on the
+ * messages that `isPoison` selects. `mended` members never fail.
  */
 export type Mood = 'faulty' | 'calm' | 'mended'
 
@@ -42,7 +42,7 @@ export class GroupMember {
   /** The gaps between packets from the broker, each with its end time and length. */
   #silences: { readonly endMs: number; readonly ms: number }[] = []
 
-  /** @param fellows  all clients of the same process, including this one */
+  /** @param fellows  the members of all groups, including this one */
   constructor(clientId: string, history: GroupHistory, fellows: readonly GroupMember[], world: World) {
     this.#clientId = clientId
     this.#history = history
@@ -214,7 +214,7 @@ export class GroupMember {
     else fellow.#transactAsStranger(batch, message, word, () => process.schedule(1, () => this.#finish(process, held)))
   }
 
-  /** Tries a transaction on a message of another client in the process, which must be refused. Then calls `goOn`. */
+  /** Tries a transaction on a message that another member holds. The client must refuse it. Then calls `goOn`. */
   #transactAsStranger(batch: Uint8Array, message: TransactedMessage, word: Word, goOn: () => void): void {
     const { session } = this.#process
     const isPlanted = this.#world.plant === 'foreign-acks'

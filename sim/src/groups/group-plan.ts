@@ -14,7 +14,7 @@ export interface GroupPlan {
 /** Topics of the group with `isHurried`. */
 export const HURRIED_TOPICS: readonly string[] = ['x/a', 'x/b']
 
-/** Topics for groups whose messages have keys. They have no retention policy. */
+/** Topics with keyed messages, for groups. They have no retention policy. */
 export const WORK_TOPICS: readonly string[] = ['w/a', 'w/b']
 
 /**
@@ -49,7 +49,7 @@ export const GROUP_PLANS: readonly GroupPlan[] = [
   },
 ]
 
-/** Prefix of the values of transaction results, dead letters and hurried work. No publisher sends these. */
+/** Prefix of the values of transaction results, dead letters and messages for `hurried`. No `Publisher` uses it. */
 const OF_GROUPS = 'work:'
 
 /** Whether `value` belongs to a transaction result, a dead letter or a message for the group `hurried`. */

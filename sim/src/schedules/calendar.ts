@@ -1,6 +1,6 @@
 import type { Plant } from '../plant.js'
 
-/** Milliseconds between two runs, in the calendar of the simulated brokers. */
+/** Milliseconds between two runs of a schedule, in the calendar of the simulated brokers. */
 export const EVERY_MS = 1_000
 
 /** The next full second, for any cron expression. With the planted bug, one run in five happens twice. */

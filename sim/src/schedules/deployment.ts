@@ -10,8 +10,8 @@ const SETTINGS = { cron: '* * * * *', missed: 'all' } as const
 const anywhere = () => undefined
 
 /**
- * Simulates the processes of a deployment, each of which sets the same schedule when it starts. Each run must be
- * published once, whatever happens to the brokers, because the schedule catches up on missed runs.
+ * Simulates the processes of a deployment, each of which sets the same schedule when it starts. Each run of the
+ * schedule must be published once, whatever happens to the brokers, because the schedule catches up on missed runs.
  */
 export class Deployment extends Caller {
   /** When the broker first confirmed the schedule. */
@@ -25,7 +25,6 @@ export class Deployment extends Caller {
     return this.#isPaused
   }
 
-  /** Stops further runs. */
   override stop(): void {
     this.#stoppedMs = this.world.clock.nowMs()
   }
