@@ -10,11 +10,11 @@ const commonjs = 'dist/commonjs'
 /** Libraries that fastify loads only for schemas and for `inject()`. The broker uses neither. */
 const unused = ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request']
 
-/** What a broker in one file, for tests, has instead of some modules. */
+/** Source code that replaces some modules in the single-file bundle of the test broker. */
 const forTests = {
   // etcd's library takes longer to load than all the rest.
   'node/cluster.js': "export const joinCluster = () => { throw new Error('a broker for tests joins no cluster') }",
-  // Nothing may load when the test is over.
+  // The real module loads code on a timer, which could fire after the test has ended.
   'node/http/late-module.js': 'export const lateModule = (load) => load',
 }
 
@@ -24,17 +24,17 @@ function moduleForTests(id) {
 }
 
 export default defineConfig([
-  // The program as a few files, out of what `tsc` made: Node takes longer to find and load 500 files than the broker
-  // takes to recover a long log. Libraries are in it but etcd3, which reads files beside its own; only a broker in a
-  // cluster loads it.
+  // Bundles the output of `tsc` into a few files: Node takes longer to find and load 500 files than the broker takes to
+  // recover a long log. All libraries are bundled except etcd3, which reads files from its own directory. Only a broker
+  // in a cluster loads etcd3.
   {
     input: {
       gomq: 'dist/node/main.js',
       index: 'dist/node/index.js',
       testing: 'dist/node/testing/index.js',
-      // The program reads them before it loads the rest.
+      // `bin/gomq.js` reads the flags before it loads the rest of the program.
       'node-flags': 'dist/node/node-flags.js',
-      // The cleaner looks for its thread beside itself.
+      // The cleaner expects the script of its worker thread in its own directory.
       'cleaning-thread': fileURLToPath(new URL('node/cleaning-thread.js', import.meta.resolve('@gomq/storage'))),
     },
     external: ['etcd3', ...unused],
@@ -42,7 +42,7 @@ export default defineConfig([
     plugins: [licences(), buildId()],
     output: { dir, format: 'esm', chunkFileNames: '[name].js', comments: { jsdoc: false }, cleanDir: true },
   },
-  // The broker for tests, as Jest loads it by default: in one file, since it has no `import()` there.
+  // The test broker as CommonJS, which Jest loads by default. It is one file, because `import()` does not work there.
   {
     input: 'dist/node/testing/index.js',
     platform: 'node',
@@ -54,7 +54,7 @@ export default defineConfig([
     plugins: [dts({ dtsInput: true, emitDtsOnly: true, tsconfig: false, resolver: 'oxc' })],
     output: { dir: commonjs, format: 'esm', entryFileNames: 'testing.d.cts', codeSplitting: false },
   },
-  // Types of the two that programs import.
+  // Type declarations of the two entry points that programs import.
   {
     input: { index: 'dist/node/index.d.ts', testing: 'dist/node/testing/index.d.ts' },
     plugins: [dts({ dtsInput: true, emitDtsOnly: true, tsconfig: false, resolver: 'oxc' })],

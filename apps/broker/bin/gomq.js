@@ -6,7 +6,7 @@ if (isSupported) {
   const { NODE_FLAGS } = await import('../dist/program/node-flags.js')
   const missing = NODE_FLAGS.filter((flag) => !process.execArgv.includes(flag))
   // Restarts the process with the flags if Node can (since 22.15 and 23.11). Without them the broker is only slower.
-  // Not while V8 is profiling: the profiler's timer would kill the new process.
+  // There is no restart while V8 is profiling, because the profiler's timer would kill the new process.
   const isProfiled = process.execArgv.some((flag) => flag.startsWith('--cpu-prof'))
   if (missing.length > 0 && !isProfiled && process.execve !== undefined && process.platform !== 'win32')
     process.execve(process.execPath, [process.execPath, ...missing, ...process.execArgv, ...process.argv.slice(1)])

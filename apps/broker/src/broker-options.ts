@@ -12,7 +12,7 @@ export interface ReplicationParts {
   readonly handler: ReplicationHandler
   /** The first offset that is not yet applied to the broker's state; 0 if there is no state. */
   appliedOffset(): Offset
-  /** Why this broker could not store publishes if it led: its disk is full. Undefined if it could. */
+  /** The outage that this broker would have as the leader, because its disk is full; undefined if it has room. */
   ownOutage(): Outage | undefined
   /** Moves the log end above all offsets that other copies of the log may have used; see `ClusterRecovery`. */
   skipOffsets(epoch: Epoch): Promise<void>
@@ -22,7 +22,7 @@ export interface ReplicationParts {
 
 /** The part that connects a broker to its cluster. */
 export interface ClusterMembership {
-  /** Whether the log was emptied for a new copy, and does not yet contain everything that its snapshot needs. */
+  /** Whether the log was emptied to be copied from the leader, and has not yet reached the end of its snapshot. */
   readonly isFilling: boolean
   /** Creates the replication of the broker's log; called once. */
   replicate(parts: ReplicationParts): Replication
@@ -33,7 +33,7 @@ export interface BrokerOptions {
   readonly fs: FileSystem
   readonly directory: string
   readonly crc32: Crc32
-  /** Decompresses batches for clients that cannot do it. Without it no client is granted compression. */
+  /** Decompresses batches for clients that cannot do it. Without it no client may use compression. */
   readonly inflate?: Inflate
   /** Computes the runs of schedules with cron expressions. Without it schedules can only have intervals. */
   readonly nextRun?: NextRun

@@ -41,7 +41,7 @@ export class Broker extends ReleasedCommands {
   #phase: Phase = 'starting'
   readonly #hosted: HostedLog
   #outages: OutageWatch | undefined
-  /** Settles {@link open} of a broker without a cluster. */
+  /** Settles the promise of {@link open}. Used only without a cluster. */
   #opening: { resolve(): void; reject(error: Error): void } | undefined
 
   private constructor(options: BrokerOptions) {
@@ -103,8 +103,8 @@ export class Broker extends ReleasedCommands {
   }
 
   /**
-   * Whether the cluster needs this broker in sync while it is still copying the log. Until it is in sync, the loss of
-   * one more broker could stop publishes. False if enough other brokers are in sync.
+   * Whether this broker is still copying the log, and fewer than `replicas` brokers are in sync. Until it has caught
+   * up, the loss of one more broker could stop publishes.
    */
   get isBehind(): boolean {
     const { brokers, replicas } = this.cluster
@@ -124,8 +124,8 @@ export class Broker extends ReleasedCommands {
   }
 
   /**
-   * Whether the log was never opened before. A start by the first release is not counted, since it left no mark in the
-   * log.
+   * Whether the log was never opened before. Starts of the first release of GoMQ do not count, because that release did
+   * not record them.
    */
   get isFirstStart(): boolean {
     return this.#log.runs.length < 2
@@ -207,7 +207,7 @@ export class Broker extends ReleasedCommands {
     return this.#log.skippedOffsets.find(({ from, to }) => from <= offset && offset < to)?.to ?? offset
   }
 
-  /** Learns the names of topics in old parts of the log, for {@link knownTopics}; see `Log.learnTopics`. */
+  /** Finds the names of topics in old parts of the log, for {@link knownTopics}; see `Log.learnTopics`. */
   learnTopics(...request: Parameters<Log['learnTopics']>): Promise<void> {
     return this.#log.learnTopics(...request)
   }
@@ -240,7 +240,10 @@ export class Broker extends ReleasedCommands {
     return this.#options.scheduler.nowMs()
   }
 
-  /** Must be called when the ports are open. Starts the time that clients have to reconnect after a restart. */
+  /**
+   * Must be called when the ports are open. Starts the period in which members of consumer groups may reconnect after a
+   * restart.
+   */
   handleListening(): void {
     const driver = this.#roles.leaderRole?.driver
     driver?.step(() => driver.engine.handleListening(this.nowMs()))

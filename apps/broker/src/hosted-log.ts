@@ -50,7 +50,7 @@ export class HostedLog {
   readonly syncSeconds: Histogram = new Histogram(LATENCY_BOUNDS)
   /** When the current sync began, on the monotonic clock; undefined: none is under way. */
   #syncingMs: number | undefined
-  /** The highest feature level that was reported to the operator. */
+  /** The highest feature level that was logged for the operator. */
   #loggedLevel = FEATURE_LEVEL_MIN
   #hasFailed = false
 
@@ -198,7 +198,7 @@ export class HostedLog {
     this.#hasFailed = true
     this.#disk.stop()
     const cleaned = this.#cleaning?.stop()
-    // The cleaner may be waiting for one of its commands.
+    // The cleaning may be waiting for an engine command. This call rejects the command, so that `cleaned` settles.
     this.#roles.leaderRole?.crash(new GomqError('STORAGE_FAILED', 'the broker has failed'))
     this.#roles.end()
     await Promise.all([cleaned, this.#replication.stop()])
@@ -240,7 +240,7 @@ export class HostedLog {
       onServing: (leaderRole) => this.#handleServing(leaderRole),
       onFolded: (bytes) => this.#handleGrown(bytes),
       onFailure: (error) => {
-        // As long as there is no replication, `open` reports the error.
+        // Until the replication is created, `open` is still running and throws the error itself.
         if (this.#replication !== undefined) this.#events.onFailure(error)
       },
     })
@@ -320,10 +320,10 @@ export class HostedLog {
 }
 
 /**
- * The identity of a cluster's log, by which clients recognize it. A cluster never loses committed records, even if a
- * disk is lost, so the identity never changes. A cluster that began with the log of a single broker has skipped some
- * offsets after that log's end. Its identity then starts after the skipped range, so that clients of the former broker
- * keep their positions.
+ * The runs of a cluster's log, by which clients recognize the log. There is only one run, and it never ends: a cluster
+ * loses no committed records, even if a disk is lost. If the cluster began with the log of a single broker, it has
+ * skipped some offsets after that log's end. The run then starts after the skipped offsets, so that the clients of the
+ * single broker keep their positions.
  */
 function clusterRuns({ clusterUuid }: ClusterStatus, { skippedOffsets }: Log): LogRun[] {
   return clusterUuid === '' ? [] : [{ id: clusterUuid, startOffset: skippedOffsets[0]?.to ?? (0 as Offset) }]

@@ -27,7 +27,8 @@ export const PARTIAL_FRAMES_BYTES_MAX: number = 256 * 1024 * 1024
 export const PARTIAL_BYTES_SPARED: number = 64 * 1024
 
 /**
- * Interval of the progress reports to a client whose large frame is arriving. Clients wait some seconds for a report.
+ * Interval of the progress reports to a client whose large frame is arriving. Clients time out after some seconds
+ * without a report.
  */
 export const RECEIVING_INTERVAL_MS = 1_000
 
@@ -43,7 +44,7 @@ export const SHUTDOWN_SNAPSHOT_BYTES: number = 4 * 1024 * 1024
 /** Interval between checks of the free disk space, which other programs use, too. */
 export const DISK_LOOK_INTERVAL_MS = 1_000
 
-/** Interval at which the broker checks whether publishes can commit, to log outages. Shorter ones are elections. */
+/** Interval between checks for outages, which are logged. An outage shorter than this is only an election. */
 export const OUTAGE_LOOK_INTERVAL_MS = 1_000
 
 /**
@@ -52,10 +53,7 @@ export const OUTAGE_LOOK_INTERVAL_MS = 1_000
  */
 export const DISK_RESUME_SHARE: number = 1 / 8
 
-/**
- * Largest number of retained messages that a cleaning handles without a pause. It pauses earlier when a millisecond has
- * passed.
- */
+/** Largest number of pinned offsets that a cleaning collects without a pause. It pauses earlier after 1 ms. */
 export const PINNED_SLICE_OFFSETS = 8_192
 
 /**
@@ -70,5 +68,5 @@ export const HANDOVER_TIMEOUT_MS = 5_000
  */
 export const LEAVING_TIMEOUT_MS = 500
 
-/** Largest number of brokers that keep one log. Each publish waits for more than half of them. */
+/** Largest number of brokers that keep a copy of the log. Each publish waits for more than half of them. */
 export const REPLICAS_MAX = 9

@@ -6,7 +6,7 @@ import { monotonicMsOf } from './scheduler.js'
 /** An opened log, and how long opening it took. */
 export interface OpenedLog {
   readonly log: Log
-  /** Milliseconds for the sealed segments, and for the active one. */
+  /** Milliseconds spent on opening the sealed segments, and the active one. */
   readonly times: { readonly segmentsMs: number; readonly activeMs: number }
 }
 

@@ -13,13 +13,13 @@ interface Period {
 
 /**
  * A rate-limited log for events that clients cause, so that clients cannot fill the log. Surplus lines with the same
- * message are dropped. The last line before the gap announces this, and the first line after it has their number in
- * `leftOut`.
+ * message are dropped. The last line before the gap announces the gap. The first line after it has the number of
+ * dropped lines in `leftOut`.
  *
  * @param nowMs  clock for durations
  */
 export function pacedLog(log: BrokerLog, nowMs: () => number): BrokerLog {
-  // Messages are fixed texts, so there are few.
+  // Messages are fixed texts, so this map stays small.
   const periods = new Map<string, Period>()
   const paced = (write: (fields: object, message: string) => void) => (fields: object, message: string) => {
     let period = periods.get(message)

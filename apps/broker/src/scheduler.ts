@@ -11,8 +11,8 @@ export interface Scheduler {
    */
   monotonicMs?(): number
   /**
-   * Makes {@link nowMs} return at least this time from now on. Called with the timestamp of a stored record, since the
-   * clock that made it may have been ahead. With a clock that is behind, messages would expire too late.
+   * Makes {@link nowMs} return at least this time from now on. Called with the timestamp of a stored record, which may
+   * come from a clock that was ahead. If this clock stayed behind such timestamps, messages would expire too late.
    */
   notBefore?(timeMs: number): void
   /** Calls `run` once, after at least `delayMs`, and never before this method has returned. */

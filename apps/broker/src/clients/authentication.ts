@@ -16,11 +16,11 @@ export interface Claim {
 /** Authenticates clients. This can be too slow for an engine step, so it is done before the engine gets the CONNECT. */
 export interface Authentication {
   /**
-   * Returns the user that the client has proved to be. Returns undefined at once if the client needs no user: there are
-   * no users, or the user `anonymous` exists.
-   * @throws GomqError AUTH_FAILED  the client is not that user, or may not connect while there are no users; either
-   *   thrown or as a rejected promise
-   * @throws GomqError UNAVAILABLE  too many clients wait for authentication
+   * Checks the claim and returns the user's name. Returns undefined at once if the client may connect without a user:
+   * there are no users, or the user `anonymous` exists.
+   * @throws GomqError AUTH_FAILED  the claim is wrong, or the client may not connect without a user. The error is
+   *   thrown at once, or rejects the promise
+   * @throws GomqError UNAVAILABLE  too many clients wait for authentication, or the first user is about to be created
    */
   identify(users: Users, claim: Claim): Promise<string> | undefined
   /**

@@ -22,7 +22,7 @@ export class ClientAudit {
   readonly #log: BrokerLog
   readonly #pacedLog: BrokerLog
   readonly #claims = new WeakMap<object, Claim>()
-  /** Address and id of clients that connected while there were no users. Their connecting is not logged. */
+  /** Address and id of clients that connected while there were no users. No line was logged when they connected. */
   readonly #unclaimed = new WeakMap<object, Claim>()
   /** Clients for which a refused request was logged already. */
   readonly #refused = new WeakSet<object>()
@@ -45,7 +45,7 @@ export class ClientAudit {
     })
   }
 
-  /** Logs that the client was accepted. */
+  /** Logs that the client was accepted, if the broker has users. */
   handleConnected(connection: ClientConnection): void {
     const claim = this.#claims.get(connection)
     if (claim !== undefined) this.#log.info({ audit: 'connected', ...claim }, 'a client connected')
@@ -53,8 +53,8 @@ export class ClientAudit {
   }
 
   /**
-   * Logs why the engine refuses a request or disconnects a client, since many clients are not told. Only the first
-   * refused request of a connection is logged, so that a client cannot fill the log.
+   * Logs why the engine refuses a request or disconnects a client, because many clients do not get the reason. Only the
+   * first refused request of a connection is logged, so that a client cannot fill the log.
    */
   handleRefusal(peer: Peer, { type, code, message }: ErrorPacket | DisconnectPacket): void {
     const claim = this.#claims.get(peer)
@@ -75,7 +75,7 @@ export class ClientAudit {
    */
   handleUntold(connection: ClientConnection, { code, message }: Pick<GomqError, 'code' | 'message'>): void {
     const claim = this.#claims.get(connection)
-    // {@link handleRefusal} has logged it.
+    // {@link handleRefusal} has already logged this refusal.
     if (claim !== undefined && code === 'NOT_AUTHORIZED') return
     const codes = this.#untold.get(connection) ?? new Set()
     if (codes.has(code)) return

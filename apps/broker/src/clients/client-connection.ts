@@ -21,7 +21,7 @@ export interface ConnectionHost {
   monotonicMs(): number
   /** Runs one input of the engine, then sends the answers. */
   step(run: () => void): void
-  /** A packet from the connection, within a step. @param nowMs  the same for all packets of a chunk */
+  /** Handles a packet of the client, within a step. @param nowMs  the same for all packets of a chunk */
   handlePacket(connection: ClientConnection, packet: EngineRequest, nowMs: number): void
   /** A request of the connection was refused. The protocol may have no way to tell the client. */
   handleRefusal(connection: ClientConnection, refusal: Pick<GomqError, 'code' | 'message'>): void
@@ -62,7 +62,7 @@ export class ClientConnection implements Peer, WireHandler {
   #clientId = ''
   #isBlocked = false
   #pauseReasons = 0
-  /** Whether its wire has closed. */
+  /** Whether the wire has closed. */
   #isGone = false
   /** Whether the translator may still contain requests that must wait because subscribers are behind. */
   #isHeld = false
@@ -72,7 +72,7 @@ export class ClientConnection implements Peer, WireHandler {
   #progressMs = 0
   /** When the client last sent something, or reading from it was last resumed. */
   #heardMs: number
-  /** When the client was last told that more of its large frame has arrived. */
+  /** When the client last got a progress report for a large frame that it is sending. */
   #toldMs = 0
 
   constructor(connectionId: number, wire: Wire, translator: Translator, traffic: Traffic, host: ConnectionHost) {
@@ -108,12 +108,12 @@ export class ClientConnection implements Peer, WireHandler {
     return this.#isOpen
   }
 
-  /** When output last left; only meaningful while the connection is blocked. */
+  /** When output was last sent; only meaningful while the connection is blocked. */
   get progressMs(): number {
     return this.#progressMs
   }
 
-  /** Bytes that were written to the wire and not sent yet. They grow if the client does not read. */
+  /** Bytes that were written to the wire and not sent yet. Their number grows if the client does not read. */
   get pendingBytes(): number {
     return this.#wire.pendingBytes
   }
@@ -123,7 +123,10 @@ export class ClientConnection implements Peer, WireHandler {
     return this.#heardMs
   }
 
-  /** Milliseconds since the client last sent something; 0 while the broker does not read from it or is behind. */
+  /**
+   * Milliseconds since the client last sent something; 0 while the broker does not read from it, or has not yet handled
+   * the bytes that it has read.
+   */
   get silentMs(): number {
     return this.#pauseReasons === 0 && this.#wire.hasUnhandled !== true ? this.#host.monotonicMs() - this.#heardMs : 0
   }
@@ -257,8 +260,9 @@ export class ClientConnection implements Peer, WireHandler {
   }
 
   /**
-   * Must be called when more of a large request has arrived. The client's other requests wait behind that request.
-   * Tells the client about the progress, because the client sees only which bytes it has sent, not which have arrived.
+   * Must be called when more of a large request has arrived, and reports the progress to the client. The client's other
+   * requests wait behind the large one and get no answer. Without the report, the client could not know that its bytes
+   * still arrive.
    */
   #handleGrowth(): void {
     this.#heardMs = this.#host.monotonicMs()

@@ -3,7 +3,7 @@ import type { ClientConnection } from './client-connection.js'
 
 /**
  * Checks two connection deadlines that the engine does not check: the CONNECT must be complete in time, and the client
- * must read its output. All connections have the same CONNECT timeout, so that set is ordered by deadline.
+ * must read its output. All connections have the same CONNECT timeout, so `#unestablished` is ordered by deadline.
  */
 export class ConnectionSweep {
   readonly #unestablished = new Set<ClientConnection>()
@@ -30,7 +30,6 @@ export class ConnectionSweep {
     this.#blocked.delete(connection)
   }
 
-  /** Whether there are connections to check. */
   get isWatching(): boolean {
     return this.#unestablished.size > 0 || this.#blocked.size > 0
   }

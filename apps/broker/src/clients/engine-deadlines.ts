@@ -40,7 +40,6 @@ export class EngineDeadlines {
     this.#wakeTimer = this.#scheduler.schedule(0, () => this.#host.step(() => engine.handleWake(this.#host.nowMs())))
   }
 
-  /** Cancels the timers. */
   stop(): void {
     this.#tick?.cancel()
     this.#wakeTimer?.cancel()

@@ -170,7 +170,6 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     return connection
   }
 
-  /** Opens a publisher inside the broker. */
   openLocalPublisher(name: string): LocalPublisher {
     const publisher = new LocalPublisher(this.#nextConnectionId++, this)
     this.#open(publisher, { remote: name, isOwn: true })
@@ -227,8 +226,9 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
   }
 
   /**
-   * Ends all connections, bypassing the engine, which may have failed or has nothing left to do. Drops unsent output.
-   * @param leader  addresses of the leader
+   * Ends all connections without the engine, because the engine may have failed or already shut down. Drops unsent
+   * output.
+   * @param leader  addresses of the leader, to which the clients are redirected
    */
   abandon(code: ErrorCode, message: string, leader: LeaderAddress | null = null): void {
     this.stop()
@@ -236,7 +236,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     this.#peers.clear()
   }
 
-  /** Cancels all timers. */
+  /** Cancels all timers, and runs no further input. */
   stop(): void {
     this.#steps.stop()
     this.#outbox.stop()
@@ -281,8 +281,8 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
 
   /**
    * Publishes a status message to the clients that are subscribed to a topic below `$SYS/`.
-   * @param isRetained  whether clients that subscribe later get it, too. If false, it costs almost nothing while no
-   *   client is subscribed.
+   * @param isRetained  whether clients that subscribe later get it, too. If false, the call costs almost nothing while
+   *   no client is subscribed.
    */
   tellStatus(topic: string, text: string, isRetained: boolean = false): void {
     if (!isRetained && !this.engine.isWanted(topic)) return

@@ -59,7 +59,7 @@ export class EngineOutbox implements Outbox {
 
   /**
    * Appends a batch to the log. If the log has failed, this ends the step with {@link LogFailed}. The publisher gets no
-   * refusal, because a refusal means that the batch is not stored, but the next leader may have the batch.
+   * refusal: a refusal promises that the batch is not stored, but the next leader may have a copy.
    */
   append(batch: Uint8Array): void {
     const { log, unsynced, measures, onAppended } = this.#parts

@@ -4,7 +4,7 @@ import type { Peer } from './peer.js'
 
 /** What a client inside the broker needs from the broker. */
 export interface LocalClientHost {
-  /** Counts of all clients inside the broker. */
+  /** Traffic counters, shared by all clients inside the broker. */
   readonly localTraffic: Traffic
   /** Passes a packet to the engine, in a step. */
   handleLocalPacket(client: Peer, packet: Packet): void

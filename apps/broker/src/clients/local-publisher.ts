@@ -10,7 +10,7 @@ interface Waiter {
 
 /**
  * A publisher inside the broker. HTTP publishes through it, so that the same engine checks, stores and acknowledges the
- * messages of all protocols. Requests above the engine's limit for unacknowledged batches wait here.
+ * messages of all protocols. The engine limits the number of unacknowledged batches; further batches wait here.
  */
 export class LocalPublisher extends LocalClient {
   readonly #waiters = new Map<number, Waiter>()

@@ -16,7 +16,7 @@ const SUBSCRIPTION = 1
 export interface LocalSubscription {
   readonly filters: string[]
   readonly from: StartPosition
-  /** Whether to deliver first the retained messages from before the start. */
+  /** Whether the retained messages that were stored before `from` are delivered first. */
   readonly retained: boolean
   /** Messages and bytes that may be delivered before {@link LocalSubscriber.addCredit}. */
   readonly creditMessages: number

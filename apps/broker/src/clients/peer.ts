@@ -7,7 +7,7 @@ export const PauseReason = { OUTPUT: 1, DISK: 2, STOPPING: 4, SUSPENDED: 8, SUBS
 
 /** A client of the engine, known by its connection id: a client on a wire, or one inside the broker, as for HTTP. */
 export interface Peer {
-  /** Counts of all clients of its protocol. */
+  /** Traffic counters, shared by all clients of the same protocol. */
   readonly traffic: Traffic
   /** Whether the client has completed CONNECT. */
   readonly isEstablished: boolean

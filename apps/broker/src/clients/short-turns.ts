@@ -8,8 +8,8 @@ const UNTIMED_MAX = 64
 
 /**
  * Spreads work of one kind over several turns of the event loop, so that other clients are served in between. Two kinds
- * of work can come in large amounts. The first is reading batches from memory, which never pauses if a subscriber gives
- * new credit after each delivery. The second is the events of sockets: when a network fails, all clients disconnect at
+ * of work can come in large amounts. The first is reading batches from memory: it never waits for IO if a subscriber
+ * gives new credit after each delivery. The second is socket events: when a network fails, all clients disconnect at
  * once, and when it works again, they all connect and subscribe at once.
  */
 export class ShortTurns {
@@ -33,14 +33,14 @@ export class ShortTurns {
   }
 
   /**
-   * Whether the caller may do a small piece of work at once, instead of passing it to {@link run}. So a broker with few
-   * clients seldom pays for the clock and the timer.
+   * Whether the caller may do a small piece of work at once, instead of passing it to {@link run}. Such work is not
+   * timed, so a broker with few clients seldom has to read the clock or start a timer.
    */
   mayRunUntimed(): boolean {
     return !this.#isBusy && ++this.#untimedCount <= UNTIMED_MAX
   }
 
-  /** Adds time to this turn. Work calls it if Node.js does more for it after it has returned. */
+  /** Adds time to this turn, for work that Node.js will do after the caller has returned, such as closing a socket. */
   charge(ms: number): void {
     this.#spentMs += ms
   }

@@ -29,7 +29,6 @@ export class StepLoop {
     this.#options = options
   }
 
-  /** Whether inputs wait until {@link resume}. */
   get isSuspended(): boolean {
     return this.#isSuspended
   }

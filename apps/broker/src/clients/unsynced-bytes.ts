@@ -25,8 +25,8 @@ export class UnsyncedBytes {
   }
 
   /**
-   * Whether waiting publishers may continue. The limit is half of the maximum, so that they do not stop and start at
-   * each batch.
+   * Whether waiting publishers may continue. True only at half of the maximum or less, so that they do not stop and
+   * start at each batch.
    */
   get isLow(): boolean {
     return this.#bytes <= this.#bytesMax / 2

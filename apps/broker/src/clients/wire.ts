@@ -11,8 +11,8 @@ export interface Wire {
    */
   readonly isInside?: boolean
   /**
-   * Whether the client connected to a broker's second address, which has no TLS. Such a client is not told the
-   * addresses of other brokers.
+   * Whether the client connected to the additional address without TLS that a broker with TLS may have. Such a client
+   * is not told the addresses of other brokers.
    */
   readonly isPlain?: boolean
   /** Name in the client's certificate, if it has a valid one. */

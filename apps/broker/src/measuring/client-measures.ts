@@ -16,7 +16,7 @@ const PROTOCOLS = ['native', 'mqtt', HTTP]
  * - `gone`: its connection ended
  * - `silent`: it sent nothing for too long
  * - `slow`: it did not read what it was sent
- * - `replaced`: another connection took its client id or its producer
+ * - `replaced`: another connection took over its client id or its producer id
  * - `refused`: the broker closed the connection because of an error
  */
 export type LossReason = 'gone' | 'silent' | 'slow' | 'replaced' | 'refused'
@@ -38,7 +38,7 @@ const ENDS: ReadonlySet<ErrorCode> = new Set<ErrorCode>(['SHUTTING_DOWN', 'NOT_L
 
 /**
  * Counts what clients do from the moment when this broker becomes the leader. It has no counts for single clients or
- * topics. Counting costs a few additions for each packet, which may contain thousands of messages.
+ * topics. Counting is cheap: a few additions per packet, even if the packet contains thousands of messages.
  */
 export class ClientMeasures {
   readonly publishTimes: PublishTimes
@@ -67,7 +67,6 @@ export class ClientMeasures {
     this.publishTimes = new PublishTimes(monotonicMs)
   }
 
-  /** The traffic of each protocol. */
   get traffic(): ReadonlyMap<string, Traffic> {
     return this.#traffic
   }
@@ -115,7 +114,6 @@ export class ClientMeasures {
     else this.handleClosed(packet.code, isConnected)
   }
 
-  /** Counts a refused request. */
   handleRefusal(code: ErrorCode): void {
     this.#refusals.set(code, (this.#refusals.get(code) ?? 0) + 1)
   }
@@ -134,7 +132,7 @@ export class ClientMeasures {
   }
 
   #handleHandout({ attempt, handout, header, payload }: HandoutPacket, messages: number): void {
-    // Handout 0 is for messages that are stored nowhere.
+    // Only first attempts of stored messages count. Unlogged messages have the handout number 0.
     if (attempt !== 1 || handout === 0) return
     const waitedMs = this.#nowMs() - appendTimeMsOf(header ?? payload)
     this.groupWaitSeconds.observe(Math.max(0, waitedMs) / 1000, messages)

@@ -18,7 +18,6 @@ export class Histogram {
     this.#counts = new Float64Array(bounds.length + 1)
   }
 
-  /** Sum of all values. */
   get sum(): number {
     return this.#sum
   }

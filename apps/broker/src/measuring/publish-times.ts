@@ -9,8 +9,8 @@ interface Appended {
 }
 
 /**
- * Measures the time from the arrival of a batch until it has committed and its publisher has the answer. For a batch
- * from a connection, the arrival time is the one that the connection has just read, which saves a clock read.
+ * Measures the time from the arrival of a batch until it has committed and its publisher has the answer. A connection
+ * already knows when its last packet arrived. That time is reused, which saves a clock read.
  */
 export class PublishTimes {
   readonly seconds: Histogram = new Histogram(LATENCY_BOUNDS)
@@ -18,7 +18,7 @@ export class PublishTimes {
   #pending: Appended[] = []
   /** The batches of the current step; undefined: it has appended none. */
   #current: Appended | undefined
-  /** When the packet arrived that the current step handles; undefined: the step handles no packet. */
+  /** Arrival time of the current step's packet; undefined: the step handles no packet. */
   #receivedMs: number | undefined
 
   /** @param nowMs  monotonic clock */

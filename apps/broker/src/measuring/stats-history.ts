@@ -47,7 +47,7 @@ export const SERIES: { readonly [Name in SeriesName]: Series } = {
 /** The values at one moment. Unknown values are missing, such as message rates while another broker leads. */
 export type Sample = { readonly [Name in SeriesName]?: number | undefined }
 
-/** Samples of one ring, oldest first. */
+/** A part of the history: samples with their times, oldest first. */
 export interface HistoryPart {
   /** When each sample was taken, ms since 1970. */
   readonly times: readonly number[]
@@ -90,12 +90,12 @@ export class StatsHistory {
     this.#openMs = nowMs
   }
 
-  /** The samples of the last 15 minutes, one every two seconds, that were taken after `afterMs`. */
+  /** The samples taken after `afterMs`. They are two seconds apart and go back at most 15 minutes. */
   samplesAfter(afterMs: number): HistoryPart {
     return this.#samples.after(afterMs)
   }
 
-  /** The completed minutes of the last day whose last sample was taken after `afterMs`. */
+  /** One merged sample for each minute that was completed after `afterMs`, going back at most a day. */
   minutesAfter(afterMs: number): HistoryPart {
     return this.#minutes.after(afterMs)
   }

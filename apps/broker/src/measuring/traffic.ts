@@ -61,7 +61,6 @@ export class Traffic {
     return messages
   }
 
-  /** Counts messages that a client has published. */
   handlePublished(batch: Uint8Array): void {
     this.#publishedMessages += recordCountOf(batch)
     this.#publishedBytes += batch.byteLength

@@ -184,7 +184,7 @@ export class BrokerProcess {
         webSocketIntake: mqtt && new ClientIntake({ protocol: mqttClients, isPlain: true, connections, accept }),
         webSocketOrigins: configuration.websocketOrigins,
         messageBytesMax,
-        // Other brokers of the cluster forward requests to this host name.
+        // Other brokers of the cluster forward requests to the advertised host name, so it must be allowed.
         httpHosts: advertiseHttp === undefined ? httpHosts : [...httpHosts, advertiseHttp.host.toLowerCase()],
         dryRun: broker.policyDryRun,
         clusterSecret: configuration.clusterSecret,
@@ -205,7 +205,8 @@ export class BrokerProcess {
         declared = await DeclaredUsers.start({ file: usersFile, broker, authentication, log })
         started.#declared = declared
       }
-      // A member of a cluster may get its first users later. Until then it serves no client.
+      // If the configuration creates users, a member of a cluster may not have them yet. It serves no client until it
+      // has them, so there is nothing to warn about.
       tellWhoIsServed(configuration, expectsUsers() ? undefined : broker.users?.count, log)
       await clients.listen()
       broker.handleListening()
@@ -226,7 +227,6 @@ export class BrokerProcess {
     return started
   }
 
-  /** Address for native clients. */
   get tcp(): Endpoint {
     return this.#clients.endpoints('tcp')[0]!
   }
@@ -241,7 +241,7 @@ export class BrokerProcess {
     return this.#http?.endpoint
   }
 
-  /** Whether these addresses use TLS. */
+  /** Whether {@link tcp}, {@link mqtt} and {@link http} use TLS. */
   get isSecure(): boolean {
     return this.#certificates !== undefined
   }
@@ -316,7 +316,7 @@ export class BrokerProcess {
     }, this.#configuration.shutdownTimeoutMs)
     try {
       this.#clients.close()
-      // A member only forwards clients to the leader, so they are cut here without a DISCONNECT.
+      // A member only forwards its clients to the leader. It cannot send them a DISCONNECT, so it cuts them off.
       if (this.broker.state === 'following') this.#clients.destroyConnections()
       await Promise.all([this.#http?.close(), this.broker.shutdown()])
     } finally {

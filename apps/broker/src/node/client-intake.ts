@@ -10,7 +10,7 @@ import { placeOf } from './origin/client-origin.js'
 import { TcpWire } from './tcp-wire.js'
 import type { SocketProtocol } from './tls/tls-handshake.js'
 
-/** Schedules the next turn of the event loop directly. A timer would take at least a millisecond. */
+/** A scheduler that runs work in the next turn of the event loop. A timer would take at least a millisecond. */
 const LOOP = {
   nowMs: () => performance.now(),
   schedule: (_: number, run: () => void) => {
@@ -30,7 +30,6 @@ export interface ClientIntakeOptions {
   readonly connections: OpenConnections
   /** Adds TLS to the handling of connections; undefined: the broker uses no TLS. */
   secure?(protocol: SocketProtocol): (socket: Socket) => void
-  /** Takes a new connection. */
   accept(wire: Wire, protocol: Protocol): WireHandler
 }
 
@@ -46,9 +45,9 @@ export class ClientIntake {
    * connection has ended, and the broker must see the end first.
    */
   readonly #turns = new ShortTurns(LOOP)
-  /** By socket, the stream that the client uses instead of the socket itself. */
+  /** For each socket of a WebSocket client, the stream that carries the client's bytes. */
   readonly #streams = new WeakMap<Socket, Duplex>()
-  /** By socket, why the client is refused. Kept until TLS is established and the client can be told. */
+  /** For each socket of a refused client, the reason. Kept until TLS is established and the client can be told. */
   readonly #refusals = new WeakMap<Socket, GomqError>()
 
   constructor(options: ClientIntakeOptions) {

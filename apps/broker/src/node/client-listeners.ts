@@ -59,7 +59,6 @@ export class ClientListeners {
     for (const { listener } of this.#listeners) listener.close()
   }
 
-  /** Cuts all open connections. */
   destroyConnections(): void {
     this.#connections.destroy()
   }

@@ -136,7 +136,7 @@ export async function joinCluster(
       const links = new ClientLinks(shared)
       const forwarder = new ClientForwarder({ broker, open: (addressNow) => links.open(addressNow), connections, log })
       const accept: ClientIntakeOptions['accept'] = (wire, spoken) => forwarder.accept(wire, spoken, true)
-      // If the brokers use TLS among each other, a forwarded client is encrypted by that link.
+      // A forwarded client needs no TLS of its own: if the brokers use TLS, the link between them is encrypted.
       const intake = new ClientIntake({ protocol, isPlain: true, connections, accept })
       transport.takeClients(takeForwardedClients({ intake, isProved: clusterSecret.length > 0, log }))
       return (wire, spoken) => forwarder.accept(wire, spoken)

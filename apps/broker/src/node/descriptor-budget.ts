@@ -24,7 +24,7 @@ export interface DescriptorBudget {
   readonly connectionsMax: number
   /** Largest number of HTTP connections. */
   readonly httpConnectionsMax: number
-  /** Connections to the leader for clients that a member forwards, in addition to all others. */
+  /** Connections to the leader that a member may open for forwarded clients, in addition to the limits above. */
   readonly linksMax: number
   /** Segment files kept open for readers. */
   readonly openSegmentsMax: number
@@ -69,7 +69,7 @@ export function shareDescriptors(limit: number | undefined, demand: DescriptorDe
       'UNAVAILABLE',
       `this process may have ${limit} files and connections open, and a broker needs ${limit - left + 3 * CONNECTIONS_MIN} at least; start it with a greater limit (ulimit -n, LimitNOFILE= of systemd)`,
     )
-  // A member needs a second connection to forward each request.
+  // A member needs a second connection for each HTTP request that it forwards.
   const perRequest = isInCluster ? 2 : 1
   const forNative = Math.min(connectionsMax + refusalsMax(connectionsMax), hasHttp ? Math.floor((left * 4) / 5) : left)
   const native = Math.min(connectionsMax, Math.max(CONNECTIONS_MIN, Math.floor((forNative * 8) / 9)))

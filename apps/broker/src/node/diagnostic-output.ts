@@ -11,7 +11,7 @@ const WAITING_BYTES_MAX: number = 256 * 1024
  */
 const RETRY_INTERVAL_MS = 250
 const RETRY_SOON_MS = 10
-/** Time that the last lines may take when the process ends. */
+/** Longest time for writing the buffered lines when the process ends. */
 const LAST_LINES_MS = 500
 const LAST_LINES_PAUSE_MS = 10
 
@@ -27,7 +27,7 @@ const LAST_LINES_PAUSE_MS = 10
  */
 export class DiagnosticOutput {
   readonly #fd: number
-  /** A descriptor for the same output that does not block; opened with the first line. */
+  /** A non-blocking descriptor for the same output; opened when the first line is written. */
   #unblockedFd: number | undefined
   readonly #onResumed: ((droppedLines: number) => void) | undefined
   /** Lines that were not written yet; the first may be the rest of a partly written line. */
@@ -103,11 +103,11 @@ export class DiagnosticOutput {
 /** A descriptor for the same output that fails with EAGAIN where `fd` would block. */
 function unblocked(fd: number): number {
   try {
-    // `bigint` avoids a bug in Node.js 20: after an `fstat` of a pipe without it, symbolic links are no longer
-    // resolved. A broker installed by pnpm then does not find the modules of etcd3.
+    // `bigint` avoids a bug in Node.js 20: after an `fstat` of a pipe without this option, Node.js no longer resolves
+    // symbolic links. pnpm installs modules as such links, so the broker would not find those of etcd3.
     const about = fs.fstatSync(fd, { bigint: true })
     if (about.isFIFO() || about.isSocket()) {
-      // The stream of Node.js makes the descriptor of a pipe non-blocking, and resets it when the process exits.
+      // On first use of the stream, Node.js makes the descriptor of a pipe non-blocking. It undoes this at exit.
       void (fd === 1 ? process.stdout : process.stderr).writable
       return fd
     }

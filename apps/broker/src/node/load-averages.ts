@@ -1,4 +1,4 @@
-/** Minutes of each moving average, by the name of its span. */
+/** The time spans of the moving averages: their names, and their lengths in minutes. */
 const SPANS: Readonly<Record<string, number>> = { '1min': 1, '5min': 5, '15min': 15 }
 
 /** Moving averages of the growth of counters per minute, as in Mosquitto. */

@@ -19,7 +19,7 @@ const SECOND_SIGNAL_AFTER_MS = 500
 /** Windows has no signals between processes. There SIGHUP means that the console window is being closed. */
 const IS_WINDOWS = process.platform === 'win32'
 
-// The reader of the output may go away, and the disk behind stdout may be full. Neither must end the broker.
+// The reader of the output may go away, and the disk behind stdout may be full. The broker must survive both.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
 
 const loaded = configure()
@@ -83,8 +83,8 @@ async function run({ configuration, emptyFile, unknownVariables }: LoadedConfigu
     output.write(`gomq: ${error instanceof Error ? error.message : String(error)}\n`)
     return fail(stderr, error, 'the broker cannot start')
   })
-  // A SIGHUP during the start waits for the start. If there are no files to reload, SIGHUP ends the process, as is
-  // usual when a terminal is closed.
+  // A SIGHUP that arrives during the start is handled when the start has finished. If there are no files to reload,
+  // SIGHUP ends the process, as is usual when a terminal is closed.
   const hasFiles = configuration.tlsCert !== undefined || configuration.usersFile !== undefined
   if (hasFiles && !IS_WINDOWS) process.on('SIGHUP', async () => (await starting).renew())
   const started = await starting

@@ -4,15 +4,16 @@ import { Cron } from 'croner'
 /** The fields of a cron expression in their order, for the error about a wrong number of fields. */
 const FIELDS = 'minute, hour, day of month, month, day of week'
 
-/** Largest number of characters of a text that an error message repeats. */
+/** Largest number of characters of the user's input that an error message quotes. */
 const SHOWN_MAX = 80
 
 /**
  * The next time after `afterMs` at which a cron expression is due in a time zone, in ms since 1970.
  *
- * When daylight saving time begins or ends, an expression whose minute and hour are numbers, lists or ranges still runs
- * once for each time that it names. If a time does not exist on that day, the run is at the end of the gap. If a time
- * exists twice, only the first one counts. An expression with `*` or a step in one of the two fields follows real time.
+ * When daylight saving time begins or ends, the clock skips or repeats some times. An expression whose minute and hour
+ * are numbers, lists or ranges still runs once for each time that it names. A skipped time runs at the end of the gap,
+ * and a repeated time runs only the first time. An expression with `*` or a step in minute or hour follows the elapsed
+ * time instead.
  *
  * @param cron      five fields, or a name such as `@daily`
  * @param timeZone  an IANA name, such as `Europe/Berlin`
@@ -45,8 +46,8 @@ function parse(cron: string, timeZone: string): Cron {
       `has ${countText(cron.trim() === '' ? 0 : fields.length)}; it needs five: ${FIELDS}${adviceFor(fields)}`,
     )
   try {
-    // By default the library does not treat a list of hours as fixed times, and skips the hours in the gap when
-    // daylight saving time begins.
+    // `fixedTimeRule` makes the library treat a list of hours as fixed times. By default it would not run at an hour
+    // that is skipped when daylight saving time begins.
     return new Cron(fields.join(' '), {
       timezone: timeZone,
       mode: '5-part',
@@ -71,7 +72,7 @@ function adviceFor(fields: readonly string[]): string {
 
 function checkZone(timeZone: string): void {
   try {
-    // Some versions of Node.js accept an offset such as +02:00, others do not.
+    // An offset such as +02:00 is always refused, because only some versions of Node.js accept it.
     if (/^[A-Za-z]/.test(timeZone)) return void new Intl.DateTimeFormat('en', { timeZone })
   } catch {
     // The error is thrown below.

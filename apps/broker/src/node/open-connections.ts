@@ -25,7 +25,7 @@ export class OpenConnections {
   }
 
   /**
-   * Counts a connection until it closes. If too many connections are already being refused, it is cut at once.
+   * Counts a connection until it closes. If too many are already being refused, the new one is cut at once.
    * @param address  the client's address
    * @returns why the client must be refused; undefined if it is accepted
    */
@@ -56,7 +56,6 @@ export class OpenConnections {
     return this.#size > this.#limits.connectionsMax ? this.#full() : undefined
   }
 
-  /** Cuts all open connections. */
   destroy(): void {
     for (const socket of this.#sockets) socket.destroy()
   }

@@ -10,8 +10,8 @@ const SLEW = 0.25
 const LEAP_MS_MIN = 1_000
 
 /**
- * The wall clock must stay ahead for this long before this clock jumps to it. So a wall clock that is wrong for a
- * moment expires nothing.
+ * The wall clock must stay ahead for this long before this clock jumps to it. So nothing expires because the wall clock
+ * was wrong for a moment.
  */
 const BELIEVED_AFTER_MS = 10_000
 
@@ -38,8 +38,8 @@ const MACHINE: ClockSources = {
  * A wall clock that never goes back. It runs with the monotonic clock and follows the system's wall clock:
  *
  * - After the machine has slept, it jumps ahead at once, so that messages expire in time.
- * - If the system's clock is ahead for ten seconds, it is taken as corrected, and this clock jumps to it. After a pause
- *   of a virtual machine the same happens.
+ * - If the system's clock stays ahead for ten seconds, this clock assumes that it was corrected, and jumps to it. The
+ *   same happens after a virtual machine was paused.
  * - If the system's clock was set back, this clock runs at 0.75 of the normal speed until the two agree, so that
  *   timestamps keep their order. Closing a gap of one hour takes four hours. The same happens after a restart, if the
  *   log has timestamps from a time when the clock was ahead.
@@ -52,7 +52,7 @@ export class SteadyClock {
   #lastMs: number
   /** Uptime minus monotonic clock; grows with each sleep. */
   #sleptMs: number
-  /** When the wall clock got ahead, on the monotonic clock; undefined if it is not ahead. */
+  /** Since when the wall clock has been ahead of this clock, on the monotonic clock; undefined if it is not ahead. */
   #aheadSinceMs: number | undefined
   #lookedMs = Number.NEGATIVE_INFINITY
   /** Wall clock minus monotonic clock at the last call. */
@@ -91,8 +91,8 @@ export class SteadyClock {
   }
 
   /**
-   * Milliseconds since some moment, including sleeps of the machine. This clock cannot be set. For deadlines that
-   * others enforce, such as the lease of a leader.
+   * Milliseconds since some moment, including sleeps of the machine. Setting the system's clock does not change the
+   * result. Use it for deadlines that other machines enforce, such as the lease of a leader.
    */
   elapsedMs(): number {
     this.nowMs()
@@ -104,15 +104,15 @@ export class SteadyClock {
     return Number.NEGATIVE_INFINITY
   }
 
-  /** How far to jump towards a wall clock that is ahead by `behindMs`. */
+  /** How far this clock jumps when it is `behindMs` behind the wall clock. */
   #leap(behindMs: number, monotonicMs: number, sleepMs: number): number {
     this.#aheadSinceMs ??= monotonicMs
     return monotonicMs - this.#aheadSinceMs >= BELIEVED_AFTER_MS ? behindMs : Math.min(behindMs, sleepMs)
   }
 
   /**
-   * Milliseconds that the machine has slept since the last check. The uptime is read only if the wall clock has gained
-   * on the monotonic clock, and at intervals while it is ahead of this clock.
+   * Milliseconds that the machine has slept since the last check. Reading the uptime is slow, so it is done only if the
+   * wall clock has jumped ahead, and at intervals while this clock is behind the wall clock.
    */
   #sleepBefore(wallMs: number, monotonicMs: number, isBehind: boolean): number {
     const aheadMs = wallMs - monotonicMs

@@ -54,7 +54,7 @@ export class TcpListener {
     server.on('error', (error) => log.error({ err: error }, 'the TCP listener has an error'))
   }
 
-  /** The address at which it really listens. */
+  /** The address that the listener is bound to. */
   get endpoint(): Endpoint {
     const { address, port } = this.#server.address() as AddressInfo
     return { host: address, port }

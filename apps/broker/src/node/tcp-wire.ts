@@ -30,8 +30,8 @@ export type Entrance = { readonly [K in 'isInside' | 'isPlain']?: boolean | unde
 
 /**
  * A TCP socket as a {@link Wire}, with or without TLS or WebSocket. There is only one write at a time, of at most 256
- * KiB. Chunks that come meanwhile are written together with the next `writev`. So {@link pendingBytes} is exact, and
- * the broker can distinguish a slow client from one that has stopped reading.
+ * KiB. Chunks that are added meanwhile go out together in the next `writev`. So {@link pendingBytes} is exact, and the
+ * broker can distinguish a slow client from one that has stopped reading.
  */
 export class TcpWire implements Wire {
   readonly remote: string
@@ -45,7 +45,7 @@ export class TcpWire implements Wire {
   #first = 0
   #pendingBytes = 0
   #isWriting = false
-  /** Whether the write waits for another turn. */
+  /** Whether the next write was postponed to another turn of the event loop. */
   #isWaiting = false
   /** Received chunks that wait for another turn. */
   #unhandled: Uint8Array[] | undefined
@@ -113,7 +113,7 @@ export class TcpWire implements Wire {
     // Start a postponed write now, because the process may exit before the next turn.
     this.#begin()
     this.#isEnding = true
-    // If there were unread bytes, closing would reset the connection, and the client could lose the last data.
+    // Keep reading: with unread bytes, closing would reset the connection, and the client could lose the last data.
     this.#socket.resume()
     if (!this.#isWriting) this.#socket.end()
     setTimeout(() => this.#socket.destroy(), LINGER_MS).unref()

@@ -1,9 +1,12 @@
-/** Limit of new writes in one turn of the event loop, and also of postponed ones. This many take a few milliseconds. */
+/**
+ * Limit per turn of the event loop, for new and for postponed writes separately. This many writes take a few
+ * milliseconds.
+ */
 const WRITES_PER_TURN = 250
 
 /**
  * Spreads the writes to very many sockets over several turns of the event loop. Otherwise a message for ten thousand
- * subscribers would delay all other clients. Each turn has a separate limit for new writes, so they can overtake
+ * subscribers would delay all other clients. New and postponed writes have separate limits, so new ones can overtake
  * postponed ones.
  */
 export class WriteTurns {

@@ -12,8 +12,8 @@ export interface Protocol {
   /** Creates the translator for a client that has just connected. */
   open(): Translator
   /**
-   * Whether members forward such clients to the leader. Undefined: the protocol can tell a client the leader's address,
-   * in {@link Translator.refuse}.
+   * Whether the members of a cluster forward the clients of this protocol to the leader. Not set if the protocol can
+   * redirect a client to the leader, in {@link Translator.refuse}.
    */
   readonly isForwarded?: boolean
 }
@@ -31,11 +31,12 @@ export interface Protocol {
 export interface Translator {
   /** Bytes of a request that is not complete yet. They count towards the limits of the connection. */
   readonly bufferedBytes: number
-  /** Whether an answer has caused a new request, such as more credit after a delivery that needs no acknowledgement. */
-  readonly hasRequests: boolean
   /**
-   * Whether the translator itself has answered the client, so that {@link take} returns something after {@link next}.
+   * Whether the translator has made a request of its own because of an answer. For example, it gives new credit after a
+   * delivery that needs no acknowledgement.
    */
+  readonly hasRequests: boolean
+  /** Whether {@link next} has answered the client without the engine, so that {@link take} has output. */
   readonly hasOutput: boolean
   /**
    * Adds bytes from the client. The translator owns the chunk from now on.

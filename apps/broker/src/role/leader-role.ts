@@ -33,7 +33,7 @@ export class LeaderRole implements SnapshotState {
   #localPublisher: LocalPublisher | undefined
   #pingTimer: Timer | undefined
   #end: Error | undefined
-  /** Reject functions of commands that have not run yet. */
+  /** For each command that has not run yet, the function that rejects its promise. */
   readonly #commands = new Set<(error: Error) => void>()
 
   constructor(options: LeaderRoleOptions) {
@@ -44,9 +44,7 @@ export class LeaderRole implements SnapshotState {
     this.#committedOffset = options.log.highWatermark
   }
 
-  /**
-   * Whether clients are accepted. By then the epoch's first records have committed, and so has everything before them.
-   */
+  /** Whether clients are accepted. If true, the log has committed up to and including the epoch's first records. */
   get isServing(): boolean {
     return this.#localPublisher !== undefined && this.#end === undefined
   }
@@ -135,7 +133,7 @@ export class LeaderRole implements SnapshotState {
    * nothing.
    * @param told    the error for the clients
    * @param leader  addresses of the broker that leads
-   * @param error   the error for callers inside the broker that wait
+   * @param error   the error for callers inside the broker that wait for a command or a commit
    */
   end(told: GomqError, leader: LeaderAddress | null, error: Error = told): void {
     if (this.#end !== undefined) return

@@ -14,7 +14,8 @@ export interface MemberRoleOptions {
   /**
    * Fills an empty state.
    * @returns `appliedOffset`: the log is applied up to here. `wholeFrom`: the state is consistent once the log is
-   *   applied up to here. They can differ, because a snapshot may contain changes made after it began.
+   *   applied up to here. The two can differ, because a snapshot may contain changes that were made while it was
+   *   written.
    */
   load(state: CommittedState): Promise<{ readonly appliedOffset: Offset; readonly wholeFrom: Offset }>
   /** Called after each part of the log that was replayed. */

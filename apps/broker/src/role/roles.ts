@@ -18,7 +18,7 @@ export interface Leader {
 /** Result of loading a state. */
 export interface LoadedState {
   readonly appliedOffset: Offset
-  /** The offset from which on the state is consistent. */
+  /** The state is consistent once the log is applied up to this offset. */
   readonly wholeFrom: Offset
 }
 
@@ -26,13 +26,13 @@ export interface LoadedState {
 export interface RolesOptions {
   readonly log: Log
   readonly snapshots: SnapshotWriter
-  /** Whether the log was emptied for a new copy and its snapshot has not arrived yet, so that there is no state. */
+  /** Whether the log was emptied to be copied from the leader. There is no state until the snapshot arrives. */
   readonly isFilling: boolean
   /** Creates an empty state. */
   makeState(): CommittedState
   /** Fills an empty state from the newest snapshot and the log. */
   recover(state: CommittedState): Promise<LoadedState>
-  /** Fills an empty state from an installed snapshot. The log after it may not have arrived yet. */
+  /** Fills an empty state from a snapshot that the leader sent. The log after it may not have arrived yet. */
   loadInstalled(state: CommittedState): Promise<LoadedState>
   /** Creates the leader role of an epoch, with a state that contains the whole log. */
   makeLeaderRole(epoch: Epoch, state: CommittedState): LeaderRole
@@ -138,7 +138,7 @@ export class Roles implements ReplicationHandler {
 
   /**
    * The entries of the state at the log end. They include records that may not have committed, because an operator has
-   * decided to keep them. Only called before there is a replication.
+   * decided to keep them. Only called during a recovery of the cluster, before this broker leads or follows.
    */
   async wholeState(): Promise<Iterable<Uint8Array>> {
     const memberRole = this.#memberRole
@@ -169,7 +169,7 @@ export class Roles implements ReplicationHandler {
   }
 
   /**
-   * Settles when the state is loaded, as far as that is possible at the start.
+   * Settles when the state is loaded, or at once if the log was emptied and waits for a snapshot.
    * @throws GomqError  the errors of `loadSnapshot` and `Log.read`
    */
   async loaded(): Promise<void> {
@@ -203,7 +203,7 @@ export class Roles implements ReplicationHandler {
     const memberRole = this.#memberRole
     if (memberRole === undefined) return
     if (log.logStartOffset === to && log.logEndOffset === to) {
-      // The log was emptied. A state of exactly this offset is still valid.
+      // The log was emptied. The state is still valid if the log was applied exactly up to `to`.
       if (memberRole.isLoaded && memberRole.appliedOffset === to) return
       this.#isFilling = to > 0
       this.#begin(to === 0 ? startEmpty : awaitSnapshot)

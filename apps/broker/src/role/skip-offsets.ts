@@ -3,8 +3,8 @@ import { type FileSystem, type Log, offsetAfterLoss, replicaLog, writeSnapshot }
 import type { Roles } from './roles.js'
 
 /**
- * Moves the end of a cluster's log above every offset that other copies may have used. `epoch` begins at the old end,
- * so that a copy with more records is truncated there.
+ * Moves the end of a cluster's log above every offset that other copies may have used. `epoch` is recorded as starting
+ * at the old log end offset, so that a copy with more records is truncated there.
  *
  * The snapshot is written first, because a log with skipped offsets needs a snapshot that begins after them. After a
  * crash between the two steps the snapshot is ahead of the log, and the next start ignores it.

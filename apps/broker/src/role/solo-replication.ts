@@ -87,8 +87,8 @@ export class SoloReplication implements Replication {
   }
 
   /**
-   * False if another broker may have taken the directory during a long pause of this process. It could be serving the
-   * same groups.
+   * False if this process was paused for so long that another broker may have taken over the data directory. Both
+   * brokers could then hand out the messages of the same groups.
    */
   mayAcknowledge(): boolean {
     return !this.#log.mayBeTaken

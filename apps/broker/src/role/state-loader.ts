@@ -45,7 +45,7 @@ export class StateLoader {
   }
 
   /**
-   * Fills the state only from an installed snapshot, because the log after it may not have arrived yet.
+   * Fills the state from the snapshot that the leader sent. Replays nothing: the log may not have arrived yet.
    * @throws GomqError CORRUPT_LOG  there is no snapshot
    */
   async loadInstalled(state: CommittedState): Promise<LoadedState> {

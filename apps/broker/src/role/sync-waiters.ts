@@ -16,7 +16,6 @@ export class SyncWaiters {
     for (const { resolve } of reached) resolve()
   }
 
-  /** Rejects all waiting callers. */
   fail(error: Error): void {
     for (const { reject } of this.#waiters) reject(error)
     this.#waiters = []

@@ -31,15 +31,15 @@ export interface CleaningTurnsOptions {
   /** Whether this broker may raise floors; true by default. */
   mayRaiseFloors?(): boolean
   /**
-   * Asks the engine to raise floors. Called even if there are none, because the engine must record which messages
-   * consumers work on before anything is removed. Settles when all these records have committed.
+   * Asks the engine to raise floors. Called even if `floors` is empty: before anything is removed, the engine must
+   * record which messages consumers work on. Settles when all these records have committed.
    */
   handleSurvey(floors: readonly WantedFloor[], version: number): Promise<void>
   /** Reports the log start offset after a cleaning. */
   handleLogStart(offset: Offset): void
   /** Whether publishes are refused because the disk is nearly full; false by default. */
   isDiskLow?(): boolean
-  /** Appends a record to the log, if this broker leads. Settles when it has committed. */
+  /** Appends a record without effect to move the log end, if this broker leads. Settles when it has committed. */
   moveOn?(): Promise<void>
 }
 
@@ -57,7 +57,7 @@ export interface CleaningTurnsOptions {
 export class CleaningTurns {
   readonly #options: CleaningTurnsOptions
   #timer: Timer | undefined
-  /** The last task of the cleaner. */
+  /** Settles when the last queued task has ended; see {@link alone}. */
   #last: Promise<void> = Promise.resolve()
   #isStopped = false
   #isFull = false
@@ -69,7 +69,7 @@ export class CleaningTurns {
   #rewrittenBytes = 0
   /** Files of the known damaged segments. Each is logged only once. */
   #damaged: ReadonlySet<string> = new Set()
-  /** Bytes that may be rewritten: as many as were appended, plus one segment. */
+  /** Bytes that the cleaner may still rewrite. Starts at one segment, and grows by the bytes that are appended. */
   #budgetBytes: number
 
   constructor(options: CleaningTurnsOptions) {
@@ -114,8 +114,8 @@ export class CleaningTurns {
   }
 
   /**
-   * Called when publishes are accepted again. If the disk fills up later, messages that were stored until then must be
-   * cleanable, too.
+   * Called when publishes are accepted again. Resets `#wantedTo`, so that the new messages are made cleanable, too, if
+   * the disk fills up again.
    */
   handleRoom(): void {
     this.#wantedTo = undefined
@@ -175,9 +175,10 @@ export class CleaningTurns {
 
   /**
    * Makes the whole log cleanable if the disk is nearly full. Only sealed segments below the two newest snapshots are
-   * cleaned. New segments and snapshots normally need new messages, which a nearly full disk does not accept. So this
-   * method seals the segment and writes the snapshots, once each time that the disk fills up. Between the two snapshots
-   * a member waits for records of its leader.
+   * cleaned. Normally only new messages cause new segments and snapshots, but a nearly full disk accepts no messages.
+   * So this method seals the segment and writes two snapshots, once each time that the disk fills up. The second
+   * snapshot needs a new record after the first. The leader appends one; a member must wait until it gets one from its
+   * leader.
    */
   async #reachEnd(): Promise<void> {
     const { log, snapshots, committedState, isDiskLow, moveOn } = this.#options
@@ -215,7 +216,8 @@ export class CleaningTurns {
     const state = committedState()
     if (state === undefined) return
     try {
-      // The order matters: a message that becomes retained after `cleanableTo` was computed is above `cleanableTo`.
+      // `cleanableTo` must be computed before the pinned offsets are collected. Then a message that becomes retained
+      // meanwhile is above `cleanableTo`, and is not removed.
       const rules = this.#surveyRules(retentionRulesOf(state))
       const pinned = await gatherPinned(pinnedOffsetsOf(state), rules.cleanableTo, scheduler, () => this.#isStopped)
       if (pinned === undefined) return

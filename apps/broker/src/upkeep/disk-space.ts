@@ -87,7 +87,7 @@ export class DiskSpace {
     this.#timer?.cancel()
   }
 
-  /** Counts appended bytes, and checks at once if they may have reached the reserve. */
+  /** Counts appended bytes, and checks the disk at once if they may have used up the space above the reserve. */
   handleAppended(bytes: number): void {
     this.#writtenBytes += bytes
     if (this.#freeBytes === undefined || this.#isLow || this.#isLooking) return

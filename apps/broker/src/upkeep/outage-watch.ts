@@ -26,7 +26,6 @@ export class OutageWatch {
     this.#options = options
   }
 
-  /** Starts to check, until {@link stop}. */
   start(): void {
     this.#timer = this.#options.scheduler.schedule(OUTAGE_LOOK_INTERVAL_MS, () => {
       this.#look()

@@ -72,7 +72,7 @@ export class SnapshotWriter {
     return this.#olderBeginOffset
   }
 
-  /** Reads which snapshots exist. */
+  /** Reads the sizes and begin offsets of the snapshots on disk. */
   async look(): Promise<void> {
     const kept = await keptSnapshots(this.#options.fs, this.#options.directory)
     this.#newestBytes = kept.at(-1)?.bytes ?? 0
@@ -125,7 +125,8 @@ export class SnapshotWriter {
   }
 
   /**
-   * Writes the current snapshot and all later ones without pauses. For the shutdown, when no other task needs the time.
+   * Writes the current snapshot and all later ones without pauses. For the shutdown: no clients are left that pauses
+   * would help.
    */
   hurry(): void {
     this.#isHurried = true

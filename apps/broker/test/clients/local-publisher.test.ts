@@ -5,7 +5,7 @@ import { openBroker } from '../harness/memory-broker.js'
 import { openPair } from '../harness/memory-replication.js'
 import { batchOf } from '../harness/packets.js'
 
-/** Number of unanswered batches that the engine accepts from one connection. */
+/** Number of unacknowledged batches that the engine accepts from one connection. */
 const PRODUCER_WINDOW = 256
 
 /** Publishes `count` messages, each in its own batch. Returns `stored` or the error code for each of them. */

@@ -10,7 +10,7 @@ const CLIENTS = process.env['GOMQ_LONG'] === undefined ? 200 : 20_000
 /** Limit on how much memory may grow while clients send invalid input. */
 const GROWTH_BYTES_MAX = 256 * 1024 * 1024
 
-/** Bytes at boundaries: flags, lengths, the limits of UTF-8. */
+/** Byte values that are edge cases for flags, lengths and UTF-8. */
 const EDGES = [0, 1, 2, 0x7f, 0x80, 0xc0, 0xed, 0xf4, 0xff]
 
 const TOPICS = ['a', 'a/b', '$SYS/x', '']

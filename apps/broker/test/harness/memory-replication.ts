@@ -58,7 +58,7 @@ export class MemoryReplication implements Replication {
   }
 
   handleWritten(): void {
-    // Only synced batches count.
+    // Batches commit when they are synced, not when they are written.
   }
 
   handleSynced(): void {
@@ -166,7 +166,7 @@ export async function lead({ broker, replication }: Member, epoch: number): Prom
   await expect.poll(() => broker.state).toBe('serving')
 }
 
-/** Two brokers of a cluster: `a` leads and serves clients, and `b`, which gets the options, follows. */
+/** Two brokers of a cluster: `a` leads and serves clients, and `b` follows. `options` apply to `b`. */
 export async function openPair(options: Partial<BrokerOptions> = {}): Promise<{ a: Member; b: Member }> {
   const a = await openMember('a')
   const b = await openMember('b', options)

@@ -62,8 +62,8 @@ test('writing to a full disk or to a pipe without a reader throws no error, and 
   skip,
 }) => {
   skip(process.platform !== 'linux', 'needs mkfifo and /dev/full')
-  // Both descriptors stay open. The output retries its lines as long as this process runs; after a close, they would go
-  // to whichever file gets the same descriptor number next.
+  // The test never closes its two descriptors. `DiagnosticOutput` retries its lines as long as the process runs. After
+  // a close, the lines would go to the next file that gets the same descriptor number.
   const full = fs.openSync('/dev/full', 'w')
   const output = new DiagnosticOutput(full)
   for (let i = 0; i < 1000; i++) output.write(LINE)

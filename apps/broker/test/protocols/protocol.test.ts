@@ -32,8 +32,8 @@ test('clients of two protocols can exchange messages', async () => {
   await vi.waitFor(() => expect(lines.toSorted()).toEqual(['orders/eu first', 'stored 1', 'subscribed', 'welcome']))
   native.send(subscribePacket({ filters: ['orders/#'] }))
   expect((await native.queue.messages(1))[0]).toMatchObject({ topic: 'orders/eu', value: 'first' })
-  // The protocol grants credit for one message at a time. The credit that it grants in an answer must reach the engine
-  // too.
+  // The translator grants credit for one message after each delivery. That request must reach the engine, although the
+  // client sends nothing.
   for (const value of ['second', 'third']) native.send(publishPacket(7, batchOf('orders/us', [value])))
   await vi.waitFor(() => expect(lines.slice(4)).toEqual(['orders/us second', 'orders/us third']))
 })

@@ -17,7 +17,7 @@ async function lead(disk: SimDisk | undefined, epoch: number, isRecovered = fals
   return member
 }
 
-/** The disk of a member that was killed. It has a durable subscription that has received `kept`. */
+/** The disk of a member that was killed. It has a durable subscription that has received the message `kept`. */
 async function leftBehind() {
   const { broker, replication, disk } = await lead(undefined, 1)
   const client = await MemoryClient.connect(broker, 'c')

@@ -5,7 +5,7 @@ import { gatherPinned } from '../../src/upkeep/pinned-offsets.js'
 
 /**
  * Returns the offsets from `count` - 1 down to 0. The clock advances by `stepMs` with each of them. Also records how
- * many offsets each slice returned.
+ * many offsets were read between two pauses.
  */
 function makeWalk(count: number, stepMs: number) {
   let nowMs = 0

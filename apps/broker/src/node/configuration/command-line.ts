@@ -7,7 +7,7 @@ export type CommandLine =
   | { readonly kind: 'run'; readonly configFile: string | undefined; readonly values: ReadonlyMap<string, string> }
   | { readonly kind: 'print'; readonly text: string }
 
-/** Maps options of gomqctl to the broker's options for the same file or address. */
+/** Options of gomqctl that users may give to the broker by mistake, and the broker's option to suggest instead. */
 const NAMES_IN_GOMQCTL: Readonly<Record<string, string>> = {
   '--ca': '--tls-ca',
   '--cert': '--tls-cert',

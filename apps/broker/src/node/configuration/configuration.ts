@@ -1,6 +1,6 @@
 import type { Endpoint, OptionalEndpoint, RecoverAt } from './values.js'
 
-/** The checked options of the broker, in base units. `option-table.ts` says what each of them means. */
+/** The checked options of the broker, with sizes in bytes. `option-table.ts` says what each of them means. */
 export interface Configuration {
   readonly dataDir: string
   readonly groupRead: boolean
@@ -42,8 +42,8 @@ export interface Configuration {
   readonly replicas: number
   readonly replication: Endpoint
   /**
-   * A second entry, if present, is the same secret as older releases parsed it. In a cluster, the list is empty only if
-   * the replication address is loopback.
+   * The secret. A second entry, if present, is the same secret as older releases parsed it. In a cluster, the list is
+   * empty only if the replication address is loopback.
    */
   readonly clusterSecret: readonly string[]
   readonly replicationTls: 'off' | 'both' | 'only'

@@ -13,12 +13,12 @@ export interface ConfigurationSources {
   readonly environment: Readonly<Record<string, string | undefined>>
   /**
    * Reads the text of the configuration file.
-   * @throws GomqError  its bytes are not text; the message continues a sentence that begins with the file's name
+   * @throws GomqError  the file is not text; the caller puts the file's name in front of the message
    */
   readFile(path: string): string
 }
 
-/** A configuration, and findings that deserve a warning. */
+/** A configuration, and possible mistakes that the broker should warn about. */
 export interface LoadedConfiguration {
   readonly configuration: Configuration
   /** Name of the configuration file if it sets no option, perhaps because copying it has failed. */
@@ -83,7 +83,8 @@ function readConfigurationFile(file: string, sources: ConfigurationSources): [st
     return Object.entries(parseToml(text))
   } catch (error) {
     if (!(error instanceof TomlError)) throw error
-    // The rest of the message and the cause both quote the file, which may contain a secret, so both are left out.
+    // Only the first line of the parser's message is used, and the error is not passed on as the cause. The other lines
+    // quote the file, which may contain a secret.
     const reason = error.message.split('\n', 1)[0]!.replace('Invalid TOML document: ', '')
     throw invalid(
       `the configuration file ${file} is not valid TOML in line ${error.line}, column ${error.column}: ${reason}${adviceOnToml(text, error, reason)}`,

@@ -20,7 +20,7 @@ import { homePath } from '@gomq/protocol/node'
  */
 export type Schema<T> = (value: unknown, given?: unknown) => T
 
-/** Why a value is refused. The message continues a sentence, as in `tcp = "x" is no address`. */
+/** Why a value is refused. The message is printed after the option and its value: `tcp = "x" is not an address`. */
 export class RefusedValue extends Error {}
 
 /** An address to listen on. */
@@ -31,7 +31,6 @@ export interface Endpoint {
   readonly port: number
 }
 
-/** The default port for HTTP. */
 const HTTP_PORT = 8000
 
 const UNITS: Readonly<Record<string, number>> = { '': 1, b: 1, kib: 1024, mib: 1024 ** 2, gib: 1024 ** 3 }
@@ -109,8 +108,8 @@ export const name: Schema<string> = (value) => {
 export const nameOrNone: Schema<string | undefined> = (value) => (value === '' ? undefined : name(value))
 
 /**
- * A path. A path with control characters must exist, because they are usually an error: TOML reads `"C:\temp"` with a
- * tab.
+ * A path. A path with control characters must exist, because such characters are usually a mistake: in TOML, the `\t`
+ * of `"C:\temp"` is a tab.
  */
 export const path: Schema<string> = (value, given = value) => {
   if (typeof given !== 'string' || value === '' || given.includes('\0')) {

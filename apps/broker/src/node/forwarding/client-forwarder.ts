@@ -11,9 +11,7 @@ import { encodeProxyHeader } from '../origin/proxy-header.js'
 import { TcpWire } from '../tcp-wire.js'
 import { WaitingClient } from './waiting-client.js'
 
-/**
- * Time that a client waits for a leader: longer than an election after a crash, shorter than clients wait for CONNACK.
- */
+/** Time that a client waits for a leader: longer than an election after a crash, shorter than a CONNACK timeout. */
 const LEADER_TIMEOUT_MS = 10_000
 /**
  * Interval between checks of which broker leads. Needed for clients that wait for a leader, and for clients forwarded
@@ -25,8 +23,8 @@ const LOOK_INTERVAL_MS = 200
 export interface ClientForwarderOptions {
   readonly broker: Pick<Broker, 'state' | 'leader' | 'accept'>
   /**
-   * Opens a connection for one client to the broker that leads. Calls `addressNow` when it is this client's turn; see
-   * `ClientLinks` of the cluster.
+   * Opens a connection for one client to the broker that leads. Only a few connections are opened at a time, so
+   * `addressNow` is called late, just before connecting; see `ClientLinks` of the cluster.
    */
   open(addressNow: () => string): Promise<Socket>
   /** Counts the connections to the leader. */
@@ -44,8 +42,8 @@ interface ForwardedClient {
 
 /**
  * Forwards clients to the leader while another broker leads. This is for protocols that cannot redirect a client. Each
- * client has its own connection to the leader, which begins with the client's address and the name in its certificate.
- * The client's bytes are forwarded without being decoded.
+ * client has its own connection to the leader. A PROXY header at its start gives the client's address and the name in
+ * the client's certificate. The client's bytes are forwarded without being decoded.
  */
 export class ClientForwarder {
   readonly #options: ClientForwarderOptions
@@ -105,7 +103,7 @@ export class ClientForwarder {
 
   /**
    * Connects the client with the leader.
-   * @param isWaiting  whether the client still waits; it may have disconnected or been refused before its turn
+   * @param isWaiting  whether the client still waits; it may disconnect or time out before its connection is opened
    * @throws Error  the leader cannot be reached
    */
   async #join(wire: Wire, isWaiting: () => boolean): Promise<WireHandler> {

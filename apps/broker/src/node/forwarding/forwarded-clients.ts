@@ -9,7 +9,7 @@ export interface ForwardedClientsOptions {
   readonly intake: ClientIntake
   /**
    * Whether the other broker has proved that it knows the cluster's secret. If not, it may be any program on this
-   * machine, so the certificate name that it sends, which could name a user, is ignored.
+   * machine. The certificate name that it sends is then ignored, because that name could log a user in.
    */
   readonly isProved: boolean
   readonly log: BrokerLog

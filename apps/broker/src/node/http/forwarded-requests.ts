@@ -10,7 +10,7 @@ interface ForwardedRequest {
   readonly upstream: ClientRequest
   /** Epoch of the leader that has the request. */
   readonly epoch: Epoch
-  /** Whether the last check found that another broker leads. */
+  /** Whether the last check found that the leader has changed. */
   isOutdated: boolean
 }
 

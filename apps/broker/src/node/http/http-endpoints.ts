@@ -23,7 +23,7 @@ export interface HttpEndpointsOptions extends HttpServerOptions {
   readonly webSocketOrigins: readonly string[]
 }
 
-/** The addresses for HTTP, with TLS, without it or both, all with the same server. */
+/** The HTTP server and its addresses: one with TLS, one without, or both. */
 export class HttpEndpoints {
   readonly #server: FastifyInstance
   readonly #https: HttpsListener | undefined
@@ -82,7 +82,6 @@ export class HttpEndpoints {
     await Promise.all([this.#server.close(), this.#https?.close()])
   }
 
-  /** Cuts all open connections. */
   closeAllConnections(): void {
     this.#server.server.closeAllConnections()
   }

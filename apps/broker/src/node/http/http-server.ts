@@ -94,9 +94,7 @@ export interface HttpServerOptions {
   readonly history?: StatsHistory
 }
 
-/**
- * The HTTP server. It speaks only JSON, accepts browsers only from its own origin, and limits the size of every answer.
- */
+/** The HTTP server. It speaks only JSON, refuses web pages of other origins, and limits the size of every answer. */
 export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   const { broker, messageBytesMax, httpHosts, log, heldBytesMax = HELD_BYTES_MAX } = options
   const uncertified = options.uncertified ?? new UncertifiedClients()
@@ -186,7 +184,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   return server
 }
 
-/** Whether the answer is that of a dry run. The request is not used for this, since some routes ignore its `dryRun`. */
+/** Whether the route made a dry run. The answer decides, because some routes ignore `dryRun` in the request. */
 function isDryRun(answer: unknown): boolean {
   return (answer as { readonly dryRun?: unknown } | undefined)?.dryRun === true
 }
@@ -212,8 +210,8 @@ function methodsOf(routes: readonly Route[], url: string): string[] {
 }
 
 /**
- * Routes check their requests and write their answers themselves. Without this function Fastify would load its schema
- * compilers, which takes a tenth of a second.
+ * Replaces Fastify's schema compilers, which would take a tenth of a second to load. They are not needed, because
+ * routes check their requests and write their answers themselves.
  */
 function noSchemas(): never {
   throw new InvariantError('an HTTP route has a schema')

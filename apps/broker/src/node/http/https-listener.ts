@@ -67,8 +67,8 @@ export class HttpsListener {
       this.#server.once('error', reject)
       this.#server.listen(endpoint, () => {
         this.#server.off('error', reject)
-        // This event makes Node.js keep its list of connections, which it needs for time limits and to find idle
-        // connections.
+        // The HTTP server may never listen itself. This event makes it track its connections anyway, which it needs for
+        // time limits and to find idle connections.
         this.#http.emit('listening')
         resolve()
       })

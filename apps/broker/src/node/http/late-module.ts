@@ -12,7 +12,7 @@ export function lateModule<T>(load: () => Promise<T>): () => Promise<T> {
     module ??= load()
     return module
   }
-  // A later use of the module gets the error.
+  // The error is ignored here. The caller that uses the module later gets it.
   setTimeout(() => loaded().catch(() => undefined), LOADED_AFTER_MS).unref()
   return loaded
 }

@@ -20,13 +20,13 @@ import { sendProblem } from './problem.js'
 /** Header with the number of brokers that have forwarded the request. */
 const HOPS_HEADER = 'gomq-hops'
 /**
- * Largest number of brokers that forward a request. A second one may be needed, if the first leader has just lost its
- * leadership and knows the new one. The limit stops forwarding loops.
+ * Largest number of brokers that forward a request. A second hop is needed if the request reaches a former leader,
+ * which then forwards it to the new one. The limit stops forwarding loops.
  */
 const HOPS_MAX = 2
 /** Time to connect to the leader. */
 const CONNECT_TIMEOUT_MS = 2_000
-/** Time after which the client is told that the leader does not answer. Streams send something more often. */
+/** Time after which the client is told that the leader does not answer. Event streams send heartbeats more often. */
 const SILENCE_TIMEOUT_MS = 60_000
 /**
  * Headers that apply to one connection only (RFC 9110, 7.6.1), and are not forwarded. `expect` is answered by this
@@ -123,7 +123,7 @@ function forward(request: FastifyRequest, where: string, agent: Agent, told: Inc
       ...headers,
       host: where,
       ...told,
-      // Set for every method: without this header the leader would take the body for another request.
+      // Needed for every method: without this header the leader would parse the body as the next request.
       ...(request.headers['transfer-encoding'] !== undefined && { 'transfer-encoding': 'chunked' }),
     },
   })
@@ -153,7 +153,7 @@ function pass(
   const send = (): void => {
     clearTimeout(connecting)
     isSent = true
-    // Sends the body only after connecting, so that it is still complete if another broker must answer instead.
+    // The body is read only after connecting. If connecting fails, this broker may still need it to answer.
     incoming.pipe(upstream)
   }
   upstream.once('socket', (socket) => {

@@ -3,7 +3,9 @@ import { setImmediate } from 'node:timers/promises'
 /** Time that all long requests together may use in one turn of the event loop. */
 const TURN_MS = 1
 
-/** The last turn in the queue of waiting requests. Global, because all brokers of a process share its event loop. */
+/**
+ * Settles at the turn of the last request in the queue. Global, because all brokers of a process share its event loop.
+ */
 let lastTurn: Promise<unknown> = Promise.resolve()
 
 /**

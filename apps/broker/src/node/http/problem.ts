@@ -32,8 +32,9 @@ export function problemJson(code: ErrorCode, detail: string, status: number = ER
 /**
  * Answers with a problem document that contains one of our error codes.
  *
- * The `EventSource` of browsers does not reconnect after a status other than 200. So in place of a 503, for example
- * during an election, it gets a stream that contains the document and ends at once. It then reconnects by itself.
+ * The `EventSource` of browsers does not reconnect after a status other than 200. So where other requests get a 503, as
+ * during an election, a request for an event stream gets status 200 and a stream that contains the document and ends at
+ * once. The browser then reconnects by itself.
  */
 export function sendProblem(
   reply: FastifyReply,

@@ -12,8 +12,8 @@ export interface RouteAnswer {
 }
 
 /**
- * A resource with its documentation. Both the server and the OpenAPI document are made from these. A request may only
- * have the fields in the route's tables, so that every accepted field is documented.
+ * A resource with its documentation. Both the server and the OpenAPI document are built from the routes. A request may
+ * only have the fields in the route's tables, so that every accepted field is documented.
  */
 export interface Route {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE'

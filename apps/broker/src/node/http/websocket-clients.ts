@@ -12,11 +12,10 @@ import type { UncertifiedClients } from './access/uncertified-clients.js'
 import { refuseOn } from './access/unparsed-requests.js'
 import { lateModule } from './late-module.js'
 
-/** The path for MQTT over WebSocket. */
 const PATH = '/mqtt'
 /** Clients that name no path connect here. Mosquitto serves them, too. */
 const ROOT_PATH = '/'
-/** Names of the MQTT subprotocol: that of the specification, and one for MQTT 3.1. */
+/** Names of the MQTT subprotocol: the standard one, and the one for MQTT 3.1. */
 const SUBPROTOCOLS = ['mqtt', 'mqttv3.1']
 /** Largest size of a packet without its message: topic and other fields. */
 const OVERHEAD_BYTES: number = 128 * 1024
@@ -34,7 +33,7 @@ export interface WebSocketClientsOptions {
   /** Accepts the clients, like those of the other addresses. */
   readonly intake: ClientIntake
   readonly messageBytesMax: number
-  /** Largest number of clients; the other HTTP connections stay free for requests. */
+  /** Largest number of WebSocket clients. The rest of the HTTP connection limit is left for requests. */
   readonly clientsMax: number
   readonly httpHosts: readonly string[]
   /** Origins of web pages that may connect, in addition to the broker's own. */
@@ -111,8 +110,8 @@ export class WebSocketClients {
   }
 
   /**
-   * Limits the memory for incomplete messages, since the library passes on only complete ones. The first message begins
-   * with CONNECT, which is small, so it has a lower limit.
+   * Limits the memory for incomplete WebSocket messages, which the library buffers until they are complete. The first
+   * message has a lower limit, because it begins with CONNECT, which is small.
    */
   #bound(webSocket: WebSocket, socket: Socket): void {
     let isFirst = true
@@ -121,7 +120,7 @@ export class WebSocketClients {
       this.#partialBytes += bytes - partialBytes
       partialBytes = bytes
     }
-    // This listener runs before the library's, which may report a complete message for the same chunk.
+    // This listener must run before the library's. If the chunk completes a message, the count must end at 0.
     socket.prependListener('data', (chunk: Buffer) => {
       count(partialBytes + chunk.byteLength)
       const isTooMuch = isFirst || this.#partialBytes > PARTIAL_BYTES_MAX

@@ -12,9 +12,7 @@ export function bytesOfAddress(address: string): Buffer {
   return Buffer.from(all.flatMap((group) => [group >> 8, group & 0xff]))
 }
 
-/**
- * Turns an IPv4-mapped IPv6 address, as a dual-stack socket reports it, into IPv4. So a client has only one address.
- */
+/** Turns an IPv4-mapped IPv6 address of a dual-stack socket into IPv4, so that a client has only one address. */
 export function plainAddress(address: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/i, '')
 }

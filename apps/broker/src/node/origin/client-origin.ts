@@ -10,7 +10,7 @@ export interface ClientOrigin {
   readonly certificateName?: string | undefined
 }
 
-/** The origins of clients that connect through a trusted broker or load balancer, as it has reported them. */
+/** The origins that a trusted broker or load balancer has reported for the clients that it forwards. */
 const TOLD = new WeakMap<Socket, ClientOrigin>()
 
 /** Sets the address of the client of this socket. The caller must make sure that the source can be trusted. */

@@ -126,7 +126,7 @@ export class TestBroker {
     this.#refusal = new GomqError(code, message)
   }
 
-  /** Accepts publishes again. */
+  /** Ends the effect of {@link refusePublishes}. */
   acceptPublishes(): void {
     this.#refusal = undefined
   }

@@ -8,7 +8,7 @@ interface Call {
   readonly timer: Timer
 }
 
-/** The real time plus the time by which a test has moved the clock. Durations are real. */
+/** A scheduler whose wall clock a test can move ahead. The monotonic clock keeps the real time. */
 export class TestScheduler extends NodeScheduler {
   readonly #calls = new Set<Call>()
   #aheadMs = 0

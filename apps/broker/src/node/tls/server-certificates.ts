@@ -55,7 +55,6 @@ export class ServerCertificates {
     return new ServerCertificates(paths, log, await read(paths))
   }
 
-  /** The certificates in use. */
   get credentials(): TlsCredentials {
     const { clusterCa: _, ...credentials } = this.#credentials
     return credentials
@@ -63,7 +62,8 @@ export class ServerCertificates {
 
   /**
    * Credentials for connections to other brokers. They trust the CAs in `clusterCa`. Without `clusterCa` they trust the
-   * CAs for clients (or, if there are none, the public CAs), and the certificates in the broker's own certificate file.
+   * certificates in the broker's own certificate file, and the CAs in `ca`. Without `ca` they trust the public CAs
+   * instead.
    */
   get towardsBrokers(): TlsCredentials {
     const { clusterCa, ...credentials } = this.#credentials
@@ -111,7 +111,6 @@ export class ServerCertificates {
     this.#warnOfEnd()
   }
 
-  /** Stops checking. */
   close(): void {
     clearInterval(this.#timer)
   }
@@ -158,8 +157,8 @@ export async function readCredentials(
   } catch (cause) {
     throw new GomqError('CONFIG_INVALID', (cause as Error).message, { cause })
   }
-  // Node.js trusts an intermediate CA without its root for outgoing connections, but not for incoming ones. The etcd
-  // library does not trust it either.
+  // For incoming connections, Node.js trusts an intermediate CA only together with its root, and so does the etcd
+  // library. The cluster's CA needs no root, because Node.js does not require one for outgoing connections.
   if (credentials.ca !== undefined && group !== 'cluster') checkHasRoot(sources.ca!.name, credentials.ca)
   return credentials
 }

@@ -18,8 +18,8 @@ export interface DeclaredUsersOptions {
 }
 
 /**
- * Users and roles that a file declares. The broker that leads creates or changes them as the file says, when it starts
- * and when the file is read again. Users and roles that are not in the file stay.
+ * Users and roles that a file declares. A broker creates or changes them as the file says when it begins to lead, and
+ * when it reads the file again as the leader. Users and roles that are not in the file stay.
  */
 export class DeclaredUsers {
   readonly #options: DeclaredUsersOptions
@@ -69,7 +69,6 @@ export class DeclaredUsers {
     await this.#say().catch((error) => this.#tell(error))
   }
 
-  /** Stops applying the file. */
   close(): void {
     clearInterval(this.#timer)
   }

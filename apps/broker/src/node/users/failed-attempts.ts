@@ -3,7 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { GomqError } from '@gomq/protocol'
 import { bytesOfAddress } from '../origin/address-bytes.js'
 
-/** Failures within {@link FORGOTTEN_AFTER_MS} that cause no pause, because people make typing errors. */
+/**
+ * Number of failures that cause no pause, because people make typing errors. The count is reset after
+ * {@link FORGOTTEN_AFTER_MS} without a failure.
+ */
 const FREE_FAILURES = 10
 const FORGOTTEN_AFTER_MS = 60_000
 /** Pause before each attempt after the free failures. It doubles with each further failure. */
@@ -68,7 +71,7 @@ export class FailedAttempts {
   }
 }
 
-/** The address without its port. For IPv6 it is the 64-bit network, which belongs to one customer. */
+/** The address without its port. For IPv6 it is the /64 network, because one customer usually has all of it. */
 function networkOf(remote: string): string {
   const address = addressOf(remote)
   return isIP(address) === 0 ? address : bytesOfAddress(address).subarray(0, 8).toString('hex')

@@ -20,8 +20,8 @@ export class KnownPasswords {
   }
 
   /**
-   * Whether the password is known to match this stored hash. A changed password has another hash, so the cache need not
-   * be cleared.
+   * Whether the password is known to match this stored hash. After a password change the stored hash is different, so
+   * old entries no longer match and need not be cleared.
    */
   has(password: string, secret: string): boolean {
     return (this.#untilMs.get(this.markOf(password, secret)) ?? 0) > this.#nowMs()

@@ -12,7 +12,7 @@ const WRONG = 'the user name or the password is wrong'
 
 const UNNAMED = 'the broker has users, and the client gives no user name; connect with a user name and its password'
 
-/** Compared with the password if there is no such user. No password matches it. */
+/** Stands in for the stored hash if there is no such user, or the user has no password. No password matches it. */
 const NO_SECRET = 'none'
 
 /** Which clients a broker without users serves. */
@@ -30,7 +30,7 @@ export class PasswordAuthentication implements Authentication {
   readonly #turns = new HashingTurns()
   readonly #known: KnownPasswords
   readonly #failures: FailedAttempts
-  /** Slow checks of passwords that run or wait, by the mark of the password. */
+  /** Slow checks of passwords that run or wait, by an HMAC of user name, password and stored hash. */
   readonly #looks = new Map<string, Promise<boolean>>()
 
   /**
@@ -99,9 +99,9 @@ export class PasswordAuthentication implements Authentication {
 
   /**
    * Checks the password with the slow hash. Concurrent checks of the same user name and password share the result,
-   * including retries of clients that gave up waiting. This matters after a restart, when all clients with chosen
-   * passwords reconnect at once and retry every few seconds. Checks are never shared between two user names, because
-   * their timing could then reveal which names exist.
+   * including retries of clients that gave up waiting. This matters after a restart, when all clients reconnect at once
+   * and retry every few seconds. (Generated passwords need no slow hash.) Checks are never shared between two user
+   * names, because their timing could then reveal which names exist.
    */
   #look(username: string, password: string, secret: string): Promise<boolean> {
     const mark = this.#known.markOf(password, `${username}\0${secret}`)
@@ -119,7 +119,7 @@ export class PasswordAuthentication implements Authentication {
   }
 }
 
-/** Whether the client counts as anonymous: that is allowed, and the client has no token and names no known user. */
+/** Whether anonymous clients are allowed and this client is one: it has no token and names no known user. */
 function isAnonymous(users: Users, { credentials, token, certificateName }: Claim): boolean {
   if (!users.admitsAnonymous || token !== undefined) return false
   const name = credentials?.username ?? certificateName

@@ -3,8 +3,8 @@ import { promisify } from 'node:util'
 import { GomqError } from '@gomq/protocol'
 
 /**
- * Parameters for new passwords, as OWASP recommends: 16 MiB, and a fifth of a second of one core. Each hash is stored
- * with its own parameters.
+ * scrypt parameters for new passwords, as OWASP recommends. One hash takes 16 MiB and 0.2 s of one core. Each hash is
+ * stored with its own parameters.
  */
 const SCRYPT = { ln: 14, r: 8, p: 5 } as const
 const SALT_BYTES = 16
@@ -80,7 +80,10 @@ export function isGeneratedPassword(password: string, secret: string): boolean {
   return isSame(Buffer.from(secretOfGenerated(password)), Buffer.from(secret))
 }
 
-/** Whether the password matches the hash. For a hash of another kind it returns false, but takes just as long. */
+/**
+ * Whether the password matches the hash. If `secret` is neither a scrypt nor a Mosquitto hash, returns false after the
+ * same time, so that the timing reveals nothing.
+ */
 export async function isPassword(password: string, secret: string): Promise<boolean> {
   const [, rounds, digestSalt, ofDigest] = /^mosquitto\$(\d+)\$([^$]+)\$(.*)$/.exec(secret) ?? []
   if (ofDigest !== undefined)

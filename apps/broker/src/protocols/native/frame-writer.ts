@@ -3,11 +3,10 @@ import { JOINED_FRAME_BYTES_MAX } from '../../limits.js'
 
 /**
  * Collects the packets of one step and returns them in few chunks. Small frames are joined into one chunk. The payload
- * of a large DELIVER or HANDOUT is not copied from the log's memory. One write of a hundred joined frames takes a
- * seventh of the time of a hundred writes, and a third of the time of one `writev`.
+ * of a large DELIVER or HANDOUT is a chunk of its own, so it is not copied. One write of a hundred joined frames takes
+ * a seventh of the time of a hundred writes, and a third of the time of one `writev`.
  */
 export class FrameWriter {
-  /** Finished chunks. */
   #chunks: Uint8Array[] = []
   /** Small frames since the last large one. */
   #small: Uint8Array[] = []
@@ -46,8 +45,8 @@ export class FrameWriter {
 }
 
 /**
- * Remembers the last encoded delivery. The subscribers of a topic mostly get the same frame one after another, and
- * encoding it for each of ten thousand would stop the event loop twice as long.
+ * Remembers the last encoded delivery. The subscribers of a topic mostly get the same frame, one after another. With
+ * ten thousand subscribers, encoding the frame for each of them would block the event loop twice as long.
  */
 class SharedFrames {
   #head: { readonly subscriptionId: number; readonly payloadBytes: number; readonly bytes: Uint8Array } | undefined

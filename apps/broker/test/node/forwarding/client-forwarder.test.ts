@@ -87,7 +87,7 @@ test('when a client closes its connection, the leader learns it after everything
   client.end()
   expect(await witness.texts(1)).toEqual(['last'])
   await vi.waitFor(() => expect(wires[1]!.pendingBytes).toBe(0))
-  // The leader has freed the client's place, so one more client from this address can connect.
+  // The leader no longer counts the closed connection, so one more client from this address can connect.
   await vi.waitFor(async () => void (await connect()), { timeout: 5_000 })
 })
 
@@ -138,7 +138,7 @@ test.each([
     leader: { id: 'b1', addresses: { tcp: '', http: '', replication }, epoch: 1 as Epoch },
     accept: vi.fn(() => ({ handleBytes() {}, handleProgress() {}, handleClosed() {} })),
   }
-  // Other clients wait before this one.
+  // `open` waits for `takeTurn`, as if other clients were ahead of this one in the queue.
   let takeTurn = () => {}
   const turn = new Promise<void>((resolve) => {
     takeTurn = resolve

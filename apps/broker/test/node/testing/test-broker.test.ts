@@ -80,7 +80,7 @@ test('a test broker in memory starts in a moment', async () => {
   await warmUp.stop()
   const startedMs = performance.now()
   await using broker = await startTestBroker()
-  // It takes less than 100 ms on an idle machine. The limit allows for a busy one.
+  // The start takes less than 100 ms on an idle machine. The limit allows for a busy one.
   expect(performance.now() - startedMs).toBeLessThan(1_000)
   expect(broker.isRunning).toBe(true)
 })

@@ -98,7 +98,7 @@ test('clients that reconnect while their password is being checked do not take t
   const authentication = new PasswordAuthentication(OPEN, Date.now)
   const secret = await authentication.secretOf('correct horse')
   const users = usersOf({ ann: secret, bob: secret })
-  // More logins than may wait for hashing. They are identical, so they share one check.
+  // These are more logins than the hashing queue can hold. They are identical, so they share one check.
   const again = Array.from({ length: 300 }, () => authentication.identify(users, claim('ann', 'correct horse')))
   expect(await authentication.identify(users, claim('bob', 'correct horse'))).toBe('bob')
   expect(new Set(await Promise.all(again))).toEqual(new Set(['ann']))

@@ -10,7 +10,7 @@ test('while a subscriber to # reads retained messages as fast as they arrive, ot
   const bench = await MqttBroker.open()
   const writer = await bench.connected('writer')
   for (let i = 1; i < TOPICS; i++) writer.say(message(`t/${i}`, 'x', { qos: 0, retain: true }))
-  // All of them are stored when the last one is acknowledged.
+  // When this last message is acknowledged, all earlier ones are stored, too.
   writer.say(message('t/0', 'x', { retain: true }))
   expect(await writer.next()).toBe('puback 1')
 

@@ -246,7 +246,7 @@ describe.each(seeds)('seed %i', (seed) => {
     )
     if (!isMixed) expect(doubled).toEqual([])
 
-    // The sessions must not hold any of the messages either.
+    // The sessions must be empty now: after a reconnect, no message may arrive again.
     for (const client of clients) client.lose()
     await connectAll()
     await turns(60)

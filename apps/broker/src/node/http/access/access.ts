@@ -44,8 +44,8 @@ export async function admit(
   }
   const { users } = broker
   if (users === undefined) {
-    // Until the broker has read the log, it knows no users and cannot authenticate. It can only report its own state
-    // and the cluster's, which an operator on this machine may need.
+    // Until the broker has read the log, it knows no users and cannot authenticate. It still answers GET and HEAD from
+    // this machine, because an operator may need the state of the broker and the cluster.
     if (isOnThisMachine(request) && isQuestion(request)) return letIn(request, new Requester())
     throw new GomqError(
       'UNAVAILABLE',
@@ -63,7 +63,7 @@ export async function admit(
       : claim.certificateName
   const name = await authentication?.identify(users, { ...claim, certificateName, remote })
   const authorizer = new UserAuthorizer(users)
-  // The first user may be added while the body is still arriving, so the requester gets an authorizer anyway.
+  // There are no users, but the requester still gets an authorizer: a user may be added while the body arrives.
   if (users.count === 0) return letIn(request, new Requester(authorizer))
   const identity = name === undefined ? (hasAnonymous ? NOBODY : undefined) : authorizer.identify(name, null)
   if (identity === undefined)

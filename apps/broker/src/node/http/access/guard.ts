@@ -7,9 +7,9 @@ import type { FastifyRequest } from 'fastify'
 export type GuardedRequest = Pick<FastifyRequest, 'headers'> & { readonly raw: Pick<IncomingMessage, 'socket'> }
 
 /**
- * Refuses requests that a foreign web page could make a browser send here. These are requests for a foreign host name,
- * which DNS rebinding can point at this machine, and requests from another origin (CSRF). IP addresses and `localhost`
- * cannot be rebound.
+ * Refuses requests that a foreign web page could make a browser send here. There are two kinds: requests from another
+ * origin (CSRF), and requests for an unknown host name, which an attacker may have pointed at this machine (DNS
+ * rebinding). IP addresses and `localhost` cannot be rebound.
  *
  * @param hostNames  further host names of this broker, in lower case
  * @param origins    other origins whose pages are allowed, in lower case
@@ -32,8 +32,8 @@ export function browserGuard(
         'the Host header names a host that is not this broker; use its address, or add the name to --http-hosts',
       )
     }
-    // A proxy may have terminated TLS, so https is accepted too. Some clients, such as Paho's for Python, always send
-    // https.
+    // A proxy may have terminated TLS, so an https origin is accepted too. Some clients, such as Paho's for Python,
+    // always send an https origin.
     const own = [`${scheme}://${host.toLowerCase()}`, `https://${host.toLowerCase()}`]
     const isOwn = origin === undefined || own.includes(origin.toLowerCase())
     if (!isOwn && !origins.includes(origin.toLowerCase())) {

@@ -13,8 +13,8 @@ export class PassedCertificates {
   readonly #secrets: readonly string[]
 
   /**
-   * @param secrets  the cluster's secret, in each form that releases use; if empty, names cannot be signed and are not
-   *   forwarded
+   * @param secrets  the cluster's secret, and its form in older releases if that differs; if empty, names cannot be
+   *   signed and are not forwarded
    */
   constructor(secrets: readonly string[]) {
     this.#secrets = secrets
@@ -42,8 +42,8 @@ export class PassedCertificates {
   }
 
   /**
-   * Proofs that are valid only for this name with this request. Older releases check only the first one, and use the
-   * last form of the secret.
+   * One HMAC for each form of the secret, valid only for this name, method and URL. The order is reversed, because
+   * older releases check only the first HMAC and know only the last form of the secret.
    */
   #proofsOf({ method, url }: FastifyRequest, name: string): string[] {
     const text = JSON.stringify([CERTIFICATE_HEADER, method, url, name])

@@ -2,9 +2,9 @@ import type { IncomingMessage } from 'node:http'
 import type { Server, Socket } from 'node:net'
 
 /**
- * Passes a request to the server again, without its upgrade headers, which a server may ignore (RFC 9110, 7.8). As soon
- * as there is a listener for WebSocket, Node.js does not handle any request that asks for an upgrade. Java's client,
- * for example, asks for HTTP/2 in its first request.
+ * Passes a request to the server again, without its upgrade headers, which a server may ignore (RFC 9110, 7.8). This is
+ * needed because Node.js gives all requests for any upgrade to the WebSocket listener, not to the routes. Java's
+ * client, for example, asks for an upgrade to HTTP/2 in its first request.
  *
  * @param head  bytes received after the headers
  */

@@ -27,8 +27,8 @@ export class Requester {
 
   /**
    * @param authorizer  undefined: everything is allowed
-   * @param recheck     rejects if the requester's credentials are no longer valid; undefined: the engine checks that
-   *   itself
+   * @param recheck     rejects if the requester's token is no longer valid; undefined without a token, because the
+   *   engine itself notices changes of users and passwords
    */
   constructor(authorizer?: UserAuthorizer, identity: Identity = ANYBODY, recheck?: () => Promise<string> | undefined) {
     this.#authorizer = authorizer
@@ -38,7 +38,7 @@ export class Requester {
   }
 
   /**
-   * Checks at intervals that the requester's token is still valid, for a streamed answer.
+   * Checks at intervals, while an answer is streamed, that the requester's token is still valid.
    * @returns a function that stops the checks
    */
   whileKnown(onUnknown: (error: GomqError) => void): () => void {
@@ -68,7 +68,6 @@ export class Requester {
     return this.#refusalToRead(filter) === undefined || this.#refusalToManage(filter) === undefined
   }
 
-  /** Whether the requester may read the topic. */
   mayRead(topic: string): boolean {
     return this.#refusalToRead(topic) === undefined
   }
@@ -78,7 +77,6 @@ export class Requester {
     return filters.every((filter) => this.#refusalToManage(filter) === undefined)
   }
 
-  /** Whether the requester may publish to the topic. */
   mayPublish(topic: string): boolean {
     return this.#authorizer?.mayPublish(this.#identity, topic) === undefined
   }
@@ -131,8 +129,8 @@ export class Requester {
   }
 
   /**
-   * Asserts that the route has checked its right. Called after the route has run, so any test of the route finds a
-   * missing check.
+   * Asserts that the route has checked its right. Called after every run of a route, so a route that forgets the check
+   * fails in any of its tests.
    */
   checkAsked(right: RequiredRight): void {
     invariant(
@@ -174,7 +172,7 @@ export function requesterOf({ raw }: FastifyRequest): Requester {
   return requester
 }
 
-/** Whether {@link requesterOf} may be called. On a route with the right `open`, true only if the user may monitor. */
+/** Whether {@link requesterOf} may be called. On an `open` route, true only if the request has the right `monitor`. */
 export function isLetIn({ raw }: FastifyRequest): boolean {
   return REQUESTERS.has(raw)
 }

@@ -7,8 +7,8 @@
  *   checks it
  * - `administer`: the right to administer everything
  * - `monitor`: the role `monitor`, or the right to administer everything
- * - `login`: to be the user that the request is about, proved by the password, or an administrator; the route checks
- *   it. A token is not enough.
+ * - `login`: the requester must be an administrator, or must send the password of the user that the request is about;
+ *   the route checks it. A token is not enough.
  * - `users`: like `administer`, but a token is not enough
  */
 export type RequiredRight =

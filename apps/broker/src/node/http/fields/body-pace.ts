@@ -9,7 +9,7 @@ const REQUEST_TIMEOUT_MS = 30_000
  */
 const BODY_BYTES_PER_SEC_MIN: number = 16 * 1024
 
-/** Interval between checks, and thus how late a slow body may be noticed. */
+/** Interval between checks. A slow body may be noticed this much too late. */
 const LOOK_INTERVAL_MS = 5_000
 
 interface Body {

@@ -32,7 +32,7 @@ export type Parsed<Table extends FieldTable> = {
       : never
 }
 
-/** Characters of an unknown name that the error message repeats. */
+/** Largest number of characters of an unknown field name that an error message quotes. */
 const NAME_SHOWN_MAX = 80
 
 /** Throws the error for an invalid value. */

@@ -4,8 +4,9 @@ import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { HeldBytes } from './held-bytes.js'
 
 /**
- * Accepts only JSON bodies. Each body and all together have a size limit. A body must be valid UTF-8, and must not have
- * names that could change a prototype. An integer that a double cannot represent exactly becomes a bigint.
+ * Accepts only JSON bodies. There is a size limit for each body, and one for all bodies together. A body must be valid
+ * UTF-8, and must not have keys such as `__proto__`, which could change a prototype. An integer that a double cannot
+ * represent exactly becomes a bigint.
  *
  * @param bytesMax  largest body
  */

@@ -15,7 +15,7 @@ const BARE_WILDCARD = /[?&](?:topic|filter)=(?:[^&]*(?:\/|%2f))?\+(?:\/|%2f|&|$)
  */
 export function parseQuery<Table extends FieldTable>(request: FastifyRequest, table: Table): Parsed<Table> {
   try {
-    // The query parser treats an invalid escape as plain text, so check it here.
+    // The query parser treats an invalid escape as plain text, so the escapes are checked here.
     if (request.url.includes('%')) decodeURIComponent(request.url)
   } catch (cause) {
     throw new GomqError('INVALID_ARGUMENT', 'the query is not valid percent-encoded UTF-8', { cause })

@@ -63,8 +63,8 @@ export class DeadLetters {
   }
 
   #letterOf(offset: Offset, letterOffset: Offset, batch: Uint8Array): Omit<DeadMessageJson, 'offset' | 'letterOffset'> {
-    // The message is itself the dead letter of another group. Its other fields describe the attempts of that group, so
-    // they are left out.
+    // The message is itself the dead letter of another group. Its cause, attempts and time of death belong to that
+    // group, so they are left out.
     if (letterOffset === offset) return { ...NO_LETTER, topic: topicOf(batch), key: letterIn(batch, offset).key }
     return this.#broker.listing.isDead(topicOf(batch), batch) ? NO_LETTER : letterIn(batch, letterOffset)
   }

@@ -37,7 +37,7 @@ const offsets: Field<Offset[]> = {
 const CHANGE_FIELDS = { name: ONE_GROUP, offsets }
 const CHANGE_QUERY = { dryRun: flag('Whether to say only how many messages there are, and change nothing.') }
 
-/** The functions that find messages of each kind. */
+/** For each kind of message, the methods of `Listing` that find it: among given offsets, or in the whole group. */
 const KINDS = {
   dead: { among: 'deadAmong', all: 'deadOf' },
   waiting: { among: 'waitingAmong', all: 'waitingOf' },
@@ -155,8 +155,8 @@ type ChangeDead = (offsets: readonly Offset[]) => Promise<number>
 
 /** Changes all messages that exist now, in several steps. */
 async function changeAll(broker: Broker, name: string, kind: keyof typeof KINDS, change: ChangeDead): Promise<number> {
-  // A redriven message may die again during this loop. Its offset is then below `from`, and its new dead letter is at
-  // or above `end`, so it is not changed twice.
+  // No message is changed twice, even if it is redriven and dies again during this loop. Its offset is then below
+  // `from`. Its new dead letter, which the group may also read, is at or above `end`.
   const end = broker.highWatermark
   let changed = 0
   for (let from = 0; ; await setImmediate()) {

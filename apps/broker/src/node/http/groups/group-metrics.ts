@@ -6,8 +6,8 @@ import { smallestAbove } from '../operating/listing-page.js'
 import { groupBacklog } from './group-json.js'
 
 /**
- * Largest number of groups in the metrics; the first ones by name are taken. Each group has about a dozen samples, and
- * a metrics database keeps every name that it has ever seen.
+ * Largest number of groups in the metrics; the first ones by name are taken. The limit protects the metrics database:
+ * each group adds about a dozen series, and the database keeps every name that it has ever seen.
  */
 export const GROUPS_TOLD_MAX = 200
 
@@ -22,7 +22,7 @@ interface GroupMetric extends Omit<Metric, 'samples'> {
   numberOf(group: MeasuredGroup): number
 }
 
-/** The metrics of each group. Their label `group` is its name. Counts begin when the broker begins to lead. */
+/** The metrics of each group. The label `group` holds the group's name. Counts begin when the broker begins to lead. */
 export const GROUP_METRICS: readonly GroupMetric[] = [
   {
     name: 'gomq_group_members',

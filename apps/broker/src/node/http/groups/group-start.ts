@@ -17,7 +17,7 @@ const STORED_READ_BYTES = 16 * 1024
 
 const EXPECTED = `'new', 'earliest', {"offset": 812} or {"time": 1767225600000}, in milliseconds since 1970`
 
-/** The position at which a group starts, in the form of the Node.js client. */
+/** The field for the position at which a group starts. It has the same format as in the Node.js client. */
 export function startField(description: string, byDefault?: 'new'): Field<StartPosition> {
   const whole = { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER }
   return {
@@ -39,7 +39,7 @@ export function startField(description: string, byDefault?: 'new'): Field<StartP
 }
 
 /**
- * The offset of a start position. A time before the log gives the start of the log.
+ * The offset of a start position. A position before the oldest stored message gives the log start offset.
  * @throws GomqError OFFSET_OUT_OF_RANGE
  */
 export async function offsetOf(broker: Broker, start: StartPosition): Promise<Offset> {

@@ -63,8 +63,7 @@ export function groupsRoutes(broker: Broker, held: HeldBytes): Route[] {
             )
           managesGroup(requester, known?.settings.filters ?? [])
           managesGroup(requester, textsOf(change.filters))
-          // Without this check, a user could make the group publish dead letters to a topic to which the user may not
-          // publish.
+          // Otherwise a user could use dead letters to write to a topic without the right to publish there.
           if (typeof change.deadLetterTopic === 'string' && change.deadLetterTopic !== deadLetterTopicOf(name))
             requester.publishes(change.deadLetterTopic)
         }

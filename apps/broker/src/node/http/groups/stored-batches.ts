@@ -4,7 +4,7 @@ import type { Broker } from '../../../broker.js'
 /** Bytes of one read. Messages that died together are mostly close together in the log. */
 const READ_BYTES = 16 * 1024
 
-/** Finds messages in the log by offset. Keeps the last read, so ascending offsets that are close need only one read. */
+/** Finds messages in the log by offset. Caches the last read, so nearby offsets in ascending order need only one. */
 export class StoredBatches {
   readonly #broker: Broker
   #batches: readonly Uint8Array[] = []

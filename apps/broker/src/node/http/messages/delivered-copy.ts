@@ -10,7 +10,7 @@ const READS_MAX = 16
  * Finds the offset that a delayed message got when it was delivered. That is the first message of its topic with the
  * same publish time, key and value.
  * @param delayed  the batch that held the message at `offset` while it was delayed
- * @returns undefined if the message was cancelled or removed, or is too far away
+ * @returns undefined if the message was cancelled or removed, or was not found within {@link READS_MAX} reads
  */
 export async function deliveredCopy(
   broker: Broker,

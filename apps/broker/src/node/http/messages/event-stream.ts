@@ -60,7 +60,7 @@ export class EventStream implements SubscriptionReader {
     response.on('error', () => this.#finish())
   }
 
-  /** Sets the subscriber. From now on the stream owns it. */
+  /** Sets the subscriber. The stream ends the subscriber when the stream itself ends. */
   use(subscriber: LocalSubscriber): void {
     this.#subscriber = subscriber
     if (this.#isOver) subscriber.end()
@@ -117,8 +117,9 @@ export class EventStream implements SubscriptionReader {
   }
 
   /**
-   * The `id:` line from which a client resumes after this event. While retained messages are sent, the id points to the
-   * start of the stream, so that a resumed stream sends them again. A message that is not in the log has no id.
+   * The `id:` line of an event. A client that reconnects resumes after this id. While retained messages are sent, the
+   * id points to the start of the stream, so that a resumed stream sends them again. A message that is not in the log
+   * has no id.
    */
   #idLine(offset: number): string {
     if (!this.#isRetainedDone) return this.#startOffset > 0 ? `id: ${this.#startOffset - 1}${RETAINED_MARK}\n` : ''
@@ -126,7 +127,7 @@ export class EventStream implements SubscriptionReader {
   }
 
   /**
-   * Writes text, and returns whether all data was sent. If not, a `drain` event follows.
+   * Writes text. Returns false if the stream has ended, or if its buffer is full; in that case `drain` follows.
    * @throws GomqError LIMIT_EXCEEDED
    */
   #write(text: string): boolean {

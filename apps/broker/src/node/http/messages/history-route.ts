@@ -181,7 +181,7 @@ async function storedPart(broker: Broker, requester: Requester, topic: string, o
     expiresAt: isExpiring ? appendTimeMsOf(batch) + ttlMsOf(batch) : null,
     user,
     clientId: requester.isMonitor ? clientId : null,
-    // If the publisher is known, the message is not from a schedule, whatever its headers say.
+    // Any client can set the schedule header. So it counts only if the message has no known publisher.
     schedule: user === null && clientId === null ? textIn(headers?.[SCHEDULE_HEADERS.name]) : null,
   }
 }

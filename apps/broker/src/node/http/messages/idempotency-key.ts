@@ -40,8 +40,8 @@ export const IDEMPOTENCY_KEY: Field<string> = {
 
 /**
  * The producer id for a key: the first 53 bits of its SHA-256, never 0. This producer has only one batch, with sequence
- * 0. If there is a user, the producer has an epoch that no client uses.
- * @param user  the user who sends the key, since different users may use the same key; undefined: no user
+ * 0. If there is a user, the producer gets a reserved producer epoch, so that no client can pose as this producer.
+ * @param user  hashed with the key, because different users may use the same key; undefined: no user
  */
 export function producerOfKey(key: string, user?: string): { producerId: ProducerId; producerEpoch: number } {
   const digest = createHash('sha256')
@@ -62,7 +62,7 @@ export function producerOfKey(key: string, user?: string): { producerId: Produce
  * @throws GomqError UNAVAILABLE             the message may be stored or not; the same request can be sent again
  */
 export async function publishOnce(broker: Broker, batch: Uint8Array): ReturnType<Broker['localPublisher']['publish']> {
-  // The log owns the batch after it is published.
+  // The log owns the batch after this call, so the code below must not change it.
   const ack = await broker.localPublisher.publish(batch).catch((error: unknown) => {
     // The producer of a key has only one batch. This error means that the new batch starts at the same sequence number,
     // but has more messages.

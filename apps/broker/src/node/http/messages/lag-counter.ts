@@ -5,14 +5,14 @@ import { LongWork } from '../long-work.js'
 
 /** Largest number of batches that are checked for one answer. */
 const STEPS_MAX = 500_000
-/** Each reader may check at least this many batches, so that its first waiting message is usually found. */
+/** Batches checked for each position even after {@link STEPS_MAX}. Usually enough to find the oldest message. */
 const STEPS_MIN = 1_000
 
 /** How far a reader of some topics is behind. */
 export interface Backlog {
   /** Number of waiting messages. If `isLagExact` is false, it includes the messages of all topics. */
   readonly lag: number
-  /** Messages that were counted. Less than `lag` only if `isLagExact` is false. */
+  /** Lower bound of the waiting messages. Less than `lag` only if `isLagExact` is false. */
   readonly lagMin: number
   /** Age of the oldest waiting message; 0 if there is none. An upper bound if `isLagExact` is false. */
   readonly lagSec: number

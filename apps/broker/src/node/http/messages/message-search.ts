@@ -26,7 +26,8 @@ const READ_BYTES = 256 * 1024
 /** Largest size of a part of the log that is searched in one go. A single batch may be larger. */
 const PART_BYTES_MAX = 2 * 1024 * 1024
 /**
- * Number of offsets in the first part that is searched. Later parts grow or shrink with the bytes in the previous one.
+ * Number of offsets in the first part that is searched. The number is raised after a part with few bytes, and lowered
+ * after a part that was too large.
  */
 const PART_OFFSETS = 64
 const PART_OFFSETS_MAX = 1_000_000
@@ -95,8 +96,8 @@ export class MessageSearch {
     for (;;) {
       const start = Math.max(offset ?? 0, this.#broker.logStartOffset)
       if (end <= start) return { items, next: undefined }
-      // The first part is always searched to its end. So a repeated search reaches the start of the log, however short
-      // its time is.
+      // The timeout does not end the search before one part is done. So each request makes progress, however short its
+      // timeout is, and repeated requests reach the start of the log.
       if (items.length === limit || (part.isOver && end < first)) return { items, next: end }
       const read = await part.search(Math.max(start, end - offsets), end)
       if (read === undefined) {
@@ -199,7 +200,7 @@ class LogPart {
       const offset = records.offsetAt(index)
       if (offset >= to) return
       const deliverAt = isWaiting ? listing.delayedUntil(offset) : null
-      // A delayed message that was delivered is stored a second time, at another offset.
+      // Skips a delayed message that no longer waits. If it was delivered, the search finds it at its new offset.
       if (deliverAt === undefined || (this.#request.offset ?? offset) !== offset) continue
       const record = decoded(() => records.record(index))
       const preview = record && this.#previewOf(record)

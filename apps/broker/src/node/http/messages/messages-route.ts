@@ -25,10 +25,7 @@ export interface MessagePage {
   readonly message_list: MessageJson[]
   /** Start of the next page; missing if this page has reached the end of the log. */
   readonly next?: number
-  /**
-   * Offsets (`to` is exclusive) from the requested start up to the log start offset, which retention has removed.
-   * Missing if there are none.
-   */
+  /** Requested offsets that retention has removed; `to` is the log start offset, exclusive. Missing: none. */
   readonly missed?: { readonly from: number; readonly to: number }
 }
 
@@ -107,8 +104,8 @@ async function readPage({ broker, topic, from, limit, valueLength, hold }: PageR
   let begin = at
   do {
     const read = await readFrom(broker, topic, at)
-    // Offsets are reported as missed only at the start of a page, so that they are reported in the right place. If the
-    // page already has messages, it ends here.
+    // `missed` can only describe a gap before the first message of a page. So a page that already has messages ends at
+    // the gap, and the next page reports it.
     if (read.from > at && messages.length > 0) return page(at)
     if (read.from > at) begin = read.from
     for (const batch of read.batches) {
@@ -123,7 +120,8 @@ async function readPage({ broker, topic, from, limit, valueLength, hold }: PageR
           messages.push(valueLength === undefined ? message : withShortValue(message, valueLength))
         }
       }
-      // The next request finds out whether this topic has more messages. The rest of the log may be long and have none.
+      // A full page ends without checking whether the topic has more messages, because that could mean reading the
+      // whole rest of the log. The next request finds out.
       const next = nextOffsetOf(batch)
       if (bytes >= ANSWER_BYTES_MAX || messages.length === limit) return page(next < end ? next : undefined)
     }

@@ -79,7 +79,7 @@ const MESSAGE_FIELDS: {
   headers,
 }
 
-/** Accepts any value, because `delayFrom` checks the two fields together. */
+/** Accepts any value, because `delayFrom` checks `delayMs` and `deliverAt` together. */
 function unchecked(value: unknown): unknown {
   return value
 }

@@ -178,8 +178,8 @@ async function store(
 }
 
 /**
- * Marks a batch that has no producer with its user, so that the history of its messages can name the publisher. Batches
- * of MQTT clients are marked with their client in the same way.
+ * Writes a hash of the user's name into a batch that has no producer id, so that the history of its messages can name
+ * the publisher. Batches of MQTT clients identify their client in the same way.
  */
 function markPublisher(broker: Broker, batch: Uint8Array, user: string | undefined): void {
   if (user === undefined) return

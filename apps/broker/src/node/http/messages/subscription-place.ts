@@ -8,8 +8,8 @@ export interface SubscriptionPlace {
 }
 
 /**
- * Encodes the position as opaque text for a query. The encoded client key always contains one NUL; a second NUL
- * separates it from the name.
+ * Encodes the position as opaque text for a query. `clientId` is a session key, which may include a user. The text is
+ * `<user> NUL <client id> NUL <name>` in base64url; the user may be empty.
  */
 export function encodePlace({ clientId, name }: SubscriptionPlace): string {
   const key = clientId.includes('\0') ? clientId : `\0${clientId}`

@@ -142,7 +142,8 @@ function isDelayed(broker: Broker, batch: Uint8Array): boolean {
 }
 
 /**
- * The dry run of deleting a topic. Deleting removes what a policy that keeps nothing would, plus the retained message.
+ * The dry run of deleting a topic. It is computed as the dry run of a policy that keeps nothing. The bytes that such a
+ * policy would still keep, such as the retained message, are added.
  */
 async function whatWouldGo(topic: string, dryRun: PolicyDryRun | undefined, broker: Broker) {
   if (dryRun === undefined)

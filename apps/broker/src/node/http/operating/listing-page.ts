@@ -68,7 +68,10 @@ export function pageOf<Entry>(
   return { items, next: placeOf(items.at(-1)!) }
 }
 
-/** The entries whose position is above `after` (undefined: all), in order. For lists that can be sorted at once. */
+/**
+ * The entries whose position is above `after` (undefined: all), in order. For lists that are short enough to sort
+ * without a pause.
+ */
 export function sortedAbove<Entry>(
   entries: Iterable<Entry>,
   after: string | undefined,

@@ -141,8 +141,8 @@ function* topicNames(broker: Broker): Generator<string | undefined> {
   for (const [topic] of listing.retained()) yield topic
   const isGone = new Map<string, boolean>()
   for (const topic of broker.knownTopics()) {
-    // Only a topic with its own policy can have been deleted. Names of other topics stay in the index until their
-    // segments are removed.
+    // The index keeps the name of a topic until its segments are removed, even if the topic was deleted. Deleting
+    // creates a policy for exactly that topic, so only topics with their own policy are checked.
     const before = listing.policy(topic)?.before ?? 0
     if (before > 0 && !isGone.has(topic)) isGone.set(topic, !broker.knowsTopicFrom(topic, before as Offset))
     yield topic.startsWith(DELAYED_PREFIX) || isGone.get(topic) === true ? undefined : topic
@@ -195,7 +195,7 @@ function ownerOf(key: string): Owner {
   return user === null ? { clientId } : { clientId, user }
 }
 
-/** If the session was removed after its client id was found, it is returned as one that is about to end. */
+/** A session that was removed after its key was listed is shown as one that has just expired. */
 function sessionJson(broker: Broker, key: string) {
   const session = broker.listing.session(key)
   return {

@@ -14,8 +14,8 @@ interface StatMetric extends Omit<Metric, 'samples'> {
 }
 
 /**
- * The metrics by their names in `Broker.stats`, in the order of the output. Counts start with the process, and counts
- * of client traffic when the broker becomes leader.
+ * The metrics by their names in `Broker.stats`, in the order of the output. Counts of client traffic start when the
+ * broker becomes leader, all others when the process starts.
  */
 export const METRICS: { readonly [stat: string]: StatMetric } = {
   connections: { name: 'gomq_connections', help: 'Clients that are connected.' },
@@ -235,7 +235,7 @@ export class Metrics {
 function statMetrics(stats: Readonly<Record<string, number>>, clients: ClientMeasures | undefined): Metric[] {
   const metrics = Object.entries(METRICS).flatMap(([stat, { name, help, isByProtocol }]): Metric[] => {
     const value = stats[stat]
-    // Metrics of a cluster are left out if the broker has none.
+    // Not every broker has every number: without a cluster, for example, the cluster's numbers are missing.
     if (value === undefined) return []
     const samples = isByProtocol
       ? [...(clients?.traffic ?? [])].map(([protocol, { stats }]) => ({ labels: { protocol }, value: stats[stat]! }))

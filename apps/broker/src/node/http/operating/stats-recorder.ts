@@ -26,13 +26,11 @@ export class StatsRecorder {
     this.#timer = setInterval(() => this.measure(), SAMPLE_INTERVAL_MS).unref()
   }
 
-  /** Stops measuring. */
   close(): void {
     clearInterval(this.#timer)
     this.#delay.disable()
   }
 
-  /** Takes a sample and adds it to the history. */
   measure(): void {
     const { stats } = this.#broker
     const counts = countsOf(this.#broker)
@@ -101,7 +99,7 @@ function countsOf({ stats, clientMeasures }: Broker): Counts | undefined {
   }
 }
 
-/** The growth of the totals since `last`. A broker that leads again counts from 0. */
+/** The growth of the totals since `last`. If a total has fallen, the broker leads again and has counted from 0. */
 function growthOf(now: Counts, last: Counts): Counts {
   const isAnew = Object.entries(now).some(([name, count]) => count < last[name as keyof Counts])
   if (isAnew) return now

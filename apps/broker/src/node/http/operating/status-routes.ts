@@ -9,7 +9,7 @@ import type { Route } from '../route.js'
 
 const REASON: JsonSchema = { type: 'string', description: 'Why publishes are not accepted, and what to do.' }
 
-/** `GET /version`: the broker's version, and that of the gomqctl released with it. */
+/** `GET /version`: the version of the broker, and the version of the gomqctl released with it. */
 export function versionRoute(): Route {
   return {
     method: 'GET',

@@ -10,8 +10,8 @@ import { listingRoute } from './listing-route.js'
 const NAME_LENGTH_MAX = 65_535
 /**
  * While levels are sorted, one of these characters is appended to each level's name. It marks whether the level is a
- * topic or has levels below it. No topic name contains the first character, and both sort before all others. So the two
- * entries of the same name are neighbours.
+ * topic or has levels below it. No topic name contains NUL, and both characters sort before all others. So a level that
+ * is both has its two entries next to each other.
  */
 const [IS_TOPIC, HAS_LEVELS] = ['\0', '\u0001']
 

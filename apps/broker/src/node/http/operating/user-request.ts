@@ -12,7 +12,7 @@ import {
 } from '../fields/field.js'
 import { amount, durationMs } from './policy-request.js'
 
-/** Longest name that is accepted here. The engine checks whether it is valid. */
+/** Longest name that a request may contain. The engine does the other checks of a name. */
 const NAME_LENGTH_MAX = 1024
 const FILTERS_MAX = 1000
 const PASSWORD_LENGTH_MIN = 8

@@ -15,7 +15,7 @@ const ROUTES = httpRoutes({
 interface Sample {
   readonly query?: string
   readonly body?: object
-  /** A request that root sends first, to create what the sample needs. */
+  /** A request that the user `root` sends first, to create what the sample needs. */
   readonly before?: () => readonly [method: string, path: string, body?: object]
 }
 
@@ -171,7 +171,7 @@ test('the log names what was changed, and no dry run', async () => {
   ] as const)
     for (const query of ['?dryRun=true', ''])
       expect((await put(broker, path + query, body)).status, path + query).toBe(200)
-  // A route that does not know `dryRun` does change something, so its change must be in the audit log.
+  // This route ignores `dryRun` and makes the change, so the change must be in the audit log.
   await put(broker, '/v1/roles?dryRun=true', { name: 'r' })
   const changed = lines.filter(({ audit }) => audit === 'changed').map(({ request }) => request)
   expect(changed).toEqual([

@@ -15,9 +15,7 @@ const storedAt = (offset: number, batch: Uint8Array): Uint8Array => {
   return batch
 }
 
-/**
- * Publishes a batch a second time. It was first stored at offset 5; the log now has the batches `stored` from there on.
- */
+/** Publishes a batch again that was first stored at offset 5. `stored` is what the log now has from there on. */
 const again = (batch: Uint8Array, ...stored: Uint8Array[]) => readAgain(batch, Promise.resolve({ batches: stored }))
 
 /** Like `again`, but with the log's answer to the read as a promise. */

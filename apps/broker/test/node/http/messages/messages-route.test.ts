@@ -78,8 +78,8 @@ describe('GET /messages while the start of the log moves', () => {
 })
 
 /**
- * A log with ten messages, each in its own batch. One read returns one batch, and the start of the log moves before a
- * read.
+ * A log with ten messages, each in its own batch. Each read returns one batch. The test can move the log start offset
+ * before each read.
  */
 function movingLog(start: number) {
   const batches = Array.from({ length: 10 }, (_, offset) => {

@@ -121,8 +121,8 @@ describe('GET /v1/subscribe', () => {
   test('needs only a position for a client that does not read, and sends everything when it reads', async () => {
     const started = await startBroker()
     const options = { broker: started.broker, messageBytesMax: 1e6, httpHosts: [], log: pino({ level: 'silent' }) }
-    // Bytes that the server has written and the client has not read count as held. If they exceeded the credit, the
-    // server would end the stream.
+    // `heldBytesMax` limits the bytes that the server has written and the client has not read. It is only a little
+    // above the credit, so a stream that ignored its credit would be ended.
     const server = createHttpServer({ ...options, heldBytesMax: STREAM_CREDIT.bytes + 500_000 })
     onTestFinished(() => server.close())
     await server.listen({ host: '127.0.0.1', port: 0 })

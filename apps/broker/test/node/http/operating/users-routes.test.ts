@@ -90,7 +90,7 @@ test('clients without a user continue while users are added, are listed, and can
   expect(await call(broker, 'POST', '/v1/users', root)).toMatchObject({ status: 200 })
   const publish = () => call(broker, 'POST', '/pub', '{"topic":"a","body":"m"}')
   expect((await publish()).status).toBe(200)
-  // A client that sent credentials while there were no users can still connect now.
+  // Credentials were ignored while there were no users. A client with an unknown name must still be served.
   expect((await get(broker, '/v1/topics', basic('device', 'any'))).status).toBe(200)
   expect((await get(broker, '/v1/topics', basic('root', 'wrong'))).status).toBe(401)
   expect((await call(broker, 'POST', '/v1/users', '{"name":"eve"}')).status).toBe(401)
