@@ -17,7 +17,7 @@ export interface Group {
   readonly lagSec: number
   readonly isLagExact: boolean
   readonly inWork: number
-  /** Since when a consumer has had the first message in work, ms since 1970. */
+  /** When the oldest message that a consumer still works on was handed out, ms since 1970. */
   readonly inWorkSince: number | null
   readonly waiting: number
   readonly dead: number

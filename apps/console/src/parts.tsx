@@ -127,7 +127,7 @@ export function Table<Entry>(props: {
 export interface ChangeProps<Answer> {
   readonly label: string
   readonly request: ChangeRequest
-  /** The question that the second press confirms. With `dryRun` the broker first reports what the change would do. */
+  /** The question that the user must confirm. With `dryRun` the broker first reports what the change would do. */
   readonly question: string | { readonly dryRun: (answer: Answer) => string }
   /** The text that is shown after the change. */
   readonly done: (answer: Answer) => string

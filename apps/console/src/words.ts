@@ -12,7 +12,7 @@ export function messagesText(count: number): string {
   return `${countText(count)} message${count === 1 ? '' : 's'}`
 }
 
-/** A message of the broker as a sentence: with a capital letter and a full stop. */
+/** An error message of the broker as a sentence: with a capital letter and a full stop. */
 export function sentenceOf(message: string): string {
   return `${message.charAt(0).toUpperCase()}${message.slice(1)}.`
 }
@@ -84,7 +84,7 @@ export function summaryOf(publishes: 'refused' | 'waiting' | undefined, troubled
   return troubled === 1 ? 'One group needs you.' : `${troubled} groups need you.`
 }
 
-/** The current message rates in one sentence, or a sentence without them if the user may not see them. */
+/** One sentence about the current message rates. It has no numbers if the rates are not known to this user. */
 export function flowText(inPerSec: number | null | undefined, outPerSec: number | null | undefined): string {
   if (inPerSec == null || outPerSec == null) return 'Programs can publish and consume.'
   if (inPerSec + outPerSec === 0) return 'Programs can publish and consume. Nothing flows at the moment.'

@@ -89,7 +89,7 @@ function Place({ message, hasTopic }: { readonly message: FoundMessage; readonly
   )
 }
 
-/** The beginning of the value. */
+/** A part of the value: its beginning, or the text around the match. */
 export function Preview({ message }: { readonly message: FoundMessage }): JSX.Element {
   const { preview, bytes } = message
   if (preview === null || bytes === 0) return <span class="dim">{bytes === 0 ? 'empty' : bytesText(bytes)}</span>

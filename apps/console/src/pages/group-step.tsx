@@ -119,7 +119,7 @@ export function GroupStep(props: {
 
 /**
  * Failed attempts with their errors.
- * @param last  the group; its error is shown too, unless it is the last error in the list
+ * @param last  holds the newest error, which is shown too unless it is already the last one in `failures`
  */
 function Attempts(props: {
   readonly failures: readonly Failure[]

@@ -11,7 +11,7 @@ export interface MessageHistory {
   readonly user: string | null
   readonly clientId: string | null
   readonly schedule: string | null
-  /** Whether the user may have a delayed message delivered now, or cancel it. */
+  /** Whether the user may cancel a delayed message, or deliver it at once. */
   readonly mayChange: boolean
   readonly groups: readonly GroupHistory[]
   readonly subscriptions: readonly {

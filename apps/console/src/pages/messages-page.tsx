@@ -47,7 +47,7 @@ export function MessagesPage({ hash }: { readonly hash: string }): JSX.Element {
   )
 }
 
-/** Links to topics and groups with this name, and to the message with this offset. */
+/** Links to topics and groups whose names match the text and, if it is a number, to the message at that offset. */
 function Places({ text }: { readonly text: string }): JSX.Element | null {
   const topics = usePolled<Page<{ readonly topic: string }>>(
     urlOf('/v1/topics', { after: placeBefore(text) || undefined, limit: 3 }),

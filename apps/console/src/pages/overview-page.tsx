@@ -8,12 +8,12 @@ import { causesOf, countText, flowText, pageUrl, sentenceOf, summaryOf, troubleO
 import { GroupTable } from './groups-page.js'
 import { RecentLines, useRecent } from './recent-lines.js'
 
-/** Most groups that are highlighted above the table because they need attention. */
+/** Largest number of groups that are highlighted above the table because they need attention. */
 const TROUBLED_MAX = 5
-/** Most groups in the table, which lists the worst ones first. */
+/** Largest number of groups in the table, which lists the worst ones first. */
 const LISTED_MAX = 10
 
-/** If the broker has users, only users with the right to monitor get the reason. */
+/** The answer of `/healthz`. If the broker has users, only those who may monitor get the reason. */
 interface Health {
   readonly publishes?: 'refused' | 'waiting'
   readonly reason?: string

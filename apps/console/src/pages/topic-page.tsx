@@ -7,13 +7,13 @@ import { RequestError } from '../request-error.js'
 import { countText, pageUrl, valueText } from '../words.js'
 import { FoundMessages } from './found-messages.js'
 
-/** Most characters of a value that the list shows. */
+/** Largest number of characters of a value that the list shows. */
 const SHOWN_MAX = 200
 /** Number of new messages that stay on the page while the user watches the topic. */
 const WATCHED_MAX = 100
 const RETRY_MS = 2000
 
-/** The stored messages of a topic, or those that arrive now. Neither changes anything for consumers. */
+/** Shows the stored messages of a topic, or those that arrive now. Viewing them does not affect consumers. */
 export function TopicPage({ topic }: { readonly topic: string }): JSX.Element {
   const [isLive, setLive] = useState(false)
   const [text, setText] = useState('')

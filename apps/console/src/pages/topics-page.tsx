@@ -6,11 +6,11 @@ import { Empty, Heading, Loaded } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { pageUrl, placeBefore } from '../words.js'
 
-/** Number of levels on one page. */
+/** Number of tree entries (topic levels) that one request gets. */
 const LEVELS = 100
 /**
- * If there are at most this many top levels, all of them start open. Further down, only a level without siblings starts
- * open, because each open level costs a request that scans all topic names.
+ * If there are at most this many top levels, all of them are expanded at first. Further down, only a level without
+ * siblings is expanded at first, because each expanded level costs a request that scans all topic names.
  */
 const FEW_LEVELS = 8
 const INTERVAL_MS = 10_000
@@ -66,7 +66,7 @@ interface LevelsProps {
   /** Prefix of the names, ending with a slash; empty for the top levels. */
   readonly under: string
   readonly after?: string | undefined
-  /** If there are at most this many levels, all of them start open. */
+  /** If there are at most this many levels, all of them are expanded at first. */
   readonly openMax: number
   readonly empty?: string
 }

@@ -145,7 +145,7 @@ function UserForm({ isFirst, onDone }: { readonly isFirst: boolean; readonly onD
     const data = new FormData(form)
     const text = (name: string) => String(data.get(name) ?? '').trim()
     const name = text('name')
-    // Not trimmed: spaces are part of a password wherever it is checked.
+    // The password is not trimmed, because spaces count when a password is checked.
     const password = String(data.get('password') ?? '')
     const user = signedInUser()
     const headers = user === undefined ? {} : passwordHeader(user, String(data.get('own')))
