@@ -9,7 +9,7 @@ const SLEPT_MS_MIN = 1_000
 export class ClientClock {
   readonly #wallNowMs: () => number
   readonly #monotonicNowMs: () => number
-  /** The difference between the clocks, with the fraction of a millisecond that the wall clock does not show. */
+  /** Wall time minus monotonic time. It includes fractions of a millisecond, which the wall clock does not show. */
   #aheadMs: number
 
   constructor(

@@ -104,7 +104,6 @@ export class GomqClient {
   readonly schedules: Schedules
   #ticker: NodeJS.Timeout | undefined
   #tickMs = 0
-  /** The timer that runs while acknowledgements are collected. */
   #gathering: NodeJS.Timeout | undefined
   #flushIsDue = false
   #closing: Promise<void> | undefined
@@ -148,7 +147,7 @@ export class GomqClient {
         refused: (error) => this.#listeners.tell('refused', error),
         expelled: (error) => {
           this.#fatal = error
-          // Pending requests may still have taken effect, so they do not fail with the broker's reason.
+          // Pending requests fail with CLOSED, not with the broker's error, because they may have taken effect.
           const message = `the broker ended the connection (${error.code}) before it answered; the request may still have taken effect`
           void this.#finish(new GomqError('CLOSED', message, { cause: error }), error)
         },
@@ -161,7 +160,7 @@ export class GomqClient {
         handlePacket: (packet) => this.#session.handlePacket(packet, this.#clock.nowMs()),
         handleProgress: () => this.#session.handleProgress(this.#clock.nowMs()),
         handlePause: () => {
-          // Sends batches before the waiting publishers use up this turn of the event loop, so the broker is not idle.
+          // Sends batches now, so the broker is not idle while the program handles the answers that have just arrived.
           if (this.#session.producer.isBacklogged) this.#flush(false)
           this.#flushSoon()
         },
@@ -322,7 +321,7 @@ export class GomqClient {
       // A copy: the program may change its object while messages are published.
       const options = { ...checkOptions(third ?? NO_OPTIONS, PUBLISH_RULES) }
       if (options.dedupeId != null) refuse('dedupeId', options.dedupeId, 'none here: each message has its own')
-      // Also refuses options that need a dedupeId.
+      // `identityOf` throws for options that need a `dedupeId`, such as `replace`.
       const identity = identityOf(options)
       const publish = (value: unknown, waiter: Waiter<PublishAck>) =>
         this.#publish(first, value, options, identity, waiter, clock.next(), added)
@@ -495,7 +494,7 @@ export class GomqClient {
       },
       commit: (batches, done) => {
         const committing = this.#commit(batches, done)
-        // Messages in a row share a batch, so the offset of each one is not known.
+        // The broker reports one offset per batch, and messages may share a batch, so the hooks get no offset.
         for (const call of calls) void silent(call.settle(committing, () => ({ count: 1, lastOffset: NO_OFFSET })))
         return committing
       },
@@ -705,7 +704,6 @@ export class GomqClient {
     )
   }
 
-  /** Resolves when the buffer has space again; undefined if it has space now. */
   #bufferSpace(share: number): Promise<void> | undefined {
     const { producer } = this.#session
     if (producer.hasBufferSpace(share)) return undefined
@@ -798,7 +796,7 @@ async function untilAborted<S extends Subscription | GroupSubscription>(
 ): Promise<S> {
   await withSignal(standing, signal, 'subscribe', leave)
   if (signal) {
-    // The signal has fired since the broker's answer.
+    // The signal may have fired after the broker's answer.
     if (signal.aborted) leave()
     subscription.onEnd(onAbort(signal, leave))
   }

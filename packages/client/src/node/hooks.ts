@@ -35,7 +35,7 @@ export interface ClientHook {
    *
    * For a worker, `handle` runs the program's handler, so the handler sees an `AsyncLocalStorage` context set around
    * the call. If the promise that the hook returns rejects, the message is tried again, as if the handler had thrown.
-   * For a loop, `handle` settles when the loop asks for its next message or ends.
+   * For a loop, the promise of `handle` resolves when the loop asks for its next message or ends.
    */
   handle?<Result>(delivery: Delivery, handle: () => Promise<Result>): Promise<Result>
 }

@@ -29,7 +29,6 @@ export class Listeners<Events extends EventsOf<Events>> {
     return () => void listeners.delete(listener)
   }
 
-  /** Whether an event has a listener. */
   has(event: keyof Events): boolean {
     return this.#byEvent.get(event)!.size > 0
   }

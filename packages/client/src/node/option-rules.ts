@@ -23,8 +23,8 @@ export type OptionRules = { readonly [name: string]: OptionRule }
 export type RulesOf<Options> = { readonly [Name in keyof Options]-?: OptionRule }
 
 /**
- * The names of all options of all calls. Programs share one object among several calls, so an option of another call is
- * not a mistake.
+ * The option names of all methods. A program may pass one options object to several methods, so an option of another
+ * method is not a mistake.
  */
 const allNames = new Set<string>()
 
@@ -91,7 +91,7 @@ function copyOf(given: Record<string, unknown>, rules: OptionRules): Record<stri
 }
 
 /**
- * Refuses unknown options. Only for calls that no earlier release had, because existing programs must keep working.
+ * Refuses unknown options. Only for methods that no earlier release had, because existing programs must keep working.
  * @throws GomqError INVALID_ARGUMENT
  */
 export function refuseUnknown(options: object, rules: OptionRules): void {
@@ -183,7 +183,7 @@ export const callback: OptionRule = { expected: 'a function', accepts: (value) =
 export function closest(name: string, names: readonly string[]): string | undefined {
   if (names.includes(`${name}Ms`)) return `${name}Ms`
   let best: string | undefined
-  // In short names only one letter may differ: with two, other words match.
+  // In short names only one letter may differ. With two, unrelated words would match.
   let bestDistance = name.length < 6 ? Math.min(1, name.length - 1) : 2
   for (const each of names) {
     const distance = distanceOf(name.toLowerCase(), each.toLowerCase())
@@ -199,7 +199,7 @@ const reported = new Set<string>()
 const REPORTED_MAX = 1000
 
 function noteUnknown(where: string, name: string, rules: OptionRules): void {
-  // Most unknown names are repeated with each message.
+  // Checks each name only once, because a program usually passes the same names with every message.
   if (reported.has(name) || reported.size >= REPORTED_MAX) return
   reported.add(name)
   const meant = closest(name, Object.keys(rules))

@@ -5,7 +5,7 @@ const SHARED_MAX = 16
 const SHARED_MS_MAX = 0.1
 
 /**
- * The time for messages that are published in one run. Reading the clock takes a tenth of the time that a message
+ * Gives the time for the messages of one `publishAll` call. Reading the clock takes a tenth of the time that a message
  * takes, so messages that follow each other within microseconds share one reading.
  */
 export class RunClock {
@@ -33,7 +33,7 @@ export class RunClock {
     return nowMs
   }
 
-  /** Called after the run has waited, so that the next message reads the clock. */
+  /** Called after `publishAll` has waited, so that the next message reads the clock. */
   handleWait(): void {
     this.#left = 0
   }

@@ -75,7 +75,7 @@ export class ConnectRequest {
     const { clientId, authMethod, authData, keepAliveSec, agent, cleanSession, sessionExpirySec, will } = this.#options
     return connectPacketWith({
       requestId,
-      // Even if this client does not compress: the broker then need not decompress what others have published.
+      // The client offers DEFLATE even if it does not compress, so the broker need not decompress batches for it.
       features: [
         ...(this.#options.inflate === undefined ? [] : [DEFLATE_FEATURE]),
         GROUPS_FEATURE,

@@ -49,7 +49,6 @@ export interface InquiriesPort {
   readonly isEstablished: boolean
   /** Milliseconds to wait for an answer, reconnecting included. */
   readonly requestTimeoutMs: number
-  /** Whether the broker of this connection has a feature. */
   hasFeature(feature: string): boolean
   nextRequestId(): number
   send(packet: Packet): void
@@ -66,7 +65,7 @@ interface Asked {
 }
 
 /**
- * Requests about messages of groups and about schedules, and messages with a `dedupeId`. After a lost connection they
+ * Requests about a group's messages or about schedules, and publishes with a `dedupeId`. After a lost connection they
  * are sent again, because a repetition does no harm. The only exception is a request to run a schedule now.
  */
 export class Inquiries {
@@ -79,14 +78,13 @@ export class Inquiries {
     this.#port = port
   }
 
-  /** Whether no request waits for an answer. */
   get isIdle(): boolean {
     return this.#asked.size + this.#held.size === 0
   }
 
   /**
    * @param timeoutMs  how long to wait for the answer, reconnecting included
-   * @param inTurn     calls its argument when the request may be sent; at once by default
+   * @param inTurn     gets a function `send`, and calls it when the request may be sent; at once by default
    */
   ask(
     inquiry: Inquiry,
@@ -103,9 +101,9 @@ export class Inquiries {
   }
 
   /**
-   * Called when the client has connected. Sends all requests without an answer again. Of several messages that replace
-   * each other it sends only the last one, and the answer counts for all of them. An earlier one must not be sent
-   * again: the last one may be delivered already, and the earlier one would then be delivered, too.
+   * Called when the client has connected. Sends all requests without an answer again. If several publishes replace each
+   * other (option `replace`), it sends only the last one, and that answer counts for all of them. The last message may
+   * be delivered already, and a resent earlier one would then be delivered too.
    */
   handleConnected(nowMs: number): void {
     const asked = [...this.#asked.values()]

@@ -81,9 +81,9 @@ export class KeepAlive {
   }
 
   /**
-   * When to send the next ping: after half an interval without a packet in one of the two directions, but not within
-   * half an interval of the last ping. Half of `patienceMs` is enough while a request waits. At once if the connection
-   * may be dead.
+   * When the next ping is due. Normally: when nothing was sent, or nothing was received, for half an interval, and the
+   * last ping is at least that old. While a request waits: after half of `patienceMs`. If the connection may be dead:
+   * at once.
    */
   #pingDueMs(): number {
     if (this.#doubtedSinceMs !== undefined && this.#lastPingMs < this.#doubtedSinceMs) return this.#doubtedSinceMs

@@ -15,9 +15,9 @@ export const BATCH_BYTES_MAX: number = 128 * 1024
 export const BATCH_RECORDS_MAX = 8192
 
 /**
- * A batch stays open for this fraction of its timeout. Later records go into a new batch with a later deadline, so a
- * publish times out too early by at most this fraction. With a fixed time, slow producers with many topics would send
- * smaller batches and become even slower.
+ * A batch takes new records for this fraction of its timeout. Its records share one deadline, so a publish times out
+ * too early by at most this fraction. If batches were open for a fixed time instead, slow producers with many topics
+ * would send smaller batches and become even slower.
  */
 export const BATCH_OPEN_SHARE: number = 1 / 16
 
@@ -69,14 +69,14 @@ export const REQUEST_TIMEOUT_MS_DEFAULT = 10_000
 export const PUBLISH_TIMEOUT_MS_DEFAULT = 30_000
 
 /**
- * Default limit on the bytes of unacknowledged records. With 10,000 topics, small messages still go in batches of ten.
- * More would not be faster, because the garbage collector copies long-lived objects.
+ * Default limit on the bytes of unacknowledged records. This is enough for ten small messages per batch with 10,000
+ * topics. A larger buffer would not be faster, because the garbage collector copies long-lived objects.
  */
 export const BUFFER_BYTES_MAX_DEFAULT: number = 8 * 1024 * 1024
 
 /**
  * A program that awaits `writable()` continues when less than this fraction of the buffer is in use: 1 MiB by default.
- * So promises settle before the garbage collector copies them.
+ * With so little data waiting, its promises settle soon, before the garbage collector has to copy them.
  */
 export const BUFFER_SHARE: number = 1 / 8
 
@@ -124,8 +124,8 @@ export const ACKS_TOGETHER_MAX = 256
 export const PACKET_OVERHEAD_BYTES = 128
 
 /**
- * If a subscription has more separate ranges of unacknowledged messages, the client grants no more credit. Limits the
- * heap of a program that acknowledges few messages. This is higher than the broker's own limit.
+ * The client grants no more credit while a subscription has more separate ranges of unacknowledged messages than this.
+ * Limits the heap of a program that acknowledges few messages. The broker's own limit on these ranges is lower.
  */
 export const UNACKED_RANGES_MAX = 20_000
 
@@ -142,9 +142,9 @@ export const PENDING_REQUESTS_MAX = 100_000
 export const LAG_INTERVAL_MS = 1_000
 
 /**
- * Bytes that may be delivered before the answer to a publish: the largest message, plus the buffers of the broker and
- * of both operating systems. If more arrives without an answer, the network is not the reason, and the timeouts of
- * publishes run again.
+ * Bytes of deliveries that can be queued ahead of the answer to a publish: the largest message, plus the buffers of the
+ * broker and of both operating systems. If more arrives without the answer, the network is not what delays it, and the
+ * client stops extending the timeouts of publishes.
  */
 export const BYTES_BEFORE_ANSWER_MAX: number = MESSAGE_BYTES_LIMIT + 16 * 1024 * 1024
 
@@ -161,8 +161,8 @@ export const GROUP_BYTES_MAX_DEFAULT: number = 4 * 1024 * 1024
 export const GROUP_AHEAD_MS = 50
 
 /**
- * The longest time, in ms, that a leaving consumer waits for an unreachable broker to report finished messages.
- * Deployments seldom give a program more time to end.
+ * The longest time, in ms, that a leaving consumer tries to report its finished messages to an unreachable broker.
+ * Deployments seldom give a program more time to shut down.
  */
 export const GROUP_LEAVING_MS_MAX = 30_000
 

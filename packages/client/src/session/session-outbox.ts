@@ -10,7 +10,7 @@ export interface SessionOutbox {
   disconnect(error: GomqError | null, leader?: string): void
   /** The handshake is done. */
   connected(connack: ConnackPacket): void
-  /** The broker refuses messages with QoS 0, whose publishes have resolved already. Called from time to time. */
+  /** The broker has refused QoS 0 messages, whose publishes have resolved already. Not called for each message. */
   refused(error: GomqError): void
   /**
    * The session is over, and the client must not reconnect: another client has taken the session over, or the broker

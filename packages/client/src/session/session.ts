@@ -66,7 +66,6 @@ const FATAL_CODES: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
  * calls {@link flush} soon, for example in a microtask.
  */
 export class ClientSession {
-  /** Publishes the messages of this session. */
   readonly producer: Producer
   readonly #connectRequest: ConnectRequest
   readonly #outbox: SessionOutbox
@@ -87,7 +86,7 @@ export class ClientSession {
   /** Runs of the broker's log, as the broker reported them last. */
   #logRuns: readonly LogRun[] = []
   #nowMs = 0
-  /** Bytes that were delivered since the last answer to a publish, while one is waiting. */
+  /** Bytes of deliveries since the last answer to a publish. Counted only while a publish waits for its answer. */
   #bytesWithoutAnswer = 0
   /** Whether QoS 0 messages were sent on this connection since the last {@link askLastWord}. They get no answer. */
   #isUnheard = false
@@ -147,12 +146,10 @@ export class ClientSession {
     })
   }
 
-  /** Whether the client is connected and the handshake is done. */
   get isEstablished(): boolean {
     return this.#state === 'established'
   }
 
-  /** The broker's last answer to CONNECT. */
   get connack(): ConnackPacket | undefined {
     return this.#connack
   }
@@ -203,8 +200,8 @@ export class ClientSession {
   /** Called when another part of a large packet has arrived. The broker is alive, although no packet is complete. */
   handleProgress(nowMs: number): void {
     this.#keepAlive.heard(nowMs)
-    // The answers to publishes are queued after this packet. But many large packets in a row must not extend the
-    // timeouts forever.
+    // The answers to publishes wait behind this packet, so their timeouts are extended. The limit keeps many large
+    // packets in a row from extending them forever.
     if (this.#bytesWithoutAnswer <= BYTES_BEFORE_ANSWER_MAX) this.producer.handleWaiting(nowMs)
   }
 
@@ -296,9 +293,9 @@ export class ClientSession {
   }
 
   /**
-   * Calls `done` when the broker has read all messages with QoS 0 and has reported refusals. They have no answer of
-   * their own, so the client sends a ping after them. Also calls `done` when the connection ends, and at once if there
-   * is nothing to wait for.
+   * Calls `done` when the broker has read all QoS 0 messages and has reported any that it refuses. These messages get
+   * no answer, so the client sends a ping after them and waits for its answer. Also calls `done` when the connection
+   * ends, and at once if there is nothing to wait for.
    */
   askLastWord(done: () => void, nowMs: number): void {
     this.#nowMs = nowMs
@@ -364,7 +361,6 @@ export class ClientSession {
     if (isWatched !== (this.#lagDueMs !== undefined)) this.#lagDueMs = isWatched ? nowMs : undefined
   }
 
-  /** The subscriptions that have not ended. */
   subscriptions(): SubscriptionState[] {
     return this.#subscriptions.states()
   }
@@ -402,8 +398,7 @@ export class ClientSession {
       // Last, because the listener may call the session.
       this.#outbox.connected(packet)
     } else if (packet.type === PacketType.PINGREQ) {
-      // This connection will replace another connection of the same client. First the broker checks that this one is
-      // alive.
+      // The broker checks that this connection is alive before it replaces the client's other connection.
       this.#send({ type: PacketType.PINGRESP, requestId: packet.requestId })
     } else if (packet.type === PacketType.ERROR || packet.type === PacketType.DISCONNECT) {
       const leader = packet.type === PacketType.DISCONNECT ? packet.leader : null

@@ -27,7 +27,7 @@ export function batchAt(offset: number, topic: string, ...values: (string | Uint
   return batch
 }
 
-/** The records of such a batch of topic `t`, as a subscription gets them. */
+/** The records of a {@link batchAt} batch of topic `t`, as a subscription gets them. */
 export function recordsAt(offset: number, ...values: string[]): DeliveredRecords {
   return DeliveredRecords.ofBatch(batchAt(offset, 't', ...values), crc32)
 }

@@ -55,7 +55,7 @@ export class SessionPair {
     })
   }
 
-  /** What was sent since the last call. */
+  /** The packets that the session has sent since the last call. */
   take(): Packet[] {
     return this.sent.splice(0)
   }

@@ -124,7 +124,7 @@ describe('a session', () => {
           const other = received.filter((each) => each.startsWith('2@'))
           expect(other, label).toEqual(['2@0', '2@1', '2@2', '2@10', '2@11'])
           const later = received.filter((each) => each.startsWith('3@'))
-          // Messages from before the start of a 'new' subscription are retained, or they must not arrive.
+          // Of the messages from before its start, a 'new' subscription gets only the retained ones.
           expect(later.slice(0, 3), `${label}: retained first`).toEqual(['3@0', '3@1', '3@2'])
           expect(later.slice(-1), label).toEqual(['3@20'])
           expect(

@@ -48,7 +48,7 @@ export function parseAddress(text: string): Address {
     host: url.hostname.replace(/^\[(.*)\]$/, '$1'),
     port: url.port === '' ? DEFAULT_PORT : Number(url.port),
     isTls: url.protocol === 'gomqs:',
-    // After an `@` in the path, `shown` would name another host than the one that the client connects to.
+    // `shown` is the text after the last `@`. If that `@` is in the path, `shown` does not name the real host.
     text: `${url.pathname}${url.search}${url.hash}`.includes('@') ? `${url.protocol}//${url.host}` : shown,
     ...(url.username !== '' && { credentials: credentialsOf(url) }),
   }

@@ -16,12 +16,12 @@ import { certificateComplaint, joinBytes, startTls } from '@gomq/protocol/node'
 import type { Address } from './address.js'
 import { TurnOutput } from './turn-output.js'
 
-/** If more bytes wait for the socket, the connection reports that it is blocked. */
+/** If more bytes than this wait for the socket, the connection reports that it is blocked. */
 const OUTPUT_BYTES_MAX = 1024 * 1024
 
 /**
- * Milliseconds that the broker has to read the last packets. Without this limit a broker that does not read would hold
- * the client.
+ * Milliseconds that the broker has to read the last packets. Without this limit the client could not close if the
+ * broker stops reading.
  */
 const END_MS_MAX = 1000
 
@@ -100,18 +100,17 @@ export class Connection {
     this.#socket.once('close', () => clearTimeout(deadline))
   }
 
-  /** Closes the connection at once. Packets that have not left are dropped, so that none of them arrives late. */
+  /** Closes the connection at once. Unsent packets are dropped, so that none of them arrives late. */
   destroy(error: GomqError): void {
     this.#isEnded = true
     this.#error ??= error
     const { connecting: isOpening, writableEnded: isEnding } = this.#socket
-    // TLS has no reset, and a closing socket refuses it. A socket that is not connected yet would wait for it, and has
-    // sent nothing.
+    // A TCP reset is not possible on a TLS socket or on a socket that is closing. A socket that is still connecting
+    // would delay the reset until it has connected, and it has sent nothing anyway.
     if (this.#address.isTls || isOpening || isEnding) this.#socket.destroy()
     else this.#socket.resetAndDestroy()
   }
 
-  /** Writes the packets of this turn. */
   #write(): void {
     const writes = this.#output.take()
     if (writes.length === 0 || this.#socket.destroyed) return
@@ -164,7 +163,7 @@ export class Connection {
       const message = `no connection to ${this.#address.text}: the server does not speak TLS; if that is intended, use gomq:// instead of gomqs://`
       this.#error ??= new GomqError('UNAVAILABLE', message, { cause })
     }
-    // OpenSSL writes numbers around its reason.
+    // In errors of OpenSSL, `message` is full of numeric codes, and `reason` is the readable part.
     const { reason: alert } = cause as { readonly reason?: string }
     const reason =
       alert ?? (cause.message === '' ? ((cause as NodeJS.ErrnoException).code ?? cause.name) : cause.message)

@@ -57,7 +57,7 @@ export interface LinkHandler extends ConnectionHandler {
   /** There is no connection: an attempt failed, or the connection is lost. */
   handleClosed(): void
   handleReconnecting(attempt: number, delayMs: number): void
-  /** Whether the broker keeps messages for this client that other consumers could have. */
+  /** Whether to reconnect quickly, because the broker reserves messages of a group for this client only briefly. */
   isInHurry(): boolean
 }
 
@@ -118,7 +118,6 @@ export class Link {
     throw failure ?? new GomqError('CLOSED', 'the client is closed')
   }
 
-  /** Called when the handshake is done. */
   handleEstablished(frameBytesMax: number): void {
     if (this.#connection === null) return
     this.#connection.frameBytesMax = frameBytesMax
@@ -208,7 +207,7 @@ export class Link {
     const { reconnectMinMs, reconnectMaxMs, random } = this.#options
     const rounds = Math.floor(this.#failures / this.#servers.count)
     let boundMs = Math.min(reconnectMaxMs, reconnectMinMs * 2 ** Math.min(rounds, 20))
-    // These brokers work, and will elect a leader soon.
+    // The brokers are running and will elect a leader soon, so the delay stays short.
     if (failure !== undefined && isWithoutLeader(failure)) boundMs = Math.min(boundMs, LEADERLESS_MS)
     if (this.#handler.isInHurry()) boundMs = Math.min(boundMs, HURRY_MS)
     if (this.#servers.isRedirected) boundMs = 0

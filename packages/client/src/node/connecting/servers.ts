@@ -4,8 +4,8 @@ import { type Address, parseAddress } from './address.js'
 const REDIRECTS_MAX = 3
 
 /**
- * Milliseconds for which the client avoids a broker that did not answer. After that the cluster should have noticed it
- * too.
+ * Milliseconds for which the client avoids a broker that did not answer. By then the cluster should have noticed the
+ * failure too.
  */
 const PASSED_OVER_MS = 5_000
 
@@ -27,7 +27,6 @@ export class Servers {
     this.#nowMs = nowMs
   }
 
-  /** Number of given addresses. */
   get count(): number {
     return this.#addresses.length
   }
@@ -72,7 +71,10 @@ export class Servers {
     this.#silent = { address, untilMs: this.#nowMs() + PASSED_OVER_MS }
   }
 
-  /** Called when a broker cannot be reached. If it is not the silent broker, the silent broker may be tried again. */
+  /**
+   * Called when a broker cannot be reached. If it is not the one that the client avoids, the client stops avoiding that
+   * one, because it may be the only broker left.
+   */
   handleUnreachable(address: Address): void {
     if (!this.#isPassedOver(address)) this.#silent = undefined
   }

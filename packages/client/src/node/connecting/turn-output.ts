@@ -16,7 +16,6 @@ export class TurnOutput {
   #small: Uint8Array[] = []
   #bytes = 0
 
-  /** Number of bytes that are not written yet. */
   get bytes(): number {
     return this.#bytes
   }

@@ -35,7 +35,7 @@ export interface GroupMessageOwner<Held extends HeldPlace = HeldMessage> {
   /** Whether the broker can hand the message out later without counting the attempt. */
   canPostpone(held: Held): boolean
   /**
-   * The message as a transaction acknowledges it.
+   * Wraps the message so that a transaction can acknowledge it.
    *
    * @throws GomqError INVALID_ARGUMENT  the message cannot be part of a transaction
    */
@@ -198,7 +198,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /**
-   * Settles the message for the program. The program's own later calls to settle it are rejected.
+   * Settles the message in place of the program. The program's own later calls to settle it are rejected.
    *
    * @internal
    */
@@ -226,7 +226,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   #settle(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown): Promise<void> {
     if (this.#settled === undefined) {
-      // The loop has acknowledged the message, and does not wait for the answer.
+      // `acknowledge` has already settled the message, and keeps no promise for the broker's answer.
       if (this.#outcome !== undefined) return Promise.resolve()
       this.#outcome = outcome
       if (reason !== undefined && reason !== null)
@@ -237,7 +237,6 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 }
 
-/** The reason as text, whatever the program gave. */
 function reasonText(reason: unknown): string | null {
   if (reason === undefined || reason === null) return null
   return reason instanceof Error ? reason.message : String(reason)

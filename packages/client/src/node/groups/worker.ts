@@ -67,13 +67,13 @@ export class Worker<T = unknown> {
   readonly #timeoutMs: number
   readonly #handler: WorkHandler<T>
   readonly #hooks: HookedDeliveries | undefined
-  /** Where the handler runs if it is in a file. */
+  /** The threads that run the handler, if it is in a file. */
   readonly #threads: HandlerThreads | undefined
   readonly #subscribing: Promise<GroupSubscription<T> | undefined>
   readonly #listeners = new WorkerListeners<T>()
   /**
-   * The message of each loop while its handler runs. An array, because a `Set` would add a quarter to the time of a
-   * quick message.
+   * For each of the `concurrency` loops, the message that its handler is working on. An array, because with a `Set` a
+   * quick message would take 25 % longer.
    */
   readonly #running: (GroupMessage<T> | undefined)[] = []
   #runningCount = 0
@@ -90,7 +90,6 @@ export class Worker<T = unknown> {
   /** When the event loop last had a turn, as far as the worker knows. */
   #turnedMs: number = performance.now()
   #isClosing = false
-  /** Whether the running handlers were told to stop. */
   #isCancelled = false
 
   /** @internal */
@@ -239,8 +238,8 @@ export class Worker<T = unknown> {
       message.keep()
       if (this.#listeners.has('lost')) this.#watch(message)
       if (this.#turn !== undefined) {
-        // The handler must start directly after this check. If it blocks the event loop for long, the handler of the
-        // next message waits here.
+        // Checks again after each wait: another loop's handler may have blocked the event loop and set `#turn` anew. So
+        // the handler must start directly after the last check.
         while (this.#turn !== undefined) await this.#turn
         if (this.#isClosing && !message.isSettled) message.giveUp('returned', 'its worker ends')
         if (message.isSettled) {
@@ -286,8 +285,8 @@ export class Worker<T = unknown> {
     try {
       return this.#timeoutMs === Number.POSITIVE_INFINITY ? this.#handler(message) : this.#handleInTime(message)
     } finally {
-      // If a handler has awaited something, the event loop had turns that the worker does not know of. One needless
-      // turn per `COMPUTED_MS` costs less than reading the clock twice for each message.
+      // If a handler has awaited something, the event loop was not blocked, and the worker yields without need. That
+      // happens once per `COMPUTED_MS`, and costs less than timing each handler with two readings of the clock.
       if (performance.now() - this.#turnedMs >= COMPUTED_MS)
         this.#turn ??= nextTurn().then(() => {
           this.#turn = undefined
@@ -322,7 +321,7 @@ export class Worker<T = unknown> {
   #handleSuccess(message: GroupMessage<T>, result: unknown, maxAttempts: number): void {
     const hasListener = this.#listeners.has('completed') || this.#listeners.has('lost')
     if (message.isSettled && message.outcome !== 'done') {
-      // Settled without an outcome: a transaction has acknowledged it.
+      // If the message is settled but has no outcome, a transaction has acknowledged it.
       if (message.outcome === undefined && message.lostBy === undefined)
         this.#listeners.tell('completed', { message, result })
       else this.#tell(message, maxAttempts)

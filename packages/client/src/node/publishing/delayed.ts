@@ -18,7 +18,7 @@ export interface DelayedMessage {
  */
 export class Delayed {
   readonly topic: string
-  /** The broker lists and changes delayed messages like those of a group that wait for a retry. */
+  /** The broker treats delayed messages like a group's messages that wait for a retry, so the same requests work. */
   readonly #waiting: Group
 
   /** @internal */

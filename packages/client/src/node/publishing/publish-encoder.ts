@@ -27,7 +27,7 @@ export class PublishEncoder {
   /** Whether the broker accepts delayed messages. True until the client knows that it does not. */
   takesDelayed = true
   readonly #timeoutMs: number
-  /** A topic that needs no check. So the initial value must be a valid topic too. */
+  /** The last topic that passed the check. It is not checked again, so the initial value must be valid too. */
   #lastTopic = 'a'
 
   /** @param timeoutMs  for messages without a timeout of their own */

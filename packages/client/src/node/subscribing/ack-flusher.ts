@@ -43,7 +43,7 @@ export class AckFlusher {
   #flushAfterTurn(): void {
     if (this.#isWaiting) return
     this.#isWaiting = true
-    // After all microtasks.
+    // Runs after all pending microtasks.
     process.nextTick(() => {
       this.#isWaiting = false
       this.#flushSoon()

@@ -11,7 +11,6 @@ export interface MessageSource<M extends Message = Message> {
   take(): IteratorResult<M, undefined> | undefined
   /** Adds messages that have arrived, until `messages` has `countMax`. Only {@link take} reports the end. */
   takeMore(messages: M[], countMax: number): void
-  /** Adds a reader to the queue. */
   wait(reader: Reader<M>): void
   /** Removes a waiting reader. The caller settles it. */
   withdraw(reader: Reader<M>): void

@@ -38,7 +38,7 @@ export interface MessageOwner {
   publish(topic: string, value: unknown, options: PublishOptions): Promise<PublishAck>
   /** Acknowledges one message of a delivery; undefined if the subscription has ended. */
   ack(offset: Offset, records: DeliveredRecords): AckGroup | undefined
-  /** The message as a transaction acknowledges it; undefined if the broker keeps no acknowledgements for it. */
+  /** Wraps the message for a transaction; undefined if the broker keeps no acknowledgements for it. */
   transacted(offset: Offset, records: DeliveredRecords): TransactedMessage | undefined
   /** Settles when the broker has answered this group of acknowledgements. */
   settled(group: AckGroup | undefined): Promise<void>

@@ -21,8 +21,8 @@ import {
 const STOPPING_MS = 1_000
 
 /**
- * Whether this runs from source, as in tests. Node.js 20 cannot run TypeScript, so the thread then runs the built
- * files.
+ * Whether the client runs from its TypeScript source, as in tests. Node.js 20 cannot run TypeScript, so the thread then
+ * runs the built files.
  */
 const IS_SOURCE = import.meta.url.endsWith('.ts')
 const THREAD = new URL(
@@ -74,7 +74,7 @@ export class HandlerThread {
     this.#path = path
     this.#ready = new Promise((resolve, reject) => (this.#becomeReady = { resolve, reject }))
     this.#ready.catch(() => {})
-    // The thread would apply flags that are meant for the program's own source.
+    // A thread inherits the flags of Node.js. Flags that say how to load the program's own source must not apply to it.
     const isWithoutFlags = IS_SOURCE || process.execArgv.some((flag) => flag.startsWith('--input-type'))
     const workerData: ThreadData = { file: pathToFileURL(path).href }
     this.#thread = new Worker(THREAD, { workerData, ...(isWithoutFlags && { execArgv: [] }) })

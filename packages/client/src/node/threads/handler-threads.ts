@@ -31,7 +31,6 @@ export class HandlerThreads {
     }
   }
 
-  /** Terminates all threads. */
   async close(): Promise<void> {
     await Promise.all([...this.#all].map((thread) => thread.end()))
   }

@@ -43,7 +43,7 @@ function workOn({ id, attempt, batch }: Extract<ToThread, { kind: 'work' }>): Wo
     qos: 1,
     isRetained: () => false,
     publish: (_topic, value, { headers, timeoutMs }) =>
-      // The message in the main thread knows the topic.
+      // The topic is not passed on, because the message object in the main thread knows it.
       call(id, 'reply', { value, options: { headers, timeoutMs } }),
     ack: () => undefined,
     transacted: () => undefined,
@@ -61,7 +61,7 @@ function workOn({ id, attempt, batch }: Extract<ToThread, { kind: 'work' }>): Wo
     },
     // The worker keeps the message while the handler runs.
     extend: () => undefined,
-    // The message in the main thread checks this.
+    // The message object in the main thread checks this.
     canPostpone: () => true,
     transacted: () => {
       const message =

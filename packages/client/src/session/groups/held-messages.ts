@@ -30,7 +30,7 @@ export class HeldMessages<M extends { isSettled: boolean }> {
 
   /** Makes a settled message unsettled again. */
   restore(message: M): void {
-    // The message may still be in the array.
+    // Drops the settled messages first. This message may be one of them, and would then be in the array twice.
     this.#messages = this.toArray()
     message.isSettled = false
     this.add(message)

@@ -20,7 +20,7 @@ import { HeldMessages } from './held-messages.js'
 import { type NumberedHandout, type SettleDetails, type Settlement, Settlements } from './settlements.js'
 import { WorkSpeed } from './work-speed.js'
 
-/** Largest number of integers in a list of claims in JOIN. */
+/** Largest length of a list of claims in JOIN. Each range of messages takes four integers. */
 const CLAIMS_MAX = 4 * ACK_RANGES_MAX
 
 /** What a consumer of a group asks for. */
@@ -28,9 +28,9 @@ export interface MembershipRequest {
   readonly group: string
   readonly settings: GroupSettingsPart
   readonly from: StartPosition
-  /** How many messages the consumer may hold at a time: waiting here, or with the program. */
+  /** How many messages the consumer may hold at a time: queued in the client, or with the program. */
   readonly heldMax: number
-  /** How many bytes may be on their way or wait here. */
+  /** How many bytes of messages may be on their way to the client or queued in it. */
   readonly bytesMax: number
 }
 
@@ -38,9 +38,9 @@ export interface MembershipRequest {
 export interface MembershipListener {
   /** A message has arrived, or the membership has ended. */
   handleReadable(): void
-  /** The group has stopped handing out new messages because `open` are not done (`isFull`), or has continued. */
+  /** The group has stopped handing out new messages (`isFull`), or has continued. `open` messages are not done. */
   handleWindow?(isFull: boolean, open: number): void
-  /** The group is new, and starts after a stored message at `offset`. */
+  /** The group is new, and skips messages that were already stored. The first of them is at `offset`. */
   handlePassedOver?(offset: Offset): void
 }
 
@@ -51,7 +51,7 @@ export interface HeldMessage {
   /** When the group takes the message back. The program may ask for more time. */
   deadlineMs: number
   isSettled: boolean
-  /** Whether a transaction on an earlier connection has acknowledged it, and it is unknown whether that was stored. */
+  /** Whether a transaction with an unknown outcome acknowledged the message on an earlier connection. */
   isInDoubt: boolean
   /** Why another consumer may have the message, although the program has not settled it. */
   lostBy: GomqError | undefined
@@ -66,9 +66,9 @@ export interface Handout extends NumberedHandout {
 
 /**
  * One client's membership in a group, over any number of connections. When a connection ends, the program keeps the
- * messages that it works on, and the client claims them when it joins again. Another consumer could be working on the
- * messages that are queued here. So the client asks for only as many as the program finishes within
- * {@link GROUP_AHEAD_MS}, and gives back those that wait for longer than {@link GROUP_WAIT_MS_MAX}.
+ * messages that it works on, and the client claims them when it joins again. Messages should not wait in this client's
+ * queue while another consumer is free to work on them. So the client asks for only as many as the program finishes
+ * within {@link GROUP_AHEAD_MS}, and gives back those that wait for longer than {@link GROUP_WAIT_MS_MAX}.
  */
 export class Membership {
   readonly id: number
@@ -131,7 +131,7 @@ export class Membership {
     return this.#held.count > 0
   }
 
-  /** How long the broker keeps the messages of this member after a lost connection, in ms; 0 for an old broker. */
+  /** How long the broker may keep this member's messages after a lost connection, in ms; 0 for an old broker. */
   get keptMs(): number {
     return this.#isKept ? this.#settings!.ackTimeoutMs : 0
   }
@@ -141,12 +141,11 @@ export class Membership {
     return this.#isKept
   }
 
-  /** Whether there are outcomes that can be sent on the next connection. */
+  /** Whether unsent outcomes must reach the broker, and the broker would accept them on the next connection. */
   get outlivesConnection(): boolean {
     return this.#isKept && this.#settlements.waiting.some(({ mustArrive }) => mustArrive)
   }
 
-  /** Whether there are outcomes that are not sent yet. */
   get hasSettlements(): boolean {
     return !this.#settlements.isEmpty
   }
@@ -197,7 +196,7 @@ export class Membership {
     if (passedOver != null) this.#listener.handlePassedOver?.(passedOver)
     if (isNew) {
       this.#isKept = isKept ?? false
-      // Brokers of earlier releases give all messages to other consumers when the connection ends.
+      // Brokers of earlier releases give all of a member's messages to other consumers when its connection ends.
       if (!this.#isKept) this.#loseAll(reassigned('the connection to the broker was lost'))
     }
     if (lost != null) {
@@ -247,7 +246,6 @@ export class Membership {
     this.#listener.handleWindow?.(isFull, open)
   }
 
-  /** Records how many loops are waiting for a message. */
   handleReaders(count: number): void {
     this.#readers = count
     if (count > 0) this.#markDirty()
@@ -259,7 +257,7 @@ export class Membership {
    * @returns undefined if none waits
    */
   advance(nowMs: number): HeldMessage | undefined {
-    // After a handler has blocked the event loop, this runs before the next tick.
+    // Also checked here: after a handler has blocked the event loop, `advance` runs before the next `handleTick`.
     if (this.#hasStoodStill(nowMs)) this.#giveBack()
     if (this.isOver || !this.#queue.advance()) return undefined
     const { records, index } = this.#queue
@@ -298,7 +296,7 @@ export class Membership {
     return this.#settlements.add(message.handout, message.offset, outcome, details)
   }
 
-  /** The message as a transaction acknowledges it. */
+  /** Wraps the message so that a transaction can acknowledge it. */
   transacted(message: HeldMessage): TransactedMessage {
     return {
       receiver: this,
@@ -378,26 +376,26 @@ export class Membership {
   /** Whether this process was stopped for so long that the group may have given the waiting messages to others. */
   #hasStoodStill(nowMs: number): boolean {
     if (this.#lastTickMs === undefined || this.#settings === undefined) return false
-    // The broker counts from the last packet of this client.
+    // The broker's timeout starts at this client's last packet, which may be `GROUP_SIGN_MS` before the last tick.
     return nowMs - this.#lastTickMs >= Math.max(this.#settings.ackTimeoutMs - GROUP_SIGN_MS, GROUP_SIGN_MS)
   }
 
   get #wantsCredit(): boolean {
-    // A large message may use up all bytes, so that the other granted messages cannot be sent.
+    // A large message may use up the credit for bytes while credit for messages is left. Then the broker sends nothing.
     const isShort = this.#grantedMessages > 0 && this.#grantedBytes <= 0 && this.#queue.messages === 0
     return !this.isOver && (isShort || this.#wantedMessages() > 0)
   }
 
   /**
-   * How many messages to ask for: one for each waiting loop, and as many as the program finishes while they are on
-   * their way.
+   * How many messages to ask for: one for each waiting loop, and as many more as the program finishes while the new
+   * messages are on their way.
    */
   #wantedMessages(): number {
     if (this.isOver || this.#settings === undefined) return 0
     const target = this.#readers + this.#speed.finishedWithin(GROUP_AHEAD_MS)
     const here = this.#grantedMessages + this.#queue.messages
     const wanted = Math.min(target - here, this.request.heldMax - here - this.#held.count)
-    // Asks for several messages together, unless a loop is waiting.
+    // Avoids small requests: while messages are granted or queued, asks only for at least a quarter of the target.
     return here > 0 && 4 * wanted < target ? 0 : wanted
   }
 

@@ -23,7 +23,6 @@ const NO_GROUPS = 'the broker has no consumer groups; they came with GoMQ 0.2.0'
 
 /** What the memberships need from their session. */
 export interface MembershipsPort extends SubscriptionsPort {
-  /** Whether the broker of this connection has groups. */
   readonly hasGroups: boolean
   /** A random number that cannot be guessed. */
   nextMemberKey(): number
@@ -73,7 +72,6 @@ export class Memberships {
     return false
   }
 
-  /** Whether the client has joined this group on the present connection. */
   isStanding(membership: Membership): boolean {
     return this.#entries.get(membership.id)?.isStanding ?? false
   }
@@ -98,11 +96,11 @@ export class Memberships {
   }
 
   /**
-   * Leaves a group. Gives back waiting messages at once, and ends when the broker has the outcomes of the others.
-   * Messages without an outcome go to other consumers. Calling it again is safe.
+   * Leaves a group. Gives back waiting messages at once, and finishes when the broker has stored the outcomes that the
+   * program reported. Messages without an outcome go to other consumers. Calling it again is safe.
    *
-   * If the broker is unreachable, unsent outcomes wait as long as the broker keeps the messages (`ackTimeoutMs`), but
-   * not longer than {@link GROUP_LEAVING_MS_MAX}. Otherwise finished work would be done again.
+   * If the broker is unreachable, unsent outcomes wait as long as the broker may keep the messages (`ackTimeoutMs`),
+   * but not longer than {@link GROUP_LEAVING_MS_MAX}. Otherwise finished work would be done again.
    */
   leave(membership: Membership, waiter: Waiter<void>, nowMs: number): void {
     const entry = this.#entries.get(membership.id)
@@ -225,7 +223,7 @@ export class Memberships {
       asked.settlement.finish(() => error)
       this.#sendLeave(asked.entry)
     } else if (asked.what === 'join' && !asked.isNew && code === 'NO_SUCH_GROUP') {
-      // The group was removed while it had no consumer: joining creates it again, but not for a client that leaves.
+      // The group was removed while it had no consumer. The client creates it again, unless the client is leaving.
       if (asked.entry.leaving === null) this.#sendJoin(asked.entry, true)
       else this.#end(asked.entry, null)
     } else this.#end(asked.entry, asked.what === 'join' ? error : null)
@@ -240,7 +238,7 @@ export class Memberships {
       else if (opening !== null && nowMs >= opening.deadlineMs)
         this.#end(entry, new GomqError('TIMEOUT', `the broker did not answer within ${this.#port.requestTimeoutMs} ms`))
       else if (membership.isWorking && entry.isStanding && nowMs >= entry.nextSignMs) {
-        // The group takes the messages of a silent member back.
+        // Sends a ping, because the group takes back the messages of a silent member.
         entry.nextSignMs = nowMs + Math.min(GROUP_SIGN_MS, membership.settings!.ackTimeoutMs / 4)
         this.#port.send({ type: PacketType.PINGREQ, requestId: this.#port.nextRequestId() })
       }
@@ -281,7 +279,7 @@ export class Memberships {
     )
   }
 
-  /** Sends LEAVE when the broker has the outcomes of all messages. */
+  /** If the member is leaving, sends UNSUBSCRIBE once the broker has answered all outcomes that were sent. */
   #sendLeave(entry: Entry): void {
     const { leaving, membership } = entry
     if (leaving === null || leaving.isSent || !entry.isStanding) return

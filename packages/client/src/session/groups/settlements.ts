@@ -53,7 +53,6 @@ export class Settlement {
     return this.outcome !== 'returned' || this.details.delayMs !== null
   }
 
-  /** Whether this settlement has the same outcome and details. */
   says(outcome: SettleOutcome, { delayMs, reason }: SettleDetails): boolean {
     return this.outcome === outcome && this.details.delayMs === delayMs && this.details.reason === reason
   }
@@ -79,7 +78,7 @@ export class Settlement {
   }
 }
 
-/** Outcomes that are not sent yet, in order. Many finished messages in a row take one entry. */
+/** Outcomes that are not sent yet, in order. Consecutive messages with the same outcome share a settlement. */
 export class Settlements {
   #waiting: Settlement[] = []
 
@@ -103,7 +102,6 @@ export class Settlements {
     return last
   }
 
-  /** Everything that is not sent yet. */
   get waiting(): readonly Settlement[] {
     return this.#waiting
   }
@@ -116,7 +114,6 @@ export class Settlements {
     this.#waiting = [...asked, ...this.#waiting]
   }
 
-  /** Removes and returns everything that is not sent yet. */
   take(): Settlement[] {
     const waiting = this.#waiting
     this.#waiting = []

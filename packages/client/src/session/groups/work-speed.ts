@@ -2,8 +2,8 @@
 const MEASURED_MS_MIN = 5
 
 /**
- * Measures how many messages the program finishes per millisecond. It counts finished messages, not started ones, so
- * that no second message has to wait for a long job.
+ * Measures how many messages the program finishes per millisecond. It counts finished messages, not started ones.
+ * Otherwise the start of a long job would make the client fetch another message, which would have to wait.
  */
 export class WorkSpeed {
   #sinceMs: number | undefined

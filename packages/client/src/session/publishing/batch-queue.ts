@@ -15,22 +15,18 @@ export class BatchQueue {
   #batches: (PublishBatch | undefined)[] = []
   #head = 0
 
-  /** Number of batches that wait. */
   get length(): number {
     return this.#batches.length - this.#head
   }
 
-  /** The next batch; undefined if none waits. */
   get first(): PublishBatch | undefined {
     return this.#batches[this.#head]
   }
 
-  /** The batch that was added last; undefined if none waits. */
   get last(): PublishBatch | undefined {
     return this.#batches.at(-1)
   }
 
-  /** Adds a batch at the end. */
   push(batch: PublishBatch): void {
     this.#batches.push(batch)
   }
@@ -52,7 +48,7 @@ export class BatchQueue {
   /** Removes and returns the batches for which `isMeant` is true, in order. */
   take(isMeant: (batch: PublishBatch) => boolean): PublishBatch[] {
     const taken: PublishBatch[] = []
-    // Called at each tick, mostly without a match.
+    // This runs at each tick and mostly finds nothing, so the queue is copied only after a match.
     for (let at = this.#head; at < this.#batches.length; at++) {
       const batch = this.#batches[at]!
       if (isMeant(batch)) taken.push(batch)
@@ -64,7 +60,6 @@ export class BatchQueue {
     return taken
   }
 
-  /** Removes and returns all batches. */
   takeAll(): PublishBatch[] {
     return this.take(() => true)
   }

@@ -2,8 +2,9 @@ import type { GomqError, Random } from '@gomq/protocol'
 import { DISK_FULL_RETRY_MS_MAX, DISK_FULL_RETRY_MS_MIN } from '../limits.js'
 
 /**
- * Decides when a producer tries again after its broker has refused a batch because the disk is full, and keeps the
- * reason for publishes that time out. The producer tries with one batch, and sends the others when that one is stored.
+ * Decides when a producer tries again after its broker has refused a batch because the disk is full, and keeps that
+ * error for the publishes that time out meanwhile. The producer tries with one batch, and sends the others when that
+ * one is stored.
  */
 export class DiskFullWait {
   readonly #random: Random
@@ -25,7 +26,6 @@ export class DiskFullWait {
     return this.#retryAtMs
   }
 
-  /** Called when the broker has refused a batch with DISK_FULL. */
   handleRefused(refusal: GomqError, nowMs: number): void {
     this.#refusal = refusal
     // Several refusals of one attempt count as one.

@@ -18,7 +18,6 @@ export class ParkedPublishes {
   #parked: ParkedPublish[] = []
   #bytes = 0
 
-  /** Number of publishes that wait. */
   get count(): number {
     return this.#parked.length
   }
@@ -28,7 +27,6 @@ export class ParkedPublishes {
     return this.#bytes
   }
 
-  /** Whether the limit is reached. */
   get isFull(): boolean {
     return this.#parked.length >= PARKED_PUBLISHES_MAX || this.#bytes >= PARKED_BYTES_MAX
   }
@@ -38,7 +36,6 @@ export class ParkedPublishes {
     this.#bytes += heldBytes(parked.request)
   }
 
-  /** Whether `isMeant` is true for any waiting publish. */
   has(isMeant: (parked: ParkedPublish) => boolean): boolean {
     return this.#parked.some(isMeant)
   }
@@ -63,7 +60,6 @@ export class ParkedPublishes {
     for (const parked of this.#parked) if (parked.request.timeoutMs === timeoutMs) parked.deadlineMs = nowMs + timeoutMs
   }
 
-  /** Removes and returns the publishes that have timed out. */
   takeLate(nowMs: number): ParkedPublish[] {
     const late = this.#parked.filter((parked) => nowMs >= parked.deadlineMs)
     if (late.length === 0) return late
@@ -72,7 +68,6 @@ export class ParkedPublishes {
     return late
   }
 
-  /** Removes and returns all publishes. */
   takeAll(): ParkedPublish[] {
     this.#bytes = 0
     return this.#parked.splice(0)

@@ -57,7 +57,7 @@ export interface ProducerPort {
   isWritable(): boolean
 }
 
-/** Another kind of request that must keep its place among the publishes. */
+/** A request that must keep its place among the publishes: a transaction, or a message with a `dedupeId`. */
 interface OrderedRequest {
   readonly topics: ReadonlySet<string>
   /** The request is sent after batches with a smaller `turn`, and before the others. */
@@ -70,11 +70,11 @@ interface OrderedRequest {
  * until the broker has answered, so that the broker recognises it when it is sent again after a reconnect.
  *
  * If the broker refuses a batch, the sequence has a gap, and the broker answers the batches after it with
- * OUT_OF_SEQUENCE. The producer waits for the answers to everything it has sent. Then it begins the next producer
- * epoch, and sends the batches that are certainly not stored again, from sequence 0.
+ * OUT_OF_SEQUENCE. The producer waits for the answers to everything it has sent. Then it begins the next producer epoch
+ * at sequence 0, and resends the batches that are certainly not stored.
  *
- * A batch that was refused with DISK_FULL also waits, with the batches after it, in order. The producer sends it again
- * until it is stored or times out. Then its publishes fail with DISK_FULL, and it is certainly not stored.
+ * After DISK_FULL the producer retries the refused batch, and later batches wait behind it, in order. If the batch
+ * times out, its publishes fail with DISK_FULL, and it is certainly not stored.
  */
 export class Producer {
   readonly #port: ProducerPort
@@ -108,7 +108,7 @@ export class Producer {
   readonly #diskFullWait: DiskFullWait
   /** Requests that wait for their place, in the order of the calls. */
   readonly #ordered: OrderedRequest[] = []
-  /** The `turn` of new publishes. */
+  /** The `turn` of new publishes. It grows by one with each ordered request that has to wait. */
   #turn = 0
   #paced: { readonly share: number; readonly waiter: Waiter<void> }[] = []
   readonly #isBelowBufferMax = (): boolean => this.#bufferedBytes < this.#port.bufferBytesMax
@@ -124,12 +124,11 @@ export class Producer {
     return this.#bufferedBytes
   }
 
-  /** Number of batches that were sent and have no answer. */
   get inflightCount(): number {
     return this.#inflight.length
   }
 
-  /** Whether more batches wait than may be sent at once. While they wait, they hardly grow. */
+  /** Whether more batches wait than may be sent at once. Then a later flush would hardly make them larger. */
   get isBacklogged(): boolean {
     return this.#queue.length > this.#window
   }
@@ -211,14 +210,15 @@ export class Producer {
   /** Removes a publish that waits for buffer space. Returns false if it is already in a batch, or is settled. */
   cancel(waiter: Waiter<PublishAck>): boolean {
     const isRemoved = this.#parked.remove(waiter)
-    // Other publishes may have waited for this one.
+    // Later publishes may have been waiting behind this one.
     if (isRemoved) this.#admit()
     return isRemoved
   }
 
   /**
-   * Calls `send` when all earlier publishes to these topics have their answers, because a refused batch may be sent
-   * again. Calls it at once if there are none. Later publishes to these topics are sent after `send` is called.
+   * Calls `send` when all earlier publishes to these topics have their answers; at once if there are none. It is not
+   * enough that they are sent, because a refused batch may be sent again. Later publishes to these topics are sent
+   * after `send` is called.
    */
   sendInOrder(topics: ReadonlySet<string>, send: () => void): void {
     const request = { topics, turn: this.#turn + 1, send }
@@ -249,7 +249,7 @@ export class Producer {
    * Called when the client has connected. Sends everything again that has no answer, with the same bytes and in order.
    *
    * @param takesDeflate   whether the broker accepts compressed batches. If not, the client decompresses its batches:
-   *   for the broker they are the same, so their sequence numbers stay
+   *   the broker treats them as the same batches, so they keep their sequence numbers
    * @param batchBytesMax  largest batch that the broker accepts. Larger ones are rejected, even if they were sent
    *   before the limit was lowered
    */
@@ -281,8 +281,8 @@ export class Producer {
     const batch = this.#takeInflight(packet.requestId)
     if (batch === undefined) return
     this.#release(batch)
-    // During recovery, this batch was sent before the refusal and only synced late. So it does not prove that the disk
-    // has space.
+    // If the producer is recovering from a refusal, this batch was sent before the refused one, and its sync only took
+    // longer. So its answer does not prove that the disk has space.
     if (!this.#isRecovering) this.#diskFullWait.handleStored()
     batch.resolve(packet.baseOffset, packet.epoch, packet.durability)
     this.#recoverIfAnswered()
@@ -294,7 +294,7 @@ export class Producer {
    */
   handleWaiting(nowMs: number): void {
     const { patientTimeoutMs } = this.#port
-    // A batch that waits for disk space is not being sent.
+    // While the disk is full, the large packet is not what delays the publishes.
     if (patientTimeoutMs === undefined || this.#diskFullWait.refusal !== undefined) return
     for (const batch of [...this.#inflight, ...this.#queue])
       if (batch.timeoutMs === patientTimeoutMs) batch.deadlineMs = nowMs + patientTimeoutMs
@@ -306,8 +306,9 @@ export class Producer {
     const batch = this.#inflight.find((each) => each.requestId === packet.requestId)
     if (batch === undefined) return false
     this.#isRecovering = true
-    // A broker that has stored nothing of this producer cannot know that the batch before was refused, and answers
-    // OUTCOME_UNKNOWN. A batch that was sent only once, or after one that is not stored, is certainly not stored.
+    // A broker that has stored nothing of this producer cannot recognise a gap in its sequence, and answers
+    // OUTCOME_UNKNOWN. Still, the batch is certainly not stored if it was sent only once, or follows a batch that is
+    // not stored.
     const isBehindSurvivor = this.#inflight.find((each) => each.isSurvivor || each === batch) !== batch
     const isBehindRefused =
       packet.code === 'OUT_OF_SEQUENCE' ||
@@ -475,7 +476,7 @@ export class Producer {
   /** Adds waiting publishes to batches, in order, while there is buffer space. */
   #admit(): void {
     this.#parked.admit(this.#isBelowBufferMax, ({ request, waiter, deadlineMs, turn }) => {
-      // The deadline counts from the call, so the time of the call is used to choose the batch.
+      // The timeout counts from the program's call to `publish`, so the time of that call is passed as `nowMs`.
       this.#add(request, request.timeoutMs, waiter, deadlineMs - request.timeoutMs, turn)
     })
     if (this.#paced.length === 0) return
@@ -486,8 +487,8 @@ export class Producer {
   }
 
   /**
-   * Once all batches of a broken sequence are answered, begins a new sequence with the batches that are certainly not
-   * stored.
+   * Recovers from a gap in the sequence, once all inflight batches are answered: begins a new sequence, and resends the
+   * batches that are certainly not stored.
    */
   #recoverIfAnswered(): void {
     if (!this.#isRecovering || !this.#port.isWritable()) return

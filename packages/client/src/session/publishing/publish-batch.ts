@@ -40,7 +40,7 @@ export interface PublishAck {
   readonly isDuplicate?: boolean
 }
 
-/** One shared waiter for the publishers of the last messages of a batch. */
+/** One waiter that the last messages of a batch share: all from the first call of `appendToTail` on. */
 export interface BatchTail {
   /** Adds a message whose outcome goes to `waiter`. */
   add(waiter: Waiter<PublishAck>): void
@@ -93,9 +93,9 @@ export class PublishBatch {
   readonly #baseTimestampMs: number
   #builder: BatchBuilder | null
   #bytes: Uint8Array | null = null
-  /** Publishers of the first messages, in order. */
+  /** One waiter for each message before the tail, in order. */
   #waiters: Waiter<PublishAck>[] = []
-  /** Publishers of the other messages. */
+  /** The shared waiter of all later messages. */
   #tail: BatchTail | null = null
 
   /** @param wallMs  the time in milliseconds since 1970, an integer; `nowMs` may count from another moment */
@@ -138,7 +138,6 @@ export class PublishBatch {
     )
   }
 
-  /** Adds a record whose outcome goes to `waiter`. */
   append(record: TimedRecord, waiter: Waiter<PublishAck>): void {
     this.#append(record)
     if (this.#tail === null) this.#waiters.push(waiter)
@@ -188,7 +187,6 @@ export class PublishBatch {
     if (this.#bytes !== null) this.#bytes = inflatedBatch(this.#bytes, inflate, crc32)
   }
 
-  /** The bytes of the closed batch. */
   get bytes(): Uint8Array {
     return this.#bytes!
   }

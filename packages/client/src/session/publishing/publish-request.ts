@@ -10,7 +10,7 @@ export interface PublishRequest extends RecordInput {
   readonly attributes: number
   /** Milliseconds after which the broker no longer delivers the message; 0: never. */
   readonly ttlMs: number
-  /** When a delayed message is due, see `delayOf`. `topic` is then the topic in which the message waits. */
+  /** When a delayed message is due, see `delayOf`. `topic` is then the internal topic in which the message waits. */
   readonly delay?: number
   /** Time of the message, in milliseconds since 1970. */
   readonly timestampMs: number

@@ -29,13 +29,13 @@ export interface TransactionsPort {
   readonly isEstablished: boolean
   /** Milliseconds that a transaction without acknowledgements may wait for a connection. */
   readonly requestTimeoutMs: number
-  /** Whether the broker of this connection has transactions. */
+  /** Whether the connected broker supports groups, and with them transactions. */
   readonly hasGroups: boolean
   /** Largest frame that the broker accepts on this connection, in bytes. */
   readonly frameBytesMax: number
   /** Whether this membership or subscription belongs to the session. */
   isReceiver(receiver: object): boolean
-  /** Whether the broker has confirmed the receiver on this connection. */
+  /** False for a membership that has not joined its group on this connection yet. */
   isStanding(receiver: object): boolean
   nextRequestId(): number
   send(packet: Packet): void
@@ -48,7 +48,7 @@ interface Pending {
   readonly batches: readonly Uint8Array[]
   readonly done: readonly TransactedMessage[]
   readonly waiter: Waiter<TransactedPacket>
-  /** Whether all earlier publishes to its topics are stored. */
+  /** Whether all earlier publishes to its topics have their answers. */
   isDue: boolean
   /**
    * Whether only this transaction may settle its messages. Without a connection the messages go back to the program, so
@@ -75,7 +75,6 @@ export class Transactions {
     this.#port = port
   }
 
-  /** Whether no transaction waits for an answer. */
   get isIdle(): boolean {
     return this.#pending.size === 0
   }
@@ -88,7 +87,7 @@ export class Transactions {
     nowMs: number,
   ): void {
     const { isEstablished } = this.#port
-    // In this client, the ids of another client's message would identify a different message.
+    // Subscription ids are per client, so here the ids of another client's message would name a different message.
     if (!done.every(({ receiver }) => this.#port.isReceiver(receiver)))
       return waiter.reject(new GomqError('INVALID_ARGUMENT', OTHER_CLIENT))
     const waitMs = this.#waitMsOf(done)
@@ -146,7 +145,7 @@ export class Transactions {
       transaction.isDoubted ||= requestId !== undefined
       transaction.requestId = undefined
       transaction.deadlineMs = nowMs + waitMs
-      // Without acknowledged messages the broker cannot tell whether the transaction is stored.
+      // The broker recognises a repeated transaction by the messages that it acknowledges, so it needs at least one.
       if (waitMs === 0 || (transaction.isDoubted && done.length === 0)) this.#giveUp(transaction)
     }
   }

@@ -27,7 +27,6 @@ export class DeliveryQueue {
   #consumedMessages = 0
   #consumedBytes = 0
 
-  /** Number of records that wait. */
   get messages(): number {
     return this.#messages
   }
@@ -42,7 +41,6 @@ export class DeliveryQueue {
     return this.#consumedMessages
   }
 
-  /** Bytes of the records consumed since the last {@link resetConsumed}. */
   get consumedBytes(): number {
     return this.#consumedBytes
   }
@@ -73,7 +71,10 @@ export class DeliveryQueue {
     this.#deliveries.push({ records, start, end: records.count })
   }
 
-  /** Queues one record although the next {@link push} drops it, because the program must get this record again. */
+  /**
+   * Queues one repeated record that the program must get again. The next {@link push} drops this record as a duplicate
+   * and counts it as consumed, so this method subtracts it from that count.
+   */
   pushDropped(records: DeliveredRecords, index: number): void {
     const bytes = records.bytesAt(index)
     this.#consumedMessages--
@@ -98,13 +99,11 @@ export class DeliveryQueue {
     return true
   }
 
-  /** Counts consumed records from 0 again. */
   resetConsumed(): void {
     this.#consumedMessages = 0
     this.#consumedBytes = 0
   }
 
-  /** Drops all records that wait. */
   clear(): void {
     this.#deliveries = []
     this.#head = 0

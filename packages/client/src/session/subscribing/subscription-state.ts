@@ -59,8 +59,8 @@ export interface SubscriptionListener {
    */
   handleRewound?(from: Offset, to: Offset): void
   /**
-   * The broker delivers nothing more until the program acknowledges some of these separate ranges. Called once, and
-   * again only after their number has fallen below half of the limit.
+   * The unacknowledged messages form too many separate ranges, so the broker delivers nothing until the program
+   * acknowledges some. Called once, and again only after the number of ranges has fallen below half of the limit.
    */
   handleStalled?(unackedRanges: number): void
 }
@@ -70,14 +70,14 @@ export interface SubscriptionListener {
  * still send.
  *
  * Credit: the prefetch is the sum of the broker's remaining credit, the queued messages, and the consumed messages
- * whose credit is not granted again yet. A connection that begins with a full queue gets credit for one message more.
- * Otherwise the broker could not redeliver anything, and it answers an acknowledgement only after it has passed the
- * message again.
+ * whose credit is not granted again yet. If the queue is full when the client reconnects, it still grants credit for
+ * one message. The broker needs that credit to redeliver, and it answers an acknowledgement only after it has
+ * redelivered the message.
  *
- * Offsets ascend within a connection, and a new connection begins with the first message that is not acknowledged. So
- * an offset below the end of what was delivered is a duplicate. The client drops it, and acknowledges it again if the
- * program had acknowledged it. There is one exception: messages of a transaction whose outcome is unknown are given to
- * the program again, because their delivery shows that the transaction was not stored.
+ * Offsets ascend within a connection, and a new connection begins with the first message that is not acknowledged. So a
+ * message is a duplicate unless its offset is above all offsets delivered before. The client drops it, and acknowledges
+ * it again if the program had acknowledged it. There is one exception: messages of a transaction whose outcome is
+ * unknown are given to the program again, because their delivery shows that the transaction was not stored.
  */
 export class SubscriptionState {
   /** Id of the subscription, the same on every connection. */
@@ -114,7 +114,7 @@ export class SubscriptionState {
   #isDirty = false
   /** Whether repeated messages were dropped and their credit is not granted again yet. */
   #hasRepeated = false
-  /** Whether everything before the start was delivered. */
+  /** Whether all retained messages, which lie before the start offset, were delivered. */
   #isPastStart = false
   #isLeaving = false
   #lagRecords = 0
@@ -122,7 +122,7 @@ export class SubscriptionState {
   /** The listener was told about all missed records before this offset. */
   #missedTo = 0
   #end: GomqError | null | undefined
-  /** Deliveries since the log was rewound; undefined if it never did. */
+  /** Deliveries since the log was rewound (see {@link handleLogParted}); undefined if it never was. */
   #current: WeakSet<DeliveredRecords> | undefined
   /** In deliveries from before the rewind, the messages from this offset on are no longer in the log. */
   #partedAt = Number.POSITIVE_INFINITY
@@ -163,12 +163,11 @@ export class SubscriptionState {
     return this.#tailOffset
   }
 
-  /** Whether the program has all messages that {@link SubscriptionRequest.untilEnd} promises. */
+  /** With {@link SubscriptionRequest.untilEnd}: whether the program has taken all stored messages. */
   get isExhausted(): boolean {
     return this.request.untilEnd && this.#tailOffset !== undefined && this.#queue.messages === 0
   }
 
-  /** Whether no acknowledgement waits to be sent or answered. */
   get isAckIdle(): boolean {
     return this.#openAcks === null && this.#sentAcks.length === 0
   }
@@ -183,7 +182,6 @@ export class SubscriptionState {
     return this.#isDirty
   }
 
-  /** Number of separate ranges that the program has not acknowledged. */
   get unackedRanges(): number {
     return this.#unacked.count
   }
@@ -194,7 +192,7 @@ export class SubscriptionState {
     this.#queue.resetConsumed()
     this.#hasRepeated = false
     this.#cameTo = 0
-    // Repeated messages take no space, and the broker answers an acknowledgement only after it has passed the message.
+    // Grants some credit even if the queue is full, see the comment on the class. Repeated messages take no space.
     const creditMin = this.keepsAcks && !(this.#unacked.isEmpty && this.#doubted.isEmpty) ? 1 : 0
     return {
       type: PacketType.SUBSCRIBE,
@@ -207,7 +205,7 @@ export class SubscriptionState {
       from: this.#resumeOffset === undefined ? this.request.from : { kind: 'offset', offset: this.#resumeOffset },
       creditMessages: Math.max(creditMin, prefetchMessages - this.#queue.messages),
       creditBytes: Math.max(creditMin, prefetchBytes - this.#queue.bytes),
-      // The retained messages have all arrived when any later message has. Until then the client asks for all again.
+      // Retained messages come first. Until a newer message arrives, some may be missing, so the client asks again.
       retained: this.request.retained && !this.#isPastStart,
     }
   }
@@ -354,7 +352,8 @@ export class SubscriptionState {
   }
 
   /**
-   * The message for a transaction. Until the transaction has an outcome, {@link ack} does nothing for this message.
+   * Wraps the message so that a transaction can acknowledge it. Until the transaction has an outcome, {@link ack} does
+   * nothing for this message.
    *
    * @returns undefined if the broker keeps no acknowledgements
    */
@@ -485,8 +484,8 @@ export class SubscriptionState {
   }
 
   /**
-   * Notifies the listener if the broker stops delivering. The broker counts the same ranges as soon as it has all
-   * acknowledgements.
+   * Notifies the listener if there are so many unacknowledged ranges that the broker stops delivering. The broker's
+   * count equals this one as soon as all acknowledgements have reached it.
    */
   #lookForStall(): void {
     const { count } = this.#unacked

@@ -78,7 +78,6 @@ export class Subscriptions {
     return true
   }
 
-  /** The subscriptions that have not ended. */
   states(): SubscriptionState[] {
     return [...this.#entries.values()].map((entry) => entry.state)
   }
@@ -183,7 +182,7 @@ export class Subscriptions {
     }
   }
 
-  /** Called when the broker has confirmed a subscription. Sends its unanswered and waiting packets. */
+  /** Called when the broker has confirmed a subscription. Sends the packets that waited for that. */
   handleSuback(packet: SubackPacket): void {
     this.#asked.delete(packet.requestId)
     const entry = this.#entries.get(packet.subscriptionId)
@@ -197,7 +196,7 @@ export class Subscriptions {
     this.#sendAcks(entry)
     this.#sendCredit(entry)
     this.#sendUnsubscribe(entry)
-    // The subscription is about to end. That end also rejects callers who wait for it to open.
+    // The subscription is about to end, and `#end` will reject a caller that waits for it to open.
     if (entry.leaving !== null) return
     const { opening } = entry
     entry.opening = null
@@ -300,7 +299,7 @@ export class Subscriptions {
     this.#port.send(entry.state.subscribePacket(requestId))
   }
 
-  /** Returns the reason if the request exceeds a limit, so that the broker would close the connection. */
+  /** Returns the reason if the request exceeds a limit. The broker would close the connection for such a request. */
   #whyNotSent({ filters, name }: SubscriptionRequest): string | undefined {
     const { filtersMax, frameBytesMax } = this.#port
     const advice = 'use wildcards, or several subscriptions'

@@ -90,7 +90,7 @@ test('a client reconnects after a loss, with random pauses between half and all 
     'lost KEEP_ALIVE_TIMEOUT',
     'reconnecting 1 0.75',
     'closed',
-    // The limit grows when all addresses have been tried.
+    // The delay grows only after all addresses have been tried.
     'reconnecting 2 0.75',
     'open',
   ])

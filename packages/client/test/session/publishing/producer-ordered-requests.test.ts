@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { producerPair } from '../../harness/producer-pair.js'
 
-/** A producer, and the position of a request among the sent packets. */
+/** A producer whose ordered requests appear among the broker's stored messages, so tests see the order. */
 function ordering(bufferBytesMax?: number) {
   const pair = producerPair(bufferBytesMax)
   const { producer, broker, sent, answer } = pair
