@@ -80,7 +80,7 @@ export class GomqModule extends Configurable implements OnApplicationShutdown {
     this.#options = options
   }
 
-  /** Closes the client after all providers that may still publish. */
+  /** Closes the client. This is Nest's last shutdown hook, so providers can still publish in the earlier ones. */
   onApplicationShutdown(): Promise<void> {
     return this.#client.close({ timeoutMs: this.#options.closeTimeoutMs ?? 10_000 })
   }

@@ -26,7 +26,6 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   readonly #scanner: MetadataScanner
   readonly #contexts: ExternalContextCreator
   readonly #moduleRef: ModuleRef
-  /** Names of the clients whose workers have started. */
   readonly #started = new Set<string | undefined>()
   readonly #closes: (() => Promise<void>)[] = []
 
@@ -43,7 +42,8 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     this.#contexts = contexts
     this.#moduleRef = moduleRef
     // Nest starts modules in the order of their distance from the root, the farthest first, and ends them in the
-    // reverse order. So with this distance, handlers run only while everything that they use is running.
+    // reverse order. With distance -1 this module starts last and ends first, so handlers run only while everything
+    // that they use is running.
     for (const module of modules.values()) if (module.providers.has(GomqWorkers)) module.distance = -1
   }
 
@@ -105,7 +105,6 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     await this.#clientOf(options.client).schedule(schedule.name, schedule.when, String(filters), null)
   }
 
-  /** All decorated methods of the application. */
   #find(): { readonly handler: Handler; readonly handle: WorkHandler }[] {
     const hosts = [...this.#discovery.getProviders(), ...this.#discovery.getControllers()]
     return hosts.flatMap((host) => {

@@ -69,7 +69,7 @@ function handles(handler: Handler): MethodDecorator {
   return (target, name, descriptor) => {
     const method = descriptor.value as object
     Reflect.defineMetadata(HANDLERS, [...handlersOf(method), handler], method)
-    // Pipes run only for parameters with a decorator, so one is added here where it is missing.
+    // Nest runs pipes only for parameters with a decorator, so a parameter without one gets a decorator here.
     const parameters: Record<string, { index: number }> =
       Reflect.getMetadata(PARAMETERS, target.constructor, name) ?? {}
     const decorated = new Set(Object.values(parameters).map(({ index }) => index))

@@ -10,7 +10,7 @@ const FILTERS = '__exceptionFilters__'
 const BODY = 3
 const CONTEXT = 4
 
-/** An object with a method that handles messages, and a context if the object was created for one message. */
+/** An object and its method that handles messages. `contextId` is set if Nest created the object for one message. */
 export interface Handling {
   readonly instance: object
   readonly method: string
@@ -63,7 +63,7 @@ export function methodCall(
   }
 }
 
-/** The errors that the pipes of Nest found. The message of the error itself does not contain them. */
+/** The validation errors that Nest's pipes found. They are in the exception's response, not in its `message`. */
 function reasonOf(error: BadRequestException): string {
   const response = error.getResponse()
   const { message = error.message } = Object(response) as { message?: string | string[] }

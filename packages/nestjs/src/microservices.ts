@@ -80,14 +80,13 @@ export class GomqServer extends Server implements CustomTransportStrategy {
         ? this.#workers.run(filter, options, (message) => this.#call(handler, message).catch(throwAsError))
         : this.#workers.run(
             filter,
-            // A request expires when its sender stops waiting. So even a new group can begin with the oldest messages.
+            // A request expires when its sender stops waiting, so `from: 'earliest'` never delivers an outdated one.
             { concurrency: REQUESTS_MAX, from: 'earliest', ...options, maxAttempts: 1 },
             (message) => this.#answer(handler, message),
           ),
     )
   }
 
-  /** Starts all handlers. */
   listen(callback: (error?: unknown) => void): void {
     Promise.all([...this.#starts.values()].map((start) => start())).then(() => callback(), callback)
   }
@@ -121,9 +120,7 @@ export class GomqServer extends Server implements CustomTransportStrategy {
   }
 }
 
-/**
- * Converts the plain object that Nest made of an error back to an `Error`, and throws it. The group shows its message.
- */
+/** Nest turns an error into a plain object. This throws it as an `Error`, so that the group gets the error's text. */
 function throwAsError(error: { readonly message?: unknown }): never {
   throw error instanceof Error ? error : new Error(String(error?.message ?? error), { cause: error })
 }
