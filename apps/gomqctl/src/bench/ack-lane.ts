@@ -1,6 +1,6 @@
 import type { PublishAck } from '@gomq/client'
 
-/** Number of settled messages after which they are removed from the lists. */
+/** Settled messages are removed from a lane's arrays when there are this many. */
 const DONE_MAX = 4096
 
 /** Receives the outcome of each message of a lane, in order. */
@@ -25,7 +25,6 @@ export class AckLane {
     this.#listener = listener
   }
 
-  /** Adds a published message. */
   add(promise: Promise<PublishAck>, fromMs: number, sequence: number): void {
     this.#promises.push(promise)
     this.#fromMs.push(fromMs)

@@ -9,7 +9,6 @@ const CLOSE_TIMEOUT_MS = 2000
 
 /** The connections of a benchmark, one for each producer and consumer. They are closed when this object is disposed. */
 export class BenchClients implements AsyncDisposable {
-  /** Number of reconnects. */
   reconnects = 0
   readonly #addresses: readonly string[]
   readonly #options: ConnectOptions

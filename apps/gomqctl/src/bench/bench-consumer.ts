@@ -28,9 +28,7 @@ export class BenchConsumer {
     this.tally = new Tally(producers)
   }
 
-  /**
-   * Whether all stored messages have arrived. The end message of each producer arrives after all its other messages.
-   */
+  /** Whether all stored messages have arrived. Each producer publishes an end marker after all its other messages. */
   get isEnded(): boolean {
     return this.#ended.size === this.#producers
   }

@@ -11,10 +11,9 @@ export interface LoadPlan {
   /** A filter that matches all topics. */
   readonly filter: string
   readonly qos: 0 | 1 | 2
-  /** Size of each payload. */
   readonly sizeBytes: number
   readonly producers: number
-  /** Number of consumers. Each gets every message. */
+  /** Each consumer gets every message. */
   readonly consumers: number
   /** Messages a second of all producers together; 0: as fast as they are acknowledged. */
   readonly ratePerSec: number

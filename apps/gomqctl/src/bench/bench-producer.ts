@@ -6,8 +6,8 @@ import type { OpenLoop } from './open-loop.js'
 import { END_SEQUENCE, STAMP_BYTES, Stamp } from './stamp.js'
 
 /**
- * Maximum number of messages published at once, before acknowledgements, deliveries and other producers have their
- * turn.
+ * Maximum number of messages published at once, before the event loop may handle acknowledgements, deliveries and other
+ * producers.
  */
 const TURN_MESSAGES_MAX = 1000
 /** Stands in for the start time of a message that is not measured. */
@@ -21,7 +21,7 @@ export interface ProducerTask {
   /** Used in turn. Each producer begins with a different topic. */
   readonly topics: readonly string[]
   readonly qos: 0 | 1 | 2
-  /** The payload of all messages, without the stamp. */
+  /** The payload of all messages. With `isStamped`, a {@link Stamp} overwrites its first bytes. */
   readonly payload: Uint8Array
   readonly isStamped: boolean
   /** How many messages may be unacknowledged. */
@@ -46,9 +46,7 @@ export class BenchProducer {
   readonly acked: Meter = new Meter()
   /** Sequence numbers of failed publishes. These messages may be stored anyway. */
   readonly failed: Set<number> = new Set()
-  /** The error of the first failed publish. */
   failure: GomqError | undefined
-  /** All durability levels that the broker has reported. */
   readonly durabilities: Set<PublishAck['durability']> = new Set()
   readonly #mq: GomqClient
   readonly #task: ProducerTask
@@ -86,7 +84,6 @@ export class BenchProducer {
     return this.#published - this.#ackedCount - this.failed.size
   }
 
-  /** Whether this producer has stopped publishing. */
   get isDone(): boolean {
     return this.#isStopped || this.#published >= this.#task.messagesMax
   }
@@ -102,7 +99,7 @@ export class BenchProducer {
 
   /**
    * Publishes messages that are due, as long as there is room.
-   * @returns when to call this again; Infinity: when {@link onReleased} is called, or never
+   * @returns when to call this again; Infinity: when the listener of {@link onReleased} is called, or never
    */
   publishDue(nowMs: number): number {
     const { schedule } = this.#task

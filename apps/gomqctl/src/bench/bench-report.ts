@@ -50,7 +50,7 @@ export interface AckReport {
 export interface WrittenReport {
   /** A filter that matches the topics. */
   readonly topic: string
-  /** Number of acknowledged messages, including the end messages. */
+  /** Number of acknowledged messages, including the message that marks the end of each producer. */
   readonly messages: number
   /** Number of messages that were not acknowledged, but may be stored anyway. */
   readonly uncertain: number

@@ -18,7 +18,6 @@ export class Histogram {
   #count = 0
   #max = 0
 
-  /** Number of recorded latencies. */
   get count(): number {
     return this.#count
   }
@@ -36,7 +35,6 @@ export class Histogram {
     if (value > this.#max) this.#max = value
   }
 
-  /** Adds all values of another histogram. */
   add(other: Histogram): void {
     for (let bucket = 0; bucket < BUCKETS; bucket++) this.#counts[bucket]! += other.#counts[bucket]!
     this.#count += other.#count

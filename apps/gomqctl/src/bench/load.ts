@@ -40,7 +40,7 @@ export class Load {
     this.#soon()
   }
 
-  /** Schedules one turn, even if many acknowledgements arrive in this turn of the event loop. */
+  /** Schedules one call of `#turn`, even if many acknowledgements arrive in this turn of the event loop. */
   #soon(): void {
     this.#immediate ??= setImmediate(() => {
       this.#immediate = undefined
@@ -65,9 +65,7 @@ export class Load {
   }
 }
 
-/**
- * Prevents the process from ending when a publish is rejected before its lane awaits it. Active until it is disposed.
- */
+/** Until it is disposed, keeps the process from ending when a publish is rejected before its `AckLane` awaits it. */
 export class RefusedOutOfTurn implements Disposable {
   readonly #process: NodeJS.Process
 

@@ -41,7 +41,7 @@ function readPlanOf(flags: BenchFlags, { topic, qos }: Pick<GlobalOptions, 'topi
     filters: topic,
     ...{ from, qos, consumers, messages },
     durationMs: isUnbounded && from === 'new' ? DURATION_MS_DEFAULT : duration,
-    // Without a known length there is no share to leave out.
+    // The warm-up is a share of the run, so a run of unknown length has none.
     warmupShare: isUnbounded && from !== 'new' ? 0 : warmup,
   }
 }

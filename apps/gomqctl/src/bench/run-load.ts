@@ -28,7 +28,7 @@ export interface LoadOutcome {
   /** The broker to which the first producer was connected. */
   readonly broker: GomqClient['broker']
   readonly isInterrupted: boolean
-  /** Number of end messages, which are not measured. */
+  /** Number of messages that mark the end of a producer. They are not measured. */
   readonly endMessages: number
   /** Whether the benchmark waited for all deliveries. Only then do undelivered messages count as missing. */
   readonly isComplete: boolean
@@ -53,7 +53,6 @@ export interface BenchContext {
 
 interface Listening {
   readonly mq: GomqClient
-  /** Whether the subscription is durable. */
   readonly isDurable: boolean
   readonly subscription: Subscription
   readonly consumer: BenchConsumer

@@ -17,7 +17,7 @@ export class Stamp {
   readonly #words = new Uint32Array(this.#bytes.buffer)
   readonly #floats = new Float64Array(this.#bytes.buffer)
 
-  /** The run of the message. It distinguishes the message from those of other runs. */
+  /** The random id of the benchmark run that published the message. */
   get run(): number {
     return this.#words[0]!
   }

@@ -50,7 +50,7 @@ export interface ClusterChange {
  * Prints the cluster as the leader sees it: a table on a terminal, tab-separated fields in a pipe, or the broker's
  * JSON. Applies `change` first, if given.
  *
- * @throws Exit  75: no publish is stored, because there is no leader or for another reason
+ * @throws Exit  75: the cluster stores no publishes now, for example because it has no leader
  */
 export async function cluster(globals: GlobalOptions, change?: ClusterChange): Promise<void> {
   const answer = await askBroker(globals, '/v1/cluster', change && { method: 'PUT', body: change })

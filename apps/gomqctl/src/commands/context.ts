@@ -13,7 +13,7 @@ import { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
 import { tableOf } from '../output/table.js'
 
-/** A request to change or show contexts. */
+/** A request to change or show contexts. A context is a named set of stored options, such as a broker's address. */
 export type ContextRequest =
   | {
       readonly action: 'add'

@@ -111,7 +111,7 @@ export function bodyOf(request: GroupRequest): Record<string, unknown> {
   }
 }
 
-/** Describes the settings of a group in a sentence, so that a mistake in a unit becomes visible. */
+/** Describes the settings of a group in a sentence, so that the user notices a wrong unit. */
 export function groupWords(group: ListEntry): string {
   const { name, filters, ackTimeoutMs, maxAttempts, retry, deadLetterTopic, isPaused } = group
   return [

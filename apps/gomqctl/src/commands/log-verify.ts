@@ -23,8 +23,8 @@ export async function verify(
   const fs = nodeFileSystem()
   let verification: Verification
   try {
-    // In a backup, even damage that a broker's start would repair counts, because a restore compares every file with
-    // the manifest.
+    // A restore compares every file with the backup's manifest. So in a backup any damage counts, even damage that a
+    // broker would repair when it starts.
     if (await isUnusedBackup(fs, directory, crc32)) await verifyBackup({ fs, backup: directory, crc32 })
     verification = await verifyDirectory({
       fs,

@@ -41,7 +41,7 @@ export interface PubOptions {
  * has refused none.
  */
 export async function pub(words: readonly string[], options: PubOptions, given: GlobalOptions): Promise<void> {
-  // A delayed message is stored whatever its QoS, and its offset is needed to cancel it.
+  // A delayed message gets at least QoS 1: it is stored anyway, and the user needs its offset to cancel it.
   const isDelayed = options.delay !== undefined || options.at !== undefined
   const globals = { ...given, qos: isDelayed ? given.qos || 1 : given.qos }
   const topic = oneTopic(globals)

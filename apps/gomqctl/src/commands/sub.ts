@@ -159,7 +159,6 @@ class Printer {
   }
 }
 
-/** Waits until the promise resolves or rejects, or until the timeout. */
 async function settledWithin(promise: Promise<void> | undefined, timeoutMs: number): Promise<void> {
   if (promise === undefined) return
   let timer: NodeJS.Timeout | undefined

@@ -114,8 +114,8 @@ function basic(username: string, password: string): string {
 }
 
 /**
- * Fields as a query string, with spaces as `%20`. With `+` for spaces, the broker would read such a `+` in a topic as
- * an invalid wildcard. Undefined fields are left out.
+ * Fields as a query string, with spaces as `%20`. The usual `+` for a space would not work: in a topic the broker reads
+ * it as a wildcard. Undefined fields are left out.
  */
 export function queryOf(fields: Readonly<Record<string, string | number | boolean | undefined>>): string {
   const query = new URLSearchParams()

@@ -20,7 +20,7 @@ import { usageError } from '../output/exit.js'
 /** Options by their long names without dashes, with the values as text. An option that may be repeated has a list. */
 export type ContextSettings = Readonly<Record<string, string | readonly string[]>>
 
-/** The content of the file of contexts. */
+/** The content of the file of contexts. A context is a named set of stored options, such as a broker's address. */
 export interface Contexts {
   /** The context that is used unless another is named. */
   readonly current: string | undefined

@@ -24,9 +24,9 @@ const CREDENTIALS = new Set(['username', 'password', 'password-file', 'cert', 'c
 const FILES = new Set(['passwordFile', 'ca', 'cert', 'certKey'])
 
 /**
- * Fills in options that are not given from a context: the one named by `--context` or GOMQ_CONTEXT (none if the name is
- * empty), otherwise the one in use. The credentials of the context are left out if `--connect` names a different broker
- * than the context.
+ * Takes missing options from a context (a stored set of options). That is the context named by `--context` or
+ * GOMQ_CONTEXT (none if the name is empty), or else the one selected with `context use`. The credentials of the context
+ * are left out if `--connect` names a different broker than the context.
  *
  * @throws GomqError INVALID_ARGUMENT  there is no such context
  * @throws GomqError CONFIG_INVALID    the contexts, or a value in one, are damaged

@@ -11,7 +11,7 @@ import { utf8Of } from './text-stream.js'
 
 /** Longest message in bytes that is read from standard input. No broker can be configured to accept longer ones. */
 const MESSAGE_BYTES_MAX: number = 64 * 1024 * 1024
-/** Limits of a group of generated messages. They bound the memory, and signals are handled between two groups. */
+/** Messages are generated in groups of at most this size. This bounds the memory, and lets signals be handled. */
 const GROUP_MESSAGES_MAX = 1000
 const GROUP_BYTES_MAX: number = 1024 * 1024
 

@@ -33,12 +33,13 @@ export function onReaderGone(descriptor: number, onGone: () => void): void {
 }
 
 /**
- * Node.js polls a writing end for reading only if it is opened as a TCP handle. Its handle for pipes checks the access
- * mode first.
+ * Wraps the writing end of a pipe in a socket that Node.js polls for reading. This needs a TCP handle, because the
+ * handle for pipes checks the access mode and refuses to read.
  */
 function readableSocket(descriptor: number): Socket {
   const model = new Socket()
-  // `connect` creates the handle at once and would connect only in the next tick, which `destroy` prevents.
+  // This socket only gives access to the class of TCP handles. `connect` creates the handle at once, and `destroy`
+  // stops it before it connects in the next tick.
   model.connect(1, '127.0.0.1')
   const { _handle: example } = model as unknown as { _handle: { constructor: new (type: number) => TcpHandle } }
   model.destroy()

@@ -1,9 +1,9 @@
 import { GomqError, type PublishAllResult, type PublishOptions, type PublishSource } from '@gomq/client'
 
-/** Text, bytes or plain data to publish. */
+/** Text, bytes or a parsed value to publish. */
 export type Payload = string | Uint8Array | PlainValue
 
-/** Plain data, which is published as a value and not as text. */
+/** A value parsed from JSON (`--json-value`). It is published as msgpack, not as text. */
 export class PlainValue {
   readonly value: unknown
   /** Length of the JSON that it was parsed from. */
@@ -40,8 +40,8 @@ export interface PublishOutcome {
 }
 
 /**
- * Publishes groups of messages to one topic, in order. Each group has one promise, because a promise for each message
- * would cost more than the message itself. After the first failure nothing more is published.
+ * Publishes messages to one topic, in order and in groups. Each group has one promise, because a promise for each
+ * message would cost more than the message itself. After the first failure nothing more is published.
  */
 export class Publisher {
   /** Resolves at the first failure. */
@@ -113,8 +113,8 @@ export class Publisher {
   }
 
   /**
-   * Resolves when the client has taken the group. {@link finish} waits for the acknowledgement instead, so that the
-   * next group can follow without a pause.
+   * Resolves when the client has taken the group. It does not wait for the acknowledgement, so that the next group can
+   * follow without a pause; {@link finish} does.
    */
   #publishGroup(group: readonly Payload[]): Promise<void> {
     const position = this.#handedOver + 1

@@ -18,7 +18,7 @@ export async function* utf8Of(chunks: AsyncIterable<Uint8Array>): AsyncGenerator
     let bytes = chunk
     if (head !== undefined) {
       bytes = Buffer.concat([head, chunk])
-      // Wait for more bytes only if these may be the start of a byte order mark, since a person may be typing the text.
+      // Waits for more bytes only if these may begin a byte order mark. A short typed line must not be held back.
       head = bytes.byteLength < HEAD_BYTES && mayBeMark(bytes) ? bytes : undefined
       if (head !== undefined) continue
       decoder = decoderOf(bytes)

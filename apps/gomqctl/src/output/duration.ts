@@ -33,8 +33,8 @@ export function parseDuration(text: string, examples: string): number {
 }
 
 /**
- * Like {@link parseDuration}, but a number without a unit means seconds. For options of the first release, which
- * scripts use in that form. Help and documentation show units.
+ * Like {@link parseDuration}, but a number without a unit means seconds. This is for options of the first release,
+ * because existing scripts give them no unit. Help and documentation show units.
  */
 export function parseDurationOrSeconds(text: string, examples: string): number {
   return parseDuration(text.replace(BARE, '$1s'), examples)

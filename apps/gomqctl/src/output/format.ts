@@ -12,7 +12,7 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /**
  * The bytes to print for a message.
- * - `text`: one line; JSON if plain data was published, otherwise the published bytes.
+ * - `text`: one line; JSON if a msgpack value was published, otherwise the published bytes.
  * - `raw`: only the published bytes.
  * - `screen`: for a person, with control characters escaped. With `withTopic` the topic comes before the value.
  */
@@ -25,7 +25,7 @@ export function formatMessage(message: PrintableMessage, format: Format, withTop
   return Buffer.from(`${topic}${printableLines(valueText(message))}\n`)
 }
 
-/** A message as an object for JSON, with `value` for text and plain data, and `valueBase64` for other bytes. */
+/** A message as an object for JSON, with `value` for text and msgpack values, and `valueBase64` for other bytes. */
 export function toJson(message: PrintableMessage): Record<string, unknown> {
   const value = contentOf(message)
   return {
@@ -58,12 +58,12 @@ export function timeText(timeMs: number): string {
   return Number.isNaN(time.getTime()) ? String(timeMs) : time.toISOString()
 }
 
-/** Whether plain data was published, not text or bytes. */
+/** Whether a msgpack value was published, not text or bytes. */
 function isPacked({ headers }: PrintableMessage): boolean {
   return headers?.[CONTENT_TYPE_HEADER] === MSGPACK_CONTENT_TYPE
 }
 
-/** The published text or plain data, or the bytes if they are not text. */
+/** The published text or msgpack value, or the bytes if they are not text. */
 function contentOf(message: PrintableMessage): unknown {
   let value: unknown
   try {

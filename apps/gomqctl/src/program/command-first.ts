@@ -8,7 +8,7 @@ import { commandNamed, descendantsOf } from './command-tree.js'
  *     --json context --quiet list              ->  context list --json --quiet
  *
  * The command is the first argument that is neither an option nor the value of one. If that command has subcommands,
- * the next such argument belongs to it too. Without a command nothing changes. To know which options take a value, this
+ * the next such argument is the subcommand. Without a command nothing changes. To know which options take a value, this
  * looks at the options of the program and all its commands; an option name has the same meaning in all of them. If
  * there is an unknown option before the command, nothing changes either, and commander reports the error.
  */

@@ -38,9 +38,7 @@ export interface DumpFlags {
   readonly from?: number
   /** Offset to stop before. */
   readonly to?: number
-  /** Print control records instead of messages. */
   readonly control?: boolean
-  /** Print batches instead of messages. */
   readonly batches?: boolean
   readonly values?: 'text' | 'base64' | 'none'
   /** Read while a broker uses the directory. */

@@ -11,7 +11,6 @@ export interface ConnectionFlags {
   readonly clientId?: string
   readonly username?: string
   readonly password?: string
-  /** File that holds the password. */
   readonly passwordFile?: string
   /** Paths of PEM files: the CA certificates that sign brokers' certificates, the client's certificate, and its key. */
   readonly ca?: string
@@ -23,7 +22,6 @@ export interface ConnectionFlags {
   readonly cleanSession?: boolean
   /** Seconds that the broker keeps the session after the connection has ended. */
   readonly sessionExpiry?: number
-  /** Compression of published messages. */
   readonly compression?: Compression
   readonly willTopic?: string
   readonly willMessage?: string

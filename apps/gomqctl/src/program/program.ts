@@ -197,7 +197,7 @@ export function buildProgram(
   return program
 }
 
-/** Makes an option ignore white space and quotation marks around its value, unless they may belong to the value. */
+/** Makes an option ignore white space and quotation marks around its value, unless they may be part of the value. */
 function ignoreWhiteSpace(option: Option): void {
   const { parseArg, flags } = option
   if (parseArg === undefined || /<(topic|filter|name=value|file|role)>$/.test(flags)) return
@@ -218,9 +218,7 @@ export async function parse(program: Command, args: readonly string[]): Promise<
   }
 }
 
-/**
- * Turns `help nothing` and `nothing --help` into `nothing`, so that commander reports that there is no such command.
- */
+/** For an unknown command `x`, turns `help x` and `x --help` into `x`, so that commander reports the error. */
 function withoutHelpOfNothing(args: readonly string[], program: Command): readonly string[] {
   const isHelp = args[0] === 'help'
   if (!isHelp && !args.includes('--help') && !args.includes('-h')) return args
@@ -330,7 +328,7 @@ function addSearch(program: Command, actions: Actions): void {
 }
 
 function addLists(program: Command, actions: Actions): void {
-  /** Adds a list, and returns its command `delete`. */
+  /** Adds a command that prints a list, and returns its subcommand `delete`. */
   const add = (name: ListName, description: string) =>
     addListCommand(program, name, description, `there is 'gomqctl ${name} delete'`, () =>
       actions.lists(name, globalsOf(program)),

@@ -36,8 +36,8 @@ export function addScheduleCommands(
 const SCHEDULE_VERSION = '--schedule-version'
 
 /**
- * Lets `schedules set` take its version as `--version 2`, as programs and HTTP name it. Anywhere else, and without a
- * number, that option prints the version of gomqctl.
+ * Lets `schedules set` take its version as `--version 2`, the name that the client and the HTTP API use. Anywhere else,
+ * and without a number, that option prints the version of gomqctl.
  */
 export function withScheduleVersion(args: readonly string[]): readonly string[] {
   if (args[0] !== 'schedules' || args[1] !== 'set') return args

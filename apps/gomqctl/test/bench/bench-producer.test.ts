@@ -164,7 +164,7 @@ describe('a producer with a rate', () => {
       producer.publishDue(1100)
       await mq.ack(1, 1100)
     }
-    // A closed loop would measure 1000 ms once, and 0 nine times.
+    // Measured from the actual publish, the latency would be 1000 ms once, and 0 nine times.
     const { latency, lateness } = producer
     expect([latency.count, latency.maxMs]).toEqual([10, 1000])
     expect(latency.percentileMs(50)).toBeCloseTo(500, 0)

@@ -33,7 +33,7 @@ test('messages have their offsets and times, and the holes that compaction left 
     { offset: 11, timestamp: 1001 },
     { offset: 12, timestamp: 1002 },
   ])
-  // Removes the first record: its end is now its start, where the next one begins.
+  // Makes the first record a hole, as compaction does: its end in the table becomes 0, so it has no bytes.
   const hole = batch.slice()
   writeU32(hole, tableStartOf(hole), 0)
   expect([...messagesOf(hole)].map((each) => each.offset)).toEqual([11, 12])
