@@ -18,7 +18,8 @@ export function dedupeFrom(
   options: DedupeOptions,
 ): Pick<PubidPacket, 'dedupeId' | 'dedupeMs' | 'isReplacing'> | undefined {
   const { dedupeId, dedupeMs, replace, maxWaitMs } = options
-  // The client accepts 1 for true, as in all its flags. Text in place of options has a method of this name.
+  // The client accepts 1 for true, as in all its flags. If a caller passes a string as `options`, `replace` is the
+  // string's method, which must not count as true.
   const isReplacing = Number(replace) === 1
   if ((dedupeId ?? null) === null) {
     if (isReplacing) refuse('replace needs a dedupeId: the message replaces one with the same id')

@@ -7,9 +7,8 @@ export interface ErrorEntry {
   readonly wire: number
   /** Whether the same request may succeed later without changes. */
   readonly retriable: boolean
-  /** Status of the HTTP answer. */
   readonly httpStatus: number
-  /** Exit code of gomqctl (sysexits: 64 usage, 65 data, 69 unavailable, 70 internal, 75 temporary, 77 refused). */
+  /** Exit code of gomqctl (sysexits: 64 usage, 65 data, 69 down, 70 internal, 75 temporary, 77 refused, 78 config). */
   readonly exitCode: number
   /** One line for the reference documentation. */
   readonly summary: string

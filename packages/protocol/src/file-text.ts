@@ -15,7 +15,7 @@ export function decodeFileText(bytes: Uint8Array): string {
   const [first, second, third, fourth] = bytes
   if (first === 0xff && second === 0xfe && !(third === 0 && fourth === 0)) return decodeUtf16(bytes, 0)
   if (first === 0xfe && second === 0xff) return decodeUtf16(bytes, 1)
-  // Text has no NUL characters, but in UTF-16 every second byte of English text is zero.
+  // Real text has no NUL characters. So zero bytes suggest UTF-16, where every second byte of English text is zero.
   if (bytes.includes(0)) return refuse('holds NUL bytes, as UTF-16 without a byte order mark does')
   if (!isUtf8(bytes, 0, bytes.byteLength)) {
     const line = lineOfDamage(bytes)

@@ -13,7 +13,7 @@ const JOINED_CHUNK_BYTES = 4 * SMALL_CHUNK_BYTES
 
 /**
  * A frame is returned as a view only if the chunk's underlying buffer is at most this many times as large as the frame.
- * Smaller frames are copied. So a frame that is kept occupies at most four times its size.
+ * Smaller frames are copied. A view keeps the whole buffer in memory, so a frame occupies at most four times its size.
  */
 const VIEW_SHARE_MIN = 4
 

@@ -70,7 +70,7 @@ export function deadLetterTopicOf(name: string): string {
 
 /**
  * The settings in their order on the wire and on disk. Add new ones at the end. On disk, the position after
- * `idleExpirySec` contains the history of the group, so a new setting must skip that position.
+ * `idleExpirySec` already holds the history of the group, so a new setting must skip that position.
  */
 const FIELDS = [
   'filters',

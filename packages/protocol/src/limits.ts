@@ -1,7 +1,7 @@
 /**
- * Limits of the formats. Each comment names the unit, and the attack or stall that the limit prevents. Operators can
- * lower or raise some limits in the broker's configuration; the values here are fixed, and every reader checks them
- * before it allocates memory.
+ * Limits of the formats. Each comment names the unit, and the attack or stall that the limit prevents. The values here
+ * are fixed, and every reader checks them before it allocates memory. Operators can change only the limits in the
+ * broker's configuration.
  */
 
 /** Bytes of a topic name or filter in UTF-8 [MQTT-4.7.3-3]. Prevents topics from being used as storage. */
@@ -104,8 +104,8 @@ export const VALUE_DEPTH_MAX = 512
 export const VALUE_ELEMENTS_MAX = 10_000_000
 
 /**
- * How many elements an object counts as, in addition to its content. An empty object takes one byte in a message, and
- * 200 bytes of heap.
+ * How many elements an object counts as, in addition to its content. The reason: an empty object takes only one byte in
+ * a message, but 200 bytes of heap.
  */
 export const VALUE_OBJECT_WEIGHT = 8
 
@@ -116,7 +116,7 @@ export const CLIENT_ID_BYTES_MAX = 256
 export const SUBSCRIPTION_NAME_BYTES_MAX = 1024
 
 /**
- * Number of log runs (see `LogRun`) that a checkpoint and CONNACK list; they list the newest. If the broker was started
+ * A checkpoint and CONNACK list at most this many log runs (see `LogRun`), the newest ones. If the broker was started
  * more often than this while a client was away, the client cannot detect that the log was rolled back.
  */
 export const LOG_RUNS_MAX = 32

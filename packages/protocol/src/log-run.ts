@@ -1,9 +1,9 @@
 import type { Offset } from './numbers.js'
 
 /**
- * The part of a log that was written between one start of the broker and the next. Within a run, the disk cannot have
- * been rolled back unnoticed. In a cluster a run has no end. Each run has a unique id, even if a copy of the log
- * continues beside the original.
+ * The part of a log that was written between one start of the broker and the next. The disk can be rolled back to an
+ * older copy only between two runs. In a cluster a run has no end. Each run has a unique id, even if a copy of the data
+ * directory is used beside the original.
  */
 export interface LogRun {
   readonly id: string

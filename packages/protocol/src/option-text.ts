@@ -6,7 +6,7 @@ const ON: ReadonlySet<string> = new Set(['on', 'true', 'yes', 'enabled'])
 
 /**
  * Removes white space and quotation marks around the value of an option. A file with Windows line ends leaves `\r` at
- * the end of each variable, and `docker --env-file` keeps quotation marks.
+ * the end of each environment variable, and `docker --env-file` keeps quotation marks.
  *
  * Do not use it for topics, messages and passwords, where these characters matter.
  */
@@ -26,8 +26,8 @@ export function meansOn(text: string): boolean {
 }
 
 /**
- * Removes the line end of a text from a variable or the command line. `$(cat file)` leaves a `\r` if the file has
- * Windows line ends.
+ * Removes the line end of a text from an environment variable or the command line. `$(cat file)` leaves a `\r` if the
+ * file has Windows line ends.
  */
 export function withoutLineEnd(text: string): string {
   return text.replace(/[\r\n]+$/, '')

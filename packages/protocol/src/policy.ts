@@ -29,7 +29,7 @@ export interface RetentionPolicy {
    * as in a work queue.
    */
   readonly isAckedRemoved: boolean
-  /** Whether only the last message of each topic and key is kept. Messages without a key are kept, too. */
+  /** Whether only the last message of each topic and key is kept. Messages without a key are all kept. */
   readonly isCompacted: boolean
   /**
    * How long a tombstone (a key with an empty value) of a compacted topic is kept at least, in ms after the append;
@@ -79,7 +79,7 @@ export function validatePolicy(policy: RetentionPolicy): void {
  * `+`, and `+` before `#`. If several filters match a topic, the first in this order decides. Filters of the same shape
  * cannot match the same topic; they are sorted by their text.
  *
- *     a/b/c   a/b/+   a/+/c   a   a/#   +/b/c   #
+ *     a   a/b/c   a/b/+   a/+/c   a/#   +/b/c   #
  *
  * @returns a negative number if `a` comes first; 0 only for the same filter
  */
@@ -95,8 +95,8 @@ export function comparePolicies(a: { readonly filter: string }, b: { readonly fi
 }
 
 /**
- * Whether there is a topic name that matches both valid filters. The empty name counts, too (`+` and `/#`). Names that
- * begin with `$` match no filter that begins with a wildcard [MQTT-4.7.2-1].
+ * Whether there is a topic name that matches both valid filters. Here the empty string counts as a name, so `+` and
+ * `/#` overlap. Names that begin with `$` match no filter that begins with a wildcard [MQTT-4.7.2-1].
  */
 export function filtersOverlap(a: string, b: string): boolean {
   const aLevels = a.split('/')
@@ -111,15 +111,13 @@ export function filtersOverlap(a: string, b: string): boolean {
   }
 }
 
-/**
- * Limits of a table's cache: the number of topics, and a topic's length in characters. Together about 1 MiB at most.
- */
+/** Limits of a `PolicyTable`'s cache: number of topics, and characters of a topic. Together at most about 1 MiB. */
 const REMEMBERED_TOPICS_MAX = 4096
 const REMEMBERED_LENGTH_MAX = 128
 
 /**
- * Finds the entry with the most specific topic filter that matches a topic. A table is not changed; create a new one
- * when the entries change. If two entries have the same filter, the later one counts.
+ * Finds the entry with the most specific topic filter that matches a topic. A table is immutable; create a new one when
+ * the entries change. If two entries have the same filter, the later one counts.
  */
 export class PolicyTable<T extends { readonly filter: string }> {
   readonly #root: Node<T> = new Node<T>()

@@ -21,9 +21,12 @@ export interface ScheduleSettings {
    * missed runs are dropped.
    */
   readonly missed: MissedRuns
-  /** A run is skipped while this group has not finished the message of the previous run. Null: no run is skipped. */
+  /**
+   * Name of a consumer group. A run is skipped while that group has not finished the message of the previous run. Null:
+   * no run is skipped.
+   */
   readonly skipWhileOpen: string | null
-  /** Programs with a lower version can no longer change the schedule. */
+  /** A number that the program chooses. A request with a lower version than the stored one changes nothing. */
   readonly version: number
 }
 

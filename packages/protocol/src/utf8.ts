@@ -16,8 +16,8 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 const WRITE_LOOP_MAX = 48
 
 /**
- * Up to this many bytes, reading ASCII in a loop is faster. The limit is lower, because building a string from
- * characters is slow, and the result is slow as a property name.
+ * Up to this many bytes, reading ASCII in a loop is faster. This limit is lower than that for writing, because a string
+ * is slow to build from characters, and then slow to use as a property name.
  */
 const READ_LOOP_MAX = 4
 

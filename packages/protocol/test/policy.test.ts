@@ -29,7 +29,7 @@ const anyFilter = fc
   .map(([levels, isOpen]) => [...levels, ...(isOpen ? ['#'] : [])].join('/'))
   .filter((filter) => filter !== '')
 
-/** Every name of up to four levels from the alphabet above, plus one level that no filter has, and the empty name. */
+/** The empty name, and every name of up to four levels. A level is one that the filters above use, or `other`. */
 const names: string[] = ['']
 for (let before = [''], depth = 0; depth < 4; depth++) {
   before = before.flatMap((name) =>

@@ -10,7 +10,7 @@ import { recordBytesBound, writeRecord } from './record-writer.js'
 
 const INITIAL_BYTES = 1024
 
-/** Size of an entry in the table of record ends. */
+/** Size of an entry in the batch's table, which has the end position of each record. */
 const END_BYTES = 4
 
 /** A larger buffer is released after its batch, so that one large message does not occupy memory for ever. */
@@ -74,7 +74,6 @@ export class BatchBuilder {
     return this.#topic
   }
 
-  /** Bits of {@link Attribute}. */
   get attributes(): number {
     return this.#attributes
   }

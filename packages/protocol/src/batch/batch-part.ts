@@ -63,7 +63,7 @@ export function partOfBatch(batch: Uint8Array, ranges: number[]): BatchPart {
   return { header, ranges, payload }
 }
 
-/** Size of record `index` as counted against credit; 0 if the record was removed. */
+/** Size of the record at `index` in bytes, as it counts against credit; 0 if the record was removed. */
 export function recordBytesOf(batch: Uint8Array, index: number): number {
   const table = tableStartOf(batch)
   return readU32(batch, table + 4 * index) - startOf(batch, table, index)

@@ -43,7 +43,7 @@ export function inflatedBatchBytesOf(batch: Uint8Array): number {
 
 /**
  * Returns a copy of the batch with compressed records. Returns the batch itself if compression saves less than a tenth,
- * and if the batch is small, above 1 MiB, retained, or a control batch. Header, topic and table are not compressed.
+ * or if the batch is small, above 1 MiB, retained, or a control batch. Header, topic and table are not compressed.
  *
  *     header | topic | table of ends, uncompressed | deflate(records)
  *
@@ -115,8 +115,8 @@ export function readableBatch(batch: Uint8Array, inflate: Inflate, crc32: Crc32)
 }
 
 /**
- * Checks the sizes that a compressed batch states. Returns a reason if they are impossible or too large, otherwise
- * undefined.
+ * Why a compressed batch must not be decompressed: its compression is unknown, or the sizes that it states are
+ * impossible or too large. Undefined if it may be.
  */
 export function whyNotInflated(batch: Uint8Array): string | undefined {
   const length = inflatedRecordsBytesOf(batch)

@@ -18,7 +18,7 @@ export interface DelayOptions {
  */
 const ISO_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:[.,]\d+)?)?) ?(Z|UTC|GMT|[+-]\d\d(?::?\d\d)?)?$/i
 
-/** Timestamps from this value on (September 2001) are probably in seconds since 1970, not in milliseconds. */
+/** A `deliverAt` from this value (September 2001) up to `DELIVER_AT_MIN` is probably in seconds, not in ms. */
 const SECONDS_MIN = 1e9
 
 /**
@@ -55,7 +55,7 @@ function timeOf(deliverAt: Date | number | string): number {
     if (ms > Number.MAX_SAFE_INTEGER) refuse(`deliverAt is ${ms}; it counts milliseconds since 1970`)
     return Math.ceil(ms)
   }
-  // A Date cannot have the wrong unit, so this is a time in the past.
+  // A number this small is probably in the wrong unit. A Date cannot be, so it is a real time in the past.
   if (deliverAt instanceof Date) return DELIVER_AT_MIN
   if (ms >= SECONDS_MIN)
     refuse(`deliverAt is ${ms}, which seems to be in seconds; it counts milliseconds since 1970: ${ms * 1000}`)

@@ -8,13 +8,13 @@ export const DELAY_FEATURE = 'delay'
 /** Prefix of the topics in which delayed messages wait. Clients cannot subscribe to them. */
 export const DELAYED_PREFIX = '$delayed/'
 
-/** The longest delay, in ms: ten years. Detects numbers with a wrong unit. */
+/** The longest delay, in ms: ten years. A longer one is probably in the wrong unit. */
 export const DELAY_MS_MAX: number = 3653 * 24 * 60 * 60 * 1000
 
 /**
- * A delay value from this number on is a time in ms since 1970; a smaller one counts from the append. As a time, this
- * number is September 2001, which has passed. It is also above {@link DELAY_MS_MAX}, so the two kinds cannot be
- * confused.
+ * The `delay` of a batch has two meanings. Below this number, it counts ms from the append. From this number on, it is
+ * a time in ms since 1970. The two cannot be confused: as a time this number is in the past (September 2001), and as a
+ * duration it is above {@link DELAY_MS_MAX}.
  */
 export const DELIVER_AT_MIN = 1e12
 

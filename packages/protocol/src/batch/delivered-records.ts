@@ -74,11 +74,11 @@ export class DeliveredRecords {
   readonly #baseOffset: Offset
   /** Half-open pairs of record indexes in the batch; null for all. */
   readonly #ranges: readonly number[] | null
-  /** Whether the table has all records of the batch although only those in {@link #ranges} are selected. */
+  /** True if only the records in {@link #ranges} are selected, but the table lists all records of the batch. */
   readonly #isTableWhole: boolean
   /**
-   * The range that was read last: its position in `#ranges`, and the index of its first record. They save a search when
-   * records are read in order.
+   * The range that was read last: its position in `#ranges`, and the index of its first record. With them, no search is
+   * needed when records are read in order.
    */
   #rangeAt = 0
   #rangeStart = 0

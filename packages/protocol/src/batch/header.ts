@@ -51,7 +51,7 @@ const RESERVED_AT = 86
 const TTL_AT = 88
 const DELAY_AT = 96
 
-/** Used as both halves of the base offset if a message is not in a log. */
+/** Both 32-bit halves of the base offset have this value if the batch is not in a log. */
 const NO_OFFSET_WORD = 0xffff_ffff
 
 /** Attributes of a batch. They apply to all its records, so that a broker need not decode records to route them. */
@@ -319,7 +319,7 @@ export function clearSparse(header: Uint8Array): void {
   writeU32(header, ATTRIBUTES_AT, attributesOf(header) & ~Attribute.SPARSE)
 }
 
-/** Checksum of the header, without magic number and checksum. */
+/** Computes the checksum of the header. It covers neither the magic number nor the checksum's own field. */
 export function headerCrc(batch: Uint8Array, crc32: Crc32): number {
   return crc32(batch.subarray(VERSION_AT, HEADER_BYTES))
 }

@@ -34,8 +34,8 @@ export function recordHeaders(bytes: Uint8Array, start: number, end: number): He
 }
 
 /**
- * Decodes the most common form of a record quickly: a delta below 128 ms, no key, a value of less than 256 bytes, no
- * headers. Returns undefined for other records and for invalid ones.
+ * Decodes the most common form of a record quickly: a timestamp delta below 128 ms, no key, a value of less than 256
+ * bytes, no headers. Returns undefined for other records and for invalid ones.
  */
 function decodePlainRecord(bytes: Uint8Array, start: number, end: number): DecodedRecord | undefined {
   const from = plainValueStart(bytes, start, end)
@@ -113,7 +113,6 @@ class RecordReader {
     return this.bad(`tag 0x${tag.toString(16)} instead of the timestamp`)
   }
 
-  /** Whether the next field is text. */
   isText(): boolean {
     const tag = this.#at < this.#end ? this.#bytes[this.#at]! : 0
     return tag >> 5 === 0b101 || (tag >= 0xd9 && tag <= 0xdb)

@@ -3,10 +3,7 @@ import { RECORD_HEADERS_MAX } from '../limits.js'
 import { utf8Bytes, writeUtf8 } from '../utf8.js'
 import { type Headers, MSGPACK_HEADERS, type RecordInput } from './record.js'
 
-/**
- * Largest number of bytes that tags and lengths of a record need, besides its content: array, timestamp, key, value,
- * headers.
- */
+/** Most bytes for the msgpack tags and lengths of a record: array, timestamp, key, value and headers. */
 const FRAMING_BYTES_MAX = 1 + 9 + 5 + 5 + 3
 /** Largest number of bytes that the tags and lengths of one header need: name and value. */
 const HEADER_FRAMING_BYTES_MAX = 5 + 5
@@ -107,7 +104,6 @@ function writeText(target: Uint8Array, at: number, value: string): number {
   return writeTextTag(target, at, written) + written
 }
 
-/** Writes bytes that are already UTF-8. */
 function writeUtf8Text(target: Uint8Array, at: number, value: Uint8Array): number {
   const start = writeTextTag(target, at, value.byteLength)
   target.set(value, start)
@@ -158,7 +154,7 @@ function writeU32BigEndian(target: Uint8Array, at: number, value: number): numbe
   return at
 }
 
-/** Texts up to this length are not measured, because reserving three bytes for each UTF-16 unit is cheaper. */
+/** For text up to this length, reserving three bytes for each UTF-16 unit is cheaper than counting its bytes. */
 const MEASURED_LENGTH = 1024
 
 function byteLengthOf(value: string | Uint8Array): number {

@@ -7,7 +7,7 @@ import type { Deflate, Inflate } from '../batch/compression.js'
  */
 const LEVEL = 1
 
-/** Largest buffer that zlib gets at a time. A smaller result needs only one allocation. */
+/** Largest output buffer that zlib gets at a time. A result up to this size needs only one allocation. */
 const CHUNK_BYTES_MAX = 128 * 1024
 const CHUNK_BYTES_MIN = 64
 

@@ -9,6 +9,6 @@ export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
 }
 
 function allocateUncleared(length: number): Uint8Array {
-  // Not from Node's pool: a small frame would keep 8 KiB in memory.
+  // Node's buffer pool is not used, because a small frame would keep the pool's whole 8 KiB in memory.
   return new Uint8Array(Buffer.allocUnsafeSlow(length).buffer, 0, length)
 }

@@ -33,7 +33,7 @@ export interface ConnectPacket {
   readonly keepAliveSec: number
   /** Name of the client software, for logs. */
   readonly agent: string
-  /** Whether the broker first discards what it keeps for this client id. */
+  /** Whether the broker first discards the stored session of this client id. */
   readonly cleanSession: boolean
   /** Seconds that the session outlives its connection; the broker may grant less. 0: it ends with the connection. */
   readonly sessionExpirySec: number
@@ -50,8 +50,8 @@ export interface ConnectPacket {
    */
   readonly instance?: number | null | undefined
   /**
-   * Counts the CONNECTs of the instance, from 1. The broker refuses a CONNECT that arrives after one with a higher
-   * number, because the network has delayed it.
+   * Counts the CONNECTs of the instance, from 1. A CONNECT that arrives after one with a higher number was delayed by
+   * the network, and the broker refuses it.
    */
   readonly attempt?: number | null | undefined
 }

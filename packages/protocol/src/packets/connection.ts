@@ -10,7 +10,8 @@ export interface PingreqPacket {
 }
 
 /**
- * The answer to PINGREQ. With requestId 0 it answers no request: the broker shows that it is receiving a large frame.
+ * The answer to PINGREQ. With requestId 0 it answers no request, but tells the client that the broker is still
+ * receiving a large frame.
  */
 export interface PingrespPacket {
   readonly type: typeof PacketType.PINGRESP

@@ -18,14 +18,17 @@ export interface PubidPacket {
   readonly dedupeId: string
   /**
    * Length of the deduplication window in ms; it begins when the message is stored. With {@link isReplacing}: how long
-   * the last message may wait after the first one arrived.
+   * replacements may postpone the delivery, counted from the first message with this id.
    */
   readonly dedupeMs: number
   /** Whether this delayed message replaces a waiting message with the same id. */
   readonly isReplacing: boolean
   /** A random number that stays the same when the client sends the packet again. */
   readonly callId: number
-  /** Milliseconds since the client first sent the packet. The broker checks whether the id was known at that time. */
+  /**
+   * Milliseconds since the client first sent the packet. The broker compares that earlier time, not the time of
+   * arrival, with the end of the deduplication window.
+   */
   readonly heldMs: number
   /** A batch of one record without a producer. */
   readonly batch: Uint8Array

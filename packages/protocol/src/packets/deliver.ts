@@ -74,8 +74,8 @@ export interface LagrespPacket {
 }
 
 /**
- * Records were removed before the broker delivered them: by retention, or because the log lost its end and was
- * restored. The records from `from` up to, not including, `to` are gone, and may have held messages for the
+ * Records were removed before the broker delivered them. Either retention removed them, or the log was restored from a
+ * copy that lacks them. The records from `from` up to, not including, `to` are gone, and may have held messages for the
  * subscription. The subscription continues at `to`. Sent once for each range, before later messages.
  */
 export interface MissedPacket {

@@ -32,8 +32,8 @@ export interface ListedMessage {
   /** In ms since 1970: when its member received it or, for a waiting message, when it will be handed out again. */
   readonly atMs: number
   /**
-   * Client id and address of the member; null: no member has the message. Empty if the client may not administer the
-   * group's topics.
+   * Client id and address of the member; null: no member has the message. Both are empty if the client that asks may
+   * not administer the group's topics.
    */
   readonly clientId: string | null
   readonly remote: string | null

@@ -47,7 +47,7 @@ export interface JoinPacket {
   /** Chosen by the client; identifies the membership on this connection. */
   readonly subscriptionId: number
   readonly group: string
-  /** If the group exists, it gets the given settings and keeps its others. */
+  /** If the group exists, these settings replace the stored ones. Settings that are not given stay unchanged. */
   readonly settings: GroupSettingsPart
   /** Used only if this creates the group. */
   readonly from: StartPosition
@@ -69,13 +69,14 @@ export interface JoinPacket {
    */
   readonly filters?: string[] | null | undefined
   /**
-   * Like `claims`, but for messages that the member has reported as failed or returned without getting an answer. It
-   * repeats these reports when it has joined. If another member already works on such a message, that member keeps it.
+   * Like `claims`, but for messages that the member has reported as failed or returned without getting an answer. The
+   * member repeats these reports after it has joined. If another member already works on such a message, that member
+   * keeps it.
    */
   readonly givenUp?: number[] | null | undefined
   /**
    * Like `claims`, but for messages that the member has reported as done, alone or in a transaction, without getting an
-   * answer. It repeats these reports when it has joined.
+   * answer. The member repeats these reports after it has joined.
    */
   readonly done?: number[] | null | undefined
 }
@@ -100,8 +101,8 @@ export interface JoinedPacket {
    */
   readonly lost?: number[] | null | undefined
   /**
-   * Set if this JOIN created the group: the offset of the first message that was already stored and that the group does
-   * not get. Missing or null: the broker found none, or the client said where the group begins.
+   * Set if this JOIN created the group and its topics already had messages, which the group does not get: the offset of
+   * the first such message. Missing or null: the broker found none, or the client said where the group begins.
    */
   readonly passedOver?: Offset | null | undefined
 }
@@ -176,8 +177,8 @@ export interface TransactPacket {
   readonly acks: TransactionAck[]
   readonly batches: Uint8Array[]
   /**
-   * Whether the transaction was already sent on a connection that ended before the answer. If it was stored then, the
-   * answer is the same, but the offsets are -1.
+   * Whether the client has sent this transaction before, on a connection that ended before the answer. If the broker
+   * stored that earlier attempt, it answers as usual, but with -1 for all offsets.
    */
   readonly isRepeated?: boolean | null | undefined
 }

@@ -5,8 +5,8 @@ import type { Packet } from './packet.js'
 import type { SubscribePacket } from './subscribe.js'
 
 /**
- * Types of the packets between the broker's protocols and its engine. They are never sent over the network, and their
- * numbers are above those of {@link PacketType}.
+ * Types of the packets between the broker's translators, such as that for MQTT, and its engine. They are never sent
+ * over the network, and their numbers are above those of {@link PacketType}.
  */
 export const SessionPacketType = {
   RESUME: 1001,
@@ -49,15 +49,15 @@ export interface ResumedPacket {
 }
 
 /**
- * Publishes a batch of QoS 2 and stores the packet ids of its messages in the session. Either both are in the log or
- * neither. Answered by PUBACK or ERROR.
+ * Publishes a batch of QoS 2 and stores the packet ids of its messages in the session. The log gets both the batch and
+ * the ids, or neither. Answered by PUBACK or ERROR.
  */
 export interface PublishOncePacket {
   readonly type: typeof SessionPacketType.PUBLISH_ONCE
   readonly requestId: number
   readonly batch: Uint8Array
   readonly packetIds: readonly number[]
-  /** For a message with a `dedupeId`, which is not stored if it is a duplicate. Its packet id is stored in any case. */
+  /** Set if the message has a `dedupeId`. A duplicate message is not stored, but its packet id is. */
   readonly dedupe?: Omit<PubidPacket, 'type' | 'requestId' | 'batch'> | undefined
 }
 
@@ -103,7 +103,7 @@ export interface SessionSubscribePacket extends SubscribePacket {
 export interface SessionJoinPacket extends JoinPacket {
   /**
    * If true, the member keeps its messages until its connection ends, even if it reports nothing for a long time. It
-   * also gets messages that are not stored. These have the handout 0, and the member must not settle them.
+   * also gets messages that are not stored. Their handout number is 0, and the member must not settle them.
    */
   readonly isSubscriber?: boolean
 }
@@ -114,7 +114,7 @@ export interface SetExpiryPacket {
   readonly sessionExpirySec: number
 }
 
-/** Any request from a protocol to the engine. */
+/** Any request from a translator to the engine. */
 export type EngineRequest =
   | Exclude<Packet, SubscribePacket | JoinPacket>
   | SessionSubscribePacket
@@ -124,5 +124,5 @@ export type EngineRequest =
   | KeepPacketIdsPacket
   | SetExpiryPacket
 
-/** Any packet from the engine to a protocol. */
+/** Any packet from the engine to a translator. */
 export type EngineAnswer = Packet | ResumedPacket

@@ -10,8 +10,8 @@ const PIECES = [
 ]
 
 /**
- * Random text that may be a topic name, a topic filter or neither, often close to their limits. The tests of every
- * interface use it.
+ * Random text that may be a topic name, a topic filter or neither, sometimes close to the limits of length or levels.
+ * The tests of every interface use it.
  */
 export function hostileText(random: SeededRandom): string {
   const kind = random.below(1000)

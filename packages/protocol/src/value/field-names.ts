@@ -6,7 +6,7 @@ export const NAME_SLOT_BYTES = 16
 
 /**
  * The encoded field names of the last value, in their order. A program mostly publishes values of the same shape, and
- * copying four words is faster than encoding a name again.
+ * copying the 16 bytes of a slot is faster than encoding a name again.
  */
 export class FieldNames {
   readonly #names: (string | undefined)[] = new Array<undefined>(SLOTS).fill(undefined)

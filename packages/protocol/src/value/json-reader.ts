@@ -94,7 +94,6 @@ class JsonReader {
     return JSON.parse(this.#text.slice(start, this.#at)) as string
   }
 
-  /** Whether the character at `at` is escaped, which means that an odd number of backslashes is before it. */
   #isEscaped(at: number): boolean {
     let backslashes = 0
     while (this.#text[at - 1 - backslashes] === '\\') backslashes++

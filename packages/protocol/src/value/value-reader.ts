@@ -26,10 +26,10 @@ export function unpackValue(bytes: Uint8Array): unknown {
   return value
 }
 
-/** Doubles are read through a DataView of the whole value only if the value has at least this many bytes. */
+/** A value of at least this many bytes gets a DataView for reading its doubles. Smaller ones use `doubleView`. */
 const VIEWED_BYTES_MIN = 1024
 
-/** Buffer for a single number. For a small value this is ten times as fast as creating a DataView. */
+/** Buffer for a single number. For a small value, copying into it is ten times as fast as creating a DataView. */
 const doubleBytes = new Uint8Array(8)
 const doubleView = new DataView(doubleBytes.buffer)
 
@@ -176,7 +176,7 @@ class ValueReader {
       return this.#date((high % 4) * 2 ** 32 + view.getUint32(at + 4), Math.floor(high / 4))
     }
     if (length === 12) return this.#date(Number(view.getBigInt64(at + 4)), view.getUint32(at))
-    // The encoding of an invalid date by msgpackr.
+    // This is how msgpackr encodes an invalid date.
     if (length === 1 && this.#bytes[at] === 0xff) return new Date(Number.NaN)
     return this.#bad(`a timestamp has ${length} bytes`)
   }
@@ -242,7 +242,6 @@ class ValueReader {
   }
 }
 
-/** Converts a bigint to a number if it is a safe integer. */
 function exact(value: bigint): number | bigint {
   const number = Number(value)
   return Number.isSafeInteger(number) ? number : value

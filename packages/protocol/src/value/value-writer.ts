@@ -206,7 +206,7 @@ class ValueWriter {
     if (kind === 'Number' || kind === 'String' || kind === 'Boolean' || kind === 'BigInt')
       return this.#write(value.valueOf())
     if (this.#depth === 0 && kind === 'Promise') this.#refuse('is a Promise; await it first')
-    // Inside another value it becomes an empty object, as with JSON.stringify.
+    // An instance without fields is refused only as the whole value. If nested, it becomes `{}`, as in JSON.stringify.
     if (this.#depth === 0 && Object.keys(value).length === 0) {
       const name = (value.constructor as { readonly name?: unknown } | undefined)?.name
       this.#refuse(`is a ${String(name || kind)} without fields of its own; publish text or plain data in its place`)
@@ -275,7 +275,7 @@ class ValueWriter {
     }
   }
 
-  /** Writes small values as numbers, because readers convert them to numbers anyway. */
+  /** Writes a bigint that is a safe integer as a number, because readers convert it to a number anyway. */
   #writeBigint(value: bigint): void {
     const number = Number(value)
     if (Number.isSafeInteger(number)) return this.#writeNumber(number)
@@ -402,7 +402,6 @@ class ValueWriter {
     }
   }
 
-  /** Writes the tag and length of an array or a map. */
   #writeHead(length: number, short: number, medium: number): void {
     if (length < 0x10) this.#bytes[this.#at++] = short | length
     else if (length < 0x1_0000) {
@@ -416,7 +415,6 @@ class ValueWriter {
     }
   }
 
-  /** Begins an array or a map. */
   #enter(elements: number): void {
     this.#countElements(elements)
     if (this.#depth === VALUE_DEPTH_MAX)

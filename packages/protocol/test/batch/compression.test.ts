@@ -275,7 +275,7 @@ describe('a compressed batch with wrong sizes or data', () => {
   })
 })
 
-/** Changes the end of the last record. */
+/** Changes the end of the last record in the table, so that the batch states another uncompressed size. */
 function stateRecordBytes(batch: Uint8Array, bytes: number): void {
   const at = recordsStartOf(batch) - 4
   expect(readU32(batch, at)).not.toBe(bytes)

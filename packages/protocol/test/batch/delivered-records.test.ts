@@ -52,7 +52,7 @@ describe('DeliveredRecords', () => {
     const refusal = expect.objectContaining({ code: 'UNSUPPORTED_FEATURE' })
     expect(() => DeliveredRecords.ofBatch(batch, crc32)).toThrow(refusal)
     const part = partOfBatch(plainBatch(3), [0, 1])
-    // A part of a sparse batch is not marked as sparse. A part with this mark is invalid.
+    // `partOfBatch` clears the sparse attribute, so a part that has it is invalid.
     writeU32(part.header, 52, 1 | attribute)
     expect(() => DeliveredRecords.ofPart(part.header, part.ranges, part.payload)).toThrow(refusal)
   })

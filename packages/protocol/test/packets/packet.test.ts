@@ -18,7 +18,6 @@ import { plainBatch } from '../arbitraries.js'
 import { samplePackets } from '../sample-packets.js'
 
 const malformed = expect.objectContaining({ code: 'MALFORMED_FRAME' })
-/** Encodes and decodes a packet. */
 const sent = (packet: Packet) => decodePacket(encodeFrame(packet).subarray(4))
 /** Decodes a packet with these array elements. */
 const arrived = (...values: unknown[]) => decodePacket(encodeMsgpack(values))

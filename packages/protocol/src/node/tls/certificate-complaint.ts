@@ -22,7 +22,7 @@ export interface CertificateExpectation {
  */
 export function certificateComplaint(socket: TLSSocket, expected: CertificateExpectation): string | undefined {
   const certificate = socket.getPeerCertificate(true)
-  // Node.js reports a resumed session without a certificate as authorized.
+  // Checked before `authorized`, which Node.js sets even for a resumed TLS session without a certificate.
   if (certificate?.subject === undefined) return 'shows no certificate'
   if (socket.authorized) return undefined
   const code = String(socket.authorizationError)

@@ -98,11 +98,12 @@ function keyIn(source: PemSource): { readonly text: string; readonly object: Key
 
 function pemIn({ name, content }: PemSource): PemBlock[] {
   const bytes = typeof content === 'string' ? undefined : content
-  // Binary DER begins with a sequence. Its length is above 127 bytes, or indefinite, as some programs write PKCS #12.
+  // Binary DER begins with a SEQUENCE (0x30). Its second byte is 0x80 or more, because its length is above 127 bytes
+  // or, in the PKCS #12 files of some programs, indefinite.
   if (bytes?.[0] === 0x30 && bytes[1]! >= 0x80) return refuse(`${name} is binary: ${adviceOnBinary(bytes)}`)
   const blocks = blocksOf(textIn(name, content))
   if (blocks.length > 0) return blocks
-  // Other libraries accept file names here.
+  // The caller may have passed a file name, because other libraries accept one.
   if (typeof content === 'string' && /^[^\r\n]+\.\w+$/.test(content))
     return refuse(`${name} is the name of a file; read the file, and give what it holds`)
   return refuse(`${name} holds nothing in PEM; it should have a line such as "-----BEGIN CERTIFICATE-----"`)
@@ -138,7 +139,9 @@ function textIn(name: string, content: string | Uint8Array): string {
   }
 }
 
-/** Finds the PEM blocks of a text. In variables and JSON files, line breaks may have become `\n` or spaces. */
+/**
+ * Finds the PEM blocks of a text. In environment variables and JSON files, line breaks may have become `\n` or spaces.
+ */
 function blocksOf(text: string): PemBlock[] {
   const lines = text
     .replace(/^\ufeff/, '')
