@@ -16,7 +16,6 @@ export interface ClusterRecoveryOptions {
   readonly coordinator: Coordinator
   readonly log: LogView
   readonly records: ReplicaRecordStore
-  /** The operator's confirmation of this copy's state. */
   readonly word: RecoveryWord
   /** See {@link ClusterRecovery.skipOffsets}. */
   skipOffsets(epoch: Epoch): Promise<void>
@@ -29,9 +28,9 @@ export interface ClusterRecovery {
   readonly word: RecoveryWord
   /**
    * Makes the log continue above every offset that was ever used. Other copies may have had records after this log's
-   * end; these are lost, but clients may remember their offsets. `epoch` begins at the log's end, and never has a
-   * leader. The promise settles when the change is on disk, together with a snapshot of the state at the log's end,
-   * which other brokers need to copy this log.
+   * end. Those records are lost, but clients may remember their offsets, so the offsets must not be used again. `epoch`
+   * begins at the log's end, and never has a leader. The promise settles when the change and a snapshot of the state at
+   * the log's end are on disk. Other brokers need that snapshot to copy this log.
    */
   skipOffsets(epoch: Epoch): Promise<void>
   /** Called with whether a recovery was necessary. */
@@ -39,9 +38,9 @@ export interface ClusterRecovery {
 }
 
 /**
- * The operator's confirmation, as printed in the error of a refused recovery: the end of this log, and the epoch of the
- * in-sync set in the coordinator (0: none). Every later leader raises that epoch, so a confirmation can be used only
- * once.
+ * The value of `--recover-at`, with which the operator confirms a recovery. The error of a refused recovery prints it.
+ * It has the end of this log, and the epoch of the in-sync set in the coordinator (0: none). Every later leader raises
+ * that epoch, so a confirmation can be used only once.
  */
 export interface RecoveryWord {
   readonly end: Offset
@@ -55,12 +54,13 @@ export interface RecoveryWord {
  * records of this copy; records that only other copies have are lost. Nothing commits before f + 1 copies are in sync
  * again. A new cluster can also begin in this way, with the log of a single broker or of a restored backup.
  *
- * Does nothing if this copy or another in-sync copy can lead. So it does no harm to start a broker again with the same
- * option. After a crash at any moment, the same call finishes the recovery.
+ * Does nothing if this copy matches the coordinator's data, and this copy or another in-sync copy can lead. So it does
+ * no harm to start a broker again with the same option. After a crash at any moment, the same call finishes the
+ * recovery.
  *
  * @returns whether the recovery was done
- * @throws GomqError CONFIG_INVALID           another broker leads or can lead, the confirmation does not match, or this
- *   log has no state; nothing was changed
+ * @throws GomqError CONFIG_INVALID           this copy does not match the coordinator's data and another broker leads
+ *   or can lead; or the confirmation does not match; or this log has no state. In each case nothing was changed
  * @throws GomqError COORDINATOR_UNAVAILABLE  the coordinator could not be read, or did not answer the write; try again
  */
 export async function recoverCluster(options: ClusterRecoveryOptions): Promise<boolean> {
@@ -72,11 +72,11 @@ export async function recoverCluster(options: ClusterRecoveryOptions): Promise<b
   const isOfNone = record === undefined || record.clusterUuid === ''
   const isKnown = isOfNone || mismatchOf(record, log, view) === undefined
   const mark = view.copies.find((copy) => isSameReplica(copy, self))
-  // An older copy may be listed as in sync but cannot lead, so a recovery may be necessary.
+  // A data directory that was restored from an older copy (R25) may be listed as in sync, but it cannot lead.
   const isWhole = !isOfNone && record.isBehind !== true && ageOf(record, log, mark) === undefined
   const canLead = isWhole && includesReplica(view.inSync?.members ?? [], self)
   if (isKnown && (others !== undefined || canLead)) {
-    // The coordinator has accepted this copy, but the process crashed before the log had skipped its offsets.
+    // Half done: the coordinator accepted this copy in an earlier recovery, which crashed before `skipOffsets`.
     const isHalfDone = others === undefined && isAlone(view, self) && log.logEndOffset > 0
     if (!isHalfDone || options.word.end !== log.logEndOffset) return false
     await options.skipOffsets(view.inSync!.epoch)
@@ -101,7 +101,7 @@ export async function recoverCluster(options: ClusterRecoveryOptions): Promise<b
   if (outcome.kind === 'refused') refuse('the cluster has changed meanwhile')
   const { coordinatorId } = outcome.view
   const coordinatorRevision = outcome.view.inSync?.modRevision ?? 0
-  // With this record the copy counts as the newest one of this broker, whatever it lacks.
+  // The higher mark makes this directory count as the broker's newest copy, even if it lacks records.
   await records.save({
     ...{ clusterUuid, epoch, coordinatorId, coordinatorRevision, isFilling: false },
     mark: { count: 1 + Math.max(mark?.count ?? 0, record?.mark?.count ?? 0), run: '' },

@@ -62,10 +62,9 @@ export interface ClusterReplicationOptions {
 
 /**
  * Connects one broker to its cluster. It makes no decisions: it passes inputs to the `Replica`, and executes the
- * actions that the replica returns, in order, through the ports.
+ * actions that the replica returns, in order.
  *
- * All inputs come from ports: the coordinator's answers, messages from the transport, `onSynced` of the log, and the
- * clock.
+ * The inputs are the coordinator's answers, messages from the transport, `onSynced` of the log, and the clock.
  */
 export class ClusterReplication implements Replication {
   readonly #options: ClusterReplicationOptions
@@ -74,7 +73,7 @@ export class ClusterReplication implements Replication {
   readonly #links: Map<LinkId, Link> = new Map()
   /** For each link that is still being opened, the function that cancels the attempt. */
   readonly #opening: Map<LinkId, () => void> = new Map()
-  /** Undefined until the record is loaded. */
+  /** Undefined until the {@link ReplicaRecord} is loaded. */
   #replica: Replica | undefined
   #rounds: CoordinatorRounds | undefined
   #tick: ScheduledCall | undefined
@@ -88,7 +87,6 @@ export class ClusterReplication implements Replication {
     this.#sending = new SnapshotSending(options.snapshots)
   }
 
-  /** The current role of this broker. */
   get role(): ReplicaRole {
     return this.#replica?.role ?? 'joining'
   }
@@ -125,8 +123,9 @@ export class ClusterReplication implements Replication {
   }
 
   /**
-   * Called when more of the log was written. Members get the new batches while this broker syncs them. If the batches
-   * are read from memory, the promise settles when they have been sent.
+   * Called when more of the log was written. Members get the new batches while this broker syncs them. The promise
+   * settles when the batches have been sent, if the log could read them from memory. It does not wait for a read from
+   * disk.
    */
   handleWritten(): Promise<void> | void {
     if (this.#replica?.leadership === undefined) return
@@ -352,8 +351,7 @@ export class ClusterReplication implements Replication {
   }
 
   /**
-   * Saves the record. On a full disk it retries until there is room, because actions that depend on the record must
-   * wait for the save.
+   * Saves the replica record. On a full disk it retries until there is room, because other actions wait for the save.
    */
   async #save(record: ReplicaRecord): Promise<void> {
     while (!this.#isOver) {

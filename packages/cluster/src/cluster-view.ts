@@ -14,7 +14,7 @@ export interface Replica {
 export interface BrokerAddresses {
   /** Native protocol, for clients. */
   readonly tcp: string
-  /** Native protocol for clients in the brokers' own network, if these use another address. */
+  /** Native protocol, for clients inside the brokers' own network; only set if it differs from `tcp`. */
   readonly tcpInside?: string | undefined
   readonly http: string
   /** For other brokers. */
@@ -22,8 +22,8 @@ export interface BrokerAddresses {
 }
 
 /**
- * What a running broker publishes about itself, under a lease. Other brokers use it to find this broker and to see
- * whether it is alive; the safety rules never rely on it.
+ * What a running broker stores about itself in the coordinator, under its lease. Other brokers use it to find this
+ * broker and to see whether it is alive; the safety rules never rely on it.
  */
 export interface RegisteredBroker extends Replica {
   readonly addresses: BrokerAddresses
@@ -46,7 +46,10 @@ export interface RegisteredBroker extends Replica {
 export interface LeaderKey extends Replica {
   readonly epoch: Epoch
   readonly addresses: BrokerAddresses
-  /** Revision at which the leader was elected. Its conditional writes name this revision (R7). */
+  /**
+   * The coordinator's revision at which the leader was elected. The leader's writes succeed only while this key has
+   * this revision (R7).
+   */
   readonly createRevision: number
 }
 
@@ -59,13 +62,13 @@ export interface InSyncKey {
 }
 
 /**
- * The last mark of a copy of the log, stored without a lease. A data directory with an older mark is an outdated copy
- * (R25), such as a restored backup or a snapshot of the volume.
+ * The last mark of a copy of the log, stored in the coordinator without a lease. A data directory with an older mark is
+ * outdated (R25), like a restored backup or a snapshot of the volume.
  */
 export interface CopyMark extends Replica {
   /** Increases with each mark. */
   readonly count: number
-  /** The process that has set the mark. */
+  /** Unique id of the process that has set the mark. */
   readonly run: string
   /**
    * Records below this offset had committed when the mark was set. This copy had them, and so does each in-sync copy.

@@ -49,7 +49,6 @@ export class CoordinatorRounds {
     return this.#failedSinceMs
   }
 
-  /** Starts the rounds and the watch. */
   start(): void {
     this.#endWatch = this.#options.coordinator.watch(() => this.readView())
     void this.#round()
@@ -135,8 +134,8 @@ export class CoordinatorRounds {
   }
 
   /**
-   * Runs one round. The lease counts from the time at which the renewal was sent, and only together with a view that
-   * was read in the same round (R17).
+   * Runs one round. The renewed lease is measured from the time at which the renewal was sent. A leader may rely on it
+   * only if the view of the same round shows the leader's key (R17).
    */
   async #round(): Promise<void> {
     const sentMs = this.#options.clock.monotonicMs()
@@ -230,7 +229,8 @@ export class CoordinatorRounds {
 
   /**
    * Detects a coordinator that went back in time: its answer is older than `floor`, the greatest revision known when
-   * the request was sent (R2). Revisions that became known later prove nothing.
+   * the request was sent (R2). A revision that became known later proves nothing, because answers may arrive out of
+   * order.
    */
   #see(view: ClusterView, floor: number): void {
     if (view.revision < floor) this.#options.replica.handleWentBack(view.revision, floor)

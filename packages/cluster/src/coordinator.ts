@@ -10,7 +10,8 @@ export interface Lease {
 
 /**
  * Outcome of a conditional write. `unknown` means that there was no answer in time: the write may have been made, may
- * still be made, or may never be made (R9). Only another write can settle the outcome; a read cannot.
+ * still be made, or may never be made (R9). A read cannot settle the outcome, because the write may still arrive after
+ * it. Only another write can.
  */
 export type WriteOutcome =
   | { readonly kind: 'done'; readonly view: ClusterView }

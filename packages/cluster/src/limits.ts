@@ -5,21 +5,20 @@ export const TICK_MS = 250
 export const ROUND_MS = 1000
 
 /**
- * Subtracted from the duration of a lease. So a leader stops at least this long before the coordinator can end its
- * lease (R17).
+ * A leader subtracts this from its lease, so that it stops this long before the coordinator can end the lease (R17).
  */
 export const LEASE_MARGIN_MS = 1000
 
 /**
- * First pause between two marks of a copy of the log, while more records commit (R25). The pause doubles each time. An
- * older copy is recognised if a mark was set after the copy was made.
+ * First pause between two marks of a copy of the log, while more records commit (R25). The pause doubles each time. A
+ * restored backup is recognised only if a mark was set after the backup was made.
  */
 export const MARK_MS_MIN = 1000
 
 /**
- * Longest pause between two marks. etcd keeps all versions of a mark, about 230 bytes each, until it is compacted,
- * which it does not do automatically. With one mark a second, three brokers would fill its 2 GiB in five weeks; with
- * one a minute, in six years.
+ * Longest pause between two marks. etcd keeps all versions of a mark, about 230 bytes each, until its store is
+ * compacted, which does not happen automatically. With one mark a second, three brokers would fill its 2 GiB in five
+ * weeks; with one a minute, in six years.
  */
 export const MARK_MS_MAX = 60_000
 
@@ -48,8 +47,8 @@ export const CHUNK_BYTES: number = 256 * 1024
 export const CHUNKS_IN_FLIGHT_MAX = 16
 
 /**
- * Messages that may wait at a member for its disk. The leader's window and heartbeats stay far below this limit; if a
- * peer exceeds it, its link is closed.
+ * Messages that may wait at a member for its disk. A leader that obeys {@link WINDOW_BYTES} stays far below this limit,
+ * even with its heartbeats. If a peer exceeds it, its link is closed.
  */
 export const INBOX_MESSAGES_MAX = 16_384
 

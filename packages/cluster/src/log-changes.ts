@@ -38,12 +38,10 @@ export class LogChanges {
     this.#handler = handler
   }
 
-  /** Begins to receive a snapshot. */
   beginSnapshot(beginOffset: Offset, onTaken: () => void): void {
     this.#receipt = { parts: new SnapshotReceipt(this.#snapshots, beginOffset, onTaken), beginOffset }
   }
 
-  /** Adds the next part of the snapshot. */
   addChunk(bytes: Uint8Array): void {
     this.#receipt?.parts.add(bytes)
   }

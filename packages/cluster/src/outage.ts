@@ -11,7 +11,7 @@ export interface OutageFacts {
   /** Number of brokers if this broker forms a new cluster. */
   readonly replicas: number
   readonly log: LogView
-  /** Undefined until the record is loaded. */
+  /** Undefined until the replica record is loaded. */
   readonly replica: Replica | undefined
   /** For how long the coordinator has not answered, in ms; undefined if it answers. */
   readonly coordinatorFailedMs: number | undefined

@@ -96,7 +96,7 @@ export interface SnapshotStore {
   install(beginOffset: Offset, chunks: AsyncIterable<Uint8Array>): Promise<void>
 }
 
-/** What a broker remembers about its cluster, besides its log. */
+/** What a broker stores about its cluster, in a file of its own. It is not a record of the log. */
 export interface ReplicaRecord {
   /** Empty until the broker belongs to a cluster. */
   readonly clusterUuid: string
@@ -106,16 +106,16 @@ export interface ReplicaRecord {
   readonly coordinatorId: string
   readonly coordinatorRevision: number
   /**
-   * Whether the log is being filled from another broker. The broker has no state until the log reaches the end of its
-   * snapshot.
+   * Whether the log is being filled, that is, copied anew from the leader. The broker has no usable state until the log
+   * has reached the end of the snapshot that it received.
    */
   readonly isFilling: boolean
-  /** Everything below is known to have committed; a lower bound (R24). */
+  /** A lower bound of the high watermark: everything below it is known to have committed (R24). */
   readonly highWatermark?: Offset
   /** The last mark that this copy has set, see {@link CopyMark}. */
   readonly mark?: { readonly count: number; readonly run: string }
   /**
-   * Whether this copy lacks records that this broker had confirmed. It may not lead until a leader has sent them again
+   * Whether this copy lacks records that this broker had confirmed. It must not lead until a leader has sent them again
    * (R25).
    */
   readonly isBehind?: boolean

@@ -61,7 +61,6 @@ export class SnapshotReceipt {
     this.#installed.catch(() => undefined)
   }
 
-  /** Adds the next part. */
   add(bytes: Uint8Array): void {
     this.#pieces.push(bytes)
     this.#wake?.()
@@ -74,7 +73,6 @@ export class SnapshotReceipt {
     return this.#installed
   }
 
-  /** Discards the snapshot. */
   async abandon(): Promise<void> {
     this.#isAbandoned = true
     this.#wake?.()

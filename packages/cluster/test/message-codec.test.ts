@@ -66,7 +66,7 @@ describe('messages between brokers', () => {
     for (const message of MESSAGES) {
       const frame = frameOf(message)
       for (let bytes = 0; bytes < frame.byteLength; bytes++) {
-        // A chunk may end anywhere, and an append may end after any batch.
+        // A truncated `chunk` is still valid, and so is a message with batches that is truncated after a batch.
         const isCut = message.kind !== 'chunk' && !('batches' in message)
         if (isCut)
           expect(() => decodeMessage(frame.subarray(0, bytes), crc32)).toThrow(/MALFORMED|cannot be read|malformed/)
@@ -105,7 +105,8 @@ describe('messages between brokers', () => {
     for (let round = 0; round < 20_000; round++) {
       const frame = frameOf(MESSAGES[Math.floor(random.next() * MESSAGES.length)]!).slice()
       for (let flips = 0; flips < 3; flips++) frame[Math.floor(random.next() * frame.byteLength)] = 256 * random.next()
-      // Adds the checksum that another version would have sent, so that not every frame is refused because of it.
+      // Corrects the checksum of every second frame, as if another version had sent these bytes. Otherwise nearly every
+      // frame would fail at the checksum.
       if (round % 2 === 0 && frame.byteLength >= 8 + readU32(frame, 0))
         writeU32(frame, 4, crc32(frame.subarray(8, 8 + readU32(frame, 0))))
       try {

@@ -35,7 +35,7 @@ export class Candidacy {
     return this.#campaign !== undefined
   }
 
-  /** Prevents requests for leadership before `untilMs`. */
+  /** Keeps this broker from asking for leadership before `untilMs`. */
   rest(untilMs: number): void {
     this.#restsUntilMs = untilMs
   }
@@ -60,10 +60,9 @@ export class Candidacy {
   }
 
   /**
-   * Handles the outcome of the request.
-   * @returns the leader's key if this broker leads now, which requires that it still has the lease of the request.
-   *   After an unclear outcome the view decides. If it does not show this broker as leader, the request may still
-   *   arrive; the lease is then revoked, so that the request has no effect (R1).
+   * Handles the outcome of the request. If it is unclear, the view decides. If that view does not show this broker as
+   * the leader, the request may still arrive. So the lease is revoked, which makes the request fail (R1).
+   * @returns the leader's key if this broker leads now, which requires that it still has the lease of the request
    */
   handleOutcome(
     token: number,

@@ -22,11 +22,11 @@ export interface CopyMarksContext {
  *
  * Each process sets a mark when it starts, and again as more records commit: first on its disk, then at the
  * coordinator. If a data directory was replaced by an older copy, its mark is older than the coordinator's. Such a copy
- * lacks records that this broker has confirmed. It may not lead, and sets no marks, until a leader has sent those
+ * lacks records that this broker has confirmed. It must not lead, and sets no marks, until a leader has sent those
  * records again. A log that is still being copied from a leader sets no marks either. So the coordinator's mark always
- * belongs to the newest directory, and that directory is still recognised if it is put back. The committed offset is
- * saved on the disk more often than a mark is set, because the coordinator keeps all versions of a mark until its store
- * is compacted.
+ * belongs to the newest directory, and that directory is still recognised if it is put back. Marks are set rarely,
+ * because the coordinator keeps all versions of a mark until its store is compacted. So the high watermark is also
+ * saved on the disk between two marks.
  *
  *     disk         1 . 2 . 3 . . . . 4 . 5          restored: 2    2 < 5: an older copy
  *     coordinator    1 . 2 . 3 . . . . 4 . 5
@@ -50,7 +50,7 @@ export class CopyMarks {
     this.#context = context
   }
 
-  /** Why this copy may not lead, as text for the operator; undefined if nothing is missing. */
+  /** Why this copy must not lead, as text for the operator; undefined if nothing is missing. */
   get trouble(): string | undefined {
     if (this.#context.records.current.isBehind !== true) return undefined
     return `the data directory of ${this.#context.self.id} is an older copy (${this.#lack}): it does not lead, and a broker that has everything brings it up to date; if there is none, see docs/operating/backup.md, "in a cluster"`
@@ -103,11 +103,11 @@ export class CopyMarks {
     emit({ kind: 'warn', reason: `${self.id} has everything again that was committed, and may lead` })
   }
 
-  /** Saves the committed offset and sets a mark when each is due. A step begins only when the previous one is done. */
+  /** Saves the high watermark and sets a mark when each is due. A step begins only when the previous one is done. */
   proceed(nowMs: number): void {
     const { self, log, records, emit, run } = this.#context
     if (this.#view === undefined || this.#isAsked || records.current.isBehind === true) return
-    // A directory that is being filled lacks records, so its mark must not replace that of a complete copy.
+    // A log that is still being copied lacks records, so its mark must not replace that of a complete copy.
     if (records.current.isFilling) return
     if (nowMs < this.#restsUntilMs) return this.#note(nowMs)
     if (this.#setting === undefined) {
@@ -121,7 +121,8 @@ export class CopyMarks {
     if (!records.isSettled) return
     this.#isAsked = true
     const { copies, inSync } = this.#view
-    // When this copy is in sync, the disk that it has replaced is not in sync, and never will be again (R12).
+    // Once this copy is in sync, the broker's earlier disks can never be in sync again (R12), so their marks are
+    // removed.
     const isInSync = includesReplica(inSync?.members ?? [], self)
     const gone = copies.filter(({ id, storeId }) => isInSync && id === self.id && storeId !== self.storeId)
     emit({ kind: 'markCopy', mark: this.#setting, revision: this.#known?.modRevision ?? 0, gone })
@@ -135,8 +136,8 @@ export class CopyMarks {
     this.#isAsked = false
     this.#restsUntilMs = nowMs + (isKnown ? this.#restMs : TICK_MS)
     if (isKnown) this.#restMs = Math.min(MARK_MS_MAX, 2 * this.#restMs)
-    // The next attempt uses a new mark, so that the disk also remembers newer offsets while the coordinator does not
-    // answer.
+    // The next attempt uses a new mark, because saving a mark also saves the high watermark. So the disk stays up to
+    // date while the coordinator does not answer.
     this.#setting = undefined
     if (!isKnown) return
     if (this.#known?.run === this.#context.run) {
@@ -149,7 +150,7 @@ export class CopyMarks {
     this.#judge()
   }
 
-  /** Saves the committed offset on the disk, between two marks. */
+  /** Saves the high watermark on the disk, between two marks. */
   #note(nowMs: number): void {
     const { log, records } = this.#context
     if (nowMs - this.#notedMs < NOTE_MS || !records.isSettled) return
@@ -186,7 +187,7 @@ export class CopyMarks {
   }
 }
 
-/** Why this directory is not the newest copy; undefined if it is the newest, or if it is being filled. */
+/** Why this directory is not the newest copy. Undefined if it is the newest, or is still being copied from a leader. */
 export function ageOf(
   { isFilling, highWatermark = 0 as Offset, mark }: ReplicaRecord,
   { logEndOffset }: LogView,
@@ -196,7 +197,7 @@ export function ageOf(
   if (logEndOffset < highWatermark)
     return `the log ends at ${logEndOffset}, and everything up to ${highWatermark} had committed`
   if (known === undefined) return undefined
-  // A broker of the first release sets no marks, and removes the mark on the disk.
+  // A broker of the first release may have used this directory. It sets no marks, and drops the mark on the disk.
   if (mark === undefined)
     return logEndOffset < known.highWatermark
       ? `the log ends at ${logEndOffset}, and this broker had committed up to ${known.highWatermark}`

@@ -38,10 +38,11 @@ export function partingPoint(leader: History, member: History): Offset | undefin
 /**
  * Decides how a member's log becomes a prefix of the leader's.
  *
- * If both logs begin at 0, they agree at least there. An in-sync copy may share no epoch with the leader above the
- * leader's log start, because retention has removed the older epochs. Such a copy is truncated at the leader's log
- * start but never emptied: it has all committed records, so it agrees with the leader up to there. Any other copy that
- * cannot be compared, or that ends below the leader's log start, begins again at the leader's log start.
+ * The member's log is truncated where the two logs diverge. If both begin at 0 and share no epoch, that is offset 0. An
+ * in-sync copy may share no epoch with the leader's log, because retention has removed the older epochs there. Such a
+ * copy has all committed records, so it agrees with the leader up to the leader's log start. It is truncated there, but
+ * never emptied. Any other copy that cannot be compared, or that ends below the leader's log start, is emptied and
+ * begins again at the leader's log start.
  */
 export function alignmentOf(leader: History, member: History, isInSync: boolean): Alignment {
   const start = leader.logStartOffset

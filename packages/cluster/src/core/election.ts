@@ -7,7 +7,7 @@ import { includesReplica, isSameReplica } from './same-replica.js'
 
 /**
  * Checks whether coordinator, cluster and data directory belong together (R2). Returns a reason if they do not; then
- * the broker may neither lead nor follow. Undefined if all is well.
+ * the broker must neither lead nor follow. Undefined if all is well.
  */
 export function mismatchOf(record: ReplicaRecord, log: LogView, view: ClusterView): string | undefined {
   const way = `nothing was changed, the log ends at ${log.logEndOffset} with epoch ${log.epochStarts.at(-1)?.epoch ?? 0}; see docs/operating/cluster.md, "recover"`
@@ -20,8 +20,8 @@ export function mismatchOf(record: ReplicaRecord, log: LogView, view: ClusterVie
   if (view.cluster === undefined) return undefined
   if (record.clusterUuid !== '' && record.clusterUuid !== view.cluster.uuid)
     return `the data directory belongs to the cluster ${record.clusterUuid}, the coordinator has ${view.cluster.uuid}; ${way}`
-  // The set's revision changes with every change of the set and every election, and at no other time. So later writes
-  // to a restored etcd cannot hide that it was restored.
+  // Later writes can raise the overall revision of a restored etcd, and so pass the check above. But the revision of
+  // the in-sync set rises only with a change of the set or an election, so it still reveals the restore.
   if (view.inSync !== undefined && view.inSync.modRevision < record.coordinatorRevision)
     return `the coordinator's in-sync set is of revision ${view.inSync.modRevision}, one of ${record.coordinatorRevision} was seen: etcd was restored; ${way}`
   if (record.clusterUuid === '' && log.logEndOffset > 0)
@@ -30,8 +30,8 @@ export function mismatchOf(record: ReplicaRecord, log: LogView, view: ClusterVie
 }
 
 /**
- * The members with which a new cluster is formed: the first n brokers, by id, that are registered with an empty log.
- * Undefined while there are fewer than f + 1 of them, and on a broker that would not be a member.
+ * The members with which a new cluster is formed: the first `replicas` brokers, by id, that are registered with an
+ * empty log. Undefined while they are fewer than a majority of `replicas`, and on a broker that would not be a member.
  */
 export function formationOf(view: ClusterView, self: Replica, replicas: number): readonly Replica[] | undefined {
   if (view.cluster !== undefined) return undefined

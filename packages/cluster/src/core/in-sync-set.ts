@@ -2,7 +2,7 @@ import { invariant, type Offset } from '@gomq/protocol'
 import type { InSyncKey, Replica } from '../cluster-view.js'
 import { areSameReplicas, includesReplica, isSameReplica } from './same-replica.js'
 
-/** Number of copies that must have a record before it commits: f + 1 of n = 2f + 1 (R6). */
+/** Number of copies that must have a record before it commits: a majority, f + 1 of n = 2f + 1 (R6). */
 export function copiesMin(replicas: number): number {
   return Math.floor(replicas / 2) + 1
 }
@@ -23,10 +23,11 @@ export interface InSyncFacts {
  * The in-sync set from the leader's point of view (rules R5 to R12 of docs/internals/replication.md): the members that
  * the coordinator has confirmed, and at most one change in progress.
  *
- * A change is in progress from its request until a view shows a newer revision of the set. Meanwhile the members of
- * both sets count for commits (R8): a member that is being removed may still be elected, and one that is being added
- * may already be electable. If the outcome is unknown, nothing changes (R9): the same change is requested again with
- * the same expected revision. A view with the old revision proves nothing, because the first request may still arrive.
+ * A change is in progress from its request until a view shows a newer revision of the set. Meanwhile a commit waits for
+ * the members of both the old and the new set (R8); they all "count for commits". The reason: a member that is being
+ * removed may still be elected, and one that is being added may already be electable. If the outcome is unknown,
+ * nothing changes (R9): the same change is requested again with the same expected revision. A view with the old
+ * revision proves nothing, because the first request may still arrive.
  */
 export class InSyncSet {
   #members: readonly Replica[]
@@ -104,8 +105,8 @@ export class InSyncSet {
 
   /**
    * Handles the coordinator's set from a view in which this broker still leads. Only the leader changes the set (R7).
-   * So if its revision has increased, the requested change has been made, or can no longer be made, because it names an
-   * older revision.
+   * So if its revision has increased, the requested change has been made, or can no longer be made, because it expects
+   * the older revision.
    */
   handleKey(key: InSyncKey): void {
     if (key.modRevision <= this.#modRevision) return

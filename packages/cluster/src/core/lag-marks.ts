@@ -7,8 +7,8 @@ interface Mark {
 }
 
 /**
- * Remembers when each copy was last caught up with the leader. A copy was caught up at a given time if it has confirmed
- * the offset at which the leader's log ended at that time.
+ * Remembers when each copy was last caught up with the leader. A copy was caught up at a given time if it has by now
+ * confirmed the offset up to which the leader had synced at that time.
  *
  *    ends: 100 at 0 ms, 180 at 250 ms, 260 at 500 ms; a copy that has confirmed 200 was caught up at 250 ms
  */
@@ -23,10 +23,10 @@ export class LagMarks {
     this.#beganAtMs = nowMs
   }
 
-  /** Records the current end of the leader's log. */
+  /** Records the offset up to which the leader has synced its log. */
   handleTick(end: Offset, nowMs: number): void {
     this.#marks.push({ atMs: nowMs, end })
-    // One mark older than the limit is kept, for comparison.
+    // The newest entry that is older than `keptMs` stays, so that a lag above the limit can be recognised.
     while (this.#marks[1] !== undefined && this.#marks[1].atMs < nowMs - this.#keptMs) this.#marks.shift()
   }
 

@@ -3,9 +3,9 @@ import { TICK_MS } from '../limits.js'
 import { isSameReplica } from './same-replica.js'
 
 /**
- * Remembers when a member last received something from its leader. If this member becomes the next leader, it need not
- * wait for the whole lag limit before it knows that the old leader is unreachable: the time that the election took
- * counts, too.
+ * Remembers when a member last received something from its leader. If this member becomes the next leader, it measures
+ * the old leader's lag from that time, not from the election. So an unreachable old leader leaves the in-sync set
+ * sooner.
  */
 export class LastLeader {
   #leader: Replica | undefined

@@ -4,9 +4,9 @@ import type { Emit } from './ready.js'
 
 /**
  * After the link to the leader has closed, checks whether the leader's process has ended: its port then refuses
- * connections. Only a refusal proves this. If the connection succeeds, probing stops; the process may still be ending,
- * because it may close its links before its port. If the connection fails in another way, the probe is repeated.
- * Without a refusal, the leader stays until its lease expires.
+ * connections. Only a refusal proves this. If the connection succeeds, probing stops, although a process that is ending
+ * may close its links before its port. If the connection fails in another way, the probe is repeated. Without a
+ * refusal, the leader stays until its lease expires.
  */
 export class LeaderProbe {
   readonly #emit: Emit

@@ -132,7 +132,6 @@ export class Leadership {
     for (const member of this.#members.values()) member.readOn()
   }
 
-  /** Called when more of this log is on disk. */
   handleSynced(nowMs: number): void {
     this.advance(nowMs)
   }
@@ -192,7 +191,6 @@ export class Leadership {
     } else member.close()
   }
 
-  /** Sends a member the part of the log that was read for it. */
   handleLogRead(link: LinkId, piece: LogPiece): void {
     const member = this.#memberOf(link)
     if (member?.handleLogRead(piece) === false) member.close()
@@ -204,7 +202,6 @@ export class Leadership {
     if (member?.handleSnapshotOpened(snapshot) === false) member.close()
   }
 
-  /** Sends a member the part of the snapshot that was read for it. */
   handleSnapshotRead(link: LinkId, bytes: Uint8Array): void {
     this.#memberOf(link)?.handleSnapshotRead(bytes)
   }
@@ -214,7 +211,9 @@ export class Leadership {
     this.inSync.handleUnsettled(token)
   }
 
-  /** Gives up leadership as soon as all copies that count have the whole log. Calling it again does nothing. */
+  /**
+   * Gives up leadership as soon as all copies that count for commits have the whole log. Calling it again does nothing.
+   */
   resign(): void {
     if (this.#resigning === 'no') this.#resigning = 'waiting'
     this.#resignIfReady()
@@ -255,9 +254,9 @@ export class Leadership {
   }
 
   /**
-   * Commits the records that all copies that count (R5, R8), including this one (R4), have synced. The lease must be
-   * valid at this moment (R17). Nothing commits before the first record of this epoch does; then everything below
-   * commits with it (R14).
+   * Commits the records that are synced on all copies that count for commits (R5, R8), including this one (R4). The
+   * lease must be valid at this moment (R17). Nothing commits before the first record of this epoch does; then
+   * everything below commits with it (R14).
    */
   advance(nowMs: number): void {
     const { log, lease, emit } = this.#context
@@ -279,16 +278,15 @@ export class Leadership {
   isLagging(replica: Replica, nowMs: number): boolean {
     if (isSameReplica(replica, this.#context.self)) return false
     const member = this.#progressOf(replica)
-    // An unknown copy has not been registered since this leader was elected, or its broker has registered with another
-    // disk. So the broker has left, or its disk was replaced.
+    // There is no `member` if the broker has not been registered since this leader was elected, or has registered with
+    // another disk. Either way, this copy is gone.
     if (member === undefined || member.isGone) return true
     if (member.isBehind && !member.isCaughtUp(this.#floor)) return true
     return nowMs - this.#sinceOf(member) > this.#context.lagMs
   }
 
   /**
-   * The copies that confirm records and are in sync or about to join. Nothing commits with fewer than f + 1 of them
-   * (R6).
+   * The copies that confirm records and are in sync or about to join. Nothing commits unless they are a majority (R6).
    */
   confirming(nowMs: number): readonly Replica[] {
     const inSync = this.inSync.members.filter((replica) => !this.isLagging(replica, nowMs))
@@ -370,7 +368,7 @@ export class Leadership {
     )
   }
 
-  /** After a recovery the set has one member, and nothing commits before others are in sync (R6). */
+  /** Whether the in-sync set is a majority, as commits require (R6). After a recovery it has only one member. */
   get #isHeldByEnough(): boolean {
     return this.inSync.members.length >= copiesMin(this.#replicas)
   }

@@ -17,8 +17,8 @@ export class LeaderLease {
   }
 
   /**
-   * Records that a request sent at `sentMs` has renewed the lease for `grantedMs`. The renewal counts only after
-   * {@link handleKeySeen}.
+   * Records that a request sent at `sentMs` has renewed the lease for `grantedMs`. The leader may rely on the renewal
+   * only after {@link handleKeySeen}.
    */
   handleRenewed(sentMs: number, grantedMs: number): void {
     this.#leaseUntilMs = sentMs + grantedMs - LEASE_MARGIN_MS

@@ -36,7 +36,7 @@ export class MemberProgress {
   #isBehind = false
   /** The reason that the member gave for refusing to follow, such as committed records that this log lacks. */
   refusal: string | undefined
-  /** The outage to report to the member with each `append`. */
+  /** Why no publish can commit; sent to the member with each `append`. */
   #outage: Outage | undefined
   #needsSnapshot = false
   #next: Offset = 0 as Offset
@@ -126,7 +126,7 @@ export class MemberProgress {
   /** Closes the link, even if the transport has closed it already. */
   close(): void {
     if (this.#link === undefined) return
-    // Also if the snapshot is still being opened.
+    // The snapshot is closed even if it is still being opened.
     if (this.#state === 'snapshot') this.#emit({ kind: 'closeSnapshot', link: this.#link })
     this.#emit({ kind: 'closeLink', link: this.#link })
     this.#link = undefined
@@ -157,10 +157,10 @@ export class MemberProgress {
   /**
    * Handles the member's description of its log, and tells the member where to continue.
    *
-   * A copy that counts for commits is never emptied. If its log does not match, or is shorter than it had confirmed,
-   * its disk has lost records (F23) and it is refused. A copy that does not count simply gets lost records again; for
-   * example, a restart discards a log that was still being filled. A copy that reports missing records itself does not
-   * count either, because it will not lead before it has them again.
+   * An in-sync copy is never emptied. If its log does not match, or is shorter than it had confirmed, its disk has lost
+   * records, and it is refused. A copy that is not in sync simply gets lost records again; for example, a restart
+   * discards a log that was still being copied. So does an in-sync copy that itself reports missing records, because it
+   * will not lead before it has them again.
    *
    * @param isInSync  whether the member is in the in-sync set, or being added or removed
    * @returns the reason if the member is refused
@@ -169,8 +169,8 @@ export class MemberProgress {
     this.#isBehind = welcome.isBehind === true
     const counts = isInSync && !this.#isBehind
     const alignment = alignmentOf(this.#log, welcome, counts)
-    // A copy that is not in sync may also fall below the leader's log start while it catches up. It has lost nothing,
-    // and begins again.
+    // `hasLess` is also true if the leader's log start has moved past a copy that is catching up. That copy has lost
+    // nothing, and begins again.
     const hasLess = welcome.logEndOffset < this.#synced || alignment.offset < this.#synced
     if (hasLess && !counts) {
       this.#synced = 0 as Offset
@@ -180,8 +180,8 @@ export class MemberProgress {
     if (counts && (alignment.kind === 'reset' || alignment.offset < this.#log.highWatermark))
       return `the log of ${welcome.id} fits only up to ${alignment.offset}, below what has committed, ${this.#log.highWatermark}, though it is in sync`
     const { kind, offset } = alignment
-    // If the member's state has applied its log at least up to the log start, the state can continue from there.
-    // Otherwise a snapshot is needed, unless the log can be sent from offset 0.
+    // The member can rebuild its state from its own log if it has applied everything below its log start, or if the log
+    // is sent from offset 0. Otherwise it needs a snapshot.
     const hasState = kind === 'cut' ? welcome.appliedOffset >= welcome.logStartOffset : offset === 0
     this.#needsSnapshot = !counts && (offset < this.#log.snapshotNeededFrom || !hasState)
     this.#state = 'aligning'
@@ -222,8 +222,9 @@ export class MemberProgress {
   }
 
   /**
-   * Reads more of the log for this member, if more was written and the window has room. The batches need not be synced
-   * here yet: the member syncs them at the same time (docs/decisions/0026). Calling it again does nothing.
+   * Reads more of the log for this member, if more was written and fewer than `WINDOW_BYTES` are unconfirmed. The
+   * batches need not be synced here yet: the member syncs them at the same time (docs/decisions/0026). Calling it again
+   * does nothing.
    */
   readOn(): void {
     if (this.#state !== 'streaming' || this.#isReading || this.#bytesInFlight >= WINDOW_BYTES) return
@@ -272,7 +273,6 @@ export class MemberProgress {
     return true
   }
 
-  /** Sends the member a part of the snapshot. */
   handleSnapshotRead(bytes: Uint8Array): void {
     if (this.#snapshot === undefined) return
     this.#isReading = false

@@ -36,7 +36,7 @@ export class Member {
   #inbox: ReplicaMessage[] = []
   /** Whether the log or the snapshot is being changed. */
   #isBusy = false
-  /** The link over which this change was requested. */
+  /** The link whose message caused the latest change of the log or the snapshot. */
   #changedFor: LinkId | undefined
   /** The step to run when the disk has finished, or when the replica's record ({@link RecordKeeper}) is saved. */
   #waiting:
@@ -56,8 +56,8 @@ export class Member {
   #leaderOutage: Outage | undefined
   #reported: Offset = -1 as Offset
   /**
-   * While the log is being filled: the offset at which its snapshot begins, and the offset that the log must reach
-   * before the snapshot's state is complete.
+   * Set while the log is being filled, that is, copied anew from the leader. `begin`: the offset at which the snapshot
+   * begins. `target`: the offset that the log must reach before the snapshot's state is complete.
    */
   #fill: { readonly begin: Offset; readonly target: Offset | undefined } | undefined
 
@@ -150,7 +150,7 @@ export class Member {
     } else this.#resume('disk')
   }
 
-  /** Called after each save of the record. Newer changes may still be unsaved. */
+  /** Called after each save of the replica record. Newer changes may still be unsaved. */
   handlePersisted(): void {
     if (this.#context.records.isSettled) this.#resume('record')
     if (this.#isAligned) this.#reportIfRisen()
@@ -161,7 +161,6 @@ export class Member {
     if (this.#receiving === 'snapshot') this.#report()
   }
 
-  /** Called when more of the log is on disk. */
   handleSynced(): void {
     if (!this.#isAligned || this.#isBusy || this.#receiving !== undefined) return
     this.#commit()
@@ -219,7 +218,7 @@ export class Member {
       this.#receiving = undefined
       return this.#change({ kind: 'finishCleaned' }, () => this.#handleGrown())
     }
-    // The leader has sent a message that is not allowed here.
+    // The message is not allowed in this state.
     this.leave()
   }
 
@@ -242,9 +241,9 @@ export class Member {
 
   #reset(offset: Offset): void {
     const { log, records } = this.#context
-    // A leader with all committed records never resets this log below its high watermark. Either the leader's log
-    // begins after this log's end, and the reset goes to there. Or the two logs share an epoch, and the leader sends a
-    // cut.
+    // A leader with all committed records never resets this log below its high watermark. If the leader's log begins
+    // after this log's end, it resets to that higher offset. Otherwise the two logs share an epoch, and it sends `cut`
+    // instead of `reset`.
     if (offset < log.highWatermark && !records.current.isFilling) return this.#refuse(offset)
     records.update({ isFilling: true, highWatermark: 0 as Offset })
     this.#whenSaved(() =>
@@ -372,8 +371,8 @@ export class Member {
 
   /**
    * The offset that this copy can confirm: everything below is on its disk (R4). A restart discards a log that is still
-   * being filled. So this copy confirms too little to join the in-sync set, until the replica's saved record says that
-   * the log is complete.
+   * being filled. Such a copy must not join the in-sync set. So it confirms a lower offset until the saved replica
+   * record says that the log is complete.
    */
   #confirmable(): Offset {
     const { log, records } = this.#context

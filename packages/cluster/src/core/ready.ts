@@ -19,7 +19,7 @@ export interface KnownLeader {
  * in progress at a time.
  */
 export type Ready =
-  /** Save the record; then `handlePersisted`. One at a time. */
+  /** Save the replica record; then `handlePersisted`. One at a time. */
   | { readonly kind: 'persist'; readonly record: ReplicaRecord }
   /** Form the cluster; then `handleFormOutcome`. */
   | { readonly kind: 'form'; readonly replicas: number; readonly members: readonly Replica[] }
@@ -59,15 +59,15 @@ export type Ready =
   | { readonly kind: 'dropLease'; readonly leaseId: string }
   /** Open a link only to find out whether a process listens; then `handleProbed`. */
   | { readonly kind: 'probe'; readonly address: string; readonly leaderRevision: number }
-  /** Then `handleLinkOpened` or `handleLinkClosed`. */
+  /** Open a link; then `handleLinkOpened` or `handleLinkClosed`. */
   | { readonly kind: 'openLink'; readonly link: LinkId; readonly address: string }
   | { readonly kind: 'closeLink'; readonly link: LinkId }
   | { readonly kind: 'send'; readonly link: LinkId; readonly message: ReplicaMessage }
-  /** Then `handleLogRead` of the leadership, or `handleLinkClosed` if the read failed. */
+  /** Read the log for a member; then `handleLogRead` of the leadership, or `handleLinkClosed` if the read failed. */
   | { readonly kind: 'readLog'; readonly link: LinkId; readonly from: Offset; readonly bytesMax: number }
   /** Open the newest snapshot; then `handleSnapshotOpened` of the leadership. */
   | { readonly kind: 'openSnapshot'; readonly link: LinkId }
-  /** Then `handleSnapshotRead` of the leadership, or `handleLinkClosed`. */
+  /** Read a part of the snapshot; then `handleSnapshotRead` of the leadership, or `handleLinkClosed`. */
   | { readonly kind: 'readSnapshot'; readonly link: LinkId; readonly position: number; readonly length: number }
   | { readonly kind: 'closeSnapshot'; readonly link: LinkId }
   | { readonly kind: 'append'; readonly batch: Uint8Array }
@@ -88,7 +88,7 @@ export type Ready =
   | { readonly kind: 'abandon' }
   /** Begin to receive a snapshot. */
   | { readonly kind: 'beginSnapshot'; readonly beginOffset: Offset }
-  /** Then `handleChunkTaken`. */
+  /** Store a part of the snapshot; then `handleChunkTaken`. */
   | { readonly kind: 'addChunk'; readonly bytes: Uint8Array }
   /** Install the snapshot and notify the broker; then `handleLogChanged`. */
   | { readonly kind: 'finishSnapshot' }

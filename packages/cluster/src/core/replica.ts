@@ -43,7 +43,7 @@ export interface ReplicaOptions {
  *
  * The comments refer to the rules R1 to R26 in docs/internals/replication.md.
  *
- * This class connects the others: `Leadership` does the work of a leader, `Member` does the work of a member, and
+ * This class joins three parts: `Leadership` does the work of a leader, `Member` does the work of a member, and
  * `Candidacy` runs the election.
  */
 export class Replica {
@@ -88,7 +88,7 @@ export class Replica {
     const onRefused = (epoch: Epoch, reason: string) => this.#handleRefusing(epoch, reason)
     this.#member = new Member({ self, log, records, emit, copies, appliedOffset, onRefused })
     this.#candidacy = new Candidacy({ self, log, records, emit, copies, takeNumber: () => ++this.#numbers })
-    // The log does not store what had committed, but the record does (R24).
+    // The log does not store its high watermark, but the replica record does (R24).
     const { highWatermark = 0, isFilling = false } = record ?? {}
     if (!isFilling && highWatermark > log.highWatermark && highWatermark <= log.syncedOffset)
       emit({ kind: 'commit', offset: highWatermark as Offset })
@@ -212,7 +212,7 @@ export class Replica {
     )
   }
 
-  /** Called when the record was saved. */
+  /** Called when the replica record was saved. */
   handlePersisted(nowMs: number): void {
     this.records.handlePersisted()
     this.#member.handlePersisted()
@@ -241,7 +241,6 @@ export class Replica {
     this.#proceed(nowMs)
   }
 
-  /** Called when a request to change the in-sync set has ended. */
   handleInSyncOutcome(token: number, outcome: WriteOutcome, nowMs: number): void {
     if (outcome.kind !== 'unknown') this.handleView(outcome.view, nowMs)
     this.#leadership?.handleUnsettled(token)
@@ -254,7 +253,6 @@ export class Replica {
     this.#proceed(nowMs)
   }
 
-  /** Called when a request to remove the leader's key has ended. */
   handleRemoveOutcome(leaderRevision: number, outcome: WriteOutcome, nowMs: number): void {
     if (this.#removing === leaderRevision) this.#removing = undefined
     if (outcome.kind === 'done' && this.#leadership?.leaderRevision === leaderRevision) this.#leadership.handOver()
@@ -277,7 +275,6 @@ export class Replica {
     return link
   }
 
-  /** Called when a requested link is open. */
   handleLinkOpened(link: LinkId, nowMs: number): void {
     this.#leadership?.handleLinkOpened(link, nowMs)
   }
@@ -328,12 +325,10 @@ export class Replica {
     this.#proceed(nowMs)
   }
 
-  /** Called when a part of a snapshot was stored. */
   handleChunkTaken(): void {
     this.#member.handleChunkTaken()
   }
 
-  /** Called when more of the log is on disk. */
   handleSynced(nowMs: number): void {
     if (this.#isOver) return
     this.#checkLease(nowMs)
@@ -414,7 +409,7 @@ export class Replica {
       this.#removeLeader(leader.createRevision)
   }
 
-  /** Saves the cluster's identity and the coordinator's revision in the record. */
+  /** Saves the cluster's identity and the coordinator's revision in the replica record. */
   #adopt(view: ClusterView): void {
     const { current } = this.records
     if (view.cluster === undefined) return
@@ -445,7 +440,7 @@ export class Replica {
   }
 
   #lead(key: NonNullable<ClusterView['leader']>, view: ClusterView, nowMs: number): void {
-    // A later leader was accepted before the answer arrived (R3).
+    // This broker accepted a later leader before the answer to its own election arrived (R3).
     if (this.epoch !== key.epoch) return this.#removeLeader(key.createRevision)
     invariant(!this.#member.isBusy, 'a log that is being changed cannot lead')
     this.#member.leave()

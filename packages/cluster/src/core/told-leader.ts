@@ -23,8 +23,8 @@ export class ToldLeader {
   }
 
   /**
-   * Reports the leader in this view, if it has changed. If the view names this broker, which does not lead, no leader
-   * is reported.
+   * Reports the leader in this view, if it has changed. If the view wrongly names this broker as the leader, it reports
+   * that there is none.
    */
   tell(view: ClusterView, self: Replica): void {
     const key = isOwnKey(view, self) ? undefined : view.leader

@@ -32,9 +32,9 @@ export class ClientLinks {
   }
 
   /**
-   * Opens a connection. The other broker passes it to the function given to `takeClients`.
-   * @param addressNow  returns the leader's replication address; called when it is this connection's turn, which may
-   *   take a while. If it throws, so does `open`
+   * Opens a connection. The other broker passes it to the callback of its `TcpTransport.takeClients`.
+   * @param addressNow  returns the leader's replication address; called only when fewer than {@link OPENING_MAX} other
+   *   connections are opening, which may take a while. If it throws, so does `open`
    * @returns the connection, paused
    * @throws Error  the other broker is unreachable, does not know the secret, or is of a release that accepts no
    *   forwarded clients

@@ -125,7 +125,7 @@ export class EtcdCoordinator implements Coordinator {
       try {
         const { TTL: ttlSec } = await new Promise<ILeaseKeepAliveResponse>((resolve, reject) => {
           stream.on('data', resolve)
-          // Never removed: the stream is cancelled below, which causes another error.
+          // This listener is never removed, because cancelling the stream below causes another error.
           stream.on('error', reject)
           stream.on('end', () => reject(new Error('the stream has ended')))
           stream.write({ ID: lease.id })
@@ -212,8 +212,8 @@ export class EtcdCoordinator implements Coordinator {
         stream.on('data', (answer) => {
           if (isOver) return
           const events = answer.events ?? []
-          // Also called when the watch has started, or was ended by a compaction, because earlier changes may have been
-          // missed.
+          // An answer without events means that the watch has started, or that a compaction has ended it. Changes may
+          // have been missed, so `onChange` is called then, too.
           if (events.length === 0 || !events.every(({ kv }) => this.#keys.isQuiet(kv.key))) onChange()
           if (answer.canceled) again()
         })
@@ -241,7 +241,7 @@ export class EtcdCoordinator implements Coordinator {
     return Promise.resolve()
   }
 
-  /** The error of the last read, if it found a value that no broker wrote. Waiting does not help against that. */
+  /** The error of the last read, if it found a value that no broker wrote. This error does not go away by itself. */
   get #foreignValue(): GomqError | undefined {
     const failure = this.#failures.get('read')
     return failure instanceof GomqError ? failure : undefined
@@ -259,8 +259,8 @@ export class EtcdCoordinator implements Coordinator {
       defaultCallOptions: (call) => (call.isStream ? {} : { deadline: Date.now() + this.#timeoutMs }),
       grpcOptions: {
         'grpc.enable_retries': 0,
-        // etcd runs close to the broker, so a web proxy cannot reach it. `grpc_proxy` can be set to use one
-        // deliberately.
+        // A web proxy from the environment is ignored: etcd is in the broker's own network, which the proxy cannot
+        // reach. Setting `grpc_proxy` turns the proxy on.
         'grpc.enable_http_proxy': process.env['grpc_proxy'] === undefined ? 0 : 1,
         'grpc.keepalive_time_ms': PING_INTERVAL_MS,
         'grpc.keepalive_timeout_ms': PING_TIMEOUT_MS,
@@ -302,7 +302,7 @@ export class EtcdCoordinator implements Coordinator {
     }
   }
 
-  /** Makes a call that may be repeated. Tries each endpoint in turn. */
+  /** Makes a call that is safe to repeat. Tries each endpoint in turn. */
   async #safely<T>(kind: CallKind, call: (client: Etcd3) => Promise<T>): Promise<T> {
     let last: unknown
     for (let i = 0; i < this.#endpoints.length; i++) {

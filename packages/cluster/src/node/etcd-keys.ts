@@ -21,7 +21,6 @@ export class EtcdKeys {
     this.#prefix = `/gomq/${cluster}/`
   }
 
-  /** Common prefix of all keys. */
   get prefix(): string {
     return this.#prefix
   }

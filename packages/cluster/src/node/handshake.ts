@@ -27,9 +27,9 @@ export interface SharedSecret {
   /** Name of the cluster. A broker of another cluster is refused even if it has the same secret. */
   readonly cluster: string
   /**
-   * Possible spellings of the secret. An acceptor accepts each of them. An opener uses the first one; if that spelling
-   * is refused, it moves to the end of the list, so that the next attempt uses another. Brokers of older releases know
-   * only one spelling.
+   * Possible spellings of the secret. The end that accepts a connection accepts each of them. The end that opens it
+   * uses the first one; if that spelling is refused, it moves to the end of the list, so that the next attempt uses
+   * another. Brokers of older releases know only one spelling.
    */
   readonly secrets: string[]
 }

@@ -20,7 +20,8 @@ const TTL_MS_MIN = 2000
 
 /**
  * The keys of one cluster, with the rules of etcd: each write creates one revision, leases expire on the store's clock,
- * and the keys under a lease disappear with it. All calls take effect at once. The client adds delays and faults.
+ * and the keys under a lease disappear with it. All calls take effect at once. `SimCoordinatorClient` adds delays and
+ * faults.
  */
 export class CoordinatorStore {
   coordinatorId: string

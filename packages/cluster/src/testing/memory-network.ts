@@ -20,7 +20,6 @@ export class MemoryNetwork {
   delayMsMax = 3
   /** Probability that a message is lost. The sender's host then closes the link. */
   lossRate = 0
-  /** Number of lost messages. */
   lost = 0
   readonly clock: Clock
   readonly random: Random

@@ -169,8 +169,8 @@ export class MemoryReplicaLog implements ReplicaLog {
   }
 
   /**
-   * Returns what a restart finds. The high watermark is only as high as the snapshot proves. All synced batches
-   * survive, and so do unsynced batches up to `surviving`.
+   * Returns what a restart finds. The high watermark falls back to the log start, or to `snapshotNeededFrom` if that is
+   * higher. All synced batches survive, and so do unsynced batches up to `surviving`.
    */
   crash(surviving: Offset = this.#synced): StoredLog {
     const end = Math.max(this.#synced, surviving)

@@ -122,7 +122,7 @@ it('the newest directory is still recognized when it is found after an older one
   expect(failures).toEqual([])
 })
 
-/** A leader of the first release ignores what its followers have committed. */
+/** Imitates a leader of the first release, which ignores what its followers have committed. */
 const unseen: MessageChange = (message) =>
   message.kind === 'welcome' ? { ...message, highWatermark: 0 as Offset } : message
 

@@ -110,7 +110,7 @@ describe('the members that a commit needs', () => {
     // This is the answer to the first call. It must not end the second call or remove a member.
     set.handleUnsettled(1)
     expect(set.takeUnsettled()).toBeUndefined()
-    // The same applies to a view that is as old as the first call, if it arrives after the second call was confirmed.
+    // Nor may a view from the time of the first call change the set, if it arrives after the second call was confirmed.
     set.handleKey(key([a, b], 11))
     set.handleAsked([a, b, c], 3)
     set.handleKey(key([a, b, c], 10))

@@ -112,7 +112,7 @@ describe('links between brokers', () => {
 
   test('send everything from one turn of the event loop together, and report when it was sent', async () => {
     const { from, mine } = await linked()
-    // Sends like a log that is read from memory.
+    // Sends in a promise callback, as a leader does when its log reads batches from memory.
     const sent = Promise.resolve().then(() => {
       for (let i = 0; i < 3; i++)
         mine.link.send({ kind: 'append', highWatermark: i as Offset, batches: [sealedBatch(i)] })

@@ -51,7 +51,7 @@ export class Node implements ReplicationHandler {
   readonly #onFailure: (error: Error) => void
   /** Longest duration of a sync in ms. */
   syncMsMax = 8
-  /** The share of a sync round after which its records are written and can be sent to followers. */
+  /** Fraction of a sync round after which its records are written and can be sent to followers. */
   writeShare = 0.2
   leadingEpoch: Epoch | undefined
   /** What prevents publishes if this node leads. */
