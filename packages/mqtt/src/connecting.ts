@@ -31,7 +31,7 @@ const ReturnCode = {
 const RETURN_CODES: { readonly [C in ErrorCode]?: number } = {
   UNSUPPORTED_VERSION: ReturnCode.UNACCEPTABLE_VERSION,
   INVALID_ARGUMENT: ReturnCode.IDENTIFIER_REJECTED,
-  // Return code 4 is only for malformed credentials.
+  // Not return code 4 (bad user name or password), because that is only for malformed credentials.
   AUTH_FAILED: ReturnCode.NOT_AUTHORIZED,
   NOT_AUTHORIZED: ReturnCode.NOT_AUTHORIZED,
   // For a will that is too large. MQTT 3.1.1 has no better code.

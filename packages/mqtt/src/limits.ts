@@ -13,12 +13,12 @@ export const EARLY_BYTES_MAX: number = 1024 * 1024
 export const CREDIT_MESSAGES = 1000
 
 /**
- * The message credit of a QoS 0 subscription, which needs no acknowledgements. Messages beyond the credit are lost, but
- * one read of a publisher's socket rarely has more than this.
+ * The message credit of a QoS 0 subscription, which needs no acknowledgements. Messages beyond the credit are lost.
+ * That is rare, because one read of a publisher's socket rarely has more messages than this.
  */
 export const UNACKNOWLEDGED_CREDIT_MESSAGES = 4_096
 
-/** Credit in bytes of a client's first subscription. The nth subscription gets an nth of it. */
+/** Credit in bytes of a client's first subscription. The nth subscription gets this amount divided by n. */
 export const CREDIT_BYTES: number = 1024 * 1024
 
 /** The smallest share of {@link CREDIT_BYTES} that a subscription gets. */
@@ -46,7 +46,7 @@ export const SHARED_IDLE_SEC: number = 7 * 24 * 60 * 60
 export const TOPIC_ALIASES_MAX = 32
 
 /**
- * The broker's receive maximum for MQTT 5 clients. It equals the number of packet ids, because many clients ignore this
- * limit. The broker's memory is safe, because it stops reading from publishers while the disk is behind.
+ * The broker's receive maximum for MQTT 5 clients. It is the highest possible value, because many clients would ignore
+ * a lower one. The broker's memory is still safe, because it stops reading from publishers while the disk is behind.
  */
 export const RECEIVE_MAXIMUM = 0xffff

@@ -131,7 +131,8 @@ export class MqttTranslator {
     }
     this.#packetIds = new PacketIdLog(this.#requests)
     this.#publishing = new Publishing(parts.crc32, this.#requests, this.#packetIds, send, onRefused)
-    // Even in a new session, the client may still acknowledge a message that another member of the group now has.
+    // Joining a group skips packet ids, even in a new session: the client may still acknowledge a message of its last
+    // connection that another member now has.
     this.#groups = new GroupJoining(parts.crc32, this.#subscriptions, this.#requests, () => this.#skipPacketIds())
     this.#subscribing = new Subscribing(this.#subscriptions, this.#groups, this.#requests, send, onRefused)
     this.#deliveries = new Deliveries(batches, this.#subscriptions, this.#packetIds, send)
@@ -219,8 +220,8 @@ export class MqttTranslator {
     this.#state = 'over'
     if (state === 'over') return
     const isLetIn = state === 'connected'
-    // Clients such as MQTT.js connect again if the connection closes without CONNACK, but never after a CONNACK with an
-    // error.
+    // A temporary error gets no CONNACK. Clients such as MQTT.js connect again if the connection closes without
+    // CONNACK, but never after a CONNACK with an error.
     if (!isLetIn && !LASTING_REFUSALS.has(code)) return
     if (this.#protocolVersion === 5) {
       const reasonCode = this.#reasonCode ?? reasonCodeOf(code, isLetIn ? 'disconnect' : 'connack')
@@ -278,7 +279,7 @@ export class MqttTranslator {
       case 'pubrel':
         return this.#publishing.release(packet.messageId)
     }
-    // The packet must take effect after the messages before it.
+    // Messages that arrived before this packet must reach the engine first.
     this.#publishing.flush(this.#nowMs)
     this.#tellEngine()
     switch (packet.cmd) {
@@ -359,7 +360,7 @@ export class MqttTranslator {
   /** Calls `run` in log order while the subscriptions of a resumed session catch up, and at once afterwards. */
   #inOrder(subscriptionId: number, offset: number, run: () => void): void {
     const subscription = this.#logOrder && this.#subscriptions.get(subscriptionId)
-    // A message that is not stored has no place in that order.
+    // An unlogged message has no offset, so it cannot be sorted.
     if (subscription === undefined || offset === NO_OFFSET) return run()
     this.#logOrder!.add(subscription, offset, run)
     if (this.#logOrder!.isOver) this.#logOrder = undefined
@@ -370,7 +371,8 @@ export class MqttTranslator {
     const { sessionPresent } = connack
     this.#publishing.messageBytesMax = connack.messageBytesMax
     this.#splitter.packetBytesMax = frameBytesMaxFor(connack.messageBytesMax)
-    // In MQTT 5 a client may resume a session that ends with this connection.
+    // `sessionPresent` is checked too, because an MQTT 5 client may resume a session and let it end with this
+    // connection.
     if (!this.#isKept && !sessionPresent) return this.#letIn(connack)
     this.#requests.ask(
       (requestId) => ({ type: SessionPacketType.RESUME, requestId }),

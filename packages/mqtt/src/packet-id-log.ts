@@ -20,8 +20,8 @@ export class PacketIdLog {
   #changes = emptyLists()
   #then: (() => void)[] = []
   /**
-   * The newest callback list (`#then`, now or earlier) that will send a PUBLISH. Later messages are appended to it, so
-   * that they stay in order. Undefined if no message waits.
+   * The latest list of callbacks that will send a PUBLISH: `#then`, or an earlier list whose changes are still being
+   * stored. Later messages are appended to it, so that they stay in order. Undefined if no message waits.
    */
   #thenSend: (() => void)[] | undefined
   #isDirty = false

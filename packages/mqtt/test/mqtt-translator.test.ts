@@ -75,7 +75,6 @@ class Bench {
   }
   #last: EngineRequest | undefined
 
-  /** Answers the last request. */
   answer(fields: Record<string, unknown>): void {
     this.client.add({ requestId: (this.#last as { requestId: number }).requestId, ...fields } as EngineAnswer)
   }

@@ -17,7 +17,6 @@ export class FieldReader {
     this.#end = end
   }
 
-  /** Position of the next field. */
   get at(): number {
     return this.#at
   }

@@ -24,7 +24,10 @@ export interface MqttConnect {
    */
   readonly isBridge: boolean
   readonly clientId: string
-  /** Whether an earlier session is discarded. Before MQTT 5 it also ends the new session with the connection. */
+  /**
+   * Whether an earlier session is discarded. Before MQTT 5, true also means that the new session ends with the
+   * connection.
+   */
   readonly clean: boolean
   /** In seconds; 0: no keep-alive. */
   readonly keepalive: number

@@ -21,7 +21,8 @@ const NO_BYTES: Uint8Array = new Uint8Array(0)
  */
 export class PacketSplitter {
   /**
-   * If true, a PUBLISH that is too large is truncated after its topic and packet id, so that the broker can answer it.
+   * If true, a PUBLISH that is too large is no error. It is returned without its payload, so that the broker can answer
+   * it.
    */
   cutsMessages = false
   #packetBytesMax: number
@@ -44,7 +45,6 @@ export class PacketSplitter {
     this.#packetBytesMax = packetBytesMax
   }
 
-  /** Sets the limit for the next packets. */
   set packetBytesMax(bytes: number) {
     this.#packetBytesMax = bytes
   }

@@ -19,7 +19,8 @@ const lastTopic = { text: '', utf8: NO_BYTES }
 
 /**
  * Collects the packets for one client in few chunks. It writes PUBLISH and its acknowledgements directly into the
- * buffer, because nearly all packets are of these types and a buffer for each would take several times as long.
+ * buffer, because nearly all packets are of these types. A separate buffer for each packet would take several times as
+ * long.
  */
 export class PacketWriter {
   #chunks: Uint8Array[] = []
@@ -94,7 +95,6 @@ export class PacketWriter {
     this.#bytes += bytes.byteLength
   }
 
-  /** Makes room for `bytes` more bytes. */
   #reserve(bytes: number): void {
     if (this.#bytes + bytes <= this.#buffer.byteLength) return
     const wanted = Math.max(BUFFER_BYTES_MIN, Math.min(this.#lastBytes, BUFFER_BYTES_MAX), 2 * this.#buffer.byteLength)

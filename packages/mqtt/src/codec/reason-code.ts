@@ -62,7 +62,7 @@ const ALLOWED = {
   subscribe: [0x80, 0x83, 0x87, 0x8f, 0x97],
 } as const
 
-/** The reason code for an error in a packet; `publish` and `subscribe` mean the answers to PUBLISH and SUBSCRIBE. */
+/** The reason code with which `packet` reports an error. `publish` and `subscribe` stand for the answers to them. */
 export function reasonCodeOf(code: ErrorCode, packet: keyof typeof ALLOWED): ReasonCode {
   const allowed: readonly number[] = ALLOWED[packet]
   return WORDS[code]?.find((word) => allowed.includes(word)) ?? ReasonCode.UNSPECIFIED

@@ -61,7 +61,8 @@ export function isConnect(packet: Uint8Array): boolean {
 }
 
 /**
- * The MQTT version of a CONNECT, 3 to 5; 4 if it is none of these. The broker uses this version to refuse the client.
+ * The MQTT version of a CONNECT, 3 to 5; 4 if it is none of these. If the broker refuses the client, it answers in this
+ * version.
  */
 export function versionOf(connect: Uint8Array): number {
   const at = fieldsStart(connect)

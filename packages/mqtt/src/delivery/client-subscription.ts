@@ -63,7 +63,7 @@ export class ClientSubscription {
    * Whether it only delivers retained messages. Another subscription delivers the messages from {@link startOffset} on.
    */
   isRetainedOnly = false
-  /** The client has asked for a replay: messages below this offset are sent even if it has received them before. */
+  /** For a `$replay/` filter: messages below this offset are sent even if the client has received them before. */
   replaysTo = 0
   /** Everything from {@link startOffset} up to this offset was delivered. */
   passedTo = 0
@@ -94,7 +94,7 @@ export class ClientSubscription {
   }
 
   /**
-   * Whether the client gets the message because it was retained before the subscription. The broker's own `$SYS`
+   * Whether the client gets the message because it was retained before the subscription began. The broker's own `$SYS`
    * messages have no offset; they count as retained if they arrive before the subscription has caught up.
    */
   isRetained(offset: Offset): boolean {
@@ -131,7 +131,7 @@ export class ClientSubscription {
     else acks.push(offset, offset + 1)
   }
 
-  /** Adds the requests for pending acknowledgements and, if it is due, for new credit. */
+  /** Adds an ACK for the unreported acknowledgements to `requests`, and a CREDIT if enough credit was used. */
   addRequests(requests: Requests): void {
     if (this.#acks.length > 0) this.#acknowledge(requests)
     const isDue =
@@ -161,7 +161,7 @@ export class ClientSubscription {
     })
     if (onSafe.length === 0) return requests.push(ack(0))
     requests.ask(ack, (answer) => {
-      // The engine could not store all acknowledgements, so some of these messages will be redelivered.
+      // The engine could not store all acknowledgements. Some messages will be redelivered, so `onSafe` must not run.
       if (answer.type === PacketType.ERROR && answer.code === 'LIMIT_EXCEEDED') return
       for (const run of onSafe) run()
     })

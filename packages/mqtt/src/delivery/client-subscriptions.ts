@@ -14,7 +14,6 @@ export class ClientSubscriptions {
   readonly #byFilter = new Map<string, ClientSubscription>()
   /** Subscriptions whose filter has no wildcard, by topic. */
   readonly #byName = new Map<string, readonly ClientSubscription[]>()
-  /** Subscriptions whose filter has wildcards. */
   readonly #withWildcards = new Set<ClientSubscription>()
   /** Cache of the matching subscriptions for recent topics. */
   readonly #byTopic = new Map<string, readonly ClientSubscription[]>()
@@ -81,7 +80,7 @@ export class ClientSubscriptions {
     this.#touched.add(subscription)
   }
 
-  /** Adds the requests for pending acknowledgements and credit. */
+  /** Adds the ACK and CREDIT requests of all subscriptions to `requests`. */
   addRequests(requests: Requests): void {
     if (this.#touched.size === 0) return
     for (const subscription of this.#touched) subscription.addRequests(requests)

@@ -23,7 +23,7 @@ export const PACKET_ID_MAX = 0xffff
 
 const PUBREC_FOR_QOS_1 = 'PUBREC answers a message of QoS 1'
 
-/** A message, as one subscription delivered it. */
+/** A message, as one subscription delivered it. A message that matches several subscriptions has several copies. */
 interface Copy {
   readonly subscription: ClientSubscription
   readonly offset: Offset
@@ -42,7 +42,8 @@ interface Inflight {
   isCompleted: boolean
   /**
    * QoS 2: the number of subscriptions that may redeliver the message, because their acknowledgement is not stored yet.
-   * While it is above 0, the packet id stays reserved and shows that the client has the message.
+   * While it is above 0, the packet id stays in use, so that a redelivery is recognised and not sent to the client
+   * again.
    */
   repeaters: number
 }
@@ -84,12 +85,16 @@ export class Deliveries {
   #waiting: Waiting[] = []
   /** The messages in `#waiting` that have an offset, by offset. */
   readonly #waitingByOffset = new Map<Offset, Waiting>()
-  /** Packet ids of messages that the client has, but that the subscriptions of its session may deliver again. */
+  /**
+   * Packet ids of QoS 2 messages that the client confirmed on an earlier connection, and that may still be redelivered.
+   */
   #restored: number[] = []
   #lastPacketId = 0
-  /** The newest batch that is not stored. The engine delivers it once for each matching subscription. */
+  /**
+   * The newest unlogged batch. The engine delivers it once for each matching subscription, but it is sent only once.
+   */
   #lastUnlogged: Uint8Array | undefined
-  /** The tag that identifies the client's own messages; undefined if the client cannot exclude them (`noLocal`). */
+  /** The tag that identifies the client's own messages; undefined if the client cannot use `noLocal`. */
   ownTag: PublisherTag | undefined
   /** MQTT 5 only. */
   #link: Mqtt5Link | undefined
@@ -411,7 +416,7 @@ export class Deliveries {
     else this.#send(message)
   }
 
-  /** Whether another subscription has delivered the message, or is about to. */
+  /** Whether the message was already sent to the client, or waits to be sent, because of another subscription. */
   #isRepeated({ subscription, offset }: Copy, topic: string, isOwn: boolean): boolean {
     // A client that subscribes again gets the retained messages again, even if they are in flight.
     if (offset === NO_OFFSET || subscription.isRetainedOnly) return false
@@ -421,8 +426,8 @@ export class Deliveries {
   }
 
   /**
-   * Finishes a copy that is not sent. If another copy of the message is in flight or waiting, this one is finished when
-   * the client acknowledges the other.
+   * Tells the subscription that the client is done with a copy that is not sent. If another copy of the message is in
+   * flight or waiting, that happens only when the client acknowledges the other copy.
    */
   #finishCopy(copy: Copy): void {
     const { subscription, offset, bytes } = copy

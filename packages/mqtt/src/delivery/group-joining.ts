@@ -16,8 +16,8 @@ import type { ClientSubscriptions } from './client-subscriptions.js'
 import { SharedSubscription } from './shared-subscription.js'
 
 /**
- * Error codes which mean that the next group must be tried, because this group does not fit the filter: it does not
- * exist, it has other topics, or the client may not read its topics.
+ * After these errors the next {@link Attempt} is tried, because the group does not fit: it does not exist, it has other
+ * topics or settings, or the client may not read its topics.
  */
 const IS_OTHER: ReadonlySet<string> = new Set(['NO_SUCH_GROUP', 'INVALID_ARGUMENT', 'NOT_AUTHORIZED'])
 
@@ -96,9 +96,9 @@ export class GroupJoining {
   }
 
   /**
-   * The groups to try, in an order that makes all clients with this filter join the same group. First comes the group
-   * with the combined name, if it exists. Then the group with the plain name, if it is new or has this filter. Last,
-   * the group with the combined name is created.
+   * The groups to try, in an order that makes all clients with this filter join the same group. First comes
+   * `<name>~<checksum>`, if it exists. Then `<name>`, if it is new or has this filter; the second attempt for it
+   * accepts an existing group with another `idleExpirySec`. Last, `<name>~<checksum>` is created.
    */
   #attempts({ name, filter }: { readonly name: string; readonly filter: string }): Attempt[] {
     const filters = [filter]

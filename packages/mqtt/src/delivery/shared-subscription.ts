@@ -3,10 +3,7 @@ import { CREDIT_RENEWED_SHARE } from '../limits.js'
 import type { Requests } from '../requests.js'
 import { ClientSubscription } from './client-subscription.js'
 
-/**
- * Messages are numbered downwards from here. So a number never equals an offset, or the -1 of a message that is not
- * stored.
- */
+/** Messages are numbered downwards from here, so that a number never equals an offset or `NO_OFFSET` (-1). */
 const FIRST_NUMBER = -2
 
 /**

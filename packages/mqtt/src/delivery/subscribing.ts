@@ -81,7 +81,7 @@ export class Subscribing {
    */
   restore(subscriptions: ResumedPacket['subscriptions'], onRestored: () => void): LogOrder {
     const ours = subscriptions.filter(({ name }) => name.startsWith(NAME_START))
-    // Counts one extra step, so that `onRestored` is also called for a session without subscriptions.
+    // The count is one too high, and `settle()` below makes up for it. So `onRestored` also runs without subscriptions.
     const settle = countdown(ours.length + 1, onRestored)
     const restored: ClientSubscription[] = []
     for (const { name, qos, options } of ours) {
@@ -271,8 +271,8 @@ export class Subscribing {
   }
 
   /**
-   * Joins the group of a shared subscription. The subscription itself delivers nothing; it is only stored with the
-   * session.
+   * Joins the group of a shared subscription. The messages then come from the group. The subscription itself delivers
+   * nothing; it only stores the filter in the session.
    */
   #joinGroup(subscription: ClientSubscription, onJoined: (refusal: Refusal | undefined) => void): void {
     this.#groups.join(
@@ -324,7 +324,7 @@ export class Subscribing {
   }
 }
 
-/** A shared subscription has QoS 1 at most, because an unacknowledged message goes to another client. */
+/** A shared subscription has QoS 1 at most: an unacknowledged message goes to another client, which QoS 2 forbids. */
 function grantedQos(filter: string, qos: Qos): Qos {
   return qos === 2 && sharedParts(filter) !== undefined ? 1 : qos
 }

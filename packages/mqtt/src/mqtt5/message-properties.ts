@@ -25,8 +25,8 @@ import { fitsField, type Properties, type UserProperty, writeProperties } from '
 export const KEY_PROPERTY = 'gomq-key'
 
 /**
- * Header of messages that MQTT clients publish. `text`: the publisher has marked the payload as text. `bytes`: the
- * payload must not be decoded as a GoMQ value, although its content type is msgpack.
+ * Header that records the payload format of an MQTT 5 publisher. `text`: the publisher has marked the payload as text.
+ * `bytes`: the payload must not be decoded as a GoMQ value, although its content type is msgpack.
  */
 export const PAYLOAD_FORMAT_HEADER = 'payload-format'
 
@@ -47,7 +47,7 @@ const RESERVED: ReadonlySet<string> = new Set([
   USER_PROPERTIES_HEADER,
 ])
 
-/** Matches integer names, which a JavaScript object lists first, regardless of insertion order. */
+/** Matches names that are integers. A JavaScript object lists these first, so headers would lose their order. */
 const INDEX = /^\d+$/
 
 /** Converts binary fields of MQTT to header values: valid UTF-8 becomes text. */

@@ -140,7 +140,7 @@ export class Mqtt5Link {
   #prepareMessage(message: Mqtt5Message): MqttMessage {
     const { topic, payload, qos, dup, retain, messageId } = message
     const properties = this.#propertiesOf(message)
-    // Checked for a known topic too, because its alias may need more bytes than the topic itself.
+    // This is also checked if the topic already has an alias, because an alias may need more bytes than a short topic.
     const hasRoom = packetBytes(message, properties.byteLength + TOPIC_ALIAS_BYTES) <= this.#packetBytesMax
     const known = hasRoom ? this.#sent.use(topic) : undefined
     const alias = known ?? (hasRoom ? this.#sent.assign(topic) : undefined)
@@ -161,7 +161,6 @@ export class Mqtt5Link {
   }
 }
 
-/** Prepends a topic alias to encoded properties. */
 function withAlias(topicAlias: number, properties: Uint8Array): Uint8Array {
   const fields = new FieldWriter()
   writeProperties(fields, { topicAlias })
@@ -176,7 +175,6 @@ function packetBytes({ topic, payload, qos }: MqttMessage, propertiesBytes: numb
   return 1 + variableBytes(remaining) + remaining
 }
 
-/** Encoded size of a variable byte integer. */
 function variableBytes(value: number): number {
   return value < 0x80 ? 1 : value < 0x4000 ? 2 : value < 0x20_0000 ? 3 : 4
 }

@@ -16,10 +16,7 @@ import { type DedupeOptions, dedupeOf } from './dedupe-properties.js'
 import { delayedTopic } from './delayed-topic.js'
 import type { PublisherTag } from './publisher-tag.js'
 
-/**
- * A batch is closed when it reaches this many bytes, because frames have a size limit and compaction rewrites small
- * batches cheaply.
- */
+/** A batch is closed at this size in bytes. It must fit into a frame, and small batches are cheaper to compact. */
 const BATCH_BYTES = 256 * 1024
 
 /** The tag that is used before the client has connected. */
@@ -54,7 +51,6 @@ export class BatchGatherer {
   readonly #crc32: Crc32
   #open: OpenBatch | undefined
   #done: GatheredBatch[] = []
-  /** Marks each batch with its publisher. */
   tag: PublisherTag | undefined
 
   constructor(crc32: Crc32) {

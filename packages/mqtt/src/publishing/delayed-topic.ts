@@ -1,6 +1,6 @@
 import { DELAYED_PREFIX, DELIVER_AT_MIN, GomqError, validateTopicName } from '@gomq/protocol'
 
-/** A larger number of seconds is a time since 1970, and not a delay. Other brokers use the same limit. */
+/** Above this, `$delayed/<seconds>/` is a time since 1970, not a delay. Other brokers use the same limit. */
 const DELAY_SEC_MAX = 42_949_669
 
 /** The parts of a topic name below `$delayed/`. */

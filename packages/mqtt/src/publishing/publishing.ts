@@ -26,8 +26,8 @@ const LASTING_REFUSALS: ReadonlySet<ErrorCode> = new Set([
 ])
 
 /**
- * Fields of a request with a `dedupeId` that are the same for all MQTT messages. MQTT clients are not told that a
- * message is a duplicate, and do not say for how long they have been sending it.
+ * Fields of a request with a `dedupeId` that are the same for all MQTT messages. `callId` is constant, because MQTT
+ * clients are not told that a message is a duplicate. `heldMs` is 0, because they do not say when they first sent it.
  */
 const ONE_CALL = { callId: 1, heldMs: 0, isReplacing: false }
 

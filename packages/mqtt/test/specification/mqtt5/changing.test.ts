@@ -40,7 +40,7 @@ test('a message that the client acknowledges while its subscription changes is n
   const bench = new MqttBench()
   const client = await subscribed(bench)
   const writer = await bench.connected5('w')
-  // The broker needs several reads for these messages, and the last message is in the last read.
+  // The broker needs several reads of its log for these messages, and the last message is in the last read.
   const messageIds = [1, 2, 3, 4]
   for (const messageId of messageIds) writer.say(message(`${messageId}`.repeat(250_000), messageId))
   await client.hear(messageIds.length)

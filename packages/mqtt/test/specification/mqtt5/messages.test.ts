@@ -197,7 +197,7 @@ test("[MQTT-3.3.4-7] a client with more unacknowledged messages than the broker'
 test('[MQTT-2.2.2-1, MQTT-3.1.2-24, MQTT-3.1.2-25] a message that is larger than the client accepts counts as delivered', async () => {
   const bench = new MqttBench()
   const { reader, writer } = await pair(bench, { maximumPacketSize: 20 })
-  // Fixed header 2, topic 3, packet id 2, properties 1: 12 bytes are left.
+  // The fixed header takes 2 bytes, the topic 3, the packet id 2, the properties 1. 12 are left for the payload.
   for (const length of [12, 13, 1]) writer.say(message('a', 'x'.repeat(length), { qos: 1, messageId: length }))
   expect(await reader.hear(2)).toEqual([`a ${'x'.repeat(12)} q1 id 1`, 'a x q1 id 2'])
 })
