@@ -7,7 +7,7 @@ import type { Workload, WorkloadContext } from './workloads/workload.js'
 /** The conditions of a measurement. */
 export interface Run {
   readonly machine: Machine
-  /** Arguments of the harness, with which the measurement can be repeated. */
+  /** Command-line arguments with which the measurement can be repeated. */
   readonly args: string
   /** Number of runs of each system. */
   readonly runs: number
@@ -23,7 +23,6 @@ export interface Comparison {
   readonly messageBytes: number
   readonly figures: readonly Figure[]
   readonly gaps: readonly Gap[]
-  /** Profiles of the systems that were profiled. */
   readonly profiles: readonly ProfiledCase[]
   readonly run: Run
 }

@@ -27,7 +27,7 @@ export interface Figure {
   readonly serverCpuUs: number
   /** Peak resident memory of all server processes together. */
   readonly serverRssMiB: number
-  /** Growth of the resident memory since the warm-up. A value near 0 shows that it is bounded. */
+  /** Growth of the resident memory since the warm-up. A value near 0 shows that memory use is bounded. */
   readonly serverRssGrowthMiB: number
   /** Lost and duplicated messages; the highest count of any run. */
   readonly lost: number

@@ -17,7 +17,6 @@ export interface Options {
   readonly timeLimitSec: number
   readonly json: string | undefined
   readonly report: boolean
-  /** Whether to add a profiling run. */
   readonly profile: boolean
   /** Whether missing programs of peers may be installed. */
   readonly mayInstall: boolean

@@ -12,7 +12,7 @@ interface Headline {
   readonly others?: string
 }
 
-/** For publishing and for reading, the bulk calls come first, then the calls that most programs use. */
+/** The rows in order. For both publishing and reading, bulk calls come before the calls that most programs use. */
 const HEADLINES: readonly Headline[] = [
   { what: '`publishAll` to one topic', measured: 'publish' },
   { what: '`publishAll` of objects', measured: 'objects' },

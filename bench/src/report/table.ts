@@ -3,7 +3,6 @@ import type { Figure } from '../figure.js'
 import { median } from '../statistics.js'
 import type { System } from '../systems/system.js'
 
-/** Cells by the name of their column. */
 type Cells = Readonly<Record<string, string>>
 
 /**

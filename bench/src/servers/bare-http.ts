@@ -3,8 +3,8 @@ import { createServer } from 'node:http'
 const ANSWER = '{"accepted":true}'
 
 /**
- * The floor of the HTTP workload: the least that an HTTP server in Node.js must do to accept a message. It reads and
- * parses the JSON body and answers, but checks and stores nothing.
+ * The baseline ("floor") of the HTTP workload: the least that an HTTP server in Node.js must do to accept a message. It
+ * reads and parses the JSON body and answers, but checks and stores nothing.
  */
 createServer((request, response) => {
   const chunks: Buffer[] = []

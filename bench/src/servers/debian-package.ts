@@ -6,9 +6,9 @@ const POLICY = '/usr/sbin/policy-rc.d'
 const looked = new Map<string, string | undefined>()
 
 /**
- * Returns why a program cannot be run here and how to fix that, or undefined if it can. On Debian, as root and if
- * allowed, installs the package first. The package's service is not started, because the harness starts its own server.
- * The result is cached.
+ * Returns why a program cannot be run here and how to fix that, or undefined if it can. A missing package is installed
+ * first, if `mayInstall` is true and this process is root on Debian. The package's service is not started, because the
+ * harness starts its own server. The result is cached.
  * @param command  a name to look up in PATH, or a path
  */
 export function missingProgram(command: string, debianPackage: string, mayInstall: boolean): string | undefined {

@@ -3,19 +3,19 @@ import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 
 /**
- * The floor with which the brokers are compared: the least that a durable broker in Node.js must do. It receives
- * length-prefixed blobs, appends them to one file and syncs them in groups. Small groups are synced on the event loop,
- * which is faster with a fast disk. It acknowledges each blob with four bytes, and forwards it to all listeners. It has
- * no topics, offsets or checksums, and cannot recover after a crash.
+ * The "floor", the baseline with which the brokers are compared: the least that a durable broker in Node.js must do. It
+ * receives length-prefixed blobs, appends them to one file, and syncs many at once, in rounds. Small rounds are synced
+ * on the event loop, which is faster with a fast disk. It acknowledges each blob with four bytes, and forwards it to
+ * all listeners. It has no topics, offsets or checksums, and cannot recover after a crash.
  *
- * The first byte of a connection is its kind. `P` publishes. `L` listens to new messages, and gets one byte when it has
- * begun. `C` reads the file from its start and then closes.
+ * The first byte of a connection is its kind. `P` publishes. `L` listens to new messages; the relay confirms this with
+ * one byte. `C` reads the file from its start and then closes.
  */
 
-/** Groups up to this size are synced on the event loop. */
+/** Rounds up to this size are synced on the event loop. */
 const SMALL_ROUND_BYTES_MAX = 16 * 1024
 
-/** If more than twice this many bytes are queued, a group takes only half of them, as in GoMQ. */
+/** If more than twice this many bytes are queued, a round takes only half of them, as in GoMQ. */
 const WHOLE_ROUND_BYTES_MAX = 512 * 1024
 
 /** A blob with its length, and the socket that waits for the acknowledgement. */
@@ -76,7 +76,7 @@ function publishFrom(socket: Socket, rest: Buffer): void {
 function flush(): void {
   if (writing || queue.length === 0) return
   writing = true
-  // A group takes only half of a very long queue, so that more data can arrive while the group is synced.
+  // A round takes only half of a very long queue, so that more data can arrive while the round is synced.
   const enough = Math.max(WHOLE_ROUND_BYTES_MAX, bytesOf(queue) / 2)
   let count = 0
   for (let taken = 0; count < queue.length && taken < enough; count++) taken += queue[count]!.bytes.byteLength

@@ -88,7 +88,7 @@ export class BrokerRun implements AsyncDisposable {
     return this.#child.pid!
   }
 
-  /** Sends a request to the probe. */
+  /** Sends a request to the probe (`probe.ts`), which measures inside the broker's process. */
   async ask<K extends ProbeRequest['kind']>(kind: K): Promise<Extract<ProbeAnswer, { kind: K }>> {
     return askProbe(this.#child, kind)
   }
@@ -112,12 +112,10 @@ export class BrokerRun implements AsyncDisposable {
     await this.#end('SIGTERM')
   }
 
-  /** Kills the broker like `kill -9`. */
   async kill(): Promise<void> {
     await this.#end('SIGKILL')
   }
 
-  /** Stops the broker gracefully, if it is still running. */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#child.exitCode === null && this.#child.signalCode === null) await this.stop()
   }

@@ -8,14 +8,14 @@ import { PATIENT } from './fill.js'
 
 /** What the clients do before {@link Crowd.start} settles. */
 export type Task =
-  /** One client takes so many messages of a group, and is done with none. */
+  /** One client takes `messages` messages of a group, and settles none. */
   | { readonly kind: 'hold'; readonly topic: string; readonly group: string; readonly messages: number }
-  /** So many clients connect at once, each with a subscription. */
+  /** `clients` clients connect at once, each with a subscription. */
   | { readonly kind: 'connect'; readonly topic: string; readonly clients: number }
-  /** One client makes so many durable subscriptions at once. */
+  /** One client makes `subscriptions` durable subscriptions at once. */
   | { readonly kind: 'subscribe'; readonly subscriptions: number }
 
-/** Connections that are opened at the same time: less than the operating system lets wait. */
+/** Number of connections that are opened at the same time. It is below the operating system's listen backlog. */
 const CONNECTING_MAX = 2_000
 
 /** The clients of a thread. */
@@ -40,7 +40,7 @@ export class Crowd {
     await this.lose()
   }
 
-  /** Ends the thread without a word to the broker. */
+  /** Ends the thread. The clients send no DISCONNECT, so the broker loses their connections. */
   async lose(): Promise<void> {
     await this.#worker.terminate()
   }
@@ -66,7 +66,7 @@ async function perform(address: string, task: Task): Promise<GomqClient[]> {
     })
     const batches = subscription.batches()[Symbol.asyncIterator]()
     let taken = 0
-    // `for await` would give the messages back at its end.
+    // Not `for await`, because leaving that loop would return the messages to the group.
     while (taken < messages) taken += (await batches.next()).value.length
   } else if (task.kind === 'subscribe') {
     const mq = await open('subscriber')

@@ -13,14 +13,19 @@ import type { Row, StateContext } from './state-context.js'
 
 /** Number of messages that are due within one second. */
 const AT_ONCE = 10_000
-/** Size of the ordinary message between two delayed ones. It spreads them over the log, as on a busy broker. */
+/**
+ * Size of the ordinary message between two delayed ones. It spreads the delayed messages over the log, as on a busy
+ * broker.
+ */
 const BETWEEN_BYTES = 40 * 1024
 /** Rate and duration of the delayed messages that become due while other clients publish and consume. */
 const STEADY_PER_SEC = 5_000
 const STEADY_SEC = 10
 /** Number of messages published first, to estimate how long publishing all of them will take. */
 const SAMPLE = 500
-/** Extra time between the end of publishing and the first due time, and after the last due time. */
+/**
+ * `AHEAD_MS`: pause between the end of publishing and the first due time. `AFTER_MS`: extra time after the last one.
+ */
 const AHEAD_MS = 3_000
 const AFTER_MS = 2_000
 const FAR_MS = 86_400_000
@@ -73,7 +78,7 @@ interface Release {
 /** Publishes delayed messages, and measures when each of them arrives. */
 async function release({ broker, idle, count, overMs, betweenBytes = 0, loadPerSec }: Release): Promise<Row> {
   await using mq = await connect(`gomq://${broker.address}`, PATIENT)
-  // An earlier run that was interrupted may have left messages.
+  // The topic is new each time, because an interrupted run may have left messages in its topic.
   const topic = `due/${Date.now()}`
   const filler = new Uint8Array(betweenBytes)
   const perDelayed = betweenBytes > 0 ? 2 : 1

@@ -10,7 +10,7 @@ const BULK_TOPICS = 16
 const ENTRIES_PER_CLIENT = 4
 /** Number of clients that publish retained messages at the same time. */
 const PRODUCERS = 16
-/** Number of publishes between two checks of the buffer. */
+/** Number of publishes between two checks whether the client's buffer is full. */
 const PACE_EVERY = 64
 
 /** Which kind of state a client leaves in the broker. */

@@ -12,7 +12,10 @@ export async function askProbe<K extends ProbeRequest['kind']>(
   return answer
 }
 
-/** An idle process that runs next to the measured one. Only the machine can cause pauses of its event loop. */
+/**
+ * An idle process that runs next to the measured one. It does no work, so the pauses of its event loop show what the
+ * machine itself causes.
+ */
 export class IdleLoop implements Disposable {
   readonly #child: ChildProcess
 

@@ -13,23 +13,22 @@ const CLIENTS = 10_000
 const SUBSCRIPTIONS = 9_000
 /** Messages that are published with one call. */
 const PER_CALL = 10_000
-/** Milliseconds after an operation in which the broker may still work for it. */
+/** Milliseconds for which measuring continues after an operation, because the broker may still be working on it. */
 const AFTER_MS = 1_000
 
 interface Stage {
   readonly broker: BrokerRun
   readonly mq: GomqClient
   readonly entries: number
-  /** Publishes as many small messages as there are entries. */
+  /** Publishes `entries` small messages. */
   fill(topic: string, delayMs?: number): Promise<void>
-  /** Makes an HTTP request to the broker. */
   request(method: string, path: string, body?: object): Promise<void>
   /** Measures the pauses while `run` runs, for a row of the table. */
   measure<T>(what: string, run: () => Promise<T>): Promise<T>
 }
 
 /**
- * Measures the longest pause of the broker's event loop while one operation concerns very many messages, clients or
+ * Measures the longest pause of the broker's event loop during single operations on very many messages, clients or
  * subscriptions.
  */
 export async function pauses(context: StateContext): Promise<Row[]> {
@@ -72,7 +71,7 @@ export async function pauses(context: StateContext): Promise<Row[]> {
 
 async function measured<T>(broker: BrokerRun, what: string, run: () => Promise<T>): Promise<{ row: Row; result: T }> {
   await broker.ask('watch')
-  // The histogram of pauses begins with the first tick of its timer.
+  // Waits for the first tick of the probe's timer, because the histogram of pauses begins only then.
   await sleep(10)
   const startedMs = performance.now()
   const result = await run()
@@ -102,7 +101,7 @@ async function messagesOfGroup({ broker, mq, entries, fill, request, measure }: 
   const other = await mq.subscribe('jobs', { group: 'jobs' })
   await measure(`a consumer that has ${entries} messages is lost`, async () => {
     await holder.lose()
-    // The group hands the messages to another consumer when the lost one has had some seconds to return.
+    // The group waits some seconds for the lost consumer to return, then hands its messages to the other one.
     await other.batches()[Symbol.asyncIterator]().next()
   })
   await other.close()

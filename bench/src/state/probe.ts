@@ -12,14 +12,13 @@ export type ProbeAnswer =
   | { readonly kind: 'watch' }
   | {
       readonly kind: 'watched'
-      /** Pauses of the event loop, without the millisecond of the timer. */
+      /** Pauses of the event loop. The timer's own interval of one millisecond is subtracted. */
       readonly p50Ms: number
       readonly p99Ms: number
       readonly p999Ms: number
       readonly maxMs: number
       /**
-       * The longest pause without the time in which the thread was ready to run but other threads ran. Only known on
-       * Linux; elsewhere NaN.
+       * The longest pause, minus the time in which the thread waited for a core. Only known on Linux; elsewhere NaN.
        */
       readonly ownMaxMs: number
       /**
@@ -39,7 +38,7 @@ let longestByKind: Record<string, number> = {}
 let ownMaxMs = 0
 let ticker: NodeJS.Timeout | undefined
 
-/** Measures each millisecond how late the event loop is, and for how much of that time others had the core. */
+/** Measures each millisecond how late the event loop is, and how much of that time it waited for a core. */
 function watchOwn(): void {
   clearInterval(ticker)
   ownMaxMs = 0
@@ -92,5 +91,5 @@ function answer(request: ProbeRequest): ProbeAnswer {
 }
 
 process.on('message', (request: ProbeRequest) => process.send!(answer(request)))
-// The channel must not keep a stopped broker running.
+// The IPC channel must not keep a stopped broker running.
 process.channel?.unref()

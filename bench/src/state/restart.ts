@@ -9,8 +9,8 @@ import type { Row, StateContext } from './state-context.js'
 /** Number of starts of each kind. */
 const STARTS = 7
 /**
- * Log bytes written after the last snapshot, before a kill. This is close to the snapshot interval of 256 MiB, which is
- * the most that a start replays.
+ * Log bytes written after the last snapshot, before a kill. This is close to the worst case: a start replays at most
+ * the snapshot interval, 256 MiB.
  */
 const TAIL_BYTES: number = 240 * 1024 * 1024
 

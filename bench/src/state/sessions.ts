@@ -16,9 +16,9 @@ const DEVICES = 2_000
 const MADE_AT_ONCE = 100
 /** Number of topics that receive messages while the devices are offline. */
 const OTHER_TOPICS = 500
-/** One measurement for each value: all devices reconnect within this time. */
+/** Times over which the reconnects of all devices are spread; 0: all at once. Each value is one measurement. */
 const OVER_MS = [1_000, 0]
-/** Milliseconds between two publishes of the other client. */
+/** Milliseconds between two publishes of the client whose PUBACKs are timed. */
 const PUBLISH_EVERY_MS = 2
 const CONNACK_BYTES = 4
 const SUBACK_BYTES = 5

@@ -10,7 +10,7 @@ import { waitedMs } from './waited.js'
 
 /** Messages of 1 KiB a second while the pauses are measured. */
 const LOAD_PER_SEC = 2_000
-/** Milliseconds between two groups of messages. */
+/** Milliseconds between two bursts of messages. */
 const PORTION_MS = 10
 /** Seconds of the measurement without a snapshot, for comparison. */
 const QUIET_SEC = 10

@@ -4,9 +4,7 @@ export type Row = Readonly<Record<string, string | number>>
 /** Options for a workload about the broker's state. */
 export interface StateContext {
   readonly workDirectory: string
-  /** Bytes of the log. */
   readonly logBytes: number
-  /** Entries of the state. */
   readonly entries: number
   /** An existing or new data directory that is kept; undefined: a temporary one. */
   readonly dataDirectory: string | undefined

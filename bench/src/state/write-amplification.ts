@@ -25,8 +25,8 @@ const REST_SEC = 20
 const NEVER_MS = 86_400_000
 
 /**
- * Of 20 groups of messages, one is kept for ever, 9 have keys, and 10 are removed by size. In the end 90 % can be
- * removed, by compaction or by retention.
+ * Messages are published in runs of one kind. Of 20 runs, one is kept for ever, 9 have keys and are compacted, and 10
+ * are removed by a size limit. In the end 90% can be removed.
  */
 const RUNS = 20
 const KEYED_UP_TO = 10
@@ -88,7 +88,7 @@ async function putPolicy(broker: BrokerRun, policy: (typeof POLICIES)[number]): 
   if (!response.ok) throw new Error(`the policy ${body} was refused: ${await response.text()}`)
 }
 
-/** Publishes groups of messages of the same kind. The order of the keys differs from segment to segment. */
+/** Publishes runs of messages of the same kind. The order of the keys differs from segment to segment. */
 async function publish(address: string, messages: number, onProgress: (share: number) => void): Promise<void> {
   const value = new Uint8Array(VALUE_BYTES).map((_, i) => (i * 31) & 0xff)
   const keys = Math.ceil(KEYS_SHARE * messages)

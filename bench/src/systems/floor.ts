@@ -5,7 +5,9 @@ import { ServerProcess } from '../servers/server-process.js'
 import { nodeArgs } from './gomq.js'
 import type { Client, ConsumeJob, PublishJob, System } from './system.js'
 
-/** Most messages and bytes per blob, and most unacknowledged blobs. A batching client reaches these under load. */
+/**
+ * Most messages and bytes per blob, and most unacknowledged blobs. These values imitate a batching client under load.
+ */
 const BLOB_MESSAGES = 1000
 const BLOB_BYTES: number = 256 * 1024
 const WINDOW_BLOBS = 16

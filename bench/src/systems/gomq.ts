@@ -25,7 +25,7 @@ const BROKER_MAIN: string = fileURLToPath(new URL('../bin/gomq.js', import.meta.
 /** The unbundled program, used for profiling so that the profile shows the names of the source files. */
 const BROKER_UNBUNDLED = fileURLToPath(new URL('./node/main.js', import.meta.resolve('@gomq/broker')))
 
-/** The Node.js flags that the broker normally adds by restarting itself, where that is possible. */
+/** The Node.js flags that the broker runs with. Outside the benchmark it restarts itself with them, if it can. */
 const { NODE_FLAGS } = (await import(new URL('./node/node-flags.js', import.meta.resolve('@gomq/broker')).href)) as {
   readonly NODE_FLAGS: readonly string[]
 }

@@ -24,7 +24,7 @@ const WINDOW = 1000
 const PULL_MAX = 2000
 const ACK_EVERY = 200
 const ACK_PENDING_MAX = 20_000
-/** Core NATS messages between two round trips. These are the only backpressure. */
+/** Number of core NATS messages between two flushes. Waiting for a flush is the only backpressure. */
 const FLUSH_EVERY = 1000
 
 const COMMAND: string = process.env['GOMQ_BENCH_NATS_SERVER'] ?? 'nats-server'

@@ -24,7 +24,7 @@ const WINDOW = 1000
 const PREFETCH = 1000
 const ACK_EVERY = 200
 
-/** The wrapper in /usr/sbin would switch to another user. */
+/** Not the wrapper in /usr/sbin, because it would switch to another user. */
 const COMMAND = '/usr/lib/rabbitmq/bin/rabbitmq-server'
 
 /** RabbitMQ with quorum queues on one node. */

@@ -24,9 +24,7 @@ const PIPELINES = 4
 type Entry = readonly [id: Buffer, fields: readonly Buffer[]]
 type ReadReply = readonly (readonly [key: Buffer, entries: readonly Entry[]])[] | null
 
-/**
- * Redis Streams. Answers are sent after the append-only file was synced, once for all commands of an event loop turn.
- */
+/** Redis Streams. Redis syncs its append-only file once in each turn of its event loop, and only then answers. */
 export const redisAlways: System = redis('redis-always', 'always', 'fsync before ack')
 /** Redis Streams with the default settings of the append-only file. */
 export const redisEverysec: System = redis('redis-everysec', 'everysec', 'none: fsync every second')

@@ -12,13 +12,13 @@ export const GROUP = 'bench-group'
  */
 export interface System {
   readonly name: string
-  /** GoMQ itself, the floor, or a peer that is compared with them. */
+  /** `floor`: the baseline, a minimal relay (`servers/relay.ts`). `peer`: another broker to compare GoMQ with. */
   readonly role: 'gomq' | 'floor' | 'peer'
   /** What an acknowledged publish guarantees. */
   readonly durability: string
   /** The settings of server and client that make it fast, in one line. */
   readonly setup: string
-  /** If set, the system runs only these workloads and those that list it in `systems`. */
+  /** If set, the system runs only these workloads, and those that name it in `Workload.systems`. */
   readonly only?: readonly string[]
   /** Workloads that it cannot do, with the reason. */
   readonly cannot?: Readonly<Record<string, string>>
@@ -38,7 +38,6 @@ export interface System {
   start(workDirectory: string, isProfiled?: boolean): Promise<Server>
   /** Creates durable subscriptions and disconnects, so that the broker keeps later messages for the subscribers. */
   prepare(address: string, subscriptions: Subscriptions): Promise<void>
-  /** Opens a new connection. */
   connect(address: string, options: ConnectOptions): Promise<Client>
 }
 
@@ -83,7 +82,6 @@ export interface ConnectOptions {
   readonly isDurable: boolean
   /** Number of connections of the producer, which share the window of unacknowledged messages. */
   readonly connections: number
-  /** Bytes of each message. */
   readonly messageBytes: number
   readonly compression?: 'none' | 'deflate' | undefined
 }

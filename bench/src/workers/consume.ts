@@ -8,7 +8,7 @@ import { Tally } from './tally.js'
 import { dueUsOf, nowUs, slotOf, slotsFor } from './values.js'
 import { type ConsumeTask, type Orders, progressOf, type WorkerTask } from './worker-task.js'
 
-/** After publishing has ended, missing messages count as lost after this time without a message. Indexed by QoS. */
+/** After publishing has ended, missing messages count as lost if none arrives for this long. Indexed by QoS. */
 const LOST_AFTER_MS = [2_000, 20_000] as const
 /** Like {@link LOST_AFTER_MS}, for the warm-up. */
 const LOST_WARM_AFTER_MS = [300, 20_000] as const
@@ -148,8 +148,8 @@ class Intake {
   }
 
   /**
-   * Records a latency. At a fixed rate, the measurement starts at the first message's scheduled time, not at the start
-   * order.
+   * Records a latency. At a fixed rate, the measurement starts at the first message's scheduled time, not when the
+   * worker is told to start.
    */
   #time(dueUs: number): void {
     if (this.#meter.seen === 0) this.#meter.start(BigInt(Math.round(1000 * dueUs)))

@@ -17,8 +17,9 @@ import {
 } from './worker-task.js'
 
 /**
- * A producer that publishes one message at a time first warms up at full speed. These are the fractions of the
- * warm-up's time and messages for that phase. Without the second limit, a fast system would use up all messages in it.
+ * A producer that publishes one message at a time begins its warm-up at full speed. That phase may use these fractions
+ * of the warm-up's time and of its messages. Without the second limit, a fast system would use up all messages in that
+ * phase.
  */
 const FULL_SPEED_SHARE = 1 / 8
 const FULL_SPEED_MESSAGES_SHARE = 1 / 2
@@ -30,7 +31,7 @@ const TASKS = 100
 /** Result of a worker, without its CPU time. */
 export type Measured = Omit<WorkerResult, 'cpuSec'>
 
-/** Connects before the measurement, so that it does not include the handshake. */
+/** Connects to the task's system. Call it before the measurement, so that the handshake is not measured. */
 export async function connectTo(
   task: WorkerTask,
   clientId: string,
@@ -91,7 +92,6 @@ export async function publishMeasured(
   meter.stop()
 }
 
-/** Publishes the messages of the warm-up. */
 async function warmUpProducer(
   clients: readonly Client[],
   job: Messages,

@@ -3,8 +3,8 @@
  * until the last one was done.
  *
  * Starting at the first acknowledgement would be wrong if messages complete in a few large groups. It would omit the
- * time to send all messages in flight, and with 100 connections that is nearly all messages. The warm-up happens before
- * {@link start}, with other messages.
+ * time for sending the messages that are in flight by then. With 100 connections, those are nearly all messages. The
+ * warm-up happens before {@link start}, with other messages.
  */
 export class RateMeter {
   readonly #nowNs: () => bigint

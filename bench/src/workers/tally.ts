@@ -1,4 +1,4 @@
-/** Counts the messages of each slot, in any order, so that both missing and duplicated messages are found. */
+/** Finds missing and duplicated messages, in any order of arrival, by counting per slot (see `values.ts`). */
 export class Tally {
   readonly #counts: Uint32Array
   #messages = 0

@@ -1,4 +1,7 @@
-/** Most different message values. Each value contains its slot number, and consumers count messages per slot. */
+/**
+ * A measurement uses a fixed list of message values in turn. A slot is an index in that list. Each value contains its
+ * slot, and consumers count messages per slot. This is the largest number of slots.
+ */
 const SLOTS_MAX = 4096
 const SLOTS_BYTES: number = 64 * 1024 * 1024
 

@@ -3,7 +3,7 @@ import { windowFor } from '../systems/system.js'
 /** Largest number of messages in the first round, and largest factor from one round to the next. */
 const FIRST = 100
 const GROWTH = 8
-/** If less than this fraction of the time is left, only `messagesMin` can cause another round. */
+/** If less than this fraction of the time is left, another round begins only if `messagesMin` is not reached yet. */
 const REST_SHARE = 0.1
 
 /** Limits of a warm-up. The first one that is reached ends it. */

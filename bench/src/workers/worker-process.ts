@@ -10,7 +10,7 @@ export class WorkerProcess {
   readonly #warm: Promise<Warmed>
   /** The result of the worker; rejects if it ends without one. */
   readonly done: Promise<WorkerResult>
-  /** Number of handled messages in its last report. */
+  /** Number of messages that the worker has handled, by its last report. */
   progress = 0
 
   constructor(task: WorkerTask, onProgress: (messages: number) => void) {

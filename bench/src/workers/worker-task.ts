@@ -9,7 +9,6 @@ export type WorkerTask = {
   readonly messageBytes: number
   /** If set, messages are JSON and the client uses this compression. Otherwise they are one repeated byte. */
   readonly compression?: 'none' | 'deflate' | undefined
-  /** Whether to profile the worker. */
   readonly isProfiled: boolean
 } & Role
 
@@ -60,7 +59,7 @@ export interface ShareTask {
   readonly concurrency?: number
 }
 
-/** Opens connections and keeps them open. The `messages` of the start order is their number. */
+/** Opens connections and keeps them open. The order `start` gives their number in `messages`. */
 export interface CrowdTask {
   readonly kind: 'crowd'
 }
@@ -78,7 +77,7 @@ export interface PacedTask {
 }
 
 /**
- * The orders that the harness sends to a worker, in this sequence:
+ * The commands ("orders") that the harness, the benchmark's main process, sends to a worker, in this sequence:
  *
  * - `warm-up`: a producer publishes as fast as it can, up to `messages` and for about `sec` at most. A consumer
  *   receives these messages.

@@ -21,9 +21,8 @@ const LOOK_EVERY_MS = 2
 const READER = 'late'
 const READERS_WARM_UP = 'early'
 
-/** A finished warm-up, and the number of messages that follow it. */
+/** The number of messages of a finished warm-up (`warmed`), and of the measurement after it (`messages`). */
 export interface Warm {
-  /** Messages of the warm-up, and of the measurement. */
   readonly warmed: number
   readonly messages: number
 }
@@ -35,7 +34,8 @@ export interface WarmingConsumer {
 
 /**
  * Warms up the producer and the consumer; settles when both have finished. The number of messages for the measurement
- * is computed from the rate of the largest round, reduced by the time that the consumer was behind.
+ * is computed from the producer's rate in its largest round. If the consumer finished later than the producer, that
+ * rate is lowered in proportion.
  */
 export async function warmUp(
   { messagesMax }: Case,
@@ -98,7 +98,7 @@ export async function readingStored(
   return reader
 }
 
-/** The case of a workload with the number of messages that was asked for. */
+/** The {@link Case} of a workload, with the number and size of messages from the command line. */
 export function caseOf(workload: string, { messages, messageBytes }: WorkloadContext): Case {
   return { workload, messagesMax: messages, messageBytes }
 }

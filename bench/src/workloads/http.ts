@@ -48,8 +48,8 @@ export const http: Workload = {
 }
 
 /**
- * The floor treats all levels the same. It is still measured for each level, so that its figure and GoMQ's are taken at
- * about the same time.
+ * Measures one level. The floor (`servers/bare-http.ts`) treats all levels the same. It is still measured for each
+ * level, so that its figure and GoMQ's are taken at about the same time.
  *
  * @param isKept  whether connections stay open for further requests
  */

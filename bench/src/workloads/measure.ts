@@ -7,7 +7,7 @@ import { WorkerProcess } from '../workers/worker-process.js'
 import type { Role, WorkerResult } from '../workers/worker-task.js'
 import type { WorkloadContext } from './workload.js'
 
-/** What is measured. */
+/** One case of a workload, such as `fan-out 10`. */
 export interface Case {
   readonly workload: string
   /** Largest number of messages, including the warm-up. */
@@ -17,10 +17,10 @@ export interface Case {
   readonly durability?: string
 }
 
-/** Seconds of {@link Stage.rest}, in which memory that was only needed before is freed. */
+/** Seconds that {@link Stage.rest} waits. In this time the server frees memory that it no longer needs. */
 export const REST_SEC = 4
 
-/** A running system, for the code of a measurement. */
+/** The running system, as the `body` of {@link measure} uses it. */
 export interface Stage {
   readonly address: string
   prepare(subscriptions: Subscriptions): Promise<void>
@@ -34,7 +34,7 @@ export interface Stage {
   rest(): Promise<Used>
 }
 
-/** Result of the code of a measurement. */
+/** What the `body` of {@link measure} returns. */
 export interface Found {
   /** The worker whose rate and latency are reported. */
   readonly figure: WorkerResult
@@ -50,7 +50,7 @@ export interface Found {
   readonly idle?: Used
 }
 
-/** What the server has used before and after a measurement. */
+/** The server's CPU time and memory before and after a measurement. */
 interface Used {
   readonly before: Usage
   readonly after: Usage
