@@ -256,8 +256,16 @@ class ClaimLock implements DirectoryLock {
         this.#touchedMs = startedMs
         this.#touchedWallMs = startedWallMs
       }
-    } catch (error) {
-      if (/^(ENOENT|ENOTDIR|ESTALE)$/.test((error as NodeJS.ErrnoException).code ?? '')) return this.#handleLost(error)
+    } catch (touchError) {
+      // A volume that refuses the touch may still show that the claim exists. If it does not, the doubt stays.
+      const error = isGone(touchError)
+        ? touchError
+        : await fs.promises.stat(this.#claim.path).then(
+            () => undefined,
+            (error: unknown) => error,
+          )
+      if (isGone(error)) this.#handleLost(error)
+      if (error !== undefined) return
     }
     this.#handleAwake(startedMs, startedWallMs)
   }
@@ -274,6 +282,10 @@ class ClaimLock implements DirectoryLock {
     clearInterval(this.#timer)
     this.#onLost?.(lockLost(this.#claim.directory, cause))
   }
+}
+
+function isGone(error: unknown): boolean {
+  return /^(ENOENT|ENOTDIR|ESTALE)$/.test((error as NodeJS.ErrnoException | undefined)?.code ?? '')
 }
 
 /** Whether less than {@link SAFE_MS} have passed since the given time, by both clocks. */

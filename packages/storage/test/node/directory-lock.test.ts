@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process'
-import {
+import fs, {
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -145,6 +145,20 @@ describe('the lock of a data directory', () => {
     expect(lock.mayBeTaken).toBe(true)
     await lock.isHeld!()
     expect([lock.mayBeTaken, lost?.code]).toEqual([true, 'DATA_DIR_LOCKED'])
+    await lock.release()
+  })
+
+  test('stays in doubt after a pause while the volume answers with errors', async () => {
+    const lock = await lockDirectory(directory)
+    vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 3_001)
+    const timeout = Object.assign(new Error('timed out'), { code: 'ETIMEDOUT' })
+    vi.spyOn(fs.promises, 'utimes').mockRejectedValue(timeout)
+    const stat = vi.spyOn(fs.promises, 'stat').mockRejectedValue(timeout)
+    await lock.isHeld!()
+    expect(lock.mayBeTaken).toBe(true)
+    stat.mockRestore()
+    await lock.isHeld!()
+    expect(lock.mayBeTaken).toBe(false)
     await lock.release()
   })
 
