@@ -266,8 +266,12 @@ export class GroupWork {
     return true
   }
 
-  /** Adds a member whose client already has the answer to JOIN. */
-  join(member: Member, nowMs: number): void {
+  /**
+   * Adds a member whose client already has the answer to JOIN.
+   * @param lost  half-open ranges of lost messages that did not fit into that answer
+   */
+  join(member: Member, lost: readonly number[], nowMs: number): void {
+    if (lost.length > 0) this.#tell(member, lost)
     this.#roster.add(member)
     if (this.#isPartial(member)) this.#partial.add(member)
     if (this.#window.isFull) this.#tellWindow(member)

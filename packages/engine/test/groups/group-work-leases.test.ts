@@ -1,4 +1,4 @@
-import { type Offset, PacketType, type SettleOutcome } from '@gomq/protocol'
+import { ACK_RANGES_MAX, type Offset, PacketType, type SettleOutcome } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { GroupBench, type Handed, type JoinOptions, texts } from '../support/group-bench.js'
 
@@ -594,6 +594,15 @@ describe('after a crash of the broker', () => {
     expect(joined(bench, 4)).toMatchObject([{ lost: null }])
     live(bench, 2_500)
     expect(settled(bench, 4, again)).toEqual([null])
+  })
+
+  test('a member learns of all messages that it has lost, even if one packet cannot name them', () => {
+    const { bench, handed } = withLostMember()
+    bench.crash()
+    const unknown = (from: number) =>
+      Array.from({ length: ACK_RANGES_MAX }, (_, i) => ({ ...handed[0]!, offset: from + 2 * i }))
+    bench.join(3, 'g', { ...options, claims: unknown(1_000_000), done: unknown(2_000_000) })
+    expect(joined(bench, 3).map(({ lost }) => lost!.length / 2)).toEqual([ACK_RANGES_MAX, ACK_RANGES_MAX])
   })
 
   test('a claim for a message that another member has, or that does not exist, is refused', () => {

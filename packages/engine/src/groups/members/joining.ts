@@ -134,11 +134,10 @@ export class Joining {
       subscriptionId,
       settings,
       isKept: member.key !== undefined,
-      // JOINED has room for as many ranges as a client may send in `claims`.
       lost: lost.length === 0 ? null : lost.slice(0, 2 * ACK_RANGES_MAX),
       passedOver: (progress.passedOver ?? null) as Offset | null,
     })
-    work.join(member, nowMs)
+    work.join(member, lost.slice(2 * ACK_RANGES_MAX), nowMs)
   }
 
   /**
