@@ -98,6 +98,8 @@ export class GroupWork {
   #settings: GroupSettings
   #isPaused: boolean
   #isHeld = false
+  /** Messages of members that left while a change of the group was pending. They are taken back after the change. */
+  readonly #left = new OffsetRanges()
   #topics: GroupTopics
   #pace: Pace
   readonly #messagesPort: GroupMessagesPort
@@ -304,7 +306,8 @@ export class GroupWork {
     if (end === 'lost' && isKept) this.away.add(member, this.#watch.silentMsOf(member, nowMs), ackTimeoutMs, nowMs)
     else if (end === 'lost') this.#takeBack(member, 'the connection to the consumer was lost', nowMs)
     else if (end === 'stopped' && isKept) this.#messages.lease(member.held, nowMs + ackTimeoutMs)
-    else this.#messages.takeBack(this.#roster.releaseAll(member), nowMs)
+    else if (!this.#port.isChanging(this)) this.#messages.takeBack(this.#roster.releaseAll(member), nowMs)
+    else for (const [from, to] of pairsOf(this.#roster.releaseAll(member))) this.#left.add(from, to)
     if (this.members.size === 0) {
       this.emptySinceMs = nowMs
       // Frees the buffered messages: no member needs them now, and there may be many groups.
@@ -351,6 +354,7 @@ export class GroupWork {
     this.#partial.clear()
     for (const member of this.members) if (this.#isPartial(member)) this.#partial.add(member)
     if (hasMoved) this.away.handleMoved()
+    if (hasMoved) this.#left.clear()
     for (const member of this.away.members) if (hasMoved) this.#roster.takeBack(member)
     for (const member of this.members) {
       member.servedMs = this.#port.context.delivery.nowMs
@@ -361,7 +365,9 @@ export class GroupWork {
       this.#messages.close()
       // The log lists the messages that were set aside as handed out and not done, so they are handed out again anyway.
       this.#aside.clear()
-      const before = hasMoved ? undefined : { messages: this.#messages, held: this.held }
+      const { held } = this
+      for (const [from, to] of pairsOf(this.#left.toArray())) held.add(from, to)
+      const before = hasMoved ? undefined : { messages: this.#messages, held }
       this.#messages = new GroupMessages(this.#messagesPort, group, before)
     } else {
       const { stock } = this.#messages
@@ -379,6 +385,10 @@ export class GroupWork {
   /** Called when the change has committed. Messages are handed out again. */
   release(nowMs: number): void {
     this.#isHeld = false
+    if (!this.#port.isChanging(this)) {
+      this.#messages.takeBack(this.#left.toArray(), nowMs)
+      this.#left.clear()
+    }
     this.handOut(nowMs)
   }
 

@@ -203,6 +203,14 @@ describe('a member with more leases than one record can name', () => {
     expectFree(bench, TEXTS)
   })
 
+  test('has them ended if it leaves while a change of the group is pending', () => {
+    const { bench } = leased()
+    bench.engine.commands.groups.put('g', { orderBy: 'key' }, undefined, bench.nowMs)
+    bench.leave(1)
+    bench.crash()
+    expectFree(bench, TEXTS)
+  })
+
   test('does not end the lease of the next member that gets a message', () => {
     const { bench } = leased()
     bench.join(2, 'g', { member: 2, messages: TEXTS.length })
