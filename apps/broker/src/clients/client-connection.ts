@@ -103,6 +103,11 @@ export class ClientConnection implements Peer, WireHandler {
     return this.#clientId
   }
 
+  /** Whether bytes of the client have arrived and wait for a later turn of the event loop. */
+  get hasUnhandled(): boolean {
+    return this.#wire.hasUnhandled === true
+  }
+
   /** Whether the broker still takes packets of the client. */
   get isOpen(): boolean {
     return this.#isOpen
@@ -128,11 +133,12 @@ export class ClientConnection implements Peer, WireHandler {
    * the bytes that it has read.
    */
   get silentMs(): number {
-    return this.#pauseReasons === 0 && this.#wire.hasUnhandled !== true ? this.#host.monotonicMs() - this.#heardMs : 0
+    return this.#pauseReasons === 0 && !this.hasUnhandled ? this.#host.monotonicMs() - this.#heardMs : 0
   }
 
   handleBytes(chunk: Uint8Array): void {
-    if (!this.#isOpen) return
+    // A stopping broker would store a late publish, but no longer acknowledge it.
+    if (!this.#isOpen || (this.#pauseReasons & PauseReason.STOPPING) !== 0) return
     this.#host.step(() => this.#take(chunk))
   }
 

@@ -41,6 +41,7 @@ export class ConnectionSweep {
   sweep(nowMs: number): void {
     for (const connection of [...this.#unestablished]) {
       if (nowMs < connection.startedMs + CONNECT_TIMEOUT_MS) break
+      if (connection.hasUnhandled) continue
       connection.refuse(
         'CONNECT_TIMEOUT',
         `no complete CONNECT within ${CONNECT_TIMEOUT_MS / 1000} s; send it as soon as the connection is open`,

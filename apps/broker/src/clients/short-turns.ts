@@ -18,6 +18,8 @@ export class ShortTurns {
   readonly #waiting: (() => void)[] = []
   /** Milliseconds spent in this turn. */
   #spentMs = 0
+  /** When the last timed work ended. */
+  #endedMs = 0
   #untimedCount = 0
   /** The timer that begins the next turn; undefined if no time was spent in this one. */
   #next: Timer | undefined
@@ -58,13 +60,16 @@ export class ShortTurns {
   #spend(work: () => void): void {
     const beganMs = monotonicMsOf(this.#scheduler)
     work()
-    this.#spentMs += monotonicMsOf(this.#scheduler) - beganMs
+    this.#endedMs = monotonicMsOf(this.#scheduler)
+    this.#spentMs += this.#endedMs - beganMs
     if (this.#spentMs > 0) this.#next ??= this.#scheduler.schedule(0, () => this.#begin())
   }
 
   #begin(): void {
     this.#next = undefined
     this.#spentMs = this.#untimedCount = 0
-    while (this.#waiting.length > 0 && this.#spentMs < TURN_MS) this.#spend(this.#waiting.shift()!)
+    // If other work makes the turns long, the waiting work still gets a fifth of the time.
+    const budgetMs = Math.max(TURN_MS, (monotonicMsOf(this.#scheduler) - this.#endedMs) / 4)
+    while (this.#waiting.length > 0 && this.#spentMs < budgetMs) this.#spend(this.#waiting.shift()!)
   }
 }

@@ -88,6 +88,9 @@ export class TcpWire implements Wire {
       }),
     )
     this.#socket.on('close', () => {
+      // A socket that was paused for the queue has buffered more, and does not emit these bytes after a reset.
+      if (this.#unhandledBytes >= UNHANDLED_BYTES_MAX)
+        for (let rest = this.#socket.read(); rest !== null; rest = this.#socket.read()) this.#handleInTurn(rest, turns)
       this.#isClosed = true
       this.#queue = []
       this.#pendingBytes = 0

@@ -52,10 +52,23 @@ describe('a connection', () => {
 
   test('does not count as silent while its bytes wait for a busy broker', async () => {
     const scheduler = new ManualScheduler()
-    const client = await MemoryClient.connect(await openBroker({ scheduler }), null, { keepAliveSec: 10 })
-    Object.assign(client, { hasUnhandled: true })
+    const broker = await openBroker({ scheduler })
+    const clients = [await MemoryClient.connect(broker, null, { keepAliveSec: 10 }), new MemoryClient(broker)]
+    for (const client of clients) Object.assign(client, { hasUnhandled: true })
     for (let second = 0; second < 60; second++) scheduler.advance(1_000)
-    expect(client.isEnded).toBe(false)
+    expect(clients.map(({ isEnded }) => isEnded)).toEqual([false, false])
+  })
+
+  test('cannot publish with bytes that arrive after the broker has begun to stop', async () => {
+    const broker = await openBroker()
+    const client = await MemoryClient.connect(broker)
+    client.send(publishPacket(1, batchOf('t', ['before'])))
+    const stopped = broker.shutdown()
+    while (!client.isPaused) await Promise.resolve()
+    const { logBytes } = broker
+    client.send(publishPacket(2, batchOf('t', ['after'])))
+    expect(broker.logBytes).toBe(logBytes)
+    await stopped
   })
 
   test('survives a suspended machine, because the broker could not hear it meanwhile', async () => {

@@ -18,7 +18,11 @@ function bench(deliveryMs: number) {
       delivered.push(id)
       nowMs += deliveryMs
     })
-  return { turns, timers, delivered, deliver, nextTurn: () => timers.shift()?.() }
+  const nextTurn = (afterMs = 0) => {
+    nowMs += afterMs
+    timers.shift()?.()
+  }
+  return { turns, timers, delivered, deliver, nextTurn }
 }
 
 test('long deliveries are spread over several turns, in order', () => {
@@ -33,6 +37,15 @@ test('long deliveries are spread over several turns, in order', () => {
   expect(delivered).toEqual([1, 2, 3, 4, 5, 6, 7, 8])
   nextTurn()
   expect(timers).toEqual([])
+})
+
+test('waiting work gets a fifth of the time if other work makes the turns long', () => {
+  const { delivered, deliver, nextTurn } = bench(5)
+  for (let id = 1; id <= 20; id++) deliver(id)
+  nextTurn(200)
+  expect(delivered).toHaveLength(11)
+  nextTurn()
+  expect(delivered).toHaveLength(12)
 })
 
 test('short deliveries happen at once, without a timer', () => {

@@ -49,6 +49,15 @@ test('no more is read while 64 KiB wait, even if the handler resumes the wire', 
   expect(events).toEqual([80_000, 'later'])
 })
 
+test('bytes that the socket has buffered meanwhile are handled once, even after a reset', async () => {
+  const { socket, events, receive, catchUp } = busyWire()
+  await receive(new Uint8Array(70_000), 'la', 'st')
+  socket.destroy(new Error('ECONNRESET'))
+  await nextTurn()
+  await catchUp()
+  expect(events).toEqual([70_004, 'closed'])
+})
+
 test('a paused wire stays paused when its waiting chunks are handled', async () => {
   const { wire, events, receive, catchUp } = busyWire()
   await receive('before')
