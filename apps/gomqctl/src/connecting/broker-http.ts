@@ -93,10 +93,10 @@ async function fetchPlain(url: string, sent: SentRequest): Promise<Answer> {
  */
 function fetchTls(url: string, { method, headers, body = '' }: SentRequest, tls: TlsCredentials): Promise<Answer> {
   return new Promise((resolve, reject) => {
-    const fail = (cause: Error) =>
-      reject(cause.name === 'TimeoutError' ? cause : new TypeError('fetch failed', { cause }))
-    const agent = new TlsAgent(() => tls, ANSWER_TIMEOUT_MS)
     const signal = AbortSignal.timeout(ANSWER_TIMEOUT_MS)
+    // After a timeout, `node:http` fails with an `AbortError`, and `fetch` with the signal's reason.
+    const fail = (cause: Error) => reject(signal.aborted ? signal.reason : new TypeError('fetch failed', { cause }))
+    const agent = new TlsAgent(() => tls, ANSWER_TIMEOUT_MS)
     // The agent makes the TLS connection.
     const { hostname, port, pathname, search } = new URL(url)
     const host = hostname.replace(/^\[(.*)\]$/, '$1')

@@ -1,7 +1,8 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
-import { type AddressInfo, createServer as createTcpServer } from 'node:net'
+import { type AddressInfo, connect, createServer as createTcpServer } from 'node:net'
 import type { ErrorCode } from '@gomq/client'
-import { expect, onTestFinished, test } from 'vitest'
+import { TlsAgent } from '@gomq/protocol/node'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { explainFetchFailure } from '../../src/connecting/broker-http.js'
 import { type ListEntry, pagesOf } from '../../src/connecting/broker-lists.js'
 
@@ -89,4 +90,17 @@ test('the error for a broker that does not answer in time is retriable', () => {
   const error = explainFetchFailure(new DOMException('aborted', 'TimeoutError'), 'http://a:1')
   expect(error).toEqual(refusal('TIMEOUT', /a:1 did not answer within 30 seconds/))
   expect(error.retriable).toBe(true)
+})
+
+test.each(['', '{"items":'])('over HTTPS, an answer that stalls after %j is a timeout', async (begun) => {
+  const timeout = new AbortController()
+  const base = await serve((_request, response) => {
+    if (begun !== '') response.write(begun)
+    setTimeout(() => timeout.abort(new DOMException('aborted', 'TimeoutError')), 50)
+  })
+  onTestFinished(() => void vi.restoreAllMocks())
+  vi.spyOn(AbortSignal, 'timeout').mockReturnValue(timeout.signal)
+  // Leaves out the handshake, so that the server needs no certificate.
+  vi.spyOn(TlsAgent.prototype, 'createConnection').mockImplementation(({ host, port }) => connect(Number(port), host!))
+  await expect(all(base.replace('http:', 'https:'))).rejects.toThrow(refusal('TIMEOUT', /did not answer within/))
 })
