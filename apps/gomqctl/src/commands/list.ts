@@ -28,8 +28,8 @@ export async function list(options: GlobalOptions): Promise<void> {
     const output = new Output(process.stdout, () => void subscription.close().catch(() => {}))
     const messages = readable(subscription, notes)
     const isTable = process.stdout.isTTY && !options.json
-    const count = isTable ? await printTables(messages, output) : await printLines(messages, output, options.json)
-    await output.flush()
+    const printing = isTable ? printTables(messages, output) : printLines(messages, output, options.json)
+    const count = await printing.finally(() => output.flush())
     if (count === 0) notes.hint(`nothing is stored in ${filters.join(', ')}`)
   })
 }
@@ -47,7 +47,8 @@ async function printLines(messages: AsyncIterable<Message>, output: Output, isJs
   return count
 }
 
-async function printTables(messages: AsyncIterable<Message>, output: Output): Promise<number> {
+/** Prints the messages as tables, and returns their number. */
+export async function printTables(messages: AsyncIterable<Message>, output: Output): Promise<number> {
   // `columns` is 0 for a terminal that does not report its width.
   const width = Math.max(VALUE_COLUMNS_MIN, (process.stdout.columns || COLUMNS_DEFAULT) - OTHER_COLUMNS)
   let count = 0
@@ -56,10 +57,13 @@ async function printTables(messages: AsyncIterable<Message>, output: Output): Pr
     await output.write(Buffer.from(`${tableOf(HEAD, rows)}\n`))
     rows = []
   }
-  for await (const message of messages) {
-    count++
-    if (rows.push(toRow(message, width)) === TABLE_ROWS_MAX) await printTable()
+  try {
+    for await (const message of messages) {
+      count++
+      if (rows.push(toRow(message, width)) === TABLE_ROWS_MAX) await printTable()
+    }
+  } finally {
+    if (rows.length > 0) await printTable()
   }
-  if (rows.length > 0) await printTable()
   return count
 }

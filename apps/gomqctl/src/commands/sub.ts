@@ -125,14 +125,13 @@ class Printer {
   }
 
   async print(countMax: number, notes: Notes): Promise<void> {
-    for await (const message of readable(this.#subscription, notes)) {
+    for await (const message of readable(this.#subscription, notes, countMax)) {
       if (this.#ending !== undefined) return
       this.printed++
       const room = this.#output.write(formatMessage(message, this.#format, this.#withTopic), () =>
         this.#acknowledge(message.ack()),
       )
       if (room !== undefined) await room
-      if (this.printed >= countMax) return
     }
   }
 

@@ -5,24 +5,28 @@ import type { Notes } from '../output/notes.js'
 /**
  * Yields the messages of a subscription. Reports and skips records that cannot be decoded; if there were any, throws an
  * {@link Exit} with code 65 at the end.
+ * @param countMax  ends after this many messages; skipped records do not count
  */
 export async function* readable(
   subscription: { next(): Promise<IteratorResult<Message, undefined>> },
   notes: Notes,
+  countMax: number = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<Message, void> {
   let bad = 0
-  for (;;) {
-    let result: IteratorResult<Message, undefined>
+  for (let count = 0; count < countMax; ) {
+    const { done, value: message } = await subscription.next()
+    if (done === true) break
     try {
-      result = await subscription.next()
+      // A message decodes its record at the first access.
+      void message.bytes
     } catch (error) {
       if (!(error instanceof GomqError) || error.code !== 'BAD_RECORD') throw error
       bad++
       notes.warn(`a message is skipped: ${error.message}`)
       continue
     }
-    if (result.done === true) break
-    yield result.value
+    count++
+    yield message
   }
   if (bad > 0) throw new Exit(ExitCode.DATA)
 }
