@@ -3,6 +3,7 @@ import { DeliveredRecords, GomqError } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { GroupMessage, type GroupMessageOwner, type HeldPlace } from '../groups/group-message.js'
 import type { MessageOwner } from '../subscribing/message.js'
+import { silent } from '../subscribing/silent.js'
 import {
   errorFrom,
   type FromThread,
@@ -50,14 +51,14 @@ function workOn({ id, attempt, batch }: Extract<ToThread, { kind: 'work' }>): Wo
     settled: () => Promise.resolve(),
   }
   const groupOwner: GroupMessageOwner<HeldPlace> = {
-    acknowledge: (place) => void groupOwner.settle(place, 'done').catch(() => {}),
+    acknowledge: (place) => void groupOwner.settle(place, 'done'),
     settle: (place, outcome, details) => {
       place.isSettled = true
       const { delayMs, reason } = details ?? {}
-      if (outcome === 'done') return call(id, 'ack')
-      if (outcome === 'retry') return call(id, 'nack', { delayMs, reason })
-      if (outcome === 'dead') return call(id, 'fail', reason)
-      return delayMs == null ? call(id, 'release') : call(id, 'postpone', delayMs)
+      if (outcome === 'done') return silent(call(id, 'ack'))
+      if (outcome === 'retry') return silent(call(id, 'nack', { delayMs, reason }))
+      if (outcome === 'dead') return silent(call(id, 'fail', reason))
+      return silent(delayMs == null ? call(id, 'release') : call(id, 'postpone', delayMs))
     },
     // The worker keeps the message while the handler runs.
     extend: () => undefined,
