@@ -57,7 +57,7 @@ export async function follow(url: string, onMessage: (message: Message) => void,
     for (const line of lines) {
       if (line === '') event = ''
       else if (line.startsWith('event: ')) event = line.slice(7)
-      else if (line.startsWith('data: ') && event !== 'end') onMessage(JSON.parse(line.slice(6)) as Message)
+      else if (line.startsWith('data: ') && event === 'message') onMessage(JSON.parse(line.slice(6)) as Message)
     }
   }
 }
