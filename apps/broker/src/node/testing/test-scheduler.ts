@@ -5,7 +5,7 @@ import { NodeScheduler } from '../node-scheduler.js'
 interface Call {
   readonly dueMs: number
   readonly run: () => void
-  readonly timer: Timer
+  timer: Timer
 }
 
 /** A scheduler whose wall clock a test can move ahead. The monotonic clock keeps the real time. */
@@ -36,15 +36,13 @@ export class TestScheduler extends NodeScheduler {
     }
   }
 
-  /** Moves the clock ahead. Calls that are then due are made soon, in order. */
+  /** Moves the clock ahead. Calls wait that much less; those that are then due are made soon, in order. */
   move(ms: number): void {
     this.#aheadMs += ms
     const nowMs = this.nowMs()
-    const due = [...this.#calls].filter(({ dueMs }) => dueMs <= nowMs).sort((a, b) => a.dueMs - b.dueMs)
-    for (const call of due) {
+    for (const call of [...this.#calls].sort((a, b) => a.dueMs - b.dueMs)) {
       call.timer.cancel()
-      this.#calls.delete(call)
-      this.schedule(0, call.run)
+      call.timer = super.schedule(call.dueMs - nowMs, call.run)
     }
   }
 }
