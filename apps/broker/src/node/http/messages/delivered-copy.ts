@@ -1,4 +1,4 @@
-import { baseTimestampMsOf, type Offset } from '@gomq/protocol'
+import { baseTimestampMsOf, type DecodedRecord, equalBytes, type Offset } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { recordAt, storedRecords } from './stored-records.js'
 
@@ -35,10 +35,14 @@ export async function deliveredCopy(
       for (let index = 0; index < records.count; index++) {
         const { timestampDeltaMs, key, value } = records.record(index)
         if (baseTimestampMsOf(batch) + timestampDeltaMs !== publishedAtMs) continue
-        if (String(key) === String(own.key) && Buffer.compare(value, own.value) === 0) return records.offsetAt(index)
+        if (isSameKey(key, own.key) && Buffer.compare(value, own.value) === 0) return records.offsetAt(index)
       }
     }
     from = read.nextOffset
   }
   return undefined
+}
+
+function isSameKey(a: DecodedRecord['key'], b: DecodedRecord['key']): boolean {
+  return a instanceof Uint8Array && b instanceof Uint8Array ? equalBytes(a, b) : a === b
 }
