@@ -65,10 +65,10 @@ describe('a connection', () => {
     client.send(publishPacket(1, batchOf('t', ['before'])))
     const stopped = broker.shutdown()
     while (!client.isPaused) await Promise.resolve()
-    const { logBytes } = broker
     client.send(publishPacket(2, batchOf('t', ['after'])))
-    expect(broker.logBytes).toBe(logBytes)
     await stopped
+    const { baseOffset } = await client.queue.take(PacketType.PUBACK)
+    expect(broker.highWatermark).toBe(baseOffset + 1)
   })
 
   test('survives a suspended machine, because the broker could not hear it meanwhile', async () => {
