@@ -31,7 +31,7 @@ const EVERYWHERE = [
 
 /**
  * Node.js reads the file in NODE_EXTRA_CA_CERTS at every start, which can take longer than the rest of the start. The
- * tests start a thousand processes, and only npm needs these certificates: see `e2e/test/support/registry.ts`.
+ * tests start a thousand processes, and only npm needs these certificates: see `e2e/test/support/installing/registry.ts`.
  */
 const withoutExtraCertificates = {
   NODE_EXTRA_CA_CERTS: '',

@@ -12,9 +12,9 @@ import {
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { RawPeer } from '../support/raw-peer.js'
-import { readAll } from '../support/read-all.js'
+import { RawPeer } from '../support/clients/raw-peer.js'
+import { readAll } from '../support/clients/read-all.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const ROUNDS = process.env['GOMQ_LONG'] ? 200 : 20
 const PUBLISHES = 50

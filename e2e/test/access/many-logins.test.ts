@@ -4,9 +4,9 @@ import { connect, type GomqClient } from '@gomq/client'
 import { decodePacket, encodeFrame, encodePlainCredentials, FrameSplitter, PacketType } from '@gomq/protocol'
 import { connectPacket } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
 import { isLong, LONG_MS } from '../support/campaign.js'
-import { addUser, authorizationOf, ROOT } from '../support/users.js'
+import { addUser, authorizationOf, ROOT } from '../support/clients/users.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const DEVICES = isLong ? 10_000 : 500
 const PEOPLE = isLong ? 200 : 6

@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { type TlsSources, tlsCredentials } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
-import { CertificateAuthority, pem } from '../support/certificates.js'
+import { CertificateAuthority, pem } from '../support/clients/certificates.js'
 
 const authority = new CertificateAuthority()
 const files = authority.issue('broker')

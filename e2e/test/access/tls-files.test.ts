@@ -12,9 +12,9 @@ import {
 import { basename, join } from 'node:path'
 import { connect } from '@gomq/client'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { CertificateAuthority, type CertificateFiles, pem } from '../support/certificates.js'
-import { embeddedBroker } from '../support/embedded-broker.js'
+import { CertificateAuthority, type CertificateFiles, pem } from '../support/clients/certificates.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { embeddedBroker } from '../support/processes/embedded-broker.js'
 
 /** The id of a system user without rights. */
 const NOBODY = 65_534

@@ -6,8 +6,8 @@ import { connect as connectTls } from 'node:tls'
 import { connect } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import { expect, onTestFinished, test } from 'vitest'
-import { CertificateAuthority, pem } from '../support/certificates.js'
-import { embeddedBroker, portOf } from '../support/embedded-broker.js'
+import { CertificateAuthority, pem } from '../support/clients/certificates.js'
+import { embeddedBroker, portOf } from '../support/processes/embedded-broker.js'
 
 interface Answer {
   readonly status: number

@@ -8,8 +8,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import mqtt from 'mqtt'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { CertificateAuthority, pem } from '../support/certificates.js'
+import { CertificateAuthority, pem } from '../support/clients/certificates.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 /** The header of the PROXY protocol in both versions. It says that the client is 192.0.2.7:56324. */
 const HEADERS = {

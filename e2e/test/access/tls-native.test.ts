@@ -5,9 +5,9 @@ import { connect as connectTls, type SecureVersion } from 'node:tls'
 import { type ConnectOptions, connect, type GomqClient } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { CertificateAuthority, type CertificateRequest, pem } from '../support/certificates.js'
-import { embeddedBroker, portOf } from '../support/embedded-broker.js'
+import { CertificateAuthority, type CertificateRequest, pem } from '../support/clients/certificates.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { embeddedBroker, portOf } from '../support/processes/embedded-broker.js'
 
 function authority(name?: string): CertificateAuthority {
   const made = new CertificateAuthority(name)

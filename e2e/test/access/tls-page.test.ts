@@ -1,12 +1,12 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { ClusterProcesses } from '../support/cluster-processes.js'
-import { blocksOf, commandsOf } from '../support/doc-blocks.js'
-import { readPage } from '../support/doc-pages.js'
-import { etcdMissing } from '../support/etcd-process.js'
-import { LinkedProject } from '../support/linked-project.js'
+import { blocksOf, commandsOf } from '../support/installing/doc-blocks.js'
+import { readPage } from '../support/installing/doc-pages.js'
+import { LinkedProject } from '../support/installing/linked-project.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { etcdMissing } from '../support/processes/etcd-process.js'
 
 const run = promisify(execFile)
 

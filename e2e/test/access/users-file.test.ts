@@ -4,9 +4,9 @@ import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { expect, test, vi } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { CertificateAuthority } from '../support/certificates.js'
-import { addUser } from '../support/users.js'
+import { CertificateAuthority } from '../support/clients/certificates.js'
+import { addUser } from '../support/clients/users.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 test('users and roles from a file exist from the start, change with the file on SIGHUP, and leave other users unchanged', async () => {
   using files = new CertificateAuthority()

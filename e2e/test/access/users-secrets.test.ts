@@ -5,12 +5,12 @@ import { inspect } from 'node:util'
 import { connect } from '@gomq/client'
 import mqtt from 'mqtt'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { CertificateAuthority, pem } from '../support/certificates.js'
-import { ClusterProcesses } from '../support/cluster-processes.js'
-import { EtcdProcess, etcdMissing } from '../support/etcd-process.js'
-import { GomqctlProcess } from '../support/gomqctl.js'
-import { addUser, authorizationOf } from '../support/users.js'
+import { CertificateAuthority, pem } from '../support/clients/certificates.js'
+import { GomqctlProcess } from '../support/clients/gomqctl.js'
+import { addUser, authorizationOf } from '../support/clients/users.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { EtcdProcess, etcdMissing } from '../support/processes/etcd-process.js'
 
 function directory(): string {
   const made = mkdtempSync(join(tmpdir(), 'gomq-secrets-'))

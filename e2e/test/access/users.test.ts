@@ -1,8 +1,8 @@
 import { type ConnectOptions, connect, type GomqClient, type GomqError } from '@gomq/client'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { RELEASED, Release } from '../support/release.js'
-import { addUser, authorizationOf, ROOT } from '../support/users.js'
+import { addUser, authorizationOf, ROOT } from '../support/clients/users.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { RELEASED, Release } from '../support/released/release.js'
 
 async function join(url: string, options: ConnectOptions = {}): Promise<GomqClient> {
   const client = await connect(url, options)

@@ -1,6 +1,6 @@
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 /** The Node.js flags that the broker normally adds by restarting itself, where that is possible. */
 const { NODE_FLAGS } = (await import(new URL('./node/node-flags.js', import.meta.resolve('@gomq/broker')).href)) as {

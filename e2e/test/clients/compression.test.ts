@@ -10,10 +10,10 @@ import {
 } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { gomqctl } from '../support/gomqctl.js'
-import { RawPeer } from '../support/raw-peer.js'
-import { take } from '../support/read-all.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { RawPeer } from '../support/clients/raw-peer.js'
+import { take } from '../support/clients/read-all.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 test('clients that compress, clients that do not, and clients that cannot decompress exchange messages', async () => {
   await using broker = await BrokerProcess.start()

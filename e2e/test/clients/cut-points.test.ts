@@ -3,12 +3,12 @@ import { connect, type GomqClient } from '@gomq/client'
 import { PacketType } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { Deliveries, ONCE_IN_ORDER } from '../support/deliveries.js'
-import { type Cut, FrameProxy } from '../support/frame-proxy.js'
-import { fateOf } from '../support/killed-load.js'
-import { Ledger, NOTHING_WRONG } from '../support/ledger.js'
-import { readAll } from '../support/read-all.js'
+import { Deliveries, ONCE_IN_ORDER } from '../support/audits/deliveries.js'
+import { Ledger, NOTHING_WRONG } from '../support/audits/ledger.js'
+import { readAll } from '../support/clients/read-all.js'
+import { type Cut, FrameProxy } from '../support/faults/frame-proxy.js'
+import { fateOf } from '../support/loads/killed-load.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const isLong = process.env['GOMQ_LONG'] !== undefined
 const seed = Number(process.env['GOMQ_SEED'] ?? 52_009)

@@ -2,7 +2,7 @@ import { startTestBroker } from '@gomq/broker/testing'
 import { connect } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import { expect, test } from 'vitest'
-import { connectMqtt } from '../support/mqtt-client.js'
+import { connectMqtt } from '../support/clients/mqtt-client.js'
 import { until } from '../support/until.js'
 
 test('the broker stores messages with equal ids once, whether they come from a program, over HTTP or over MQTT, also after a crash', async () => {

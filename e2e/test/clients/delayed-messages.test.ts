@@ -1,8 +1,8 @@
 import { connect, type GomqClient } from '@gomq/client'
 import mqtt from 'mqtt'
 import { expect, onTestFinished, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { gomqctl } from '../support/gomqctl.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 import { until } from '../support/until.js'
 
 const HOUR_MS = 3_600_000

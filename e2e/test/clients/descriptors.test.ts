@@ -2,8 +2,8 @@ import { Agent, get, type IncomingMessage } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqClient } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { setDescriptorLimit } from '../support/machine-faults.js'
+import { setDescriptorLimit } from '../support/faults/machine-faults.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const LIMIT = 160
 const VALUE = new Uint8Array(100_000)

@@ -1,7 +1,7 @@
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { take } from '../support/read-all.js'
+import { take } from '../support/clients/read-all.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const MESSAGES = 1000
 

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { BLACK_HOLE, FaultProxy } from '../support/fault-proxy.js'
+import { BLACK_HOLE, FaultProxy } from '../support/faults/fault-proxy.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 import { until } from '../support/until.js'
 
 test('a client continues undisturbed when a delayed CONNECT of an earlier attempt arrives after it has connected again', async () => {

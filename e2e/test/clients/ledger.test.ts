@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Ledger } from '../support/ledger.js'
+import { Ledger } from '../support/audits/ledger.js'
 
 // The ledger decides whether a campaign passed, so it must find planted faults.
 function ledgerOfThree(): Ledger {

@@ -1,8 +1,8 @@
 import { connect } from '@gomq/client'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { gomqctl } from '../support/gomqctl.js'
-import { readAll } from '../support/read-all.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { readAll } from '../support/clients/read-all.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const LARGE = 'x'.repeat(3_000_000)
 /** Many messages in each batch, so that a batch is far larger than the lowered limit. */

@@ -3,11 +3,11 @@ import { connect, type GomqClient, GomqError } from '@gomq/client'
 import { PacketType } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { Deliveries } from '../support/deliveries.js'
-import { FrameProxy } from '../support/frame-proxy.js'
-import { Ledger } from '../support/ledger.js'
-import { readAll } from '../support/read-all.js'
+import { Deliveries } from '../support/audits/deliveries.js'
+import { Ledger } from '../support/audits/ledger.js'
+import { readAll } from '../support/clients/read-all.js'
+import { FrameProxy } from '../support/faults/frame-proxy.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const ROUNDS = process.env['GOMQ_LONG'] ? 1000 : 50
 const seed = Number(process.env['GOMQ_SEED'] ?? 71_003)

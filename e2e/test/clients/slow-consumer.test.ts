@@ -1,6 +1,6 @@
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const UNREAD = process.env['GOMQ_LONG'] === undefined ? 400_000 : 1_000_000
 /** After this many messages, all of the broker's caches are full. */

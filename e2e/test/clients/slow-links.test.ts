@@ -1,7 +1,7 @@
 import { connect, type GomqClient } from '@gomq/client'
 import { describe, expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { FaultProxy } from '../support/fault-proxy.js'
+import { FaultProxy } from '../support/faults/fault-proxy.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const LARGE = 'x'.repeat(3_900_000)
 /** At the default rate, the large message takes longer than a client with several brokers waits for a silent broker. */

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const isLong = process.env['GOMQ_LONG'] !== undefined
 const MIB = 2 ** 20

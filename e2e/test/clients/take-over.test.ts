@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqClient, GomqError, type Subscription } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const TAKE_OVERS = process.env['GOMQ_LONG'] ? 1000 : 50
 const seed = Number(process.env['GOMQ_SEED'] ?? 31_007)

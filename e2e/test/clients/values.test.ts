@@ -2,7 +2,7 @@ import { connect, GomqError } from '@gomq/client'
 import { jsonOf } from '@gomq/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const key = fc.oneof(fc.string({ unit: 'binary' }), fc.constantFrom('__proto__', 'constructor', 'toJSON', '7'))
 const scalars = [fc.string(), fc.double(), fc.maxSafeInteger(), fc.boolean(), fc.constant(null), fc.uint8Array()]

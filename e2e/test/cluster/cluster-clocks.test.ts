@@ -2,12 +2,12 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
-import type { BrokerProcess } from '../support/broker-process.js'
 import { LONG_MS, rounds, skipUnlessCampaign } from '../support/campaign.js'
-import { nextLeader, statusOf } from '../support/cluster-processes.js'
-import { FrameProxy } from '../support/frame-proxy.js'
-import { readAll } from '../support/read-all.js'
-import { type Surviving, survive } from '../support/survival.js'
+import { readAll } from '../support/clients/read-all.js'
+import { FrameProxy } from '../support/faults/frame-proxy.js'
+import { type Surviving, survive } from '../support/loads/survival.js'
+import type { BrokerProcess } from '../support/processes/broker-process.js'
+import { nextLeader, statusOf } from '../support/processes/cluster-processes.js'
 
 const HOUR_MS = 3_600_000
 const BLOCKED_MS = 8_000

@@ -3,10 +3,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, describe, expect, test } from 'vitest'
-import { ClusterProcesses, statusOf } from '../support/cluster-processes.js'
-import { etcdMissing } from '../support/etcd-process.js'
-import { readAll } from '../support/read-all.js'
-import { survive } from '../support/survival.js'
+import { readAll } from '../support/clients/read-all.js'
+import { survive } from '../support/loads/survival.js'
+import { ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
+import { etcdMissing } from '../support/processes/etcd-process.js'
 
 const seed = Number(process.env['GOMQ_SEED'] ?? 20_262)
 

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { beforeEach, expect, test } from 'vitest'
-import { ClusterProcesses } from '../support/cluster-processes.js'
-import { etcdMissing } from '../support/etcd-process.js'
-import { readMessages } from '../support/read-all.js'
+import { readMessages } from '../support/clients/read-all.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { etcdMissing } from '../support/processes/etcd-process.js'
 
 const MESSAGES = 3_000
 const KEYS = 50

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from 'vitest'
-import { ClusterProcesses } from '../support/cluster-processes.js'
-import { etcdMissing } from '../support/etcd-process.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { etcdMissing } from '../support/processes/etcd-process.js'
 
 beforeEach((context) => {
   if (etcdMissing !== undefined) context.skip(etcdMissing)

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { LONG_MS, rounds, seed, skipUnlessCampaign } from '../support/campaign.js'
-import { survive } from '../support/survival.js'
+import { survive } from '../support/loads/survival.js'
 
 skipUnlessCampaign()
 

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freePort } from '@gomq/test-support'
 import { beforeEach, expect, test } from 'vitest'
-import { ClusterProcesses } from '../support/cluster-processes.js'
-import { CountedFlow } from '../support/counted-flow.js'
-import { etcdMissing } from '../support/etcd-process.js'
-import { connectMqtt } from '../support/mqtt-client.js'
-import { readAll } from '../support/read-all.js'
+import { connectMqtt } from '../support/clients/mqtt-client.js'
+import { readAll } from '../support/clients/read-all.js'
+import { CountedFlow } from '../support/loads/counted-flow.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { etcdMissing } from '../support/processes/etcd-process.js'
 
 const KILLS = process.env['GOMQ_LONG'] === undefined ? 2 : 30
 

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
+import { LeaderKeyWatch } from '../support/audits/leader-key-watch.js'
 import { isLong, LONG_MS, rounds, seed, skipUnlessCampaign } from '../support/campaign.js'
-import { inSyncCount } from '../support/cluster-processes.js'
-import { BLACK_HOLE } from '../support/fault-proxy.js'
-import { LeaderKeyWatch } from '../support/leader-key-watch.js'
-import { survive } from '../support/survival.js'
+import { BLACK_HOLE } from '../support/faults/fault-proxy.js'
+import { survive } from '../support/loads/survival.js'
+import { inSyncCount } from '../support/processes/cluster-processes.js'
 
 /** This test also runs without GOMQ_LONG. */
 skipUnlessCampaign([

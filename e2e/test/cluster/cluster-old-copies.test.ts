@@ -1,11 +1,11 @@
 import { connect } from '@gomq/client'
 import { beforeEach, expect, test } from 'vitest'
-import type { BrokerProcess } from '../support/broker-process.js'
-import { ClusterProcesses } from '../support/cluster-processes.js'
-import { etcdMissing } from '../support/etcd-process.js'
-import { gomqctl } from '../support/gomqctl.js'
-import { copyOf, putBack } from '../support/old-copy.js'
-import { readAll } from '../support/read-all.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { readAll } from '../support/clients/read-all.js'
+import { copyOf, putBack } from '../support/faults/old-copy.js'
+import type { BrokerProcess } from '../support/processes/broker-process.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { etcdMissing } from '../support/processes/etcd-process.js'
 import { until } from '../support/until.js'
 
 beforeEach((context) => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { afterAll, expect, test } from 'vitest'
-import { ClusterProcesses } from '../support/cluster-processes.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 
 const PUBLISHES = 1_500
 

@@ -3,10 +3,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { ClusterProcesses, nextLeader, statusOf } from '../support/cluster-processes.js'
-import { EtcdProcess, etcdMissing } from '../support/etcd-process.js'
-import { readAll } from '../support/read-all.js'
+import { readAll } from '../support/clients/read-all.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { ClusterProcesses, nextLeader, statusOf } from '../support/processes/cluster-processes.js'
+import { EtcdProcess, etcdMissing } from '../support/processes/etcd-process.js'
 
 const numbers = (count: number) => Array.from({ length: count }, (_, i) => `${i}`)
 

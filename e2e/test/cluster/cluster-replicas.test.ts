@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import type { BrokerProcess } from '../support/broker-process.js'
-import { etcdMissing } from '../support/etcd-process.js'
-import { gomqctl } from '../support/gomqctl.js'
-import { survive } from '../support/survival.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { survive } from '../support/loads/survival.js'
+import type { BrokerProcess } from '../support/processes/broker-process.js'
+import { etcdMissing } from '../support/processes/etcd-process.js'
 
 /** Changes the number of replicas through this broker. */
 const resize = (broker: BrokerProcess, replicas: number) =>

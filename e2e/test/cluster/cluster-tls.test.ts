@@ -6,10 +6,10 @@ import { connect } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import mqtt from 'mqtt'
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
-import { CertificateAuthority, pem } from '../support/certificates.js'
-import { ClusterProcesses, statusOf } from '../support/cluster-processes.js'
-import { EtcdProcess, etcdMissing } from '../support/etcd-process.js'
-import { addUser, ROOT } from '../support/users.js'
+import { CertificateAuthority, pem } from '../support/clients/certificates.js'
+import { addUser, ROOT } from '../support/clients/users.js'
+import { ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
+import { EtcdProcess, etcdMissing } from '../support/processes/etcd-process.js'
 
 beforeEach((context) => {
   if (etcdMissing !== undefined) context.skip(etcdMissing)

@@ -2,11 +2,11 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqError } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { beforeEach, expect, test } from 'vitest'
-import type { BrokerProcess } from '../support/broker-process.js'
 import { LONG_MS, rounds, seed } from '../support/campaign.js'
-import { type ClusterAnswer, ClusterProcesses } from '../support/cluster-processes.js'
-import { etcdMissing } from '../support/etcd-process.js'
-import { addUser, authorizationOf, ROOT } from '../support/users.js'
+import { addUser, authorizationOf, ROOT } from '../support/clients/users.js'
+import type { BrokerProcess } from '../support/processes/broker-process.js'
+import { type ClusterAnswer, ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { etcdMissing } from '../support/processes/etcd-process.js'
 
 beforeEach((context) => {
   if (etcdMissing !== undefined) context.skip(etcdMissing)

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { createServer, type TLSSocket } from 'node:tls'
 import { EtcdCoordinator } from '@gomq/cluster/node'
 import { expect, onTestFinished, test } from 'vitest'
-import { CertificateAuthority } from '../support/certificates.js'
+import { CertificateAuthority } from '../support/clients/certificates.js'
 
 /**
  * Connects an etcd client via `host` to a TLS server that has a certificate for `hosts` and closes the connection.

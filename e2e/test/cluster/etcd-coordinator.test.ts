@@ -4,7 +4,7 @@ import { EtcdCoordinator } from '@gomq/cluster/node'
 import type { Epoch } from '@gomq/protocol'
 import { freePort } from '@gomq/test-support'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { EtcdProcess, etcdMissing } from '../support/etcd-process.js'
+import { EtcdProcess, etcdMissing } from '../support/processes/etcd-process.js'
 
 const addresses = { tcp: '127.0.0.1:1', http: '127.0.0.1:2', replication: '127.0.0.1:3' }
 const broker = (id: string): RegisteredBroker => ({

@@ -6,8 +6,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { EtcdCoordinator } from '@gomq/cluster/node'
 import { freePort } from '@gomq/test-support'
 import { expect, test, vi } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { EtcdProcess, etcdMissing } from '../support/etcd-process.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { EtcdProcess, etcdMissing } from '../support/processes/etcd-process.js'
 
 const MIB = 2 ** 20
 const LEASE_MS = 4_000

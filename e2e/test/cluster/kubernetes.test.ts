@@ -3,9 +3,9 @@ import { PodDisruptionBudget } from 'kubernetes-models/policy/v1'
 import { PersistentVolumeClaim, Service } from 'kubernetes-models/v1'
 import { expect, test } from 'vitest'
 import { parseAllDocuments } from 'yaml'
-import { BROKER_MAIN, BrokerProcess } from '../support/broker-process.js'
-import { readPage } from '../support/doc-pages.js'
-import { finish } from '../support/packed-project.js'
+import { readPage } from '../support/installing/doc-pages.js'
+import { finish } from '../support/installing/packed-project.js'
+import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
 
 const KINDS = { Service, StatefulSet, PodDisruptionBudget }
 

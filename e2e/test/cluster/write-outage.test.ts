@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import type { BrokerProcess } from '../support/broker-process.js'
-import { ClusterProcesses, statusOf } from '../support/cluster-processes.js'
-import { etcdMissing } from '../support/etcd-process.js'
-import { gomqctl } from '../support/gomqctl.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import type { BrokerProcess } from '../support/processes/broker-process.js'
+import { ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
+import { etcdMissing } from '../support/processes/etcd-process.js'
 
 const TAKEN = { ready: 200, publishes: undefined, metric: '0' }
 /** The broker logs an outage only when it lasts longer than an election. */

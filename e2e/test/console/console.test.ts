@@ -3,8 +3,8 @@ import { fileURLToPath } from 'node:url'
 import { connect } from '@gomq/client'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { browserMissing, launchBrowser } from '../support/browser.js'
+import { browserMissing, launchBrowser } from '../support/clients/browser.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const PICTURES = fileURLToPath(new URL('../../../docs/operating/pictures/', import.meta.url))
 

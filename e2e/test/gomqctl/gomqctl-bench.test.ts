@@ -1,9 +1,9 @@
 import { connect } from '@gomq/client'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { ClusterProcesses } from '../support/cluster-processes.js'
-import { etcdMissing } from '../support/etcd-process.js'
-import { GomqctlProcess, gomqctl } from '../support/gomqctl.js'
+import { GomqctlProcess, gomqctl } from '../support/clients/gomqctl.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { etcdMissing } from '../support/processes/etcd-process.js'
 
 /** The parts of a report that the tests check. */
 interface Report {

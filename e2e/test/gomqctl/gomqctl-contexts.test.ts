@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { gomqctl } from '../support/gomqctl.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 let broker: BrokerProcess
 let configHome: string

@@ -1,8 +1,8 @@
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { GomqctlProcess, gomqctlProcess as gomqctl } from '../support/gomqctl.js'
+import { GomqctlProcess, gomqctlProcess as gomqctl } from '../support/clients/gomqctl.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 let broker: BrokerProcess
 let http: Server

@@ -1,9 +1,9 @@
 import { type AddressInfo, createServer } from 'node:net'
 import { connect } from '@gomq/client'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { gomqctl } from '../support/gomqctl.js'
-import type { GomqctlOptions } from '../support/gomqctl-series.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import type { GomqctlOptions } from '../support/clients/gomqctl-series.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 let broker: BrokerProcess
 

@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { expect, onTestFinished, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { gomqctl } from '../support/gomqctl.js'
-import type { GomqctlOptions, GomqctlResult } from '../support/gomqctl-series.js'
-import { readMessages } from '../support/read-all.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import type { GomqctlOptions, GomqctlResult } from '../support/clients/gomqctl-series.js'
+import { readMessages } from '../support/clients/read-all.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const NOBODY = { tcp: '127.0.0.1:1' }
 const log = (args: readonly string[], options?: GomqctlOptions): Promise<GomqctlResult> =>

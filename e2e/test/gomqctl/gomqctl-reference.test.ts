@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const page = readFileSync(new URL('../../../docs/reference/gomqctl.md', import.meta.url), 'utf8')
 const BIN = fileURLToPath(new URL('../../node_modules/.bin', import.meta.url))

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { GomqctlProcess, gomqctl } from '../support/gomqctl.js'
+import { GomqctlProcess, gomqctl } from '../support/clients/gomqctl.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 let broker: BrokerProcess
 

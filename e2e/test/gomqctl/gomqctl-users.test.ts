@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { CertificateAuthority } from '../support/certificates.js'
-import { gomqctl } from '../support/gomqctl.js'
-import type { GomqctlOptions } from '../support/gomqctl-series.js'
+import { CertificateAuthority } from '../support/clients/certificates.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import type { GomqctlOptions } from '../support/clients/gomqctl-series.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 test('an operator can add users, give them rights, and remove them', async () => {
   await using broker = await BrokerProcess.start()

@@ -2,10 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type WorkerOptions } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
 import { isLong, LONG_MS, rounds, seed } from '../support/campaign.js'
-import { ClusterProcesses } from '../support/cluster-processes.js'
-import { type Job, JobCrew } from '../support/job-crew.js'
+import { type Job, JobCrew } from '../support/loads/job-crew.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { until } from '../support/until.js'
 
 const ROUNDS = rounds(100, 4)

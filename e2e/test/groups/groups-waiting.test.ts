@@ -2,7 +2,7 @@ import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, type GomqClient, type GroupMessage } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { ProbedBroker } from '../support/probed-broker.js'
+import { ProbedBroker } from '../support/processes/probed-broker.js'
 
 const isLong = process.env['GOMQ_LONG'] !== undefined
 /** Messages that wait for an hour. */

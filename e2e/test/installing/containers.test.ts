@@ -5,9 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { type ConnectOptions, connect, type GomqClient } from '@gomq/client'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { blocksOf, commandsOf } from '../support/doc-blocks.js'
-import { readPage } from '../support/doc-pages.js'
-import { finish } from '../support/packed-project.js'
+import { blocksOf, commandsOf } from '../support/installing/doc-blocks.js'
+import { readPage } from '../support/installing/doc-pages.js'
+import { finish } from '../support/installing/packed-project.js'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 /** Time from the sources to the first message, including the build of the image: how long a new user waits at most. */

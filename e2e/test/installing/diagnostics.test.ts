@@ -1,7 +1,7 @@
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { fillLog } from '../support/machine-faults.js'
+import { fillLog } from '../support/faults/machine-faults.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 /** Redirects the broker's stderr, and exits with the broker's exit code. */
 const withStderr = (redirection: string) => ['bash', '-c', `"$@" ${redirection}; exit $?`, 'redirected']

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { blocksOf, commandsOf, printsOf } from '../support/doc-blocks.js'
+import { blocksOf, commandsOf, printsOf } from '../support/installing/doc-blocks.js'
 
 const PAGE = `# A page
 

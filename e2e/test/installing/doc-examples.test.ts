@@ -3,11 +3,11 @@ import { once } from 'node:events'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { blocksOf, commandsOf, type DocBlock, type DocCommand, printsOf } from '../support/doc-blocks.js'
-import { docPages, readPage } from '../support/doc-pages.js'
-import { LinkedProject } from '../support/linked-project.js'
-import { finish, TSC } from '../support/packed-project.js'
+import { blocksOf, commandsOf, type DocBlock, type DocCommand, printsOf } from '../support/installing/doc-blocks.js'
+import { docPages, readPage } from '../support/installing/doc-pages.js'
+import { LinkedProject } from '../support/installing/linked-project.js'
+import { finish, TSC } from '../support/installing/packed-project.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 /**
  * Languages of blocks that only show something. Examples that a program can run are written as js, ts or sh, so that

@@ -5,15 +5,15 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
-import { copySources } from '../support/copy-sources.js'
-import { finish } from '../support/packed-project.js'
-import { registryEnvironment } from '../support/registry.js'
+import { copySources } from '../support/installing/copy-sources.js'
+import { finish } from '../support/installing/packed-project.js'
+import { registryEnvironment } from '../support/installing/registry.js'
 
 const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 const env = {
   ...registryEnvironment(),
   // As on Windows, where only a shell can start the commands of npm and of packages.
-  NODE_OPTIONS: `--import=${fileOf('../support/only-programs.mjs')}`,
+  NODE_OPTIONS: `--import=${fileOf('../support/faults/only-programs.mjs')}`,
   // The same sources were just built here, so the build can come from the cache.
   TURBO_CACHE_DIR: fileOf('../../../.turbo/cache'),
 }

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { copySources } from '../support/copy-sources.js'
-import { PackedProject } from '../support/packed-project.js'
+import { copySources } from '../support/installing/copy-sources.js'
+import { PackedProject } from '../support/installing/packed-project.js'
 
 /** Time from an empty folder to the first message: how long a new user waits at most. */
 const FIRST_MESSAGE_MS_MAX = 180_000

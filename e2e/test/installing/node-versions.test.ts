@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test, vi } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { gomqctlProcess } from '../support/gomqctl.js'
-import { nodeOfVersion } from '../support/node-program.js'
-import { finish } from '../support/packed-project.js'
+import { gomqctlProcess } from '../support/clients/gomqctl.js'
+import { finish } from '../support/installing/packed-project.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { nodeOfVersion } from '../support/processes/node-program.js'
 
 const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 /** The current LTS version, which the container image uses. */

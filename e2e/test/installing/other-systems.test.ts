@@ -6,14 +6,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { connect } from '@gomq/client'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { BROKER_MAIN, BrokerProcess } from '../support/broker-process.js'
+import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
 
 const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 const BECOME = fileOf('../../../tools/become.mjs')
 
 /** Options for a broker on Linux whose system calls behave as on another system. */
 const like = (system: string) => ({
-  nodeArgs: ['--import', fileOf('../support/other-system.mjs')],
+  nodeArgs: ['--import', fileOf('../support/faults/other-system.mjs')],
   env: { LIKE_SYSTEM: system },
 })
 

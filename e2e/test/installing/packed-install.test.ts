@@ -4,8 +4,14 @@ import { join } from 'node:path'
 import { checkPackage, createPackageFromTarballData, type Problem } from '@arethetypeswrong/core'
 import { publint } from 'publint'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { type PackageName, type PackedFiles, PackedProject, packAll, TSC } from '../support/packed-project.js'
+import {
+  type PackageName,
+  type PackedFiles,
+  PackedProject,
+  packAll,
+  TSC,
+} from '../support/installing/packed-project.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const JAVASCRIPT = `
 import { connect, GomqError } from '@gomq/client'

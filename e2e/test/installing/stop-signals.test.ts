@@ -1,6 +1,6 @@
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 test('a broker stops in an orderly way if the same signal arrives twice, from the terminal and from the process that started the broker', async () => {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {

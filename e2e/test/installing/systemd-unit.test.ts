@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import { blocksOf } from '../support/doc-blocks.js'
-import { readPage } from '../support/doc-pages.js'
+import { blocksOf } from '../support/installing/doc-blocks.js'
+import { readPage } from '../support/installing/doc-pages.js'
 
 const unit = blocksOf(readPage('docs/operating/running.md')).find(({ text }) => text.startsWith('[Unit]'))!.text
 

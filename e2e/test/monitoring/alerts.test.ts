@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqClient } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { CertificateAuthority } from '../support/certificates.js'
-import { ClusterProcesses } from '../support/cluster-processes.js'
-import { etcdMissing } from '../support/etcd-process.js'
-import { PrometheusProcess, prometheusMissing } from '../support/prometheus-process.js'
+import { CertificateAuthority } from '../support/clients/certificates.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { etcdMissing } from '../support/processes/etcd-process.js'
+import { PrometheusProcess, prometheusMissing } from '../support/processes/prometheus-process.js'
 
 interface Dashboard {
   readonly panels: readonly { readonly title: string; readonly targets: readonly { readonly expr: string }[] }[]

@@ -2,11 +2,11 @@ import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { gomqctl } from '../support/gomqctl.js'
-import { MqttSubscriber, mqttPrograms, publishWith } from '../support/mqtt-programs.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { MqttSubscriber, mqttPrograms, publishWith } from '../support/clients/mqtt-programs.js'
+import { ROOT } from '../support/clients/users.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 import { until } from '../support/until.js'
-import { ROOT } from '../support/users.js'
 
 const programs = mqttPrograms[0]!
 const hasPasswords = spawnSync('mosquitto_passwd', ['-h']).error === undefined

@@ -7,8 +7,8 @@ import { join } from 'node:path'
 import { freePort } from '@gomq/test-support'
 import mqtt from 'mqtt'
 import { expect, onTestFinished, test } from 'vitest'
-import { blocksOf } from '../support/doc-blocks.js'
-import { embeddedBroker } from '../support/embedded-broker.js'
+import { blocksOf } from '../support/installing/doc-blocks.js'
+import { embeddedBroker } from '../support/processes/embedded-broker.js'
 import { until } from '../support/until.js'
 
 const PROGRAM = ['mosquitto', '/usr/sbin/mosquitto'].find((name) => spawnSync(name, ['-h']).error === undefined)

@@ -1,7 +1,7 @@
 import type { MqttClient } from 'mqtt'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { connectMqtt } from '../support/mqtt-client.js'
+import { connectMqtt } from '../support/clients/mqtt-client.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 import { until } from '../support/until.js'
 
 const isLong = process.env['GOMQ_LONG'] !== undefined

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest'
-import { CertificateAuthority } from '../support/certificates.js'
-import { embeddedBroker, portOf } from '../support/embedded-broker.js'
-import { MqttSubscriber, mqttPrograms, publishWith } from '../support/mqtt-programs.js'
+import { CertificateAuthority } from '../support/clients/certificates.js'
+import { MqttSubscriber, mqttPrograms, publishWith } from '../support/clients/mqtt-programs.js'
+import { embeddedBroker, portOf } from '../support/processes/embedded-broker.js'
 import { until } from '../support/until.js'
 
 /** Starts a broker for one test. Returns the flags that connect to it. */

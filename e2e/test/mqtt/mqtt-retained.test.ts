@@ -5,8 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectNative } from '@gomq/client'
 import type { MqttClient } from 'mqtt'
 import { expect, onTestFinished, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { connectMqtt } from '../support/mqtt-client.js'
+import { connectMqtt } from '../support/clients/mqtt-client.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const isLong = process.env['GOMQ_LONG'] !== undefined
 const TOPICS = isLong ? 1_000_000 : 5_000

@@ -7,10 +7,10 @@ import { connect as connectNative } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import mqtt, { type MqttClient } from 'mqtt'
 import { expect, onTestFinished, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { CountedFlow } from '../support/counted-flow.js'
-import { connectMqtt } from '../support/mqtt-client.js'
-import { readAll } from '../support/read-all.js'
+import { connectMqtt } from '../support/clients/mqtt-client.js'
+import { readAll } from '../support/clients/read-all.js'
+import { CountedFlow } from '../support/loads/counted-flow.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const KILLS = process.env['GOMQ_LONG'] === undefined ? 6 : 100
 

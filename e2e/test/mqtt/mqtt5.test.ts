@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { connect as connectNative } from '@gomq/client'
 import type { IPublishPacket } from 'mqtt'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { connectMqtt } from '../support/mqtt-client.js'
+import { connectMqtt } from '../support/clients/mqtt-client.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 test('key, headers, content type and expiry stay the same between native clients and MQTT 5, and HTTP shows them', async () => {
   await using broker = await BrokerProcess.start({ args: ['--mqtt', '127.0.0.1:0'] })

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { copySources } from '../support/copy-sources.js'
-import { finish } from '../support/packed-project.js'
+import { copySources } from '../support/installing/copy-sources.js'
+import { finish } from '../support/installing/packed-project.js'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePort } from '@gomq/test-support'
 import { afterAll, beforeAll, describe, test } from 'vitest'
-import { expectAsReleased } from '../support/accepted-differences.js'
-import { BROKER_MAIN } from '../support/broker-process.js'
-import { RELEASED, Release } from '../support/release.js'
+import { BROKER_MAIN } from '../support/processes/broker-process.js'
+import { expectAsReleased } from '../support/released/accepted-differences.js'
+import { RELEASED, Release } from '../support/released/release.js'
 
 /** One start of a broker: arguments, environment variables, and the file for `--config`. */
 interface Start {

@@ -1,10 +1,10 @@
 import * as today from '@gomq/client'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { expectAsReleased } from '../support/accepted-differences.js'
-import { BrokerProcess } from '../support/broker-process.js'
-import { CARELESS_CALLS } from '../support/careless-calls.js'
-import { CLIENT_USES, type ClientModule } from '../support/client-uses.js'
-import { RELEASED, Release } from '../support/release.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { expectAsReleased } from '../support/released/accepted-differences.js'
+import { CARELESS_CALLS } from '../support/released/careless-calls.js'
+import { CLIENT_USES, type ClientModule } from '../support/released/client-uses.js'
+import { RELEASED, Release } from '../support/released/release.js'
 
 /** Runs one use case with the client of one release and the broker of another. */
 async function use(name: string, client: ClientModule, broker: BrokerProcess): Promise<unknown> {

@@ -1,10 +1,10 @@
 import { FEATURE_LEVEL_MAX } from '@gomq/protocol'
 import { beforeEach, describe, expect, test } from 'vitest'
-import { BROKER_MAIN } from '../support/broker-process.js'
-import { statusOf } from '../support/cluster-processes.js'
-import { etcdMissing } from '../support/etcd-process.js'
-import { RELEASED, Release } from '../support/release.js'
-import { type Surviving, survive } from '../support/survival.js'
+import { type Surviving, survive } from '../support/loads/survival.js'
+import { BROKER_MAIN } from '../support/processes/broker-process.js'
+import { statusOf } from '../support/processes/cluster-processes.js'
+import { etcdMissing } from '../support/processes/etcd-process.js'
+import { RELEASED, Release } from '../support/released/release.js'
 
 /** Switches the brokers to another program as the manual says: one by one when all are in sync, and the leader last. */
 async function bringTo(main: string, { cluster, gaps }: Surviving): Promise<void> {

@@ -5,19 +5,19 @@ import { connect } from '@gomq/client'
 import { FEATURE_LEVEL_MAX, releaseOfLevel } from '@gomq/protocol'
 import { freePort } from '@gomq/test-support'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { BROKER_MAIN, BrokerProcess } from '../support/broker-process.js'
-import { gomqctl } from '../support/gomqctl.js'
-import { expectUses, type LeftUses, leaveUses } from '../support/new-uses.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { readAll } from '../support/clients/read-all.js'
+import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
+import { expectUses, type LeftUses, leaveUses } from '../support/released/new-uses.js'
 import {
   EVERYTHING_ARGS,
   type Everything,
   expectEverything,
   leaveEverything,
   soonAfter,
-} from '../support/one-of-everything.js'
-import { raiseFeatureLevel } from '../support/raised-level.js'
-import { readAll } from '../support/read-all.js'
-import { hasArchive, pack, RELEASED, Release, unpack } from '../support/release.js'
+} from '../support/released/one-of-everything.js'
+import { raiseFeatureLevel } from '../support/released/raised-level.js'
+import { hasArchive, pack, RELEASED, Release, unpack } from '../support/released/release.js'
 
 const ENDS = ['stopped', 'killed'] as const
 const FACTS = 'everything.json'

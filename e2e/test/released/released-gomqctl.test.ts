@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { expectAsReleased } from '../support/accepted-differences.js'
-import { BrokerProcess } from '../support/broker-process.js'
-import { gomqctl } from '../support/gomqctl.js'
-import { RELEASED, Release } from '../support/release.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { expectAsReleased } from '../support/released/accepted-differences.js'
+import { RELEASED, Release } from '../support/released/release.js'
 
 /**
  * One call: its arguments, separated by spaces. DATA stands for the broker's data directory, and OWN for a folder of

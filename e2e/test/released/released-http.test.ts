@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { expectAsReleased } from '../support/accepted-differences.js'
-import { BrokerProcess } from '../support/broker-process.js'
-import { RELEASED, Release } from '../support/release.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { expectAsReleased } from '../support/released/accepted-differences.js'
+import { RELEASED, Release } from '../support/released/release.js'
 
 /** Method, path, JSON body and additional headers. */
 type Request = readonly [method: string, path: string, body?: unknown, headers?: Readonly<Record<string, string>>]

@@ -4,12 +4,12 @@ import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import { expect, onTestFinished, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { gomqctl } from '../support/gomqctl.js'
-import { AS_ROOT, finishNewUses, newUsesOf, useGroup, useMqtt } from '../support/new-uses.js'
-import { EVERYTHING_ARGS, type Everything, expectEverything, soonAfter } from '../support/one-of-everything.js'
-import { RELEASED, unpack } from '../support/release.js'
-import { addUser, ROOT } from '../support/users.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { addUser, ROOT } from '../support/clients/users.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { AS_ROOT, finishNewUses, newUsesOf, useGroup, useMqtt } from '../support/released/new-uses.js'
+import { EVERYTHING_ARGS, type Everything, expectEverything, soonAfter } from '../support/released/one-of-everything.js'
+import { RELEASED, unpack } from '../support/released/release.js'
 
 const PADDING = '.'.repeat(200)
 

@@ -2,12 +2,12 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { ACCEPTED_DIFFERENCES } from '../../releases/accepted-differences.js'
-import { acceptedNames, isAccepted } from '../support/accepted-differences.js'
-import { RELEASED, unpack } from '../support/release.js'
+import { acceptedNames, isAccepted } from '../support/released/accepted-differences.js'
+import { RELEASED, unpack } from '../support/released/release.js'
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -39,6 +39,12 @@ const LONG_TESTS = [
 /** Whether all old tests run. Those of accepted differences must then fail. */
 const isLong = process.env['GOMQ_LONG'] !== undefined
 
+/**
+ * The old tests use these files of today in place of their own: they start gomqctl faster, and follow the environment
+ * of `vitest.config.ts`.
+ */
+const CURRENT_SUPPORT = ['clients/gomqctl.ts', 'processes/node-program.ts', 'installing/registry.ts']
+
 /** The test files share processes, as the current tests do. */
 const CONFIGURATION = `export default {
   test: {
@@ -62,9 +68,10 @@ function layOut(version: string): string {
     for (const name of readdirSync(join(folder, parent)))
       for (const entry of readdirSync(join(ROOT, parent, name)))
         if (entry !== 'README.md') link(join(parent, name, entry))
-  // The current test harness starts gomqctl faster.
-  for (const name of ['gomqctl.ts', 'gomqctl-series.ts', 'gomqctl-runner.mjs', 'node-program.ts', 'registry.ts'])
-    cpSync(join(ROOT, 'e2e/test/support', name), join(folder, 'e2e/test/support', name))
+  for (const path of CURRENT_SUPPORT) {
+    const current = JSON.stringify(join(ROOT, 'e2e/test/support', path))
+    writeFileSync(join(folder, 'e2e/test/support', basename(path)), `export * from ${current}`)
+  }
   writeFileSync(join(folder, 'vitest.config.js'), CONFIGURATION)
   cpSync(join(ROOT, 'tsconfig.base.json'), join(folder, 'tsconfig.base.json'))
   return folder

@@ -1,7 +1,7 @@
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { straceMissing, TracedRun } from '../support/strace.js'
+import { straceMissing, TracedRun } from '../support/faults/strace.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const isLong = process.env['GOMQ_LONG'] !== undefined
 const ACKS = isLong ? 100_000 : 6_000

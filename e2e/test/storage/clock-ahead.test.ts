@@ -1,8 +1,8 @@
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { putPolicy } from '../support/cleaning-report.js'
-import { readAll } from '../support/read-all.js'
+import { putPolicy } from '../support/audits/cleaning-report.js'
+import { readAll } from '../support/clients/read-all.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 /** For `--import`: sets the wall clock a day ahead. */
 const AHEAD = 'data:text/javascript,const now = Date.now; Date.now = () => now() + 86_400_000'

@@ -3,7 +3,7 @@ import { readdirSync, truncateSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 /** More clients than the broker writes to in one turn of its event loop. */
 const CLIENTS = 300

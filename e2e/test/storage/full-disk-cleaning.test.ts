@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { putPolicy } from '../support/cleaning-report.js'
-import { SmallDisk } from '../support/small-disk.js'
+import { putPolicy } from '../support/audits/cleaning-report.js'
+import { SmallDisk } from '../support/faults/small-disk.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const VALUE = 'x'.repeat(1_000_000)
 

@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { produce } from '../support/killed-load.js'
-import { Ledger } from '../support/ledger.js'
-import { readAll } from '../support/read-all.js'
+import { Ledger } from '../support/audits/ledger.js'
+import { readAll } from '../support/clients/read-all.js'
+import { produce } from '../support/loads/killed-load.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const ROUNDS = process.env['GOMQ_LONG'] === undefined ? 1 : 30
 const MESSAGES = 20

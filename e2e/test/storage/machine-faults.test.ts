@@ -2,15 +2,21 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
+import { putPolicy } from '../support/audits/cleaning-report.js'
 import { isLong, LONG_MS, seed } from '../support/campaign.js'
-import { putPolicy } from '../support/cleaning-report.js'
-import { ClusterProcesses } from '../support/cluster-processes.js'
-import { etcdMissing } from '../support/etcd-process.js'
-import { FaultProxy } from '../support/fault-proxy.js'
-import { etcdFaults, jumpingClock, linkFaults, type MachineFault, machineFaults } from '../support/machine-faults.js'
-import { SmallDisk } from '../support/small-disk.js'
-import { AS_PROMISED, SteadyLoad } from '../support/steady-load.js'
+import { FaultProxy } from '../support/faults/fault-proxy.js'
+import {
+  etcdFaults,
+  jumpingClock,
+  linkFaults,
+  type MachineFault,
+  machineFaults,
+} from '../support/faults/machine-faults.js'
+import { SmallDisk } from '../support/faults/small-disk.js'
+import { AS_PROMISED, SteadyLoad } from '../support/loads/steady-load.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { etcdMissing } from '../support/processes/etcd-process.js'
 
 /** Length of a campaign in minutes, with one fault in each: `GOMQ_MINUTES`, or 60. */
 const MINUTES = Number(process.env['GOMQ_MINUTES'] ?? 60)

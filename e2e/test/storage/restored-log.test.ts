@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { expect, onTestFinished, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { gomqctl } from '../support/gomqctl.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const numbered = (what: string, count: number) => Array.from({ length: count }, (_, i) => `${what} ${i}`)
 

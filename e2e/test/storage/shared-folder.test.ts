@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { SmallDisk } from '../support/small-disk.js'
-import { straceMissing } from '../support/strace.js'
+import { SmallDisk } from '../support/faults/small-disk.js'
+import { straceMissing } from '../support/faults/strace.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const MIB = 2 ** 20
 /**

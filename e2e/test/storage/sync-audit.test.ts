@@ -1,6 +1,6 @@
 import { type Epoch, encodeFrame, type Offset, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import { SyncAudit } from '../support/sync-audit.js'
+import { SyncAudit } from '../support/audits/sync-audit.js'
 
 const LOG = '/d/log/00000000000000000000.log'
 const NEXT = '/d/log/00000000000000000007.log'

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.js'
-import { produce } from '../support/killed-load.js'
-import { Ledger, NOTHING_WRONG } from '../support/ledger.js'
-import { readAll } from '../support/read-all.js'
-import { straceMissing, TracedRun } from '../support/strace.js'
+import { Ledger, NOTHING_WRONG } from '../support/audits/ledger.js'
+import { readAll } from '../support/clients/read-all.js'
+import { straceMissing, TracedRun } from '../support/faults/strace.js'
+import { produce } from '../support/loads/killed-load.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const isLong = process.env['GOMQ_LONG'] !== undefined
 const numbers = (count: number) => Array.from({ length: count }, (_, i) => i + 1)

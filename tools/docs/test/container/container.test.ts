@@ -8,7 +8,7 @@ import { parse } from 'yaml'
 import type { Configuration } from '../../../../apps/broker/src/node/configuration/configuration.js'
 import { loadConfiguration } from '../../../../apps/broker/src/node/configuration/load-configuration.js'
 import { NODE_FLAGS } from '../../../../apps/broker/src/node/node-flags.js'
-import { copySources } from '../../../../e2e/test/support/copy-sources.js'
+import { copySources } from '../../../../e2e/test/support/installing/copy-sources.js'
 import { environmentOf, instructionsOf, lastStage } from '../../src/dockerfile.js'
 
 const root = new URL('../../../../', import.meta.url)

@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { type ConnectOptions, type GroupMessage, connect as today } from '@gomq/client'
 import mqtt, { type IClientOptions } from 'mqtt'
 import { expect, vi } from 'vitest'
-import type { BrokerProcess } from './broker-process.js'
-import { authorizationOf, ROOT } from './users.js'
+import { authorizationOf, ROOT } from '../clients/users.js'
+import type { BrokerProcess } from '../processes/broker-process.js'
 
 /** The `connect` of any release. */
 type Connect = typeof today

@@ -1,5 +1,5 @@
 import { expect } from 'vitest'
-import { ACCEPTED_DIFFERENCES } from '../../releases/accepted-differences.js'
+import { ACCEPTED_DIFFERENCES } from '../../../releases/accepted-differences.js'
 
 /** The outcome of a call that was refused: the code of the error, or the exit code of the process. */
 export interface Refusal {

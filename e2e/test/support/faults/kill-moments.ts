@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { crc32 } from '@gomq/protocol/node'
 import { type Finding, type Verification, verifyDirectory } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'
-import type { BrokerProcess } from './broker-process.js'
+import type { BrokerProcess } from '../processes/broker-process.js'
 
 /**
  * Operations during which a broker can be killed. Each has the files that appear or disappear when it runs, as paths in

@@ -1,4 +1,4 @@
-import type { BrokerProcess } from './broker-process.js'
+import type { BrokerProcess } from '../processes/broker-process.js'
 import { BLACK_HOLE, FaultProxy, type Passages } from './fault-proxy.js'
 
 /**

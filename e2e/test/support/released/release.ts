@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 
-const RELEASES = new URL('../../releases/', import.meta.url)
-const BROKER = new URL('../../../apps/broker/package.json', import.meta.url)
+const RELEASES = new URL('../../../releases/', import.meta.url)
+const BROKER = new URL('../../../../apps/broker/package.json', import.meta.url)
 
 /** Every release with which this version must stay compatible, oldest first. */
 export const RELEASED: readonly string[] = readdirSync(RELEASES, { withFileTypes: true })

@@ -1,6 +1,6 @@
 import { type AddressInfo, connect as connectTcp, createServer, type Server, type Socket } from 'node:net'
-import { Flow, type Passage } from './fault-flow.js'
-import { ownerOfPort } from './port-owner.js'
+import { Flow, type Passage } from '../loads/fault-flow.js'
+import { ownerOfPort } from '../processes/port-owner.js'
 
 /** How bytes travel in both directions of a connection. A direction that is not named is not disturbed. */
 export interface Passages {

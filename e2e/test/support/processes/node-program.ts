@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { registryEnvironment } from './registry.js'
+import { registryEnvironment } from '../installing/registry.js'
 
-const CACHE = fileURLToPath(new URL('../../../node_modules/.cache/gomq-node/', import.meta.url))
+const CACHE = fileURLToPath(new URL('../../../../node_modules/.cache/gomq-node/', import.meta.url))
 
 /** The Node.js program that tests start: the one that runs them, or the path in `TEST_NODE`. */
 export const nodeProgram = (): string => process.env['TEST_NODE'] ?? process.execPath

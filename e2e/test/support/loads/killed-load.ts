@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Compression, connect, type GomqClient, GomqError } from '@gomq/client'
 import type { SeededRandom } from '@gomq/protocol/testing'
-import type { BrokerProcess } from './broker-process.js'
-import { Deliveries } from './deliveries.js'
-import { Ledger } from './ledger.js'
-import { readAll } from './read-all.js'
+import { Deliveries } from '../audits/deliveries.js'
+import { Ledger } from '../audits/ledger.js'
+import { readAll } from '../clients/read-all.js'
+import type { BrokerProcess } from '../processes/broker-process.js'
 
 /** How many publishes of one producer may wait for their ack, by default. */
 const WINDOW = 400

@@ -1,5 +1,5 @@
+import { until } from '../until.js'
 import { BrokerProcess } from './broker-process.js'
-import { until } from './until.js'
 
 /** The Node.js flags that the broker normally adds by restarting itself, where that is possible. */
 const { NODE_FLAGS } = (await import(new URL('./node/node-flags.js', import.meta.resolve('@gomq/broker')).href)) as {

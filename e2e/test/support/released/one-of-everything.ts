@@ -3,9 +3,9 @@ import type { GomqClient } from '@gomq/client'
 import { BatchBuilder, PacketType, type ProducerId, type PubackPacket } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { expect, vi } from 'vitest'
-import type { BrokerProcess } from './broker-process.js'
-import { cleaningReport, putPolicy } from './cleaning-report.js'
-import { RawPeer } from './raw-peer.js'
+import { cleaningReport, putPolicy } from '../audits/cleaning-report.js'
+import { RawPeer } from '../clients/raw-peer.js'
+import type { BrokerProcess } from '../processes/broker-process.js'
 
 /** The `connect` of any release. */
 type Connect = typeof import('@gomq/client').connect

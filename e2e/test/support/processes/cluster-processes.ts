@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { freePort } from '@gomq/test-support'
+import type { ClusterNetwork } from '../faults/cluster-network.js'
 import { BrokerProcess } from './broker-process.js'
-import type { ClusterNetwork } from './cluster-network.js'
 import { EtcdProcess } from './etcd-process.js'
 
 /** Options of a cluster that a test starts. */

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type { BrokerProcess } from './broker-process.js'
+import type { BrokerProcess } from '../processes/broker-process.js'
 
 /** What a broker has cleaned, as its log lines and its data directory show. */
 export interface CleaningReport {

@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { freePort } from '@gomq/test-support'
-import { until } from './until.js'
+import { until } from '../until.js'
 
 /** Why tests cannot use Prometheus; undefined if they can. */
 export const prometheusMissing: string | undefined =
   spawnSync('prometheus', ['--version']).error && "Prometheus is not installed ('apt-get install prometheus')"
 
-const ALERTS = fileURLToPath(new URL('../../../ops/alerts.yml', import.meta.url))
+const ALERTS = fileURLToPath(new URL('../../../../ops/alerts.yml', import.meta.url))
 
 /** The alerts of `ops/`, with seconds instead of minutes and with the lowest thresholds. */
 function hastyAlerts(): string {

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type Message, type Subscription } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { Deliveries } from './deliveries.js'
+import { Deliveries } from '../audits/deliveries.js'
+import { type Missed, readMessages } from '../clients/read-all.js'
 import { type Gate, RECONNECT } from './killed-load.js'
-import { type Missed, readMessages } from './read-all.js'
 
 const WINDOW = 200
 /** Makes removable messages the largest part of the log, so that the cleaner has work to do. */

@@ -3,7 +3,7 @@ import { createReadStream, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { AUDITED_CALLS, SyncAudit } from './sync-audit.js'
+import { AUDITED_CALLS, SyncAudit } from '../audits/sync-audit.js'
 
 /** Why strace cannot be used here; undefined if it can. */
 export const straceMissing: string | undefined = missing()

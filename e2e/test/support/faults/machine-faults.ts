@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
-import type { BrokerProcess } from './broker-process.js'
-import type { EtcdProcess } from './etcd-process.js'
+import type { BrokerProcess } from '../processes/broker-process.js'
+import type { EtcdProcess } from '../processes/etcd-process.js'
 import { BLACK_HOLE, type FaultProxy } from './fault-proxy.js'
 import type { SmallDisk } from './small-disk.js'
 

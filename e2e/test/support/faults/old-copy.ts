@@ -1,5 +1,5 @@
 import { cpSync, rmSync } from 'node:fs'
-import type { BrokerProcess } from './broker-process.js'
+import type { BrokerProcess } from '../processes/broker-process.js'
 
 /**
  * Copies a broker's data directory as it is at one moment. The broker continues afterwards.

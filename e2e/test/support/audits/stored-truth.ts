@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
-import type { BrokerProcess } from './broker-process.js'
-import type { Missed } from './read-all.js'
+import type { Missed } from '../clients/read-all.js'
+import type { BrokerProcess } from '../processes/broker-process.js'
 
 /** How many publishes may wait for their ack. */
 const WINDOW = 100

@@ -8,7 +8,7 @@ import { freePort } from '@gomq/test-support'
 import { nodeProgram } from './node-program.js'
 
 /** The broker's program in this repository. */
-export const BROKER_MAIN: string = fileURLToPath(new URL('../../../apps/broker/bin/gomq.js', import.meta.url))
+export const BROKER_MAIN: string = fileURLToPath(new URL('../../../../apps/broker/bin/gomq.js', import.meta.url))
 const READY_WITHIN_MS = 60_000
 /**
  * Windows has no signals between processes. There the test sends a message, and the broker acts as if a signal had

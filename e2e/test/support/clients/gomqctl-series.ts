@@ -1,10 +1,10 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { nodeProgram } from './node-program.js'
+import { nodeProgram } from '../processes/node-program.js'
 
 const RUNNER = fileURLToPath(new URL('./gomqctl-runner.mjs', import.meta.url))
 /** The main module in gomqctl's bundle. */
-const MAIN = fileURLToPath(new URL('../../../apps/gomqctl/dist/main.js', import.meta.url))
+const MAIN = fileURLToPath(new URL('../../../../apps/gomqctl/dist/main.js', import.meta.url))
 
 /** Options for running gomqctl, in addition to its arguments. */
 export interface GomqctlOptions {

@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
-import type { BrokerProcess } from './broker-process.js'
+import type { BrokerProcess } from '../processes/broker-process.js'
+import { nodeProgram } from '../processes/node-program.js'
 import { type GomqctlOptions, type GomqctlResult, runInSeries } from './gomqctl-series.js'
-import { nodeProgram } from './node-program.js'
 
-const MAIN = fileURLToPath(new URL('../../../apps/gomqctl/bin/gomqctl.js', import.meta.url))
+const MAIN = fileURLToPath(new URL('../../../../apps/gomqctl/bin/gomqctl.js', import.meta.url))
 /** Makes the program believe that it writes to a terminal of 100 columns. */
 const TERMINAL =
   'data:text/javascript,for (const s of [process.stdout, process.stderr]) { s.isTTY = true; s.columns = 100 }'

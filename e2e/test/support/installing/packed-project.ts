@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { registryEnvironment } from './registry.js'
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
+const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 
 /** The compiler of this repository, of the newest major version. */
 export const TSC: string = join(ROOT, 'node_modules/typescript/bin/tsc')

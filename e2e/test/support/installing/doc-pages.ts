@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 
-const ROOT = new URL('../../../', import.meta.url)
+const ROOT = new URL('../../../../', import.meta.url)
 
 /**
  * Paths of the pages for users, from the repository's root: README.md, all pages in docs, and the READMEs of packages,
