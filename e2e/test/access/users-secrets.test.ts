@@ -1,20 +1,19 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { connect } from '@gomq/client'
 import mqtt from 'mqtt'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { CertificateAuthority, pem } from '../support/clients/certificates.js'
 import { GomqctlProcess } from '../support/clients/gomqctl.js'
 import { addUser, authorizationOf } from '../support/clients/users.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { EtcdProcess, etcdMissing } from '../support/processes/etcd-process.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 
 function directory(): string {
-  const made = mkdtempSync(join(tmpdir(), 'gomq-secrets-'))
-  onTestFinished(() => rmSync(made, { recursive: true, force: true }))
+  const made = temporaryDirectory()
   return made
 }
 

@@ -5,12 +5,12 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { Deliveries, ONCE_IN_ORDER } from '../support/audits/deliveries.js'
 import { Ledger, NOTHING_WRONG } from '../support/audits/ledger.js'
+import { isLong } from '../support/campaign.js'
 import { readAll } from '../support/clients/read-all.js'
 import { type Cut, FrameProxy } from '../support/faults/frame-proxy.js'
 import { fateOf } from '../support/loads/killed-load.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
-const isLong = process.env['GOMQ_LONG'] !== undefined
 const seed = Number(process.env['GOMQ_SEED'] ?? 52_009)
 /** A long campaign can be split into several runs, each with a seed of its own. */
 const longRepeats = Number(process.env['GOMQ_REPEATS'] ?? 100)

@@ -1,8 +1,9 @@
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
-const UNREAD = process.env['GOMQ_LONG'] === undefined ? 400_000 : 1_000_000
+const UNREAD = !isLong ? 400_000 : 1_000_000
 /** After this many messages, all of the broker's caches are full. */
 const WARM_UP = 300_000
 const VALUE_BYTES = 500

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
-const isLong = process.env['GOMQ_LONG'] !== undefined
 const MIB = 2 ** 20
 const TOTAL_BYTES = (isLong ? 300 : 40) * MIB
 const VALUE_BYTES = 4 * 1024

@@ -2,12 +2,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
-import { LONG_MS, rounds, skipUnlessCampaign } from '../support/campaign.js'
+import { LONG_MS, rounds } from '../support/campaign.js'
 import { readAll } from '../support/clients/read-all.js'
 import { FrameProxy } from '../support/faults/frame-proxy.js'
 import { type Surviving, survive } from '../support/loads/survival.js'
 import type { BrokerProcess } from '../support/processes/broker-process.js'
 import { nextLeader, statusOf } from '../support/processes/cluster-processes.js'
+import { skipUnlessCampaign } from '../support/processes/etcd-process.js'
 
 const HOUR_MS = 3_600_000
 const BLOCKED_MS = 8_000

@@ -2,9 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { describe, expect, test } from 'vitest'
 import { compareLogs } from '../support/audits/member-logs.js'
-import { LONG_MS, rounds, skipUnlessCampaign } from '../support/campaign.js'
+import { LONG_MS, rounds } from '../support/campaign.js'
 import { survive } from '../support/loads/survival.js'
 import { ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
+import { skipUnlessCampaign } from '../support/processes/etcd-process.js'
 
 skipUnlessCampaign()
 

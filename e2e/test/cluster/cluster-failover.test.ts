@@ -2,17 +2,15 @@ import { rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { beforeEach, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { readAll } from '../support/clients/read-all.js'
 import { survive } from '../support/loads/survival.js'
 import { ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
-import { etcdMissing } from '../support/processes/etcd-process.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
 const seed = Number(process.env['GOMQ_SEED'] ?? 20_262)
 
-beforeEach((context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
-})
+skipWithoutEtcd()
 
 describe('a cluster of three', () => {
   test('forms without an operator, accepts publishes at any broker and says that they are replicated', async () => {

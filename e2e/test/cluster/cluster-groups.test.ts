@@ -1,16 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
-import { beforeEach, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { readMessages } from '../support/clients/read-all.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
-import { etcdMissing } from '../support/processes/etcd-process.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
 const MESSAGES = 3_000
 const KEYS = 50
 
-beforeEach((context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
-})
+skipWithoutEtcd()
 
 test('a group continues when its leader is killed: each result is stored once and in the order of its key, and none is lost', async () => {
   await using cluster = await ClusterProcesses.start()

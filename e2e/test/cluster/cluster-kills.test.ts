@@ -2,8 +2,9 @@ import { rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
-import { LONG_MS, rounds, seed, skipUnlessCampaign } from '../support/campaign.js'
+import { LONG_MS, rounds, seed } from '../support/campaign.js'
 import { survive } from '../support/loads/survival.js'
+import { skipUnlessCampaign } from '../support/processes/etcd-process.js'
 
 skipUnlessCampaign()
 

@@ -1,17 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freePort } from '@gomq/test-support'
-import { beforeEach, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { connectMqtt } from '../support/clients/mqtt-client.js'
 import { readAll } from '../support/clients/read-all.js'
 import { CountedFlow } from '../support/loads/counted-flow.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
-import { etcdMissing } from '../support/processes/etcd-process.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
-const KILLS = process.env['GOMQ_LONG'] === undefined ? 2 : 30
+const KILLS = !isLong ? 2 : 30
 
-beforeEach((context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
-})
+skipWithoutEtcd()
 
 test('QoS 2 messages that MQTT clients exchange through a member arrive once and in order while leaders are killed', async () => {
   await using cluster = await ClusterProcesses.start({ args: ['--mqtt', '127.0.0.1:0'] })

@@ -2,10 +2,11 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { LeaderKeyWatch } from '../support/audits/leader-key-watch.js'
-import { isLong, LONG_MS, rounds, seed, skipUnlessCampaign } from '../support/campaign.js'
+import { isLong, LONG_MS, rounds, seed } from '../support/campaign.js'
 import { BLACK_HOLE } from '../support/faults/fault-proxy.js'
 import { survive } from '../support/loads/survival.js'
 import { inSyncCount } from '../support/processes/cluster-processes.js'
+import { skipUnlessCampaign } from '../support/processes/etcd-process.js'
 
 /** This test also runs without GOMQ_LONG. */
 skipUnlessCampaign([

@@ -1,16 +1,15 @@
 import { connect } from '@gomq/client'
-import { beforeEach, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { readAll } from '../support/clients/read-all.js'
 import { copyOf, putBack } from '../support/faults/old-copy.js'
 import type { BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
-import { etcdMissing } from '../support/processes/etcd-process.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 import { until } from '../support/until.js'
 
-beforeEach((context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
-})
+skipWithoutEtcd()
 
 const texts = (count: number, what: string) => Array.from({ length: count }, (_, i) => `${what} ${i}`)
 
@@ -22,7 +21,7 @@ async function publish(cluster: ClusterProcesses, messages: readonly string[]): 
 test.each([
   ['a snapshot of its volume', true] as const,
   // The next test uses a backup of a stopped broker, too, so this case runs only in long campaigns.
-  ...(process.env['GOMQ_LONG'] === undefined ? [] : [['a backup of a stopped broker', false] as const]),
+  ...(!isLong ? [] : [['a backup of a stopped broker', false] as const]),
 ])(
   '%s that is put back after a power cut, and is there first, does not lead: nothing is lost',
   async (_, isRunning) => {

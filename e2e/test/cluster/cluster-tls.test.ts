@@ -5,15 +5,13 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import mqtt from 'mqtt'
-import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { CertificateAuthority, pem } from '../support/clients/certificates.js'
 import { addUser, ROOT } from '../support/clients/users.js'
 import { ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
-import { EtcdProcess, etcdMissing } from '../support/processes/etcd-process.js'
+import { EtcdProcess, skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
-beforeEach((context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
-})
+skipWithoutEtcd()
 
 /** Sends a JSON request with a client certificate. Returns the status of the answer. */
 async function statusWith(url: URL, tls: object, body: object, headers: Record<string, string>): Promise<number> {

@@ -1,16 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqError } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { beforeEach, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { LONG_MS, rounds, seed } from '../support/campaign.js'
 import { addUser, authorizationOf, ROOT } from '../support/clients/users.js'
 import type { BrokerProcess } from '../support/processes/broker-process.js'
 import { type ClusterAnswer, ClusterProcesses } from '../support/processes/cluster-processes.js'
-import { etcdMissing } from '../support/processes/etcd-process.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
-beforeEach((context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
-})
+skipWithoutEtcd()
 
 const USERS = 8
 const GONE = 'gone'

@@ -1,21 +1,20 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import type { GomqctlOptions, GomqctlResult } from '../support/clients/gomqctl-series.js'
 import { readMessages } from '../support/clients/read-all.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const NOBODY = { tcp: '127.0.0.1:1' }
 const log = (args: readonly string[], options?: GomqctlOptions): Promise<GomqctlResult> =>
   gomqctl(NOBODY, ['log', ...args], options)
 
 function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'gomqctl-log-'))
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+  const directory = temporaryDirectory()
   return directory
 }
 

@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { delimiter, join } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { delimiter } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const page = readFileSync(new URL('../../../docs/reference/gomqctl.md', import.meta.url), 'utf8')
 const BIN = fileURLToPath(new URL('../../node_modules/.bin', import.meta.url))
@@ -35,8 +35,7 @@ async function outputOf(command: string, environment: Readonly<Record<string, st
 
 test('every example in docs/reference/gomqctl.md prints what the page shows', async () => {
   await using broker = await BrokerProcess.start()
-  const configHome = mkdtempSync(join(tmpdir(), 'gomqctl-'))
-  onTestFinished(() => rmSync(configHome, { recursive: true }))
+  const configHome = temporaryDirectory()
   const environment = {
     GOMQ_CONNECT: broker.tcp,
     GOMQ_HTTP: broker.httpUrl,

@@ -2,9 +2,9 @@ import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, type GomqClient, type GroupMessage } from '@gomq/client'
 import { expect, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { ProbedBroker } from '../support/processes/probed-broker.js'
 
-const isLong = process.env['GOMQ_LONG'] !== undefined
 /** Messages that wait for an hour. */
 const WAITING = isLong ? 980_000 : 6_000
 /** Messages that are due within one second. */

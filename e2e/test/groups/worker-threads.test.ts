@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { startTestBroker } from '@gomq/broker/testing'
 import { connect, type Worker } from '@gomq/client'
 import { expect, onTestFinished, test } from 'vitest'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 import { until } from '../support/until.js'
 
 const options = { group: 'g', from: 'earliest', retry: { delaysMs: [0] } } as const
@@ -14,8 +14,7 @@ async function start() {
   onTestFinished(() => broker.stop())
   const mq = await connect(broker.url)
   onTestFinished(() => mq.close({ timeoutMs: 1000 }))
-  const directory = mkdtempSync(join(tmpdir(), 'gomq-handlers-'))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const directory = temporaryDirectory()
   const file = (name: string, text: string): URL => {
     writeFileSync(join(directory, name), text)
     return pathToFileURL(join(directory, name))

@@ -1,5 +1,6 @@
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { fillLog } from '../support/faults/machine-faults.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
@@ -15,7 +16,7 @@ const SELDOM = [
 test.concurrent.each([
   ['on a full disk', '2>/dev/full'],
   ['a pipe whose reader stands still', '2> >(exec sleep 60)'],
-  ...(process.env['GOMQ_LONG'] === undefined ? [] : SELDOM),
+  ...(!isLong ? [] : SELDOM),
 ] as const)('with stderr %s the broker starts, serves, drops lines and stops', async (where, redirection) => {
   await using broker = await BrokerProcess.start({ under: withStderr(redirection) })
   await using mq = await connect(broker.url)

@@ -1,13 +1,12 @@
 import { spawn } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { copySources } from '../support/installing/copy-sources.js'
 import { finish } from '../support/installing/packed-project.js'
 import { registryEnvironment } from '../support/installing/registry.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 const env = {
@@ -19,8 +18,7 @@ const env = {
 }
 
 test('in a fresh clone `npm start` runs a broker that `npx gomqctl` reaches, and SIGTERM to npm stops it', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'gomq-clone-'))
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+  const directory = temporaryDirectory()
   const clone = join(directory, 'gomq')
   copySources(clone)
   const flags = ['--data-dir', join(directory, 'data'), '--tcp', '127.0.0.1:0', '--http', 'off']

@@ -1,11 +1,9 @@
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { copySources } from '../support/installing/copy-sources.js'
 import { PackedProject } from '../support/installing/packed-project.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 
 /** Time from an empty folder to the first message: how long a new user waits at most. */
 const FIRST_MESSAGE_MS_MAX = 180_000
@@ -34,8 +32,7 @@ console.log(JSON.stringify(seen))
 test(
   "npm installs the client, the embedded broker, both commands and the types from the repository's git address",
   async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'gomq-git-'))
-    onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+    const directory = temporaryDirectory()
     copySources(directory)
     const git = (...args: string[]) =>
       execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...args], { cwd: directory })

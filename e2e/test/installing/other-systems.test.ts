@@ -1,12 +1,12 @@
 import { spawn } from 'node:child_process'
-import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { closeSync, openSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { connect } from '@gomq/client'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 const BECOME = fileOf('../../../tools/become.mjs')
@@ -53,8 +53,7 @@ describe.each(['darwin', 'win32'])('with the system calls of %s', (system) => {
 
 describe('with the system calls of Windows', () => {
   test('Ctrl-C and the closing of the console window stop the broker in an orderly way', async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'gomq-console-'))
-    onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+    const directory = temporaryDirectory()
     // Closing the window sends SIGHUP. On other systems SIGHUP makes the broker read this file again.
     const users = join(directory, 'users.json')
     writeFileSync(users, JSON.stringify({ roles: [{ name: 'device', publish: ['#'] }] }))
@@ -67,8 +66,7 @@ describe('with the system calls of Windows', () => {
   })
 
   test('after `npm start`, Ctrl-C reaches the broker once, and npm start waits until the broker has ended', async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'gomq-console-'))
-    onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+    const directory = temporaryDirectory()
     const flags = ['--data-dir', directory, '--tcp', '127.0.0.1:0', '--http', 'off', '--mqtt', 'off']
     const program = `const { become } = await import(${JSON.stringify(BECOME)}); become(${JSON.stringify([BROKER_MAIN, ...flags])}, process.env)`
     const { nodeArgs, env } = like('win32')

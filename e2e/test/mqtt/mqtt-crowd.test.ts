@@ -1,10 +1,10 @@
 import type { MqttClient } from 'mqtt'
 import { expect, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { connectMqtt } from '../support/clients/mqtt-client.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { until } from '../support/until.js'
 
-const isLong = process.env['GOMQ_LONG'] !== undefined
 const PUBLISHERS = isLong ? 1000 : 50
 /** Messages that each publisher sends. */
 const MESSAGES = isLong ? 200 : 20

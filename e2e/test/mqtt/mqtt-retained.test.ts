@@ -5,10 +5,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectNative } from '@gomq/client'
 import type { MqttClient } from 'mqtt'
 import { expect, onTestFinished, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { connectMqtt } from '../support/clients/mqtt-client.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
-const isLong = process.env['GOMQ_LONG'] !== undefined
 const TOPICS = isLong ? 1_000_000 : 5_000
 /** How long another client publishes before the subscription, to measure the usual latency on this machine. */
 const QUIET_MS = isLong ? 10_000 : 300

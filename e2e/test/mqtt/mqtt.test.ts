@@ -1,18 +1,19 @@
 import { once } from 'node:events'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectNative } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import mqtt, { type MqttClient } from 'mqtt'
 import { expect, onTestFinished, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { connectMqtt } from '../support/clients/mqtt-client.js'
 import { readAll } from '../support/clients/read-all.js'
 import { CountedFlow } from '../support/loads/counted-flow.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 
-const KILLS = process.env['GOMQ_LONG'] === undefined ? 6 : 100
+const KILLS = !isLong ? 6 : 100
 
 interface Bench {
   readonly broker: BrokerProcess
@@ -85,8 +86,7 @@ test('MQTT clients, native clients and HTTP see the same messages', async () => 
 })
 
 test('users connect over MQTT with their password, and have the same rights as elsewhere', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'gomq-users-'))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const directory = temporaryDirectory()
   writeFileSync(join(directory, 'password.txt'), 'battery staple\n')
   const admin = { name: 'ann', administer: ['#'], passwordFile: 'password.txt' }
   const device = { name: 'd7', publish: ['devices/%u'], subscribe: ['orders/#'], passwordFile: 'password.txt' }

@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { copySources } from '../support/installing/copy-sources.js'
 import { finish } from '../support/installing/packed-project.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -18,8 +18,7 @@ const NPM = `#!/bin/sh
 `
 
 test('a release turns the changesets into versions, and publishes each package after the packages that it needs', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'gomq-release-'))
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+  const directory = temporaryDirectory()
   copySources(directory)
   symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'))
   for (const folder of ['packages/client', 'packages/protocol'])

@@ -1,9 +1,10 @@
 import { FEATURE_LEVEL_MAX } from '@gomq/protocol'
-import { beforeEach, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { type Surviving, survive } from '../support/loads/survival.js'
 import { BROKER_MAIN } from '../support/processes/broker-process.js'
 import { statusOf } from '../support/processes/cluster-processes.js'
-import { etcdMissing } from '../support/processes/etcd-process.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 import { RELEASED, Release } from '../support/released/release.js'
 
 /** Switches the brokers to another program as the manual says: one by one when all are in sync, and the leader last. */
@@ -17,13 +18,10 @@ async function bringTo(main: string, { cluster, gaps }: Surviving): Promise<void
 }
 
 /** Tests with both kinds of QoS take long, so in a short run each release has one. */
-const qosOf = (version: string) =>
-  process.env['GOMQ_LONG'] === undefined ? [RELEASED.indexOf(version) % 2 === 0 ? 1 : 2] : [1, 2]
+const qosOf = (version: string) => (!isLong ? [RELEASED.indexOf(version) % 2 === 0 ? 1 : 2] : [1, 2])
 
 describe.each(RELEASED)('a cluster of release %s', (version) => {
-  beforeEach((context) => {
-    if (etcdMissing !== undefined) context.skip(etcdMissing)
-  })
+  skipWithoutEtcd()
 
   test.each(qosOf(version) as (1 | 2)[])(
     'can be upgraded broker by broker and downgraded again under load of QoS %i',

@@ -1,15 +1,16 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { addUser, ROOT } from '../support/clients/users.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { AS_ROOT, finishNewUses, newUsesOf, useGroup, useMqtt } from '../support/released/new-uses.js'
 import { EVERYTHING_ARGS, type Everything, expectEverything, soonAfter } from '../support/released/one-of-everything.js'
 import { RELEASED, unpack } from '../support/released/release.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const PADDING = '.'.repeat(200)
 
@@ -23,8 +24,7 @@ async function log(...args: string[]): Promise<string> {
 test.each(RELEASED)(
   'a data directory of release %s accepts groups, transactions, MQTT sessions and users, and can be backed up and restored with them',
   async (version) => {
-    const folder = mkdtempSync(join(tmpdir(), 'gomq-new-uses-'))
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+    const folder = temporaryDirectory()
     const [data, backup, restored] = ['data', 'backup', 'restored'].map((name) => join(folder, name)) as [
       string,
       string,
@@ -41,7 +41,7 @@ test.each(RELEASED)(
       })
     await using broker = await start(data)
     // This check is slow, and another test also makes it.
-    if (process.env['GOMQ_LONG'] !== undefined) await expectEverything(broker, connect, left)
+    if (isLong) await expectEverything(broker, connect, left)
     await useGroup(broker)
     await useMqtt(broker)
     await addUser(broker.httpUrl, { ...ROOT, publish: ['#'], subscribe: ['#'], administer: ['#'] })

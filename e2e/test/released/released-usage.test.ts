@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { ACCEPTED_DIFFERENCES } from '../../releases/accepted-differences.js'
 import { acceptedNames, isAccepted } from '../support/released/accepted-differences.js'
 import { RELEASED, unpack } from '../support/released/release.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -59,8 +59,7 @@ const CONFIGURATION = `export default {
 
 /** Creates a folder that combines the tests and pages of a release with the current build. */
 function layOut(version: string): string {
-  const folder = mkdtempSync(join(tmpdir(), 'gomq-usage-'))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  const folder = temporaryDirectory()
   unpack(version, 'usage', folder)
   const link = (path: string) => symlinkSync(join(ROOT, path), join(folder, path))
   for (const path of ['node_modules', 'e2e/node_modules', 'e2e/releases', 'tools']) link(path)

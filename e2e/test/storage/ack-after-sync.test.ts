@@ -1,9 +1,9 @@
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { straceMissing, TracedRun } from '../support/faults/strace.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
-const isLong = process.env['GOMQ_LONG'] !== undefined
 const ACKS = isLong ? 100_000 : 6_000
 /**
  * Acknowledgements of one publisher that awaits each message and runs before the others. Such small writes are synced

@@ -3,13 +3,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqClient, GomqError, type GroupMessage } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import { expect, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { connectMqtt } from '../support/clients/mqtt-client.js'
 import { readAll } from '../support/clients/read-all.js'
 import { SmallDisk } from '../support/faults/small-disk.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { until } from '../support/until.js'
 
-const isLong = process.env['GOMQ_LONG'] !== undefined
 const ROUNDS = isLong ? 20 : 1
 const DISK_MIB = 64
 /** How many tasks and readings are published before the disk is full, and again while it is full. */

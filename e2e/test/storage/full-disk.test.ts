@@ -4,13 +4,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqClient, GomqError } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { Ledger, NOTHING_WRONG } from '../support/audits/ledger.js'
+import { isLong } from '../support/campaign.js'
 import { readAll } from '../support/clients/read-all.js'
 import { SmallDisk } from '../support/faults/small-disk.js'
 import { fateOf, RECONNECT } from '../support/loads/killed-load.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { until } from '../support/until.js'
 
-const isLong = process.env['GOMQ_LONG'] !== undefined
 /** The broker removes no messages here, so each round takes more space. */
 const DISK_MIB = isLong ? 512 : 64
 /** How often the disk is filled and emptied. */

@@ -7,13 +7,13 @@ import { expect, test } from 'vitest'
 import { cleaningReport, logStartOf, putPolicy, segmentNames } from '../support/audits/cleaning-report.js'
 import { Deliveries, ONCE_IN_ORDER } from '../support/audits/deliveries.js'
 import { Ledger, NOTHING_WRONG } from '../support/audits/ledger.js'
+import { isLong } from '../support/campaign.js'
 import { readAll, readMessages } from '../support/clients/read-all.js'
 import { AIMS, killAt, momentOf } from '../support/faults/kill-moments.js'
 import { CountedTopics, JobTopics, KeyedTopics, RetainedTopics } from '../support/loads/cleaned-load.js'
 import { consumeDurably, Gate, produce } from '../support/loads/killed-load.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
-const isLong = process.env['GOMQ_LONG'] !== undefined
 const ROUNDS = Number(process.env['GOMQ_ROUNDS'] ?? (isLong ? 200 : 3))
 /** The test runs more rounds until this many messages are acknowledged. */
 const ACKED_MIN = ROUNDS * (isLong ? 5_000 : 500)

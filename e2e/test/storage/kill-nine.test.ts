@@ -2,10 +2,10 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { ONCE_IN_ORDER } from '../support/audits/deliveries.js'
 import { NOTHING_WRONG } from '../support/audits/ledger.js'
+import { isLong } from '../support/campaign.js'
 import { killUnderLoad } from '../support/loads/killed-load.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
-const isLong = process.env['GOMQ_LONG'] !== undefined
 const seed = Number(process.env['GOMQ_SEED'] ?? 20_261)
 
 test.each([

@@ -4,11 +4,12 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { Ledger } from '../support/audits/ledger.js'
+import { isLong } from '../support/campaign.js'
 import { readAll } from '../support/clients/read-all.js'
 import { produce } from '../support/loads/killed-load.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
-const ROUNDS = process.env['GOMQ_LONG'] === undefined ? 1 : 30
+const ROUNDS = !isLong ? 1 : 30
 const MESSAGES = 20
 /** A broker on another machine cannot see the process, so it watches the claim on the directory for this long. */
 const STANDS_STILL_MS = 4_000

@@ -1,16 +1,15 @@
-import { cpSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@gomq/client'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const numbered = (what: string, count: number) => Array.from({ length: count }, (_, i) => `${what} ${i}`)
 
 test('a connected consumer whose broker is restored from a backup gets every later message once, and learns of the gap', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'gomq-restored-'))
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  const folder = temporaryDirectory()
   const place = (name: string) => join(folder, name)
   await using broker = await BrokerProcess.start({ dataDirectory: place('data') })
   const log = async (...args: string[]) => {
@@ -68,8 +67,7 @@ test('a connected consumer whose broker is restored from a backup gets every lat
 
 for (const kind of ['an old copy', 'a new volume'] as const) {
   test(`a consumer whose broker comes back with ${kind} gets the messages that are stored there now, and learns of the change`, async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'gomq-replaced-'))
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+    const folder = temporaryDirectory()
     const data = join(folder, 'data')
     await using broker = await BrokerProcess.start({ dataDirectory: data })
     await using consumer = await connect(broker.url, { clientId: 'consumer' })

@@ -7,12 +7,12 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { cleaningReport, logStartOf, putPolicy, segmentNames } from '../support/audits/cleaning-report.js'
 import { floorOf, type Reading, StoredTruth } from '../support/audits/stored-truth.js'
+import { isLong } from '../support/campaign.js'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { readAll, readMessages } from '../support/clients/read-all.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { until } from '../support/until.js'
 
-const isLong = process.env['GOMQ_LONG'] !== undefined
 const seed = Number(process.env['GOMQ_SEED'] ?? 20_264)
 /** How long readers, appends and the cleaner run concurrently. */
 const RACE_MS = isLong ? 120_000 : 3_000

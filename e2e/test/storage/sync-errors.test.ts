@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
 import { Ledger, NOTHING_WRONG } from '../support/audits/ledger.js'
+import { isLong } from '../support/campaign.js'
 import { readAll } from '../support/clients/read-all.js'
 import { straceMissing, TracedRun } from '../support/faults/strace.js'
 import { produce } from '../support/loads/killed-load.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
-const isLong = process.env['GOMQ_LONG'] !== undefined
 const numbers = (count: number) => Array.from({ length: count }, (_, i) => i + 1)
 /**
  * How many publishes of a producer may be in flight. With 400 the writes are large, and the thread pool syncs them.

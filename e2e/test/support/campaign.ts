@@ -1,6 +1,3 @@
-import { beforeEach } from 'vitest'
-import { etcdMissing } from './etcd-process.js'
-
 /** Whether this is a long campaign, in which each fault is repeated as often as its test specifies. */
 export const isLong = process.env['GOMQ_LONG'] !== undefined
 export const seed = Number(process.env['GOMQ_SEED'] ?? 20_262)
@@ -13,12 +10,4 @@ export const LONG_MS = 3_600_000
  */
 export function rounds(long: number, short = 1): number {
   return Number(process.env['GOMQ_ROUNDS'] ?? (isLong ? long : short))
-}
-
-/** Skips the tests of this file if there is no etcd. Without `GOMQ_LONG=1`, runs only the tests named in `short`. */
-export function skipUnlessCampaign(short: readonly string[] = []): void {
-  beforeEach((context) => {
-    if (etcdMissing !== undefined) context.skip(etcdMissing)
-    if (!isLong && !short.includes(context.task.name)) context.skip('takes long: GOMQ_LONG=1')
-  })
 }

@@ -4,9 +4,22 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freePort } from '@gomq/test-support'
+import { beforeEach } from 'vitest'
+import { isLong } from '../campaign.js'
 
 /** Why no etcd can run here; undefined if one can. Installs etcd on Debian if the process runs as root. */
 export const etcdMissing: string | undefined = missing()
+
+/** Skips the tests of this file if there is no etcd. */
+export function skipWithoutEtcd(): void {
+  beforeEach((context) => context.skip(etcdMissing !== undefined, etcdMissing))
+}
+
+/** Does the same as {@link skipWithoutEtcd}. Without `GOMQ_LONG=1`, runs only the tests named in `short`. */
+export function skipUnlessCampaign(short: readonly string[] = []): void {
+  skipWithoutEtcd()
+  beforeEach((context) => context.skip(!isLong && !short.includes(context.task.name), 'takes long: GOMQ_LONG=1'))
+}
 
 /** An etcd, or one member of it, in a process of its own, with its data in a temporary folder. */
 export class EtcdProcess {
