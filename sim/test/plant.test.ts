@@ -6,6 +6,8 @@ import { type SimulationOptions, simulate } from '../src/simulation.js'
 
 const SEEDS_MAX = 12
 const STEPS = 100
+/** Enough for a bug that does not depend on a rare fault. */
+const FEW_STEPS = 30
 
 /** How a planted bug is found. With only the faults that reveal it, fewer seeds are needed. */
 interface Expected extends Partial<Pick<SimulationOptions, 'steps' | 'faults' | 'isGoverned'>> {
@@ -15,23 +17,27 @@ interface Expected extends Partial<Pick<SimulationOptions, 'steps' | 'faults' | 
 }
 
 const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
-  'unsynced-acks': { invariant: /no lost write|one value per offset|nothing above what survives/, seed: 4 },
-  'no-dedupe': { invariant: /no duplicates/, seed: 1 },
-  'skipped-offset': { invariant: /no skipped message/, seed: 1 },
-  'lost-acks': { invariant: /confirmed acks are final/, seed: 1 },
+  'unsynced-acks': {
+    invariant: /no lost write|one value per offset|nothing above what survives/,
+    seed: 4,
+    steps: FEW_STEPS,
+  },
+  'no-dedupe': { invariant: /no duplicates/, seed: 1, steps: FEW_STEPS },
+  'skipped-offset': { invariant: /no skipped message/, seed: 1, steps: FEW_STEPS },
+  'lost-acks': { invariant: /confirmed acks are final/, seed: 1, steps: FEW_STEPS },
   unpinned: { invariant: /retained is the newest/, seed: 6 },
-  'wide-floor': { invariant: /no lost write/, seed: 1 },
-  'high-floors': { invariant: /no lost write/, seed: 1 },
+  'wide-floor': { invariant: /no lost write/, seed: 1, steps: FEW_STEPS },
+  'high-floors': { invariant: /no lost write/, seed: 1, steps: FEW_STEPS },
   'beyond-snapshot': { invariant: /the broker goes on|no duplicates|policies stay|no lost write/, seed: 9 },
   'parted-units': { invariant: /atomic units are whole/, seed: 3, faults: ['crash'] },
   'shared-file': {
     ...{ invariant: /the broker goes on|no lost write|one value per offset/, seed: 5 },
     ...{ steps: 200, faults: ['sleep'], isGoverned: false },
   },
-  'forgotten-failures': { invariant: /every message is done or dead/, seed: 2 },
+  'forgotten-failures': { invariant: /every message is done or dead/, seed: 2, steps: FEW_STEPS },
   'heard-too-late': { invariant: /a message is done once|done is final/, seed: 11, faults: ['member-stands-still'] },
   'unacked-results': { invariant: /a message is done once/, seed: 2 },
-  'foreign-acks': { invariant: /a client acknowledges its own messages/, seed: 2 },
+  'foreign-acks': { invariant: /a client acknowledges its own messages/, seed: 2, steps: FEW_STEPS },
   'unclaimed-work': { invariant: /members keep their work/, seed: 2, faults: ['cut', 'kill'] },
   'repeated-releases': { invariant: /each delayed message comes once/, seed: 6, steps: 300, faults: ['kill'] },
   'repeated-runs': { invariant: /each run comes once/, seed: 4, steps: 200 },

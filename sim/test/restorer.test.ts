@@ -4,7 +4,7 @@ import { settle } from '../src/node/settle.js'
 import { type Plant, RESTORE_PLANTS } from '../src/plant.js'
 import { simulate } from '../src/simulation.js'
 
-const SEEDS = process.env['GOMQ_LONG'] === '1' ? 1_000 : 4
+const SEEDS = process.env['GOMQ_LONG'] === '1' ? 1_000 : 2
 const PLANT_SEEDS_MAX = 8
 
 const run = (seed: number, plant: Plant | null = null) =>

@@ -5,7 +5,8 @@ import { settle } from '../src/node/settle.js'
 import { simulate } from '../src/simulation.js'
 
 const LONG = process.env['GOMQ_LONG'] === '1'
-const SEEDS = LONG ? 3_000 : 8
+/** Seed 2 has groups, 4 a schedule, 6 delayed messages, and 1 none of them. */
+const SEEDS = LONG ? Array.from({ length: 3_000 }, (_, i) => i + 1) : [1, 2, 4, 6]
 
 /** Seeds that once failed: a number, and then what failed. They were found without an operator. */
 const kept = readFileSync(new URL('../seeds.txt', import.meta.url), 'utf8')
@@ -24,9 +25,9 @@ it('a broker keeps its promises over crashes, cuts, stalls, full disks, restarts
   timeout: 3_600_000,
 }, async () => {
   const hashes: number[] = []
-  for (let seed = 1; seed <= SEEDS; seed++) hashes.push(await run(seed))
-  expect(await run(7), 'the same seed gives the same run').toBe(hashes[6])
-  expect(hashes[7], 'another seed gives another run').not.toBe(hashes[6])
+  for (const seed of SEEDS) hashes.push(await run(seed))
+  expect(await run(1), 'the same seed gives the same run').toBe(hashes[0])
+  expect(hashes[1], 'another seed gives another run').not.toBe(hashes[0])
 })
 
 it('the will of a client is published even if the client never learned that the broker had accepted its connection', async () => {

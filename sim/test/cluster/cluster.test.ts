@@ -5,7 +5,9 @@ import { settle } from '../../src/node/settle.js'
 import { simulate } from '../../src/simulation.js'
 
 const LONG = process.env['GOMQ_LONG'] === '1'
-const SEEDS = LONG ? 1_000 : 2
+const upTo = (last: number) => Array.from({ length: last }, (_, i) => i + 1)
+/** The seeds for each number of brokers. Seed 2 has groups. */
+const SEEDS = { 3: LONG ? upTo(1_000) : [2], 5: upTo(LONG ? 334 : 1) }
 const STEPS = LONG ? 1_200 : 250
 
 /** Seeds that once failed: seed, brokers and steps, and then what failed. */
@@ -38,8 +40,8 @@ it('a cluster keeps its promises over crashes, pauses, partitions, wiped disks a
 }, async () => {
   let acked = 0
   let publishes = 0
-  for (const brokers of [3, 5])
-    for (let seed = 1; seed <= (brokers === 3 ? SEEDS : Math.ceil(SEEDS / 3)); seed++) {
+  for (const brokers of [3, 5] as const)
+    for (const seed of SEEDS[brokers]) {
       const counts = await expectSound(seed, brokers, STEPS, seed % 3 !== 0)
       acked += counts['ok']!
       publishes += counts['ok']! + counts['info']!
@@ -51,7 +53,7 @@ it('a cluster keeps its promises over crashes, pauses, partitions, wiped disks a
 it('a cluster that is upgraded during the run gets the new feature level when all brokers can read it, and no broker stops', {
   timeout: 600_000,
 }, async () => {
-  for (let seed = 1; seed <= (LONG ? 200 : 2); seed++) {
+  for (const seed of upTo(LONG ? 200 : 1)) {
     const options = { seed, steps: STEPS, brokers: 3, crc32, settle, isUpgraded: true }
     const { violations, trace } = await simulate(options)
     expect(violations, `seed ${seed}: ${trace.slice(-20).join('\n')}`).toEqual([])
