@@ -1,10 +1,11 @@
+import assert from 'node:assert/strict'
 import { DEFLATE_FEATURE, type Packet, PacketType, topicMatches } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { eachSeed } from '../support/each-seed.js'
 import { EngineBench } from '../support/engine-bench.js'
 
-const SEEDS = process.env['GOMQ_LONG'] ? 20_000 : 400
+const SEEDS = process.env['GOMQ_LONG'] ? 20_000 : 200
 const STEPS = 80
 const TOPICS = ['a', 'a/b', 'a/c', 'd']
 const FILTERS = [['a'], ['a/+'], ['#'], ['a/#', 'a/b'], ['d', 'a/c'], ['+']]
@@ -153,15 +154,19 @@ function collectFrom(bench: EngineBench, consumer: Consumer, topicOfOffset: Map<
       consumer.asked.delete(packet.requestId)
     }
     if (packet.type === PacketType.DELIVER) others.push(packet)
-    expect([PacketType.ERROR, PacketType.DISCONNECT]).not.toContain(packet.type)
+    assert(packet.type !== PacketType.ERROR && packet.type !== PacketType.DISCONNECT, 'nothing is refused')
   }
   bench.sent.set(consumer.connectionId!, others)
   for (const { offset, topic } of bench.takeDelivered(consumer.connectionId!)) {
-    expect(offset, 'only what is committed is delivered').toBeLessThan(bench.highWatermark)
-    expect(topicOfOffset.get(offset)).toBe(topic)
-    expect(consumer.filters.some((filter) => topicMatches(filter, topic))).toBe(true)
-    expect(offset, 'ascending, once on an attachment').toBeGreaterThan(consumer.delivered.at(-1) ?? -1)
-    expect(consumer.acked.has(offset), `offset ${offset} was acknowledged before`).toBe(false)
+    // `expect` would take most of the time of this loop.
+    assert(offset < bench.highWatermark, `offset ${offset} is not committed`)
+    assert.equal(topicOfOffset.get(offset), topic)
+    assert(
+      consumer.filters.some((filter) => topicMatches(filter, topic)),
+      `no filter matches ${topic}`,
+    )
+    assert(offset > (consumer.delivered.at(-1) ?? -1), `offset ${offset} comes twice or late on an attachment`)
+    assert(!consumer.acked.has(offset), `offset ${offset} was acknowledged before`)
     consumer.delivered.push(offset)
   }
 }

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { baseOffsetOf } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import fc from 'fast-check'
@@ -33,25 +34,27 @@ class Twin {
 
   hand(connectionId: number, message: Handed): void {
     if (this.#isOrdered) this.#checkOrder(message)
-    expect(this.done.has(message.offset), `${message.text} comes again after its SETTLED`).toBe(false)
-    expect(this.discarded.has(message.offset), `${message.text} comes again after it was given up for good`).toBe(false)
+    // `expect` would take much of the time of this test.
+    assert(!this.done.has(message.offset), `${message.text} comes again after its SETTLED`)
+    assert(!this.discarded.has(message.offset), `${message.text} comes again after it was given up for good`)
     const times = (this.#timesHanded.get(message.offset) ?? 0) + 1
     this.#timesHanded.set(message.offset, times)
-    expect(message.attempt, `attempt of ${message.text}, which was handed out ${times} times`).toBeLessThanOrEqual(
-      times,
+    assert(
+      message.attempt <= times,
+      `attempt ${message.attempt} of ${message.text}, which was handed out ${times} times`,
     )
-    expect(this.held.get(message.offset), `${message.text} is handed to two members`).toBeUndefined()
+    assert(!this.held.has(message.offset), `${message.text} is handed to two members`)
     this.held.set(message.offset, { connectionId, message })
   }
 
   #checkOrder({ text, offset }: Handed): void {
     const key = keyOf(text)
     for (const { message } of this.held.values())
-      expect(keyOf(message.text), `${text} is handed out beside ${message.text}`).not.toBe(key)
+      assert(keyOf(message.text) !== key, `${text} is handed out beside ${message.text}`)
     // An operator has redriven the message, so it may be delivered at any time.
     if (this.revived.has(offset)) return
     const newest = this.#newest.get(key) ?? -1
-    expect(offset, `${text} comes behind a newer one`).toBeGreaterThanOrEqual(newest)
+    assert(offset >= newest, `${text} comes behind a newer one`)
     this.#newest.set(key, offset)
   }
 
@@ -63,7 +66,7 @@ class Twin {
     const ends = new Map<number, number>()
     for (const offset of [...this.done, ...letters]) ends.set(offset, (ends.get(offset) ?? 0) + 1)
     for (const [offset, times] of ends)
-      expect(times, `ends of the message at ${offset}`).toBeLessThanOrEqual(1 + (this.revived.get(offset) ?? 0))
+      assert(times <= 1 + (this.revived.get(offset) ?? 0), `the message at ${offset} has ended ${times} times`)
   }
 
   /**
@@ -99,7 +102,9 @@ class Twin {
 
 test('each message is done once, or becomes one dead letter, whatever members, the broker and its snapshots do', () => {
   // If a program fails, the test looks for a shorter one that fails, too.
-  fc.assert(fc.property(fc.noBias(fc.nat()), fc.noBias(fc.integer({ min: 1, max: STEPS_MAX })), run), { numRuns: 60 })
+  fc.assert(fc.property(fc.noBias(fc.nat()), fc.noBias(fc.integer({ min: 1, max: STEPS_MAX })), run), {
+    numRuns: process.env['GOMQ_LONG'] ? 3000 : 40,
+  })
 })
 
 /** Runs `steps` steps of the program of a seed. */

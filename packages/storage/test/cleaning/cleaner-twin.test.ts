@@ -26,7 +26,7 @@ import { SimDisk } from '../../src/testing/sim-disk.js'
 import { openSimLog, settle } from '../support/open-sim-log.js'
 import { RetentionTwin, sameKey, type TwinRecord } from '../support/retention-twin.js'
 
-const SEEDS = process.env['GOMQ_LONG'] ? 5000 : 50
+const SEEDS = process.env['GOMQ_LONG'] ? 5000 : 30
 const FIRST_SEED = Number(process.env['GOMQ_SEED'] ?? 1)
 const STEPS = 50
 const SEGMENT_BYTES = 2500

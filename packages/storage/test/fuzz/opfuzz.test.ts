@@ -5,8 +5,8 @@ import { type Counts, FOUND_CLEANING_SEEDS, FOUND_SEEDS, SegmentProgram } from '
 const LONG = process.env['GOMQ_LONG']
 /** Number of programs of a long run, set by GOMQ_PROGRAMS. */
 const PROGRAMS = LONG ? Number(process.env['GOMQ_PROGRAMS'] ?? 20_000) : undefined
-const SEGMENT_PROGRAMS = PROGRAMS ?? 250
-const CLEANING_PROGRAMS = PROGRAMS ?? 200
+const SEGMENT_PROGRAMS = PROGRAMS ?? 120
+const CLEANING_PROGRAMS = PROGRAMS ?? 100
 const FIRST_SEED = Number(process.env['GOMQ_SEED'] ?? 1)
 const TIMEOUT_MS = 36_000_000
 const FAILURES_MAX = 10

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { baseOffsetOf, continuesUnit, markUnitContinues, nextOffsetOf, type Offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
@@ -166,9 +167,9 @@ class Program {
       const piece = await log.readForMember(at, 1 + this.#random.below(3000))
       expect(piece.nextOffset, 'a reader always advances').toBeGreaterThan(at)
       for (const batch of piece.batches) {
-        expect(known(batch).bytes).toBe(batches.get(baseOffsetOf(batch))?.bytes)
-        expect(baseOffsetOf(batch)).toBeGreaterThanOrEqual(at)
-        expect(nextOffsetOf(batch)).toBeLessThanOrEqual(piece.nextOffset)
+        // `expect` would take much of the time of this loop.
+        assert.equal(known(batch).bytes, batches.get(baseOffsetOf(batch))?.bytes)
+        assert(baseOffsetOf(batch) >= at && nextOffsetOf(batch) <= piece.nextOffset, 'a batch is inside its piece')
         seen.add(baseOffsetOf(batch))
       }
       if (piece.cleaned === undefined)
@@ -187,7 +188,7 @@ class Program {
       at = piece.nextOffset
     }
     for (const base of places)
-      if (base >= from && base < to && !node.gone.has(base)) expect(seen.has(base), `${base} was read`).toBe(true)
+      if (base >= from && base < to && !node.gone.has(base)) assert(seen.has(base), `${base} was not read`)
   }
 
   async #clean(node: ReplicaNode): Promise<void> {

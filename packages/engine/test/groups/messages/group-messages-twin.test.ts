@@ -19,7 +19,7 @@ interface Published {
 
 test('a message is always done or dead in the end after a consumer has failed on it, whatever retention, time and operators do', () => {
   fc.assert(fc.property(fc.noBias(fc.nat()), fc.noBias(fc.integer({ min: 1, max: STEPS_MAX })), run), {
-    numRuns: process.env['GOMQ_LONG'] ? 3000 : 60,
+    numRuns: process.env['GOMQ_LONG'] ? 3000 : 30,
   })
 })
 

@@ -318,11 +318,11 @@ export class CleaningProgram {
       expect(read.nextOffset, 'a reader always advances').toBeGreaterThan(at)
       at = read.nextOffset
     }
-    for (const { offset: one } of twin.retention.records) {
-      if (one < from || one >= to) continue
-      if (goneBefore.has(one)) expect(seen.has(one), `${one} is gone`).toBe(false)
-      else if (!twin.mayBeGone(one)) expect(seen.has(one), `${one} is there`).toBe(true)
-    }
+    const wrong = twin.retention.records
+      .map((record) => record.offset)
+      .filter((one) => one >= from && one < to)
+      .filter((one) => (seen.has(one) ? goneBefore.has(one) : !goneBefore.has(one) && !twin.mayBeGone(one)))
+    expect(wrong, 'offsets that were read although they are gone, or not read although they must stay').toEqual([])
   }
 
   async #truncate(): Promise<void> {

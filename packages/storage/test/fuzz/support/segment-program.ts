@@ -356,8 +356,9 @@ export class SegmentProgram {
       expect(read.nextOffset, 'a reader always advances').toBeGreaterThan(at)
       at = read.nextOffset
     }
-    for (const base of seen) expect(were.has(base)).toBe(true)
-    for (const base of stay) if (base >= from && base < to) expect(seen.has(base), `${base} was seen`).toBe(true)
+    const invented = [...seen].filter((base) => !were.has(base))
+    const missed = [...stay].filter((base) => base >= from && base < to && !seen.has(base))
+    expect({ invented, missed }).toEqual({ invented: [], missed: [] })
   }
 
   #compareEpochs(): void {
