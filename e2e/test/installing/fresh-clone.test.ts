@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
+import { readAll } from '../support/clients/read-all.js'
 import { copySources } from '../support/installing/copy-sources.js'
 import { finish } from '../support/installing/packed-project.js'
 import { registryEnvironment } from '../support/installing/registry.js'
@@ -37,13 +38,9 @@ test('in a fresh clone `npm start` runs a broker that `npx gomqctl` reaches, and
   })
   expect(ready).toMatch(/^gomq ready tcp=\S+ http=off(?: mqtt=\S+)?$/)
   const tcp = /tcp=(\S+)/.exec(ready)![1]!
-  const gomqctl = (...args: string[]) =>
-    finish('npx', ['--no-install', 'gomqctl', '--connect', tcp, '--topic', 'A', '--qos', '1', ...args], clone)
-  expect(await gomqctl('pub', 'hello')).toMatchObject({ code: 0 })
-  expect(await gomqctl('sub', '--from', 'earliest', '--count', '1')).toMatchObject({
-    code: 0,
-    stdout: expect.stringContaining('hello'),
-  })
+  const pub = ['--no-install', 'gomqctl', '--connect', tcp, '--topic', 'A', '--qos', '1', 'pub', 'hello']
+  expect(await finish('npx', pub, clone)).toMatchObject({ code: 0 })
+  expect(await readAll(`gomq://${tcp}`, 'A')).toEqual(['hello'])
   npm.kill('SIGTERM')
   // The broker keeps this pipe open until it has ended.
   await exited

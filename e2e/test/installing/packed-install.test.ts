@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { checkPackage, createPackageFromTarballData, type Problem } from '@arethetypeswrong/core'
 import { publint } from 'publint'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import {
   type PackageName,
   type PackedFiles,
@@ -119,13 +120,13 @@ const tarballs = (...names: PackageName[]) => names.map((name) => packed.get(nam
  *
  * @param nest  major version of NestJS
  */
-function installAll(type: 'module' | 'commonjs', nest: number, others: string[] = []): Promise<void> {
+function installAll(type: 'module' | 'commonjs', nest: number): Promise<void> {
   project.begin(type)
   return project.install([
     ...tarballs(...packed.keys()),
     ...['common', 'core', 'platform-fastify', 'testing'].map((name) => `@nestjs/${name}@${nest}`),
     ...['@opentelemetry/api@1.9', '@opentelemetry/sdk-trace-node@2', 'reflect-metadata@0.2', 'rxjs@7'],
-    ...['@types/node@20', ...others],
+    '@types/node@20',
   ])
 }
 
@@ -138,11 +139,14 @@ async function runNestExample(tsc: string): Promise<void> {
   expect(code, stdout).toBe(0)
 }
 
-/** The problems that TypeScript would have with a package. @param entrypoints  all by default */
-async function typeProblems(tarball: Uint8Array, entrypoints?: string[]): Promise<readonly Problem[]> {
-  const result = await checkPackage(createPackageFromTarballData(tarball), entrypoints && { entrypoints })
+/** The problems that TypeScript would have with a package. The client must support every import system. */
+async function typeProblems(name: PackageName, tarball: Uint8Array): Promise<readonly Problem[]> {
+  const result = await checkPackage(createPackageFromTarballData(tarball))
   if (!result.types) throw new Error('the package has no types')
-  return result.problems
+  return result.problems.filter((problem) => {
+    if (!('resolutionKind' in problem) || !NOT_ESM.has(problem.resolutionKind)) return true
+    return name === '@gomq/client' && (!('entrypoint' in problem) || ['.', './otel'].includes(problem.entrypoint))
+  })
 }
 
 beforeAll(async () => {
@@ -186,12 +190,8 @@ describe('the packed tarballs', () => {
       const data = new Uint8Array(readFileSync(tarball))
       const { messages } = await publint({ pack: { tarball: data.buffer }, strict: true })
       expect(messages, name).toEqual([])
-      const problems = await typeProblems(data)
-      expect(
-        problems.filter((problem) => !('resolutionKind' in problem) || !NOT_ESM.has(problem.resolutionKind)),
-        name,
-      ).toEqual([])
-      if (name === '@gomq/client') expect(await typeProblems(data, ['.', './otel']), name).toEqual([])
+      // attw is slow. In a short run, programs are compiled with the types of the broker and of `@gomq/nestjs`.
+      if (isLong || name === '@gomq/client') expect(await typeProblems(name, data), name).toEqual([])
     }
   })
 
@@ -227,14 +227,21 @@ describe('the packed tarballs', () => {
 })
 
 describe('in a project of CommonJS', () => {
-  beforeAll(() => installAll('commonjs', 11, ['jest@30', 'typescript@5', 'typescript-4@npm:typescript@4.9']), 300_000)
+  let tools: PackedProject
+  beforeAll(async () => {
+    tools = new PackedProject()
+    await tools.installQuickly(['jest@30', 'typescript-4@npm:typescript@4.9', ...(isLong ? ['typescript@5'] : [])])
+    await installAll('commonjs', 11)
+  }, 300_000)
+  afterAll(() => tools[Symbol.dispose]())
+  const tool = (path: string) => join(tools.directory, 'node_modules', path)
 
   test('client and test broker work with require and Jest', async () => {
     await using broker = await BrokerProcess.start()
     project.write('main.test.js', REQUIRE.replace('URL', JSON.stringify(broker.url)))
     project.write('broker.test.js', JEST_BROKER)
     const args = ['main.test', 'broker.test', '--silent', '--testTimeout=60000']
-    expect(await project.runInstalled('jest', args)).toMatchObject({ code: 0 })
+    expect(await project.run(process.execPath, [tool('jest/bin/jest.js'), ...args])).toMatchObject({ code: 0 })
   })
 
   test('the types of the client work with TypeScript 4.9', async () => {
@@ -242,31 +249,15 @@ describe('in a project of CommonJS', () => {
       'main.ts',
       "import { connect } from '@gomq/client'\nexport const offset = async (): Promise<number> => (await (await connect('gomq://x')).publish('a', 1, { qos: 1 })).offset\n",
     )
-    const tsc = [
-      'node_modules/typescript-4/bin/tsc',
-      '--noEmit',
-      '--strict',
-      '--skipDefaultLibCheck',
-      '--target',
-      'es2022',
-      '--types',
-      'node',
-    ]
+    const checks = ['--noEmit', '--strict', '--skipDefaultLibCheck', '--target', 'es2022', '--types', 'node']
     const resolution = ['--module', 'commonjs', '--moduleResolution', 'node']
-    expect(await project.run(process.execPath, [...tsc, ...resolution, 'main.ts'])).toMatchObject({
-      code: 0,
-      stdout: '',
-    })
+    const args = [tool('typescript-4/bin/tsc'), ...checks, ...resolution, 'main.ts']
+    expect(await project.run(process.execPath, args)).toMatchObject({ code: 0, stdout: '' })
   })
 
-  test('an application of NestJS 11, compiled by TypeScript 5, has a traced worker', () =>
-    runNestExample('node_modules/typescript/bin/tsc'))
-})
+  test('an application of NestJS 11 has a traced worker', () => runNestExample(TSC))
 
-describe('in a project of ES modules', () => {
-  beforeAll(() => installAll('module', 12), 300_000)
-
-  test('an application of NestJS 12 has a traced worker', () => runNestExample(TSC))
+  test.runIf(isLong)('TypeScript 5 compiles that application, too', () => runNestExample(tool('typescript/bin/tsc')))
 
   test('gomqctl reaches the installed broker', async () => {
     await using broker = await BrokerProcess.start({
@@ -281,4 +272,10 @@ describe('in a project of ES modules', () => {
     expect(await gomqctl('log', 'verify', broker.dataDirectory, '--live')).toMatchObject({ code: 0, stdout: '' })
     expect(await gomqctl('--topic', 'A/#', 'pub', 'x')).toMatchObject({ code: 64, stdout: '' })
   })
+})
+
+// In a short run, the tests of `packages/nestjs` and the examples of its guide use NestJS 12.
+test.runIf(isLong)('in a project of ES modules, an application of NestJS 12 has a traced worker', async () => {
+  await installAll('module', 12)
+  await runNestExample(TSC)
 })

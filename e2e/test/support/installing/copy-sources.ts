@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
-import { cpSync, existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { copyFileSync, existsSync, mkdirSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
@@ -11,6 +11,7 @@ export function copySources(to: string): void {
     cwd: ROOT,
     encoding: 'utf8',
   })
-  for (const path of list.split('\0'))
-    if (path !== '' && existsSync(join(ROOT, path))) cpSync(join(ROOT, path), join(to, path))
+  const paths = list.split('\0').filter((path) => path !== '' && existsSync(join(ROOT, path)))
+  for (const folder of new Set(paths.map(dirname))) mkdirSync(join(to, folder), { recursive: true })
+  for (const path of paths) copyFileSync(join(ROOT, path), join(to, path))
 }

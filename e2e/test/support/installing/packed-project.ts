@@ -9,6 +9,7 @@ const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 
 /** The compiler of this repository, of the newest major version. */
 export const TSC: string = join(ROOT, 'node_modules/typescript/bin/tsc')
+const PNPM = join(ROOT, 'node_modules/pnpm/bin/pnpm.cjs')
 
 /** The outcome of a process. */
 export interface Finished {
@@ -53,7 +54,8 @@ export function finish(
       if (error !== null && typeof error.code !== 'number') reject(error)
       else resolve({ code: error === null ? 0 : Number(error.code), stdout, stderr })
     })
-    child.stdin?.end(input)
+    // Even an empty write fails if the program has ended already.
+    child.stdin?.end(input === '' ? undefined : input)
   })
 }
 
@@ -96,16 +98,18 @@ export class PackedProject {
   }
 
   /** Installs packages and their dependencies. If tarballs of ours depend on each other, all of them must be given. */
-  async install(packages: readonly string[]): Promise<void> {
-    const flags = ['--no-audit', '--no-fund', '--prefer-offline', '--loglevel=error']
-    const { code, stderr } = await finish(
-      'npm',
-      ['install', ...flags, ...packages],
-      this.directory,
-      '',
-      registryEnvironment(),
-    )
-    if (code !== 0) throw new Error(`npm install failed:\n${stderr}`)
+  install(packages: readonly string[]): Promise<void> {
+    return this.#install('npm', ['install', '--no-audit', '--no-fund', '--loglevel=error', ...packages])
+  }
+
+  /** Installs tools with pnpm, which takes less time than npm. Our own packages are for {@link install}. */
+  installQuickly(packages: readonly string[]): Promise<void> {
+    return this.#install(process.execPath, [PNPM, 'add', '--ignore-scripts', '--reporter=append-only', ...packages])
+  }
+
+  async #install(file: string, args: readonly string[]): Promise<void> {
+    const ran = await finish(file, [...args, '--prefer-offline'], this.directory, '', registryEnvironment())
+    if (ran.code !== 0) throw new Error(`the install failed:\n${ran.stdout}${ran.stderr}`)
   }
 
   read(name: string): string {
