@@ -19,11 +19,12 @@ function collect(name, isTerminal) {
 }
 
 process.on('disconnect', () => process.exit())
-process.on('message', async ({ main, args, input, changes, isTerminal }) => {
+process.on('message', async ({ main, args, input, changes, cwd, isTerminal }) => {
   const [stdout, stderr] = [collect('stdout', isTerminal), collect('stderr', isTerminal)]
   Object.defineProperty(process, 'stdin', { value: Readable.from([input], { objectMode: false }), configurable: true })
   process.env = { ...env, ...changes }
   for (const name of Object.keys(changes)) if (changes[name] === undefined) delete process.env[name]
+  process.chdir(cwd)
   process.argv = [process.execPath, main, ...args]
   process.exitCode = undefined
   await import(`${main}?call=${calls++}`)

@@ -3,7 +3,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { nodeProgram } from '../processes/node-program.js'
 
 const RUNNER = fileURLToPath(new URL('./gomqctl-runner.mjs', import.meta.url))
-/** The main module in gomqctl's bundle. */
+/** The main module of gomqctl, as it is before the build bundles it. */
 const MAIN = fileURLToPath(new URL('../../../../apps/gomqctl/dist/main.js', import.meta.url))
 
 /** Options for running gomqctl, in addition to its arguments. */
@@ -13,6 +13,8 @@ export interface GomqctlOptions {
   /** All of standard input; empty by default. */
   readonly input?: string | Uint8Array
   readonly env?: Readonly<Record<string, string | undefined>>
+  /** The working directory; by default that of the tests. */
+  readonly cwd?: string
   /** Whether standard output and standard error are a terminal. */
   readonly isTerminal?: boolean
 }
@@ -32,7 +34,7 @@ const idle: ChildProcess[] = []
 /** Runs a command line of gomqctl in a process that has run others before, or in a new process if all are busy. */
 export async function runInSeries(
   args: readonly string[],
-  { main = MAIN, input = '', env = {}, isTerminal = false }: GomqctlOptions,
+  { main = MAIN, input = '', env = {}, cwd = process.cwd(), isTerminal = false }: GomqctlOptions,
 ): Promise<GomqctlResult> {
   const child = idle.pop() ?? fork(RUNNER, { serialization: 'advanced', execArgv: [], execPath: nodeProgram() })
   const answer = new Promise<{ code: number; stdout: Uint8Array; stderr: Uint8Array }>((resolve, reject) => {
@@ -44,7 +46,7 @@ export async function runInSeries(
       resolve(outcome as never)
     })
   })
-  child.send({ main: pathToFileURL(main).href, args, input, changes: env, isTerminal })
+  child.send({ main: pathToFileURL(main).href, args, input, changes: env, cwd, isTerminal })
   const { code, stdout, stderr } = await answer
   idle.push(child)
   const bytes = Buffer.from(stdout)

@@ -52,6 +52,7 @@ export class GomqctlProcess {
     const nodeArgs = options.isTerminal === true ? ['--import', TERMINAL] : []
     const child = spawn(nodeProgram(), [...nodeArgs, options.main ?? MAIN, ...args], {
       env: { ...process.env, ...environmentFor(broker), ...options.env },
+      cwd: options.cwd,
       stdio: 'pipe',
     })
     this.#child = child
