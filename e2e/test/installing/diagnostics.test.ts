@@ -16,7 +16,7 @@ const SELDOM = [
 test.concurrent.each([
   ['on a full disk', '2>/dev/full'],
   ['a pipe whose reader stands still', '2> >(exec sleep 60)'],
-  ...(!isLong ? [] : SELDOM),
+  ...(isLong ? SELDOM : []),
 ] as const)('with stderr %s the broker starts, serves, drops lines and stops', async (where, redirection) => {
   await using broker = await BrokerProcess.start({ under: withStderr(redirection) })
   await using mq = await connect(broker.url)

@@ -81,19 +81,20 @@ export function etcdFaults(etcd: EtcdProcess): MachineFault[] {
 }
 
 /**
- * Makes the broker log more than fits into a pipe and the broker's own buffer: 3,000 changes of groups, with one line
- * each.
+ * Makes the broker log more than fits into a pipe and the broker's own buffer: 700 changes of groups, each with more
+ * than 1 KiB of lines because of the long names.
  */
 export async function fillLog({ httpUrl }: BrokerProcess): Promise<void> {
+  const long = (start: string) => start.padEnd(250, 'x')
   const lane = async (_: unknown, i: number) => {
-    for (let maxAttempts = 1; maxAttempts <= 60; maxAttempts++)
+    for (let change = 0; change < 70; change++)
       await fetch(`${httpUrl}/v1/groups`, {
         method: 'PUT',
         headers: { 'content-type': 'application/json' },
-        body: JSON.stringify({ name: `noise-${i}`, filters: ['noise'], maxAttempts }),
+        body: JSON.stringify({ name: long(`noise-${i}`), filters: ['noise'], deadLetterTopic: long(`dead-${change}`) }),
       }).catch(() => undefined)
   }
-  await Promise.all(Array.from({ length: 50 }, lane))
+  await Promise.all(Array.from({ length: 10 }, lane))
 }
 
 /** A process's current limit of file descriptors. */
