@@ -8,7 +8,7 @@ import { CountedFlow } from '../support/loads/counted-flow.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
-const KILLS = !isLong ? 2 : 30
+const KILLS = isLong ? 30 : 2
 
 skipWithoutEtcd()
 

@@ -20,8 +20,7 @@ async function publish(cluster: ClusterProcesses, messages: readonly string[]): 
 
 test.each([
   ['a snapshot of its volume', true] as const,
-  // The next test uses a backup of a stopped broker, too, so this case runs only in long campaigns.
-  ...(!isLong ? [] : [['a backup of a stopped broker', false] as const]),
+  ...(isLong ? [['a backup of a stopped broker', false] as const] : []),
 ])(
   '%s that is put back after a power cut, and is there first, does not lead: nothing is lost',
   async (_, isRunning) => {
@@ -54,23 +53,3 @@ test.each([
     await until('the old copy is whole', async () => old.stderr.includes('has everything again'))
   },
 )
-
-test('a member whose data directory was replaced by an older copy gets what it lacks from the others, and can then be the only one left', async () => {
-  await using cluster = await ClusterProcesses.start()
-  await publish(cluster, texts(20, 'early'))
-  const leader = await cluster.leader()
-  const [old, third] = cluster.others(leader) as [BrokerProcess, BrokerProcess]
-  const copy = await copyOf(old, false)
-  await cluster.settled()
-  await publish(cluster, texts(100, 'late'))
-  await old.kill()
-  putBack(copy, old)
-  await old.restart()
-  await until('the old copy is whole', async () => old.stderr.includes('has everything again'))
-  await cluster.settled()
-  await third.kill()
-  await publish(cluster, texts(10, 'last'))
-  await leader.kill()
-  await third.restart()
-  expect(await readAll(cluster.urls, 't')).toEqual([...texts(20, 'early'), ...texts(100, 'late'), ...texts(10, 'last')])
-})

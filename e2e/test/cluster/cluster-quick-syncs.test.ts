@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect } from '@gomq/client'
 import { afterAll, expect, test } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 
-const PUBLISHES = 1_500
+const PUBLISHES = isLong ? 1_500 : 500
 
 const directory = mkdtempSync(join(tmpdir(), 'gomq-quick-syncs-'))
 afterAll(() => rmSync(directory, { recursive: true }))

@@ -6,12 +6,17 @@ import { expect, test } from 'vitest'
 import { readAll } from '../support/clients/read-all.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses, nextLeader, statusOf } from '../support/processes/cluster-processes.js'
-import { EtcdProcess, etcdMissing } from '../support/processes/etcd-process.js'
+import { EtcdProcess, skipUnlessCampaign } from '../support/processes/etcd-process.js'
+
+const CONSUMERS_CONTINUE =
+  'connected consumers get all new messages after --recover-at has named a copy without the end of the log'
+
+// In a short run, the tests of `packages/cluster` cover the other cases.
+skipUnlessCampaign([CONSUMERS_CONTINUE])
 
 const numbers = (count: number) => Array.from({ length: count }, (_, i) => `${i}`)
 
-test('a cluster whose etcd was wiped continues from the copy that --recover-at names, with every acknowledged message', async (context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
+test('a cluster whose etcd was wiped continues from the copy that --recover-at names, with every acknowledged message', async () => {
   await using cluster = await ClusterProcesses.start()
   await using mq = await connect(cluster.urls)
   for (const number of numbers(50)) await mq.publish('t', number)
@@ -37,8 +42,7 @@ test('a cluster whose etcd was wiped continues from the copy that --recover-at n
   expect(first!.stderr).toContain('--recover-at was not needed')
 })
 
-test('connected consumers get all new messages after --recover-at has named a copy without the end of the log', async (context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
+test(CONSUMERS_CONTINUE, async () => {
   await using cluster = await ClusterProcesses.start()
   await using mq = await connect(cluster.urls, { clientId: 'consumer' })
   const missed: number[] = []
@@ -94,8 +98,7 @@ test('connected consumers get all new messages after --recover-at has named a co
   await expect.poll(() => got['live']?.slice(-5), { timeout: 20_000 }).toEqual(more.values)
 }, 240_000)
 
-test('a broker with a new name can replace one that is gone for good', async (context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
+test('a broker with a new name can replace one that is gone for good', async () => {
   await using cluster = await ClusterProcesses.start()
   await using mq = await connect(cluster.urls)
   for (const number of numbers(50)) await mq.publish('t', number)
@@ -125,16 +128,10 @@ test('a broker with a new name can replace one that is gone for good', async (co
   // The new broker counts as a replica: publishes continue when a second old broker is gone.
   await (await cluster.leader()).kill()
   await mq.publish('t', '50')
-  expect(await readAll(await servingUrl([...cluster.brokers, spare]), 't')).toEqual(numbers(51))
+  expect(await readAll((await nextLeader([...cluster.brokers, spare])).url, 't')).toEqual(numbers(51))
 })
 
-async function servingUrl(brokers: readonly BrokerProcess[]): Promise<string> {
-  for (const broker of brokers) if ((await statusOf(broker))?.role === 'leader') return broker.url
-  throw new Error('nobody leads')
-}
-
-test('a cluster can start with the messages of a single broker', async (context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
+test('a cluster can start with the messages of a single broker', async () => {
   await using etcd = await EtcdProcess.start()
   const argsOf = async (id: string) => {
     const ports = [await freePort(), await freePort(), await freePort()]

@@ -54,7 +54,9 @@ export async function produce(
     readonly gate?: Gate
     /** How many publishes may wait for their ack. With 1, each is awaited. */
     readonly window?: number
-    /** Pause after each 64 messages. */
+    /** How many messages follow each other without a pause. */
+    readonly burst?: number
+    /** Pause after each burst. */
     readonly restMs?: number
     /** Timeout of one publish. */
     readonly timeoutMs?: number
@@ -66,6 +68,7 @@ export async function produce(
     compression = 'none',
     gate = new Gate(),
     window = WINDOW,
+    burst = 64,
     restMs = 0,
     timeoutMs = 60_000,
     onRejected,
@@ -85,7 +88,7 @@ export async function produce(
       .finally(() => waiting.delete(settled))
     waiting.add(settled)
     if (waiting.size >= window) await Promise.race(waiting)
-    else if (sequence % 64 === 0) await delay(restMs)
+    else if (sequence % burst === 0) await delay(restMs)
     if (gate.isClosed) await gate.pass(stop)
   }
   await Promise.all(waiting)

@@ -7,6 +7,7 @@ import { AckGaps } from '../audits/ack-gaps.js'
 import { Deliveries, ONCE_IN_ORDER } from '../audits/deliveries.js'
 import { NOTHING_WRONG } from '../audits/ledger.js'
 import { compareLogs } from '../audits/member-logs.js'
+import { isLong } from '../campaign.js'
 import { readAll } from '../clients/read-all.js'
 import { ClusterNetwork } from '../faults/cluster-network.js'
 import { type ClusterOptions, ClusterProcesses } from '../processes/cluster-processes.js'
@@ -17,6 +18,8 @@ const PRODUCERS = 3
  * Pauses that keep the load below what the machine can do, so that the test measures the faults and not the scheduler.
  */
 const REST_MS = 60
+/** Messages of a producer between two pauses. The short run needs batches in flight, not many messages in each. */
+const BURST = isLong ? 64 : 8
 
 /** What the faults of a test can use. */
 export interface Surviving {
@@ -56,6 +59,7 @@ export async function survive(
   const rejections = new Set<string>()
   const producers = Array.from({ length: PRODUCERS }, (_, i) =>
     produce(cluster.urls, `p${i}`, qos, gaps, stop.signal, {
+      burst: BURST,
       restMs: REST_MS,
       onRejected: (error) => void rejections.add(String(error)),
     }),
