@@ -1,5 +1,5 @@
 import { FEATURE_LEVEL_MAX } from '@gomq/protocol'
-import { describe, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { isLong } from '../support/campaign.js'
 import { type Surviving, survive } from '../support/loads/survival.js'
 import { BROKER_MAIN } from '../support/processes/broker-process.js'
@@ -17,33 +17,32 @@ async function bringTo(main: string, { cluster, gaps }: Surviving): Promise<void
   }
 }
 
-/** Tests with both kinds of QoS take long, so in a short run each release has one. */
-const qosOf = (version: string) => (!isLong ? [RELEASED.indexOf(version) % 2 === 0 ? 1 : 2] : [1, 2])
+/**
+ * The release that a cluster starts with, the one that it goes back to, and the QoS of the load. A short run has one
+ * case with the newest and the oldest release.
+ */
+const CASES = isLong
+  ? RELEASED.flatMap((version) => ([1, 2] as const).map((qos) => [version, version, qos] as const))
+  : [[RELEASED.at(-1)!, RELEASED[0]!, 2] as const]
 
-describe.each(RELEASED)('a cluster of release %s', (version) => {
-  skipWithoutEtcd()
+skipWithoutEtcd()
 
-  test.each(qosOf(version) as (1 | 2)[])(
-    'can be upgraded broker by broker and downgraded again under load of QoS %i',
-    async (qos) => {
-      using release = new Release(version)
-      const gaps = await survive(
-        `upgrade from ${version}`,
-        { qos, cluster: { main: release.broker } },
-        async (surviving) => {
-          const { cluster, note } = surviving
-          const levels = async () =>
-            (await statusOf(await cluster.leader()))?.brokers.map((broker) => broker.featureLevelMax)
-          const before = await levels()
-          await bringTo(BROKER_MAIN, surviving)
-          expect(await levels(), 'all are of today').toEqual([FEATURE_LEVEL_MAX, FEATURE_LEVEL_MAX, FEATURE_LEVEL_MAX])
-          note(`upgraded after ${surviving.gaps.count('acked')} acked`)
-          await bringTo(release.broker, surviving)
-          expect(await levels(), 'all are of the release again').toEqual(before)
-        },
-      )
-      expect(gaps.count('refused') + gaps.count('unknown'), 'no publish failed').toBe(0)
-    },
-    240_000,
-  )
-})
+test.each(CASES)(
+  'a cluster of release %s can be upgraded broker by broker, and downgraded to %s, under load of QoS %i',
+  async (from, to, qos) => {
+    using first = new Release(from)
+    using last = new Release(to)
+    const gaps = await survive(`upgrade from ${from}`, { qos, cluster: { main: first.broker } }, async (surviving) => {
+      const { cluster, note } = surviving
+      const levels = async () => (await statusOf(await cluster.leader()))?.brokers.map((each) => each.featureLevelMax)
+      // The oldest release reports no feature level.
+      const levelsOfLast = to === from ? await levels() : Array(3).fill(undefined)
+      await bringTo(BROKER_MAIN, surviving)
+      expect(await levels(), 'all are of today').toEqual(Array(3).fill(FEATURE_LEVEL_MAX))
+      note(`upgraded after ${surviving.gaps.count('acked')} acked`)
+      await bringTo(last.broker, surviving)
+      expect(await levels(), 'all are of the release').toEqual(levelsOfLast)
+    })
+    expect(gaps.count('refused') + gaps.count('unknown'), 'no publish failed').toBe(0)
+  },
+)

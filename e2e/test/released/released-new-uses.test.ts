@@ -21,7 +21,8 @@ async function log(...args: string[]): Promise<string> {
   return stdout
 }
 
-test.each(RELEASED)(
+// Most is new to the oldest release. `released-data.test.ts` continues these uses in a directory of the later ones.
+test.each(isLong ? RELEASED : RELEASED.slice(0, 1))(
   'a data directory of release %s accepts groups, transactions, MQTT sessions and users, and can be backed up and restored with them',
   async (version) => {
     const folder = temporaryDirectory()

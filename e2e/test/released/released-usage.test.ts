@@ -5,6 +5,7 @@ import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { ACCEPTED_DIFFERENCES } from '../../releases/accepted-differences.js'
+import { isLong } from '../support/campaign.js'
 import { acceptedNames, isAccepted } from '../support/released/accepted-differences.js'
 import { RELEASED, unpack } from '../support/released/release.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
@@ -18,8 +19,8 @@ const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 const OLD_TESTS: Readonly<Record<string, readonly string[]>> = {
   '0.1.0': ['gomqctl-connection', 'gomqctl-terminal'],
   '0.2.0': [
-    ...['doc-examples', 'durable-subscription', 'equal-ids', 'late-connect', 'reconnects', 'take-over'],
-    ...['gomqctl-connection', 'gomqctl-contexts', 'gomqctl-quick-start', 'gomqctl-repetition', 'gomqctl-terminal'],
+    ...['doc-examples', 'durable-subscription', 'late-connect'],
+    ...['gomqctl-connection', 'gomqctl-contexts', 'gomqctl-quick-start', 'gomqctl-terminal'],
   ],
 }
 
@@ -35,9 +36,6 @@ const LONG_TESTS = [
   ...['kill-nine', 'late-connect', 'ledger', 'mqtt', 'reconnects', 'restored-log', 'retention', 'slow-consumer'],
   ...['slow-links', 'stop-signals', 'take-over', 'tls', 'users', 'values', 'wills'],
 ]
-
-/** Whether all old tests run. Those of accepted differences must then fail. */
-const isLong = process.env['GOMQ_LONG'] !== undefined
 
 /**
  * The old tests use these files of today in place of their own: they start gomqctl faster, and follow the environment
@@ -90,6 +88,7 @@ test.each(RELEASED)(
     const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs')
     const args = ['run', '--root', folder, '--reporter=json', '--outputFile=report.json']
     const accepted = acceptedNames(version).map((name) => name.replace(/\W/g, '\\$&'))
+    // A long run includes the tests of accepted differences, which must then fail.
     if (!isLong) args.push(`--testNamePattern=^(?!.*((${accepted.join('|')})$|${OTHER_PAGES}))`)
     const names = OLD_TESTS[version]
     expect(names, `the names of the old tests of release ${version} stand above`).toBeDefined()
