@@ -12,11 +12,6 @@ import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { EtcdProcess, etcdMissing } from '../support/processes/etcd-process.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
-function directory(): string {
-  const made = temporaryDirectory()
-  return made
-}
-
 /** Starts an etcd whose user root has this password. */
 async function etcdWith(password: string): Promise<EtcdProcess> {
   const etcd = await EtcdProcess.start()
@@ -34,7 +29,7 @@ const commandLineOf = (pid: number) => readFileSync(`/proc/${pid}/cmdline`, 'utf
 
 test('no secret that was used appears in logs, errors, metrics, answers, the list of processes or reports of Node.js', async (context) => {
   if (etcdMissing !== undefined) context.skip(etcdMissing)
-  const files = directory()
+  const files = temporaryDirectory()
   using authority = new CertificateAuthority()
   const { cert, key } = authority.issue('broker')
   const [ofCluster, ofEtcd, ofAdmin, ofAnn, mistyped] = [

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { isLong } from '../support/campaign.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
-const UNREAD = !isLong ? 400_000 : 1_000_000
+const UNREAD = isLong ? 1_000_000 : 400_000
 /** After this many messages, all of the broker's caches are full. */
 const WARM_UP = 300_000
 const VALUE_BYTES = 500

@@ -13,11 +13,6 @@ const NOBODY = { tcp: '127.0.0.1:1' }
 const log = (args: readonly string[], options?: GomqctlOptions): Promise<GomqctlResult> =>
   gomqctl(NOBODY, ['log', ...args], options)
 
-function newDirectory(): string {
-  const directory = temporaryDirectory()
-  return directory
-}
-
 /** Changes one byte of the message's value in the log's only segment. */
 function damageMessage(directory: string, value: string): void {
   const file = join(directory, 'log', readdirSync(join(directory, 'log')).find((name) => name.endsWith('.log'))!)
@@ -31,7 +26,7 @@ const offsetsOf = ({ stdout }: GomqctlResult) => stdout.split('\n').flatMap((lin
 test('a backup taken beside a running broker can be restored, and a broker starts on it with every message', async () => {
   await using broker = await BrokerProcess.start()
   for (const topic of ['a', 'b']) await gomqctl(broker, ['-t', topic, '-q', '1', 'pub', '--each', 'one', 'two'])
-  const folder = newDirectory()
+  const folder = temporaryDirectory()
   const backup = join(folder, 'backup')
   const made = await log(['backup', broker.dataDirectory, backup, '--verify', '--json'])
   expect(made).toMatchObject({ code: 0, stderr: expect.stringContaining('read again') })
@@ -87,7 +82,7 @@ test('verify names damage, repair removes only what is damaged, and the broker s
     { isDamaged: true, records: 3 },
   ])
   await expect(broker.restart()).rejects.toThrow(`gomqctl log repair ${broker.dataDirectory}`)
-  expect(await log(['backup', broker.dataDirectory, join(newDirectory(), 'x')])).toMatchObject({ code: 65 })
+  expect(await log(['backup', broker.dataDirectory, join(temporaryDirectory(), 'x')])).toMatchObject({ code: 65 })
 
   const dumped = await log(['dump', broker.dataDirectory])
   expect([dumped.code, offsetsOf(dumped)]).toEqual([65, ['1', '3']])
@@ -135,7 +130,7 @@ test('a dump shows messages, batches and control records, all or a part of them'
 })
 
 test('a wrong directory and a file that the system refuses end with a message and no stack trace', async () => {
-  const folder = newDirectory()
+  const folder = temporaryDirectory()
   expect(await log(['verify', join(folder, 'none')])).toMatchObject({
     code: 64,
     stderr: expect.not.stringMatching(/^ +at /m),
@@ -163,7 +158,7 @@ test('messages exported from a backup by time can be imported elsewhere with the
   const end = Date.now() + 1
   await delay(50)
   await mq.publish('a', 'too late')
-  const folder = newDirectory()
+  const folder = temporaryDirectory()
   const [backup, file] = [join(folder, 'backup'), join(folder, 'a.jsonl')]
   expect(await log(['backup', broker.dataDirectory, backup])).toMatchObject({ code: 0 })
   const exported = await log(['export', backup, '-t', 'a', '--to', new Date(end).toISOString()])

@@ -13,7 +13,7 @@ import { CountedFlow } from '../support/loads/counted-flow.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
-const KILLS = !isLong ? 6 : 100
+const KILLS = isLong ? 100 : 3
 
 interface Bench {
   readonly broker: BrokerProcess

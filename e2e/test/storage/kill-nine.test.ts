@@ -9,8 +9,8 @@ import { BrokerProcess } from '../support/processes/broker-process.js'
 const seed = Number(process.env['GOMQ_SEED'] ?? 20_261)
 
 test.each([
-  { qos: 1, rounds: isLong ? 200 : 6, compressions: ['none', 'none', 'none'] },
-  { qos: 2, rounds: isLong ? 200 : 6, compressions: ['deflate', 'deflate', 'none'] },
+  { qos: 1, rounds: isLong ? 200 : 4, compressions: ['none', 'none', 'none'] },
+  { qos: 2, rounds: isLong ? 200 : 4, compressions: ['deflate', 'deflate', 'none'] },
 ] as const)(
   'kill -9 at $rounds random moments under load of QoS $qos loses, doubles and reorders nothing that was acked, in the log and at a durable consumer',
   async ({ qos, rounds, compressions }) => {

@@ -9,7 +9,7 @@ import { readAll } from '../support/clients/read-all.js'
 import { produce } from '../support/loads/killed-load.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
-const ROUNDS = !isLong ? 1 : 30
+const ROUNDS = isLong ? 30 : 1
 const MESSAGES = 20
 /** A broker on another machine cannot see the process, so it watches the claim on the directory for this long. */
 const STANDS_STILL_MS = 4_000
