@@ -42,11 +42,20 @@ const withoutExtraCertificates = {
 const LONGEST = [
   'packed-install',
   'git-install',
-  'cluster-recovery',
+  'released-usage',
+  'gomqctl-bench',
+  'cluster-tls',
   'doc-examples',
-  'released-data',
+  'released-gomqctl',
+  'released-cluster',
   'fresh-clone',
+  'cluster-failover',
+  'cluster-recovery',
+  'retention',
+  'machine-faults',
+  'released-data',
   'gomqctl-reference',
+  'restored-log',
 ]
 
 /** Sorts as Vitest does, which guesses by size how long a file takes, but puts the {@link LONGEST} first. */

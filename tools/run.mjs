@@ -4,7 +4,7 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { constants, tmpdir } from 'node:os'
+import { constants, getPriority, setPriority, tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { become } from './become.mjs'
@@ -179,6 +179,8 @@ async function check() {
  */
 async function testAll() {
   const rows = [startTests('unit', '12000-16000'), startTests('e2e', '16000-32000')]
+  // The unit tests yield to the e2e tests, which would otherwise end last and leave a core idle while they wait.
+  if (rows[0].pid !== undefined) setPriority(rows[0].pid, Math.min(getPriority() + 2, constants.priority.PRIORITY_LOW))
   const results = []
   for (const { show, ended } of rows) {
     show()
@@ -206,7 +208,7 @@ function startHeld(tool, toolArgs, moreEnv = {}) {
     for (const chunk of held ?? []) process.stdout.write(chunk)
     held = undefined
   }
-  return { show, ended: endOf(child) }
+  return { pid: child.pid, show, ended: endOf(child) }
 }
 
 function endOf(child) {
