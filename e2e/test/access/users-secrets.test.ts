@@ -12,18 +12,6 @@ import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { EtcdProcess, etcdMissing } from '../support/processes/etcd-process.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
-/** Starts an etcd whose user root has this password. */
-async function etcdWith(password: string): Promise<EtcdProcess> {
-  const etcd = await EtcdProcess.start()
-  const ask = async (path: string, body: object) =>
-    expect((await fetch(`${etcd.url}/v3/auth/${path}`, { method: 'POST', body: JSON.stringify(body) })).ok).toBe(true)
-  await ask('user/add', { name: 'root', password })
-  await ask('role/add', { name: 'root' })
-  await ask('user/grant', { user: 'root', role: 'root' })
-  await ask('enable', {})
-  return etcd
-}
-
 /** The command line of a process, as other users of the machine see it. */
 const commandLineOf = (pid: number) => readFileSync(`/proc/${pid}/cmdline`, 'utf8')
 
@@ -39,7 +27,8 @@ test('no secret that was used appears in logs, errors, metrics, answers, the lis
     's3cret-4',
     's3cret-5',
   ] as const
-  await using etcd = await etcdWith(ofEtcd)
+  await using etcd = await EtcdProcess.start()
+  await etcd.requireUser(ofEtcd)
   await using cluster = await ClusterProcesses.start({
     args: [
       ...['--etcd', etcd.url, '--etcd-user', 'root', '--log-level', 'trace'],

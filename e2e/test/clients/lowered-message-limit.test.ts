@@ -1,24 +1,21 @@
 import { connect } from '@gomq/client'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { beforeAll, describe, expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { readAll } from '../support/clients/read-all.js'
-import { BrokerProcess } from '../support/processes/broker-process.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
 
 const LARGE = 'x'.repeat(3_000_000)
 /** Many messages in each batch, so that a batch is far larger than the lowered limit. */
 const MANY = Array.from({ length: 2_000 }, (_, i) => `${i} ${'y'.repeat(90)}`)
 
-let broker: BrokerProcess
+const broker = sharedBroker()
 
 beforeAll(async () => {
-  broker = await BrokerProcess.start()
   await using mq = await connect(broker.url)
   await mq.publish('large', LARGE, { retain: true })
   await mq.publishAll('many', MANY)
   await broker.restart({ args: ['--message-bytes-max', '1KiB'] })
 }, 60_000)
-
-afterAll(() => broker[Symbol.asyncDispose]())
 
 describe('a broker whose message limit is now lower than the size of stored batches', () => {
   test('delivers them to clients without closing a connection', async () => {

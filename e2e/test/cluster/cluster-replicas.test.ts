@@ -2,14 +2,15 @@ import { expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { survive } from '../support/loads/survival.js'
 import type { BrokerProcess } from '../support/processes/broker-process.js'
-import { etcdMissing } from '../support/processes/etcd-process.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
 /** Changes the number of replicas through this broker. */
 const resize = (broker: BrokerProcess, replicas: number) =>
   gomqctl(broker, ['--http', broker.httpUrl, 'cluster', 'set', '--replicas', String(replicas)])
 
-test('the number of replicas can rise and fall under load, and the cluster then survives as many losses as the new number allows', async (context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
+skipWithoutEtcd()
+
+test('the number of replicas can rise and fall under load, and the cluster then survives as many losses as the new number allows', async () => {
   await survive('replicas 1, 3, 1', { qos: 1, cluster: { replicas: 1 } }, async ({ cluster, gaps }) => {
     const leader = await cluster.leader()
     const [one, two] = cluster.others(leader) as [BrokerProcess, BrokerProcess]

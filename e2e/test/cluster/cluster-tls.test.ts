@@ -37,12 +37,7 @@ async function strictEtcd(authority: CertificateAuthority): Promise<{ etcd: Etcd
   const url = `https://127.0.0.1:${await freePort()}`
   const files = ['--cert-file', server.cert, '--key-file', server.key, '--trusted-ca-file', authority.ca]
   const etcd = await EtcdProcess.start([...files, '--client-cert-auth', '--auth-token-ttl', '2'], [url])
-  const ask = async (path: string, body: object) =>
-    expect((await fetch(`${etcd.url}/v3/auth/${path}`, { method: 'POST', body: JSON.stringify(body) })).ok).toBe(true)
-  await ask('user/add', { name: 'root', password: 'secret of etcd' })
-  await ask('role/add', { name: 'root' })
-  await ask('user/grant', { user: 'root', role: 'root' })
-  await ask('enable', {})
+  await etcd.requireUser('secret of etcd')
   const asked = ['--etcd-ca', authority.ca, '--etcd-cert', client.cert, '--etcd-key', client.key]
   return { etcd, args: ['--etcd', url, ...asked, '--etcd-user', 'root', '--etcd-password', 'secret of etcd'] }
 }

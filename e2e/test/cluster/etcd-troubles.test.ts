@@ -7,22 +7,22 @@ import { EtcdCoordinator } from '@gomq/cluster/node'
 import { freePort } from '@gomq/test-support'
 import { expect, test, vi } from 'vitest'
 import { BrokerProcess } from '../support/processes/broker-process.js'
-import { EtcdProcess, etcdMissing } from '../support/processes/etcd-process.js'
+import { EtcdProcess, skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
 const MIB = 2 ** 20
 const LEASE_MS = 4_000
 const LONGER_THAN_LEASE_MS = LEASE_MS + 1_000
 
-test('a broker ignores a web proxy in its environment when it connects to etcd', async (context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
+skipWithoutEtcd()
+
+test('a broker ignores a web proxy in its environment when it connects to etcd', async () => {
   await using etcd = await EtcdProcess.start()
   const nowhere = 'http://127.0.0.1:1'
   await using broker = await startMember(etcd, { http_proxy: nowhere, https_proxy: nowhere })
   await expect.poll(() => clusterOf(broker), { timeout: 20_000 }).toMatchObject({ role: 'leader', trouble: null })
 })
 
-test('when the database of etcd is full, the operator learns it and what to do, and the broker joins when there is room again', async (context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
+test('when the database of etcd is full, the operator learns it and what to do, and the broker joins when there is room again', async () => {
   await using etcd = await EtcdProcess.start(['--quota-backend-bytes', String(4 * MIB)])
   const value = Buffer.alloc(MIB).toString('base64')
   for (let i = 0, isFull = false; !isFull && i < 20; i++)
@@ -41,13 +41,9 @@ test('when the database of etcd is full, the operator learns it and what to do, 
   expect(broker.stderr).toContain('etcd does again what the broker asks for')
 })
 
-test('when etcd requires a user, the operator learns it', async (context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
+test('when etcd requires a user, the operator learns it', async () => {
   await using etcd = await EtcdProcess.start()
-  await ask(etcd, 'auth/user/add', { name: 'root', password: 'secret' })
-  await ask(etcd, 'auth/role/add', { name: 'root' })
-  await ask(etcd, 'auth/user/grant', { user: 'root', role: 'root' })
-  expect((await ask(etcd, 'auth/enable', {})).ok).toBe(true)
+  await etcd.requireUser('secret')
   await using broker = await startMember(etcd)
   await expect
     .poll(async () => (await clusterOf(broker)).trouble, { timeout: 20_000 })
@@ -56,7 +52,6 @@ test('when etcd requires a user, the operator learns it', async (context) => {
 
 // The next two tests mostly wait, so they run concurrently.
 test.concurrent('a leader signs in to etcd again and continues to lead when authentication is turned on and when users are added, with JWTs', async (context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
   const directory = mkdtempSync(join(tmpdir(), 'gomq-jwt-'))
   context.onTestFinished(() => rmSync(directory, { recursive: true }))
   const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
@@ -68,10 +63,7 @@ test.concurrent('a leader signs in to etcd again and continues to lead when auth
   await using broker = await startMember(etcd, { GOMQ_ETCD_USER: 'root', GOMQ_ETCD_PASSWORD: 'secret' })
   const leads = { role: 'leader', epoch: 1, trouble: null }
   await context.expect.poll(() => clusterOf(broker), { timeout: 20_000 }).toMatchObject(leads)
-  await ask(etcd, 'auth/user/add', { name: 'root', password: 'secret' })
-  await ask(etcd, 'auth/role/add', { name: 'root' })
-  await ask(etcd, 'auth/user/grant', { user: 'root', role: 'root' })
-  expect((await ask(etcd, 'auth/enable', {})).ok).toBe(true)
+  await etcd.requireUser('secret')
   await delay(LONGER_THAN_LEASE_MS)
   expect(await clusterOf(broker)).toMatchObject(leads)
   const { token } = (await (await ask(etcd, 'auth/authenticate', { name: 'root', password: 'secret' })).json()) as {
@@ -82,8 +74,7 @@ test.concurrent('a leader signs in to etcd again and continues to lead when auth
   expect(await clusterOf(broker)).toMatchObject(leads)
 })
 
-test.concurrent('etcd accepts the pings on a connection that is otherwise silent', async (context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
+test.concurrent('etcd accepts the pings on a connection that is otherwise silent', async () => {
   await using etcd = await EtcdProcess.start()
   // The gRPC library reports refused pings here.
   const complaints = vi.spyOn(console, 'error')

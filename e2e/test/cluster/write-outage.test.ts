@@ -4,15 +4,16 @@ import { expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import type { BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
-import { etcdMissing } from '../support/processes/etcd-process.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
 const TAKEN = { ready: 200, publishes: undefined, metric: '0' }
 /** The broker logs an outage only when it lasts longer than an election. */
 const WITHIN = { timeout: 20_000 }
 const WAITING = { ready: 503, publishes: 'waiting', metric: '1' }
 
-test('while nothing commits, a broker says so and why in its log, HTTP answers and metrics, and a member is ready when it is in sync', async (context) => {
-  if (etcdMissing !== undefined) context.skip(etcdMissing)
+skipWithoutEtcd()
+
+test('while nothing commits, a broker says so and why in its log, HTTP answers and metrics, and a member is ready when it is in sync', async () => {
   await using cluster = await ClusterProcesses.start()
   const leader = await cluster.leader()
   const [one, two] = cluster.others(leader)

@@ -1,9 +1,10 @@
 import { connect } from '@gomq/client'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { GomqctlProcess, gomqctl } from '../support/clients/gomqctl.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { etcdMissing } from '../support/processes/etcd-process.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
 
 /** The parts of a report that the tests check. */
 interface Report {
@@ -26,13 +27,7 @@ interface Report {
   readonly failure: { readonly code: string } | null
 }
 
-let broker: BrokerProcess
-
-beforeAll(async () => {
-  broker = await BrokerProcess.start()
-})
-
-afterAll(() => broker[Symbol.asyncDispose]())
+const broker = sharedBroker()
 
 const words = (line: string) => line.split(' ')
 const reportOf = (stdout: string) => JSON.parse(stdout) as Report

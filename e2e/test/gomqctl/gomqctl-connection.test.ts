@@ -1,17 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { gomqctl, startSub } from '../support/clients/gomqctl.js'
-import { BrokerProcess } from '../support/processes/broker-process.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
 
-let broker: BrokerProcess
-
-beforeAll(async () => {
-  broker = await BrokerProcess.start()
-})
-
-afterAll(() => broker[Symbol.asyncDispose]())
+const broker = sharedBroker()
 
 const words = (line: string) => line.split(' ').filter((word) => word !== '')
 

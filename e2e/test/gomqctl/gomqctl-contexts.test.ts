@@ -3,20 +3,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
-import { BrokerProcess } from '../support/processes/broker-process.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
 
-let broker: BrokerProcess
+const broker = sharedBroker()
 let configHome: string
 
 beforeAll(async () => {
-  broker = await BrokerProcess.start()
   configHome = mkdtempSync(join(tmpdir(), 'gomqctl-'))
 })
 
-afterAll(async () => {
-  rmSync(configHome, { recursive: true })
-  await broker[Symbol.asyncDispose]()
-})
+afterAll(() => void rmSync(configHome, { recursive: true }))
 
 /** Runs without an address in the environment, so that gomqctl takes the address of the context. */
 const ask = (...args: string[]) =>

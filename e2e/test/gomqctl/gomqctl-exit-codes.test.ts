@@ -2,22 +2,18 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { GomqctlProcess, gomqctlProcess as gomqctl } from '../support/clients/gomqctl.js'
-import { BrokerProcess } from '../support/processes/broker-process.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
 
-let broker: BrokerProcess
+const broker = sharedBroker()
 let http: Server
 
 beforeAll(async () => {
-  broker = await BrokerProcess.start()
   http = createServer((_request, response) => response.end('no broker'))
   await new Promise<void>((resolve) => http.listen(0, '127.0.0.1', resolve))
   await gomqctl(broker, ['-t', 'A', '-q', '1', 'pub', '--lines'], { input: 'x\n'.repeat(50_000) })
 })
 
-afterAll(async () => {
-  http.close()
-  await broker[Symbol.asyncDispose]()
-})
+afterAll(() => void http.close())
 
 const words = (line: string) => line.split(' ').filter((word) => word !== '')
 

@@ -1,14 +1,9 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { GomqctlProcess, gomqctl } from '../support/clients/gomqctl.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
 
-let broker: BrokerProcess
-
-beforeAll(async () => {
-  broker = await BrokerProcess.start()
-})
-
-afterAll(() => broker[Symbol.asyncDispose]())
+const broker = sharedBroker()
 
 const numbers = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => `${from + i}\n`).join('')
 

@@ -1,11 +1,11 @@
 import { type AddressInfo, createServer } from 'node:net'
 import { connect } from '@gomq/client'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import type { GomqctlOptions } from '../support/clients/gomqctl-series.js'
-import { BrokerProcess } from '../support/processes/broker-process.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
 
-let broker: BrokerProcess
+const broker = sharedBroker()
 
 const ask = (args: readonly string[], options: GomqctlOptions = {}) =>
   gomqctl(broker, args, { ...options, env: { GOMQ_HTTP: broker.httpUrl } })
@@ -20,15 +20,12 @@ async function freeAddress(): Promise<string> {
 }
 
 beforeAll(async () => {
-  broker = await BrokerProcess.start()
   await using mq = await connect(broker.url)
   const topics = Array.from({ length: 2345 }, (_, i) => `t/${String(i).padStart(4, '0')}`)
   await Promise.all(topics.map((topic) => mq.publish(topic, 'x', { retain: true })))
   await ask(['-t', 't/#', '--client-id', 'reader', 'sub', '--name', 'jobs', '-W', '100ms'])
   await ask(['-t', 't/1', '-q', '1', 'pub', 'x'])
 })
-
-afterAll(() => broker[Symbol.asyncDispose]())
 
 test('topics prints all pages of the list, each topic once', async () => {
   const { code, stdout } = await ask(['topics', '--json'])

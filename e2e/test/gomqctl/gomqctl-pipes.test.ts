@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
-import { BrokerProcess } from '../support/processes/broker-process.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
 
 const MAIN = fileURLToPath(new URL('../../../apps/gomqctl/bin/gomqctl.js', import.meta.url))
 /**
@@ -11,14 +11,11 @@ const MAIN = fileURLToPath(new URL('../../../apps/gomqctl/bin/gomqctl.js', impor
  */
 const PIPELINE_TIMEOUT_MS = 30_000
 
-let broker: BrokerProcess
+const broker = sharedBroker()
 
 beforeAll(async () => {
-  broker = await BrokerProcess.start()
   await gomqctl(broker, ['-t', 'quiet', '-q', '1', 'pub', '--each', 'one', 'two'])
 })
-
-afterAll(() => broker[Symbol.asyncDispose]())
 
 /** Runs a shell pipeline, with `gomqctl` as the built program. Returns its output, and rejects if it does not end. */
 async function pipeline(line: string): Promise<string> {

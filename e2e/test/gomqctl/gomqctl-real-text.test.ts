@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
-import { BrokerProcess } from '../support/processes/broker-process.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
 
 const modules = new URL('../../../node_modules/.pnpm/', import.meta.url)
 
@@ -17,13 +17,7 @@ function realText(): Buffer {
   throw new Error(`there is no lib.dom.d.ts below ${fileURLToPath(modules)}`)
 }
 
-let broker: BrokerProcess
-
-beforeAll(async () => {
-  broker = await BrokerProcess.start()
-})
-
-afterAll(() => broker[Symbol.asyncDispose]())
+const broker = sharedBroker()
 
 describe('a text of tens of thousands of lines', () => {
   const text = realText()

@@ -1,14 +1,8 @@
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { GomqctlProcess, gomqctl } from '../support/clients/gomqctl.js'
-import { BrokerProcess } from '../support/processes/broker-process.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
 
-let broker: BrokerProcess
-
-beforeAll(async () => {
-  broker = await BrokerProcess.start()
-})
-
-afterAll(() => broker[Symbol.asyncDispose]())
+const broker = sharedBroker()
 
 const stored = async (topic: string) => (await gomqctl(broker, ['-t', topic, 'list', '--json'])).stdout.trimEnd()
 

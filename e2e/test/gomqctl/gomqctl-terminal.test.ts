@@ -1,15 +1,12 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { beforeAll, describe, expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
-import { BrokerProcess } from '../support/processes/broker-process.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
 
-let broker: BrokerProcess
+const broker = sharedBroker()
 
 beforeAll(async () => {
-  broker = await BrokerProcess.start()
   await gomqctl(broker, ['-t', 'A/x', '-q', '1', '-k', 'c42', 'pub', '--each', '\u001b[31mred\u0007', 'y'.repeat(500)])
 })
-
-afterAll(() => broker[Symbol.asyncDispose]())
 
 const onTerminal = (...args: string[]) => gomqctl(broker, args, { isTerminal: true })
 

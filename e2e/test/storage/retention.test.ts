@@ -1,16 +1,16 @@
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { cleaningReport, logStartOf, putPolicy, segmentNames } from '../support/audits/cleaning-report.js'
 import { floorOf, type Reading, StoredTruth } from '../support/audits/stored-truth.js'
 import { isLong } from '../support/campaign.js'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { readAll, readMessages } from '../support/clients/read-all.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 import { until } from '../support/until.js'
 
 const seed = Number(process.env['GOMQ_SEED'] ?? 20_264)
@@ -334,10 +334,4 @@ function flip(dataDirectory: string, snapshot: string): void {
   const bytes = readFileSync(path)
   bytes[Math.floor(bytes.byteLength / 2)]! ^= 1
   writeFileSync(path, bytes)
-}
-
-function temporaryDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'gomq-retention-'))
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
-  return directory
 }

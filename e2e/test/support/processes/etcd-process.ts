@@ -94,6 +94,19 @@ export class EtcdProcess {
     throw new Error('etcd does not come up')
   }
 
+  /** Turns authentication on, with the user root. */
+  async requireUser(password: string): Promise<void> {
+    for (const [path, body] of Object.entries({
+      'user/add': { name: 'root', password },
+      'role/add': { name: 'root' },
+      'user/grant': { user: 'root', role: 'root' },
+      enable: {},
+    })) {
+      const answer = await fetch(`${this.url}/v3/auth/${path}`, { method: 'POST', body: JSON.stringify(body) })
+      if (!answer.ok) throw new Error(`etcd refuses ${path}: ${await answer.text()}`)
+    }
+  }
+
   /** Sends a signal. After SIGSTOP it waits until every thread has stopped, which can take a moment. */
   signal(signal: NodeJS.Signals): void {
     this.#process?.kill(signal)
