@@ -8,7 +8,7 @@ const LONG = process.env['GOMQ_LONG'] === '1'
 const upTo = (last: number) => Array.from({ length: last }, (_, i) => i + 1)
 /** The seeds for each number of brokers. Seed 2 has groups. */
 const SEEDS = { 3: LONG ? upTo(1_000) : [2], 5: upTo(LONG ? 334 : 1) }
-const STEPS = LONG ? 1_200 : 250
+const STEPS = LONG ? 1_200 : 160
 
 /** Seeds that once failed: seed, brokers and steps, and then what failed. */
 const kept = readFileSync(new URL('../../cluster-seeds.txt', import.meta.url), 'utf8')

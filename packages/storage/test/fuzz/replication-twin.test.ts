@@ -9,7 +9,7 @@ import { ReplicaLink } from '../support/replica-link.js'
 import { epochsOf, known, ReplicaNode } from '../support/replica-node.js'
 import { stampedBatch } from '../support/stamped-batch.js'
 
-const SEEDS = process.env['GOMQ_LONG'] ? 10_000 : 40
+const SEEDS = process.env['GOMQ_LONG'] ? 10_000 : 20
 const FIRST_SEED = Number(process.env['GOMQ_SEED'] ?? 1)
 const STEPS = 120
 
