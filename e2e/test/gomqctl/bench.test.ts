@@ -58,7 +58,8 @@ test('every message arrives once through every installed system, and the results
 })
 
 // In a short run, the tests of `bench/test/workers` cover the schedule and the counting.
-test.runIf(isLong)('the counts of latency at fixed rates and of stored messages are exact, too', async () => {
+test('the counts of latency at fixed rates and of stored messages are exact, too', async (context) => {
+  if (!isLong) context.skip('takes long: GOMQ_LONG=1')
   const { comparisons } = await bench(
     ...['--workloads', 'catch-up,latency', '--messages', '5000', '--seconds', '0.3', '--peers', 'none'],
     ...['--message-bytes', '100'],

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import { delimiter } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
+import { isPlainCall, runPlainCall } from '../support/clients/plain-call.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
@@ -47,6 +48,8 @@ test('every example in docs/reference/gomqctl.md prints what the page shows', as
   expect(examples.length).toBeGreaterThan(10)
   for (const { command, output } of examples) {
     const here = command.replace('127.0.0.1:9000', broker.tcp).replace('127.0.0.1:8000', broker.httpUrl)
-    expect((await outputOf(here, environment)).trimEnd(), command).toBe(output.trimEnd())
+    const plain = isPlainCall(here) ? await runPlainCall(here, broker, { env: environment }) : undefined
+    const printed = plain === undefined ? await outputOf(here, environment) : plain.stdout + plain.stderr
+    expect(printed.trimEnd(), command).toBe(output.trimEnd())
   }
 })

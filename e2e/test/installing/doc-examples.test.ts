@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { gomqctl } from '../support/clients/gomqctl.js'
+import { isPlainCall, runPlainCall } from '../support/clients/plain-call.js'
 import { blocksOf, commandsOf, type DocBlock, type DocCommand, printsOf } from '../support/installing/doc-blocks.js'
 import { docPages, readPage } from '../support/installing/doc-pages.js'
 import { LinkedProject } from '../support/installing/linked-project.js'
@@ -23,8 +23,6 @@ const RUN_MS_MAX = 30_000
 const WAIT_MS = 1_500
 /** How long a benchmark runs instead of the seconds that its page says. It would keep all processors busy meanwhile. */
 const BENCH_DURATION = '--duration 500ms'
-/** A call of gomqctl for which the shell only splits words. `fresh-clone.test.ts` starts it with npx. */
-const PLAIN_CALL = /^(npx )?gomqctl [^|&;<>$`]*$/
 
 /** Pages whose JavaScript must also compile as TypeScript. */
 const isGuide = (path: string) => path.startsWith('docs/guides/') || path === 'packages/client/README.md'
@@ -144,20 +142,14 @@ async function runCommand(path: string, command: DocCommand, project: LinkedProj
   }
   const waits = /\bsub\b/.test(command.text) && !/--(count|timeout|exit-at-end)\b|\s-[nW]\b/.test(command.text)
   const text = onPortsOf(broker, command.text).replace(/--duration \d+s\b/, BENCH_DURATION)
+  const env = { GOMQ_HTTP: broker.httpUrl, GOMQ_DATA_DIR: broker.dataDirectory }
   const outcome =
-    !waits && PLAIN_CALL.test(text)
-      ? await runPlainCall(text, project, broker)
+    !waits && isPlainCall(text)
+      ? await runPlainCall(text, broker, { env, cwd: project.directory })
       : await run(['sh', '-c', text], project, broker, waits ? WAIT_MS : RUN_MS_MAX)
   if (waits) expect({ hint, ...outcome }).toMatchObject({ hint, code: 'timeout', stderr: '' })
   else expect({ hint, ...outcome }, outcome.stderr).toMatchObject({ hint, code: 0 })
   ran.sh++
-}
-
-/** Runs a {@link PLAIN_CALL} without a new Node.js process, whose start takes longer than most commands. */
-async function runPlainCall(text: string, project: LinkedProject, broker: BrokerProcess) {
-  const words = await finish('sh', ['-c', text.replace(/^(npx )?gomqctl/, "printf '%s\\0'")], project.directory)
-  const env = { GOMQ_HTTP: broker.httpUrl, GOMQ_DATA_DIR: broker.dataDirectory }
-  return gomqctl(broker, words.stdout.split('\0').slice(0, -1), { env, cwd: project.directory })
 }
 
 /**
@@ -253,6 +245,7 @@ describe('the examples of a page run as they are written', () => {
   test.concurrent.each(pages.filter(({ path, blocks }) => blocks.some(isForUs(path))))('in $path', async (page) => {
     const modules = [...runnable(page, 'js'), ...runnable(page, 'ts')]
     const sh = runnable(page, 'sh').filter(isForUs(page.path))
+    if (modules.length + sh.length === 0) return
     await using broker = await BrokerProcess.start()
     using project = new LinkedProject()
     writeFileSync(join(project.directory, 'package.json'), '{"type":"module"}')

@@ -106,6 +106,17 @@ test('a reminder comes after a day', async () => {
 })
 `
 
+/** Does what `tsc --noEmit main.ts` does, but skips the check of `@types/node`, which takes most of the time. */
+const CHECK_TYPES = `
+const ts = require(process.argv[1])
+const { options } = ts.parseCommandLine('--strict --target es2022 --types node --module commonjs --moduleResolution node'.split(' '))
+const program = ts.createProgram(['main.ts'], options)
+const ours = program.getSourceFiles().filter(({ fileName }) => /^main|@gomq/.test(fileName))
+for (const { file, messageText } of ours.flatMap((file) => ts.getPreEmitDiagnostics(program, file)))
+  console.log(file?.fileName, ts.flattenDiagnosticMessageText(messageText, ' '))
+if (ours.length < 2) console.log('the types of the client were not read')
+`
+
 let directory: string
 /** npm takes long to install so much, so the projects of both module systems share one folder. */
 let project: PackedProject
@@ -249,15 +260,16 @@ describe('in a project of CommonJS', () => {
       'main.ts',
       "import { connect } from '@gomq/client'\nexport const offset = async (): Promise<number> => (await (await connect('gomq://x')).publish('a', 1, { qos: 1 })).offset\n",
     )
-    const checks = ['--noEmit', '--strict', '--skipDefaultLibCheck', '--target', 'es2022', '--types', 'node']
-    const resolution = ['--module', 'commonjs', '--moduleResolution', 'node']
-    const args = [tool('typescript-4/bin/tsc'), ...checks, ...resolution, 'main.ts']
-    expect(await project.run(process.execPath, args)).toMatchObject({ code: 0, stdout: '' })
+    const ran = await project.run(process.execPath, ['--input-type=commonjs', '-e', CHECK_TYPES, tool('typescript-4')])
+    expect(ran).toEqual({ code: 0, stdout: '', stderr: '' })
   })
 
   test('an application of NestJS 11 has a traced worker', () => runNestExample(TSC))
 
-  test.runIf(isLong)('TypeScript 5 compiles that application, too', () => runNestExample(tool('typescript/bin/tsc')))
+  test('TypeScript 5 compiles that application, too', async (context) => {
+    if (!isLong) context.skip('takes long: GOMQ_LONG=1')
+    await runNestExample(tool('typescript/bin/tsc'))
+  })
 
   test('gomqctl reaches the installed broker', async () => {
     await using broker = await BrokerProcess.start({
@@ -275,7 +287,8 @@ describe('in a project of CommonJS', () => {
 })
 
 // In a short run, the tests of `packages/nestjs` and the examples of its guide use NestJS 12.
-test.runIf(isLong)('in a project of ES modules, an application of NestJS 12 has a traced worker', async () => {
+test('in a project of ES modules, an application of NestJS 12 has a traced worker', async (context) => {
+  if (!isLong) context.skip('takes long: GOMQ_LONG=1')
   await installAll('module', 12)
   await runNestExample(TSC)
 })

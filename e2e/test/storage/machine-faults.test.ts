@@ -32,7 +32,8 @@ const [TURN_MS, FAULT_MS] = isLong ? [60_000, 40_000] : [3_000, 1_500]
 const STUCK_MS = isLong ? 10_000 : 60_000
 const MEASURED_MS = 10_000
 const TIMEOUT_MS = isLong ? MINUTES * TURN_MS + LONG_MS : 600_000
-const DISK_MIB = 1024
+/** Filling the disk takes time, so the short run has a smaller one. */
+const DISK_MIB = isLong ? 1024 : 256
 const PRODUCERS = 3
 /** Messages a second without `GOMQ_LONG=1`. The rate is low because other tests run at the same time. */
 const RATE = 3_000
