@@ -16,6 +16,11 @@ const READY_WITHIN_MS = 60_000
  */
 const TAKES_MESSAGES = process.platform === 'win32'
 const MESSAGE_TO_SIGNAL = `data:text/javascript,process.on('message', (signal) => process.emit(signal, signal))`
+/**
+ * Variables of the tests, which a broker does not get. It would warn about them, and after that warning release 0.2.0
+ * cannot load etcd3 through a link.
+ */
+const OF_TESTS = { GOMQ_LONG: undefined, GOMQ_SEED: undefined, GOMQ_ROUNDS: undefined }
 
 /** Options of a broker that a test starts. */
 export interface BrokerProcessOptions {
@@ -159,7 +164,7 @@ export class BrokerProcess {
     const [program, ...rest] = [...under, nodeProgram(), ...messages, ...nodeArgs, main, ...flags]
     const child = spawn(program!, rest, {
       stdio: ['ignore', 'pipe', 'pipe', ...(TAKES_MESSAGES ? (['ipc'] as const) : [])],
-      env: { ...process.env, ...env },
+      env: { ...process.env, ...OF_TESTS, ...env },
     })
     this.#child = child
     this.#ended = new Promise((resolve) => child.once('exit', (code) => resolve(code)))
