@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test, vi } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { gomqctlProcess } from '../support/clients/gomqctl.js'
 import { finish } from '../support/installing/packed-project.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
@@ -23,7 +24,8 @@ await mq.close()
 console.log(process.version, JSON.stringify(job.value))
 `
 
-test.each([OLDEST, LTS!])(
+// npm takes long to install each version.
+test.each(isLong ? [OLDEST, LTS!] : [LTS!])(
   'broker, client and gomqctl work on Node.js %s',
   async (version) => {
     const node = nodeOfVersion(version)
