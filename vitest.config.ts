@@ -1,7 +1,8 @@
+import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
-// Unit tests and the simulator run from source; `e2e` runs the built broker and gomqctl in their own processes.
+// Unit tests run from source. `sim` runs the built simulator; `e2e` starts the built broker and gomqctl as processes.
 const source = { conditions: ['@gomq/source', 'module', 'node'] }
 
 /**
@@ -83,7 +84,6 @@ export default defineConfig({
           include: [
             'packages/*/test/**/*.test.ts',
             'apps/*/test/**/*.test.ts',
-            'sim/test/**/*.test.ts',
             'bench/test/**/*.test.ts',
             'tools/*/test/**/*.test.ts',
           ],
@@ -94,6 +94,20 @@ export default defineConfig({
           // Guards against hanging, not against a busy machine.
           testTimeout: 300_000,
           // On two cores the default is one, and the unit tests would go on alone after the others.
+          maxWorkers: '100%',
+        },
+      },
+      {
+        // The built code runs much faster than the modules that Vitest makes from source.
+        resolve: {
+          alias: [{ find: /^(\.\.\/)+src\//, replacement: fileURLToPath(new URL('sim/dist/', import.meta.url)) }],
+        },
+        test: {
+          name: 'sim',
+          include: ['sim/test/**/*.test.ts'],
+          isolate: false,
+          server: { deps: { external: [/\/dist\//] } },
+          testTimeout: 300_000,
           maxWorkers: '100%',
         },
       },

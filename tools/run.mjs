@@ -178,7 +178,7 @@ async function check() {
  * order, as if one had run after the other.
  */
 async function testAll() {
-  const rows = [startTests('unit', '12000-16000'), startTests('e2e', '16000-32000')]
+  const rows = [startTests(['unit', 'sim'], '12000-16000'), startTests(['e2e'], '16000-32000')]
   // The unit tests yield to the e2e tests, which would otherwise end last and leave a core idle while they wait.
   if (rows[0].pid !== undefined) setPriority(rows[0].pid, Math.min(getPriority() + 2, constants.priority.PRIORITY_LOW))
   const results = []
@@ -189,9 +189,9 @@ async function testAll() {
   for (const result of results) finish('vitest', TEST_HINT, result)
 }
 
-/** Starts the tests of a project. @param ports  the range of ports for programs that the tests start */
-function startTests(project, ports) {
-  return startHeld('vitest', ['run', '--project', project], { TEST_PORTS: ports })
+/** Starts the tests of some projects. @param ports  the range of ports for programs that the tests start */
+function startTests(projects, ports) {
+  return startHeld('vitest', ['run', ...projects.map((project) => `--project=${project}`)], { TEST_PORTS: ports })
 }
 
 /** Starts a tool, and holds back its output until `show` is called. */

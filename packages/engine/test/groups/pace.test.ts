@@ -21,8 +21,8 @@ function passing(pace: Pace, ms: number, lateMs = 0): number[] {
 describe.each([1, 5, 70, 5_000])('with %i messages a second', (perSec) => {
   test('no second has more, not even the first one after a pause', () => {
     const passed = passing(new Pace(perSec), 5_000, 50)
-    const most = Math.max(...passed.map((from, i) => passed.findLastIndex((at) => at < from + 1_000) - i + 1))
-    expect(most).toBeLessThanOrEqual(perSec)
+    expect(passed.length).toBeGreaterThan(perSec)
+    expect(passed.slice(perSec).filter((at, i) => at < passed[i]! + 1_000)).toEqual([])
   })
 
   test('as many messages pass as allowed, however late timers are', () => {
