@@ -14,6 +14,12 @@ export abstract class MqttServer {
   /** Accepts the wire of a new client. */
   abstract accept(wire: MqttWire): WireHandler
 
+  /** Waits until the server has done what it does in later turns, such as reading stored messages. */
+  async settle(): Promise<void> {
+    // Several short waits, because on a busy machine one long wait may cover only a single turn.
+    for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setTimeout(resolve, 1))
+  }
+
   /** A client that has sent nothing yet. */
   client(protocolVersion: 4 | 5 = 4): MqttWire {
     return new MqttWire(this, protocolVersion)
@@ -59,6 +65,7 @@ export class MqttWire {
   readonly heard: Words[] = []
   readonly #version: { readonly protocolVersion: 4 | 5 }
   readonly #parser: ReturnType<typeof mqtt.parser>
+  readonly #server: MqttServer
   readonly #handler: WireHandler
   #isClosed = false
   #writes: Buffer[] | undefined
@@ -68,6 +75,7 @@ export class MqttWire {
     this.#version = { protocolVersion }
     this.#parser = mqtt.parser(this.#version)
     this.#parser.on('packet', (packet) => this.#hear(wordsOf(packet)))
+    this.#server = server
     this.#handler = server.accept(this)
   }
 
@@ -116,8 +124,7 @@ export class MqttWire {
         if (cmd === 'pubrel') this.say({ cmd: 'pubcomp', messageId: Number(messageId) })
         else messages.push(words)
       }
-      // The broker reads stored messages from the disk in the meantime.
-      if (!last) await new Promise((resolve) => setTimeout(resolve, 20))
+      if (!last) await this.#server.settle()
     }
     return messages
   }

@@ -78,19 +78,23 @@ export class MqttBench extends MqttServer {
   /** Runs a command of an operator, and waits until it has committed. */
   async command(run: (commands: Commands, nowMs: number) => unknown): Promise<void> {
     this.#step(() => run(this.#engine.commands, this.#nowMs))
-    await this.#settle()
+    await this.settle()
   }
 
   /** Advances the clock from deadline to deadline. Everything commits before the clock moves, and at the end. */
   async pass(ms: number): Promise<void> {
     const endMs = this.#nowMs + ms
-    await this.#settle()
+    await this.settle()
     while (this.#nowMs < endMs) {
       const deadlineMs = this.#engine.nextDeadlineMs() ?? endMs
       this.#nowMs = Math.min(endMs, Math.max(deadlineMs, this.#nowMs + 1))
       this.#step(() => this.#engine.handleTick(this.#nowMs))
-      await this.#settle()
+      await this.settle()
     }
+  }
+
+  override async settle(): Promise<void> {
+    while (this.#waitingSteps > 0) await nextTurn()
   }
 
   get #logEnd(): Offset {
@@ -192,9 +196,5 @@ export class MqttBench extends MqttServer {
       this.#waitingSteps--
       this.#step(input)
     })
-  }
-
-  async #settle(): Promise<void> {
-    while (this.#waitingSteps > 0) await nextTurn()
   }
 }
