@@ -1,6 +1,6 @@
 import type { ReplicaLog } from '../replica-log.js'
 
-/** The offsets and epochs of a log on which decisions depend, at this moment. Read-only. */
+/** A read-only view of a log's current offsets and epochs. Replication makes its decisions from these values. */
 export type LogView = Pick<
   ReplicaLog,
   | 'storeId'

@@ -169,7 +169,8 @@ export function newGroupRecords(
   return [
     { kind: 'group', name, settings, isPaused },
     { kind: 'seekGroup', name, position },
-    // The history comes after `seekGroup`, because `seekGroup` clears `passedOver`.
+    // The history comes after `seekGroup`, because a seek clears `history.passedOver`: the offset of the first message
+    // that the group does not get because it was stored before the group was created.
     { kind: 'group', name, settings, isPaused, history },
   ]
 }

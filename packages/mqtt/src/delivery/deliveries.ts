@@ -253,7 +253,8 @@ export class Deliveries {
   }
 
   /**
-   * Called when the client refuses a QoS 2 message by a PUBREC with an error. Frees the packet id.
+   * Called when the client refuses a QoS 2 message by a PUBREC with an error. The packet id is freed as soon as no
+   * subscription can redeliver the message.
    * @throws GomqError PROTOCOL_ERROR  the message has QoS 1
    */
   handleRefusal(packetId: number): void {
@@ -287,8 +288,8 @@ export class Deliveries {
   }
 
   /**
-   * Called when the client completes a QoS 2 message. Frees the packet id. A PUBCOMP that arrives before PUBREL was
-   * sent is ignored.
+   * Called when the client completes a QoS 2 message. The packet id is freed as soon as no subscription can redeliver
+   * the message. A PUBCOMP that arrives before PUBREL was sent is ignored.
    * @throws GomqError PROTOCOL_ERROR  the client has not sent PUBREC
    */
   handlePubcomp(packetId: number): void {
@@ -426,8 +427,8 @@ export class Deliveries {
   }
 
   /**
-   * Tells the subscription that the client is done with a copy that is not sent. If another copy of the message is in
-   * flight or waiting, that happens only when the client acknowledges the other copy.
+   * Handles a copy that will not be sent to the client: reports it to its subscription as finished. If another copy of
+   * the message is in flight or waiting, the report is delayed until the client acknowledges that other copy.
    */
   #finishCopy(copy: Copy): void {
     const { subscription, offset, bytes } = copy

@@ -6,7 +6,10 @@ const DELAY_SEC_MAX = 42_949_669
 /** The parts of a topic name below `$delayed/`. */
 export interface DelayedTopic {
   readonly topic: string
-  /** The delay in the form that batches store; 0: the message is not delayed. */
+  /**
+   * The delay as a batch stores it. Below {@link DELIVER_AT_MIN}, it is a duration in ms, counted from the append.
+   * Otherwise it is the time of delivery, in ms since 1970. 0: the message is not delayed.
+   */
   readonly delay: number
 }
 

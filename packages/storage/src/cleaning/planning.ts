@@ -11,7 +11,7 @@ import type { SegmentView } from '../segment/segment.js'
 /** A segment that may be cleaned, and how much of it is live. */
 export interface WeighedSegment {
   readonly segment: SegmentView
-  /** Size of its batches, without the head of a cleaned segment. */
+  /** Size of its batches. The file of a cleaned segment has a header before its first batch, which is not counted. */
   readonly batchBytes: number
   /** Size of its live data. An estimate if only some messages of a batch are live; 0 only if nothing is live. */
   readonly liveBytes: number

@@ -123,7 +123,8 @@ function forward(request: FastifyRequest, where: string, agent: Agent, told: Inc
       ...headers,
       host: where,
       ...told,
-      // Needed for every method: without this header the leader would parse the body as the next request.
+      // If the client sent a chunked body, set this header for every HTTP method, even GET or DELETE. Without it, the
+      // leader would parse the body as the next request.
       ...(request.headers['transfer-encoding'] !== undefined && { 'transfer-encoding': 'chunked' }),
     },
   })

@@ -11,7 +11,10 @@ export class Member {
   readonly id: number
   /** Identifies the membership on all connections of the client; undefined: the membership ends with its connection. */
   readonly key: number | undefined
-  /** Topic filters that the member's program specifies; undefined: unknown, or none. */
+  /**
+   * Topic filters that the client asked for when it joined; undefined: it sent none, so the member accepts all topics
+   * of the group.
+   */
   readonly filters: readonly string[] | undefined
   /** Whether the member is an MQTT subscriber. It sends nothing while it works, and also gets unlogged messages. */
   readonly isSubscriber: boolean
@@ -37,8 +40,8 @@ export class Member {
   /** When the member last settled messages, in ms. */
   settledMs: number = Number.NEGATIVE_INFINITY
   /**
-   * Whether this member certainly settled the messages of {@link answeredWithin}. If false, another member may have
-   * settled them under an earlier leader.
+   * True if it is certain that the messages which {@link answeredWithin} returns were settled by this member. False if
+   * another member may have settled them under an earlier leader.
    */
   isAnswerSure: boolean = true
   readonly #held = new HeldMessages()
@@ -52,7 +55,10 @@ export class Member {
   readonly #lost = new OffsetRanges()
   /** Messages settled on an earlier connection. That connection may have ended before the answer arrived. */
   readonly #answered = new OffsetRanges()
-  /** The log has leases for the messages up to this handout. `#served` has the times of later handouts. */
+  /**
+   * A handout number. The messages of this handout and of all earlier ones have leases in the log. Later handouts have
+   * no lease yet; `#served` records when they were handed out.
+   */
   #leasedTo = 0
   readonly #served: { handout: number; readonly atMs: number }[] = []
   #renewMs = 0
@@ -180,8 +186,9 @@ export class Member {
 
   /**
    * Takes all messages from a lost member.
-   * @returns half-open ranges. `begun`: the messages that it has probably started, plus the next one. `waiting`: the
-   *   others, which only waited in its client. `all`: both, ascending
+   * @returns three lists of half-open ranges. `begun`: the messages that the member has probably started to process,
+   *   plus the next one. `waiting`: the other messages, which were only queued in its client. `all`: both lists
+   *   together, ascending
    */
   lose(): { readonly begun: number[]; readonly waiting: number[]; readonly all: number[] } {
     const begun: number[] = []
@@ -213,8 +220,8 @@ export class Member {
   /** Takes all messages from the member before its client knows. @returns half-open ranges, ascending */
   forgetAll(): number[] {
     if (this.heldCount === 0) return []
-    // The messages in `#lost` can be forgotten. The client had already learned of that loss when the member got its
-    // current messages.
+    // `#lost` still lists the messages that were taken from the member the previous time. They are no longer needed:
+    // the client knew about that loss before the member got the messages that it holds now.
     this.#lost.clear()
     for (const [from, to] of pairsOf(this.releaseAll())) this.#lost.add(from, to)
     return this.#lost.toArray()
@@ -274,7 +281,8 @@ export class Member {
     // A member without a key cannot claim its messages after a crash, so the log need not record them.
     if (this.key === undefined) return
     const last = this.#served.at(-1)
-    // A handout that closely follows the last entry shares that entry, so its lease starts slightly early.
+    // If this handout comes soon after the last entry of `#served`, it is added to that entry. It then has that entry's
+    // earlier time, so its lease starts slightly early.
     if (last !== undefined && nowMs - last.atMs < LEASE_AFTER_MS_MAX / 4) last.handout = handout
     else this.#served.push({ handout, atMs: nowMs })
   }

@@ -71,8 +71,8 @@ export interface Group {
   /** The topic filters that the group had before each of its last 16 changes of topics. */
   formerTopics: readonly FormerTopics[]
   /**
-   * Messages that were handed out at least once and are not done. They are pinned, because they may be handed out
-   * again.
+   * Messages that were handed out at least once, are not done, and are not in `waiting` or `dead`. They are pinned,
+   * because they may be handed out again.
    */
   readonly open: ScatteredOffsets
   /**
@@ -158,7 +158,8 @@ export class Groups implements Feature {
     if (record.kind === 'group') this.#put(record, offset + 1)
     else if (record.kind === 'forgetGroup') this.#forget(record.name)
     else if (record.kind === 'seekGroup' || record.kind === 'groupProgress') {
-      // A group that a later record removes may already be missing from the snapshot.
+      // The group may be missing when the log is replayed after a snapshot: a later record deletes the group, and the
+      // snapshot already includes that deletion.
       const group = this.#byName.get(record.name)
       if (group === undefined) return
       if (record.kind === 'seekGroup') seek(group, record.position)
@@ -191,7 +192,8 @@ export class Groups implements Feature {
   }
 
   /**
-   * Unfinished messages as rows for a snapshot, which come after {@link entries}. Reads the state while it is iterated.
+   * Open, waiting and dead messages as rows for a snapshot. These rows come after those of {@link entries}. Reads the
+   * state while it is iterated.
    */
   *messageEntries(): Generator<unknown[]> {
     for (const { name, open, waiting, dead } of this.#byName.values()) {

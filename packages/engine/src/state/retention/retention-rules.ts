@@ -2,7 +2,7 @@ import type { Offset, RetentionPolicy } from '@gomq/protocol'
 import type { CommittedState } from '../committed-state.js'
 import type { PolicyFloor } from './policy-floor.js'
 
-/** A policy with its floors. */
+/** A policy with its floor, and with the lower floors of topics that a consumer has not fully acknowledged. */
 export interface RetentionRule extends PolicyFloor {
   readonly policy: RetentionPolicy
   /** Batches of its topics that end at or below this offset are removed, even if they are pinned. */
@@ -34,9 +34,12 @@ export interface PinnedOffsets {
  * Offsets of retained messages, delayed messages, and messages that groups will read again. They may be iterated in
  * several parts while the state changes. Every offset that is pinned during the whole iteration is returned.
  *
- * Offsets that are pinned during the iteration may be missing. That is safe: a new retained message is above everything
- * that had committed at the start. A message that a group pins meanwhile was either above the floors, or another broker
- * may have removed it anyway.
+ * An offset that becomes pinned only after the iteration has started may be missing. That is safe:
+ *
+ * - A new retained message is above everything that had committed at the start, so the cleaner does not reach it.
+ * - If a group pins a message that is above the floors, the floors do not remove it.
+ * - If a group pins a message that is below the floors, another broker may already have removed it. So the group cannot
+ *   rely on that message anyway.
  */
 export function pinnedOffsetsOf(state: CommittedState): PinnedOffsets {
   return { count: state.retained.count + state.pins.count + state.delays.count, offsets: offsetsOf(state) }

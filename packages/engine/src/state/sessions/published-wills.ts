@@ -4,9 +4,11 @@ import { baseOffsetOf, producerIdOf } from '@gomq/protocol'
 const WILLS_MAX = 100_000
 
 /**
- * The last published wills, by producer id; such a producer has no other batch. If a broker fails before it has
- * recorded that a will was published, the next leader tries to publish the will again. The leader does so right after
- * its start, so remembering the last wills is enough.
+ * The most recently published wills, by producer id. Each will has its own producer id, which no other batch uses.
+ *
+ * If a broker fails before it has recorded that a will was published, the next leader tries to publish the will again.
+ * This class lets that leader recognise the duplicate. The leader tries right after its start, so remembering the most
+ * recent wills is enough.
  */
 export class PublishedWills {
   /** Offsets of the wills, in the order of the log. */
