@@ -377,7 +377,7 @@ export class Engine {
     const { turns, delivery } = this.#context
     delivery.nowMs = nowMs
     turns.handleWake()
-    delivery.searches.handleWake(nowMs)
+    delivery.handleWake(nowMs)
     this.#consumerGroups.handleWake(nowMs)
     if (this.#role === 'leading') this.#scheduling.handleWake(nowMs)
   }

@@ -182,9 +182,9 @@ export const PERMISSIONS_PER_USER_MAX = 1000
 export const CLIENTS_LOST_GRACE_MS = 5_000
 
 /**
- * Number of silent connections, and of sessions with a due will or expiry, that are handled in one turn of the event
- * loop. This takes about ten milliseconds. Very many are due together after a network failure, or if the broker starts
- * while all clients are away.
+ * Number of silent connections, of sessions with a due will or expiry, and of ended subscriptions that are handled in
+ * one turn of the event loop. This takes up to ten milliseconds. Very many are due together after a network failure, or
+ * if the broker starts while all clients are away.
  */
 export const ENDED_PER_TURN = 500
 

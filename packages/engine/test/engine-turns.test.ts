@@ -16,6 +16,18 @@ test('the positions of all subscriptions of a client that leaves are stored toge
   expect(bench.controlRecords().filter(({ kind }) => kind === 'cursor')).toHaveLength(50)
 })
 
+test('the filters of a client with very many subscriptions are removed in later turns', () => {
+  const bench = new EngineBench()
+  bench.connect(1, 'c')
+  for (let id = 0; id <= ENDED_PER_TURN; id++) bench.subscribe(1, id + 1, [`t/${id}`])
+  bench.engine.handleClosed(1, bench.nowMs)
+  const wanted = () => [0, ENDED_PER_TURN].map((id) => bench.engine.isWanted(`t/${id}`))
+  bench.wake()
+  expect(wanted()).toEqual([false, true])
+  bench.wake()
+  expect(wanted()).toEqual([false, false])
+})
+
 test('very many durable subscriptions of a client are stored in portions, and answered in order', () => {
   const bench = new EngineBench()
   bench.connect(1, 'c')

@@ -2,7 +2,7 @@
  * Limit per turn of the event loop, for new and for postponed writes separately. This many writes take a few
  * milliseconds.
  */
-const WRITES_PER_TURN = 250
+const WRITES_PER_TURN = 128
 
 /**
  * Spreads the writes to very many sockets over several turns of the event loop. Otherwise a message for ten thousand

@@ -6,9 +6,9 @@ test('very many writes are spread over several turns, and a new one does not wai
   const writes = new WriteTurns((run) => turns.push(run))
   const written: number[] = []
   for (let i = 0; i < 1000; i++) writes.run(() => written.push(i))
-  expect(written).toHaveLength(250)
+  expect(written).toHaveLength(128)
   turns.shift()!()
-  expect(written).toHaveLength(500)
+  expect(written).toHaveLength(256)
   writes.run(() => written.push(-1))
   expect(written.at(-1)).toBe(-1)
   while (turns.length > 0) turns.shift()!()

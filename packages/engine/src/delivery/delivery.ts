@@ -18,7 +18,7 @@ import {
   recordsWithin,
   topicOf,
 } from '@gomq/protocol'
-import { READ_BYTES_MAX, SPARSE_READ_BYTES_MAX } from '../limits.js'
+import { ENDED_PER_TURN, READ_BYTES_MAX, SPARSE_READ_BYTES_MAX } from '../limits.js'
 import type { EngineReadResult, Outbox } from '../outbox.js'
 import type { CommittedState } from '../state/committed-state.js'
 import { countSkipped, type SkippedOffsets } from '../state/skipped-offsets.js'
@@ -50,10 +50,13 @@ export class Delivery {
   readonly searches: RetainedSearches
   readonly holds: Holds
   readonly #outbox: Outbox
+  readonly #turns: Turns
   readonly #state: CommittedState
   readonly #readable: ReadableBatches | undefined
   readonly #offsetSkipper: OffsetSkipper
   readonly #trie = new TopicTrie<Subscription>()
+  /** Subscriptions that have ended, but are still in the trie. They get nothing, because they are not tailing. */
+  readonly #ended: Subscription[] = []
   readonly #matches = new Map<string, readonly Subscription[]>()
   #matchEntries = 0
   /** The last retained status message of each topic of the broker. */
@@ -75,6 +78,7 @@ export class Delivery {
     readable: ReadableBatches | undefined
   }) {
     this.#outbox = init.outbox
+    this.#turns = init.turns
     this.#state = init.state
     this.searches = new RetainedSearches(init.turns, init.state.retained)
     this.holds = new Holds(init.outbox)
@@ -118,17 +122,29 @@ export class Delivery {
     this.pump(subscription)
   }
 
-  /** Ends deliveries to a subscription. */
-  detach(subscription: Subscription): void {
+  /**
+   * Ends deliveries to a subscription.
+   * @param isOneOfMany  whether so many end in this turn that its filters should be removed in a later one
+   */
+  detach(subscription: Subscription, isOneOfMany: boolean = false): void {
     if (subscription.state !== 'waiting') {
-      for (const filter of subscription.filters) this.#trie.remove(filter, subscription)
-      this.#forgetMatches()
+      if (isOneOfMany) {
+        this.#ended.push(subscription)
+        this.#turns.wake()
+      } else this.#removeFilters(subscription)
     }
     if (subscription.readToken !== 0) this.#reads.delete(subscription.readToken)
     subscription.readToken = 0
     this.holds.forget(subscription)
     subscription.position = subscription.cursorPosition(this.#highWatermark) as Offset
     subscription.state = 'closed'
+  }
+
+  /** Called in another turn of the event loop. Continues what did not fit into an earlier one. */
+  handleWake(nowMs: number): void {
+    this.searches.handleWake(nowMs)
+    for (const subscription of this.#ended.splice(0, ENDED_PER_TURN)) this.#removeFilters(subscription)
+    if (this.#ended.length > 0) this.#turns.wake()
   }
 
   /** Called when a batch has committed. Tailing subscriptions get it now; the others read it later. */
@@ -424,6 +440,11 @@ export class Delivery {
       subscription.creditBytes -= recordsBytesOf(batch, 0, 1)
       this.#send(subscription, null, null, batch)
     }
+  }
+
+  #removeFilters(subscription: Subscription): void {
+    for (const filter of subscription.filters) this.#trie.remove(filter, subscription)
+    this.#forgetMatches()
   }
 
   #forgetMatches(): void {

@@ -12,7 +12,12 @@ import type { Readable } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import { Subscription } from '../delivery/subscription.js'
 import type { EngineContext } from '../engine-context.js'
-import { PENDING_SUBSCRIPTIONS_MAX, RETAINED_PER_DURABLE_MAX, SUBSCRIPTIONS_PER_CLIENT_MAX } from '../limits.js'
+import {
+  ENDED_PER_TURN,
+  PENDING_SUBSCRIPTIONS_MAX,
+  RETAINED_PER_DURABLE_MAX,
+  SUBSCRIPTIONS_PER_CLIENT_MAX,
+} from '../limits.js'
 import type { DurableSubscription } from '../state/sessions/durable-subscriptions.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import type { Acknowledging } from './acknowledging.js'
@@ -132,7 +137,7 @@ export class Subscribing {
     const kept: Subscription[] = []
     for (const subscription of subscriptions) {
       const wasWaiting = subscription.state === 'waiting'
-      this.#detach(connection, subscription)
+      this.#detach(connection, subscription, subscriptions.length > ENDED_PER_TURN)
       if (subscription.name === null) continue
       if (wasWaiting) this.#acknowledging.drop(subscription)
       else kept.push(subscription)
@@ -146,11 +151,11 @@ export class Subscribing {
     else this.#context.queue.whenSettled(connection.clientId, () => this.#openDurable(connection, packet, nowMs))
   }
 
-  #detach(connection: Connection, subscription: Subscription): void {
+  #detach(connection: Connection, subscription: Subscription, isOneOfMany = false): void {
     const { name } = subscription
     connection.subscriptions.delete(subscription.id)
     connection.filterCount -= subscription.asked.length
-    this.#context.delivery.detach(subscription)
+    this.#context.delivery.detach(subscription, isOneOfMany)
     if (name !== null) this.#attached.delete(keyOf(connection.clientId, name))
   }
 
