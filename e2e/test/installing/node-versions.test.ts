@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test, vi } from 'vitest'
-import { isLong } from '../support/campaign.js'
 import { gomqctlProcess } from '../support/clients/gomqctl.js'
 import { finish } from '../support/installing/packed-project.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
@@ -24,8 +23,7 @@ await mq.close()
 console.log(process.version, JSON.stringify(job.value))
 `
 
-// npm takes long to install each version.
-test.each(isLong ? [OLDEST, LTS!] : [LTS!])(
+test.each([OLDEST, LTS!])(
   'broker, client and gomqctl work on Node.js %s',
   async (version) => {
     const node = nodeOfVersion(version)
