@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { GomqError } from '@gomq/protocol'
 import { lockLost } from '../fenced-file-system.js'
-import type { DirectoryLock } from '../file-system.js'
+import { type DirectoryLock, isSystemError } from '../file-system.js'
 import { type LockOwner, sightOf, thisOwner } from './lock-owner.js'
 import { openSole } from './sole-file.js'
 import { type Volume, volumeOf } from './volume.js'
@@ -285,7 +285,7 @@ class ClaimLock implements DirectoryLock {
 }
 
 function isGone(error: unknown): boolean {
-  return /^(ENOENT|ENOTDIR|ESTALE)$/.test((error as NodeJS.ErrnoException | undefined)?.code ?? '')
+  return ['ENOENT', 'ENOTDIR', 'ESTALE'].some((code) => isSystemError(error, code))
 }
 
 /** Whether less than {@link SAFE_MS} have passed since the given time, by both clocks. */
@@ -326,7 +326,7 @@ async function readClaim(path: string): Promise<string> {
   try {
     return await fs.promises.readFile(path, 'utf8')
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return ''
+    if (isSystemError(error, 'ENOENT')) return ''
     throw error
   }
 }
@@ -348,7 +348,7 @@ async function touchedAtMs(path: string): Promise<number | undefined> {
       await file.close()
     }
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+    if (isSystemError(error, 'ENOENT')) return undefined
     throw error
   }
 }
