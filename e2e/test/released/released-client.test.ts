@@ -4,7 +4,7 @@ import { BrokerProcess } from '../support/processes/broker-process.js'
 import { expectAsReleased } from '../support/released/accepted-differences.js'
 import { CARELESS_CALLS } from '../support/released/careless-calls.js'
 import { CLIENT_USES, type ClientModule } from '../support/released/client-uses.js'
-import { RELEASED, Release } from '../support/released/release.js'
+import { levelOf, RELEASED, Release } from '../support/released/release.js'
 
 /** Runs one use case with the client of one release and the broker of another. */
 async function use(name: string, client: ClientModule, broker: BrokerProcess): Promise<unknown> {
@@ -66,18 +66,19 @@ describe.each(RELEASED)('release %s', (version) => {
     },
   )
 
-  test('the current client does not send its broker a delay, an id or a schedule, which that broker would ignore', async () => {
-    const mq = await today.connect(brokers[1]!.url)
-    const refused = { code: 'UNSUPPORTED_FEATURE' }
-    await expect(mq.publish('later', 'x', { delayMs: 100 })).rejects.toMatchObject(refused)
-    await expect(mq.publishAll('later', ['x'], { deliverAt: new Date(0) })).rejects.toMatchObject(refused)
-    expect(() => mq.transaction().publish('later', 'x', { delayMs: 100 })).toThrow(expect.objectContaining(refused))
-    await expect(mq.publish('later', 'x', { dedupeId: 'a' })).rejects.toMatchObject(refused)
-    await expect(mq.schedule('s', { everyMs: 1000 }, 'later', 'x')).rejects.toMatchObject(refused)
-    const stored = await mq.subscribe('later', { from: 'earliest', untilEnd: true })
-    for await (const { text } of stored) expect.fail(`${text} was stored`)
-    await mq.close()
-  })
+  if (levelOf(version) < 3)
+    test('the current client does not send its broker a delay, an id or a schedule, which that broker would ignore', async () => {
+      const mq = await today.connect(brokers[1]!.url)
+      const refused = { code: 'UNSUPPORTED_FEATURE' }
+      await expect(mq.publish('later', 'x', { delayMs: 100 })).rejects.toMatchObject(refused)
+      await expect(mq.publishAll('later', ['x'], { deliverAt: new Date(0) })).rejects.toMatchObject(refused)
+      expect(() => mq.transaction().publish('later', 'x', { delayMs: 100 })).toThrow(expect.objectContaining(refused))
+      await expect(mq.publish('later', 'x', { dedupeId: 'a' })).rejects.toMatchObject(refused)
+      await expect(mq.schedule('s', { everyMs: 1000 }, 'later', 'x')).rejects.toMatchObject(refused)
+      const stored = await mq.subscribe('later', { from: 'earliest', untilEnd: true })
+      for await (const { text } of stored) expect.fail(`${text} was stored`)
+      await mq.close()
+    })
 
   test('careless calls have the same results as before', async () => {
     const [itsOwn, , ours] = brokers as [BrokerProcess, BrokerProcess, BrokerProcess]

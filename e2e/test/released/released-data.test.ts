@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect } from '@gomq/client'
-import { FEATURE_LEVEL_MAX, releaseOfLevel } from '@gomq/protocol'
+import { FEATURE_LEVEL_MAX } from '@gomq/protocol'
 import { freePort } from '@gomq/test-support'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
@@ -17,36 +17,38 @@ import {
   soonAfter,
 } from '../support/released/one-of-everything.js'
 import { raiseFeatureLevel } from '../support/released/raised-level.js'
-import { hasArchive, pack, RELEASED, Release, unpack } from '../support/released/release.js'
+import { hasArchive, levelOf, pack, RELEASED, Release, unpack } from '../support/released/release.js'
+import { expectTimedUses, type LeftTimedUses, leaveTimedUses } from '../support/released/timed-uses.js'
 
 const ENDS = ['stopped', 'killed'] as const
 const FACTS = 'everything.json'
 /** The archive of a data directory with features that the first release did not have. */
 const USES = 'uses'
+/** The archive of a data directory with the features of level 3. */
+const TIMED = 'timed'
 
 /** The release whose data directories the test writes again: `GOMQ_WRITE_RELEASE=0.1.0`. */
 const written = process.env['GOMQ_WRITE_RELEASE']
 
 const endOf = (broker: BrokerProcess, end: (typeof ENDS)[number]) => (end === 'stopped' ? broker.stop() : broker.kill())
 
-/** Writes the data directories of a release, with its own programs. */
+/** Writes the data directories that a release does not have yet, with its own programs. */
 async function writeDirectories(release: Release): Promise<void> {
   const { connect } = await release.client()
-  for (const end of ENDS.filter((name) => !hasArchive(release.version, name))) {
-    await using broker = await BrokerProcess.start({ main: release.broker, args: EVERYTHING_ARGS })
-    const left = await leaveEverything(broker, connect, () => endOf(broker, end))
+  const write = async (archive: string, args: readonly string[], leave: (broker: BrokerProcess) => Promise<object>) => {
+    if (hasArchive(release.version, archive)) return
+    await using broker = await BrokerProcess.start({ main: release.broker, args })
+    const left = await leave(broker)
+    await broker.kill()
     for (const name of readdirSync(broker.dataDirectory))
       if (name.startsWith('LOCK')) rmSync(join(broker.dataDirectory, name))
     writeFileSync(join(broker.dataDirectory, FACTS), JSON.stringify(left))
-    pack(release.version, end, broker.dataDirectory)
+    pack(release.version, archive, broker.dataDirectory)
   }
-  await using broker = await BrokerProcess.start({ main: release.broker, args: await withMqtt() })
-  const left = await leaveUses(broker, connect)
-  await broker.kill()
-  for (const name of readdirSync(broker.dataDirectory))
-    if (name.startsWith('LOCK')) rmSync(join(broker.dataDirectory, name))
-  writeFileSync(join(broker.dataDirectory, FACTS), JSON.stringify(left))
-  pack(release.version, USES, broker.dataDirectory)
+  for (const end of ENDS)
+    await write(end, EVERYTHING_ARGS, (broker) => leaveEverything(broker, connect, () => endOf(broker, end)))
+  await write(USES, await withMqtt(), (broker) => leaveUses(broker, connect))
+  await write(TIMED, EVERYTHING_ARGS, (broker) => leaveTimedUses(broker, connect))
 }
 
 const withMqtt = async (): Promise<string[]> => [...EVERYTHING_ARGS, '--mqtt', `127.0.0.1:${await freePort()}`]
@@ -100,7 +102,19 @@ describe.each(RELEASED)('release %s', (version) => {
       await expectUses(broker, left)
     })
 
-  if (releaseOfLevel(FEATURE_LEVEL_MAX) !== version)
+  if (hasArchive(version, TIMED))
+    test.concurrent('left delayed messages, schedules, ids, leases and deny rules that this version obeys', async ({
+      onTestFinished,
+    }) => {
+      const dataDirectory = mkdtempSync(join(tmpdir(), 'gomq-released-'))
+      onTestFinished(() => rmSync(dataDirectory, { recursive: true, force: true }))
+      unpack(version, TIMED, dataDirectory)
+      const left = JSON.parse(readFileSync(join(dataDirectory, FACTS), 'utf8')) as LeftTimedUses
+      await using broker = await BrokerProcess.start({ dataDirectory, nodeArgs: soonAfter(left) })
+      await expectTimedUses(broker, left)
+    })
+
+  if (levelOf(version) < FEATURE_LEVEL_MAX)
     test.concurrent('refuses a log with a newer feature level, says so, and does not change it', async () => {
       await using broker = await BrokerProcess.start()
       await using mq = await connect(broker.url)

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
@@ -13,8 +13,8 @@ import { temporaryDirectory } from '../support/temporary-directory.js'
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
 /**
- * The old tests that a user could have written, by file name prefix. Release 0.2.0 has the tests of 0.1.0 unchanged,
- * except for accepted differences, so most of them run only once.
+ * The old tests that a user could have written, by file name prefix. A release has the tests of the one before
+ * unchanged, except for accepted differences, so most of them run only once.
  */
 const OLD_TESTS: Readonly<Record<string, readonly string[]>> = {
   '0.1.0': ['gomqctl-connection', 'gomqctl-terminal'],
@@ -22,6 +22,7 @@ const OLD_TESTS: Readonly<Record<string, readonly string[]>> = {
     ...['doc-examples', 'durable-subscription', 'late-connect'],
     ...['gomqctl-connection', 'gomqctl-contexts', 'gomqctl-quick-start', 'gomqctl-terminal'],
   ],
+  '0.3.0': ['dedupe', 'schedules', 'group-messages', 'workers'],
 }
 
 /** Matches the examples of old pages that are not about publishing and consuming. The others always run. */
@@ -67,7 +68,9 @@ function layOut(version: string): string {
         if (entry !== 'README.md') link(join(parent, name, entry))
   for (const path of CURRENT_SUPPORT) {
     const current = JSON.stringify(join(ROOT, 'e2e/test/support', path))
-    writeFileSync(join(folder, 'e2e/test/support', basename(path)), `export * from ${current}`)
+    // Releases before 0.3.0 have no folders in `support/`.
+    const old = existsSync(join(folder, 'e2e/test/support', path)) ? path : basename(path)
+    writeFileSync(join(folder, 'e2e/test/support', old), `export * from ${current}`)
   }
   writeFileSync(join(folder, 'vitest.config.js'), CONFIGURATION)
   cpSync(join(ROOT, 'tsconfig.base.json'), join(folder, 'tsconfig.base.json'))
@@ -92,7 +95,10 @@ test.each(RELEASED)(
     if (!isLong) args.push(`--testNamePattern=^(?!.*((${accepted.join('|')})$|${OTHER_PAGES}))`)
     const names = OLD_TESTS[version]
     expect(names, `the names of the old tests of release ${version} stand above`).toBeDefined()
-    const files = [...names!, ...(isLong ? LONG_TESTS : [])].map((name) => `e2e/test/${name}`)
+    const prefixes = [...names!, ...(isLong ? LONG_TESTS : [])]
+    const files = readdirSync(join(folder, 'e2e/test'), { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.endsWith('.test.ts') && prefixes.some((prefix) => basename(path).startsWith(prefix)))
+      .map((path) => `e2e/test/${path}`)
     // Tests of release 0.1.0 expect a ready line that ends before the address for MQTT.
     const env = { ...process.env, GOMQ_MQTT: 'off', TEST_PORTS: '10000-12000' }
     const child = spawn(process.execPath, [vitest, ...args, ...files], { cwd: folder, stdio: 'ignore', env })

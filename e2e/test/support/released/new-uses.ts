@@ -148,7 +148,9 @@ async function answersTo({ httpUrl }: BrokerProcess): Promise<Record<string, unk
 
 /** Omits fields that change over time or when consumers leave. */
 function withoutMoment(name: string, value: unknown): unknown {
-  return /^(connected|attached|members|consumers|inWork|waiting|lag|isLagExact|position|.*(At|AtMs|Sec))$/.test(name)
+  return /^(connected|attached|members|consumers|inWork|waiting|lag|isLagExact|position|.*(At|AtMs|Sec|Since))$/.test(
+    name,
+  )
     ? undefined
     : value
 }

@@ -217,8 +217,21 @@ async function getJson(broker: BrokerProcess, path: string): Promise<unknown> {
   return answer.json()
 }
 
-/** Fields that change over time, such as connections and lag, and fields that earlier releases do not have. */
-const LEFT_OUT = ['connected', 'closedAt', 'attached', 'lag', 'isLagExact', 'position', 'before', 'mayChange']
+/**
+ * Fields that change over time, and fields that earlier releases do not have. A will is published some seconds after
+ * the start, which {@link expectEverything} waits for.
+ */
+const LEFT_OUT = [
+  'connected',
+  'closedAt',
+  'attached',
+  'hasWill',
+  'lag',
+  'isLagExact',
+  'position',
+  'before',
+  'mayChange',
+]
 
 function withoutMoment(answer: unknown): unknown {
   return JSON.parse(JSON.stringify(answer), (name, value) => (LEFT_OUT.includes(name) ? undefined : value))

@@ -4,15 +4,25 @@ import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
+import { FEATURE_LEVEL_MAX, releaseOfLevel } from '@gomq/protocol'
 
 const RELEASES = new URL('../../../releases/', import.meta.url)
 const BROKER = new URL('../../../../apps/broker/package.json', import.meta.url)
+
+const byAge = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })
 
 /** Every release with which this version must stay compatible, oldest first. */
 export const RELEASED: readonly string[] = readdirSync(RELEASES, { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name)
-  .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
+  .sort(byAge)
+
+/** The highest feature level that the broker of a release reads. */
+export function levelOf(version: string): number {
+  let level = FEATURE_LEVEL_MAX
+  while (byAge(releaseOfLevel(level), version) > 0) level--
+  return level
+}
 
 /** The programs of a release, unpacked into a temporary folder. */
 export class Release {
