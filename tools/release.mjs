@@ -2,11 +2,10 @@
 // Publishes every package whose version is not in the registry yet, each after the packages that it depends on. See
 // docs/internals/releasing.md.
 import { spawnSync } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { packages, root, withDependencies } from './packages.mjs'
 
-const root = fileURLToPath(new URL('..', import.meta.url))
 const isDryRun = process.argv.includes('--dry-run')
 
 const waiting = readdirSync(join(root, '.changeset')).filter((name) => name.endsWith('.md') && name !== 'README.md')
@@ -14,14 +13,7 @@ if (waiting.length > 0) {
   fail(`${waiting.length} changesets are not in any version yet; run 'npm run versions', commit, and run this again`)
 }
 
-const packages = ['packages', 'apps'].flatMap((parent) =>
-  readdirSync(join(root, parent)).map((name) => {
-    const folder = join(root, parent, name)
-    return { folder, ...JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) }
-  }),
-)
-
-for (const { name, version, folder } of inOrder(packages)) {
+for (const { name, version, folder } of withDependencies(packages)) {
   if (isPublished(name, version)) {
     process.stdout.write(`${name} ${version} is published already\n`)
     continue
@@ -36,18 +28,6 @@ for (const { name, version, folder } of inOrder(packages)) {
   if (status !== 0)
     fail(`npm did not publish ${name} ${version}; what stands above it is out, and a second run goes on here`)
   process.stdout.write(`${name} ${version} ${isDryRun ? 'would be published' : 'is published'}\n`)
-}
-
-/** Sorts packages so that each comes after those that it depends on. */
-function inOrder(all) {
-  const ordered = []
-  const add = (each) => {
-    if (ordered.includes(each)) return
-    for (const other of all) if (other.name in (each.dependencies ?? {})) add(other)
-    ordered.push(each)
-  }
-  all.forEach(add)
-  return ordered
 }
 
 function isPublished(name, version) {

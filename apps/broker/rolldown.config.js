@@ -1,11 +1,14 @@
+import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
 import { buildId } from '../../tools/build-id.mjs'
+import { builtins } from '../../tools/builtins.mjs'
 import { licences } from '../../tools/licences.mjs'
 
 const dir = 'dist/program'
 const commonjs = 'dist/commonjs'
+const { version } = JSON.parse(readFileSync(new URL('package.json', import.meta.url), 'utf8'))
 
 /** Libraries that fastify loads only for schemas and for `inject()`. The broker uses neither. */
 const unused = ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request']
@@ -16,11 +19,24 @@ const forTests = {
   'node/cluster.js': "export const joinCluster = () => { throw new Error('a broker for tests joins no cluster') }",
   // The real module loads code on a timer, which could fire after the test has ended.
   'node/http/late-module.js': 'export const lateModule = (load) => load',
+  // The real module reads files of the package, which a user's bundle does not have.
+  'node/version.js': `export const GOMQ_VERSION = '${version}', GOMQCTL_VERSION = '${version}'`,
 }
 
 function moduleForTests(id) {
   const path = id.replaceAll('\\', '/')
   return Object.entries(forTests).find(([end]) => path.endsWith(`/dist/${end}`))?.[1]
+}
+
+/** Adds the entry point that bundlers choose by the condition `module`. It must be an ES module. */
+function forBundlers() {
+  return {
+    name: 'for-bundlers',
+    generateBundle() {
+      const source = "export { startTestBroker, TestBroker } from './testing.cjs'\n"
+      this.emitFile({ type: 'asset', fileName: 'testing.js', source })
+    },
+  }
 }
 
 export default defineConfig([
@@ -46,7 +62,7 @@ export default defineConfig([
   {
     input: 'dist/node/testing/index.js',
     platform: 'node',
-    plugins: [licences(), { name: 'for-tests', load: moduleForTests }],
+    plugins: [licences(), builtins(), { name: 'for-tests', load: moduleForTests }, forBundlers()],
     output: { dir: commonjs, format: 'cjs', entryFileNames: 'testing.cjs', codeSplitting: false, cleanDir: true },
   },
   {

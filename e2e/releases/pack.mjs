@@ -23,7 +23,6 @@ const bundle = await rolldown({
     'cleaning-thread': 'packages/storage/dist/node/cleaning-thread.js',
     gomqctl: 'apps/gomqctl/dist/main.js',
     client: 'packages/client/dist/node/index.js',
-    'thread-main': 'packages/client/dist/node/thread-main.js',
   },
   // Reads files beside its own: the tests link it.
   external: ['etcd3'],

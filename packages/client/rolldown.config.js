@@ -1,20 +1,36 @@
 import { defineConfig } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
+import { builtins } from '../../tools/builtins.mjs'
 import { licences } from '../../tools/licences.mjs'
 
 const output = { dir: 'dist/commonjs', codeSplitting: false }
 
+/** Turns the bundle into a module that exports its text. Without a name, each line of a stack would quote the text. */
+function asText() {
+  return {
+    name: 'as-text',
+    generateBundle(_options, { 'program.js': chunk }) {
+      chunk.code = `export const THREAD_PROGRAM = ${JSON.stringify(`${chunk.code}\n//# sourceURL=gomq-thread.js`)}\n`
+    },
+  }
+}
+
 export default defineConfig([
+  // The program of a worker's threads. It comes first, because the file for `require` contains it.
+  {
+    input: { program: 'src/node/threads/thread-main.ts' },
+    platform: 'node',
+    plugins: [licences(), asText()],
+    output: { dir: 'dist/thread', format: 'esm', minify: true, keepNames: true },
+  },
   // For `import`: Node.js takes longer to find and load 70 modules than to run them. `tsc` only makes the types.
   {
     input: {
       'node/index': 'src/node/index.ts',
       'node/otel': 'src/node/otel.ts',
-      // A worker's threads load this file. It must be next to the file that starts them.
-      'node/thread-main': 'src/node/threads/thread-main.ts',
       'testing/index': 'src/testing/index.ts',
     },
-    external: [/^@gomq\/protocol/, '@opentelemetry/api'],
+    external: [/^@gomq\/protocol/, '@opentelemetry/api', '#thread-program'],
     platform: 'node',
     output: { dir: 'dist', format: 'esm', chunkFileNames: 'node/[name].js', sourcemap: true },
   },
@@ -23,7 +39,7 @@ export default defineConfig([
   {
     input: 'src/node/index.ts',
     platform: 'node',
-    plugins: [licences()],
+    plugins: [licences(), builtins()],
     output: { ...output, format: 'cjs', entryFileNames: 'index.cjs' },
   },
   {
@@ -31,11 +47,6 @@ export default defineConfig([
     external: ['@opentelemetry/api'],
     platform: 'node',
     output: { ...output, format: 'cjs', entryFileNames: 'otel.cjs' },
-  },
-  {
-    input: 'src/node/threads/thread-main.ts',
-    platform: 'node',
-    output: { ...output, format: 'cjs', entryFileNames: 'thread-main.cjs' },
   },
   // Both entry points share one file of common types: two declarations of a class with private fields are not
   // compatible.

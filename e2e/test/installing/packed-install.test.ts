@@ -6,6 +6,7 @@ import { publint } from 'publint'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { isLong } from '../support/campaign.js'
 import {
+  installCommands,
   type PackageName,
   type PackedFiles,
   PackedProject,
@@ -141,6 +142,13 @@ function installAll(type: 'module' | 'commonjs', nest: number): Promise<void> {
   ])
 }
 
+/** A new project beside the clone, in which the guide's line for a package has run. */
+async function installedAsInGuide(name: PackageName): Promise<PackedProject> {
+  const project = new PackedProject(directory)
+  await project.installAsWritten(installCommands().find(({ comment }) => comment === name)!.text)
+  return project
+}
+
 /** Compiles and runs the example for NestJS. Its own test also checks the trace. */
 async function runNestExample(tsc: string): Promise<void> {
   for (const name of ['src', 'tsconfig.json']) project.copy(`examples/nest/${name}`, name)
@@ -164,7 +172,7 @@ beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'gomq-tarballs-'))
   packed = await packAll(directory)
   project = new PackedProject()
-}, 120_000)
+}, 300_000)
 afterAll(() => {
   project[Symbol.dispose]()
   rmSync(directory, { recursive: true, force: true })
@@ -208,8 +216,7 @@ describe('the packed tarballs', () => {
 
   test('the client installs no native part and no install script, and works from plain JavaScript and strict TypeScript', async () => {
     await using broker = await BrokerProcess.start()
-    using project = new PackedProject()
-    await project.install(tarballs('@gomq/client', '@gomq/protocol'))
+    using project = await installedAsInGuide('@gomq/client')
     const lock = JSON.parse(project.read('package-lock.json')) as { packages: Record<string, object> }
     expect(Object.keys(lock.packages)).toEqual(['', 'node_modules/@gomq/client', 'node_modules/@gomq/protocol'])
 
@@ -234,6 +241,32 @@ describe('the packed tarballs', () => {
       stdout: '',
       stderr: '',
     })
+  })
+})
+
+describe('installed with the lines of the guide', () => {
+  test('gomqctl reaches the broker, which has its console', async () => {
+    using server = await installedAsInGuide('@gomq/broker')
+    using desk = await installedAsInGuide('gomqctl')
+    await using broker = await BrokerProcess.start({
+      main: join(server.directory, 'node_modules/@gomq/broker/bin/gomq.js'),
+      args: ['--mqtt', 'off'],
+    })
+    expect(await (await fetch(broker.httpUrl)).text()).toContain('console.js')
+    const gomqctl = (...args: string[]) => desk.runInstalled('gomqctl', ['--connect', broker.tcp, ...args])
+    expect(
+      await gomqctl('--topic', 'A', '--qos', '1', '--retain', '1', 'pub', 'hello', 'world', 'everyone'),
+    ).toMatchObject({ code: 0 })
+    const read = await gomqctl('--topic', 'A', 'sub', '--from', 'earliest', '--count', '1')
+    expect(read).toMatchObject({ code: 0, stdout: 'hello world everyone\n' })
+    expect(await gomqctl('log', 'verify', broker.dataDirectory, '--live')).toMatchObject({ code: 0, stdout: '' })
+    expect(await gomqctl('--topic', 'A/#', 'pub', 'x')).toMatchObject({ code: 64, stdout: '' })
+  })
+
+  test('the module for NestJS loads', async () => {
+    using project = await installedAsInGuide('@gomq/nestjs')
+    project.write('main.js', "import { GomqModule } from '@gomq/nestjs'\nconsole.log(typeof GomqModule.forRoot)")
+    expect(await project.run(process.execPath, ['main.js'])).toEqual({ code: 0, stdout: 'function\n', stderr: '' })
   })
 })
 
@@ -269,20 +302,6 @@ describe('in a project of CommonJS', () => {
   test('TypeScript 5 compiles that application, too', async (context) => {
     if (!isLong) context.skip('takes long: GOMQ_LONG=1')
     await runNestExample(tool('typescript/bin/tsc'))
-  })
-
-  test('gomqctl reaches the installed broker', async () => {
-    await using broker = await BrokerProcess.start({
-      main: join(project.directory, 'node_modules', '@gomq', 'broker', 'bin', 'gomq.js'),
-    })
-    const gomqctl = (...args: string[]) => project.runInstalled('gomqctl', ['--connect', broker.tcp, ...args])
-    expect(
-      await gomqctl('--topic', 'A', '--qos', '1', '--retain', '1', 'pub', 'hello', 'world', 'everyone'),
-    ).toMatchObject({ code: 0 })
-    const read = await gomqctl('--topic', 'A', 'sub', '--from', 'earliest', '--count', '1')
-    expect(read).toMatchObject({ code: 0, stdout: 'hello world everyone\n' })
-    expect(await gomqctl('log', 'verify', broker.dataDirectory, '--live')).toMatchObject({ code: 0, stdout: '' })
-    expect(await gomqctl('--topic', 'A/#', 'pub', 'x')).toMatchObject({ code: 64, stdout: '' })
   })
 })
 

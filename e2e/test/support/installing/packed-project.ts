@@ -1,8 +1,11 @@
 import { execFile } from 'node:child_process'
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { copySources } from './copy-sources.js'
+import { blocksOf, commandsOf, type DocCommand } from './doc-blocks.js'
+import { readPage } from './doc-pages.js'
 import { registryEnvironment } from './registry.js'
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
@@ -59,36 +62,45 @@ export function finish(
   })
 }
 
-/** Packs every published package into `directory`, as `npm publish` would. */
+/** The commands of the section "Install" of the client's guide: one that packs, and those that install. */
+export function installCommands(): DocCommand[] {
+  const [section = ''] = /^## Install\n.*?^## /ms.exec(readPage('docs/guides/client.md')) ?? []
+  return blocksOf(section).flatMap(commandsOf)
+}
+
+/** Packs every published package as the guide says, in a copy of the repository: the folder `gomq` in `directory`. */
 export async function packAll(directory: string): Promise<Map<PackageName, PackedFiles>> {
-  const names = Object.keys(FOLDERS) as PackageName[]
-  const folders = names.map((name) => `./${FOLDERS[name]}`)
-  const { code, stdout, stderr } = await finish(
-    'npm',
-    ['pack', ...folders, '--json', '--pack-destination', directory, '--ignore-scripts'],
-    ROOT,
-  )
-  if (code !== 0) throw new Error(`npm pack failed:\n${stderr}`)
-  const output = JSON.parse(stdout) as unknown
-  const packed = (Array.isArray(output) ? output : Object.values(output as object)) as {
-    name: PackageName
-    filename: string
-    files: { path: string }[]
-  }[]
-  return new Map(
-    packed.map(({ name, filename, files }) => [
-      name,
-      { tarball: join(directory, filename), paths: files.map((file) => file.path) },
-    ]),
-  )
+  const clone = join(directory, 'gomq')
+  copySources(clone)
+  // Takes the build of the repository: `fresh-clone.test.ts` builds a copy, which takes long.
+  writeFileSync(join(clone, 'tools/run.mjs'), '')
+  for (const folder of Object.values(FOLDERS))
+    cpSync(join(ROOT, folder, 'dist'), join(clone, folder, 'dist'), { recursive: true })
+  const { code, stderr } = await finish('sh', ['-c', installCommands()[0]!.text], clone)
+  if (code !== 0) throw new Error(`the packages were not packed:\n${stderr}`)
+  const packed = new Map<PackageName, PackedFiles>()
+  for (const path of readdirSync(join(clone, 'tarballs'), { recursive: true, encoding: 'utf8' })) {
+    if (!path.endsWith('.tgz')) continue
+    const tarball = join(clone, 'tarballs', path)
+    const tar = async (...args: string[]) => (await finish('tar', ['-zf', tarball, ...args], clone)).stdout
+    const { name } = JSON.parse(await tar('-xO', 'package/package.json')) as { name: PackageName }
+    packed.set(name, {
+      tarball,
+      paths: (await tar('-t'))
+        .trim()
+        .replaceAll(/^package\//gm, '')
+        .split('\n'),
+    })
+  }
+  return packed
 }
 
 /** An empty project outside of the repository, in which npm installs our packed tarballs. */
 export class PackedProject {
   readonly directory: string
 
-  constructor() {
-    this.directory = mkdtempSync(join(tmpdir(), 'gomq-packed-'))
+  constructor(parent: string = tmpdir()) {
+    this.directory = mkdtempSync(join(parent, 'gomq-packed-'))
     this.begin('module')
   }
 
@@ -100,6 +112,11 @@ export class PackedProject {
   /** Installs packages and their dependencies. If tarballs of ours depend on each other, all of them must be given. */
   install(packages: readonly string[]): Promise<void> {
     return this.#install('npm', ['install', '--no-audit', '--no-fund', '--loglevel=error', ...packages])
+  }
+
+  /** Runs a line of the documentation that installs with npm. */
+  installAsWritten(line: string): Promise<void> {
+    return this.#install('sh', ['-c', `${line} --no-audit --no-fund "$@"`, 'sh'])
   }
 
   /** Installs tools with pnpm, which takes less time than npm. Our own packages are for {@link install}. */

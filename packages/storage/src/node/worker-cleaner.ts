@@ -26,13 +26,6 @@ export interface WorkerCleaner extends Cleaner {
 }
 
 /**
- * Whether this file runs from its TypeScript source, as in tests. A worker cannot run TypeScript, so it runs the built
- * files then. It does not inherit Node's options (`execArgv`), which would resolve imports to the sources.
- */
-const IS_SOURCE = import.meta.url.endsWith('.ts')
-const THREAD = new URL(IS_SOURCE ? '../../dist/node/cleaning-thread.js' : './cleaning-thread.js', import.meta.url)
-
-/**
  * Creates a cleaner for logs on the real disk. It reads and writes segments in a thread of its own, which starts with
  * the first call and keeps the process alive only while it works. Errors are those of {@link Cleaner}. If an error ends
  * the thread, for example because it is out of memory, the running call rejects with INTERNAL, and the next call starts
@@ -99,7 +92,11 @@ class CleaningThread {
   readonly work: CleaningWork
 
   constructor(workerData: CleaningThreadData) {
-    this.#worker = new Worker(THREAD, IS_SOURCE ? { workerData, execArgv: [] } : { workerData })
+    // In tests this file runs from its TypeScript source, which a thread cannot do. The thread then runs the built
+    // files, without Node's options (`execArgv`), which would resolve imports to the sources.
+    const isSource = import.meta.url.endsWith('.ts')
+    const file = new URL(isSource ? '../../dist/node/cleaning-thread.js' : './cleaning-thread.js', import.meta.url)
+    this.#worker = new Worker(file, isSource ? { workerData, execArgv: [] } : { workerData })
     this.#worker.unref()
     this.#worker.on('message', (answer: CleaningAnswer) => this.#handleAnswer(answer))
     this.#worker.on('error', (cause) => this.#handleEnd(lost(`: ${String(cause)}`, cause)))

@@ -4,6 +4,7 @@ import type { SettleDetails } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import { checkOptions, optionRules, refuse, unchecked } from '../option-rules.js'
 import { Message } from '../subscribing/message.js'
+import { recogniseCopies } from '../subscribing/recognise-copies.js'
 import { silent } from '../subscribing/silent.js'
 
 /** Options of `message.nack`. */
@@ -47,6 +48,10 @@ export interface GroupMessageOwner<Held extends HeldPlace = HeldMessage> {
  * passed. Settle it with `ack`, `nack`, `fail`, `release` or `postpone`; only the first of these calls counts.
  */
 export class GroupMessage<T = unknown> extends Message<T> {
+  static {
+    recogniseCopies(GroupMessage, 'GroupMessage')
+  }
+
   readonly #held: HeldPlace
   readonly #groupOwner: GroupMessageOwner<HeldPlace>
   #settled: Promise<void> | undefined

@@ -18,6 +18,7 @@ import type { AckGroup } from '../../session/subscribing/ack-group.js'
 import { decodeText, decodeValue } from '../../session/value-codec.js'
 import { checkOptions, optionRules, type RulesOf } from '../option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options.js'
+import { recogniseCopies } from './recognise-copies.js'
 
 /** Options of `message.reply`. */
 export type ReplyOptions = Pick<PublishOptions, 'headers' | 'signal' | 'timeoutMs'>
@@ -51,6 +52,10 @@ export interface MessageOwner {
  * @typeParam T  type of `value`. The client does not check it; a typed topic (`client.topic`) does
  */
 export class Message<T = unknown> {
+  static {
+    recogniseCopies(Message, 'Message')
+  }
+
   /**
    * Position of the message in the broker's log. Offsets increase within a subscription. -1 for a message that is not
    * stored (QoS 0).

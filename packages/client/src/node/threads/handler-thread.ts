@@ -1,7 +1,8 @@
 import { pathToFileURL } from 'node:url'
-import { Worker } from 'node:worker_threads'
+import { Worker, type WorkerOptions } from 'node:worker_threads'
 import { GomqError } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
+import { THREAD_PROGRAM } from '#thread-program'
 import { reassigned } from '../../session/groups/membership.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import type { ReplyOptions } from '../subscribing/message.js'
@@ -19,20 +20,6 @@ import {
 
 /** Milliseconds that a handler has to end after its signal has fired. Then the thread is terminated. */
 const STOPPING_MS = 1_000
-
-/**
- * Whether the client runs from its TypeScript source, as in tests. Node.js 20 cannot run TypeScript, so the thread then
- * runs the built files.
- */
-const IS_SOURCE = import.meta.url.endsWith('.ts')
-const THREAD = new URL(
-  IS_SOURCE
-    ? '../../../dist/node/thread-main.js'
-    : import.meta.url.endsWith('.cjs')
-      ? './thread-main.cjs'
-      : './thread-main.js',
-  import.meta.url,
-)
 
 /** The message that the thread is working on. */
 interface Work {
@@ -75,9 +62,9 @@ export class HandlerThread {
     this.#ready = new Promise((resolve, reject) => (this.#becomeReady = { resolve, reject }))
     this.#ready.catch(() => {})
     // A thread inherits the flags of Node.js. Flags that say how to load the program's own source must not apply to it.
-    const isWithoutFlags = IS_SOURCE || process.execArgv.some((flag) => flag.startsWith('--input-type'))
+    const isWithoutFlags = process.execArgv.some((flag) => flag.startsWith('--input-type'))
     const workerData: ThreadData = { file: pathToFileURL(path).href }
-    this.#thread = new Worker(THREAD, { workerData, ...(isWithoutFlags && { execArgv: [] }) })
+    this.#thread = startThread({ workerData, ...(isWithoutFlags && { execArgv: [] }) })
     this.#thread.unref()
     this.#thread.on('message', (message: FromThread) => this.#handleMessage(message))
     this.#thread.on('error', (error) => this.#handleEnd(error))
@@ -170,6 +157,13 @@ export class HandlerThread {
     else if (this.#isIdle)
       process.emitWarning(`the thread of ${this.#path} ended between two messages: ${error.stack}`, 'GomqWarning')
   }
+}
+
+/** Starts `thread-main.ts` from its text, because a bundler would leave a file behind. */
+function startThread(options: WorkerOptions): Worker {
+  // Bun takes no long URL. Node.js needs one, because it ignores `--import` for a thread with `eval`.
+  if ('bun' in process.versions) return new Worker(THREAD_PROGRAM, { ...options, eval: true })
+  return new Worker(new URL(`data:text/javascript;base64,${Buffer.from(THREAD_PROGRAM).toString('base64')}`), options)
 }
 
 /** Calls a method of the message for the thread. */
