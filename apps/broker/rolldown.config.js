@@ -8,7 +8,7 @@ import { licences } from '../../tools/licences.mjs'
 
 const dir = 'dist/program'
 const commonjs = 'dist/commonjs'
-const { version } = JSON.parse(readFileSync(new URL('package.json', import.meta.url), 'utf8'))
+const { version, gomqctl } = JSON.parse(readFileSync(new URL('package.json', import.meta.url), 'utf8'))
 
 /** Libraries that fastify loads only for schemas and for `inject()`. The broker uses neither. */
 const unused = ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request']
@@ -20,7 +20,7 @@ const forTests = {
   // The real module loads code on a timer, which could fire after the test has ended.
   'node/http/late-module.js': 'export const lateModule = (load) => load',
   // The real module reads files of the package, which a user's bundle does not have.
-  'node/version.js': `export const GOMQ_VERSION = '${version}', GOMQCTL_VERSION = '${version}'`,
+  'node/version.js': `export const GOMQ_VERSION = '${version}', GOMQCTL_VERSION = '${gomqctl}'`,
 }
 
 function moduleForTests(id) {

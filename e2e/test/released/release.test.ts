@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test, vi } from 'vitest'
@@ -28,10 +28,13 @@ test('a release turns the changesets into versions, and publishes each package a
   git('init', '--quiet', '--initial-branch=main')
   git('add', '--all')
   git('commit', '--quiet', '--message', 'everything')
-  const versionNow = () =>
-    (JSON.parse(readFileSync(join(directory, 'packages/client/package.json'), 'utf8')) as { version: string }).version
-  const before = versionNow()
-  writeFileSync(join(directory, '.changeset/one.md'), "---\n'gomqctl': minor\n---\n\nA change.\n")
+  const versionOf = (folder: string) =>
+    (JSON.parse(readFileSync(join(directory, folder, 'package.json'), 'utf8')) as { version: string }).version
+  const folders = ['packages/engine', 'packages/client', 'packages/protocol', 'apps/broker', 'apps/gomqctl']
+  const before = folders.map(versionOf)
+  for (const name of readdirSync(join(directory, '.changeset')))
+    if (name.endsWith('.md')) rmSync(join(directory, '.changeset', name))
+  writeFileSync(join(directory, '.changeset/one.md'), "---\n'@gomq/engine': patch\n---\n\nA fix.\n")
   writeFileSync(join(directory, 'npm'), NPM, { mode: 0o755 })
   vi.stubEnv('PATH', directory + delimiter + process.env['PATH'])
   const release = () => finish(process.execPath, ['tools/release.mjs', '--dry-run'], directory)
@@ -39,12 +42,12 @@ test('a release turns the changesets into versions, and publishes each package a
   expect(await release()).toMatchObject({ code: 1, stderr: expect.stringContaining("run 'npm run versions'") })
   const changeset = join(root, 'tools/tidy/node_modules/.bin/changeset')
   expect(await finish(changeset, ['version'], directory)).toMatchObject({ code: 0 })
-  const version = versionNow()
-  expect(version).not.toBe(before)
+  const changed = folders.filter((folder, i) => versionOf(folder) !== before[i])
+  expect(changed, 'only the package, and those that contain it').toEqual(['packages/engine', 'apps/broker'])
   const { code, stdout, stderr } = await release()
   expect(code, stderr).toBe(0)
   const order = stdout.trim().split('\n')
-  expect(order).toContain(`@gomq/client ${version} would be published`)
+  expect(order).toContain(`@gomq/broker ${versionOf('apps/broker')} would be published`)
   const place = (name: string) => order.findIndex((line) => line.startsWith(`${name} `))
   expect(order).toHaveLength(10)
   expect(place('@gomq/protocol')).toBe(0)

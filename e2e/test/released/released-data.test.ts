@@ -122,7 +122,7 @@ describe.each(RELEASED)('release %s', (version) => {
       await broker.stop()
       await raiseFeatureLevel(broker.dataDirectory)
       // The message of release 0.1.0, or of later releases.
-      const advice = /ended \(65\)[\s\S]*(use the newer version|start GoMQ \d+\.\d+\.\d+ or newer)/
+      const advice = /ended \(65\)[\s\S]*(use the newer version|start (GoMQ|@gomq\/broker) \d+\.\d+\.\d+ or newer)/
       await expect(broker.restart({ main: release.broker })).rejects.toThrow(advice)
       await broker.restart({ main: BROKER_MAIN })
       expect(await readAll(broker.url, 'kept')).toEqual(['x'])

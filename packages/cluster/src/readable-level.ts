@@ -16,6 +16,8 @@ export function readableLevelOf({ brokers, replicas }: ClusterStatus): ReadableL
     return { level: FEATURE_LEVEL_MIN, reason: `only ${brokers.length} of ${replicas} brokers are there` }
   const levels = brokers.map(({ featureLevelMax = FEATURE_LEVEL_MIN }) => featureLevelMax)
   const level = Math.min(...levels)
-  const oldest = brokers.filter((_, i) => levels[i] === level).map(({ id, version }) => `${id} (GoMQ ${version})`)
+  const oldest = brokers
+    .filter((_, i) => levels[i] === level)
+    .map(({ id, version }) => `${id} (@gomq/broker ${version})`)
   return { level, reason: `${oldest.join(', ')} reads up to ${level}` }
 }

@@ -214,7 +214,7 @@ export class BrokerProcess {
       if (mqtt?.isAuto === true && mqttAt !== undefined && broker.isFirstStart)
         log.info(
           { port: mqttAt.port },
-          'the broker also serves MQTT clients, which release 0.1.0 did not; --mqtt off closes the port',
+          'the broker also serves MQTT clients, which @gomq/broker 0.1.0 did not; --mqtt off closes the port',
         )
       if (http !== undefined && httpEndpoint !== undefined) {
         await listenOn('http', httpEndpoint, () => http.listen(httpEndpoint))

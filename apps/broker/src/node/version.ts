@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 
 const manifest = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
   readonly version: string
+  readonly gomqctl: string
 }
 const buildIdFile = new URL('build-id', import.meta.url)
 
@@ -13,5 +14,5 @@ export const GOMQ_VERSION: string = existsSync(buildIdFile)
   ? `${manifest.version}+${readFileSync(buildIdFile, 'utf8')}`
   : manifest.version
 
-/** Version of the gomqctl released with this broker. All packages of a release have the same version. */
-export const GOMQCTL_VERSION: string = manifest.version
+/** The newest version of gomqctl when this broker was released. `npm run versions` writes it into the manifest. */
+export const GOMQCTL_VERSION: string = manifest.gomqctl

@@ -17,7 +17,7 @@ export class MemoryReplication implements Replication {
   isLeaseValid = true
   /** Whether the leader commits its batches as soon as it has synced them. */
   commitsAtOnce = true
-  readableLevel: ReadableLevel = { level: 1, reason: 'b2 (GoMQ 0.1.0) reads up to 1' }
+  readableLevel: ReadableLevel = { level: 1, reason: 'b2 (@gomq/broker 0.1.0) reads up to 1' }
   readonly said: string[] = []
   readonly id: string
   readonly #parts: ReplicationParts

@@ -8,7 +8,7 @@ import { batchOf } from '../harness/packets.js'
 
 const TOO_OLD = {
   code: 'UNSUPPORTED_FORMAT',
-  message: expect.stringMatching(/feature level 2.*reads up to 1; start GoMQ 0\.2\.0 or newer/),
+  message: expect.stringMatching(/feature level 2.*reads up to 1; start @gomq\/broker 0\.2\.0 or newer/),
 }
 
 function recordingLog(): { log: BrokerLog; told: object[] } {
@@ -50,7 +50,7 @@ test('a leader raises the level when all brokers can read it, and a member that 
     a.broker.command((commands, nowMs) => commands.needFeatureLevel(2, 'a delayed message', nowMs)),
   ).rejects.toMatchObject({
     code: 'UNSUPPORTED_FEATURE',
-    message: expect.stringMatching(/b2 \(GoMQ 0\.1\.0\) reads up to 1/),
+    message: expect.stringMatching(/b2 \(@gomq\/broker 0\.1\.0\) reads up to 1/),
   })
   expect(a.replication.log.logEndOffset).toBe(end)
   await b.replication.copyFrom(a.replication)

@@ -18,11 +18,11 @@ import {
 } from '@gomq/protocol'
 import type { Waiter } from './waiter.js'
 
-const NO_LISTS = 'the broker does not list the messages of groups; that came with GoMQ 0.3.0'
-const NO_SCHEDULES = 'the broker has no schedules; they came with GoMQ 0.3.0'
+const NO_LISTS = 'the broker does not list the messages of groups; that came with @gomq/broker 0.3.0'
+const NO_SCHEDULES = 'the broker has no schedules; they came with @gomq/broker 0.3.0'
 const LOST_RUN = 'the connection was lost before the broker answered; the schedule may have run'
 
-const NO_IDS = 'the broker does not recognise messages by a dedupeId; that came with GoMQ 0.3.0'
+const NO_IDS = 'the broker does not recognise messages by a dedupeId; that came with @gomq/broker 0.3.0'
 
 /** The feature that each request needs, and the error if the broker does not have it. */
 const NEEDS: { readonly [type in Inquiry['type']]: readonly [feature: string, refusal: string] } = {

@@ -210,7 +210,7 @@ export class CommittedState extends Features {
     if (level > featureLevelMax)
       throw new GomqError(
         'UNSUPPORTED_FORMAT',
-        `the log has feature level ${level}, and this version reads up to ${featureLevelMax}; start GoMQ ${release} or newer on this data directory`,
+        `the log has feature level ${level}, and this version reads up to ${featureLevelMax}; start @gomq/broker ${release} or newer on this data directory`,
       )
     if (level <= this.#featureLevel) return
     this.#featureLevel = level

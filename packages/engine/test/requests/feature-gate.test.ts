@@ -57,13 +57,15 @@ test('a new leader raises the level again if that has not committed', () => {
 })
 
 test('while a broker cannot read the level, its features are refused with the reason, and nothing is stored', () => {
-  let readable: ReadableLevel = { level: 1, reason: 'b2 (GoMQ 0.1.0) reads up to 1' }
+  let readable: ReadableLevel = { level: 1, reason: 'b2 (@gomq/broker 0.1.0) reads up to 1' }
   const bench = new EngineBench({ readableLevel: () => readable })
   const before = bench.log.length
   expect(() => need(bench)).toThrow(
     expect.objectContaining({
       code: 'UNSUPPORTED_FEATURE',
-      message: expect.stringMatching(/a delayed message needs feature level 2.*b2 \(GoMQ 0\.1\.0\) reads up to 1/),
+      message: expect.stringMatching(
+        /a delayed message needs feature level 2.*b2 \(@gomq\/broker 0\.1\.0\) reads up to 1/,
+      ),
     }),
   )
   expect(bench.log.length).toBe(before)
@@ -85,7 +87,9 @@ test('an older version stops at the record, and at a snapshot, and names the rel
   bench.commitAll()
   const refusal = expect.objectContaining({
     code: 'UNSUPPORTED_FORMAT',
-    message: expect.stringMatching(/feature level 2, and this version reads up to 1; start GoMQ 0\.2\.0 or newer/),
+    message: expect.stringMatching(
+      /feature level 2, and this version reads up to 1; start @gomq\/broker 0\.2\.0 or newer/,
+    ),
   })
   expect(() => folded(bench.log, 1)).toThrow(refusal)
   const [first] = bench.engine.snapshotEntries()

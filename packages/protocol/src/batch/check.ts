@@ -134,7 +134,7 @@ export function checkShape(batch: Uint8Array): void {
   if (requiredFeaturesOf(batch) !== 0 || attributesOf(batch) & ~KNOWN_ATTRIBUTES) {
     throw new GomqError(
       'UNSUPPORTED_FEATURE',
-      'the batch needs a feature that this version does not have; use the same version of client and broker',
+      'the batch needs a feature that this version does not have; upgrade the program that reads it',
     )
   }
   if (shardOf(batch) !== 0) malformed(`its shard is ${shardOf(batch)}; only shard 0 exists`)

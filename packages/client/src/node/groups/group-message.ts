@@ -167,14 +167,14 @@ export class GroupMessage<T = unknown> extends Message<T> {
    *
    * @throws GomqError MESSAGE_REASSIGNED   see {@link ack}
    * @throws GomqError INVALID_ARGUMENT     `ms` is not an integer from 0 up to 366 days
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than release 0.3.0; the message is not settled
+   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.3.0; the message is not settled
    */
   async postpone(ms: number): Promise<void> {
     validateRetryDelay(ms)
     if (!this.#groupOwner.canPostpone(this.#held))
       throw new GomqError(
         'UNSUPPORTED_FEATURE',
-        'the broker cannot postpone messages; update it to release 0.3.0, or use nack({ delayMs }), which counts the attempt',
+        'the broker cannot postpone messages; update it to @gomq/broker 0.3.0, or use nack({ delayMs }), which counts the attempt',
       )
     return this.#settle('returned', { delayMs: ms, reason: null })
   }

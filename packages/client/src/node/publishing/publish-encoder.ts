@@ -92,7 +92,7 @@ export class PublishEncoder {
     if (delay !== undefined && !this.takesDelayed)
       throw new GomqError(
         'UNSUPPORTED_FEATURE',
-        'the broker has no delayed messages, which came with GoMQ 0.3.0; upgrade it, or publish without a delay',
+        'the broker has no delayed messages, which came with @gomq/broker 0.3.0; upgrade it, or publish without a delay',
       )
     return delay
   }

@@ -19,7 +19,7 @@ import { type Settlement, settlePacket } from './settlements.js'
 /** Ids of memberships begin here. Ids of subscriptions on the same connection begin at 1. */
 const FIRST_ID = 0x8000_0000
 
-const NO_GROUPS = 'the broker has no consumer groups; they came with GoMQ 0.2.0'
+const NO_GROUPS = 'the broker has no consumer groups; they came with @gomq/broker 0.2.0'
 
 /** What the memberships need from their session. */
 export interface MembershipsPort extends SubscriptionsPort {

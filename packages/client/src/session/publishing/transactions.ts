@@ -15,7 +15,7 @@ import type { TransactedMessage } from './transacted-message.js'
 /** The most bytes that one acknowledged message takes in the packet. */
 const NAME_BYTES_MAX = 27
 
-const NO_TRANSACTIONS = 'the broker has no transactions; they came with GoMQ 0.2.0'
+const NO_TRANSACTIONS = 'the broker has no transactions; they came with @gomq/broker 0.2.0'
 const NOT_HERE = 'its time limit passed, or it was already settled'
 const OTHER_CLIENT =
   'the transaction acknowledges a message that came to another client; commit it with the client that received the message'

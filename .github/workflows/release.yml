@@ -1,0 +1,92 @@
+# Publishes what has a new version: the packages, their git tags and the container image. A second run continues where
+# the first one stopped. See docs/internals/releasing.md.
+name: release
+on: workflow_dispatch
+concurrency: release
+permissions:
+  contents: read
+jobs:
+  test:
+    if: github.ref_name == github.event.repository.default_branch
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version-file: .node-version
+          package-manager-cache: false
+      # As root the tests install the programs that they need.
+      - run: sudo env "PATH=$PATH" npm test
+
+  packages:
+    needs: test
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    environment: release
+    permissions:
+      contents: read
+      id-token: write # npm trusts this workflow, and records it as the provenance
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26 # publishing without a token needs npm 11.5.1 or newer
+          package-manager-cache: false
+      - run: npm run build
+      - name: Name this repository in the manifests, as provenance requires
+        run: |
+          for folder in packages/* apps/*; do
+            (cd "$folder" && npm pkg set repository.type=git "repository.directory=$folder" \
+              "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git")
+          done
+      - run: npm run release
+
+  tags:
+    needs: packages
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - name: Tag each new version
+        run: |
+          for manifest in packages/*/package.json apps/*/package.json; do
+            tag=$(jq --raw-output '.name + "@" + .version' "$manifest")
+            git show-ref --quiet --verify "refs/tags/$tag" || git tag "$tag"
+          done
+          git push --tags
+
+  image:
+    needs: packages
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    environment: release
+    permissions:
+      contents: read
+      packages: write
+    env:
+      IMAGE: ${{ vars.IMAGE }}
+      REGISTRY_USER: ${{ secrets.REGISTRY_USER || github.actor }}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Log in to the registry
+        env:
+          REGISTRY_TOKEN: ${{ secrets.REGISTRY_TOKEN || github.token }}
+        run: |
+          : "${IMAGE:?set the variable IMAGE to registry/owner/gomq}"
+          docker login "${IMAGE%%/*}" --username "$REGISTRY_USER" --password-stdin <<< "$REGISTRY_TOKEN"
+      - name: Build and push the broker's version, unless the registry has it
+        run: |
+          version=$(jq --raw-output .version apps/broker/package.json)
+          if docker manifest inspect "$IMAGE:$version" > /dev/null; then exit 0; fi
+          docker build --file apps/broker/Dockerfile --tag "$IMAGE:$version" --tag "$IMAGE:latest" .
+          docker push "$IMAGE:latest"
+          docker push "$IMAGE:$version"
