@@ -4,7 +4,7 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { constants, getPriority, setPriority, tmpdir } from 'node:os'
+import { constants, tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { become } from './become.mjs'
@@ -33,6 +33,7 @@ const TOOLS = {
   biome: 'node_modules/@biomejs/biome/bin/biome',
   // npm installs the dependencies of the root package for everybody who installs GoMQ from its git address.
   knip: 'tools/tidy/node_modules/knip/bin/knip.js',
+  'install-programs': 'tools/test-support/dist/install-programs.js',
   tsc: 'node_modules/typescript/bin/tsc',
   turbo: 'node_modules/turbo/bin/turbo',
   vitest: 'node_modules/vitest/vitest.mjs',
@@ -40,7 +41,8 @@ const TOOLS = {
 
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP']
 
-const TEST_HINT = "see the failures above; 'npm test -- <part of a file name>' runs one file"
+/** What this command has installed outside the checkout, for the summary of the tests. */
+const installed = []
 
 const commands = {
   start: async () => {
@@ -61,10 +63,15 @@ const commands = {
   },
   test: async () => {
     build([])
-    // Runs only these tests, without the other checks.
-    if (args.length > 0) return run('vitest', ['run', ...args], TEST_HINT)
-    await check()
-    await testAll()
+    // Runs only the files that the arguments name, also those of `test:full`, without the other checks.
+    if (args.length > 0) return runTests([], [])
+    await Promise.all([check(), installPrograms('quick')])
+    runTests(['--mode=quick'], ['passed: style, types, unused code', "not run: the tests of 'npm run test:full'"])
+  },
+  'test:full': async () => {
+    build([])
+    await installPrograms('full')
+    runTests(['--mode=full'], [])
   },
   bench: () => {
     build([])
@@ -118,6 +125,7 @@ function install() {
   const hint = 'is the network there? The command can be run again at any time; it goes on where this one stopped'
   finish('npx', hint, npx(['--yes', packageManager, ...pnpmArgs], { env: installEnv, stdio: shownOutput }))
   writeFileSync(stampFile, stamp)
+  installed.push('the dependencies, in the caches of npm and pnpm')
 }
 
 /** Runs npx. If npm runs this script, it is the file next to npm's own. */
@@ -173,31 +181,27 @@ async function check() {
   }
 }
 
-/**
- * Runs the unit tests, which compute, at the same time as the e2e tests, which mostly wait. The output is printed in
- * order, as if one had run after the other.
- */
-async function testAll() {
-  const rows = [startTests(['unit', 'sim'], '12000-16000'), startTests(['e2e'], '16000-32000')]
-  // The unit tests yield to the e2e tests, which would otherwise end last and leave a core idle while they wait.
-  if (rows[0].pid !== undefined) setPriority(rows[0].pid, Math.min(getPriority() + 2, constants.priority.PRIORITY_LOW))
-  const results = []
-  for (const { show, ended } of rows) {
-    show()
-    results.push(await ended)
-  }
-  for (const result of results) finish('vitest', TEST_HINT, result)
+/** Installs the programs that the `quick` or the `full` tests start. */
+async function installPrograms(tests) {
+  const tool = 'install-programs'
+  const child = spawn(process.execPath, [fileOf(tool), tests], { cwd: root, env, stdio: ['ignore', 'pipe', 'inherit'] })
+  child.stdout.on('data', (line) => installed.push(String(line).trim()))
+  finish(tool, 'it needs root for packages of Debian, and micromamba for those of conda-forge', await endOf(child))
 }
 
-/** Starts the tests of some projects. @param ports  the range of ports for programs that the tests start */
-function startTests(projects, ports) {
-  return startHeld('vitest', ['run', ...projects.map((project) => `--project=${project}`)], { TEST_PORTS: ports })
+/** Runs Vitest, whose output ends in the summary of the tests, and adds `notes` to that summary. */
+function runTests(options, notes) {
+  const argv = [fileOf('vitest'), 'run', ...options, ...args]
+  const result = spawnSync(process.execPath, argv, { cwd: root, env, stdio: shownOutput })
+  for (const note of [...notes, `installed outside the checkout: ${installed.join('; ') || 'nothing'}`])
+    process.stdout.write(`gomq: ${note}\n`)
+  finish('vitest', "see the failures above; 'npm test -- <part of a file name>' runs one file", result)
 }
 
 /** Starts a tool, and holds back its output until `show` is called. */
-function startHeld(tool, toolArgs, moreEnv = {}) {
+function startHeld(tool, toolArgs) {
   const colors = process.stdout.isTTY ? { FORCE_COLOR: '1' } : {}
-  const options = { cwd: root, env: { ...env, ...colors, ...moreEnv }, stdio: ['ignore', 'pipe', 'pipe'] }
+  const options = { cwd: root, env: { ...env, ...colors }, stdio: ['ignore', 'pipe', 'pipe'] }
   const child = spawn(process.execPath, [fileOf(tool), ...toolArgs], options)
   for (const signal of STOP_SIGNALS) process.on(signal, () => child.kill(signal))
   let held = []
@@ -208,7 +212,7 @@ function startHeld(tool, toolArgs, moreEnv = {}) {
     for (const chunk of held ?? []) process.stdout.write(chunk)
     held = undefined
   }
-  return { pid: child.pid, show, ended: endOf(child) }
+  return { show, ended: endOf(child) }
 }
 
 function endOf(child) {

@@ -12,12 +12,16 @@ jobs:
     runs-on: ${{ matrix.system }}
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
         with:
           node-version-file: .node-version
-      # As root the tests install etcd and strace, and mount small disks.
+          package-manager-cache: false
+      # The tests install Bun and Deno from conda-forge.
       - if: runner.os == 'Linux'
-        run: sudo env "PATH=$PATH" npm test
+        uses: mamba-org/setup-micromamba@v2
+      # As root the tests install the other programs that they need, and mount small disks.
+      - if: runner.os == 'Linux'
+        run: sudo env "PATH=$PATH" .ci/run
       - if: runner.os != 'Linux'
-        run: npm test
+        run: npm test && npm run test:full

@@ -1,0 +1,56 @@
+// Installs the missing programs of `npm test`, or with the argument `full` those of `npm run test:full`: from Debian as
+// root, else from conda-forge. Prints the Debian packages that it installed. With `full`, a missing program is a
+// failure.
+import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { CONDA_FOLDER, missing, PROGRAMS, type ProgramName } from './programs.js'
+
+const isFull = process.argv[2] === 'full'
+const wanted = (Object.keys(PROGRAMS) as ProgramName[]).filter((name) => isFull || PROGRAMS[name].isQuick)
+
+if (process.platform === 'linux') {
+  if (process.getuid?.() === 0) installFromDebian(missingPackages('debian'))
+  installFromConda(missingPackages('conda'))
+  for (const reason of isFull ? wanted.flatMap((name) => missing(name) ?? []) : []) {
+    process.stderr.write(`gomq: ${reason}\n`)
+    process.exitCode = 1
+  }
+}
+
+function missingPackages(source: 'debian' | 'conda'): string[] {
+  return [...new Set(wanted.filter(missing).flatMap((name) => PROGRAMS[name][source] ?? []))]
+}
+
+function installFromDebian(packages: readonly string[]): void {
+  if (packages.length === 0) return
+  // RUNLEVEL and SYSTEMD_OFFLINE keep Debian from starting the services of the packages.
+  const env = { DEBIAN_FRONTEND: 'noninteractive', RUNLEVEL: '1', SYSTEMD_OFFLINE: '1' }
+  const options = ['--yes', '-o', 'DPkg::Lock::Timeout=300', '-o', 'Acquire::Retries=3']
+  run('apt-get', ['update', ...options], env)
+  if (run('apt-get', ['install', ...options, '--no-install-recommends', ...packages], env))
+    process.stdout.write(`the Debian packages ${packages.join(', ')}, with what they depend on\n`)
+}
+
+function installFromConda(packages: readonly string[]): void {
+  if (packages.length === 0) return
+  const prefix = join(CONDA_FOLDER, 'env')
+  const command = existsSync(join(prefix, 'conda-meta')) ? 'install' : 'create'
+  const options = ['--yes', '--prefix', prefix, '--override-channels', '--channel', 'conda-forge']
+  // Keeps the downloads and the list of environments in the checkout, too.
+  run('micromamba', [command, ...options, ...packages], {
+    MAMBA_ROOT_PREFIX: CONDA_FOLDER,
+    MAMBA_REGISTER_ENVS: 'false',
+  })
+}
+
+/** Runs a package manager, and shows its output if it fails. @returns false also if the machine does not have it */
+function run(program: string, args: readonly string[], env: Readonly<Record<string, string>>): boolean {
+  const { status, stdout, stderr, error } = spawnSync(program, args, {
+    env: { ...process.env, ...env },
+    encoding: 'utf8',
+    maxBuffer: Number.POSITIVE_INFINITY,
+  })
+  if (error === undefined && status !== 0) process.stderr.write(stdout + stderr)
+  return status === 0
+}

@@ -1,0 +1,68 @@
+import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+
+/** A program of another project that tests start, and the packages that contain it. */
+export interface Program {
+  /** The names that its file may have; by default only the program's name. */
+  readonly files?: readonly string[]
+  /** Arguments with which the file must succeed, if its presence is not enough. */
+  readonly probe?: readonly string[]
+  readonly debian?: string
+  readonly conda?: string
+  /** Whether `npm test` uses it. `npm run test:full` uses all. */
+  readonly isQuick?: boolean
+}
+
+/** The name of a program that tests start. */
+export type ProgramName =
+  | 'etcd'
+  | 'chromium'
+  | 'strace'
+  | 'mosquitto'
+  | 'mosquitto_sub'
+  | 'paho'
+  | 'prometheus'
+  | 'promtool'
+  | 'bun'
+  | 'deno'
+
+/** All programs that tests start, besides Node.js, npm, git and the basic tools of Linux. */
+export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
+  etcd: { debian: 'etcd-server', conda: 'etcd', isQuick: true },
+  chromium: { files: ['chromium', 'google-chrome'], debian: 'chromium', isQuick: true },
+  strace: { debian: 'strace' },
+  mosquitto: { debian: 'mosquitto' },
+  mosquitto_sub: { debian: 'mosquitto-clients' },
+  paho: { files: ['python3'], probe: ['-c', 'import paho.mqtt.client'], debian: 'python3-paho-mqtt' },
+  prometheus: { debian: 'prometheus' },
+  promtool: { debian: 'prometheus' },
+  bun: { conda: 'bun' },
+  deno: { conda: 'deno' },
+}
+
+/** The folder in the checkout for packages of conda-forge. */
+export const CONDA_FOLDER: string = fileURLToPath(new URL('../../../node_modules/.cache/gomq-conda', import.meta.url))
+
+/** The `PATH` of tests. Debian puts servers into /usr/sbin, which only root has in its `PATH`. */
+export const PROGRAMS_PATH: string = [process.env['PATH'], '/usr/sbin', join(CONDA_FOLDER, 'env/bin')].join(delimiter)
+
+/** The file of a program; undefined if it is not installed. */
+export function pathOf(name: ProgramName): string | undefined {
+  const { files = [name], probe } = PROGRAMS[name]
+  return files
+    .flatMap((file) => PROGRAMS_PATH.split(delimiter).map((folder) => join(folder, file)))
+    .find((path) => existsSync(path) && (probe === undefined || spawnSync(path, probe).status === 0))
+}
+
+/** Why a program cannot be started, as the reason to skip a test; undefined if it is installed. */
+export function missing(name: ProgramName): string | undefined {
+  if (pathOf(name) !== undefined) return undefined
+  const { debian, conda } = PROGRAMS[name]
+  const sources = [
+    debian && `'apt-get install ${debian}' as root`,
+    conda && `'${conda}' of conda-forge, with micromamba`,
+  ]
+  return `${name} is not installed (${sources.filter(Boolean).join(', or ')})`
+}

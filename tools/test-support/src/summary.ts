@@ -1,0 +1,35 @@
+/** How one test ended. A file that fails outside of its tests counts as one more test. */
+export interface Outcome {
+  /** The project of `vitest.config.ts`. */
+  readonly project: string
+  /** Path of the test's file in the repository. */
+  readonly file: string
+  readonly state: 'passed' | 'failed' | 'skipped'
+  /** Why the test skipped itself; undefined if a filter or a failure left it out. */
+  readonly reason?: string | undefined
+}
+
+/** Reasons that name the flag of a campaign, or of the tests with a container engine. */
+const BEHIND_FLAG = /\bGOMQ_(LONG|CONTAINERS)=1\b/
+
+/**
+ * The last lines of a run: what passed, what failed, and what was skipped and why.
+ * @param isStrict  whether a test may skip itself only if it is behind a flag
+ * @returns the lines, and whether a test skipped itself although it may not
+ */
+export function summarize(outcomes: readonly Outcome[], isStrict: boolean): { lines: string[]; isIncomplete: boolean } {
+  const counted = (state: Outcome['state'], field: 'project' | 'file' | 'reason') => {
+    const keys = outcomes.filter((each) => each.state === state).flatMap((each) => each[field] ?? [])
+    return [...new Set(keys)].sort().map((key) => ({ key, count: keys.filter((other) => other === key).length }))
+  }
+  const passed = counted('passed', 'project').map(({ key, count }) => `${count} ${key}`)
+  const skipped = counted('skipped', 'reason')
+  const mustRun = skipped.filter(({ key }) => isStrict && !BEHIND_FLAG.test(key))
+  const lines = [
+    `passed: ${passed.length === 0 ? 'no' : passed.join(', ')} tests`,
+    ...(skipped.length === 0 ? ['skipped: nothing'] : []),
+    ...skipped.map((each) => `${mustRun.includes(each) ? 'FAILED to run' : 'skipped'}: ${each.count}, ${each.key}`),
+    ...counted('failed', 'file').map(({ key, count }) => `FAILED: ${count} in ${key}`),
+  ]
+  return { lines, isIncomplete: mustRun.length > 0 }
+}

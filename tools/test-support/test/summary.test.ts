@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest'
+import { type Outcome, summarize } from '../src/summary.js'
+
+const passed = (project: string): Outcome => ({ project, file: 'a.test.ts', state: 'passed' })
+const skipped = (reason?: string): Outcome => ({ project: 'e2e', file: 'a.test.ts', state: 'skipped', reason })
+
+test('the summary counts passed tests by project, skipped tests by reason, and failed tests by file', () => {
+  const failed: Outcome = { project: 'e2e', file: 'b.test.ts', state: 'failed' }
+  const outcomes = [passed('unit'), passed('e2e'), passed('unit'), failed, skipped('no etcd'), skipped('no etcd')]
+  expect(summarize(outcomes, false)).toEqual({
+    lines: ['passed: 1 e2e, 2 unit tests', 'skipped: 2, no etcd', 'FAILED: 1 in b.test.ts'],
+    isIncomplete: false,
+  })
+})
+
+test('a strict run is incomplete if a test skips itself, unless the test is behind a flag', () => {
+  const flagged = skipped('needs a container engine: GOMQ_CONTAINERS=1')
+  expect(summarize([flagged], true).isIncomplete).toBe(false)
+  expect(summarize([flagged, skipped('no etcd')], true)).toEqual({
+    lines: ['passed: no tests', 'skipped: 1, needs a container engine: GOMQ_CONTAINERS=1', 'FAILED to run: 1, no etcd'],
+    isIncomplete: true,
+  })
+})
+
+test('a test that a filter leaves out is not reported', () => {
+  expect(summarize([passed('sim'), skipped()], true)).toEqual({
+    lines: ['passed: 1 sim tests', 'skipped: nothing'],
+    isIncomplete: false,
+  })
+})
