@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { nextRound, type Round, type WarmUp, warmUp } from '../../src/workers/warm-up.js'
 
 /** The rounds of a warm-up for a system with this rate. */
@@ -41,11 +41,14 @@ test('a warm-up has no last round in a short rest of the time, which would say l
 
 test('the rate is that of the largest round, not that of a small last round', async () => {
   const counts: number[] = []
+  let nowMs = 0
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
+  onTestFinished(() => clock.mockRestore())
   const publish = async (_from: number, count: number): Promise<void> => {
     counts.push(count)
-    await new Promise((resolve) => setTimeout(resolve, count >= 800 ? 1 : 50))
+    nowMs += count >= 800 ? 1 : 50
   }
   const { messages, ratePerSec } = await warmUp({ messages: 1000, sec: 60 }, 100, publish)
   expect([messages, counts]).toEqual([1000, [100, 800, 100]])
-  expect(ratePerSec).toBeGreaterThan(100 / 0.05)
+  expect(ratePerSec).toBe(800_000)
 })

@@ -98,18 +98,21 @@ describe('FrameSplitter', () => {
   })
 
   test('needs a megabyte of memory for a megabyte of single bytes, not a million objects', () => {
-    const splitter = new FrameSplitter(2_000_000)
+    let pieces = 0
+    const splitter = new FrameSplitter(2_000_000, (parts) => {
+      pieces += parts.length
+      return new Uint8Array(Buffer.concat(parts))
+    })
     const header = new Uint8Array(4)
     writeU32(header, 0, 1_500_000)
     splitter.push(header)
-    const before = process.memoryUsage()
     for (let i = 0; i < 1_000_000; i++) splitter.push(new Uint8Array([i]))
-    const after = process.memoryUsage()
-    expect(after.heapUsed + after.external - before.heapUsed - before.external).toBeLessThan(60_000_000)
     expect(splitter.next()).toBeUndefined()
     expect(splitter.bufferedBytes).toBe(1_000_004)
     for (let i = 0; i < 500; i++) splitter.push(new Uint8Array(1000))
     const frame = splitter.next()!
+    // The header, 245 buffers of 4,096 single bytes, and 125 buffers of four chunks.
+    expect(pieces).toBeLessThanOrEqual(1 + 245 + 125)
     expect(frame.byteLength).toBe(1_500_000)
     expect([frame[0], frame[77], frame[999_999], frame[1_000_000]]).toEqual([0, 77, 999_999 % 256, 0])
   })

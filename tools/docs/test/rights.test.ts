@@ -159,7 +159,7 @@ test('every command is refused and changes nothing without its right, and succee
   const connections = broker.broker.stats['connections']
   for (const line of SUBSCRIPTIONS) expect((await gomqctl(broker, line, root)).code, line).toBe(0)
   // The log also records that these clients have left. That must happen before the next message.
-  await vi.waitFor(() => expect(broker.broker.stats['connections']).toBe(connections))
+  await expect.poll(() => broker.broker.stats['connections']).toBe(connections)
   expect((await gomqctl(broker, '-t a -q 1 pub m', root)).code).toBe(0)
 
   const needy = Object.keys(COMMAND_RIGHTS).filter((name) => COMMAND_RIGHTS[name] !== null)

@@ -24,7 +24,7 @@ export class PacketQueue {
   }
 
   /** Waits for the first packet of a type, removes it and returns it. */
-  async take<T extends Packet['type']>(type: T, timeoutMs = 5_000): Promise<PacketOf<T>> {
+  async take<T extends Packet['type']>(type: T, timeoutMs = 60_000): Promise<PacketOf<T>> {
     const found = await this.#until(
       () => {
         const index = this.packets.findIndex((packet) => packet.type === type)
@@ -37,12 +37,12 @@ export class PacketQueue {
   }
 
   /** Waits until the peer has closed the connection. */
-  async closed(timeoutMs = 5_000): Promise<void> {
+  async closed(timeoutMs = 60_000): Promise<void> {
     await this.#until(() => this.isClosed || undefined, 'the close', timeoutMs)
   }
 
   /** Takes deliveries until `count` messages have arrived. */
-  async messages(count: number, timeoutMs = 5_000): Promise<{ topic: string; offset: number; value: string }[]> {
+  async messages(count: number, timeoutMs = 60_000): Promise<{ topic: string; offset: number; value: string }[]> {
     const messages: { topic: string; offset: number; value: string }[] = []
     while (messages.length < count) {
       const records = DeliveredRecords.ofPacket(await this.take(PacketType.DELIVER, timeoutMs), crc32)

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { ClientIntake } from '../../src/node/client-intake.js'
 import { OpenConnections } from '../../src/node/open-connections.js'
 import type { Protocol } from '../../src/protocols/protocol.js'
@@ -26,11 +26,11 @@ test('many connections that end at the same time are handled in several turns of
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
   const clients = Array.from({ length: 10 }, () => connect(port, '127.0.0.1'))
-  await vi.waitFor(() => expect(events).toHaveLength(10))
+  await expect.poll(() => events).toHaveLength(10)
   const ticks = setInterval(() => turn++)
   onTestFinished(() => clearInterval(ticks))
   connections.destroy()
-  await vi.waitFor(() => expect(events).toHaveLength(20))
+  await expect.poll(() => events).toHaveLength(20)
   expect(new Set(events.slice(10)).size).toBeGreaterThan(2)
   for (const client of clients) client.destroy()
 })

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import * as fs from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { DiagnosticOutput } from '../../src/node/diagnostic-output.js'
 import { temporaryDirectory } from '../harness/broker-process.js'
 
@@ -48,7 +48,7 @@ test('while the reader does not read, lines wait and are then dropped and counte
   expect(output.droppedLines).toBeGreaterThan(0)
   expect(told).toEqual([])
   let text = ''
-  await expect.poll(() => (text += read()) && told, { timeout: 20_000 }).toEqual([output.droppedLines])
+  await expect.poll(() => (text += read()) && told).toEqual([output.droppedLines])
   text += read()
   const lines = text.trimEnd().split('\n')
   expect(lines.map((line) => Number(line.split(' ')[0]))).toEqual(lines.map((_, i) => i))
@@ -68,9 +68,15 @@ test('writing to a full disk or to a pipe without a reader throws no error, and 
   const output = new DiagnosticOutput(full)
   for (let i = 0; i < 1000; i++) output.write(LINE)
   expect(output.droppedLines).toBeGreaterThan(700)
-  const startMs = performance.now()
+  let nowMs = 0
+  vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
+  vi.spyOn(Atomics, 'wait').mockImplementation((_array, _index, _value, pauseMs) => {
+    nowMs += pauseMs!
+    return 'timed-out'
+  })
   output.flushSync()
-  expect(performance.now() - startMs).toBeGreaterThan(400)
+  vi.restoreAllMocks()
+  expect(nowMs).toBe(500)
 
   const path = join(await temporaryDirectory(), 'pipe')
   spawnSync('mkfifo', [path])

@@ -20,7 +20,7 @@ test('counts, and clients that connect and disconnect, are published to subscrib
   const status = new StatusTopics(broker.broker, 20)
   const told = () =>
     Object.fromEntries(watcher.messages.map(({ topic, text }) => [topic.replace('$SYS/broker/', ''), text]))
-  await vi.waitFor(() => expect(told()).toMatchObject({ 'subscriptions/count': '2', 'bytes/sent': expect.anything() }))
+  await expect.poll(() => told()).toMatchObject({ 'subscriptions/count': '2', 'bytes/sent': expect.anything() })
   status.close()
   expect(told()).toMatchObject({
     'new/clients': 'device/7',
@@ -37,7 +37,7 @@ test('counts, and clients that connect and disconnect, are published to subscrib
   late.client.on('message', (_topic, _payload, { retain }) => isRetained.push(retain))
   for (const count of [1, 2]) {
     await late.client.subscribeAsync('$SYS/broker/version')
-    await vi.waitFor(() => expect(isRetained).toEqual(Array.from({ length: count }, () => true)))
+    await expect.poll(() => isRetained).toEqual(Array.from({ length: count }, () => true))
   }
   expect([everything.messages, broker.broker.highWatermark]).toEqual([[], end])
 })

@@ -1,5 +1,5 @@
 import { decodeUtf8, encodeUtf8, PacketType } from '@gomq/protocol'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import type { Broker } from '../../src/broker.js'
 import type { Wire } from '../../src/clients/wire.js'
 import { openBroker } from '../harness/memory-broker.js'
@@ -29,13 +29,13 @@ test('clients of two protocols can exchange messages', async () => {
   const { lines, say } = lineClient(broker)
   say('hello\nsub orders/#\npub orders/eu fi')
   say('rst\n')
-  await vi.waitFor(() => expect(lines.toSorted()).toEqual(['orders/eu first', 'stored 1', 'subscribed', 'welcome']))
+  await expect.poll(() => lines.toSorted()).toEqual(['orders/eu first', 'stored 1', 'subscribed', 'welcome'])
   native.send(subscribePacket({ filters: ['orders/#'] }))
   expect((await native.queue.messages(1))[0]).toMatchObject({ topic: 'orders/eu', value: 'first' })
   // The translator grants credit for one message after each delivery. That request must reach the engine, although the
   // client sends nothing.
   for (const value of ['second', 'third']) native.send(publishPacket(7, batchOf('orders/us', [value])))
-  await vi.waitFor(() => expect(lines.slice(4)).toEqual(['orders/us second', 'orders/us third']))
+  await expect.poll(() => lines.slice(4)).toEqual(['orders/us second', 'orders/us third'])
 })
 
 test('a client is refused in its own protocol, by its connection and by a broker that stops', async () => {

@@ -185,5 +185,5 @@ describe('a broker on a disk that fills', () => {
     reader.send(subscribePacket({ filters: ['a'] }))
     expect(await reader.values(1)).toEqual(['stored'])
     await next.shutdown()
-  }, 10_000)
+  })
 })

@@ -1,4 +1,6 @@
-import { expect, test } from 'vitest'
+import { syncBuiltinESMExports } from 'node:module'
+import timers from 'node:timers/promises'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { type Given, groupsOf } from '../../src/messages/payloads.js'
 import type { Payload, PlainValue } from '../../src/messages/publisher.js'
 import { Notes } from '../../src/output/notes.js'
@@ -51,9 +53,14 @@ test('with --json-value the value that the JSON stands for is published, from wo
 })
 
 test('an interval separates messages, and there is none before the first or after the last', async () => {
-  const startMs = performance.now()
+  const sleep = vi.spyOn(timers, 'setTimeout').mockResolvedValue(undefined)
+  syncBuiltinESMExports()
+  onTestFinished(() => {
+    sleep.mockRestore()
+    syncBuiltinESMExports()
+  })
   expect(await groups({ words: ['a', 'b', 'c'], interval: 50 })).toEqual([['a'], ['b'], ['c']])
-  expect(performance.now() - startMs).toBeGreaterThanOrEqual(98)
+  expect(sleep.mock.calls.map(([ms]) => ms)).toEqual([50, 50])
 })
 
 test('the end signal stops repetition and pauses at once', async () => {

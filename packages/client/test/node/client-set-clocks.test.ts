@@ -12,6 +12,7 @@ beforeEach(async () => {
 })
 afterEach(async () => {
   vi.restoreAllMocks()
+  vi.useRealTimers()
   await server.stop()
 })
 
@@ -25,13 +26,17 @@ test.each([
   ['back', -HOUR_MS],
   ['ahead', HOUR_MS],
 ])('a publish has its whole time, and no more, while the clock is set an hour %s', async (_, byMs) => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'performance', 'Date'] })
   const mq = await connect(server.url)
   server.intercept = () => []
-  const startedMs = performance.now()
-  const publish = mq.publish('t', 'x', { timeoutMs: 400 })
+  const failed = vi.fn()
+  mq.publish('t', 'x', { timeoutMs: 400 }).catch(failed)
   setClock(byMs)
-  await expect(publish).rejects.toMatchObject({ code: 'TIMEOUT' })
-  expect(performance.now() - startedMs).toBeGreaterThanOrEqual(400)
+  await vi.advanceTimersByTimeAsync(399)
+  expect(failed).not.toHaveBeenCalled()
+  await vi.advanceTimersByTimeAsync(301)
+  expect(failed).toHaveBeenCalledWith(expect.objectContaining({ code: 'TIMEOUT' }))
+  vi.useRealTimers()
   void mq.close({ timeoutMs: 1 })
 })
 

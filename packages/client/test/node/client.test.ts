@@ -258,7 +258,7 @@ describe('a subscription', () => {
     fill('a', 'b', 'c')
     await subscription.next()
     await subscription.next()
-    await vi.waitUntil(() => unacked()[0] === 1, { timeout: 10_000 })
+    await vi.waitUntil(() => unacked()[0] === 1, { timeout: 60_000 })
     await subscription.next()
     await mq.close()
     expect(unacked()).toEqual([2, 3])

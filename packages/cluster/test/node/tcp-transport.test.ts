@@ -104,7 +104,7 @@ describe('links between brokers', () => {
   test('report that a large message is under way before it has arrived', async () => {
     const { server, mine } = await linked()
     mine.link.send({ kind: 'append', highWatermark: 0 as Offset, batches: [sealedBatch(0, 1, 'x'.repeat(8 << 20))] })
-    await expect.poll(() => server.ends[0]?.messages.length, { timeout: 10_000 }).toBe(1)
+    await expect.poll(() => server.ends[0]?.messages.length).toBe(1)
     expect(server.ends[0]!.progress).toBeGreaterThan(1)
     mine.link.send({ kind: 'append', highWatermark: 0 as Offset, batches: [sealedBatch(1)] })
     await expect.poll(() => server.ends[0]!.messages.length).toBe(2)
@@ -129,7 +129,7 @@ describe('links between brokers', () => {
     const batches = [sealedBatch(0, 1, 'x'.repeat(8 << 20))]
     for (let i = 0; i < 4; i++) mine.link.send({ kind: 'append', highWatermark: 0 as Offset, batches })
     expect(mine.link.pendingBytes).toBeGreaterThan(0)
-    await expect.poll(() => mine.drains, { timeout: 10_000 }).toBeGreaterThan(0)
+    await expect.poll(() => mine.drains).toBeGreaterThan(0)
     expect(mine.link.pendingBytes).toBe(0)
   })
 
@@ -153,7 +153,7 @@ describe('links between brokers', () => {
     await sleep(50)
     silent.close()
     expect(await asked).toBe('failed')
-  }, 10_000)
+  })
 
   test.each([
     ['secret', { secrets: ['another'] }],
@@ -193,7 +193,7 @@ describe('links between brokers', () => {
     await new Promise((resolve) => silent.once('close', resolve))
     expect(server.ends).toEqual([])
     expect(server.refused.length).toBe(4)
-  }, 20_000)
+  })
 
   test('are closed by an invalid frame, which has no other effect', async () => {
     const { server, mine } = await linked()

@@ -25,7 +25,7 @@ beforeEach(() => {
 const open = (directory = 'data') => openRealLog(`${folder}/${directory}`, { ...SMALL_SEGMENTS, random })
 
 /** Waits until everything in the log is on disk. The time limit allows for a busy machine. */
-const synced = (log: Log) => expect.poll(() => log.syncedOffset, { timeout: 20_000 }).toBe(log.logEndOffset)
+const synced = (log: Log) => expect.poll(() => log.syncedOffset).toBe(log.logEndOffset)
 
 /**
  * Appends to the log in `data`, like a broker that is started and stopped.

@@ -2,6 +2,7 @@ import fs, { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
+import timers from 'node:timers/promises'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { lockDirectory } from '../../src/node/directory-lock.js'
 import { systemError } from '../support/faulty-files.js'
@@ -64,9 +65,11 @@ describe.each(['linux', 'darwin', 'win32'] as const)('without /proc, on %s', (pl
   test('one of many processes that start at the same time gets the lock, and a later one is soon refused', async () => {
     const locks = await locksOf(6)
     expect(locks).toHaveLength(1)
-    const startedMs = performance.now()
+    const sleep = vi.spyOn(timers, 'setTimeout')
+    syncBuiltinESMExports()
     await expect(lockDirectory(directory)).rejects.toThrow(`is used by process ${process.pid}; stop it`)
-    expect(performance.now() - startedMs).toBeLessThan(2500)
+    // A claim that is not touched is checked 40 times.
+    expect(sleep.mock.calls.length).toBeLessThan(25)
     await locks[0]!.release()
     const next = await lockDirectory(directory)
     await next.release()

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
+import { missing } from '../../../test-support/src/programs.js'
 import { ALL_METRICS } from '../../src/metrics.js'
 
 const ROOT = fileURLToPath(new URL('../../../../', import.meta.url))
@@ -41,10 +42,11 @@ test('each alert has a section that says what to do', () => {
 })
 
 test('the alerts fire at the right time', ({ skip }) => {
-  const { error, stderr, stdout, status } = spawnSync('promtool', ['test', 'rules', 'ops/alerts.test.yml'], {
+  const reason = missing('promtool')
+  if (reason !== undefined) skip(reason)
+  const { stderr, stdout, status } = spawnSync('promtool', ['test', 'rules', 'ops/alerts.test.yml'], {
     cwd: ROOT,
     encoding: 'utf8',
   })
-  skip(error !== undefined, "promtool is not installed ('apt-get install prometheus')")
   expect(status, stdout + stderr).toBe(0)
 })

@@ -86,9 +86,9 @@ test('when a client closes its connection, the leader learns it after everything
   client.publish('a', 'last')
   client.end()
   expect(await witness.texts(1)).toEqual(['last'])
-  await vi.waitFor(() => expect(wires[1]!.pendingBytes).toBe(0))
+  await expect.poll(() => wires[1]!.pendingBytes).toBe(0)
   // The leader no longer counts the closed connection, so one more client from this address can connect.
-  await vi.waitFor(async () => void (await connect()), { timeout: 5_000 })
+  await vi.waitFor(async () => void (await connect()), 60_000)
 })
 
 test("the leader's limits apply to forwarded clients, and not to the member", async () => {
@@ -164,6 +164,6 @@ test.each([
   if (case_ === 'late') await sleep(100)
   if (case_ === 'serving') member.state = 'serving'
   takeTurn()
-  await vi.waitFor(() => expect(member.accept).toHaveBeenCalled())
+  await expect.poll(() => member.accept).toHaveBeenCalled()
   expect(addresses).toEqual([])
 })

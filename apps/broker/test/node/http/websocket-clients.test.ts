@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer, request } from 'node:http'
 import { type AddressInfo, connect as connectTcp } from 'node:net'
 import { pino } from 'pino'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { type ClientOptions, WebSocket } from 'ws'
 import type { BrokerProcess } from '../../../src/node/broker-process.js'
 import type { ClientIntake } from '../../../src/node/client-intake.js'
@@ -139,5 +139,5 @@ test('a client beyond the limit is refused, and can connect when another one has
   const first = (await open({ http })) as WebSocket
   expect(await open({ http })).toBe(503)
   first.terminate()
-  await vi.waitFor(async () => expect(await open({ http })).toBeInstanceOf(WebSocket))
+  await expect.poll(async () => await open({ http })).toBeInstanceOf(WebSocket)
 })

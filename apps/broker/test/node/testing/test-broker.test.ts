@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { PacketType } from '@gomq/protocol'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { startTestBroker } from '../../../src/node/testing/index.js'
 import { batchOf, publishPacket, subscribePacket } from '../../harness/packets.js'
 import { TcpClient } from '../../harness/tcp-client.js'
@@ -75,13 +75,10 @@ test('a test broker can refuse publishes with a reason, stores none of them, and
   client.close()
 })
 
-test('a test broker in memory starts in a moment', async () => {
-  await using warmUp = await startTestBroker()
-  await warmUp.stop()
-  const startedMs = performance.now()
+test('a test broker in memory starts without waiting for any timer', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] })
+  onTestFinished(() => void vi.useRealTimers())
   await using broker = await startTestBroker()
-  // The start takes less than 100 ms on an idle machine. The limit allows for a busy one.
-  expect(performance.now() - startedMs).toBeLessThan(1_000)
   expect(broker.isRunning).toBe(true)
 })
 

@@ -59,7 +59,7 @@ test('a file that is read again while the one before is being applied is applied
   await writeFile(file, JSON.stringify({ users: [ANN] }))
   await declared.renew()
   expect(secretOf).toHaveBeenCalled()
-  await expect.poll(() => broker.users!.role('late'), { timeout: 10_000 }).toBeDefined()
+  await expect.poll(() => broker.users!.role('late')).toBeDefined()
 })
 
 describe('the start is refused, and the error names the mistake', () => {

@@ -1,3 +1,4 @@
+import { createHook } from 'node:async_hooks'
 import { CommittedState, type User, type Users } from '@gomq/engine'
 import { describe, expect, test } from 'vitest'
 import type { Claim } from '../../../src/clients/authentication.js'
@@ -20,6 +21,14 @@ function usersOf(secrets: Readonly<Record<string, string | null>>): Users {
 function put(users: Users, name: string, secret: string | null): void {
   const user: User = { name, secret, roles: [], publish: [], subscribe: [], administer: [] }
   users.apply({ kind: 'user', user }, users.version)
+}
+
+/** Runs `work`, and counts the slow hashes that Node.js begins meanwhile. */
+async function hashesDuring(work: () => Promise<unknown>): Promise<number> {
+  let hashes = 0
+  const hook = createHook({ init: (_, type) => void (/^(SCRYPT|PBKDF2)REQUEST$/.test(type) && hashes++) }).enable()
+  await work().finally(() => hook.disable())
+  return hashes
 }
 
 describe('without users', () => {
@@ -85,13 +94,11 @@ test('a client without a password learns that it is missing, whatever name it gi
   )
 })
 
-test('many simultaneous logins with one password cost little more than one', async () => {
+test('many simultaneous logins with one password cost one hash', async () => {
   const authentication = new PasswordAuthentication(OPEN, Date.now)
-  const start = process.cpuUsage()
   const users = usersOf({ ann: await authentication.secretOf('correct horse') })
-  const once = process.cpuUsage(start).user
-  await Promise.all(Array.from({ length: 100 }, () => authentication.identify(users, claim('ann', 'correct horse'))))
-  expect(process.cpuUsage(start).user).toBeLessThan(20 * once)
+  const logIn = () => authentication.identify(users, claim('ann', 'correct horse'))
+  expect(await hashesDuring(() => Promise.all(Array.from({ length: 100 }, logIn)))).toBe(1)
 })
 
 test('clients that reconnect while their password is being checked do not take the place of others', async () => {
@@ -104,39 +111,28 @@ test('clients that reconnect while their password is being checked do not take t
   expect(new Set(await Promise.all(again))).toEqual(new Set(['ann']))
 })
 
-test('a wrong name and a wrong password take the same time and get the same answer', async () => {
+test('a wrong name and a wrong password cost one hash each and get the same answer', async () => {
   const authentication = new PasswordAuthentication(OPEN, Date.now)
   const users = usersOf({
     ann: await authentication.secretOf('correct horse'),
     device: secretOfGenerated('x'),
     cert: null,
   })
-  const tries = new Map<string, { message: string; cpuUs: number }>()
-  for (const name of ['warm', 'ann', 'nobody', 'device', 'cert']) {
-    const start = process.cpuUsage()
-    const error: Error = await authentication.identify(users, claim(name, 'wrong'))!.then(
-      () => new Error('let in'),
-      (refusal: Error) => refusal,
-    )
-    tries.set(name, { message: error.message, cpuUs: process.cpuUsage(start).user })
+  for (const name of ['ann', 'nobody', 'device', 'cert']) {
+    const refuse = () =>
+      expect(authentication.identify(users, claim(name, 'wrong'))).rejects.toMatchObject({
+        message: 'the user name or the password is wrong',
+      })
+    expect(await hashesDuring(refuse), name).toBe(1)
   }
-  tries.delete('warm')
-  const all = [...tries.values()]
-  expect(new Set(all.map(({ message }) => message))).toEqual(new Set(['the user name or the password is wrong']))
-  const costs = all.map(({ cpuUs }) => cpuUs)
-  expect(Math.max(...costs) / Math.min(...costs)).toBeLessThan(3)
 })
 
-test('10,000 devices with generated passwords log in with less than a second of CPU time', async () => {
+test('10,000 devices with generated passwords log in without a slow hash', async () => {
   const devices = Array.from({ length: 10_000 }, (_, i) => `device-${i}`)
   const users = usersOf(Object.fromEntries(devices.map((name) => [name, secretOfGenerated(`secret of ${name}`)])))
   const authentication = new PasswordAuthentication(OPEN, Date.now)
-  const start = process.cpuUsage()
-  const names = await Promise.all(
-    devices.map((name) => authentication.identify(users, claim(name, `secret of ${name}`))),
-  )
-  expect(process.cpuUsage(start).user).toBeLessThan(1_000_000)
-  expect(names).toEqual(devices)
+  const logIn = (name: string) => authentication.identify(users, claim(name, `secret of ${name}`))
+  expect(await hashesDuring(async () => expect(await Promise.all(devices.map(logIn))).toEqual(devices))).toBe(0)
 })
 
 test('an address that guesses passwords is slowed down, but not known users at the same address', async () => {

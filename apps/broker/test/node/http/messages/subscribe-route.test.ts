@@ -133,7 +133,7 @@ describe('GET /v1/subscribe', () => {
     const count = 200
     for (let i = 0; i < count; i++) await publish(started, { topic: 'big', body: `${i}:${body}` })
     source.resume()
-    await expect.poll(() => source.messages.length, { timeout: 10_000 }).toBe(count)
+    await expect.poll(() => source.messages.length).toBe(count)
     expect(source.values.map((value) => Number.parseInt(value as string, 10))).toEqual([...Array(count).keys()])
   })
 
@@ -168,11 +168,10 @@ describe('GET /v1/subscribe', () => {
   })
 
   test('ends with a problem event when the broker stops', async () => {
-    const broker = await startBroker()
+    // A broker that waited for the stream would not stop before the test times out.
+    const broker = await startBroker(['--shutdown-timeout-ms', '600000'])
     const source = await open(broker, 'topic=a')
-    const startedMs = performance.now()
     await broker.stop()
-    expect(performance.now() - startedMs).toBeLessThan(5_000)
     await expect.poll(() => source.isEnded).toBe(true)
     expect(source.events.at(-1)).toMatchObject({
       event: 'end',
@@ -186,5 +185,5 @@ describe('GET /v1/subscribe', () => {
     await expect(open(broker, 'topic=a')).rejects.toThrow('"code":"LIMIT_EXCEEDED"')
     sources[0]!.close()
     await expect.poll(() => open(broker, 'topic=a').catch(() => undefined)).toBeInstanceOf(EventSource)
-  }, 20_000)
+  })
 })

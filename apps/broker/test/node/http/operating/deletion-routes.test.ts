@@ -1,4 +1,4 @@
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
 import { call, get, itemsOf, publish } from '../../../harness/http-client.js'
 
@@ -31,7 +31,7 @@ describe('DELETE /v1/topics', () => {
     const broker = await startBroker()
     await publish(broker, { topic: 'A', body: 'later', delayMs: 3_600_000 })
     expect((await call(broker, 'DELETE', '/v1/topics?topic=A')).status).toBe(200)
-    await vi.waitFor(async () => expect((await get(broker, '/v1/delayed?topic=A')).json['items']).toEqual([]))
+    await expect.poll(async () => (await get(broker, '/v1/delayed?topic=A')).json['items']).toEqual([])
     expect((await call(broker, 'DELETE', '/v1/topics?topic=A')).status).toBe(404)
   })
 

@@ -14,7 +14,7 @@ test('the broker remembers its load, and how far groups were behind', async () =
     recorder.measure()
     return recorder.history.samplesAfter(0).series.groupLagSec.at(-1)
   }
-  await expect.poll(groupLagSec, { timeout: 60_000 }).toBeGreaterThan(0)
+  await expect.poll(groupLagSec).toBeGreaterThan(0)
   const { times, series } = recorder.history.samplesAfter(0)
   expect(series.publishedPerSec[0]).toBeNull()
   expect(Math.max(...series.publishedPerSec.slice(1).map(Number))).toBeGreaterThan(0)

@@ -105,8 +105,9 @@ test('an old password is accepted for as long as its change allows', async () =>
   const broker = await brokerWithUsers()
   const old = await add(broker, { name: 'ann' })
   const change = { name: 'ann', password: 'battery staple', keepOldFor: '24h' }
+  const nearlyTomorrowMs = Date.now() + 86_000_000
   const { json } = await call(broker, 'PUT', '/v1/users', change, ROOT)
-  expect((json['oldPasswordUntil'] as number) - Date.now()).toBeGreaterThan(86_000_000)
+  expect(json['oldPasswordUntil']).toBeGreaterThan(nearlyTomorrowMs)
   const statusAs = async (as: Record<string, string>) => (await get(broker, '/v1/topics', as)).status
   expect([await statusAs(old), await statusAs(basic('ann', 'battery staple'))]).toEqual([200, 200])
   await call(broker, 'PUT', '/v1/users', { ...change, password: 'tr0ub4dor & 3', keepOldFor: 1 }, ROOT)
