@@ -112,7 +112,7 @@ const shared = {
   // These limits guard against hanging, not against a busy machine.
   testTimeout: 300_000,
   hookTimeout: 300_000,
-  expect: { poll: { timeout: 60_000 } },
+  expect: { poll: { timeout: 120_000 } },
 }
 
 /** The files of a project in a mode. @param listed  the files among `all` that belong to `listedMode` */

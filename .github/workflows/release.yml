@@ -16,8 +16,9 @@ jobs:
         with:
           node-version-file: .node-version
           package-manager-cache: false
+      - uses: mamba-org/setup-micromamba@v2
       # As root the tests install the programs that they need.
-      - run: sudo env "PATH=$PATH" npm test
+      - run: sudo env "PATH=$PATH" .ci/run
 
   packages:
     needs: test

@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { basename, join } from 'node:path'
 import { connect } from '@gomq/client'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { CertificateAuthority, type CertificateFiles, pem } from '../support/clients/certificates.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { embeddedBroker } from '../support/processes/embedded-broker.js'
@@ -131,7 +131,7 @@ test.each([
     await speak(broker.url, first.ca)
     renew(second.issue('broker', { untilDays: 90 }))
     process.kill(broker.pid, 'SIGHUP')
-    await vi.waitFor(() => expect(broker.stderr).toContain('new certificates are in use'), 5_000)
+    await expect.poll(() => broker.stderr).toContain('new certificates are in use')
     await speak(broker.url, second.ca)
   },
 )

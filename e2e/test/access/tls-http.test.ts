@@ -7,6 +7,7 @@ import { connect } from '@gomq/client'
 import { freePort } from '@gomq/test-support'
 import { expect, onTestFinished, test } from 'vitest'
 import { CertificateAuthority, pem } from '../support/clients/certificates.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 import { embeddedBroker, portOf } from '../support/processes/embedded-broker.js'
 
 interface Answer {
@@ -55,8 +56,9 @@ test('the broker serves HTTP over TLS, and without TLS at the address of --http-
 test('an idle TLS connection does not delay the stop of the broker, and an unfinished request times out', async () => {
   const trusted = authority()
   const { cert, key } = trusted.issue('broker')
-  const broker = await embeddedBroker({ 'tls-cert': cert, 'tls-key': key })
-  const options = { host: '127.0.0.1', port: portOf(broker.httpUrl!), ca: pem(trusted.ca) }
+  const args = ['--tls-cert', cert, '--tls-key', key, '--shutdown-timeout-ms', '30000']
+  await using broker = await BrokerProcess.start({ args })
+  const options = { host: '127.0.0.1', port: portOf(broker.httpUrl), ca: pem(trusted.ca) }
   const [waiting, half] = [connectTls(options), connectTls(options)]
   waiting.write('GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n')
   half.write('GET /healthz HTTP/1.1\r\n')
@@ -64,9 +66,9 @@ test('an idle TLS connection does not delay the stop of the broker, and an unfin
   expect(answer.toString()).toContain('200 OK')
   const [refusal] = (await once(half, 'data')) as [Buffer]
   expect(refusal.toString()).toContain('408 Request Timeout')
-  const startMs = performance.now()
-  await broker.stop()
-  expect(performance.now() - startMs).toBeLessThan(5_000)
+  expect(await broker.stop()).toBe(0)
+  await expect.poll(() => broker.stderr).toContain('"msg":"stopped"')
+  expect(broker.stderr).not.toContain('stopping took too long')
 })
 
 test('pages of the same https origin may send requests, pages of the http origin may not', async () => {

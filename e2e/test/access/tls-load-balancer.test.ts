@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import mqtt from 'mqtt'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { CertificateAuthority, pem } from '../support/clients/certificates.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
@@ -77,7 +77,7 @@ test.each(Object.keys(HEADERS) as (keyof typeof HEADERS)[])(
       ],
     })
     const expectLine = (line: object) =>
-      vi.waitFor(() => expect(auditOf(broker)).toContainEqual(expect.objectContaining({ remote: CLIENT, ...line })))
+      expect.poll(() => auditOf(broker)).toContainEqual(expect.objectContaining({ remote: CLIENT, ...line }))
     const deliveries: Delivery[] = ['before the client speaks', 'in pieces', 'with the first bytes']
     for (const [i, delivery] of deliveries.entries()) {
       const through = (url: string) => balance(new URL(url).host, HEADERS[version], delivery)

@@ -106,7 +106,7 @@ test('a client beyond --connections-max learns the reason over TLS, and can conn
   const [first] = [await join(url, options), await join(url, options)]
   await expect(connect(url, options)).rejects.toMatchObject({ code: 'LIMIT_EXCEEDED' })
   await first.close()
-  await vi.waitFor(() => join(url, options), { timeout: 5_000, interval: 100 })
+  await vi.waitFor(() => join(url, options), { timeout: 60_000, interval: 100 })
 })
 
 test('every port refuses versions before TLS 1.2', async () => {
@@ -155,7 +155,7 @@ test('the broker loads a new certificate without dropping a connection, and refu
   const { url } = broker
   const renew = async (said: string) => {
     process.kill(broker.pid, 'SIGHUP')
-    await vi.waitFor(() => expect(broker.stderr).toContain(said))
+    await expect.poll(() => broker.stderr).toContain(said)
   }
   const [trustsFirst, trustsSecond] = [first, second].map(({ ca }) => ({ tls: { ca: pem(ca) } }))
   const client = await join(url, trustsFirst)

@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
-import { isLong } from '../support/campaign.js'
 import { blocksOf, commandsOf } from '../support/installing/doc-blocks.js'
 import { readPage } from '../support/installing/doc-pages.js'
 import { LinkedProject } from '../support/installing/linked-project.js'
@@ -55,7 +54,6 @@ test('the commands of docs/operating/security.md set up a broker with a user and
 
 test('the commands of docs/operating/security.md also set up a cluster whose brokers share the users and trust only each other', async (context) => {
   if (etcdMissing !== undefined) context.skip(etcdMissing)
-  if (!isLong) context.skip('takes long: GOMQ_LONG=1; cluster-tls.test.ts has such a cluster')
   using project = new LinkedProject()
   const shell = async (command: string, env: NodeJS.ProcessEnv = {}) => {
     const all = { ...process.env, ...env, PATH: `${project.bin}:${process.env['PATH']}` }

@@ -39,15 +39,15 @@ test('users and roles from a file exist from the start, change with the file on 
   process.kill(broker.pid, 'SIGHUP')
   await vi.waitFor(
     () => expect(device.publish('devices/d7', 'on', { qos: 1 })).rejects.toMatchObject({ code: 'NOT_AUTHORIZED' }),
-    10_000,
+    60_000,
   )
   await using _bob = await connect(broker.url, { username: 'bob', password: 'added by hand' })
   writeFileSync(file, '{')
   process.kill(broker.pid, 'SIGHUP')
-  await vi.waitFor(() => expect(broker.stderr).toContain('cannot be applied; nothing was changed'), 10_000)
+  await expect.poll(() => broker.stderr).toContain('cannot be applied; nothing was changed')
   writeFileSync(file, JSON.stringify({ roles: [{ name: 'device', publish: ['third'] }], users: [{ name: 'new' }] }))
   process.kill(broker.pid, 'SIGHUP')
-  await vi.waitFor(() => expect(broker.stderr).toContain('changes before the error stay'), 10_000)
+  await expect.poll(() => broker.stderr).toContain('changes before the error stay')
   await device.publish('third', 'on', { qos: 1 })
 
   const lines = broker.stderr
@@ -78,5 +78,5 @@ test('a SIGHUP during the start does not end the broker, and the users file is r
   await pipe.writeFile('{}')
   await pipe.close()
   await starting
-  await vi.waitFor(() => expect(broker.stderr).toContain('users and roles are as --users-file says'), 10_000)
+  await expect.poll(() => broker.stderr).toContain('users and roles are as --users-file says')
 })

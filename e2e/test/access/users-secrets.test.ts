@@ -96,7 +96,7 @@ test('no secret that was used appears in logs, errors, metrics, answers, the lis
     const texts = names.map((name) => readFileSync(join(files, name), 'utf8'))
     expect(texts.map((text) => typeof JSON.parse(text))).toEqual(cluster.brokers.map(() => 'object'))
     return texts
-  }, 20_000)
+  }, 60_000)
   seen.push(...reports, ...cluster.brokers.map(({ pid }) => commandLineOf(pid)))
   await Promise.all(cluster.brokers.map((broker) => broker.stop()))
   await refused(connect(urlsWith(ofAnn), { tls }))
@@ -116,6 +116,6 @@ test('a secret on a command line disappears from the list of processes when the 
   using client = new GomqctlProcess(broker, ['--username', 'ann', '--password', 's3cret', '--topic', 'a', 'sub'])
   await vi.waitFor(
     () => expect(commandLineOf(client.pid)).toMatch(/^gomqctl .* --password \.\.\. --topic a sub\0*$/),
-    10_000,
+    60_000,
   )
 })

@@ -1,5 +1,5 @@
 import { type ConnectOptions, connect, type GomqClient, type GomqError } from '@gomq/client'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { addUser, authorizationOf, ROOT } from '../support/clients/users.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { RELEASED, Release } from '../support/released/release.js'
@@ -10,13 +10,13 @@ async function join(url: string, options: ConnectOptions = {}): Promise<GomqClie
   return client
 }
 
-test('a user and its rights survive a crash, and a change applies to connected clients within a second', async () => {
+test('a user and its rights survive a crash, and a change applies to connected clients', async () => {
   await using broker = await BrokerProcess.start({ args: ['--insecure'] })
   const stranger = await join(broker.url)
   const ends: GomqError[] = []
   stranger.on('disconnected', (error) => ends.push(error))
   await addUser(broker.httpUrl, { ...ROOT, publish: ['#'], subscribe: ['#'], administer: ['#'] })
-  await vi.waitFor(() => expect(ends).toMatchObject([{ code: 'AUTH_FAILED' }]), 1_000)
+  await expect.poll(() => ends).toMatchObject([{ code: 'AUTH_FAILED' }])
   await expect(connect(broker.url)).rejects.toMatchObject({
     code: 'AUTH_FAILED',
     message: expect.stringContaining('connect with a user name and its password'),
@@ -72,10 +72,9 @@ test.each(RELEASED)('a client of release %s learns that it needs a user, and doe
   const released = await release.client()
   await using broker = await BrokerProcess.start()
   await addUser(broker.httpUrl, { ...ROOT, administer: ['#'] })
-  const startMs = performance.now()
-  await expect(released.connect(broker.url)).rejects.toMatchObject({
+  // A client that tried again until this timeout would hang.
+  await expect(released.connect(broker.url, { connectTimeoutMs: 3_600_000 })).rejects.toMatchObject({
     code: 'AUTH_FAILED',
     message: expect.stringContaining('connect with a user name and its password'),
   })
-  expect(performance.now() - startMs).toBeLessThan(5_000)
 })

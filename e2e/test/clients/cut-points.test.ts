@@ -16,7 +16,7 @@ const seed = Number(process.env['GOMQ_SEED'] ?? 52_009)
 const longRepeats = Number(process.env['GOMQ_REPEATS'] ?? 100)
 const TOPICS = 2
 const RECONNECT = { minMs: 1, maxMs: 20 }
-const SETTLED_WITHIN_MS = 30_000
+const SETTLED_WITHIN_MS = 60_000
 
 /**
  * The packets before and after which a connection is cut. For a packet of the handshake, the test first drops the

@@ -36,7 +36,7 @@ test('a broker with more clients than file descriptors refuses some, logs it, an
   expect(broker.stderr).not.toContain('no file can be opened')
   await Promise.all(clients.map((client) => client.close()))
   expect(await broker.stop()).toBe(0)
-}, 120_000)
+})
 
 test('a broker that runs out of file descriptors waits for some, logs it, and loses nothing', async () => {
   await using broker = await BrokerProcess.start({ args: ['--segment-bytes', '1MiB'] })
@@ -44,13 +44,13 @@ test('a broker that runs out of file descriptors waits for some, logs it, and lo
   await mq.publish('t', 'first', { qos: 1 })
   setDescriptorLimit(broker.pid, '16')
   const acks = Promise.all(Array.from({ length: 30 }, () => mq.publish('t', VALUE, { qos: 1, timeoutMs: 60_000 })))
-  await expect.poll(() => broker.stderr, { timeout: 20_000 }).toContain('no file can be opened')
+  await expect.poll(() => broker.stderr).toContain('no file can be opened')
   await delay(500)
   setDescriptorLimit(broker.pid, '1024')
   expect((await acks).at(-1)!.offset).toBeGreaterThan(30)
   await expect.poll(() => broker.stderr).toContain('files can be opened again')
   expect(await broker.stop()).toBe(0)
-}, 120_000)
+})
 
 test('a module that the broker could not load for lack of a file descriptor is loaded at the next request', async () => {
   await using broker = await BrokerProcess.start()
@@ -69,4 +69,4 @@ test('a module that the broker could not load for lack of a file descriptor is l
   expect(await statusOf('/metrics')).toBe(200)
   agent.destroy()
   expect(await broker.stop()).toBe(0)
-}, 60_000)
+})

@@ -34,4 +34,4 @@ test('a client continues undisturbed when a delayed CONNECT of an earlier attemp
   }
   expect([connections, losses]).toEqual([3, 2])
   await mq.close()
-}, 30_000)
+})

@@ -15,7 +15,7 @@ beforeAll(async () => {
   await mq.publish('large', LARGE, { retain: true })
   await mq.publishAll('many', MANY)
   await broker.restart({ args: ['--message-bytes-max', '1KiB'] })
-}, 60_000)
+})
 
 describe('a broker whose message limit is now lower than the size of stored batches', () => {
   test('delivers them to clients without closing a connection', async () => {

@@ -13,7 +13,7 @@ const ROUNDS = process.env['GOMQ_LONG'] ? 1000 : 50
 const seed = Number(process.env['GOMQ_SEED'] ?? 71_003)
 const RECONNECT = { minMs: 1, maxMs: 20 }
 const REQUEST_TIMEOUT_MS = 1_000
-const SETTLED_WITHIN_MS = 20_000
+const SETTLED_WITHIN_MS = 60_000
 /** Packet types that are cut in the middle. Other cuts happen at random moments. */
 const TORN = [PacketType.PUBLISH, PacketType.PUBACK, PacketType.DELIVER, PacketType.ACK, PacketType.ACKED] as const
 

@@ -2,6 +2,8 @@ import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { isLong } from '../support/campaign.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { ProbedBroker } from '../support/processes/probed-broker.js'
+import { until } from '../support/until.js'
 
 const UNREAD = isLong ? 1_000_000 : 400_000
 /** After this many messages, all of the broker's caches are full. */
@@ -10,7 +12,8 @@ const VALUE_BYTES = 500
 const VALUE = new Uint8Array(VALUE_BYTES).fill(120)
 
 test(`a consumer that does not read costs the broker a cursor: with ${UNREAD} unread messages its memory stays bounded, and others are served`, async () => {
-  await using broker = await BrokerProcess.start()
+  await using probed = await ProbedBroker.start()
+  const broker = probed.process
   await using stuck = await connect(broker.url, { clientId: 'stuck' })
   // The test never reads from this subscription, so its credit runs out.
   await stuck.subscribe(['feed'], { qos: 1, name: 'stuck' })
@@ -23,16 +26,16 @@ test(`a consumer that does not read costs the broker a cursor: with ${UNREAD} un
 
   await using producer = await connect(broker.url)
   await publish(producer, WARM_UP)
-  const rssEarlyMiB = broker.rssMiB
+  await until('the other consumer has caught up', async () => received === WARM_UP)
+  const earlyMiB = (await probed.usedBytes()) / 2 ** 20
   await publish(producer, UNREAD - WARM_UP)
   await reading
-  const growthMiB = broker.rssMiB - rssEarlyMiB
+  const growthMiB = (await probed.usedBytes()) / 2 ** 20 - earlyMiB
   console.log(
-    `slow consumer: ${UNREAD} unread; broker ${rssEarlyMiB.toFixed(0)} MiB after ${WARM_UP}, ${growthMiB.toFixed(0)} MiB more at the end`,
+    `slow consumer: ${UNREAD} unread; broker ${earlyMiB.toFixed(0)} MiB after ${WARM_UP}, ${growthMiB.toFixed(0)} MiB more at the end`,
   )
   expect(received).toBe(UNREAD)
-  // Garbage that is not collected yet varies by tens of MiB. A queue of the unread messages would take a third of a
-  // GiB.
+  // Both figures are taken after a full collection, so they do not depend on when the collector runs.
   expect(growthMiB).toBeLessThan((0.3 * (UNREAD - WARM_UP) * VALUE_BYTES) / 2 ** 20)
 })
 
@@ -64,7 +67,7 @@ test('the event lag tells a client how far its subscription is behind, and when 
   mq.on('lag', ({ lagRecords }) => lags.push(lagRecords))
   const subscription = await mq.subscribe('load', { prefetch: { messages: 10 } })
   await Promise.all(Array.from({ length: 500 }, (_, i) => mq.publish('load', String(i), { qos: 1 })))
-  await expect.poll(() => lags.at(-1), { timeout: 10_000 }).toBe(500)
+  await expect.poll(() => lags.at(-1)).toBe(500)
   for (let i = 0; i < 500; i++) await subscription.next()
-  await expect.poll(() => lags.at(-1), { timeout: 10_000 }).toBe(0)
+  await expect.poll(() => lags.at(-1)).toBe(0)
 })

@@ -31,7 +31,7 @@ async function start(options?: OpenTelemetryOptions) {
 
 /** The finished spans by name, as soon as there are `count` of them. */
 async function spans(count: number): Promise<Map<string, ReadableSpan>> {
-  await expect.poll(() => exporter.getFinishedSpans().length, { timeout: 10_000 }).toBe(count)
+  await expect.poll(() => exporter.getFinishedSpans().length).toBe(count)
   return new Map(exporter.getFinishedSpans().map((span) => [span.name, span]))
 }
 
@@ -141,7 +141,7 @@ test('a worker continues the trace of messages that other programs publish over 
   const properties = { userProperties: { traceparent: traceparent('b') } }
   await device.publishAsync('devices/mqtt', 'x', { qos: 1, properties })
   await device.endAsync()
-  await expect.poll(() => exporter.getFinishedSpans().length, { timeout: 10_000 }).toBe(2)
+  await expect.poll(() => exporter.getFinishedSpans().length).toBe(2)
   await devices.close()
   const parents = exporter.getFinishedSpans().map(({ parentSpanContext }) => parentSpanContext?.spanId)
   expect(parents.toSorted()).toEqual(['a'.repeat(16), 'b'.repeat(16)])

@@ -8,7 +8,7 @@ import { FrameProxy } from '../support/faults/frame-proxy.js'
 import { type Surviving, survive } from '../support/loads/survival.js'
 import type { BrokerProcess } from '../support/processes/broker-process.js'
 import { nextLeader, statusOf } from '../support/processes/cluster-processes.js'
-import { skipUnlessCampaign } from '../support/processes/etcd-process.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
 const HOUR_MS = 3_600_000
 const BLOCKED_MS = 8_000
@@ -25,7 +25,7 @@ let jumpMs = 0
 Date.now = () => startMs + Math.floor((now() - startMs) * 1.1) + jumpMs
 process.on('SIGUSR2', () => { jumpMs = jumpMs > 0 ? -${HOUR_MS} : ${HOUR_MS} })`
 
-skipUnlessCampaign()
+skipWithoutEtcd()
 
 describe('brokers that stand still', () => {
   test(

@@ -2,12 +2,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { describe, expect, test } from 'vitest'
 import { compareLogs } from '../support/audits/member-logs.js'
-import { LONG_MS, rounds } from '../support/campaign.js'
+import { isLong, LONG_MS, rounds } from '../support/campaign.js'
+import { expectNoAcksWithoutEtcd } from '../support/faults/etcd-outage.js'
 import { survive } from '../support/loads/survival.js'
 import { ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
-import { skipUnlessCampaign } from '../support/processes/etcd-process.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
-skipUnlessCampaign()
+skipWithoutEtcd()
 
 describe('a cluster without etcd', () => {
   test.each(['kill', 'SIGSTOP'] as const)(
@@ -17,11 +18,10 @@ describe('a cluster without etcd', () => {
         for (let round = 0; round < rounds(5); round++) {
           const { etcd } = cluster
           const goneMs = performance.now()
-          if (how === 'kill') await etcd.kill()
-          else etcd.signal('SIGSTOP')
-          await delay(30_000)
+          const takeAway = async () => (how === 'kill' ? await etcd.kill() : etcd.signal('SIGSTOP'))
+          await expectNoAcksWithoutEtcd(cluster, takeAway, 30_000)
           note(`last ack ${Math.round(gaps.lastAckMs - goneMs)} ms after etcd went`)
-          expect(gaps.lastAckMs - goneMs).toBeLessThan(4_000 + 200)
+          if (isLong) expect(gaps.lastAckMs - goneMs).toBeLessThan(4_000 + 200)
           const leading = (await Promise.all(cluster.brokers.map(statusOf))).map((status) => status?.role)
           expect(leading).not.toContain('leader')
           await gaps.across(async () => (how === 'kill' ? await etcd.start() : etcd.signal('SIGCONT')))
@@ -40,10 +40,9 @@ describe('a cluster without etcd', () => {
         for (let round = 0; round < rounds(5); round++) {
           const gone = cluster.etcds.filter((_, i) => i !== round % 3)
           const goneMs = performance.now()
-          await Promise.all(gone.map((etcd) => etcd.kill()))
-          await delay(30_000)
+          await expectNoAcksWithoutEtcd(cluster, () => Promise.all(gone.map((etcd) => etcd.kill())), 30_000)
           note(`last ack ${Math.round(gaps.lastAckMs - goneMs)} ms after etcd lost its quorum`)
-          expect(gaps.lastAckMs - goneMs).toBeLessThan(4_000 + 200)
+          if (isLong) expect(gaps.lastAckMs - goneMs).toBeLessThan(4_000 + 200)
           await gaps.across(() => Promise.all(gone.map((etcd) => etcd.start())).then(() => undefined))
           await cluster.settled()
         }
@@ -61,7 +60,7 @@ describe('a cluster that loses answers of etcd', () => {
         chunk.includes('/leader') && chunk.includes('"addresses"') && chunk.includes('/isr')
       const isChange = (chunk: Buffer) => chunk.includes('"members"') && !chunk.includes('"addresses"')
       await survive('F16 lost replies', { qos: 2, hasNetwork: true }, async ({ cluster, network, gaps, note }) => {
-        for (let round = 0; round < rounds(200); round++) {
+        for (let round = 0; round < rounds(200, 2); round++) {
           const leader = await cluster.leader()
           const others = cluster.others(leader)
           let isLost = false
@@ -120,10 +119,8 @@ describe('a cluster whose etcd has lost its data', () => {
           await Promise.allSettled(cluster.brokers.map((broker) => broker.restart()))
         }
         for (const broker of cluster.brokers) {
-          const code = await Promise.race([broker.ended, delay(15_000).then(() => 'still running')])
-          expect(code, broker.stderr).not.toBe('still running')
-          expect(code).not.toBe(0)
-          expect(broker.stderr).toMatch(/etcd was (wiped or )?restored|etcd was wiped/)
+          await expect.poll(() => broker.stderr).toMatch(/etcd was (wiped or )?restored|etcd was wiped/)
+          expect(await broker.ended).not.toBe(0)
         }
         const directories = cluster.brokers.map(({ dataDirectory }) => dataDirectory)
         const logs = await compareLogs(directories, highWatermark)

@@ -5,6 +5,7 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { seed } from '../support/campaign.js'
 import { readAll } from '../support/clients/read-all.js'
+import { expectNoAcksWithoutEtcd } from '../support/faults/etcd-outage.js'
 import { survive } from '../support/loads/survival.js'
 import { type ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
@@ -27,12 +28,7 @@ test('a cluster of three forms without an operator, and loses, doubles and reord
     await member.restart()
     await cluster.settled()
 
-    await cluster.etcd.kill()
-    // After 6 s the lease of 5 s has expired, whenever it was last renewed.
-    await delay(6_000)
-    const acked = gaps.count('acked')
-    await delay(1_500)
-    expect(gaps.count('acked'), 'nothing is acknowledged without etcd').toBe(acked)
+    await expectNoAcksWithoutEtcd(cluster, () => cluster.etcd.kill(), 7_500)
     await gaps.across(() => cluster.etcd.start())
   })
 })

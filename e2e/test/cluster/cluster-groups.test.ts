@@ -42,4 +42,4 @@ test('a group continues when its leader is killed: each result is stored once an
     const ofKey = results.filter((value) => value % KEYS === key)
     expect(ofKey, `results of key ${key}`).toEqual(Array.from({ length: MESSAGES / KEYS }, (_, i) => key + i * KEYS))
   }
-}, 180_000)
+})

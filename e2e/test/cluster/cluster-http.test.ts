@@ -28,4 +28,4 @@ test('HTTP requests to a member publish, subscribe and show the cluster exactly 
   expect(shown.id).toBe(shown.leaderId)
   expect(shown.brokers).toHaveLength(3)
   for (const { lag, startedAtMs } of shown.brokers) expect([lag, startedAtMs]).not.toContain(null)
-}, 60_000)
+})

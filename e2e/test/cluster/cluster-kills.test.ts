@@ -4,9 +4,9 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { LONG_MS, rounds, seed } from '../support/campaign.js'
 import { survive } from '../support/loads/survival.js'
-import { skipUnlessCampaign } from '../support/processes/etcd-process.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
-skipUnlessCampaign()
+skipWithoutEtcd()
 
 describe('a cluster whose brokers are killed or stopped', () => {
   test.each([{ qos: 1 }, { qos: 2 }] as const)(

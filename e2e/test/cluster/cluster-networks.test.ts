@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { connect, type GomqClient } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { LeaderKeyWatch } from '../support/audits/leader-key-watch.js'
@@ -6,12 +7,10 @@ import { isLong, LONG_MS, rounds, seed } from '../support/campaign.js'
 import { BLACK_HOLE } from '../support/faults/fault-proxy.js'
 import { survive } from '../support/loads/survival.js'
 import { inSyncCount } from '../support/processes/cluster-processes.js'
-import { skipUnlessCampaign } from '../support/processes/etcd-process.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
+import { until } from '../support/until.js'
 
-/** This test also runs without GOMQ_LONG. */
-skipUnlessCampaign([
-  'a leader that is cut off from etcd sends its last acknowledgement before its key in etcd can expire',
-])
+skipWithoutEtcd()
 
 describe('a cluster whose network fails', () => {
   test(
@@ -25,14 +24,15 @@ describe('a cluster whose network fails', () => {
           for (let round = 0; round < rounds(50); round++) {
             const leader = await cluster.leader()
             await delay(round * 100)
+            const witness = publishUntilClosed(await connect(leader.url))
             const cutMs = performance.now()
-            // The time at which the key expires separates the acknowledgements of the old leader from those of the next
-            // one.
             network.toEtcd(leader).treat(undefined, BLACK_HOLE)
             const { goneMs } = await watch.gone()
-            const lastAckMs = gaps.lastAckMs
-            note(`margin ${Math.round(goneMs - lastAckMs)} ms`)
-            expect(goneMs - lastAckMs).toBeGreaterThanOrEqual(500)
+            // The leader acknowledged the message after `sentMs`, and the key expired before `goneMs`. A slow machine
+            // can only make the margin look wider.
+            const marginMs = goneMs - (await witness.close()).sentMs
+            note(`margin ${Math.round(marginMs)} ms`)
+            expect(marginMs).toBeGreaterThanOrEqual(500)
             await gaps.nextAck()
             gaps.gapsMs.push(performance.now() - cutMs)
             network.heal()
@@ -118,7 +118,7 @@ describe('a cluster whose network fails', () => {
           await gaps.nextAck()
           const backMs = performance.now() - healedMs
           note(`acks again after ${Math.round(backMs)} ms, epoch ${(await cluster.settled()).epoch}`)
-          expect(backMs).toBeLessThan(10_000)
+          if (isLong) expect(backMs).toBeLessThan(10_000)
         }
       })
     },
@@ -135,22 +135,47 @@ describe('a cluster whose network fails', () => {
           const slowed = { bytesPerSecond: 3_000, delayMs: 200 }
           network.toBroker(slow).treat(undefined, { toTarget: slowed, fromTarget: slowed })
           const startedMs = performance.now()
-          while ((await inSyncCount(leader)) === 3 && performance.now() < startedMs + 20_000) await delay(50)
+          await until('two are in sync', async () => (await inSyncCount(leader)) === 2)
           const removedMs = performance.now()
           const acked = gaps.count('acked')
           await delay(3_000)
           const perSecond = Math.round((gaps.count('acked') - acked) / 3)
+          await until('publishes are acked', async () => gaps.count('acked') > acked + 300)
           network.heal()
           const healedMs = performance.now()
           await cluster.settled()
           note(
             `removed after ${Math.round(removedMs - startedMs)} ms, then ${perSecond} acks/s, back after ${Math.round(performance.now() - healedMs)} ms`,
           )
-          expect(removedMs - startedMs).toBeLessThan(20_000)
-          expect(perSecond).toBeGreaterThan(100)
+          if (isLong) expect(removedMs - startedMs).toBeLessThan(20_000)
+          if (isLong) expect(perSecond).toBeGreaterThan(100)
         }
       })
     },
     LONG_MS,
   )
 })
+
+/**
+ * Publishes one message after the other to the broker that the client is connected to now. `close` returns the time at
+ * which the last message that this broker acknowledged was published.
+ */
+function publishUntilClosed(mq: GomqClient): { close(): Promise<{ readonly sentMs: number }> } {
+  let ackedSentMs = performance.now()
+  let isConnected = true
+  mq.on('disconnected', () => (isConnected = false))
+  const publishing = (async () => {
+    for (; isConnected; await delay(10)) {
+      const sentMs = performance.now()
+      await mq.publish('witness', 'x', { qos: 1 })
+      if (isConnected) ackedSentMs = sentMs
+    }
+  })().catch(() => undefined)
+  return {
+    close: async () => {
+      await mq.close({ timeoutMs: 1 }).catch(() => undefined)
+      await publishing
+      return { sentMs: ackedSentMs }
+    },
+  }
+}

@@ -1,6 +1,5 @@
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { isLong } from '../support/campaign.js'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { readAll } from '../support/clients/read-all.js'
 import { copyOf, putBack } from '../support/faults/old-copy.js'
@@ -18,10 +17,7 @@ async function publish(cluster: ClusterProcesses, messages: readonly string[]): 
   for (const message of messages) await mq.publish('t', message, { qos: 1 })
 }
 
-test.each([
-  ['a snapshot of its volume', true] as const,
-  ...(isLong ? [['a backup of a stopped broker', false] as const] : []),
-])(
+test.each([['a snapshot of its volume', true] as const, ['a backup of a stopped broker', false] as const])(
   '%s that is put back after a power cut, and is there first, does not lead: nothing is lost',
   async (_, isRunning) => {
     await using cluster = await ClusterProcesses.start()

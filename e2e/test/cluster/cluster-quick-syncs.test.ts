@@ -6,6 +6,9 @@ import { connect } from '@gomq/client'
 import { afterAll, expect, test } from 'vitest'
 import { isLong } from '../support/campaign.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
+
+skipWithoutEtcd()
 
 const PUBLISHES = isLong ? 1_500 : 500
 
@@ -46,4 +49,4 @@ test("a leader sends a batch to the members before the batch's own sync blocks t
   // On a slow disk no sync runs on the event loop, and both counts are 0. A batch may be sent after its sync if there
   // was no member yet, or while a member is behind.
   expect(after).toBeLessThanOrEqual(0.05 * (before + after))
-}, 120_000)
+})

@@ -16,7 +16,7 @@ test('the number of replicas can rise and fall under load, and the cluster then 
     const [one, two] = cluster.others(leader) as [BrokerProcess, BrokerProcess]
     expect(await resize(one, 5)).toMatchObject({ code: 64, stderr: expect.stringContaining('start more brokers') })
     // The spare brokers may still be copying the log.
-    await expect.poll(async () => (await resize(one, 3)).code, { timeout: 20_000 }).toBe(0)
+    await expect.poll(async () => (await resize(one, 3)).code).toBe(0)
     await cluster.settled(20_000, 3)
     await gaps.across(() => leader.kill())
 
@@ -24,4 +24,4 @@ test('the number of replicas can rise and fall under load, and the cluster then 
     await gaps.across(() => one.kill())
     await Promise.all([leader.restart(), one.restart()])
   })
-}, 120_000)
+})

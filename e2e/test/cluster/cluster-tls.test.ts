@@ -36,7 +36,9 @@ async function strictEtcd(authority: CertificateAuthority): Promise<{ etcd: Etcd
   const client = authority.issue('broker-at-etcd')
   const url = `https://127.0.0.1:${await freePort()}`
   const files = ['--cert-file', server.cert, '--key-file', server.key, '--trusted-ca-file', authority.ca]
-  const etcd = await EtcdProcess.start([...files, '--client-cert-auth', '--auth-token-ttl', '2'], [url])
+  // At the default cost of a password check, a slow machine could not renew tokens this often.
+  const tokens = ['--auth-token-ttl', '2', '--bcrypt-cost', '4']
+  const etcd = await EtcdProcess.start([...files, '--client-cert-auth', ...tokens], [url])
   await etcd.requireUser('secret of etcd')
   const asked = ['--etcd-ca', authority.ca, '--etcd-cert', client.cert, '--etcd-key', client.key]
   return { etcd, args: ['--etcd', url, ...asked, '--etcd-user', 'root', '--etcd-password', 'secret of etcd'] }

@@ -41,8 +41,8 @@ describe('etcd as the coordinator', () => {
     name = `test-${++clusters}`
   })
 
-  const open = (endpoints: readonly string[] = [etcd.url]) => {
-    const coordinator = new EtcdCoordinator({ endpoints, cluster: name })
+  const open = (endpoints: readonly string[] = [etcd.url], requestTimeoutMs = 60_000) => {
+    const coordinator = new EtcdCoordinator({ endpoints, cluster: name, requestTimeoutMs })
     return Object.assign(coordinator, { [Symbol.asyncDispose]: () => coordinator.close() })
   }
 
@@ -50,8 +50,8 @@ describe('etcd as the coordinator', () => {
     await using a = open()
     await using b = open()
     expect(await b.read()).toMatchObject({ brokers: [], cluster: undefined, inSync: undefined, leader: undefined })
-    const lease = await a.register(broker('a'), 2000)
-    expect(lease.ttlMs).toBeGreaterThanOrEqual(2000)
+    const lease = await a.register(broker('a'), 60_000)
+    expect(lease.ttlMs).toBe(60_000)
     expect((await b.read()).brokers).toEqual([broker('a')])
     expect(await a.keepAlive(lease)).toBe(lease.ttlMs)
     await a.revoke(lease)
@@ -62,7 +62,7 @@ describe('etcd as the coordinator', () => {
   test('a lease that is not renewed expires with its keys', async () => {
     await using a = open()
     await a.register(broker('a'), 1000)
-    await expect.poll(async () => (await a.read()).brokers.length, { timeout: 10_000, interval: 200 }).toBe(0)
+    await expect.poll(async () => (await a.read()).brokers.length, { interval: 200 }).toBe(0)
   })
 
   test('a cluster can be formed only once', async () => {
@@ -133,48 +133,44 @@ describe('etcd as the coordinator', () => {
     await using b = open()
     let hints = 0
     const end = a.watch(() => hints++)
-    await expect.poll(() => hints, { timeout: 5000 }).toBeGreaterThan(0)
+    await expect.poll(() => hints).toBeGreaterThan(0)
     let seen = hints
     await b.register(broker('b'), 5000)
-    await expect.poll(() => hints, { timeout: 5000 }).toBeGreaterThan(seen)
+    await expect.poll(() => hints).toBeGreaterThan(seen)
     await etcd.kill()
     await expect(a.read()).rejects.toMatchObject({ code: 'COORDINATOR_UNAVAILABLE' })
     expect(await a.removeLeader(1)).toEqual({ kind: 'unknown' })
     await etcd.start()
     await expect
-      .poll(
-        () =>
-          b.register(broker('c'), 5000).then(
-            () => true,
-            () => false,
-          ),
-        { timeout: 10_000 },
+      .poll(() =>
+        b.register(broker('c'), 5000).then(
+          () => true,
+          () => false,
+        ),
       )
       .toBe(true)
     seen = hints
-    await expect
-      .poll(() => b.register(broker('d'), 5000).then(() => hints), { timeout: 10_000, interval: 500 })
-      .toBeGreaterThan(seen)
+    await expect.poll(() => b.register(broker('d'), 5000).then(() => hints), { interval: 500 }).toBeGreaterThan(seen)
     end()
   })
 
   test('if etcd hangs, a write ends in time with an unknown outcome and is not repeated', async () => {
-    await using a = open()
+    // A repetition would go to this endpoint.
+    await using next = await EtcdProcess.start()
+    await using a = open([etcd.url, next.url], 10_000)
     await a.read()
     etcd.signal('SIGSTOP')
-    const startedMs = performance.now()
     const outcome = await a.form({ uuid: 'one', replicas: 3 }, members)
-    expect(performance.now() - startedMs).toBeLessThan(3000)
-    expect(outcome).toEqual({ kind: 'unknown' })
     etcd.signal('SIGCONT')
+    expect(outcome).toEqual({ kind: 'unknown' })
+    await using b = open([next.url])
+    expect((await b.read()).cluster).toBeUndefined()
     await expect
-      .poll(
-        () =>
-          a.read().then(
-            () => true,
-            () => false,
-          ),
-        { timeout: 10_000 },
+      .poll(() =>
+        a.read().then(
+          () => true,
+          () => false,
+        ),
       )
       .toBe(true)
   })

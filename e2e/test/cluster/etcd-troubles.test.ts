@@ -19,7 +19,7 @@ test('a broker ignores a web proxy in its environment when it connects to etcd',
   await using etcd = await EtcdProcess.start()
   const nowhere = 'http://127.0.0.1:1'
   await using broker = await startMember(etcd, { http_proxy: nowhere, https_proxy: nowhere })
-  await expect.poll(() => clusterOf(broker), { timeout: 20_000 }).toMatchObject({ role: 'leader', trouble: null })
+  await expect.poll(() => clusterOf(broker)).toMatchObject({ role: 'leader', trouble: null })
 })
 
 test('when the database of etcd is full, the operator learns it and what to do, and the broker joins when there is room again', async () => {
@@ -29,7 +29,7 @@ test('when the database of etcd is full, the operator learns it and what to do, 
     isFull = !(await ask(etcd, 'kv/put', { key: Buffer.from(`ballast/${i}`).toString('base64'), value })).ok
   await using broker = await startMember(etcd)
   const said = /^etcd at \S+ refuses: .*database space exceeded; .*"etcdctl alarm disarm"/
-  await expect.poll(async () => (await clusterOf(broker)).trouble, { timeout: 20_000 }).toMatch(said)
+  await expect.poll(async () => (await clusterOf(broker)).trouble).toMatch(said)
   expect(broker.stderr).toContain('etcd does not do what the broker asks for')
   await ask(etcd, 'kv/deleterange', { key: 'AA==', range_end: 'AA==' })
   const { header } = (await (await ask(etcd, 'kv/range', { key: 'AA==' })).json()) as { header: { revision: string } }
@@ -37,7 +37,7 @@ test('when the database of etcd is full, the operator learns it and what to do, 
   await ask(etcd, 'maintenance/defragment', {})
   const { alarms } = (await (await ask(etcd, 'maintenance/alarm', {})).json()) as { alarms: readonly object[] }
   for (const alarm of alarms) await ask(etcd, 'maintenance/alarm', { action: 'DEACTIVATE', ...alarm })
-  await expect.poll(() => clusterOf(broker), { timeout: 20_000 }).toMatchObject({ role: 'leader', trouble: null })
+  await expect.poll(() => clusterOf(broker)).toMatchObject({ role: 'leader', trouble: null })
   expect(broker.stderr).toContain('etcd does again what the broker asks for')
 })
 
@@ -46,7 +46,7 @@ test('when etcd requires a user, the operator learns it', async () => {
   await etcd.requireUser('secret')
   await using broker = await startMember(etcd)
   await expect
-    .poll(async () => (await clusterOf(broker)).trouble, { timeout: 20_000 })
+    .poll(async () => (await clusterOf(broker)).trouble)
     .toMatch(/^etcd at \S+ refuses: .*; its authentication is on: .* --etcd-user/)
 })
 
@@ -62,7 +62,7 @@ test.concurrent('a leader signs in to etcd again and continues to lead when auth
   await using etcd = await EtcdProcess.start(['--auth-token', jwt])
   await using broker = await startMember(etcd, { GOMQ_ETCD_USER: 'root', GOMQ_ETCD_PASSWORD: 'secret' })
   const leads = { role: 'leader', epoch: 1, trouble: null }
-  await context.expect.poll(() => clusterOf(broker), { timeout: 20_000 }).toMatchObject(leads)
+  await context.expect.poll(() => clusterOf(broker)).toMatchObject(leads)
   await etcd.requireUser('secret')
   await delay(LONGER_THAN_LEASE_MS)
   expect(await clusterOf(broker)).toMatchObject(leads)

@@ -7,8 +7,6 @@ import { ClusterProcesses, statusOf } from '../support/processes/cluster-process
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
 const TAKEN = { ready: 200, publishes: undefined, metric: '0' }
-/** The broker logs an outage only when it lasts longer than an election. */
-const WITHIN = { timeout: 20_000 }
 const WAITING = { ready: 503, publishes: 'waiting', metric: '1' }
 
 skipWithoutEtcd()
@@ -18,18 +16,18 @@ test('while nothing commits, a broker says so and why in its log, HTTP answers a
   const leader = await cluster.leader()
   const [one, two] = cluster.others(leader)
   // A member learns that it is in sync a moment after the leader does.
-  for (const broker of cluster.brokers) await expect.poll(() => saidBy(broker), WITHIN).toEqual(TAKEN)
+  for (const broker of cluster.brokers) await expect.poll(() => saidBy(broker)).toEqual(TAKEN)
   expect(await gomqctl(leader, ['--http', leader.httpUrl, 'cluster'])).toMatchObject({ code: 0, stderr: '' })
 
   // Two of three brokers are stopped.
   await Promise.all([one!.kill(), two!.kill()])
-  await expect.poll(() => saidBy(leader), WITHIN).toEqual(WAITING)
+  await expect.poll(() => saidBy(leader)).toEqual(WAITING)
   const shown = await gomqctl(leader, ['--http', leader.httpUrl, 'cluster'])
   expect(shown).toMatchObject({ code: 75, stderr: expect.stringMatching(/2 of 3 brokers must be in sync.*Start/) })
-  await expect.poll(() => leader.stderr, WITHIN).toMatch(/2 of 3 brokers must be in sync.*no publish is stored/)
+  await expect.poll(() => leader.stderr).toMatch(/2 of 3 brokers must be in sync.*no publish is stored/)
   await one!.restart()
-  await expect.poll(() => saidBy(leader), WITHIN).toEqual(TAKEN)
-  await expect.poll(() => leader.stderr, WITHIN).toContain('publishes are stored again')
+  await expect.poll(() => saidBy(leader)).toEqual(TAKEN)
+  await expect.poll(() => leader.stderr).toContain('publishes are stored again')
   expect(leader.stderr.match(/2 of 3 brokers must be in sync.*no publish is stored/g)).toHaveLength(1)
 
   // The third broker must first copy a lot of data, and is not ready until then.
@@ -44,11 +42,11 @@ test('while nothing commits, a broker says so and why in its log, HTTP answers a
 
   // etcd does not answer, so no broker may lead.
   cluster.etcd.signal('SIGSTOP')
-  for (const broker of cluster.brokers) await expect.poll(() => saidBy(broker), WITHIN).toEqual(WAITING)
-  await expect.poll(() => one!.stderr, WITHIN).toMatch(/cannot renew its lease.*no publish is stored/)
+  for (const broker of cluster.brokers) await expect.poll(() => saidBy(broker)).toEqual(WAITING)
+  await expect.poll(() => one!.stderr).toMatch(/cannot renew its lease.*no publish is stored/)
   cluster.etcd.signal('SIGCONT')
-  for (const broker of cluster.brokers) await expect.poll(() => saidBy(broker), WITHIN).toEqual(TAKEN)
-}, 120_000)
+  for (const broker of cluster.brokers) await expect.poll(() => saidBy(broker)).toEqual(TAKEN)
+})
 
 /** What a broker reports: whether it is ready, whether it accepts publishes, and the metric. */
 async function saidBy({ httpUrl }: BrokerProcess): Promise<object> {

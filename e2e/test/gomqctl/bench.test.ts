@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { isLong } from '../support/campaign.js'
 
 const MAIN = fileURLToPath(new URL('../../../bench/dist/main.js', import.meta.url))
 
@@ -57,9 +56,7 @@ test('every message arrives once through every installed system, and the results
   }
 })
 
-// In a short run, the tests of `bench/test/workers` cover the schedule and the counting.
-test('the counts of latency at fixed rates and of stored messages are exact, too', async (context) => {
-  if (!isLong) context.skip('takes long: GOMQ_LONG=1')
+test('the counts of latency at fixed rates and of stored messages are exact, too', async () => {
   const { comparisons } = await bench(
     ...['--workloads', 'catch-up,latency', '--messages', '5000', '--seconds', '0.3', '--peers', 'none'],
     ...['--message-bytes', '100'],

@@ -187,7 +187,7 @@ test('in a cluster, gomqctl bench reports replicated acknowledgements, and asks 
   })
   // With the HTTP address of a broker outside the cluster, the number of brokers is unknown.
   expect(reportOf((await run(broker.httpUrl)).stdout).acknowledgement).toMatchObject({ brokers: null })
-}, 60_000)
+})
 
 describe('Ctrl-C during a bench', () => {
   test('prints the figures so far, removes the subscriptions, and exits with 130', async () => {

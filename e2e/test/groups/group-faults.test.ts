@@ -25,8 +25,8 @@ const FAIL_EVERY = 7
 const PUBLISHED_AT_ONCE = 5_000
 /** The short run has few kills, because each costs the start of a process. */
 const KILLS_MAX = isLong ? Number.POSITIVE_INFINITY : 3
-/** How late a retry may be. The short run shares its machine with other tests. */
-const LATE_MS_MAX = isLong ? 1_000 : 10_000
+/** How late a retry may be in a campaign, which has the machine to itself. */
+const LATE_MS_MAX = 1_000
 
 /** Kills count as failures. The limit is so high that no message becomes a dead letter. */
 const OPTIONS = {
@@ -142,7 +142,6 @@ test(
   'the same holds while the leader of a cluster is killed',
   async (context) => {
     if (etcdMissing !== undefined) context.skip(etcdMissing)
-    if (!isLong) context.skip('takes long: GOMQ_LONG=1; cluster-groups.test.ts has a short one')
     await using cluster = await ClusterProcesses.start()
     await shareUnderKills('three brokers', cluster.brokers[0]!, cluster.urls, async () => {
       const leader = await cluster.leader()
@@ -172,7 +171,7 @@ test(
     expect(ledger.audit()).toEqual(DONE_ONCE)
     expect(late).toHaveLength(Math.ceil(MESSAGES / FAIL_EVERY))
     expect(ledger.handouts).toBe(MESSAGES + late.length)
-    expect(late.at(-1)).toBeLessThan(LATE_MS_MAX)
+    if (isLong) expect(late.at(-1)).toBeLessThan(LATE_MS_MAX)
   },
   TIMEOUT_MS,
 )
@@ -200,7 +199,7 @@ test(
     const [alone, beside] = [spanOf(without), spanOf(failing)]
     console.log(`groups, one message that always fails among ${count}: ${beside} ms, and ${alone} ms without it`)
     expect(new GroupLedger(count, count, failing.files).audit()).toEqual({ ...DONE_ONCE, lost: 1 })
-    expect(beside, 'milliseconds for the others').toBeLessThan(3 * alone + 1_000)
+    if (isLong) expect(beside, 'milliseconds for the others').toBeLessThan(3 * alone + 1_000)
 
     const letters = await readMessages(urls, 'dead/with')
     expect(letters.map(({ value, headers }) => ({ value, ...headers }))).toEqual([
@@ -232,8 +231,7 @@ test(
 
 test(
   'three stages joined by transactions count every message once, in the order of its key, although workers and the broker are killed',
-  async (context) => {
-    if (!isLong) context.skip('takes long: GOMQ_LONG=1; groups.test.ts has a short one')
+  async () => {
     const count = MESSAGES / 10
     await using broker = await BrokerProcess.start()
     const urls = [broker.url]

@@ -63,8 +63,10 @@ async function groupAt({ httpUrl }: BrokerProcess): Promise<unknown> {
   return ((await answer.json()) as { items: readonly unknown[] }).items[0]
 }
 
-const SITES: [string, () => Promise<Site>][] = [['a broker that restarts', startBroker]]
-if (isLong) SITES.push(['leaders that are killed', startCluster])
+const SITES: [string, () => Promise<Site>][] = [
+  ['a broker that restarts', startBroker],
+  ['leaders that are killed', startCluster],
+]
 
 test.each(SITES)(
   'a job runs once while its worker lives, whatever happens to connections and while new versions are deployed: %s',
@@ -91,10 +93,10 @@ test.each(SITES)(
       else crew.closeOldest()
       await crew.add('jobs', settingsOf(round))
     }
-    await until('all jobs are done', async () => crew.ended.size >= JOBS, isLong ? LONG_MS : 90_000)
+    await until('all jobs are done', async () => crew.ended.size >= JOBS, LONG_MS)
     await crew.close()
     expect(crew.faults(), `seed ${seed}`).toEqual([])
     expect(await groupAt(await site.serving())).toMatchObject({ lag: 0, inWork: 0, waiting: 0, dead: 0 })
   },
-  isLong ? LONG_MS : 120_000,
+  LONG_MS,
 )

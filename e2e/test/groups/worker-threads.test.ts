@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { startTestBroker } from '@gomq/broker/testing'
@@ -32,13 +32,14 @@ function eventsOf(worker: Worker): string[] {
 }
 
 test('a handler in a file runs in several threads at the same time, and does not block the event loop of the program', async () => {
-  const { mq, file } = await start()
+  const { mq, file, directory } = await start()
   const handler = file(
     'invoice.mjs',
-    `import { threadId } from 'node:worker_threads'
+    `import { existsSync, writeFileSync } from 'node:fs'
+    import { threadId } from 'node:worker_threads'
     export default async (message) => {
-      const endMs = Date.now() + 400
-      while (Date.now() < endMs);
+      writeFileSync(new URL(message.key, import.meta.url), '')
+      while (!existsSync(new URL('end', import.meta.url)));
       const { topic, key, value, attempt, offset, headers, timestamp } = message
       return { threadId, topic, key, value, attempt, offset, trace: headers.trace, isNow: Date.now() - timestamp < 60_000 }
     }`,
@@ -46,14 +47,13 @@ test('a handler in a file runs in several threads at the same time, and does not
   const acks = await Promise.all(
     [1, 2].map((id) => mq.publish('jobs/invoice', { id }, { key: `k${id}`, headers: { trace: `t${id}` } })),
   )
-  let ticks = 0
-  const ticker = setInterval(() => ticks++, 10)
   const results: { threadId: number }[] = []
   const worker = mq.worker('jobs/invoice', { ...options, concurrency: 2 }, handler)
   worker.on('completed', ({ result }) => results.push(result as { threadId: number }))
+  // The handlers compute until this event loop has seen both of them at work.
+  await until('both compute', async () => ['k1', 'k2'].every((key) => existsSync(join(directory, key))))
+  file('end', '')
   await until('both are done', async () => results.length === 2)
-  clearInterval(ticker)
-  expect(ticks).toBeGreaterThan(20)
   expect(new Set(results.map(({ threadId }) => threadId)).size).toBe(2)
   for (const [i, ack] of acks.entries())
     expect(results).toContainEqual({
@@ -125,9 +125,8 @@ test('a thread that hangs is ended after timeoutMs, and when its worker closes',
   await mq.publish('more', 'computes')
   const other = mq.worker('more', { ...options, group: 'h' }, handler)
   await until('it computes', async () => other.isWorking)
-  const startedMs = performance.now()
   await other.close({ timeoutMs: 100 })
-  expect(performance.now() - startedMs).toBeLessThan(2_000)
+  expect(other.isWorking).toBe(false)
 })
 
 test("the handler's file may be CommonJS or compiled by TypeScript, and .ts and .js stand for each other if only one of them exists", async () => {

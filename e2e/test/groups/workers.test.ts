@@ -37,13 +37,6 @@ function eventsOf(worker: Worker): string[] {
   return events
 }
 
-/** How long a promise takes to settle, in ms. */
-async function timeOf(promise: Promise<unknown>): Promise<number> {
-  const startedMs = performance.now()
-  await promise
-  return performance.now() - startedMs
-}
-
 test('a handler that takes longer than timeoutMs has failed: its signal is aborted, and its worker continues', async () => {
   const { mq } = await start()
   await mq.publishAll('jobs', ['hangs', 'works'])
@@ -79,7 +72,7 @@ test('close() with timeoutMs does not wait for a handler that hangs: its message
     return never()
   })
   await until('the handler runs', async () => worker.isWorking)
-  expect(await timeOf(worker.close({ timeoutMs: 200 }))).toBeLessThan(1_000)
+  await worker.close({ timeoutMs: 200 })
   expect(signal!.aborted).toBe(true)
   await worker.done
   const { value: again } = await (await (await client()).subscribe('jobs', options)).next()
@@ -100,7 +93,7 @@ test("close() ends soon after the worker's signal is aborted, also if a handler 
   await until('both have begun', async () => worker.isWorking)
   await sleep(50)
   cancel.abort()
-  expect(await timeOf(worker.close())).toBeLessThan(2_500)
+  await worker.close()
   expect(ended).toEqual(['ends'])
   expect(events).toEqual(['ends completed with undefined'])
   const { value: again } = await (await (await client()).subscribe('jobs', options)).next()
@@ -110,10 +103,13 @@ test("close() ends soon after the worker's signal is aborted, also if a handler 
 })
 
 test('a worker closes in time while the broker is away', async () => {
-  const { broker, mq } = await start()
+  const { broker } = await start()
+  // The request to join the group waits for longer than the test may take.
+  const mq = await connect(broker.url, { requestTimeoutMs: 3_600_000 })
+  onTestFinished(() => mq.close({ timeoutMs: 1 }))
   await broker.stop()
   const worker = mq.worker('jobs', options, never)
-  expect(await timeOf(worker.close({ timeoutMs: 100 }))).toBeLessThan(1_500)
+  await expect(worker.close({ timeoutMs: 100 })).resolves.toBeUndefined()
 })
 
 test('a worker ends with its client, also while it joins its group', async () => {

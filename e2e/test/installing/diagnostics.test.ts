@@ -1,27 +1,21 @@
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
-import { isLong } from '../support/campaign.js'
 import { fillLog } from '../support/faults/machine-faults.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
 /** Redirects the broker's stderr, and exits with the broker's exit code. */
 const withStderr = (redirection: string) => ['bash', '-c', `"$@" ${redirection}; exit $?`, 'redirected']
 
-/** Only with `GOMQ_LONG=1`: unit tests cover the first case, and in the second one Node.js opens /dev/null instead. */
-const SELDOM = [
-  ['a pipe without a reader', '2> >(exec true)'],
-  ['closed', '2>&-'],
-] as const
-
 test.concurrent.each([
   ['on a full disk', '2>/dev/full'],
   ['a pipe whose reader stands still', '2> >(exec sleep 60)'],
-  ...(isLong ? SELDOM : []),
+  ['a pipe without a reader', '2> >(exec true)'],
+  ['closed', '2>&-'],
 ] as const)('with stderr %s the broker starts, serves, drops lines and stops', async (where, redirection) => {
   await using broker = await BrokerProcess.start({ under: withStderr(redirection) })
   await using mq = await connect(broker.url)
   await fillLog(broker)
-  const ack = await mq.publish('a', 'b', { qos: 1, timeoutMs: 10_000 })
+  const ack = await mq.publish('a', 'b', { qos: 1 })
   expect(ack.offset).toBeGreaterThan(0)
   const metrics = await (await fetch(`${broker.httpUrl}/metrics`)).text()
   const dropped = Number(/^gomq_dropped_log_lines_total (\d+)$/m.exec(metrics)![1])
@@ -35,7 +29,7 @@ test('a broker serves although its ready line cannot be written, because stdout 
   const broker = BrokerProcess.prepare({ under: ['bash', '-c', '"$@" >/dev/full; exit $?', 'redirected'] })
   const starting = broker.restart()
   const notReady = starting.catch(() => undefined)
-  await expect.poll(() => broker.stderr, { timeout: 30_000 }).toContain('"msg":"ready"')
+  await expect.poll(() => broker.stderr).toContain('"msg":"ready"')
   expect(await broker.stop()).toBe(0)
   await notReady
   await broker[Symbol.asyncDispose]()

@@ -40,7 +40,7 @@ beforeAll(async () => {
   const project = new LinkedProject()
   compiled.directory = project.directory
   compiled.outcome = await compile(project)
-}, 120_000)
+})
 
 afterAll(() => {
   rmSync(compiled.directory, { recursive: true, force: true })

@@ -1,12 +1,16 @@
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { expect, test, vi } from 'vitest'
+import { isLong } from '../support/campaign.js'
 import { copySources } from '../support/installing/copy-sources.js'
 import { PackedProject } from '../support/installing/packed-project.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
-/** Time from an empty folder to the first message: how long a new user waits at most. */
-const FIRST_MESSAGE_MS_MAX = 180_000
+/**
+ * Time from an empty folder to the first message. A campaign has the machine to itself, and checks how long a new user
+ * waits at most. Otherwise the limit only guards against hanging.
+ */
+const FIRST_MESSAGE_MS_MAX = isLong ? 180_000 : 1_200_000
 
 const PROGRAM = `
 import { connect } from 'gomq'

@@ -274,7 +274,7 @@ describe('in a project of CommonJS', () => {
   let tools: PackedProject
   beforeAll(async () => {
     tools = new PackedProject()
-    await tools.installQuickly(['jest@30', 'typescript-4@npm:typescript@4.9', ...(isLong ? ['typescript@5'] : [])])
+    await tools.installQuickly(['jest@30', 'typescript-4@npm:typescript@4.9', 'typescript@5'])
     await installAll('commonjs', 11)
   }, 300_000)
   afterAll(() => tools[Symbol.dispose]())
@@ -299,15 +299,12 @@ describe('in a project of CommonJS', () => {
 
   test('an application of NestJS 11 has a traced worker', () => runNestExample(TSC))
 
-  test('TypeScript 5 compiles that application, too', async (context) => {
-    if (!isLong) context.skip('takes long: GOMQ_LONG=1')
+  test('TypeScript 5 compiles that application, too', async () => {
     await runNestExample(tool('typescript/bin/tsc'))
   })
 })
 
-// In a short run, the tests of `packages/nestjs` and the examples of its guide use NestJS 12.
-test('in a project of ES modules, an application of NestJS 12 has a traced worker', async (context) => {
-  if (!isLong) context.skip('takes long: GOMQ_LONG=1')
+test('in a project of ES modules, an application of NestJS 12 has a traced worker', async () => {
   await installAll('module', 12)
   await runNestExample(TSC)
 })

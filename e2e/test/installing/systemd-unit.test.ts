@@ -10,5 +10,5 @@ test("the unit's command that waits for the broker ends if the broker ends befor
   const [, command = ''] = /^ExecStartPost=\/bin\/sh -c '(.+)'$/m.exec(unit)!
   const ended = spawnSync(process.execPath, ['--version']).pid
   const env = { ...process.env, MAINPID: `${ended}` }
-  expect(spawnSync('sh', ['-c', command], { env, timeout: 5_000 }).status).toBe(1)
+  expect(spawnSync('sh', ['-c', command], { env, timeout: 60_000 }).status).toBe(1)
 })

@@ -13,7 +13,7 @@ interface Dashboard {
 }
 
 const DASHBOARD = JSON.parse(readFileSync(new URL('../../../ops/dashboard.json', import.meta.url), 'utf8')) as Dashboard
-const TIMEOUT = { timeout: 30_000, interval: 100 }
+const POLLING = { interval: 100 }
 
 test('Prometheus sees each alert of a broker start and end', async ({ skip }) => {
   skip(prometheusMissing !== undefined, prometheusMissing)
@@ -25,35 +25,35 @@ test('Prometheus sees each alert of a broker start and end', async ({ skip }) =>
   const http = url.replace('http://', '')
   await using prometheus = await PrometheusProcess.start([http])
   const alerts = () => prometheus.alerts()
-  await expect.poll(alerts, TIMEOUT).toEqual(['GomqCertificateExpires'])
+  await expect.poll(alerts, POLLING).toEqual(['GomqCertificateExpires'])
 
   authority.issue('broker', { untilDays: 30 })
   process.kill(broker.pid, 'SIGHUP')
-  await expect.poll(alerts, TIMEOUT).toEqual([])
+  await expect.poll(alerts, POLLING).toEqual([])
 
   await send(url, 'PUT', '/v1/groups', { name: 'mail', filters: ['jobs'], maxAttempts: 1 })
   await send(url, 'POST', '/pub', { topic: 'jobs', body: 'fails' })
-  await expect.poll(alerts, TIMEOUT).toEqual(expect.arrayContaining(['GomqGroupBehind', 'GomqGroupStuck']))
+  await expect.poll(alerts, POLLING).toEqual(expect.arrayContaining(['GomqGroupBehind', 'GomqGroupStuck']))
 
   await using mq = await connect(broker.url, { tls: { ca: readFileSync(authority.ca, 'utf8') } })
   mq.worker('jobs', { group: 'mail' }, async () => {
     throw new Error('no such user')
   })
-  await expect.poll(alerts, TIMEOUT).toContain('GomqDeadLetters')
-  await expect.poll(alerts, TIMEOUT).toEqual([])
+  await expect.poll(alerts, POLLING).toContain('GomqDeadLetters')
+  await expect.poll(alerts, POLLING).toEqual([])
 
   const publishing = setInterval(() => void send(url, 'POST', '/pub', { topic: 'others', body: 'x' }), 100)
-  await expect.poll(alerts, TIMEOUT).toEqual(['GomqPublishSlow'])
+  await expect.poll(alerts, POLLING).toEqual(['GomqPublishSlow'])
   clearInterval(publishing)
-  await expect.poll(alerts, TIMEOUT).toEqual([])
+  await expect.poll(alerts, POLLING).toEqual([])
 
   await broker.kill()
-  await expect.poll(alerts, TIMEOUT).toEqual(['GomqNoLeader'])
+  await expect.poll(alerts, POLLING).toEqual(['GomqNoLeader'])
   const samePort = [...args.slice(0, -1), http]
   await broker.restart({ args: [...samePort, '--disk-reserve-bytes', '1024GiB'] })
-  await expect.poll(alerts, TIMEOUT).toEqual(['GomqDiskFullSoon', 'GomqPublishesRefused'])
+  await expect.poll(alerts, POLLING).toEqual(['GomqDiskFullSoon', 'GomqPublishesRefused'])
   await broker.restart({ args: samePort })
-  await expect.poll(alerts, TIMEOUT).toEqual([])
+  await expect.poll(alerts, POLLING).toEqual([])
 })
 
 test('Prometheus sees that a copy of the log is missing and comes back, and has data for every panel of the dashboard', async ({
@@ -65,15 +65,15 @@ test('Prometheus sees that a copy of the log is missing and comes back, and has 
   await using prometheus = await PrometheusProcess.start(cluster.brokers.map(({ httpUrl }) => httpUrl.slice(7)))
   const [member] = cluster.others(await cluster.leader())
   await member!.kill()
-  await expect.poll(() => prometheus.alerts(), TIMEOUT).toEqual(['GomqCopyMissing'])
+  await expect.poll(() => prometheus.alerts(), POLLING).toEqual(['GomqCopyMissing'])
   await member!.restart()
-  await expect.poll(() => prometheus.alerts(), TIMEOUT).toEqual([])
+  await expect.poll(() => prometheus.alerts(), POLLING).toEqual([])
 
   await using _ = somethingOfEverything(await cluster.leader())
   for (const { title, targets } of DASHBOARD.panels)
     for (const { expr } of targets)
       await expect
-        .poll(() => prometheus.seriesOf(expr), { ...TIMEOUT, message: `${title}: ${expr}` })
+        .poll(() => prometheus.seriesOf(expr), { ...POLLING, message: `${title}: ${expr}` })
         .toBeGreaterThan(0)
 })
 

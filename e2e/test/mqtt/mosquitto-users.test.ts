@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { missing } from '@gomq/test-support/node'
 import { expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { MqttSubscriber, mqttPrograms, publishWith } from '../support/clients/mqtt-programs.js'
@@ -9,12 +10,12 @@ import { BrokerProcess } from '../support/processes/broker-process.js'
 import { until } from '../support/until.js'
 
 const programs = mqttPrograms[0]!
-const hasPasswords = spawnSync('mosquitto_passwd', ['-h']).error === undefined
 
 test('users of Mosquitto keep their passwords, and a subscription to # brings them what their access rules allow', async ({
   skip,
 }) => {
-  skip(programs.missing !== undefined || !hasPasswords, "Mosquitto is not installed ('apt-get install mosquitto')")
+  const reason = programs.missing ?? missing('mosquitto')
+  if (reason !== undefined) skip(reason)
   await using broker = await BrokerProcess.start({ args: ['--mqtt', '127.0.0.1:0'] })
   const run = async (line: string, ...more: string[]) => {
     const args = ['--http', broker.httpUrl, ...line.split(' '), ...more]

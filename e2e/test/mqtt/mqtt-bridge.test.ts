@@ -1,17 +1,18 @@
-import { spawn, spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePort } from '@gomq/test-support'
+import { missing } from '@gomq/test-support/node'
 import mqtt from 'mqtt'
 import { expect, onTestFinished, test } from 'vitest'
 import { blocksOf } from '../support/installing/doc-blocks.js'
 import { embeddedBroker } from '../support/processes/embedded-broker.js'
 import { until } from '../support/until.js'
 
-const PROGRAM = ['mosquitto', '/usr/sbin/mosquitto'].find((name) => spawnSync(name, ['-h']).error === undefined)
+const mosquittoMissing = missing('mosquitto')
 
 /** Starts Mosquitto with this configuration. Returns its port. */
 async function startMosquitto(configuration: string): Promise<number> {
@@ -19,7 +20,7 @@ async function startMosquitto(configuration: string): Promise<number> {
   const directory = await mkdtemp(join(tmpdir(), 'mosquitto-'))
   const file = join(directory, 'mosquitto.conf')
   await writeFile(file, `user root\nlistener ${port} 127.0.0.1\nallow_anonymous true\n${configuration}`)
-  const child = spawn(PROGRAM!, ['-c', file], { stdio: 'ignore' })
+  const child = spawn('mosquitto', ['-c', file], { stdio: 'ignore' })
   const closed = once(child, 'close')
   onTestFinished(async () => {
     child.kill()
@@ -50,7 +51,7 @@ async function listener(url: string) {
 test("the bridge of the guide passes messages between Mosquitto's devices and GoMQ's, each message once", async ({
   skip,
 }) => {
-  skip(PROGRAM === undefined, "Mosquitto is not installed ('apt-get install mosquitto')")
+  skip(mosquittoMissing !== undefined, mosquittoMissing)
   const gomq = await embeddedBroker({ mqtt: '127.0.0.1:0' })
   const guide = await readFile(new URL('../../../docs/guides/from-mosquitto.md', import.meta.url), 'utf8')
   const bridge = blocksOf(guide).find(({ text }) => text.startsWith('connection '))!.text

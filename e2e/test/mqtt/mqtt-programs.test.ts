@@ -28,14 +28,14 @@ describe.each(mqttPrograms)('$name', (programs) => {
     expect(await messagesOf(subscriber, 3)).toEqual(expected)
   })
 
-  test('exchange messages over WebSocket', async ({ skip }) => {
-    skip(!programs.haveWebSocket, 'they speak MQTT over TCP only')
-    const { httpUrl } = await embeddedBroker({ mqtt: '127.0.0.1:0' })
-    const address = ['-h', '127.0.0.1', '-p', `${portOf(httpUrl!)}`, '--websocket']
-    const subscriber = await MqttSubscriber.start(programs, [...address, '-t', 'home/+', '-q', '1'])
-    await publishWith(programs, [...address, '-t', 'home/hall', '-q', '1', '-m', '21 degrees'])
-    expect(await messagesOf(subscriber, 1)).toEqual(['0 1 home/hall 21 degrees'])
-  })
+  if (programs.haveWebSocket)
+    test('exchange messages over WebSocket', async () => {
+      const { httpUrl } = await embeddedBroker({ mqtt: '127.0.0.1:0' })
+      const address = ['-h', '127.0.0.1', '-p', `${portOf(httpUrl!)}`, '--websocket']
+      const subscriber = await MqttSubscriber.start(programs, [...address, '-t', 'home/+', '-q', '1'])
+      await publishWith(programs, [...address, '-t', 'home/hall', '-q', '1', '-m', '21 degrees'])
+      expect(await messagesOf(subscriber, 1)).toEqual(['0 1 home/hall 21 degrees'])
+    })
 
   describe.each(['mqttv311', 'mqttv5'])('with %s', (version) => {
     test('receive retained messages, but none of a topic that was cleared', async () => {

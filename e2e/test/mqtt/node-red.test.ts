@@ -1,4 +1,4 @@
-import { execFileSync, spawn, spawnSync } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -11,17 +11,15 @@ import { embeddedBroker, portOf } from '../support/processes/embedded-broker.js'
 import { until } from '../support/until.js'
 
 const NODE_RED = 'node-red@4'
-const isInstalled = spawnSync('node-red', ['--help'], { stdio: 'ignore' }).error === undefined
 
-/** The command that starts Node-RED. Installs Node-RED in the directory if the machine does not have it. */
-async function nodeRed(directory: string): Promise<[string, ...string[]]> {
-  if (isInstalled) return ['node-red']
+/** Installs Node-RED in the directory. @returns its main file */
+async function installNodeRed(directory: string): Promise<string> {
   await writeFile(join(directory, 'package.json'), '{"private":true}')
   execFileSync('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', NODE_RED], {
     cwd: directory,
     env: registryEnvironment(),
   })
-  return [process.execPath, join(directory, 'node_modules/node-red/red.js')]
+  return join(directory, 'node_modules/node-red/red.js')
 }
 
 /** A flow that publishes what `mqtt in` receives to `mqtt out`, below another topic. */
@@ -47,17 +45,13 @@ function flowFor(port: number): object[] {
   ]
 }
 
-test('a flow of Node-RED receives messages of devices and answers them', async ({ skip }) => {
-  skip(
-    !isInstalled && process.env['GOMQ_NODE_RED'] !== '1',
-    "Node-RED is not installed ('npm install --global node-red'); with GOMQ_NODE_RED=1 the test installs it for itself",
-  )
+test('a flow of Node-RED receives messages of devices and answers them', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'node-red-'))
   onTestFinished(() => rm(directory, { recursive: true, force: true }))
-  const [program, ...args] = await nodeRed(directory)
+  const main = await installNodeRed(directory)
   const broker = await embeddedBroker({ mqtt: '127.0.0.1:0' })
   await writeFile(join(directory, 'flows.json'), JSON.stringify(flowFor(portOf(broker.mqttUrl!))))
-  const child = spawn(program, [...args, '-u', directory, '-p', `${await freePort()}`, 'flows.json'], {
+  const child = spawn(process.execPath, [main, '-u', directory, '-p', `${await freePort()}`, 'flows.json'], {
     stdio: 'ignore',
   })
   const closed = once(child, 'close')

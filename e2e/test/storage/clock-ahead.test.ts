@@ -21,5 +21,5 @@ test('messages still expire, and policies still remove them, after the wall cloc
   await mq.publish('brief', 'lives for a second', { qos: 1, ttlMs: 1_000 })
   await mq.publish('old', 'kept for a second', { qos: 1 })
   await mq.publish('kept', 'stays', { qos: 1 })
-  await expect.poll(() => readAll(broker.url, '#'), { timeout: 20_000 }).toEqual(['stored a day ahead', 'stays'])
+  await expect.poll(() => readAll(broker.url, '#')).toEqual(['stored a day ahead', 'stays'])
 })

@@ -43,7 +43,7 @@ const CASES = [
   { what: 'is full below the reserve', reserve: 'auto', isKilled: false },
 ]
 
-test.for(isLong ? CASES : CASES.slice(0, 1))(
+test.for(CASES)(
   'a disk that $what loses and doubles no result of a transaction and no MQTT message of QoS 2',
   { timeout: 300_000 },
   async ({ reserve, isKilled }, context) => {

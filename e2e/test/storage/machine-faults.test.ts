@@ -65,7 +65,6 @@ test(
   'the same holds for three brokers and their etcd',
   async (context) => {
     if (etcdMissing !== undefined) context.skip(etcdMissing)
-    if (!isLong) context.skip('takes long: GOMQ_LONG=1')
     using first = mounted(context)
     using second = mounted(context)
     using third = mounted(context)

@@ -55,15 +55,14 @@ test('a connected consumer whose broker is restored from a backup gets every lat
     const more = numbered(`new ${round}`, 40)
     last = (await publish(more)).at(-1)!.offset
     news.push(...more)
-    for (const kind of ['durable', 'live'])
-      await expect.poll(() => got[kind], { timeout: 20_000 }).toEqual([...kept, ...lost, ...news])
+    for (const kind of ['durable', 'live']) await expect.poll(() => got[kind]).toEqual([...kept, ...lost, ...news])
     expect(missed.length).toBeGreaterThanOrEqual(2 * round)
     for (const [from, to] of missed.slice(-2) as [number, number][]) {
       expect(from).toBeGreaterThan(lastLost)
       expect(to).toBe(nextOffset)
     }
   }
-}, 120_000)
+})
 
 for (const kind of ['an old copy', 'a new volume'] as const) {
   test(`a consumer whose broker comes back with ${kind} gets the messages that are stored there now, and learns of the change`, async () => {
@@ -89,12 +88,12 @@ for (const kind of ['an old copy', 'a new volume'] as const) {
       return values
     }
     const kept = await publish(broker.url, numbered('kept', 5))
-    await expect.poll(() => got['live']?.length, { timeout: 20_000 }).toBe(5)
+    await expect.poll(() => got['live']?.length).toBe(5)
     await broker.stop()
     if (kind === 'an old copy') cpSync(data, join(folder, 'copy'), { recursive: true })
     await broker.restart()
     const lost = await publish(broker.url, numbered('lost', 30))
-    await expect.poll(() => [got['durable']?.length, got['live']?.length], { timeout: 20_000 }).toEqual([35, 35])
+    await expect.poll(() => [got['durable']?.length, got['live']?.length]).toEqual([35, 35])
     await broker.kill()
     renameSync(data, join(folder, 'dead'))
     if (kind === 'an old copy') renameSync(join(folder, 'copy'), data)
@@ -103,8 +102,7 @@ for (const kind of ['an old copy', 'a new volume'] as const) {
     const news = await publish(early.url, numbered('new', 60))
     await early.stop()
     await broker.restart()
-    for (const name of ['durable', 'live'])
-      await expect.poll(() => got[name], { timeout: 20_000 }).toEqual([...kept, ...lost, ...news])
+    for (const name of ['durable', 'live']) await expect.poll(() => got[name]).toEqual([...kept, ...lost, ...news])
     expect(rewound).toHaveLength(2)
     await consumer.close()
     // Acknowledgements of the old messages did not count for the new ones at the same offsets. By now the new ones are

@@ -21,7 +21,7 @@ const FAULTS: readonly (readonly ['fdatasync' | 'fsync', number, number])[] = [
   ...(isLong ? numbers(3) : [2]).map((n) => ['fsync', n, MANY] as const),
 ]
 /** How long a broker may take to end after the failure. */
-const ENDS_WITHIN_MS = 30_000
+const ENDS_WITHIN_MS = 120_000
 
 test('after EIO on the nth sync, n up to 50, the broker acknowledges nothing more and ends, and the next start has every acknowledged message', async (context) => {
   if (straceMissing !== undefined) context.skip(straceMissing)

@@ -1,8 +1,11 @@
-/** Whether this is a long campaign, in which each fault is repeated as often as its test specifies. */
+/**
+ * Whether this is a long campaign, in which each fault is repeated as often as its test specifies. A campaign has the
+ * machine to itself, so only a campaign may compare a duration with an upper bound.
+ */
 export const isLong = process.env['GOMQ_LONG'] !== undefined
 export const seed = Number(process.env['GOMQ_SEED'] ?? 20_262)
-/** Time limit for a fault that is tried many times. */
-export const LONG_MS = 3_600_000
+/** Time limit of a test that tries its fault many times in a campaign. */
+export const LONG_MS = isLong ? 3_600_000 : 600_000
 
 /**
  * How often a fault is tried: `GOMQ_ROUNDS` times if that is set, else `long` times in a campaign and `short` times

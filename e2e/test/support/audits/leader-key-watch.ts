@@ -21,7 +21,7 @@ export class LeaderKeyWatch implements AsyncDisposable {
     return watch
   }
 
-  /** Resolves when the current key is gone, with the last `performance.now()` at which it certainly existed. */
+  /** Resolves when the current key is gone, with the first `performance.now()` at which that was certain. */
   gone(): Promise<{ readonly goneMs: number }> {
     return new Promise((resolve) => this.#waiters.push(resolve))
   }
@@ -32,15 +32,12 @@ export class LeaderKeyWatch implements AsyncDisposable {
   }
 
   async #run(): Promise<void> {
-    let seenMs = performance.now()
     while (!this.#isOver) {
-      const sentMs = performance.now()
       const revision = await this.#read()
       if (revision !== this.#revision && this.#revision !== undefined) {
-        for (const resolve of this.#waiters.splice(0)) resolve({ goneMs: seenMs })
+        for (const resolve of this.#waiters.splice(0)) resolve({ goneMs: performance.now() })
       }
       this.#revision = revision
-      seenMs = sentMs
       await delay(10)
     }
   }

@@ -11,7 +11,7 @@ const TERMINAL =
   'data:text/javascript,for (const s of [process.stdout, process.stderr]) { s.isTTY = true; s.columns = 100 }'
 /** A folder without contexts, so that the contexts of the developer have no effect. */
 const NO_CONTEXTS = '/nonexistent'
-const OUTPUT_WITHIN_MS = 20_000
+const OUTPUT_WITHIN_MS = 60_000
 
 /**
  * Runs the built gomqctl against the broker until it ends, in a process that other command lines use, too. Tests about

@@ -1,7 +1,8 @@
-import { spawn, spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
+import { missing, pathOf } from '@gomq/test-support/node'
 import { onTestFinished } from 'vitest'
 
 const PAHO_CLIENT = fileURLToPath(new URL('paho-client.py', import.meta.url))
@@ -80,10 +81,9 @@ export async function publishWith({ publisher }: MqttPrograms, args: readonly st
 }
 
 function mosquittoClients(): MqttPrograms {
-  const isThere = spawnSync('mosquitto_sub', ['--help']).error === undefined
   return {
     name: 'mosquitto_pub and mosquitto_sub',
-    missing: isThere ? undefined : "mosquitto_sub is not installed ('apt-get install mosquitto-clients')",
+    missing: missing('mosquitto_sub'),
     publisher: ['mosquitto_pub'],
     // Without `stdbuf` the program buffers its lines when it does not write to a terminal.
     subscriber: ['stdbuf', '-oL', 'mosquitto_sub', '-d', '-F', '> %r %q %t %p'],
@@ -92,13 +92,10 @@ function mosquittoClients(): MqttPrograms {
 }
 
 function pahoClient(): MqttPrograms {
-  // Debian installs the package for the system's Python, which may not be the first one in PATH.
-  const python = ['python3', '/usr/bin/python3'].find(
-    (program) => spawnSync(program, ['-c', 'import paho.mqtt.client']).status === 0,
-  )
+  const python = pathOf('paho')
   return {
     name: "Python's Paho client",
-    missing: python === undefined ? "Paho is not installed ('apt-get install python3-paho-mqtt')" : undefined,
+    missing: missing('paho'),
     publisher: [python ?? '', PAHO_CLIENT, 'pub'],
     subscriber: [python ?? '', PAHO_CLIENT, 'sub'],
     haveWebSocket: true,

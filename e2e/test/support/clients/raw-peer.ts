@@ -4,7 +4,7 @@ import { type ConnackPacket, decodePacket, encodeFrame, FrameSplitter, type Pack
 import { connectPacket } from '@gomq/protocol/testing'
 
 const FRAME_BYTES_MAX = 64 * 1024 * 1024
-const PACKETS_WITHIN_MS = 20_000
+const PACKETS_WITHIN_MS = 60_000
 
 /** A connection that sends and receives packets without a client, so the test chooses every id. */
 export class RawPeer {

@@ -3,10 +3,11 @@ import { createReadStream, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { missing } from '@gomq/test-support/node'
 import { AUDITED_CALLS, SyncAudit } from '../audits/sync-audit.js'
 
 /** Why strace cannot be used here; undefined if it can. */
-export const straceMissing: string | undefined = missing()
+export const straceMissing: string | undefined = missing('strace') ?? refusal()
 
 /** A run of the broker under strace. Its trace is audited when it has ended. */
 export class TracedRun {
@@ -37,10 +38,9 @@ export class TracedRun {
   }
 }
 
-function missing(): string | undefined {
-  const { error, status, stderr } = spawnSync('strace', ['-f', '-e', 'trace=none', process.execPath, '-e', ''], {
+function refusal(): string | undefined {
+  const { status, stderr } = spawnSync('strace', ['-f', '-e', 'trace=none', process.execPath, '-e', ''], {
     encoding: 'utf8',
   })
-  if (error !== undefined) return 'strace is not installed (package strace)'
   return status === 0 ? undefined : `strace cannot trace here: ${stderr.trim().split('\n').at(-1)}`
 }

@@ -219,7 +219,7 @@ export class JobTopics {
     const working = this.#work(subscription)
     return async (stop, gate) => {
       await this.#publish(url, stop, gate)
-      const endMs = Date.now() + 15_000
+      const endMs = Date.now() + 60_000
       while (this.#acked.size < this.#stored.size && Date.now() < endMs) await delay(20)
       await mq.close()
       await working

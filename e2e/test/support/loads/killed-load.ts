@@ -22,7 +22,7 @@ const CONNECT_AGAIN: ReadonlySet<string> = new Set([
   'NOT_LEADER',
 ])
 /** A consumer that has received nothing for this long counts as stalled. */
-const STALLED_MS = 15_000
+const STALLED_MS = 60_000
 
 /** Pauses publishers while it is closed. */
 export class Gate {
@@ -146,6 +146,7 @@ export function consumeDurably(
     }
   })
   const finish = async (isComplete: () => boolean) => {
+    lastMs = Date.now()
     while (!isComplete() && Date.now() - lastMs < STALLED_MS) await delay(20)
     const { mq } = await subscribed
     await mq.close()

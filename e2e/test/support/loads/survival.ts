@@ -67,6 +67,8 @@ export async function survive(
   const consumer = consumeDurably(cluster.urls, qos, deliveries)
   let stored: string[] = []
   try {
+    // The client does not repeat a first connection that a fault breaks.
+    await consumer.ready
     await gaps.nextAck()
     await faults({ cluster, network, gaps, note: (text) => void notes.push(text) })
     network.heal()

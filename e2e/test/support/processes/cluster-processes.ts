@@ -105,7 +105,7 @@ export class ClusterProcesses {
   }
 
   /** The first broker that reports itself as the leader. Waits until there is one. */
-  async leader(withinMs = 30_000): Promise<BrokerProcess> {
+  async leader(withinMs = 60_000): Promise<BrokerProcess> {
     const untilMs = Date.now() + withinMs
     while (Date.now() < untilMs) {
       for (const broker of this.brokers) if ((await statusOf(broker))?.role === 'leader') return broker
@@ -157,7 +157,7 @@ export async function inSyncCount(broker: BrokerProcess): Promise<number | undef
 
 /** Waits until one of these brokers leads, and returns it. */
 export async function nextLeader(brokers: readonly BrokerProcess[]): Promise<BrokerProcess> {
-  const untilMs = Date.now() + 30_000
+  const untilMs = Date.now() + 60_000
   while (Date.now() < untilMs) {
     for (const broker of brokers) if ((await statusOf(broker))?.role === 'leader') return broker
     await delay(20)

@@ -1,24 +1,18 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { type ChildProcess, spawn } from 'node:child_process'
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { freePort } from '@gomq/test-support'
+import { missing } from '@gomq/test-support/node'
 import { beforeEach } from 'vitest'
-import { isLong } from '../campaign.js'
+import { until } from '../until.js'
 
-/** Why no etcd can run here; undefined if one can. Installs etcd on Debian if the process runs as root. */
-export const etcdMissing: string | undefined = missing()
+/** Why no etcd can run here; undefined if one can. */
+export const etcdMissing: string | undefined = missing('etcd')
 
 /** Skips the tests of this file if there is no etcd. */
 export function skipWithoutEtcd(): void {
   beforeEach((context) => context.skip(etcdMissing !== undefined, etcdMissing))
-}
-
-/** Does the same as {@link skipWithoutEtcd}. Without `GOMQ_LONG=1`, runs only the tests named in `short`. */
-export function skipUnlessCampaign(short: readonly string[] = []): void {
-  skipWithoutEtcd()
-  beforeEach((context) => context.skip(!isLong && !short.includes(context.task.name), 'takes long: GOMQ_LONG=1'))
 }
 
 /** An etcd, or one member of it, in a process of its own, with its data in a temporary folder. */
@@ -86,12 +80,7 @@ export class EtcdProcess {
       ],
       { stdio: 'ignore', env: { ...process.env, ETCD_UNSUPPORTED_ARCH: process.arch } },
     )
-    for (let i = 0; i < 200; i++) {
-      const answer = await fetch(`${this.url}/health`).catch(() => undefined)
-      if (answer?.ok) return
-      await sleep(50)
-    }
-    throw new Error('etcd does not come up')
+    await until('etcd is up', async () => (await fetch(`${this.url}/health`).catch(() => undefined))?.ok === true)
   }
 
   /** Turns authentication on, with the user root. */
@@ -156,25 +145,4 @@ export class EtcdProcess {
     await this.kill()
     rmSync(this.#directory, { recursive: true, force: true })
   }
-}
-
-function missing(): string | undefined {
-  if (hasEtcd()) return undefined
-  if (process.platform === 'linux' && process.getuid?.() === 0) {
-    // Keeps Debian from starting the service of the package.
-    const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive', RUNLEVEL: '1' }
-    // Another test may be installing the package at the same time.
-    const options = ['-y', '--no-install-recommends', '-o', 'DPkg::Lock::Timeout=300']
-    const install = () => spawnSync('apt-get', ['install', ...options, 'etcd-server'], { stdio: 'ignore', env })
-    install()
-    if (!hasEtcd()) {
-      spawnSync('apt-get', ['update'], { stdio: 'ignore', env })
-      install()
-    }
-  }
-  return hasEtcd() ? undefined : "etcd is not installed (package etcd-server; 'apt-get install etcd-server')"
-}
-
-function hasEtcd(): boolean {
-  return spawnSync('etcd', ['--version'], { stdio: 'ignore' }).status === 0
 }

@@ -1,14 +1,14 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { freePort } from '@gomq/test-support'
+import { missing } from '@gomq/test-support/node'
 import { until } from '../until.js'
 
 /** Why tests cannot use Prometheus; undefined if they can. */
-export const prometheusMissing: string | undefined =
-  spawnSync('prometheus', ['--version']).error && "Prometheus is not installed ('apt-get install prometheus')"
+export const prometheusMissing: string | undefined = missing('prometheus')
 
 const ALERTS = fileURLToPath(new URL('../../../../ops/alerts.yml', import.meta.url))
 
