@@ -67,6 +67,8 @@ test('Prometheus sees that a copy of the log is missing and comes back, and has 
   await member!.kill()
   await expect.poll(() => prometheus.alerts(), POLLING).toEqual(['GomqCopyMissing'])
   await member!.restart()
+  // The first group of a cluster needs all brokers.
+  await cluster.settled()
   await expect.poll(() => prometheus.alerts(), POLLING).toEqual([])
 
   await using _ = somethingOfEverything(await cluster.leader())

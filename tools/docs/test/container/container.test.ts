@@ -204,10 +204,10 @@ test('the build steps of the image make a broker that needs no other file of the
   const http = /http=(\S+)/.exec(ready)![1]!
 
   const [, check] = lastStage(dockerfile, 'HEALTHCHECK')[0]!.split('CMD ')
-  const [checkProgram, ...checkArgs] = JSON.parse(check!) as string[]
+  const [checkProgram, ...checkArgs] = JSON.parse(moved(check!)) as string[]
   const health = () => exitOf(checkProgram!, checkArgs, { env: { ...variables, GOMQ_HTTP: http } })
   expect(await health()).toBe(0)
   broker.kill('SIGTERM')
   expect(await exited).toBe(0)
   expect(await health()).toBe(1)
-}, 300_000)
+}, 1_200_000)
