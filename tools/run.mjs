@@ -66,12 +66,12 @@ const commands = {
     // Runs only the files that the arguments name, also those of `test:full`, without the other checks.
     if (args.length > 0) return runTests([], [])
     await Promise.all([check(), installPrograms('quick')])
-    runTests(['--mode=quick'], ['passed: style, types, unused code', "not run: the tests of 'npm run test:full'"])
+    await runTests(['--mode=quick'], ['passed: style, types, unused code', "not run: the tests of 'npm run test:full'"])
   },
   'test:full': async () => {
     build([])
     await installPrograms('full')
-    runTests(['--mode=full'], [])
+    await runTests(['--mode=full'], [])
   },
   bench: () => {
     build([])
@@ -190,9 +190,10 @@ async function installPrograms(tests) {
 }
 
 /** Runs Vitest, whose output ends in the summary of the tests, and adds `notes` to that summary. */
-function runTests(options, notes) {
-  const argv = [fileOf('vitest'), 'run', ...options, ...args]
-  const result = spawnSync(process.execPath, argv, { cwd: root, env, stdio: shownOutput })
+async function runTests(options, notes) {
+  const { show, ended } = startHeld('vitest', ['run', ...options, ...args])
+  show()
+  const result = await ended
   for (const note of [...notes, `installed outside the checkout: ${installed.join('; ') || 'nothing'}`])
     process.stdout.write(`gomq: ${note}\n`)
   finish('vitest', "see the failures above; 'npm test -- <part of a file name>' runs one file", result)
