@@ -23,7 +23,7 @@ import type { EngineOptions } from './engine-options.js'
 import { ConsumerGroups } from './groups/consumer-groups.js'
 import { Joining } from './groups/members/joining.js'
 import { GroupCommands } from './groups/operating/group-commands.js'
-import { Inquiring } from './groups/operating/inquiring.js'
+import { GroupQueries } from './groups/operating/group-queries.js'
 import { ENDED_PER_TURN } from './limits.js'
 import { Listing } from './listing.js'
 import type { EngineReadResult } from './outbox.js'
@@ -79,7 +79,7 @@ export class Engine {
   readonly #consumerGroups: ConsumerGroups
   readonly #joining: Joining
   readonly #transacting: Transacting
-  readonly #inquiring: Inquiring
+  readonly #groupQueries: GroupQueries
   readonly #commands: Commands
   readonly #users: UserKeeper
   readonly #sessionStore: SessionStore
@@ -139,7 +139,7 @@ export class Engine {
     )
     this.listing = new Listing(this.#context, this.#naming, (group) => this.#consumerGroups.workOf(group))
     const groups = new GroupCommands(this.#context, this.#consumerGroups)
-    this.#inquiring = new Inquiring(this.#context, this.listing, groups)
+    this.#groupQueries = new GroupQueries(this.#context, this.listing, groups)
     this.#users = new UserKeeper(this.#context, this.#consumerGroups)
     this.#producerSweep = new ProducerSweep(this.#context)
     this.#deduplicating = new Deduplicating(this.#context, this.#publishing, this.#delayed, this.#naming)
@@ -492,10 +492,10 @@ export class Engine {
       case PacketType.TRANSACT:
         return this.#transacting.transact(connection, packet, nowMs)
       case PacketType.LISTREQ:
-        return (isDelayedTopic(packet.group) ? this.#delayed : this.#inquiring).list(connection, packet)
+        return (isDelayedTopic(packet.group) ? this.#delayed : this.#groupQueries).list(connection, packet)
       case PacketType.RETRYREQ:
         if (isDelayedTopic(packet.group)) return this.#delayed.change(connection, packet)
-        return this.#inquiring.retry(connection, packet, nowMs)
+        return this.#groupQueries.retry(connection, packet, nowMs)
       case PacketType.PUBID:
         return this.#deduplicating.handle(connection, packet, nowMs)
       case PacketType.SCHEDULE:

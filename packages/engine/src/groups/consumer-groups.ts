@@ -369,7 +369,7 @@ export class ConsumerGroups {
       if (work === undefined && delivery.highWatermark - position > offsetsMax) work = this.begin(group, nowMs)
       if (work === undefined) continue
       // A group without members still moves past messages that are not for it or are gone.
-      if (work.members.size === 0) work.messages.stock.passGone(nowMs)
+      if (work.members.size === 0) work.messages.ready.passGone(nowMs)
       const isFar = Math.min(...work.positions) - position > offsetsMax
       if (isFar || work.messages.openRanges > 0) this.records.dirty.add(work)
     }
@@ -396,7 +396,7 @@ export class ConsumerGroups {
     }
     if (this.records.defers(group.name, again)) return
     const work = this.#works.get(group.name) ?? this.begin(group, nowMs)
-    if (work.messages.isBeginning) return void this.#nextTurn.push(again)
+    if (work.messages.isLoading) return void this.#nextTurn.push(again)
     work.messages[change](offsets, nowMs)
     if (change !== 'discard') work.handOut(nowMs)
     this.records.flush(nowMs)

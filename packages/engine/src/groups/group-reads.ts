@@ -31,7 +31,7 @@ export interface GroupReadsPort {
 }
 
 /**
- * Reads the log for a group. Each read has a purpose: an object, such as a lane, that can have only one pending read.
+ * Reads the log for a group. Each read has a purpose: an object, such as a level, that can have only one pending read.
  */
 export class GroupReads {
   readonly #port: GroupReadsPort

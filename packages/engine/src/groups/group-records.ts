@@ -106,7 +106,7 @@ export class GroupRecords {
   }
 
   /**
-   * Changes the topics of a group whose lanes are at different positions in the log. All lanes move to the highest
+   * Changes the topics of a group whose levels are at different positions in the log. All levels move to the highest
    * position, and a record lists the skipped messages so that they are still handed out. If there are too many of them,
    * the topics stay unchanged.
    */
@@ -121,9 +121,9 @@ export class GroupRecords {
     const positions = this.#port.workOf(name)?.positions ?? group.positions
     const end = Math.max(...positions)
     const topics = new GroupTopics(settings)
-    const backlogs = positions.map((position, lane) => ({
+    const backlogs = positions.map((position, level) => ({
       position,
-      wants: (topic: string) => topics.laneOf(topic) === lane,
+      wants: (topic: string) => topics.levelOf(topic) === level,
     }))
     findUndelivered(this.#port.read, backlogs, end, (opened) => {
       const changing = this.changing.get(name)

@@ -12,20 +12,20 @@ import type { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
 import { countOf, pairsOf } from '../flat-ranges.js'
 import { GROUP_MESSAGES_PER_TURN, SETTLE_DOUBT_MS, SPARSE_READ_BYTES_MAX } from '../limits.js'
-import { type Group, lanePriorities, unfinished } from '../state/groups/groups.js'
+import { type Group, priorityLevels, unfinished } from '../state/groups/groups.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
-import { Burials } from './failures/burials.js'
+import { Dispatcher } from './dispatcher.js'
+import { DeadLetterWriter } from './failures/dead-letter-writer.js'
 import { GroupReads, type GroupReadsPort } from './group-reads.js'
 import { GroupTopics } from './group-topics.js'
-import { Handouts } from './handouts.js'
 import { AwayMembers } from './members/away-members.js'
 import { LeaseWatch } from './members/lease-watch.js'
 import type { Member } from './members/member.js'
+import { MemberSet } from './members/member-set.js'
 import { MemberWatch } from './members/member-watch.js'
-import { Roster } from './members/roster.js'
-import { GroupMessages, type GroupMessagesPort } from './messages/group-messages.js'
+import { MessageStates, type MessageStatesPort } from './messages/message-states.js'
 import { SetAside } from './messages/set-aside.js'
-import { Pace } from './pace.js'
+import { RateLimiter } from './rate-limiter.js'
 import { Settling } from './settling.js'
 import { Window } from './window.js'
 
@@ -84,7 +84,7 @@ const WHOLE_SHARE_MAX = 1.25
 
 /**
  * Decides which member of a group works on which messages. This state is not stored: each leader builds it from the
- * committed group. {@link GroupMessages} handles the messages that no member holds.
+ * committed group. {@link MessageStates} handles the messages that no member holds.
  */
 export class GroupWork {
   readonly name: string
@@ -101,17 +101,17 @@ export class GroupWork {
   /** Messages of members that left while a change of the group was pending. They are taken back after the change. */
   readonly #left = new OffsetRanges()
   #topics: GroupTopics
-  #pace: Pace
-  readonly #messagesPort: GroupMessagesPort
-  #messages: GroupMessages
-  readonly #roster = new Roster()
+  #rate: RateLimiter
+  readonly #messagesPort: MessageStatesPort
+  #messages: MessageStates
+  readonly #memberSet = new MemberSet()
   /** Members that accept only some of the group's topics. */
   readonly #partial = new Set<Member>()
   readonly #aside = new SetAside()
   readonly #watch: MemberWatch
   readonly #leases: LeaseWatch
-  readonly #handouts: Handouts
-  readonly #burials: Burials
+  readonly #dispatcher: Dispatcher
+  readonly #deadLetterWriter: DeadLetterWriter
   readonly #window = new Window()
   readonly #reads: GroupReads
 
@@ -125,11 +125,11 @@ export class GroupWork {
     this.#settings = group.settings
     this.#isPaused = group.isPaused
     this.#topics = new GroupTopics(group.settings)
-    this.#pace = new Pace(group.settings.ratePerSec)
-    this.#watch = new MemberWatch(context, this.#roster)
+    this.#rate = new RateLimiter(group.settings.ratePerSec)
+    this.#watch = new MemberWatch(context, this.#memberSet)
     const perTurn = context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
-    this.#leases = new LeaseWatch(this.#roster, perTurn)
-    this.#handouts = new Handouts(context.options.outbox, readable, this.#roster)
+    this.#leases = new LeaseWatch(this.#memberSet, perTurn)
+    this.#dispatcher = new Dispatcher(context.options.outbox, readable, this.#memberSet)
     this.#reads = new GroupReads({
       read: port.read,
       handleTaken: () => this.handOut(context.delivery.nowMs),
@@ -141,7 +141,7 @@ export class GroupWork {
       },
     })
     const shared = { context, reads: this.#reads, settings: () => this.#settings }
-    this.#burials = new Burials({
+    this.#deadLetterWriter = new DeadLetterWriter({
       ...shared,
       name: this.name,
       wants: (topic) => this.wants(topic),
@@ -156,7 +156,7 @@ export class GroupWork {
       ...shared,
       readable,
       perTurn,
-      laneOf: (topic) => this.#topics.laneOf(topic),
+      levelOf: (topic) => this.#topics.levelOf(topic),
       mayRead: (topic) =>
         this.wants(topic) ||
         [...this.members].every(({ connection }) => mayRead(context.authorizer, connection.identity, [topic])),
@@ -165,10 +165,10 @@ export class GroupWork {
       handleProgress: () => port.handleProgress(this),
       wake: () => port.wake(this),
     }
-    this.#messages = new GroupMessages(this.#messagesPort, group)
+    this.#messages = new MessageStates(this.#messagesPort, group)
     const messages = () => this.#messages
-    this.away = new AwayMembers(context, this.#roster, this.#leases, messages, returnUntilMs)
-    this.settling = new Settling({ ...shared, roster: this.#roster, messages, counts: this.counts })
+    this.away = new AwayMembers(context, this.#memberSet, this.#leases, messages, returnUntilMs)
+    this.settling = new Settling({ ...shared, memberSet: this.#memberSet, messages, counts: this.counts })
   }
 
   get settings(): GroupSettings {
@@ -176,16 +176,16 @@ export class GroupWork {
   }
 
   get members(): ReadonlySet<Member> {
-    return this.#roster.members
+    return this.#memberSet.members
   }
 
-  get messages(): GroupMessages {
+  get messages(): MessageStates {
     return this.#messages
   }
 
   /** Number of messages that members hold. */
   get inWork(): number {
-    return this.#roster.inWork
+    return this.#memberSet.inWork
   }
 
   /**
@@ -221,13 +221,13 @@ export class GroupWork {
     return this.#window.isFull
   }
 
-  /** The position of each lane. Everything below it was handed out, or is not for the group. */
+  /** The position of each level. Everything below it was handed out, or is not for the group. */
   get positions(): number[] {
-    return this.#messages.stock.positions
+    return this.#messages.ready.positions
   }
 
   wants(topic: string): boolean {
-    return this.#topics.laneOf(topic) >= 0
+    return this.#topics.levelOf(topic) >= 0
   }
 
   /** Hands out retries that are due, and takes back the messages of members that have been silent for too long. */
@@ -258,7 +258,7 @@ export class GroupWork {
 
   /** The connection of the member with this key; undefined: there is none. */
   connectionOf(key: number | null | undefined): Connection | undefined {
-    return this.#roster.withKey(key)?.connection
+    return this.#memberSet.withKey(key)?.connection
   }
 
   /** Whether members of an earlier leader may still return. If so, `again` is called later. */
@@ -274,7 +274,7 @@ export class GroupWork {
    */
   join(member: Member, lost: readonly number[], nowMs: number): void {
     if (lost.length > 0) this.#tell(member, lost)
-    this.#roster.add(member)
+    this.#memberSet.add(member)
     if (this.#isPartial(member)) this.#partial.add(member)
     if (this.#window.isFull) this.#tellWindow(member)
     this.handOut(nowMs)
@@ -282,7 +282,7 @@ export class GroupWork {
 
   /** Called when the member can take more messages: it has new credit, or its connection is no longer blocked. */
   handleWritable(member: Member, nowMs: number): void {
-    this.#roster.update(member)
+    this.#memberSet.update(member)
     this.handOut(nowMs)
   }
 
@@ -296,7 +296,7 @@ export class GroupWork {
    *   leader.
    */
   leave(member: Member, end: 'left' | 'lost' | 'stopped', nowMs: number): void {
-    if (!this.#roster.delete(member)) return
+    if (!this.#memberSet.delete(member)) return
     this.#partial.delete(member)
     const { ackTimeoutMs } = this.#settings
     // A member that has settled messages recently is kept, too. It may not have received the answer, and may report
@@ -306,12 +306,12 @@ export class GroupWork {
     if (end === 'lost' && isKept) this.away.add(member, this.#watch.silentMsOf(member, nowMs), ackTimeoutMs, nowMs)
     else if (end === 'lost') this.#takeBack(member, 'the connection to the consumer was lost', nowMs)
     else if (end === 'stopped' && isKept) this.#messages.lease(member.held, nowMs + ackTimeoutMs)
-    else if (!this.#port.isChanging(this)) this.#messages.takeBack(this.#roster.releaseAll(member), nowMs)
-    else for (const [from, to] of pairsOf(this.#roster.releaseAll(member))) this.#left.add(from, to)
+    else if (!this.#port.isChanging(this)) this.#messages.takeBack(this.#memberSet.releaseAll(member), nowMs)
+    else for (const [from, to] of pairsOf(this.#memberSet.releaseAll(member))) this.#left.add(from, to)
     if (this.members.size === 0) {
       this.emptySinceMs = nowMs
       // Frees the buffered messages: no member needs them now, and there may be many groups.
-      this.#messages.stock.forgetRead()
+      this.#messages.ready.forgetRead()
     }
     this.handOut(nowMs)
   }
@@ -321,11 +321,11 @@ export class GroupWork {
    * other batches of the commit.
    */
   handleCommitted(batch: Uint8Array, topic: string, nowMs: number): void {
-    const lane = this.#messages.stock.laneFor(topic)
-    if (this.members.size === 0) return lane.fallBehind(batch)
+    const level = this.#messages.ready.levelFor(topic)
+    if (this.members.size === 0) return level.fallBehind(batch)
     const bytesMax = this.#port.groupBufferBytesMax
-    if (lane.isFull(bytesMax)) this.handOut(nowMs)
-    lane.handleCommitted(batch, topic, bytesMax)
+    if (level.isFull(bytesMax)) this.handOut(nowMs)
+    level.handleCommitted(batch, topic, bytesMax)
   }
 
   /**
@@ -333,13 +333,13 @@ export class GroupWork {
    * ready, the batch is lost.
    */
   handleUnlogged(batch: Uint8Array): void {
-    if (!this.#isPaused) this.#handouts.giveUnlogged(batch)
+    if (!this.#isPaused) this.#dispatcher.giveUnlogged(batch)
   }
 
   /**
    * Called when the settings or the position of the group have changed. Nothing is handed out before {@link release}.
    * @param hasMoved    whether the group has another position, so that members lose their messages
-   * @param isLevelled  whether the change has moved all lanes to the same position
+   * @param isLevelled  whether the change has moved all levels to the same position
    */
   handleChanged(group: Group, hasMoved: boolean, isLevelled: boolean): void {
     this.#isHeld = true
@@ -350,15 +350,15 @@ export class GroupWork {
     this.#settings = group.settings
     this.#isPaused = group.isPaused
     this.#topics = new GroupTopics(group.settings)
-    this.#pace = new Pace(group.settings.ratePerSec)
+    this.#rate = new RateLimiter(group.settings.ratePerSec)
     this.#partial.clear()
     for (const member of this.members) if (this.#isPartial(member)) this.#partial.add(member)
     if (hasMoved) this.away.handleMoved()
     if (hasMoved) this.#left.clear()
-    for (const member of this.away.members) if (hasMoved) this.#roster.takeBack(member)
+    for (const member of this.away.members) if (hasMoved) this.#memberSet.takeBack(member)
     for (const member of this.members) {
       member.servedMs = this.#port.context.delivery.nowMs
-      this.#tell(member, hasMoved ? this.#roster.takeBack(member) : [])
+      this.#tell(member, hasMoved ? this.#memberSet.takeBack(member) : [])
     }
     if (hasMoved || isReordered || isLevelled) {
       this.#reads.forget()
@@ -368,11 +368,11 @@ export class GroupWork {
       const { held } = this
       for (const [from, to] of pairsOf(this.#left.toArray())) held.add(from, to)
       const before = hasMoved ? undefined : { messages: this.#messages, held }
-      this.#messages = new GroupMessages(this.#messagesPort, group, before)
+      this.#messages = new MessageStates(this.#messagesPort, group, before)
     } else {
-      const { stock } = this.#messages
-      stock.forgetRead()
-      if (areTopicsNew) stock.changeLanes(lanePriorities(group.settings).length)
+      const { ready } = this.#messages
+      ready.forgetRead()
+      if (areTopicsNew) ready.changeLevels(priorityLevels(group.settings).length)
       // With the new settings, other members may accept the messages that were set aside.
       const { nowMs } = this.#port.context.delivery
       this.#messages.giveBack(
@@ -403,17 +403,17 @@ export class GroupWork {
 
   #handOut(nowMs: number): void {
     const messages = this.#messages
-    if (this.#isHeld || messages.isBeginning || this.#port.isChanging(this) || !messages.claimKeys()) return
+    if (this.#isHeld || messages.isLoading || this.#port.isChanging(this) || !messages.claimKeys()) return
     this.away.runWaiting()
     // A member that has just joined may have changed the group.
     if (nowMs < this.away.returnUntilMs || this.#port.isChanging(this)) return
-    this.#burials.goOn(messages)
+    this.#deadLetterWriter.resume(messages)
     if (this.#isPaused) return
     // A member that is away keeps its messages past its deadline, until another member could take them.
-    if (this.away.nextMs <= nowMs && this.#roster.next !== undefined)
+    if (this.away.nextMs <= nowMs && this.#memberSet.next !== undefined)
       for (const member of this.away.takeDue(nowMs))
         this.#takeBack(member, 'the connection to the consumer was lost, and it did not come back in time', nowMs)
-    if (!this.#aside.isEmpty && messages.stock.redeliveries.isEmpty)
+    if (!this.#aside.isEmpty && messages.ready.redeliveries.isEmpty)
       messages.giveBack(
         this.#aside.take((topic) => this.#nextFor(topic)?.creditMessages ?? 0),
         nowMs,
@@ -421,26 +421,26 @@ export class GroupWork {
     // Number of members that have not received their share of the available messages yet.
     let turns = 0
     for (;;) {
-      const first = this.#roster.next
+      const first = this.#memberSet.next
       const quota = Math.min(
-        this.#pace.leftAt(nowMs),
+        this.#rate.leftAt(nowMs),
         (this.#settings.inWorkMax || Number.POSITIVE_INFINITY) - this.inWork,
       )
       if (first === undefined || quota < 1) return
-      const source = messages.stock.next(nowMs)
+      const source = messages.ready.next(nowMs)
       if (source === undefined) return
-      const { topic } = source.portions[0]!
+      const { topic } = source.slices[0]!
       const member = this.#nextFor(topic)
       if (member === undefined) {
         this.#aside.add(topic, messages.setAside(source))
         continue
       }
-      const { readyCount } = this.#roster
+      const { readyCount } = this.#memberSet
       if (turns === 0 || turns > readyCount) turns = readyCount
       const share = Math.ceil(source.count / turns--)
       // Splitting a batch costs more than sending it. So a batch that is not much larger than the share stays whole.
-      const { count } = source.portions[0]!
-      const given = this.#handouts.give(
+      const { count } = source.slices[0]!
+      const given = this.#dispatcher.give(
         member,
         messages,
         source,
@@ -448,7 +448,7 @@ export class GroupWork {
       )
       this.#leases.handleServed(member, nowMs)
       this.counts.handedOut += given
-      this.#pace.take(given, nowMs)
+      this.#rate.take(given, nowMs)
     }
   }
 
@@ -460,7 +460,7 @@ export class GroupWork {
   /** The member that gets the next messages of a topic; undefined: no member accepts any now. */
   #nextFor(topic: string): Member | undefined {
     const isForAll = this.#partial.size === 0 || this.#addedFilters.some((filter) => topicMatches(filter, topic))
-    return isForAll ? this.#roster.next : this.#roster.nextFor(topic)
+    return isForAll ? this.#memberSet.next : this.#memberSet.nextFor(topic)
   }
 
   #isPartial({ filters }: Member): boolean {
@@ -472,7 +472,8 @@ export class GroupWork {
   #nextDeadlineMs(nowMs: number): number {
     // A member that is away and past its deadline keeps its messages while nothing can be handed out. The deadline is
     // checked again when handing out resumes.
-    const awayMs = this.away.nextMs > nowMs && this.#roster.readyCount > 0 ? this.away.nextMs : Number.POSITIVE_INFINITY
+    const awayMs =
+      this.away.nextMs > nowMs && this.#memberSet.readyCount > 0 ? this.away.nextMs : Number.POSITIVE_INFINITY
     let nextMs = Math.min(
       Math.max(this.#messages.nextDueMs ?? Number.POSITIVE_INFINITY, this.away.returnUntilMs),
       this.#watch.nextMs,
@@ -480,7 +481,7 @@ export class GroupWork {
       awayMs,
       nowMs < this.away.returnUntilMs ? this.away.returnUntilMs : Number.POSITIVE_INFINITY,
     )
-    if (this.members.size > 0 && this.#pace.leftAt(nowMs) < 1) nextMs = Math.min(nextMs, this.#pace.nextMsFrom(nowMs))
+    if (this.members.size > 0 && this.#rate.leftAt(nowMs) < 1) nextMs = Math.min(nextMs, this.#rate.nextMsFrom(nowMs))
     const { idleExpirySec } = this.#settings
     if (this.members.size === 0 && idleExpirySec > 0)
       nextMs = Math.min(nextMs, this.emptySinceMs + 1000 * idleExpirySec)
@@ -509,7 +510,7 @@ export class GroupWork {
    * @returns all its messages, as ascending half-open ranges
    */
   #takeBack(member: Member, cause: string, nowMs: number): readonly number[] {
-    const { begun, waiting, all } = this.#roster.lose(member)
+    const { begun, waiting, all } = this.#memberSet.lose(member)
     const { remote } = member.connection
     const { clientId } = partsOfSessionKey(member.connection.clientId)
     const messages = countOf(all)
@@ -523,7 +524,7 @@ export class GroupWork {
 
   /** Bytes of new messages to read ahead: about as much as members can take now. */
   get #bufferBytes(): number {
-    const messages = this.#roster.readyCount * (this.#roster.next?.creditMessages ?? 0)
+    const messages = this.#memberSet.readyCount * (this.#memberSet.next?.creditMessages ?? 0)
     return Math.min(Math.max(messages * MESSAGE_BYTES_USUAL, SPARSE_READ_BYTES_MAX), this.#port.groupBufferBytesMax)
   }
 

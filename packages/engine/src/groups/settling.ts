@@ -3,8 +3,8 @@ import type { EngineContext } from '../engine-context.js'
 import { countOf, pairsOf } from '../flat-ranges.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import type { Member } from './members/member.js'
-import type { Roster } from './members/roster.js'
-import type { GroupMessages } from './messages/group-messages.js'
+import type { MemberSet } from './members/member-set.js'
+import type { MessageStates } from './messages/message-states.js'
 
 /** The answer to a SETTLE. It is sent when the changes have committed. */
 export interface SettleAnswer {
@@ -18,10 +18,10 @@ const NO_REASON = 'the consumer gave no reason'
 /** What {@link Settling} needs from the group. */
 export interface SettlingPort {
   readonly context: EngineContext
-  readonly roster: Roster
+  readonly memberSet: MemberSet
   readonly counts: { done: number; failed: number; workMs: number }
   settings(): GroupSettings
-  messages(): GroupMessages
+  messages(): MessageStates
 }
 
 /** Handles the reports of members about their messages: done, failed or given back. */
@@ -36,7 +36,7 @@ export class Settling {
   /** Handles SETTLE. The answer is sent when all changes have committed. */
   settle(member: Member, packet: Omit<SettlePacket, 'type' | 'subscriptionId'>, nowMs: number): void {
     const { outcome, messages, delayMs, reason, requestId } = packet
-    const { roster, counts } = this.#port
+    const { memberSet, counts } = this.#port
     const groupMessages = this.#port.messages()
     member.settledMs = nowMs
     const late = new OffsetRanges()
@@ -45,7 +45,7 @@ export class Settling {
     for (let i = 0; i < messages.length; i += 3) {
       const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
       const handedMs = member.handedMsOf(handout)
-      const ranges = roster.release(member, handout, from, to)
+      const ranges = memberSet.release(member, handout, from, to)
       if (outcome !== 'returned' || isPostponed) member.handleBegun(handout, ranges)
       // Giving back a message that the member no longer holds is not an error.
       if (outcome !== 'returned') late.add(from, to)

@@ -10,7 +10,7 @@ interface Backlog {
 }
 
 /**
- * Finds the messages below `end` that were not handed out, for a group whose lanes are at different positions.
+ * Finds the messages below `end` that were not handed out, for a group whose levels are at different positions.
  * @param then  gets half-open ranges of offsets; undefined: there are too many, or the log cannot be read
  */
 export function findUndelivered(

@@ -129,7 +129,7 @@ class World {
         [0, 5],
         [0, 0],
       ][this.random.below(3)]!
-      // A new version of the program joins, regardless of the positions of the lanes.
+      // A new version of the program joins, regardless of the positions of the levels.
       if (this.members.size < 4 && this.chance(0.5)) return this.join({ filters: FILTERS, priorities })
       try {
         groups.put('g', { filters: FILTERS, priorities }, undefined, nowMs)

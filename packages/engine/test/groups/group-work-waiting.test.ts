@@ -47,7 +47,7 @@ function checkAll(handed: readonly Handed[]): void {
 }
 
 test.each([undefined, 'key' as const])(
-  'a group takes up the messages that wait for a retry in portions, when it begins and when they are due (order: %s)',
+  'a group takes up the messages that wait for a retry in slices, when it begins and when they are due (order: %s)',
   (orderBy) => {
     const bench = allWaiting(orderBy && { orderBy })
     bench.crash()
@@ -85,7 +85,7 @@ test('dead messages that are delivered again while a group starts are delivered 
 })
 
 test.each(['seek', 'remove'] as const)(
-  'a group that lets go of many messages at once (%s) is done with them at that moment, and clears up in portions',
+  'a group that lets go of many messages at once (%s) is done with them at that moment, and clears up in slices',
   (command) => {
     const bench = allWaiting()
     const waiting = () => bench.engine.listing.group('g')?.waiting ?? 0
@@ -94,18 +94,18 @@ test.each(['seek', 'remove'] as const)(
     if (command === 'seek') bench.engine.commands.groups.seek('g', bench.highWatermark as Offset, bench.nowMs)
     else bench.engine.commands.groups.remove('g', bench.nowMs)
     bench.commit(Number.POSITIVE_INFINITY)
-    let portions = 1
-    for (; bench.isStateWaiting; portions++) {
+    let slices = 1
+    for (; bench.isStateWaiting; slices++) {
       expect(waiting()).toBe(0)
       // A broker that crashes here leaves nothing half done.
-      if (portions === 2) {
+      if (slices === 2) {
         const restored = new GroupBench()
         for (const entry of bench.engine.snapshotEntries()) restored.engine.restoreEntry(entry)
         expect([...restored.engine.pinnedOffsets().offsets]).toEqual([])
       }
       bench.wakeState()
     }
-    expect(portions).toBe(Math.ceil(MESSAGES / GROUP_MESSAGES_PER_TURN))
+    expect(slices).toBe(Math.ceil(MESSAGES / GROUP_MESSAGES_PER_TURN))
     expect([waiting(), bench.engine.pinnedOffsets().count]).toEqual([0, 0])
   },
 )

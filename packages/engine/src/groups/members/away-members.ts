@@ -3,10 +3,10 @@ import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import { pairsOf } from '../../flat-ranges.js'
 import { GROUP_AWAY_MS, GROUP_BUSY_MS, GROUP_CLAIMED_MAX, GROUP_SILENCE_MS_MIN } from '../../limits.js'
-import type { GroupMessages } from '../messages/group-messages.js'
+import type { MessageStates } from '../messages/message-states.js'
 import type { LeaseWatch } from './lease-watch.js'
 import { type Claim, claimsOf, Member } from './member.js'
-import type { Roster } from './roster.js'
+import type { MemberSet } from './member-set.js'
 
 /** A member whose connection has ended. */
 interface AwayMember {
@@ -24,9 +24,9 @@ export class AwayMembers {
   #returnUntilMs: number
   #hasMoved = false
   readonly #context: EngineContext
-  readonly #roster: Roster
+  readonly #memberSet: MemberSet
   readonly #leases: LeaseWatch
-  readonly #messages: () => GroupMessages
+  readonly #messages: () => MessageStates
   readonly #byKey = new Map<number, AwayMember>()
   #nextMs = Number.POSITIVE_INFINITY
   /** JOINs that wait in {@link knowsClaimed} or {@link waitsForReturn}. */
@@ -35,13 +35,13 @@ export class AwayMembers {
   /** @param messages  returns the current messages of the group */
   constructor(
     context: EngineContext,
-    roster: Roster,
+    memberSet: MemberSet,
     leases: LeaseWatch,
-    messages: () => GroupMessages,
+    messages: () => MessageStates,
     returnUntilMs: number,
   ) {
     this.#context = context
-    this.#roster = roster
+    this.#memberSet = memberSet
     this.#leases = leases
     this.#messages = messages
     this.#returnUntilMs = returnUntilMs
@@ -117,7 +117,7 @@ export class AwayMembers {
       while (to > from && messages.isNoted(to - 1)) to--
       if (to > from) newTo = Math.max(newTo, to)
     }
-    if (!messages.isBeginning && messages.inherit(newTo) && messages.claimKeys()) return true
+    if (!messages.isLoading && messages.inherit(newTo) && messages.claimKeys()) return true
     this.#waiting.push(again)
     return false
   }
@@ -149,7 +149,7 @@ export class AwayMembers {
   ): { readonly member: Member; readonly lost: readonly number[] } {
     const away = this.#take(packet.member)
     if (away !== undefined) {
-      const { free, lost } = this.#roster.handleReturn(away, connection, packet)
+      const { free, lost } = this.#memberSet.handleReturn(away, connection, packet)
       this.#messages().giveBack(free, nowMs)
       this.#leases.handleReturned(away)
       return { member: away, lost }
@@ -200,7 +200,7 @@ export class AwayMembers {
     for (const claim of [...claimsOf(done)].reverse()) restore(claim, 'done')
     for (const claim of [...claimsOf(givenUp)].reverse()) restore(claim, 'given up')
     restored.sort((a, b) => a.handout - b.handout)
-    for (const { handout, ranges } of restored) this.#roster.restore(member, handout, ranges)
+    for (const { handout, ranges } of restored) this.#memberSet.restore(member, handout, ranges)
     if (member.heldCount > 0) this.#leases.handleServed(member, nowMs)
     return lost.toArray()
   }
@@ -215,17 +215,17 @@ export class AwayMembers {
   }
 
   /**
-   * Like {@link GroupMessages.claim}. But if another member has claimed the message only to report that it gave up,
+   * Like {@link MessageStates.claim}. But if another member has claimed the message only to report that it gave up,
    * takes the message from that member.
    */
   #claim(offset: number, attempt: number, nowMs: number): 'held' | 'done' | 'lost' {
     const messages = this.#messages()
     const state = messages.claim(offset, attempt)
     if (state !== 'lost') return state
-    for (const other of [...this.#roster.members, ...this.members])
+    for (const other of [...this.#memberSet.members, ...this.members])
       for (const [handout, otherAttempt, from, to] of other.givenUp) {
         if (offset < from || offset >= to) continue
-        const free = this.#roster.release(other, handout, offset, offset + 1)
+        const free = this.#memberSet.release(other, handout, offset, offset + 1)
         if (free.length === 0) continue
         other.handleAnswered(offset, offset + 1)
         messages.giveBack(free, nowMs)

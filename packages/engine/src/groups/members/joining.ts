@@ -97,7 +97,7 @@ export class Joining {
     // An MQTT subscription always begins with new messages: its client needs no hint about stored ones.
     if (from.kind === 'new' && !isSubscriber) {
       const topics = new GroupTopics(settings)
-      const wants = (topic: string) => topics.laneOf(topic) >= 0
+      const wants = (topic: string) => topics.levelOf(topic) >= 0
       const exact: SessionJoinPacket = { ...packet, from: { kind: 'offset', offset: position as Offset } }
       this.#findStored(wants, delivery.logStartOffset as Offset, position as Offset, (passedOver) =>
         this.#later(connection, exact, { passedOver })(),

@@ -1,17 +1,17 @@
 import { LEASE_AFTER_MS, LEASE_AFTER_MS_MAX, LEASE_MS_MIN, LEASED_SOON_MAX } from '../../limits.js'
 import type { Member } from './member.js'
-import type { Roster } from './roster.js'
+import type { MemberSet } from './member-set.js'
 
 /** Finds the messages that members have held for so long that the log should record a lease for them. */
 export class LeaseWatch {
-  readonly #roster: Roster
+  readonly #memberSet: MemberSet
   readonly #perRecord: number
   /** When {@link look} must be called; infinity: not before a member gets messages. */
   nextMs: number = Number.POSITIVE_INFINITY
 
   /** @param perRecord  most leases that one record starts */
-  constructor(roster: Roster, perRecord: number) {
-    this.#roster = roster
+  constructor(memberSet: MemberSet, perRecord: number) {
+    this.#memberSet = memberSet
     this.#perRecord = perRecord
   }
 
@@ -31,7 +31,7 @@ export class LeaseWatch {
     if (nowMs < this.nextMs) return
     this.nextMs = Number.POSITIVE_INFINITY
     const afterMs = this.#afterMs
-    for (const member of this.#roster.members) {
+    for (const member of this.#memberSet.members) {
       if (member.key === undefined) continue
       const ranges = member.takeLongHeld(afterMs, Math.max(ackTimeoutMs, LEASE_MS_MIN), this.#perRecord, nowMs)
       if (ranges.length > 0 && ackTimeoutMs >= LEASE_MS_MIN) onLongHeld(ranges)
@@ -41,6 +41,6 @@ export class LeaseWatch {
 
   /** Milliseconds for which a member holds a message before the log records a lease. */
   get #afterMs(): number {
-    return this.#roster.inWork > LEASED_SOON_MAX ? LEASE_AFTER_MS_MAX : LEASE_AFTER_MS
+    return this.#memberSet.inWork > LEASED_SOON_MAX ? LEASE_AFTER_MS_MAX : LEASE_AFTER_MS
   }
 }

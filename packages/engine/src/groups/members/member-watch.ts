@@ -1,23 +1,23 @@
 import type { EngineContext } from '../../engine-context.js'
 import { GROUP_SILENCE_MS_MIN } from '../../limits.js'
 import type { Member } from './member.js'
-import type { Roster } from './roster.js'
+import type { MemberSet } from './member-set.js'
 
 /** Finds members of a group that have been silent for too long. */
 export class MemberWatch {
   readonly #context: EngineContext
-  readonly #roster: Roster
+  readonly #memberSet: MemberSet
   #hasSilentMember = false
   #nextLookMs = 0
 
-  constructor(context: EngineContext, roster: Roster) {
+  constructor(context: EngineContext, memberSet: MemberSet) {
     this.#context = context
-    this.#roster = roster
+    this.#memberSet = memberSet
   }
 
   /** When {@link look} must be called; infinity: never, because no member has messages and none is marked as silent. */
   get nextMs(): number {
-    return this.#roster.inWork > 0 || this.#hasSilentMember ? this.#nextLookMs : Number.POSITIVE_INFINITY
+    return this.#memberSet.inWork > 0 || this.#hasSilentMember ? this.#nextLookMs : Number.POSITIVE_INFINITY
   }
 
   /**
@@ -29,12 +29,12 @@ export class MemberWatch {
     const silenceMsMax = Math.max(ackTimeoutMs, GROUP_SILENCE_MS_MIN)
     this.#nextLookMs = nowMs + silenceMsMax / 4
     this.#hasSilentMember = false
-    for (const member of this.#roster.members) {
+    for (const member of this.#memberSet.members) {
       if (member.isSubscriber) continue
       const silentMs = this.silentMsOf(member, nowMs)
       if (silentMs < silenceMsMax) {
         member.isSilent = false
-        this.#roster.update(member)
+        this.#memberSet.update(member)
       } else if (member.heldCount > 0) {
         member.isSilent = true
         onSilent(member, silentMs)

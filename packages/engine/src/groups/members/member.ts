@@ -30,7 +30,7 @@ export class Member {
    * a packet.
    */
   isSilent: boolean = false
-  /** Orders the members by when they last got messages. `Roster` sets it from a counter. */
+  /** Orders the members by when they last got messages. `MemberSet` sets it from a counter. */
   servedTurn: number = 0
   /**
    * When the member last got messages, in ms. Its silence counts from this time or from its client's last packet,

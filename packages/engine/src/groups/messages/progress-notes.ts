@@ -60,7 +60,7 @@ export class ProgressNotes {
     this.#retries.set(offset, [failures, dueMs])
   }
 
-  /** Records a failed delivery. {@link retry} or {@link bury} records what happens next. */
+  /** Records a failed delivery. {@link retry} or {@link markDead} records what happens next. */
   fail(delivery: FailedDelivery): void {
     // If there are very many failures, the record leaves out the errors of the last ones.
     if (this.#errorLength > ERRORS_LENGTH_MAX) return
@@ -69,7 +69,7 @@ export class ProgressNotes {
   }
 
   /** Notes that the message is dead, and that its dead letter is at `letterOffset`. */
-  bury(offset: number, letterOffset: number): void {
+  markDead(offset: number, letterOffset: number): void {
     this.finish(offset, offset + 1)
     this.#done.remove(offset, offset + 1)
     this.#dead.set(offset, letterOffset)

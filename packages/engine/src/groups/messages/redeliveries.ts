@@ -2,14 +2,14 @@ import { baseOffsetOf, nextOffsetOf, presentRanges, recordCountOf } from '@gomq/
 import { pairsOf } from '../../flat-ranges.js'
 import { GROUP_MESSAGES_PER_TURN } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
-import { Portion } from './portion.js'
+import { BatchSlice } from './batch-slice.js'
 
 /**
  * Messages to hand out again, because they have failed, or a member has given them back or lost them. They are read
  * from the log again, the lowest offsets first.
  */
 export class Redeliveries {
-  readonly portions: Portion[] = []
+  readonly slices: BatchSlice[] = []
   count: number = 0
   /** Offsets that are not read yet. */
   readonly unread: ScatteredOffsets = new ScatteredOffsets()
@@ -58,30 +58,30 @@ export class Redeliveries {
     return gone
   }
 
-  /** Must be called when `count` messages were taken from the first portion. */
+  /** Must be called when `count` messages were taken from the first slice. */
   handleTaken(count: number): void {
     this.count -= count
-    if (this.portions[0]!.count === 0) this.portions.shift()
+    if (this.slices[0]!.count === 0) this.slices.shift()
   }
 
   dropFirst(): void {
-    this.count -= this.portions.shift()!.count
+    this.count -= this.slices.shift()!.count
   }
 
   /** Drops the buffered messages. They are read again when a member can take them. */
   release(): void {
-    for (const { offsets } of this.portions) for (const [from, to] of pairsOf(offsets)) this.unread.add(from, to)
-    this.portions.length = 0
+    for (const { offsets } of this.slices) for (const [from, to] of pairsOf(offsets)) this.unread.add(from, to)
+    this.slices.length = 0
     this.count = 0
   }
 
-  /** Adds one portion for each run of messages with the same number of failures. */
+  /** Adds one slice for each run of messages with the same number of failures. */
   #push(batch: Uint8Array, topic: string, base: number, from: number, to: number): void {
     for (let start = from; start < to; ) {
       const failures = this.#failuresOf(base + start)
       let end = start + 1
       while (end < to && this.#failuresOf(base + end) === failures) end++
-      this.portions.push(new Portion(batch, topic, [start, end], failures + 1))
+      this.slices.push(new BatchSlice(batch, topic, [start, end], failures + 1))
       this.count += end - start
       start = end
     }

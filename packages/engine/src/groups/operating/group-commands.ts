@@ -50,7 +50,7 @@ export class GroupCommands {
     const history = historyOf(known, { settings, isPaused }, { by, atMs: nowMs, isOperator: true }, change.passedOver)
     if (known === undefined && state.groups.count >= GROUPS_MAX)
       throw new GomqError('LIMIT_EXCEEDED', `there are ${GROUPS_MAX} groups, the limit; remove one first`)
-    if (known !== undefined && topicsOf(settings) !== topicsOf(known.settings)) this.#checkLanes(name)
+    if (known !== undefined && topicsOf(settings) !== topicsOf(known.settings)) this.#checkLevels(name)
     const group = { settings, isPaused, history }
     const records: readonly ControlRecord[] =
       known === undefined
@@ -177,7 +177,7 @@ export class GroupCommands {
    * Checks that all priorities of the group are at the same position. Otherwise a message between two positions could
    * be lost, or handed out twice.
    */
-  #checkLanes(name: string): void {
+  #checkLevels(name: string): void {
     const positions =
       this.#consumerGroups.workOf(name)?.positions ?? this.#context.state.groups.get(name)?.positions ?? []
     if (new Set(positions).size > 1)

@@ -95,10 +95,10 @@ export function groupView(
 /** The positions of a group, one for each priority of its filters. */
 export function placesOf(group: Group, work: GroupWork | undefined): GroupPlace[] {
   const topics = new GroupTopics(group.settings)
-  return (work?.positions ?? group.positions).map((position, lane) => ({
+  return (work?.positions ?? group.positions).map((position, level) => ({
     position: position as Offset,
     filters: group.settings.filters,
-    wants: (topic) => topics.laneOf(topic) === lane,
+    wants: (topic) => topics.levelOf(topic) === level,
   }))
 }
 

@@ -37,9 +37,9 @@ export function messageStanding(
   const [waiting] = messagesWaiting(group, work, offset, 1)
   if (waiting?.offset === offset) return { state: 'waiting', ...waiting }
   if (group.open.has(offset) || group.waiting.has(offset)) return { state: 'returned' }
-  const lane = new GroupTopics(group.settings).laneOf(topic)
-  if (lane === -1) return undefined
-  if (offset >= (work?.positions ?? group.positions)[lane]!) return { state: 'ahead' }
+  const level = new GroupTopics(group.settings).levelOf(topic)
+  if (level === -1) return undefined
+  if (offset >= (work?.positions ?? group.positions)[level]!) return { state: 'ahead' }
   const hadOtherTopics = group.formerTopics.find(([to]) => offset < to)?.[1].every((each) => !topicMatches(each, topic))
   if (hadOtherTopics || isWithin(group.skipped, offset)) return { state: 'passedOver' }
   const last = group.failed.of(offset).at(-1)

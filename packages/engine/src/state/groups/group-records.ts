@@ -40,7 +40,7 @@ export type GroupRecord =
  */
 export interface GroupProgress {
   /**
-   * One offset for each lane (the topics with the same priority), highest priority first. The lane's messages below
+   * One offset for each level (the topics with the same priority), highest priority first. The level's messages below
    * this offset are done, unless this record or an earlier one lists them in `opened`, `retries` or `dead`.
    */
   readonly positions: readonly number[]

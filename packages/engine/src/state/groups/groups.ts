@@ -62,7 +62,7 @@ export interface Group {
   /** Undefined if an earlier version has created the group and nobody has changed it since. */
   history: GroupHistory | undefined
   /**
-   * For each lane (see {@link lanePriorities}): everything below this offset is done, except the offsets in `open`,
+   * For each level (see {@link priorityLevels}): everything below this offset is done, except the offsets in `open`,
    * `waiting` and `dead`.
    */
   positions: number[]
@@ -90,8 +90,8 @@ export function unfinished({ open, waiting }: Group): number {
   return countOf(open.toArray()) + waiting.size
 }
 
-/** The priorities of a group's filters, highest first. Each is a lane with its own position. */
-export function lanePriorities({ priorities }: GroupSettings): number[] {
+/** The priorities of a group's filters, highest first. Each is a level with its own position. */
+export function priorityLevels({ priorities }: GroupSettings): number[] {
   return [...new Set(priorities)].sort((a, b) => b - a)
 }
 
@@ -228,9 +228,9 @@ export class Groups implements Feature {
 
   #put({ name, settings, isPaused, history }: GroupRecord & { readonly kind: 'group' }, position: number): void {
     const known = this.#byName.get(name)
-    const lanes = lanePriorities(settings).length
+    const levels = priorityLevels(settings).length
     if (known === undefined) {
-      const positions = Array<number>(lanes).fill(position)
+      const positions = Array<number>(levels).fill(position)
       const places = { positions, skipped: skippedAfterMove([], 0, position), formerTopics: [] }
       this.#byName.set(name, { name, settings, history, isPaused, ...places, ...this.#noMessages() })
       return
@@ -241,8 +241,8 @@ export class Groups implements Feature {
     known.settings = settings
     known.isPaused = isPaused
     known.history = history ?? known.history
-    // The lanes change only while all of them have the same position, so any of the positions will do.
-    if (lanes !== known.positions.length) known.positions = Array<number>(lanes).fill(Math.min(...known.positions))
+    // The levels change only while all of them have the same position, so any of the positions will do.
+    if (levels !== known.positions.length) known.positions = Array<number>(levels).fill(Math.min(...known.positions))
   }
 
   #noMessages(): Pick<Group, 'open' | 'waiting' | 'dead' | 'failed'> {

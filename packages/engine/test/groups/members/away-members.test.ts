@@ -4,14 +4,14 @@ import type { EngineContext } from '../../../src/engine-context.js'
 import { AwayMembers } from '../../../src/groups/members/away-members.js'
 import { LeaseWatch } from '../../../src/groups/members/lease-watch.js'
 import { Member } from '../../../src/groups/members/member.js'
-import { Roster } from '../../../src/groups/members/roster.js'
-import type { GroupMessages } from '../../../src/groups/messages/group-messages.js'
+import { MemberSet } from '../../../src/groups/members/member-set.js'
+import type { MessageStates } from '../../../src/groups/messages/message-states.js'
 
 test('members that are away for too long are found, whichever members came back before', () => {
   const context = { delivery: { highWatermark: 0 } } as EngineContext
-  const roster = new Roster()
-  const messages = { giveBack: () => {} } as unknown as GroupMessages
-  const away = new AwayMembers(context, roster, new LeaseWatch(roster, 5_000), () => messages, 0)
+  const memberSet = new MemberSet()
+  const messages = { giveBack: () => {} } as unknown as MessageStates
+  const away = new AwayMembers(context, memberSet, new LeaseWatch(memberSet, 5_000), () => messages, 0)
   const connection = {} as Connection
   const packet = (key: number) => ({ subscriptionId: 1, creditMessages: 1, creditBytes: 1, settings: {}, member: key })
   const [a, b, c] = [1, 2, 3].map((key) => new Member(connection, packet(key))) as [Member, Member, Member]

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { Connection } from '../../../src/connection.js'
 import { LeaseWatch } from '../../../src/groups/members/lease-watch.js'
 import { Member } from '../../../src/groups/members/member.js'
-import { Roster } from '../../../src/groups/members/roster.js'
+import { MemberSet } from '../../../src/groups/members/member-set.js'
 import { LEASE_AFTER_MS } from '../../../src/limits.js'
 
 /**
@@ -10,21 +10,21 @@ import { LEASE_AFTER_MS } from '../../../src/limits.js'
  * @returns the messages that would be recorded in the log
  */
 function workQuickly(key: number | null, ackTimeoutMs: number): number[] {
-  const roster = new Roster()
+  const memberSet = new MemberSet()
   const connection = { isBlocked: false } as Connection
   const member = new Member(connection, {
     ...{ subscriptionId: 1, creditMessages: 1000, creditBytes: 1000, settings: {}, member: key },
   })
-  roster.add(member)
-  const leases = new LeaseWatch(roster, 5_000)
+  memberSet.add(member)
+  const leases = new LeaseWatch(memberSet, 5_000)
   const named: number[] = []
   for (let nowMs = 0; nowMs < 2000; nowMs += 100) {
     leases.look(ackTimeoutMs, nowMs, (ranges) => named.push(...ranges))
-    const handout = roster.hold(member, [nowMs, nowMs + 1])
+    const handout = memberSet.hold(member, [nowMs, nowMs + 1])
     leases.handleServed(member, nowMs)
     // If the member still remembered earlier handouts, their lease would be due by now.
     expect(member.nextLeaseMs(LEASE_AFTER_MS)).toBeGreaterThan(nowMs)
-    roster.release(member, handout, nowMs, nowMs + 1)
+    memberSet.release(member, handout, nowMs, nowMs + 1)
   }
   return named
 }

@@ -1,8 +1,8 @@
 import type { OffsetRanges } from '@gomq/protocol'
 import { pairsOf } from '../../flat-ranges.js'
 import { type Group, NEVER_DUE, waitingOf } from '../../state/groups/groups.js'
-import type { DoomedMessages } from '../failures/doomed-messages.js'
 import type { DueTimes } from '../failures/due-times.js'
+import type { PendingDeadLetters } from '../failures/pending-dead-letters.js'
 import type { Redeliveries } from './redeliveries.js'
 import type { UnclaimedKeys } from './unclaimed-keys.js'
 
@@ -10,7 +10,7 @@ import type { UnclaimedKeys } from './unclaimed-keys.js'
 export interface Places {
   readonly redeliveries: Redeliveries
   readonly dueTimes: DueTimes
-  readonly doomed: DoomedMessages
+  readonly dying: PendingDeadLetters
   /** Undefined: the group does not keep the order of keys. */
   readonly unclaimed: UnclaimedKeys | undefined
 }
@@ -20,9 +20,9 @@ export interface Places {
  * `perTurn` entries. No message of the group may change until the generator has finished.
  * @param held  messages that members hold, which are left out
  */
-export function* takeUp(
+export function* recover(
   { open, waiting }: Group,
-  { redeliveries, dueTimes, doomed, unclaimed }: Places,
+  { redeliveries, dueTimes, dying, unclaimed }: Places,
   held: OffsetRanges,
   perTurn: number,
 ): Generator<void> {
@@ -39,7 +39,7 @@ export function* takeUp(
   for (const [offset, packed] of waiting) {
     if (held.has(offset)) continue
     const { dueMs } = waitingOf(packed)
-    if (dueMs === NEVER_DUE) doomed.add(offset)
+    if (dueMs === NEVER_DUE) dying.add(offset)
     else if (unclaimed !== undefined) unclaimed.add(offset, offset + 1)
     else dueTimes.add(offset, dueMs)
     if (--left > 0) continue

@@ -12,7 +12,7 @@ const TURNS = 2 ** 20
  * The members of a group. Chooses the member that gets the next messages: the ready member with the fewest messages,
  * and in a tie the one that has waited longest. The choice costs hardly more with ten thousand members than with ten.
  */
-export class Roster {
+export class MemberSet {
   readonly members: Set<Member> = new Set()
   /** Number of messages that members hold. */
   inWork: number = 0

@@ -16,7 +16,7 @@ import type { GroupCommands } from './group-commands.js'
 const HIDDEN = { clientId: '', remote: '' }
 
 /** Handles client requests to list the messages of a group, and to retry or cancel waiting messages. */
-export class Inquiring {
+export class GroupQueries {
   readonly #context: EngineContext
   readonly #listing: Listing
   readonly #commands: GroupCommands

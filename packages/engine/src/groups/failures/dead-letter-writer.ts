@@ -2,11 +2,11 @@ import { baseOffsetOf, deadLetterTopicOf, type GroupSettings } from '@gomq/proto
 import type { EngineContext } from '../../engine-context.js'
 import { SPARSE_READ_BYTES_MAX } from '../../limits.js'
 import type { GroupReads } from '../group-reads.js'
-import type { GroupMessages } from '../messages/group-messages.js'
+import type { MessageStates } from '../messages/message-states.js'
 import { authorOf, type DeadMessage, deadLetterBatches } from './dead-letter.js'
 
-/** What {@link Burials} needs from the group. */
-export interface BurialsPort {
+/** What {@link DeadLetterWriter} needs from the group. */
+export interface DeadLetterWriterPort {
   readonly context: EngineContext
   readonly reads: GroupReads
   readonly name: string
@@ -23,23 +23,23 @@ export interface BurialsPort {
 }
 
 /** Turns the messages that a group has given up into dead letters. Reads them from the log again to do so. */
-export class Burials {
-  readonly #port: BurialsPort
+export class DeadLetterWriter {
+  readonly #port: DeadLetterWriterPort
 
-  constructor(port: BurialsPort) {
+  constructor(port: DeadLetterWriterPort) {
     this.#port = port
   }
 
   /** Reads the next messages that the group has given up, if there are any, and appends their dead letters. */
-  goOn(messages: GroupMessages): void {
-    const { doomed } = messages
+  resume(messages: MessageStates): void {
+    const { dying } = messages
     const port = this.#port
     const { state } = port.context
     const own = { wants: (topic: string) => port.wants(topic), isKnown: () => true }
-    port.reads.readAgain(doomed, SPARSE_READ_BYTES_MAX, own, (batches, from, nextOffset) => {
+    port.reads.readAgain(dying, SPARSE_READ_BYTES_MAX, own, (batches, from, nextOffset) => {
       if (port.isChanging()) return
       const kept = batches.filter(({ batch, topic }) => !state.isDeleted(topic, batch))
-      const { dead, gone } = doomed.take(kept, from, nextOffset, (offset) => messages.failuresOf(offset))
+      const { dead, gone } = dying.take(kept, from, nextOffset, (offset) => messages.failuresOf(offset))
       if (gone.length > 0) messages.finish(gone)
       if (dead.length > 0) this.#post(messages, dead)
     })
@@ -50,7 +50,7 @@ export class Burials {
    * letter of another group gets no new letter. Otherwise groups that read each other's letters would write new ones
    * forever.
    */
-  #post(messages: GroupMessages, dead: readonly DeadMessage[]): void {
+  #post(messages: MessageStates, dead: readonly DeadMessage[]): void {
     const { context, name, settings, flush, post, handleDead } = this.#port
     const { queue, options } = context
     const { nowMs } = context.delivery
@@ -61,7 +61,7 @@ export class Burials {
     const others = new Set(dead.filter((message) => !this.#isLetter(message)))
     for (const message of dead) {
       const offset = baseOffsetOf(message.batch) + message.index
-      messages.bury(offset, others.has(message) ? letterOffset++ : offset)
+      messages.markDead(offset, others.has(message) ? letterOffset++ : offset)
     }
     handleDead(dead.length)
     const [{ topic, batch, index, attempts, cause }] = dead as [DeadMessage]

@@ -2,11 +2,11 @@ import { baseOffsetOf, Compression, compressionOf, recordCountOf, recordsBytesOf
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 
 /** The messages of one batch that are still to be handed out, in order. The batch is never copied. */
-export class Portion {
+export class BatchSlice {
   readonly topic: string
   /** The attempt that the next delivery will be; 1 for the first one. */
   readonly attempt: number
-  /** Bytes of memory that the portion keeps in use. */
+  /** Bytes of memory that the slice keeps in use. */
   readonly heldBytes: number
   count: number = 0
   #batch: Uint8Array

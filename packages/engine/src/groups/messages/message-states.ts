@@ -13,20 +13,20 @@ import {
   waitingOf,
 } from '../../state/groups/groups.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
-import { DoomedMessages } from '../failures/doomed-messages.js'
 import { DueTimes } from '../failures/due-times.js'
 import { FailedDeliveries, type Failure } from '../failures/failed-deliveries.js'
 import { Failures } from '../failures/failures.js'
+import { PendingDeadLetters } from '../failures/pending-dead-letters.js'
 import { retryDelayMs } from '../failures/retry-delay.js'
 import type { GroupReads } from '../group-reads.js'
+import type { BatchSlice } from './batch-slice.js'
 import { KeyOrder } from './key-order.js'
-import { Lane } from './lane.js'
 import { Leases } from './leases.js'
-import type { Portion } from './portion.js'
+import { PriorityLevel } from './priority-level.js'
 import { ProgressNotes } from './progress-notes.js'
+import { ReadyQueue } from './ready-queue.js'
+import { recover } from './recovery.js'
 import type { Redeliveries } from './redeliveries.js'
-import { Stock } from './stock.js'
-import { takeUp } from './taking-up.js'
 import { UnclaimedKeys } from './unclaimed-keys.js'
 
 /** Most characters of an error text that the log keeps for a failed delivery. A dead letter has the whole text. */
@@ -36,16 +36,16 @@ const LOST = 'the consumer was lost, and did not come back in time'
 const EXPIRED = 'its time to live ended before the next attempt'
 const NOT_READABLE = 'the group has other topics now, and its consumers may not read this one'
 
-/** What {@link GroupMessages} needs from the group. */
-export interface GroupMessagesPort {
+/** What {@link MessageStates} needs from the group. */
+export interface MessageStatesPort {
   readonly context: EngineContext
   readonly readable: ReadableBatches | undefined
   readonly reads: GroupReads
   /** Most messages whose state changes in one turn of the event loop, or in one record. */
   readonly perTurn: number
   settings(): GroupSettings
-  /** The lane of a topic; -1: it is not for the group. */
-  laneOf(topic: string): number
+  /** The level of a topic; -1: it is not for the group. */
+  levelOf(topic: string): number
   /** Whether every member may read the topic, which is one of the group's current or former topics. */
   mayRead(topic: string): boolean
   /** Whether new messages have to wait. */
@@ -65,16 +65,16 @@ export interface GroupMessagesPort {
  * The messages of a group that no member holds. Created from the committed group. Created again when the group moves to
  * another position, when `orderBy` changes, or when a change brings all priorities to the same position.
  *
- *     stock --> a member --> done
+ *     ready --> a member --> done
  *       ^          |
  *       |          v
- *     due times <- failed -> doomed
+ *     due times <- failed -> dying
  */
-export class GroupMessages {
-  readonly stock: Stock
+export class MessageStates {
+  readonly ready: ReadyQueue
   /** Messages that were given up and are to become dead letters. */
-  readonly doomed: DoomedMessages
-  readonly #port: GroupMessagesPort
+  readonly dying: PendingDeadLetters
+  readonly #port: MessageStatesPort
   readonly #group: Group
   /** When this leader loaded the group, in ms. */
   readonly #beganMs: number
@@ -95,7 +95,7 @@ export class GroupMessages {
    * Loads the group's unfinished messages, for example those that an earlier leader has left. Undefined when all are
    * loaded.
    */
-  #beginning: Generator<void> | undefined
+  #loading: Generator<void> | undefined
   /** Whether more is to be done in {@link handleTurn}, because it did not fit into this turn. */
   #hasMore = false
 
@@ -105,9 +105,9 @@ export class GroupMessages {
    *   these, even if they have the same key
    */
   constructor(
-    port: GroupMessagesPort,
+    port: MessageStatesPort,
     group: Group,
-    before?: { readonly messages: GroupMessages; readonly held: OffsetRanges },
+    before?: { readonly messages: MessageStates; readonly held: OffsetRanges },
   ) {
     const { context, readable, reads } = port
     const { delivery } = context
@@ -127,18 +127,18 @@ export class GroupMessages {
     )
     this.#keyOrder = port.settings().orderBy === 'key' ? new KeyOrder() : undefined
     this.#unclaimed = new UnclaimedKeys(readable)
-    this.doomed = new DoomedMessages(readable)
-    this.stock = new Stock(
+    this.dying = new PendingDeadLetters(readable)
+    this.ready = new ReadyQueue(
       {
         reads,
         get highWatermark() {
           return delivery.highWatermark
         },
-        laneOf: (topic) => port.laneOf(topic),
+        levelOf: (topic) => port.levelOf(topic),
         failuresOf: (offset) => this.#failures.of(offset),
         isKnown: (offset) => this.#failures.has(offset),
         isGone: ({ batch, topic }, nowMs) => isExpired(batch, nowMs) || context.isRemoved(topic, batch),
-        endIfGone: (portion, nowMs) => this.#endIfGone(portion, nowMs),
+        endIfGone: (slice, nowMs) => this.#endIfGone(slice, nowMs),
         handleGone: (ranges) => this.finish(ranges),
         isWindowFull: () => port.isWindowFull(),
         bufferBytes: () => port.bufferBytes(),
@@ -146,21 +146,21 @@ export class GroupMessages {
       group.positions,
     )
     const places = {
-      redeliveries: this.stock.redeliveries,
+      redeliveries: this.ready.redeliveries,
       dueTimes: this.#dueTimes,
-      doomed: this.doomed,
+      dying: this.dying,
       unclaimed: this.#keyOrder && this.#unclaimed,
     }
-    this.#beginning = takeUp(group, places, before?.held ?? new OffsetRanges(), port.perTurn)
-    this.#goOnBeginning()
+    this.#loading = recover(group, places, before?.held ?? new OffsetRanges(), port.perTurn)
+    this.#loadMore()
   }
 
   /**
    * Whether the group is still loading its unfinished messages, for example those of an earlier leader. Nothing is
    * handed out until all are loaded.
    */
-  get isBeginning(): boolean {
-    return this.#beginning !== undefined
+  get isLoading(): boolean {
+    return this.#loading !== undefined
   }
 
   /** Whether messages wait for earlier ones with their key. Then batches are never handed out as a whole. */
@@ -191,7 +191,7 @@ export class GroupMessages {
 
   handleTurn(nowMs: number): void {
     this.#hasMore = false
-    if (this.#beginning !== undefined) return this.#goOnBeginning()
+    if (this.#loading !== undefined) return this.#loadMore()
     this.takeDue(nowMs)
     if (!this.#failed.isEmpty) this.#noteFailed()
     this.#leases.endSome(nowMs)
@@ -203,11 +203,11 @@ export class GroupMessages {
     const { maxAttempts } = this.#port.settings()
     for (const offset of due) {
       // The message has had its last attempt. The consumer of that attempt was lost together with an earlier leader.
-      if (this.#failures.of(offset) >= maxAttempts) this.#doom(offset, LOST)
-      else this.stock.redeliveries.add(offset, offset + 1)
+      if (this.#failures.of(offset) >= maxAttempts) this.#giveUp(offset, LOST)
+      else this.ready.redeliveries.add(offset, offset + 1)
       if (this.#failures.dueMsOf(offset) === GIVEN_BACK_DUE) this.#givenBack.set(offset, 0)
     }
-    if (due.length === this.#port.perTurn) this.#goOnLater()
+    if (due.length === this.#port.perTurn) this.#resumeLater()
   }
 
   /**
@@ -219,13 +219,13 @@ export class GroupMessages {
     if (keyOrder === undefined || this.#unclaimed.unread.min === undefined) return true
     const port = this.#port
     const own = {
-      wants: (topic: string) => port.laneOf(topic) >= 0,
+      wants: (topic: string) => port.levelOf(topic) >= 0,
       isKnown: (offset: number) => this.#failures.has(offset),
     }
     port.reads.readAgain(this.#unclaimed, KEYS_READ_BYTES_MAX, own, (batches, from, nextOffset) => {
       const { parked, free } = this.#unclaimed.take(batches, from, nextOffset, keyOrder)
       // A parked message waits for the earlier messages with its key, even if its retry is due sooner.
-      for (const [at, to] of pairsOf(parked)) this.stock.redeliveries.remove(at, to)
+      for (const [at, to] of pairsOf(parked)) this.ready.redeliveries.remove(at, to)
       for (const offset of free) {
         const packed = this.#group.waiting.get(offset)
         if (packed !== undefined) this.#dueTimes.add(offset, waitingOf(packed).dueMs)
@@ -240,14 +240,15 @@ export class GroupMessages {
    * @returns the positions that the member gets, also as ranges; the other messages wait for an earlier one with their
    *   key
    */
-  handleTaken(source: Lane | Redeliveries, batch: Uint8Array, taken: number[]): number[] {
+  handleTaken(source: PriorityLevel | Redeliveries, batch: Uint8Array, taken: number[]): number[] {
     const base = baseOffsetOf(batch)
     source.handleTaken(countOf(taken))
     for (const [from, to] of pairsOf(taken)) {
       this.#leases.end(base + from, base + to, this.#port.context.delivery.nowMs)
       deleteOffsets(this.#givenBack, base + from, base + to)
     }
-    if (source instanceof Lane) for (const [from, to] of pairsOf(taken)) this.#notes.open(base + from, base + to)
+    if (source instanceof PriorityLevel)
+      for (const [from, to] of pairsOf(taken)) this.#notes.open(base + from, base + to)
     return this.#keyOrder?.admit(batch, taken) ?? taken
   }
 
@@ -255,11 +256,11 @@ export class GroupMessages {
    * Takes out the first messages of `source`, because no member can take them now.
    * @returns half-open ranges of offsets, for {@link giveBack}
    */
-  setAside(source: Lane | Redeliveries): number[] {
-    const portion = source.portions[0]!
-    if (this.isOrdered && this.#port.readable !== undefined) portion.open(this.#port.readable)
-    const { batch } = portion
-    const taken = portion.take(Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)
+  setAside(source: PriorityLevel | Redeliveries): number[] {
+    const slice = source.slices[0]!
+    if (this.isOrdered && this.#port.readable !== undefined) slice.open(this.#port.readable)
+    const { batch } = slice
+    const taken = slice.take(Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)
     return this.handleTaken(source, batch, taken).map((position) => baseOffsetOf(batch) + position)
   }
 
@@ -314,7 +315,7 @@ export class GroupMessages {
    *   will get it
    */
   claim(offset: number, attempt: number): 'held' | 'done' | 'lost' {
-    const { redeliveries, positions } = this.stock
+    const { redeliveries, positions } = this.ready
     this.#leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
     // Messages that were read for other members, but not handed to them, can still be claimed.
     if (redeliveries.count > 0) redeliveries.release()
@@ -371,13 +372,13 @@ export class GroupMessages {
   /**
    * Called when an earlier leader has handed out new messages below `to` without recording it. Treats these messages as
    * redeliveries.
-   * @returns whether it is finished; see {@link Stock.passOver}
+   * @returns whether it is finished; see {@link ReadyQueue.passOver}
    */
   inherit(to: number): boolean {
-    if (to <= Math.min(...this.stock.positions)) return true
-    // `forgetRead` also updates the `nextOffset` of each lane, which `passOver` needs.
-    this.stock.forgetRead()
-    return this.stock.passOver(to, (from, end) => {
+    if (to <= Math.min(...this.ready.positions)) return true
+    // `forgetRead` also updates the `nextOffset` of each level, which `passOver` needs.
+    this.ready.forgetRead()
+    return this.ready.passOver(to, (from, end) => {
       this.#notes.open(from, end)
       if (this.#keyOrder !== undefined) this.#unclaimed.add(from, end)
     })
@@ -399,7 +400,7 @@ export class GroupMessages {
       if (this.#failures.isRecent(offset)) continue
       this.#notes.retry(offset, 0, SENT_BACK_DUE)
       this.#failures.set(offset, 0)
-      this.stock.redeliveries.add(offset, offset + 1)
+      this.ready.redeliveries.add(offset, offset + 1)
     }
     this.#port.handleProgress()
   }
@@ -409,7 +410,7 @@ export class GroupMessages {
     for (const offset of offsets)
       if (this.#unschedule(offset)) {
         this.#notes.retry(offset, this.#failures.of(offset), nowMs)
-        this.stock.redeliveries.add(offset, offset + 1)
+        this.ready.redeliveries.add(offset, offset + 1)
       }
     this.#port.handleProgress()
   }
@@ -435,8 +436,8 @@ export class GroupMessages {
   }
 
   /** Marks a message as dead. Its dead letter is at `letterOffset`. */
-  bury(offset: number, letterOffset: number): void {
-    this.#notes.bury(offset, letterOffset)
+  markDead(offset: number, letterOffset: number): void {
+    this.#notes.markDead(offset, letterOffset)
     this.#failures.finish(offset, offset + 1)
     this.#releaseKey(offset)
     this.#port.handleProgress()
@@ -444,9 +445,9 @@ export class GroupMessages {
 
   /** Returns the changes since the last progress record, as the content of the next record. */
   takeNotes(): GroupProgress {
-    if (!this.#failed.isEmpty || this.#leases.hasReleased) this.#goOnLater()
+    if (!this.#failed.isEmpty || this.#leases.hasReleased) this.#resumeLater()
     this.#leases.handleNotesTaken()
-    return this.#notes.take(this.stock.positions)
+    return this.#notes.take(this.ready.positions)
   }
 
   /** Must be called when a progress record has committed. */
@@ -460,12 +461,12 @@ export class GroupMessages {
     this.#port.handleProgress()
   }
 
-  #goOnBeginning(): void {
-    if (this.#beginning!.next().done) this.#beginning = undefined
-    if (this.isBeginning || !this.#failed.isEmpty || this.#leases.hasReleased) this.#goOnLater()
+  #loadMore(): void {
+    if (this.#loading!.next().done) this.#loading = undefined
+    if (this.isLoading || !this.#failed.isEmpty || this.#leases.hasReleased) this.#resumeLater()
   }
 
-  #goOnLater(): void {
+  #resumeLater(): void {
     this.#hasMore = true
     this.#port.wake()
   }
@@ -485,7 +486,7 @@ export class GroupMessages {
 
   #release(ranges: readonly number[]): void {
     for (const [from, to] of pairsOf(ranges)) {
-      this.stock.redeliveries.add(from, to)
+      this.ready.redeliveries.add(from, to)
       this.#leases.release(from, to)
     }
   }
@@ -512,11 +513,11 @@ export class GroupMessages {
       const error = cause.slice(0, ERROR_LENGTH_MAX)
       this.#notes.fail({ offset, attempt: failures, atMs, clientId, error, isWithheld })
     }
-    if (isFinal || (failures >= maxAttempts && !isPostponed)) return this.#doom(offset, letterCause ?? cause)
+    if (isFinal || (failures >= maxAttempts && !isPostponed)) return this.#giveUp(offset, letterCause ?? cause)
     const waitMs = delayMs ?? retryDelayMs(retry, failures, this.#port.context.options.random)
     this.#failures.set(offset, failures, atMs + waitMs)
     this.#notes.retry(offset, failures, atMs + waitMs)
-    if (waitMs <= 0) this.stock.redeliveries.add(offset, offset + 1)
+    if (waitMs <= 0) this.ready.redeliveries.add(offset, offset + 1)
     else this.#dueTimes.add(offset, atMs + waitMs)
   }
 
@@ -526,15 +527,15 @@ export class GroupMessages {
    * {@link Failures.endsInLetter} is true for them. All others become dead letters.
    * @returns whether they were ended
    */
-  #endIfGone({ batch, topic, offsets }: Portion, nowMs: number): boolean {
+  #endIfGone({ batch, topic, offsets }: BatchSlice, nowMs: number): boolean {
     const isDeleted = this.#port.context.state.isDeleted(topic, batch)
     const hasExpired = isExpired(batch, nowMs)
     if (!isDeleted && !hasExpired && this.#port.mayRead(topic)) return false
     for (const [from, to] of pairsOf(offsets)) this.#leases.end(from, to, nowMs)
     for (const offset of offsetsOf(offsets))
       if (isDeleted || (hasExpired && !this.#failures.endsInLetter(offset))) this.finish([offset, offset + 1])
-      else this.#doom(offset, hasExpired ? EXPIRED : NOT_READABLE)
-    if (this.doomed.unread.min !== undefined) this.#goOnLater()
+      else this.#giveUp(offset, hasExpired ? EXPIRED : NOT_READABLE)
+    if (this.dying.unread.min !== undefined) this.#resumeLater()
     return true
   }
 
@@ -545,16 +546,16 @@ export class GroupMessages {
   }
 
   /** Gives up a message after its last attempt. */
-  #doom(offset: number, cause: string): void {
+  #giveUp(offset: number, cause: string): void {
     this.#notes.retry(offset, this.#failures.of(offset), NEVER_DUE)
     this.#givenBack.delete(offset)
-    this.doomed.add(offset, cause)
+    this.dying.add(offset, cause)
     this.#port.handleProgress()
   }
 
   /** Lets the next message with the same key pass, because this one is done or dead. */
   #releaseKey(offset: number): void {
     const next = this.#keyOrder?.release(offset)
-    if (next !== undefined) this.stock.redeliveries.add(next, next + 1)
+    if (next !== undefined) this.ready.redeliveries.add(next, next + 1)
   }
 }

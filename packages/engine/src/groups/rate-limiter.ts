@@ -7,7 +7,7 @@ const SECOND_MS = 1000
 const BURST_MS = 100
 
 /** Limits the messages that are handed out in each second, and spreads them evenly. */
-export class Pace {
+export class RateLimiter {
   readonly #perSec: number
   /** Upper limit of `#left`: the quota for `BURST_MS`, plus 1 so that a late tick loses no fraction of a message. */
   readonly #burst: number

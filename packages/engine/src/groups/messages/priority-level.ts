@@ -1,17 +1,17 @@
 import { baseOffsetOf, nextOffsetOf, presentRanges } from '@gomq/protocol'
-import { Portion } from './portion.js'
+import { BatchSlice } from './batch-slice.js'
 
 /**
- * The messages of one priority that no member has got yet. The lane buffers what it reads from the log. When it has
- * read everything, it is tailing: it buffers batches as they commit. If the buffer gets full, the lane goes back to
+ * The messages of one priority that no member has got yet. The level buffers what it reads from the log. When it has
+ * read everything, it is tailing: it buffers batches as they commit. If the buffer gets full, the level goes back to
  * reading.
  *
- *     handed out | portions | to be read        tailing: nothing is to be read
+ *     handed out | slices | to be read        tailing: nothing is to be read
  *                ^position  ^nextOffset
  */
-export class Lane {
-  readonly portions: Portion[] = []
-  /** Number of messages in the portions. */
+export class PriorityLevel {
+  readonly slices: BatchSlice[] = []
+  /** Number of messages in the slices. */
   count: number = 0
   /** The log was searched up to this offset. Out of date while {@link isTailing} is set. */
   nextOffset: number
@@ -33,12 +33,12 @@ export class Lane {
     return this.#bytes >= bytesMax
   }
 
-  /** The offset below which every message was handed out, or is not for the lane. */
+  /** The offset below which every message was handed out, or is not for the level. */
   positionAt(highWatermark: number): number {
-    return this.portions[0]?.firstOffset ?? (this.isTailing ? highWatermark : this.nextOffset)
+    return this.slices[0]?.firstOffset ?? (this.isTailing ? highWatermark : this.nextOffset)
   }
 
-  /** Buffers a committed batch, if the lane is tailing and has room. */
+  /** Buffers a committed batch, if the level is tailing and has room. */
   handleCommitted(batch: Uint8Array, topic: string, bytesMax: number): void {
     if (this.isFull(bytesMax)) this.fallBehind(batch)
     else if (this.isTailing) this.#push(batch, topic)
@@ -63,14 +63,14 @@ export class Lane {
     this.isTailing = this.nextOffset >= highWatermark
   }
 
-  /** Must be called when `count` messages were taken from the first portion. */
+  /** Must be called when `count` messages were taken from the first slice. */
   handleTaken(count: number): void {
     this.count -= count
-    if (this.portions[0]!.count === 0) this.dropFirst()
+    if (this.slices[0]!.count === 0) this.dropFirst()
   }
 
   dropFirst(): void {
-    const first = this.portions.shift()!
+    const first = this.slices.shift()!
     this.count -= first.count
     this.#bytes -= first.heldBytes
   }
@@ -78,8 +78,8 @@ export class Lane {
   /** Drops the buffer. Its messages are read again when a member can take them. */
   release(highWatermark: number): void {
     this.nextOffset = this.positionAt(highWatermark)
-    this.isTailing &&= this.portions.length === 0
-    this.portions.length = 0
+    this.isTailing &&= this.slices.length === 0
+    this.slices.length = 0
     this.count = 0
     this.#bytes = 0
   }
@@ -88,9 +88,9 @@ export class Lane {
     const from = Math.max(0, this.nextOffset - baseOffsetOf(batch))
     const ranges = presentRanges(batch, this.isTailing ? 0 : from)
     if (ranges.length === 0) return
-    const portion = new Portion(batch, topic, ranges, 1)
-    this.portions.push(portion)
-    this.count += portion.count
-    this.#bytes += portion.heldBytes
+    const slice = new BatchSlice(batch, topic, ranges, 1)
+    this.slices.push(slice)
+    this.count += slice.count
+    this.#bytes += slice.heldBytes
   }
 }

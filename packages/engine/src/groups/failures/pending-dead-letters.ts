@@ -6,8 +6,8 @@ import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { TopicBatch } from '../group-reads.js'
 import type { DeadMessage } from './dead-letter.js'
 
-/** The result of a read of {@link DoomedMessages}. */
-export interface Burial {
+/** The result of a read of {@link PendingDeadLetters}. */
+export interface DeadLetterRead {
   /** Messages that become dead letters now, in one atomic unit. */
   readonly dead: readonly DeadMessage[]
   /** Half-open ranges of offsets that are no longer in the log, so that they cannot become letters. */
@@ -15,7 +15,7 @@ export interface Burial {
 }
 
 /** Messages that a group has given up. They are read from the log again and become dead letters. */
-export class DoomedMessages {
+export class PendingDeadLetters {
   /** Offsets that are not read yet. */
   readonly unread: ScatteredOffsets = new ScatteredOffsets()
   /** Why each message was given up. Not known for messages from a snapshot or an earlier leader. */
@@ -47,7 +47,7 @@ export class DoomedMessages {
     from: number,
     nextOffset: number,
     failuresOf: (offset: number) => number,
-  ): Burial {
+  ): DeadLetterRead {
     const dead: DeadMessage[] = []
     let bytes = 0
     let end = this.unread.reach(from, nextOffset, GROUP_MESSAGES_PER_TURN)
