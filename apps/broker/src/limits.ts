@@ -27,10 +27,10 @@ export const PARTIAL_FRAMES_BYTES_MAX: number = 256 * 1024 * 1024
 export const PARTIAL_BYTES_SPARED: number = 64 * 1024
 
 /**
- * Interval of the progress reports to a client whose large frame is arriving. Clients time out after some seconds
- * without a report.
+ * Interval of the progress reports to a client whose large frame is arriving. A client that works on jobs may
+ * give up its connection after half a second without a report.
  */
-export const RECEIVING_INTERVAL_MS = 1_000
+export const RECEIVING_INTERVAL_MS = 250
 
 /** Frames up to this size are copied into one chunk with their neighbours. Larger payloads are sent without copying. */
 export const JOINED_FRAME_BYTES_MAX: number = 8 * 1024

@@ -208,6 +208,7 @@ test(
         'content-type': 'application/msgpack',
         'dead-group': 'with',
         'dead-cause': 'Error: nobody can do this',
+        'dead-stack': expect.stringMatching(/^Error: nobody can do this\n {4}at /),
         'dead-attempts': '5',
         'dead-topic': 'jobs',
         'dead-offset': expect.any(String),

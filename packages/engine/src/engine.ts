@@ -502,8 +502,9 @@ export class Engine {
         return this.#scheduleRequests.put(connection, packet, nowMs)
       case PacketType.SCHEDREQ:
         return this.#scheduleRequests.handle(connection, packet, nowMs)
+      case PacketType.BEGIN:
       case PacketType.SETTLE:
-        return this.#consumerGroups.settle(connection, packet, nowMs)
+        return this.#consumerGroups.report(connection, packet, nowMs)
       case PacketType.UNSUBSCRIBE:
         if (this.#consumerGroups.leave(connection, packet, nowMs)) return
         return this.#subscribing.unsubscribe(connection, packet, nowMs)

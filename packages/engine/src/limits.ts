@@ -318,6 +318,14 @@ export const LEASED_SOON_MAX = 100
 export const LEASE_MS_MIN = 1_000
 
 /**
+ * Whole milliseconds for which a lease lasts. It is renewed after half of `ackTimeoutMs`, so it always has at least
+ * `ackTimeoutMs` left.
+ */
+export function leaseMsFor(ackTimeoutMs: number): number {
+  return Math.ceil(1.5 * Math.max(ackTimeoutMs, LEASE_MS_MIN))
+}
+
+/**
  * Milliseconds after a start in which the members of a group may return, before the group hands out messages. Clients
  * that hold messages try to reconnect twice a second.
  */
@@ -340,6 +348,21 @@ export const GROUP_BUSY_MS = 2_500
  * loop.
  */
 export const GROUP_CLAIMED_MAX = 100_000
+
+/**
+ * Milliseconds for which a group keeps the messages of a topic that has left it: 7 days. So long, they go only to
+ * members that name the topic, and a policy that waits for acknowledgements does not remove them. Without a limit, a
+ * topic that never returns would fill the disk.
+ */
+export const GROUP_TOPIC_AWAY_MS: number = 7 * 24 * 60 * 60 * 1000
+
+/**
+ * Number of former topic filters whose positions a group remembers, and their total characters. The oldest are
+ * forgotten first. Limits the records of a group whose programs make up topic names.
+ */
+export const GROUP_FORMER_FILTERS_MAX = 1_000
+/** See {@link GROUP_FORMER_FILTERS_MAX}. */
+export const GROUP_FORMER_FILTERS_LENGTH_MAX = 250_000
 
 /** Milliseconds that a member with messages may always be silent, however small `ackTimeoutMs` is. */
 export const GROUP_SILENCE_MS_MIN = 1_000

@@ -1,4 +1,11 @@
-import { filtersOverlap, type Offset, producerIdOf, type RetentionPolicy, topicMatches } from '@gomq/protocol'
+import {
+  type FailureDetails,
+  filtersOverlap,
+  type Offset,
+  producerIdOf,
+  type RetentionPolicy,
+  topicMatches,
+} from '@gomq/protocol'
 import type { Subscription } from './delivery/subscription.js'
 import type { EngineContext } from './engine-context.js'
 import { countOf, isWithin } from './flat-ranges.js'
@@ -63,6 +70,8 @@ export interface DeadMessageView {
   readonly letterOffset: Offset
   /** The error of the last failure, if it is withheld from the dead letter and the broker still knows it. */
   readonly error: string | undefined
+  /** The details of that error. */
+  readonly details?: FailureDetails
 }
 
 /** The state of a message in a durable subscription. */
@@ -213,8 +222,8 @@ export class Listing {
     for (const [offset, letterOffset] of group?.dead.ascendingFrom(from) ?? []) {
       if (found.length === countMax) break
       const last = group!.failed.of(offset).at(-1)
-      const error = last?.isWithheld ? last.error : undefined
-      found.push({ offset: offset as Offset, letterOffset: letterOffset as Offset, error })
+      const { error, details } = last?.isWithheld ? last : {}
+      found.push({ offset: offset as Offset, letterOffset: letterOffset as Offset, error, ...(details && { details }) })
     }
     return found
   }

@@ -170,6 +170,12 @@ export const GROUP_IN_WORK_MAX = 1_000_000
 /** Characters of the reason that a member gives for a failed message; a longer one is cut. */
 export const GROUP_REASON_LENGTH_MAX = 1024
 
+/** Characters of each detail of a failure: its code, its causes and its stack. A longer one is cut. */
+export const GROUP_DETAIL_LENGTH_MAX = 768
+
+/** Messages in a BEGIN that asks the broker to store their start. Limits the size of the record. */
+export const BEGIN_STORED_MAX = 1024
+
 /** Largest number of characters of a `dedupeId`. */
 export const DEDUPE_ID_LENGTH_MAX = 256
 

@@ -76,6 +76,7 @@ const rejoin: JoinPacket = {
   filters: null,
   givenUp: null,
   done: null,
+  consumer: null,
 }
 const part = partOfBatch(plainBatch(6), [0, 1, 3, 5])
 
@@ -217,6 +218,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       filters: null,
       givenUp: null,
       done: null,
+      consumer: null,
     },
   ],
   ['join-again', { ...rejoin, requestId: 33, member: 0x1f_ffff_ffff_ffff, claims: [17, 2, 812, 813, 18, 1, 815, 817] }],
@@ -233,6 +235,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       isKept: true,
       lost: [815, 817],
       passedOver: null,
+      expectsBegin: null,
     },
   ],
   [
@@ -245,6 +248,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       isKept: true,
       lost: null,
       passedOver: offset(812),
+      expectsBegin: null,
     },
   ],
   [
@@ -257,9 +261,29 @@ export const samplePackets: [name: string, packet: Packet][] = [
       isKept: null,
       lost: null,
       passedOver: null,
+      expectsBegin: null,
     },
   ],
-  ['handout', { type: PacketType.HANDOUT, subscriptionId: 4, handout: 17, attempt: 2, ...part }],
+  ['handout', { type: PacketType.HANDOUT, subscriptionId: 4, handout: 17, attempt: 2, ...part, afterCrash: null }],
+  [
+    'handout-suspect',
+    { type: PacketType.HANDOUT, subscriptionId: 4, handout: 17, attempt: 2, ...part, afterCrash: 'begun' },
+  ],
+  ['join-worker', { ...rejoin, requestId: 37, consumer: 'worker' }],
+  ['begin', { type: PacketType.BEGIN, requestId: 38, subscriptionId: 4, messages: [17, 100, 103], isStored: true }],
+  [
+    'settle-details',
+    {
+      type: PacketType.SETTLE,
+      requestId: 32,
+      subscriptionId: 4,
+      outcome: 'dead',
+      messages: [17, 100, 101],
+      delayMs: null,
+      reason: 'Error: declined',
+      details: { code: 'CARD', causes: null, stack: 'Error: declined' },
+    },
+  ],
   [
     'settle',
     {
@@ -270,6 +294,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       messages: [17, 100, 103, 18, 200, 201],
       delayMs: 5000,
       reason: 'the bank does not answer',
+      details: null,
     },
   ],
   ['settled', { type: PacketType.SETTLED, requestId: 32, late: [100, 101] }],

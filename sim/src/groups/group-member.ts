@@ -123,6 +123,7 @@ export class GroupMember {
       from: { kind: 'earliest' },
       heldMax: 20,
       bytesMax: 64 * 1024,
+      consumer: this.#lives % 2 === 0 ? 'loop' : 'worker',
     } as const
     const listener = { handleReadable: () => undefined }
     const waiter = { resolve: () => undefined, reject: again }
@@ -134,18 +135,31 @@ export class GroupMember {
     const { random } = this.#world
     process.schedule(1 + random.below(this.mood === 'faulty' ? 60 : 20), () => {
       for (;;) {
-        const held = this.#membership.advance(process.nowMs())
+        const held = this.#membership.take(process.nowMs())
         if (held === undefined) break
-        if (random.chance(0.8)) this.#keep(process, held)
-        const workMs = this.mood !== 'faulty' ? 0 : random.chance(0.05) ? random.below(2_000) : random.below(60)
-        process.schedule(workMs, () => {
-          this.#finish(process, held)
-          process.flush()
-        })
+        this.#begin(process, held)
       }
       this.#membership.handleReaders(READERS)
       process.flush()
       this.#workLater(process)
+    })
+  }
+
+  #begin(process: ClientProcess, held: HeldMessage): void {
+    const { random } = this.#world
+    const answer = held.handout.membership.begin(held, process.nowMs())
+    if (answer === 'later')
+      held.onAnswer = () =>
+        process.schedule(0, () => {
+          if (held.start !== 'begun') this.#begin(process, held)
+          process.flush()
+        })
+    if (answer === 'later' || answer === 'never') return
+    if (random.chance(0.8)) this.#keep(process, held)
+    const workMs = this.mood !== 'faulty' ? 0 : random.chance(0.05) ? random.below(2_000) : random.below(60)
+    process.schedule(workMs, () => {
+      this.#finish(process, held)
+      process.flush()
     })
   }
 

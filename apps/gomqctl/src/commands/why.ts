@@ -1,3 +1,4 @@
+import type { FailureDetails } from '@gomq/protocol'
 import { askBroker, queryOf } from '../connecting/broker-http.js'
 import { printable, shellWord, timeText } from '../output/format.js'
 import { print } from '../output/output.js'
@@ -43,6 +44,7 @@ interface GroupHistory {
 }
 
 interface Failure {
+  readonly details?: FailureDetails
   readonly attempt: number
   readonly at: number
   readonly clientId: string | null
@@ -119,6 +121,7 @@ function* aboutGroup(group: GroupHistory, { offset, gone }: MessageHistory, nowM
       return
     case 'waiting':
       yield `group ${name}: ${attempts === 0 ? 'postponed by its consumer' : `failed${times}${because}`}`
+      yield* detailLines(failures.at(-1)?.details)
       yield* failureLines(earlier, nowMs)
       yield `  next attempt ${momentText(dueAt ?? nowMs, nowMs)}`
       yield `${command('retry', `${offset}`)}   tries again now`
@@ -126,6 +129,7 @@ function* aboutGroup(group: GroupHistory, { offset, gone }: MessageHistory, nowM
       break
     case 'dead':
       yield `group ${name}: given up${since == null ? '' : ` ${momentText(since, nowMs)}`}${attempts == null ? '' : ` after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}`}${because}`
+      yield* detailLines(failures.at(-1)?.details)
       yield* failureLines(earlier, nowMs)
       yield `${command('redrive', `${offset}`)}   hands it out again`
       break
@@ -134,6 +138,13 @@ function* aboutGroup(group: GroupHistory, { offset, gone }: MessageHistory, nowM
   }
   if (isPaused) yield `${command('resume', '')}  the group is paused`
   else if (members === 0) yield '  no consumer of the group is connected'
+}
+
+function* detailLines(details: FailureDetails | undefined): Generator<string> {
+  if (details?.code != null) yield `    code ${details.code}`
+  // The first line of a stack repeats the error.
+  for (const call of details?.stack?.split('\n').slice(1) ?? []) yield `    ${call.trim()}`
+  for (const cause of details?.causes?.split('\n') ?? []) yield `    caused by ${cause}`
 }
 
 function* failureLines(failures: readonly Failure[], nowMs: number): Generator<string> {

@@ -76,7 +76,7 @@ import { TypedTopic } from './typed/typed-topic.js'
 const TICK_MS = 100
 
 /** If a tick is this late, in ms, a handler has blocked the event loop, or the process was stopped. */
-const STILL_MS_MIN = 1_000
+const STILL_MS_MIN = 100
 
 const NO_OPTIONS: PublishOptions = Object.freeze({})
 
@@ -415,7 +415,7 @@ export class GomqClient {
   ): Worker<T> {
     this.#assertOpen()
     const hooks = this.#hookedDeliveries(filters, options?.group, true)
-    return new Worker((how) => this.#join<T>(filters, how), options, handler, hooks)
+    return new Worker((how) => this.#join<T>(filters, how, undefined, 'worker'), options, handler, hooks)
   }
 
   /**
@@ -567,6 +567,8 @@ export class GomqClient {
   async #drain(timeoutMs: number): Promise<void> {
     let stopTimer!: () => void
     const timeUp = new Promise<void>((resolve) => (stopTimer = after(timeoutMs, resolve)))
+    // A job that began now could not finish, and its attempt would count.
+    this.#session.stopGroups()
     this.#flush(true)
     const idle = async () => {
       if (!this.#session.isIdle && this.#fatal === null)
@@ -623,8 +625,9 @@ export class GomqClient {
     filters: string | readonly string[],
     options: GroupOptions,
     hooks?: HookedDeliveries,
+    consumer: 'loop' | 'worker' = 'loop',
   ): Promise<GroupSubscription<T>> {
-    const request = groupRequest(filters, options)
+    const request = { ...groupRequest(filters, options), consumer }
     this.#assertOpen()
     const { signal } = options
     if (signal?.aborted) throw abortError(signal, 'subscribe')
@@ -634,6 +637,11 @@ export class GomqClient {
       {
         nowMs: () => this.#clock.nowMs(),
         flushSoon: () => this.#acks.flushSoon(),
+        flushAfterTurn: () => this.#acks.flushAfterTurn(),
+        flushNow: () => {
+          this.#flush(false)
+          this.#link.write()
+        },
         isFlushDue: () => this.#flushIsDue,
         leave,
         publish: (topic, value, how) => this.publish(topic, value, how),

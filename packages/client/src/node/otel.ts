@@ -13,6 +13,7 @@ import {
 import type { GroupMessage } from './groups/group-message.js'
 import type { ClientHook, Delivery } from './hooks.js'
 import type { Message } from './subscribing/message.js'
+import { asError, fieldOf, messageOf } from './thrown-value.js'
 
 /** Options of {@link openTelemetry}. */
 export interface OpenTelemetryOptions {
@@ -197,8 +198,8 @@ function timeOf(message: Message): number {
 }
 
 function fail(span: Span, error: unknown): void {
-  const { code, name, message } = Object(error) as { code?: unknown; name?: unknown; message?: unknown }
-  span.setAttribute('error.type', String(code ?? name ?? 'Error'))
-  span.recordException(error instanceof Error ? error : String(error))
-  span.setStatus({ code: SpanStatusCode.ERROR, message: String(message ?? error) })
+  const type = [fieldOf(error, 'code'), fieldOf(error, 'name')].find((each) => /string|number/.test(typeof each))
+  span.setAttribute('error.type', String(type ?? 'Error'))
+  span.recordException(asError(error) === error ? (error as Error) : messageOf(error))
+  span.setStatus({ code: SpanStatusCode.ERROR, message: messageOf(error) })
 }

@@ -13,6 +13,8 @@ export class KeepAlive {
   #waitingSinceMs: number | undefined
   /** Since when the connection may be dead; undefined if there is no reason to think so. */
   #doubtedSinceMs: number | undefined
+  /** When the connection is dead because an expected answer has not come. */
+  #expectedMs = Number.POSITIVE_INFINITY
 
   /**
    * @param patienceMs  milliseconds of silence after which the connection is dead while something waits. A ping is sent
@@ -30,12 +32,19 @@ export class KeepAlive {
     this.#lastHeardMs = this.#lastSentMs = this.#lastPingMs = nowMs
     this.#waitingSinceMs = undefined
     this.#doubtedSinceMs = undefined
+    this.#expectedMs = Number.POSITIVE_INFINITY
   }
 
   /** Records that a packet, or part of a packet, has arrived from the broker. */
   heard(nowMs: number): void {
     this.#lastHeardMs = nowMs
     this.#doubtedSinceMs = undefined
+    this.#expectedMs = Number.POSITIVE_INFINITY
+  }
+
+  /** The connection is dead if nothing arrives until `deadlineMs`, whatever the keep-alive interval is. */
+  expect(deadlineMs: number): void {
+    this.#expectedMs = Math.min(this.#expectedMs, deadlineMs)
   }
 
   /** Marks the connection as possibly dead: a ping is due at once, and the broker has `patienceMs` to answer. */
@@ -46,6 +55,7 @@ export class KeepAlive {
   /** Called after this process was paused for `ms`. Silence during that time proves nothing about the broker. */
   handleStoodStill(ms: number): void {
     this.#lastHeardMs += ms
+    this.#expectedMs += ms
     if (this.#waitingSinceMs !== undefined) this.#waitingSinceMs += ms
     if (this.#doubtedSinceMs !== undefined) this.#doubtedSinceMs += ms
   }
@@ -62,8 +72,8 @@ export class KeepAlive {
 
   /** When {@link handleTick} has something to do; undefined for never. */
   nextDeadlineMs(): number | undefined {
-    if (this.#intervalMs === 0) return undefined
-    return Math.min(this.#pingDueMs(), this.#deadMs())
+    if (this.#intervalMs > 0) return Math.min(this.#pingDueMs(), this.#deadMs(), this.#expectedMs)
+    return this.#expectedMs === Number.POSITIVE_INFINITY ? undefined : this.#expectedMs
   }
 
   /**
@@ -73,6 +83,7 @@ export class KeepAlive {
    */
   handleTick(nowMs: number, isIdle: boolean): 'dead' | 'ping' | 'nothing' {
     if (isIdle) this.#waitingSinceMs = undefined
+    if (nowMs >= this.#expectedMs) return 'dead'
     if (this.#intervalMs === 0) return 'nothing'
     if (nowMs >= this.#deadMs()) return 'dead'
     if (nowMs < this.#pingDueMs()) return 'nothing'

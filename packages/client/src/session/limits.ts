@@ -173,7 +173,27 @@ export const GROUP_LEAVING_MS_MAX = 30_000
 export const GROUP_WAIT_MS_MAX = 100
 
 /**
+ * Milliseconds that a message of a group with several priorities may wait in the client, even if the program takes
+ * others. Then it is given back, so that a more urgent message can pass it.
+ */
+export const GROUP_QUEUED_MS_MAX = 250
+
+/**
  * While a client works on messages of a group, it sends a packet at least this often, in ms. So the broker can tell a
  * busy process from a dead one.
  */
 export const GROUP_SIGN_MS = 1_000
+
+/**
+ * The least and the most milliseconds for which a broker leaves its messages to a member that it cannot reach. Between
+ * these, the group's `ackTimeoutMs` applies.
+ */
+export const GROUP_KEPT_MS_MIN = 1_000
+/** See {@link GROUP_KEPT_MS_MIN}. */
+export const GROUP_KEPT_MS_MAX = 8_000
+
+/**
+ * While a client works on messages of a group, the broker has half of `ackTimeoutMs` to answer a ping, and at least
+ * this many ms. Then the client connects again, in time to keep its messages.
+ */
+export const GROUP_PING_MS_MIN = 500

@@ -107,9 +107,10 @@ export class ClientSession {
       nextRequestId: this.#nextRequestId,
       nextMemberKey: () => randomIdentity(options.random),
       send: (packet) => this.#send(packet),
-      sendInOrder: (topics, send) => this.producer.sendInOrder(topics, send),
+      expectAnswer: (withinMs) => this.#keepAlive.expect(this.#nowMs + withinMs),
+      holdInOrder: (topics, onDue) => this.producer.holdInOrder(topics, onDue),
       isReceiver: (receiver) => this.#receivers.has(receiver),
-      isStanding: (receiver) => !(receiver instanceof Membership) || this.#memberships.isStanding(receiver),
+      isJoining: (receiver) => receiver instanceof Membership && this.#memberships.isJoining(receiver),
       get isEstablished() {
         return isEstablished()
       },
@@ -276,6 +277,11 @@ export class ClientSession {
     this.#memberships.leave(membership, waiter, nowMs)
   }
 
+  /** See {@link Memberships.stopAll}. */
+  stopGroups(): void {
+    this.#memberships.stopAll()
+  }
+
   /**
    * Sends publishes, acknowledgements and credit that wait.
    *
@@ -309,6 +315,7 @@ export class ClientSession {
   handleSlept(nowMs: number): void {
     this.#nowMs = nowMs
     this.#keepAlive.doubt(nowMs)
+    this.#memberships.handleSlept()
   }
 
   /** Called after this process was paused for `ms`. Packets from the broker may be waiting to be read. */

@@ -8,8 +8,8 @@ import { batchAt } from './scripted-broker.js'
 export const SETTINGS = { ...GROUP_DEFAULTS, filters: ['t'], priorities: [0], deadLetterTopic: 'dead/g' }
 
 /** A membership in group `g` that may have 10 messages and 1,000 bytes, and that has joined. */
-export function joinedMembership(listener: MembershipListener): Membership {
-  const request = { group: 'g', settings: {}, from: { kind: 'new' }, heldMax: 10, bytesMax: 1000 } as const
+export function joinedMembership(listener: MembershipListener, consumer: 'loop' | 'worker' = 'loop'): Membership {
+  const request = { group: 'g', settings: {}, from: { kind: 'new' }, heldMax: 10, bytesMax: 1000, consumer } as const
   const membership = new Membership({ id: 1, key: 9 }, request, listener, () => {})
   membership.handleJoined({ type: PacketType.JOINED, requestId: 1, subscriptionId: 1, settings: SETTINGS }, true)
   return membership
@@ -18,6 +18,7 @@ export function joinedMembership(listener: MembershipListener): Membership {
 /** A member of a group that has received these messages, and its subscription. */
 export function memberWith(
   values: readonly string[],
+  consumer: 'loop' | 'worker' = 'loop',
   handleSent: () => void = () => {},
 ): { subscription: GroupSubscription; membership: Membership } {
   let isFlushDue = false
@@ -31,6 +32,8 @@ export function memberWith(
         queueMicrotask(handleSent)
       })
     },
+    flushAfterTurn: () => {},
+    flushNow: handleSent,
     isFlushDue: () => isFlushDue,
     leave: async () => {},
     publish: () => Promise.reject(new Error('nobody publishes here')),
@@ -38,7 +41,7 @@ export function memberWith(
     handlePassedOver: () => undefined,
   }
   const subscription = new GroupSubscription(owner, false)
-  const membership = joinedMembership(subscription.listener)
+  const membership = joinedMembership(subscription.listener, consumer)
   subscription.attach(membership)
   handOut(membership, 1, values)
   return { subscription, membership }

@@ -1,4 +1,5 @@
 import {
+  type BeginPacket,
   type CreditPacket,
   GomqError,
   type Offset,
@@ -162,16 +163,17 @@ export class ConsumerGroups {
     return this.#inherited.size > 0 && nowMs < this.#returnUntilMs
   }
 
-  /** Handles SETTLE. @throws GomqError NO_SUCH_SUBSCRIPTION */
-  settle(connection: Connection, packet: SettlePacket, nowMs: number): void {
+  /** Handles BEGIN and SETTLE. @throws GomqError NO_SUCH_SUBSCRIPTION, INVALID_ARGUMENT */
+  report(connection: Connection, packet: BeginPacket | SettlePacket, nowMs: number): void {
     const membership = this.membershipOf(connection, packet.subscriptionId)
     if (membership === undefined)
       throw new GomqError('NO_SUCH_SUBSCRIPTION', `the connection has no subscription ${packet.subscriptionId}`)
-    const again = () => this.settle(connection, packet, this.#context.delivery.nowMs)
+    const again = () => this.report(connection, packet, this.#context.delivery.nowMs)
     if (this.#waits(membership.work, connection, packet.requestId, again)) return
     const { member, work } = membership
-    work.settling.settle(member, packet, nowMs)
-    this.records.dirty.add(work)
+    if (packet.type === PacketType.BEGIN) work.settling.begin(member, packet, nowMs)
+    else work.settling.settle(member, packet, nowMs)
+    if (packet.type === PacketType.SETTLE || packet.isStored) this.records.dirty.add(work)
     work.handOut(nowMs)
     this.records.flushIfIdle(nowMs)
   }
@@ -276,11 +278,7 @@ export class ConsumerGroups {
       // Clients that wait to rejoin get an error, or create the group again.
       work.away.runWaiting()
     } else {
-      work.handleChanged(
-        group,
-        hasMoved,
-        records.some(({ kind }) => kind === 'groupProgress'),
-      )
+      work.handleChanged(group, hasMoved)
       for (const filter of work.settings.filters) this.#trie.add(filter, work)
       this.#dismiss(work, nowMs)
       work.release(nowMs)

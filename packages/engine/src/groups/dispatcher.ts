@@ -35,11 +35,20 @@ export class Dispatcher {
 
   /**
    * Gives the member as many of the first messages in `source` as its credit allows, at most `messagesMax`.
+   * @param maxAttempts  of the group
    * @returns the number of messages that the member got
    */
-  give(member: Member, messages: MessageStates, source: PriorityLevel | Redeliveries, messagesMax: number): number {
+  give(
+    member: Member,
+    messages: MessageStates,
+    source: PriorityLevel | Redeliveries,
+    messagesMax: number,
+    maxAttempts: number,
+  ): number {
     const slice = source.slices[0]!
-    const countMax = Math.min(member.creditMessages, messagesMax)
+    const isLastAttempt = slice.attempt >= maxAttempts
+    const isSeparate = slice.afterCrash === 'begun' && member.separatesSuspects(isLastAttempt)
+    const countMax = isSeparate ? 1 : Math.min(member.creditMessages, messagesMax)
     const isReadable = compressionOf(slice.batch) === Compression.NONE || member.connection.readsDeflate
     const isWhole = isReadable && !messages.isOrdered && slice.isWholeWithin(countMax, member.creditBytes)
     if (!isWhole && this.#readable !== undefined) slice.open(this.#readable)
@@ -51,9 +60,10 @@ export class Dispatcher {
     member.creditMessages -= count
     for (const [from, to] of pairsOf(ranges)) member.creditBytes -= recordsBytesOf(batch, from, to)
     const offsets = ranges.map((position) => base + position)
+    if (isSeparate) member.handleSuspect(offsets[0]!, isLastAttempt)
     const handout = this.#memberSet.hold(member, offsets)
     const part = isWhole ? { header: null, ranges: null, payload: batch } : partOfBatch(batch, ranges)
-    this.#send(member, { handout, attempt, ...part })
+    this.#send(member, { handout, attempt, ...part, afterCrash: member.reportsStarts ? slice.afterCrash : undefined })
     return count
   }
 

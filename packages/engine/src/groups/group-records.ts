@@ -1,20 +1,25 @@
-import { type Offset, PacketType } from '@gomq/protocol'
+import { differingSetting, type Offset, PacketType } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { KnownGroup } from '../state/groups/group-history.js'
 import type { GroupProgress } from '../state/groups/group-records.js'
-import type { Group } from '../state/groups/groups.js'
-import type { GroupReadsPort } from './group-reads.js'
-import { GroupTopics } from './group-topics.js'
+import {
+  periodsAfterSeek,
+  placesAfterChange,
+  priorityLevels,
+  TOPIC_FLOORS_LEVEL,
+  type TopicPlaces,
+} from '../state/groups/topic-periods.js'
 import type { GroupWork } from './group-work.js'
 import type { SettleAnswer } from './settling.js'
-import { findUndelivered } from './undelivered.js'
 
-const NOTHING_ELSE = { done: [], retries: [], dead: [] }
+const NO_MESSAGES = { opened: [], done: [], retries: [], dead: [] }
+
+/** A group as it will be when all pending records have committed. */
+export type ComingGroup = KnownGroup & TopicPlaces
 
 /** What {@link GroupRecords} needs from the groups. */
 export interface GroupRecordsPort {
-  readonly read: GroupReadsPort['read']
   /** The {@link GroupWork} of a group; undefined: this leader has not created it yet. */
   workOf(name: string): GroupWork | undefined
   /** Called when the progress record of the group has committed. */
@@ -105,43 +110,49 @@ export class GroupRecords {
     })
   }
 
-  /**
-   * Changes the topics of a group whose levels are at different positions in the log. All levels move to the highest
-   * position, and a record lists the skipped messages so that they are still handed out. If there are too many of them,
-   * the topics stay unchanged.
-   */
-  changeTopics(
-    group: Group,
-    record: ControlRecord & { readonly kind: 'group' },
-    nowMs: number,
-    onCommitted: () => void,
-  ): void {
-    const { name, settings } = group
-    const waiting = this.#hold(name, nowMs)
-    const positions = this.#port.workOf(name)?.positions ?? group.positions
-    const end = Math.max(...positions)
-    const topics = new GroupTopics(settings)
-    const backlogs = positions.map((position, level) => ({
-      position,
-      wants: (topic: string) => topics.levelOf(topic) === level,
-    }))
-    findUndelivered(this.#port.read, backlogs, end, (opened) => {
-      const changing = this.changing.get(name)
-      if (changing !== waiting) {
-        // An operator has changed the group meanwhile: that change wins.
-        if (changing !== undefined) changing.push(onCommitted, ...waiting)
-        else for (const run of [onCommitted, ...waiting]) run()
-        return
+  /** The group with all pending changes, so that a change does not undo the previous one. */
+  coming(name: string): ComingGroup | undefined {
+    const { state, queue } = this.#context
+    let group: ComingGroup | undefined = state.groups.get(name)
+    for (const record of queue.pendingControl()) {
+      if (record.kind === 'group' && record.name === name)
+        group = { positions: [], periods: [], ...group, ...record, history: record.history ?? group?.history }
+      else if (record.kind === 'forgetGroup' && record.name === name) group = undefined
+      else if (group !== undefined && record.kind === 'groupProgress' && record.name === name)
+        group = { ...group, positions: record.positions }
+      else if (group !== undefined && record.kind === 'seekGroup' && record.name === name) {
+        const positions = priorityLevels(group.settings).map(() => record.position)
+        group = { ...group, positions, periods: periodsAfterSeek(group.periods, record.position) }
       }
-      this.changing.delete(name)
-      const { filters, priorities } = settings
-      const records: readonly ControlRecord[] =
-        opened === undefined
-          ? [{ ...record, settings: { ...record.settings, filters, priorities } }]
-          : [{ kind: 'groupProgress', name, positions: positions.map(() => end), opened, ...NOTHING_ELSE }, record]
-      this.change(name, records, this.#context.delivery.nowMs, onCommitted)
-      this.changing.get(name)!.push(...waiting)
-    })
+    }
+    return group
+  }
+
+  /**
+   * Changes the settings of an existing group. If its topics or priorities change, each topic continues where it was.
+   * @param newFrom  where topics begin that the group never had; by default where the group stands
+   * @throws GomqError UNSUPPORTED_FEATURE  nothing was changed
+   */
+  changeSettings(
+    name: string,
+    changed: KnownGroup,
+    { isOperator, newFrom }: { readonly isOperator: boolean; readonly newFrom?: number | undefined },
+    nowMs: number,
+    onCommitted?: () => void,
+  ): void {
+    const record = { kind: 'group', name, ...changed } as const
+    const known = this.coming(name)!
+    const { filters, priorities } = changed.settings
+    if (differingSetting(known.settings, { filters, priorities }) === undefined)
+      return this.change(name, [record], nowMs, onCommitted)
+    const work = this.changing.has(name) ? undefined : this.#port.workOf(name)
+    const before = { ...known, positions: work?.positions ?? known.positions }
+    const end = { endedAtMs: Math.max(1, nowMs), isEndedByOperator: isOperator }
+    const { positions, periods, needsFloors } = placesAfterChange(before, changed.settings, end, newFrom)
+    if (needsFloors)
+      this.#context.needFeatureLevel(TOPIC_FLOORS_LEVEL, "a change of the group's topics that moves it back", nowMs)
+    const progress = { kind: 'groupProgress', name, positions, ...NO_MESSAGES } as const
+    this.change(name, [{ ...record, periods }, progress], nowMs, onCommitted)
   }
 
   /**
@@ -152,7 +163,6 @@ export class GroupRecords {
     // The progress so far must come before the change in the log.
     const work = this.#port.workOf(name)
     if (work !== undefined) this.dirty.add(work)
-    work?.messages.endAllLeases(nowMs)
     this.flush(nowMs)
     const waiting: (() => void)[] = []
     this.changing.set(name, waiting)

@@ -1,22 +1,48 @@
-import { type GroupSettings, topicMatches } from '@gomq/protocol'
-import { priorityLevels } from '../state/groups/groups.js'
+import { topicMatches } from '@gomq/protocol'
+import { GROUP_TOPIC_AWAY_MS } from '../limits.js'
+import type { Group } from '../state/groups/groups.js'
+import { floorOf, formerFilters, highestFloor, priorityLevels } from '../state/groups/topic-periods.js'
 
 /** Number of topics whose level is cached. */
 const REMEMBERED_MAX = 1024
 
-/** Decides which topics belong to a group, and to which of its levels. */
+/** Decides which topics belong to a group, to which of its priority levels, and from which offset on. */
 export class GroupTopics {
   readonly #filters: readonly string[]
   /** PriorityLevel of each filter. */
   readonly #levels: readonly number[]
   readonly #deadLetterTopic: string
+  readonly #periods: Group['periods']
+  readonly #highestFloor: number
+  readonly #former: ReturnType<typeof formerFilters>
   readonly #remembered = new Map<string, number>()
 
-  constructor(settings: GroupSettings) {
+  constructor({ settings, periods }: Pick<Group, 'settings' | 'periods'>) {
+    this.#periods = periods
+    this.#highestFloor = highestFloor(periods)
+    this.#former = formerFilters(periods)
     const levels = priorityLevels(settings)
     this.#filters = settings.filters
     this.#levels = settings.priorities.map((priority) => levels.indexOf(priority))
     this.#deadLetterTopic = settings.deadLetterTopic
+  }
+
+  /** Whether the topics of the group have changed since it was created. */
+  get haveChanged(): boolean {
+    return this.#periods.length > 0
+  }
+
+  /** The first offset from `offset` on at which a message of the topic can be new to the group. */
+  firstNewFrom(topic: string, offset: number): number {
+    return offset >= this.#highestFloor ? offset : Math.max(offset, floorOf(this.#periods, topic))
+  }
+
+  /** Whether the topic has left the group, and the group still keeps its unfinished messages for its return. */
+  isAway(topic: string, nowMs: number): boolean {
+    if (this.#former.size === 0 || topic === this.#deadLetterTopic || this.levelOf(topic) >= 0) return false
+    for (const [filter, { period }] of this.#former)
+      if (nowMs < period.endedAtMs + GROUP_TOPIC_AWAY_MS && topicMatches(filter, topic)) return true
+    return false
   }
 
   /** The level of a topic, 0 for the highest priority; -1: it is not for the group. */

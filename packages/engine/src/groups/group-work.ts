@@ -11,20 +11,26 @@ import type { Connection } from '../connection.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
 import { countOf, pairsOf } from '../flat-ranges.js'
-import { GROUP_MESSAGES_PER_TURN, SETTLE_DOUBT_MS, SPARSE_READ_BYTES_MAX } from '../limits.js'
-import { type Group, priorityLevels, unfinished } from '../state/groups/groups.js'
+import {
+  GROUP_AWAY_MS,
+  GROUP_MESSAGES_PER_TURN,
+  leaseMsFor,
+  SETTLE_DOUBT_MS,
+  SPARSE_READ_BYTES_MAX,
+} from '../limits.js'
+import { type Group, unfinished } from '../state/groups/groups.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import { Dispatcher } from './dispatcher.js'
+import { CAUSES, silenceCause } from './failures/causes.js'
 import { DeadLetterWriter } from './failures/dead-letter-writer.js'
 import { GroupReads, type GroupReadsPort } from './group-reads.js'
 import { GroupTopics } from './group-topics.js'
 import { AwayMembers } from './members/away-members.js'
 import { LeaseWatch } from './members/lease-watch.js'
-import type { Member } from './members/member.js'
+import type { HeldByStart, Member } from './members/member.js'
 import { MemberSet } from './members/member-set.js'
 import { MemberWatch } from './members/member-watch.js'
 import { MessageStates, type MessageStatesPort } from './messages/message-states.js'
-import { SetAside } from './messages/set-aside.js'
 import { RateLimiter } from './rate-limiter.js'
 import { Settling } from './settling.js'
 import { Window } from './window.js'
@@ -84,7 +90,7 @@ const WHOLE_SHARE_MAX = 1.25
 
 /**
  * Decides which member of a group works on which messages. This state is not stored: each leader builds it from the
- * committed group. {@link MessageStates} handles the messages that no member holds.
+ * committed group. {@link MessageStates} has the state of each message.
  */
 export class GroupWork {
   readonly name: string
@@ -98,16 +104,13 @@ export class GroupWork {
   #settings: GroupSettings
   #isPaused: boolean
   #isHeld = false
-  /** Messages of members that left while a change of the group was pending. They are taken back after the change. */
-  readonly #left = new OffsetRanges()
   #topics: GroupTopics
-  #rate: RateLimiter
+  readonly #rate: RateLimiter
   readonly #messagesPort: MessageStatesPort
   #messages: MessageStates
   readonly #memberSet = new MemberSet()
   /** Members that accept only some of the group's topics. */
   readonly #partial = new Set<Member>()
-  readonly #aside = new SetAside()
   readonly #watch: MemberWatch
   readonly #leases: LeaseWatch
   readonly #dispatcher: Dispatcher
@@ -124,7 +127,7 @@ export class GroupWork {
     this.#group = group
     this.#settings = group.settings
     this.#isPaused = group.isPaused
-    this.#topics = new GroupTopics(group.settings)
+    this.#topics = new GroupTopics(group)
     this.#rate = new RateLimiter(group.settings.ratePerSec)
     this.#watch = new MemberWatch(context, this.#memberSet)
     const perTurn = context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
@@ -156,7 +159,7 @@ export class GroupWork {
       ...shared,
       readable,
       perTurn,
-      levelOf: (topic) => this.#topics.levelOf(topic),
+      topics: () => this.#topics,
       mayRead: (topic) =>
         this.wants(topic) ||
         [...this.members].every(({ connection }) => mayRead(context.authorizer, connection.identity, [topic])),
@@ -168,7 +171,14 @@ export class GroupWork {
     this.#messages = new MessageStates(this.#messagesPort, group)
     const messages = () => this.#messages
     this.away = new AwayMembers(context, this.#memberSet, this.#leases, messages, returnUntilMs)
-    this.settling = new Settling({ ...shared, memberSet: this.#memberSet, messages, counts: this.counts })
+    this.settling = new Settling({
+      ...shared,
+      memberSet: this.#memberSet,
+      leases: this.#leases,
+      messages,
+      counts: this.counts,
+      flush: port.flush,
+    })
   }
 
   get settings(): GroupSettings {
@@ -236,18 +246,9 @@ export class GroupWork {
     // Until this time, members may still claim messages that are due, even after their last attempt.
     if (nowMs >= this.away.returnUntilMs) this.#messages.takeDue(nowMs)
     this.#watch.look(ackTimeoutMs, nowMs, (member, silentMs) => {
-      const lost = this.#takeBack(
-        member,
-        `the consumer gave no sign of life for ${Math.round(silentMs / 1000)} s`,
-        nowMs,
-      )
-      this.#tell(member, lost)
+      this.#tell(member, this.#takeBack(member, silenceCause(silentMs), nowMs))
     })
-    this.#leases.look(ackTimeoutMs, nowMs, (ranges) =>
-      // The lease is renewed after half of `ackTimeoutMs`, so it always has at least `ackTimeoutMs` left. Its end is
-      // rounded because the log stores whole milliseconds.
-      this.#messages.lease(ranges, nowMs + Math.ceil(1.5 * ackTimeoutMs)),
-    )
+    this.#leases.look(ackTimeoutMs, nowMs, (held) => this.#lease(held, leaseMsFor(ackTimeoutMs), nowMs))
     this.handOut(nowMs)
   }
 
@@ -289,7 +290,7 @@ export class GroupWork {
   /**
    * Removes a member. Its messages go to others.
    *
-   * - `left`: it gave its messages back.
+   * - `left`: it gave its messages back. With `maxAttempts: 1` those that it had begun must not run again.
    * - `lost`: its connection ended without a DISCONNECT. A member with a key keeps its messages for a while, because
    *   its process may still be running.
    * - `stopped`: this broker stops. A member with a key keeps its messages for `ackTimeoutMs`, also with the next
@@ -298,16 +299,17 @@ export class GroupWork {
   leave(member: Member, end: 'left' | 'lost' | 'stopped', nowMs: number): void {
     if (!this.#memberSet.delete(member)) return
     this.#partial.delete(member)
-    const { ackTimeoutMs } = this.#settings
+    const { ackTimeoutMs, maxAttempts } = this.#settings
     // A member that has settled messages recently is kept, too. It may not have received the answer, and may report
     // them again.
     const isInDoubt = nowMs - member.settledMs < SETTLE_DOUBT_MS
     const isKept = member.key !== undefined && (member.heldCount > 0 || isInDoubt)
     if (end === 'lost' && isKept) this.away.add(member, this.#watch.silentMsOf(member, nowMs), ackTimeoutMs, nowMs)
-    else if (end === 'lost') this.#takeBack(member, 'the connection to the consumer was lost', nowMs)
-    else if (end === 'stopped' && isKept) this.#messages.lease(member.held, nowMs + ackTimeoutMs)
-    else if (!this.#port.isChanging(this)) this.#messages.takeBack(this.#memberSet.releaseAll(member), nowMs)
-    else for (const [from, to] of pairsOf(this.#memberSet.releaseAll(member))) this.#left.add(from, to)
+    else if (end === 'lost') this.#takeBack(member, CAUSES.disconnected, nowMs)
+    else if (end === 'stopped' && isKept) this.#lease(member.heldByStart, ackTimeoutMs, nowMs)
+    else if (maxAttempts === 1 && member.reportsStarts && member.heldByStart.begun.length > 0)
+      this.#takeBack(member, CAUSES.left, nowMs)
+    else this.#messages.takeBack(this.#memberSet.releaseAll(member), nowMs)
     if (this.members.size === 0) {
       this.emptySinceMs = nowMs
       // Frees the buffered messages: no member needs them now, and there may be many groups.
@@ -338,10 +340,9 @@ export class GroupWork {
 
   /**
    * Called when the settings or the position of the group have changed. Nothing is handed out before {@link release}.
-   * @param hasMoved    whether the group has another position, so that members lose their messages
-   * @param isLevelled  whether the change has moved all levels to the same position
+   * @param hasMoved  whether the group has another position, so that members lose their messages
    */
-  handleChanged(group: Group, hasMoved: boolean, isLevelled: boolean): void {
+  handleChanged(group: Group, hasMoved: boolean): void {
     this.#isHeld = true
     this.#group = group
     const { filters, priorities, orderBy } = group.settings
@@ -349,46 +350,30 @@ export class GroupWork {
     const areTopicsNew = differingSetting(this.#settings, { filters, priorities }) !== undefined
     this.#settings = group.settings
     this.#isPaused = group.isPaused
-    this.#topics = new GroupTopics(group.settings)
-    this.#rate = new RateLimiter(group.settings.ratePerSec)
+    this.#topics = new GroupTopics(group)
+    this.#rate.setRate(group.settings.ratePerSec)
     this.#partial.clear()
     for (const member of this.members) if (this.#isPartial(member)) this.#partial.add(member)
     if (hasMoved) this.away.handleMoved()
-    if (hasMoved) this.#left.clear()
     for (const member of this.away.members) if (hasMoved) this.#memberSet.takeBack(member)
     for (const member of this.members) {
       member.servedMs = this.#port.context.delivery.nowMs
       this.#tell(member, hasMoved ? this.#memberSet.takeBack(member) : [])
     }
-    if (hasMoved || isReordered || isLevelled) {
+    if (hasMoved) {
       this.#reads.forget()
       this.#messages.close()
-      // The log lists the messages that were set aside as handed out and not done, so they are handed out again anyway.
-      this.#aside.clear()
-      const { held } = this
-      for (const [from, to] of pairsOf(this.#left.toArray())) held.add(from, to)
-      const before = hasMoved ? undefined : { messages: this.#messages, held }
-      this.#messages = new MessageStates(this.#messagesPort, group, before)
-    } else {
-      const { ready } = this.#messages
-      ready.forgetRead()
-      if (areTopicsNew) ready.changeLevels(priorityLevels(group.settings).length)
-      // With the new settings, other members may accept the messages that were set aside.
-      const { nowMs } = this.#port.context.delivery
-      this.#messages.giveBack(
-        this.#aside.take(() => Number.POSITIVE_INFINITY),
-        nowMs,
-      )
+      this.#messages = new MessageStates(this.#messagesPort, group)
+      return
     }
+    if (areTopicsNew) this.#messages.ready.changeLevels(group.positions)
+    else this.#messages.ready.forgetRead()
+    if (isReordered) this.#messages.setOrder(this.held.toArray())
   }
 
   /** Called when the change has committed. Messages are handed out again. */
   release(nowMs: number): void {
     this.#isHeld = false
-    if (!this.#port.isChanging(this)) {
-      this.#messages.takeBack(this.#left.toArray(), nowMs)
-      this.#left.clear()
-    }
     this.handOut(nowMs)
   }
 
@@ -403,7 +388,7 @@ export class GroupWork {
 
   #handOut(nowMs: number): void {
     const messages = this.#messages
-    if (this.#isHeld || messages.isLoading || this.#port.isChanging(this) || !messages.claimKeys()) return
+    if (this.#isHeld || messages.isLoading || this.#port.isChanging(this) || !messages.readKeys()) return
     this.away.runWaiting()
     // A member that has just joined may have changed the group.
     if (nowMs < this.away.returnUntilMs || this.#port.isChanging(this)) return
@@ -411,13 +396,11 @@ export class GroupWork {
     if (this.#isPaused) return
     // A member that is away keeps its messages past its deadline, until another member could take them.
     if (this.away.nextMs <= nowMs && this.#memberSet.next !== undefined)
-      for (const member of this.away.takeDue(nowMs))
-        this.#takeBack(member, 'the connection to the consumer was lost, and it did not come back in time', nowMs)
-    if (!this.#aside.isEmpty && messages.ready.redeliveries.isEmpty)
-      messages.giveBack(
-        this.#aside.take((topic) => this.#nextFor(topic)?.creditMessages ?? 0),
-        nowMs,
-      )
+      for (const member of this.away.takeDue(nowMs)) this.#takeBack(member, CAUSES.notBack, nowMs)
+    messages.resumeAside((topic, areSuspects) => {
+      const member = this.#nextFor(topic, areSuspects, nowMs)
+      return areSuspects && member?.separatesSuspects(false) ? 1 : (member?.creditMessages ?? 0)
+    })
     // Number of members that have not received their share of the available messages yet.
     let turns = 0
     for (;;) {
@@ -429,22 +412,22 @@ export class GroupWork {
       if (first === undefined || quota < 1) return
       const source = messages.ready.next(nowMs)
       if (source === undefined) return
-      const { topic } = source.slices[0]!
-      const member = this.#nextFor(topic)
+      const { topic, count, afterCrash } = source.slices[0]!
+      const member = this.#nextFor(topic, afterCrash === 'begun', nowMs)
       if (member === undefined) {
-        this.#aside.add(topic, messages.setAside(source))
+        messages.setAside(source)
         continue
       }
       const { readyCount } = this.#memberSet
       if (turns === 0 || turns > readyCount) turns = readyCount
       const share = Math.ceil(source.count / turns--)
       // Splitting a batch costs more than sending it. So a batch that is not much larger than the share stays whole.
-      const { count } = source.slices[0]!
       const given = this.#dispatcher.give(
         member,
         messages,
         source,
         Math.min(quota, count <= WHOLE_SHARE_MAX * share ? count : share),
+        this.#settings.maxAttempts,
       )
       this.#leases.handleServed(member, nowMs)
       this.counts.handedOut += given
@@ -457,10 +440,18 @@ export class GroupWork {
     return this.#group.history?.addedFilters ?? []
   }
 
-  /** The member that gets the next messages of a topic; undefined: no member accepts any now. */
-  #nextFor(topic: string): Member | undefined {
-    const isForAll = this.#partial.size === 0 || this.#addedFilters.some((filter) => topicMatches(filter, topic))
-    return isForAll ? this.#memberSet.next : this.#memberSet.nextFor(topic)
+  /**
+   * The member that gets the next messages of a topic; undefined: no member is fit for them now. Messages of a topic
+   * that has left the group go only to members that name it, and a member has at most one suspect of a crash.
+   */
+  #nextFor(topic: string, isSuspect: boolean, nowMs: number): Member | undefined {
+    const isForAll =
+      !this.#topics.isAway(topic, nowMs) &&
+      (this.#partial.size === 0 ||
+        !this.wants(topic) ||
+        this.#addedFilters.some((filter) => topicMatches(filter, topic)))
+    if (isForAll && !isSuspect) return this.#memberSet.next
+    return this.#memberSet.nextAmong((member) => (isForAll || member.takes(topic)) && !(isSuspect && member.hasSuspect))
   }
 
   #isPartial({ filters }: Member): boolean {
@@ -486,6 +477,15 @@ export class GroupWork {
     if (this.members.size === 0 && idleExpirySec > 0)
       nextMs = Math.min(nextMs, this.emptySinceMs + 1000 * idleExpirySec)
     return nextMs
+  }
+
+  /**
+   * Records leases. The report of a start may be on its way, so the other messages get one too. Theirs is short,
+   * because the member may never have got them.
+   */
+  #lease({ begun, unbegun }: HeldByStart, forMs: number, nowMs: number): void {
+    this.#messages.lease(begun, nowMs + forMs, 'begun')
+    this.#messages.lease(unbegun, nowMs + Math.min(forMs, GROUP_AWAY_MS), 'unbegun')
   }
 
   /** Sends a member the current settings, and the messages that it has lost. */
@@ -516,6 +516,7 @@ export class GroupWork {
     const messages = countOf(all)
     this.#port.context.options.outbox.consumerLost?.(this.name, { clientId, remote, cause, messages })
     this.counts.failed += countOf(begun)
+    if (member.reportsStarts) this.#messages.suspect(begun, waiting)
     // The started messages are retried at once, because the cause of this failure may affect only this member.
     this.#messages.fail(begun, { cause, clientId, isPresumed: true, isFinal: false, delayMs: 0, atMs: nowMs })
     this.#messages.takeBack(waiting, nowMs)
@@ -533,7 +534,9 @@ export class GroupWork {
    * @returns whether the window is full, so that no new messages are handed out
    */
   #checkWindow(): boolean {
-    if (this.#window.update(this.#group.open.count + this.#messages.openRanges, this.#group.waiting.size))
+    // The log lists messages with a lease as waiting, so those in work are counted apart.
+    const ranges = Math.max(this.#group.open.count + this.#messages.openRanges, this.#memberSet.inWorkRanges)
+    if (this.#window.update(ranges, this.#group.waiting.size))
       for (const member of this.members) this.#tellWindow(member)
     return this.#window.isFull
   }

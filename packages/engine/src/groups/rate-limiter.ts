@@ -8,9 +8,9 @@ const BURST_MS = 100
 
 /** Limits the messages that are handed out in each second, and spreads them evenly. */
 export class RateLimiter {
-  readonly #perSec: number
+  #perSec = 0
   /** Upper limit of `#left`: the quota for `BURST_MS`, plus 1 so that a late tick loses no fraction of a message. */
-  readonly #burst: number
+  #burst = 1
   #left = 1
   #countedMs = 0
   /** Times and counts of the handouts within the last second, in order. */
@@ -19,6 +19,11 @@ export class RateLimiter {
 
   /** @param perSec  messages a second; 0: no limit */
   constructor(perSec: number) {
+    this.setRate(perSec)
+  }
+
+  /** Changes the limit. What was handed out so far still counts. */
+  setRate(perSec: number): void {
     this.#perSec = perSec
     this.#burst = 1 + (perSec * BURST_MS) / SECOND_MS
   }

@@ -1,36 +1,76 @@
-import { type GroupSettings, OffsetRanges, type SettlePacket } from '@gomq/protocol'
+import {
+  BEGIN_STORED_MAX,
+  type BeginPacket,
+  GomqError,
+  type GroupSettings,
+  OffsetRanges,
+  PacketType,
+  type SettlePacket,
+} from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
 import { countOf, pairsOf } from '../flat-ranges.js'
+import { leaseMsFor } from '../limits.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
+import { CAUSES } from './failures/causes.js'
+import type { LeaseWatch } from './members/lease-watch.js'
 import type { Member } from './members/member.js'
 import type { MemberSet } from './members/member-set.js'
 import type { MessageStates } from './messages/message-states.js'
 
-/** The answer to a SETTLE. It is sent when the changes have committed. */
+/** The answer to a SETTLE or BEGIN. It is sent when the changes have committed. */
 export interface SettleAnswer {
   readonly connectionId: number
   readonly requestId: number
   readonly late: number[] | null
 }
 
-const NO_REASON = 'the consumer gave no reason'
-
 /** What {@link Settling} needs from the group. */
 export interface SettlingPort {
   readonly context: EngineContext
   readonly memberSet: MemberSet
+  readonly leases: LeaseWatch
   readonly counts: { done: number; failed: number; workMs: number }
   settings(): GroupSettings
   messages(): MessageStates
+  /** Appends a progress record with all changes so far. */
+  flush(nowMs: number): void
 }
 
-/** Handles the reports of members about their messages: done, failed or given back. */
+/** Handles the reports of members about their messages: begun, done, failed or given back. */
 export class Settling {
   readonly #port: SettlingPort
   #answers: SettleAnswer[] = []
 
   constructor(port: SettlingPort) {
     this.#port = port
+  }
+
+  /**
+   * Handles BEGIN. If the start is to be stored, the messages get leases at once, and the answer waits for their
+   * record.
+   * @throws GomqError INVALID_ARGUMENT  there are too many messages for one record
+   */
+  begin(member: Member, { requestId, messages, isStored }: BeginPacket, nowMs: number): void {
+    const { context, leases, settings, flush } = this.#port
+    const named: number[] = []
+    for (let i = 0; i < messages.length; i += 3) named.push(messages[i + 1]!, messages[i + 2]!)
+    if (isStored && countOf(named) > BEGIN_STORED_MAX)
+      throw new GomqError('INVALID_ARGUMENT', `a BEGIN can store the start of at most ${BEGIN_STORED_MAX} messages`)
+    const held: number[] = []
+    for (let i = 0; i < messages.length; i += 3)
+      for (const bound of member.begin(messages[i]!, messages[i + 1]!, messages[i + 2]!, nowMs)) held.push(bound)
+    leases.watch(member)
+    if (isStored) {
+      if (this.#port.messages().areNotesFull) flush(nowMs)
+      this.#port.messages().lease(held, nowMs + leaseMsFor(settings().ackTimeoutMs), 'awaited')
+    }
+    if (requestId === 0) return
+    const lost = new OffsetRanges()
+    for (const [from, to] of pairsOf(named)) lost.add(from, to)
+    for (const [from, to] of pairsOf(held)) lost.remove(from, to)
+    const [connectionId, late] = [member.connection.id, lost.isEmpty ? null : lost.toArray()]
+    if (isStored) this.#answers.push({ connectionId, requestId, late })
+    else context.send(connectionId, { type: PacketType.SETTLED, requestId, late })
   }
 
   /** Handles SETTLE. The answer is sent when all changes have committed. */
@@ -46,10 +86,10 @@ export class Settling {
       const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
       const handedMs = member.handedMsOf(handout)
       const ranges = memberSet.release(member, handout, from, to)
-      if (outcome !== 'returned' || isPostponed) member.handleBegun(handout, ranges)
+      if (outcome !== 'returned' || isPostponed) member.handleProcessed(handout, ranges)
       // Giving back a message that the member no longer holds is not an error.
       if (outcome !== 'returned') late.add(from, to)
-      for (const [at, end] of pairsOf([...ranges, ...member.answeredWithin(from, to)])) late.remove(at, end)
+      for (const [at, end] of pairsOf([...ranges, ...member.answeredWithin(handout, from, to)])) late.remove(at, end)
       if (outcome === 'done') {
         const count = countOf(ranges)
         counts.done += count
@@ -67,7 +107,11 @@ export class Settling {
     const letterCause = reason === null ? undefined : this.#withheldReason(member)
     const { clientId } = partsOfSessionKey(member.connection.clientId)
     const how = { clientId, isPostponed, isFinal: outcome === 'dead', delayMs, atMs: nowMs }
-    groupMessages.fail(failed, { cause: reason ?? NO_REASON, letterCause, ...how }, answerLater)
+    groupMessages.fail(
+      failed,
+      { cause: reason ?? CAUSES.noReason, details: packet.details ?? undefined, letterCause, ...how },
+      answerLater,
+    )
   }
 
   /** The answers to send when the next record has committed. */

@@ -14,9 +14,16 @@ import {
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
-import { ACKED_CURSOR_OFFSETS, DELETION_POLICIES_KEPT, DELETION_POLICIES_MAX, POLICIES_MAX } from '../limits.js'
+import {
+  ACKED_CURSOR_OFFSETS,
+  DELETION_POLICIES_KEPT,
+  DELETION_POLICIES_MAX,
+  GROUP_TOPIC_AWAY_MS,
+  POLICIES_MAX,
+} from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Group } from '../state/groups/groups.js'
+import { formerFilters } from '../state/groups/topic-periods.js'
 import type { PolicyEntry } from '../state/retention/policies.js'
 import {
   floorFor,
@@ -109,9 +116,11 @@ export class Retention {
         const known = state.groups.get(record.name)
         if (known !== undefined) places.push({ filters, position: Math.min(...known.positions), unacked: [] })
       }
-      if (record.kind === 'seekGroup') {
+      // Both records can move a group back: a progress record does so after a change of the topics.
+      if (record.kind === 'seekGroup' || (record.kind === 'groupProgress' && comingGroups.has(record.name))) {
         const filters = comingGroups.get(record.name) ?? state.groups.get(record.name)?.settings.filters ?? []
-        places.push({ filters, position: record.position, unacked: [] })
+        const position = record.kind === 'seekGroup' ? record.position : Math.min(...record.positions)
+        places.push({ filters, position, unacked: [] })
       }
     }
     if (version !== state.policies.version) return []
@@ -236,7 +245,7 @@ export class Retention {
     const acked = [...policies.values()].filter(({ policy }) => policy.isAckedRemoved)
     if (acked.length === 0) return []
     this.#keepCursors(nowMs)
-    const places = lowestPlaces(all(durables.values(), groupPlaces(groups.values()), coming))
+    const places = lowestPlaces(all(durables.values(), groupPlaces(groups.values(), nowMs), coming))
     const lastPlaces = this.#lastPlaces
     this.#lastPlaces = places
     const farBehind = delivery.highWatermark - this.#cursorOffsetsMax - 2 * groups.count
@@ -320,12 +329,15 @@ function noSuchPolicy(filter: string): GomqError {
 
 /**
  * The position up to which each group is done. Messages that wait for a retry or are dead are pinned, so they do not
- * hold the position back.
+ * hold the position back. A topic that has left the group keeps its position for a while, because it may return.
  */
-function* groupPlaces(groups: Iterable<Group>): Generator<AckedPlace> {
-  for (const { settings, positions, open } of groups) {
+function* groupPlaces(groups: Iterable<Group>, nowMs: number): Generator<AckedPlace> {
+  for (const { settings, positions, periods, open } of groups) {
     const { min } = open
-    yield { filters: settings.filters, position: Math.min(...positions), unacked: min === undefined ? [] : [min] }
+    const unacked = min === undefined ? [] : [min]
+    yield { filters: settings.filters, position: Math.min(...positions), unacked }
+    for (const [filter, { span, period }] of formerFilters(periods))
+      if (nowMs < period.endedAtMs + GROUP_TOPIC_AWAY_MS) yield { filters: [filter], position: span[3], unacked }
   }
 }
 

@@ -107,10 +107,10 @@ export class Transacting {
     for (const { subscriptionId, messages } of acks) {
       const member = this.#consumerGroups.membershipOf(connection, subscriptionId)?.member
       for (let i = 0; i < messages.length; i += 3) {
-        const [from, to] = [messages[i + 1]!, messages[i + 2]!]
-        if (member === undefined || countOf(member.answeredWithin(from, to)) < to - from) return false
+        const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
+        if (member === undefined || countOf(member.answeredWithin(handout, from, to)) < to - from) return false
+        isSure &&= member.isAnswerSure(handout)
       }
-      isSure &&= member!.isAnswerSure
     }
     if (!isSure)
       throw new GomqError(

@@ -19,6 +19,6 @@ export function isOpenIn(
 ): boolean {
   if (group === undefined) return false
   // `work` is asked directly, because no record lists a message that has just failed.
-  const hasFailed = (work?.messages.failuresOf(offset) ?? 0) > 0
+  const hasFailed = (work?.messages.failures.of(offset) ?? 0) > 0
   return hasFailed || OPEN.has(messageStanding(group, work, topic, offset as Offset)?.state)
 }

@@ -40,6 +40,7 @@ export const PACKET_RIGHTS: Readonly<Record<ClientPacket, 'publish' | 'subscribe
   PINGRESP: 'own',
   DISCONNECT: 'own',
   JOIN: 'subscribe',
+  BEGIN: 'own',
   SETTLE: 'own',
   TRANSACT: 'publish',
   LISTREQ: 'subscribe',

@@ -131,11 +131,7 @@ class World {
       ][this.random.below(3)]!
       // A new version of the program joins, regardless of the positions of the levels.
       if (this.members.size < 4 && this.chance(0.5)) return this.join({ filters: FILTERS, priorities })
-      try {
-        groups.put('g', { filters: FILTERS, priorities }, undefined, nowMs)
-      } catch (error) {
-        expect(String(error)).toContain('wait until its lag is 0')
-      }
+      groups.put('g', { filters: FILTERS, priorities }, undefined, nowMs)
     }
   }
 

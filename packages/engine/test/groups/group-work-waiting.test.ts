@@ -53,7 +53,8 @@ test.each([undefined, 'key' as const])(
     bench.crash()
     bench.connect(2, 'c2')
     bench.sendJoin(2, 'g', { settings: {}, messages: 2 * MESSAGES, bytes: 0xffff_ffff })
-    expect(takeTurns(bench)).toBe(Math.floor(MESSAGES / GROUP_MESSAGES_PER_TURN))
+    // With an order, a second pass finds the messages whose keys must be read.
+    expect(takeTurns(bench)).toBe(Math.floor(((orderBy ? 2 : 1) * MESSAGES) / GROUP_MESSAGES_PER_TURN))
     bench.commitAll()
     expect(bench.takeHanded(2)).toEqual([])
 

@@ -1,5 +1,7 @@
 import {
+  type CrashHint,
   DeliveredRecords,
+  type FailureDetails,
   type GroupSettingsPart,
   type Headers,
   hasHoles,
@@ -24,6 +26,7 @@ export interface Handed {
   readonly offset: number
   readonly text: string
   readonly headers: Headers | null
+  readonly afterCrash?: CrashHint
 }
 
 /** The texts of messages. */
@@ -31,6 +34,7 @@ export const texts = (messages: readonly { readonly text: string }[]): string[] 
 
 /** How a client joins a group. */
 export interface JoinOptions {
+  subscriptionId?: number
   settings?: GroupSettingsPart
   messages?: number
   bytes?: number
@@ -45,6 +49,8 @@ export interface JoinOptions {
   done?: readonly Handed[]
   /** The topics that the member consumes if the settings do not name any. */
   filters?: string[]
+  /** Given if the member reports its starts. */
+  consumer?: 'loop' | 'worker'
 }
 
 /** An {@link EngineBench} whose clients are members of groups. */
@@ -61,6 +67,7 @@ export class GroupBench extends EngineBench {
     connectionId: number,
     group: string,
     {
+      subscriptionId = 1,
       settings = { filters: ['jobs/#'] },
       messages = 1000,
       bytes = 1_000_000,
@@ -70,12 +77,13 @@ export class GroupBench extends EngineBench {
       givenUp,
       done,
       filters,
+      consumer,
     }: JoinOptions = {},
   ): void {
     this.packet(connectionId, {
       type: PacketType.JOIN,
       requestId: this.requestId(),
-      subscriptionId: 1,
+      subscriptionId,
       group,
       settings,
       from,
@@ -83,6 +91,7 @@ export class GroupBench extends EngineBench {
       creditBytes: bytes,
       member,
       filters,
+      consumer,
       claims: claims?.flatMap(claimOf),
       givenUp: givenUp?.flatMap(claimOf),
       done: done?.flatMap(claimOf),
@@ -92,6 +101,17 @@ export class GroupBench extends EngineBench {
   /** Messages delivered to a connection since the last call. Other packets are discarded. */
   takeHanded(connectionId: number): Handed[] {
     return this.take(connectionId).flatMap(handedIn)
+  }
+
+  /** Sends BEGIN. Nothing commits. @param how  `told`: no answer is wanted */
+  sendBegin(connectionId: number, messages: readonly Handed[], how: 'told' | 'answered' | 'stored' = 'told'): void {
+    this.packet(connectionId, {
+      type: PacketType.BEGIN,
+      requestId: how === 'told' ? 0 : this.requestId(),
+      subscriptionId: 1,
+      messages: messages.flatMap(({ handout, offset }) => [handout, offset, offset + 1]),
+      isStored: how === 'stored',
+    })
   }
 
   /** Settles messages one by one in a SETTLE packet. Everything commits. @returns the request id */
@@ -106,7 +126,11 @@ export class GroupBench extends EngineBench {
     connectionId: number,
     messages: readonly Handed[],
     outcome: SettleOutcome = 'done',
-    { delayMs = null, reason = null }: { delayMs?: number | null; reason?: string | null } = {},
+    {
+      delayMs = null,
+      reason = null,
+      details,
+    }: { delayMs?: number | null; reason?: string | null; details?: FailureDetails } = {},
   ): number {
     const requestId = this.requestId()
     this.packet(connectionId, {
@@ -117,6 +141,7 @@ export class GroupBench extends EngineBench {
       messages: messages.flatMap(({ handout, offset }) => [handout, offset, offset + 1]),
       delayMs,
       reason,
+      details,
     })
     return requestId
   }
@@ -166,11 +191,20 @@ function claimOf({ handout, attempt, offset }: Handed): number[] {
 
 function handedIn(packet: Packet): Handed[] {
   if (packet.type !== PacketType.HANDOUT) return []
-  const { subscriptionId, handout, attempt } = packet
+  const { subscriptionId, handout, attempt, afterCrash } = packet
   const records = DeliveredRecords.ofPacket(packet, crc32, inflate)
   return Array.from({ length: records.count }, (_, i) => {
     const { value, headers } = records.record(i)
     const text = new TextDecoder().decode(value).trimEnd()
-    return { subscriptionId, handout, attempt, topic: records.topic, offset: records.offsetAt(i), text, headers }
+    return {
+      subscriptionId,
+      handout,
+      attempt,
+      topic: records.topic,
+      offset: records.offsetAt(i),
+      text,
+      headers,
+      ...(afterCrash && { afterCrash }),
+    }
   })
 }

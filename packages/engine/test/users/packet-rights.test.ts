@@ -94,12 +94,16 @@ const OWN_SAMPLES: { readonly [name: string]: (offset: number, handed: Handed) =
   PINGREQ: () => ({ type: PacketType.PINGREQ, requestId: 7 }),
   PINGRESP: () => ({ type: PacketType.PINGRESP, requestId: 7 }),
   DISCONNECT: () => ({ type: PacketType.DISCONNECT, code: null, message: '' }),
+  BEGIN: (_, { handout, offset }) => ({
+    ...{ type: PacketType.BEGIN, requestId: 7, subscriptionId: 2, isStored: true },
+    messages: [handout, offset, offset + 1],
+  }),
   SETTLE: (_, { handout, offset }) => ({
     ...{ type: PacketType.SETTLE, requestId: 7, subscriptionId: 2, outcome: 'done', delayMs: null, reason: null },
     messages: [handout, offset, offset + 1],
   }),
 }
-const CHANGING = ['UNSUBSCRIBE', 'ACK', 'SETTLE']
+const CHANGING = ['UNSUBSCRIBE', 'ACK', 'BEGIN', 'SETTLE']
 const owned = Object.entries(PACKET_RIGHTS).filter(([, right]) => right === 'own')
 
 test.each(owned)("%s cannot change what another user's connection has, and works for the own connection", (name) => {

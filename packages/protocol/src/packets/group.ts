@@ -4,6 +4,7 @@ import {
   BATCH_RECORDS_MAX,
   FILTERS_PER_SUBSCRIBE_MAX,
   GROUP_DELAY_MS_MAX,
+  GROUP_DETAIL_LENGTH_MAX,
   GROUP_NAME_BYTES_MAX,
   GROUP_REASON_LENGTH_MAX,
   TOPIC_BYTES_MAX,
@@ -39,6 +40,21 @@ export const GROUPS_FEATURE = 'groups'
  * member returns it without having worked on it.
  */
 export type SettleOutcome = 'done' | 'retry' | 'dead' | 'returned'
+
+/**
+ * What a lost member had done with a message that is handed out again. `begun`: its program had started on the message,
+ * which may therefore have ended the process. `unknown`: the member had not reported a start.
+ */
+export type CrashHint = 'unknown' | 'begun'
+
+/** What a member knows about an error besides its message. Null: the error has none. */
+export interface FailureDetails {
+  readonly code: string | null
+  /** The chain of `cause`, one error in each line, the nearest first. */
+  readonly causes: string | null
+  /** The first lines of the stack. */
+  readonly stack: string | null
+}
 
 /** Joins a group, and creates it if it does not exist. Credit and UNSUBSCRIBE work as for a subscription. */
 export interface JoinPacket {
@@ -79,6 +95,12 @@ export interface JoinPacket {
    * answer. The member repeats these reports after it has joined.
    */
   readonly done?: number[] | null | undefined
+  /**
+   * How the program takes messages. If this is given, the member reports each start with BEGIN. A `worker` gets one
+   * suspect of a crash at a time. A `loop` may collect messages before it settles any, so its suspects are separated
+   * only on their last attempt. Missing or null: the member sends no BEGIN.
+   */
+  readonly consumer?: 'loop' | 'worker' | null | undefined
 }
 
 /**
@@ -105,6 +127,8 @@ export interface JoinedPacket {
    * the first such message. Missing or null: the broker found none, or the client said where the group begins.
    */
   readonly passedOver?: Offset | null | undefined
+  /** Whether the broker expects BEGIN from this member. Missing or null: it does not, and may not know the packet. */
+  readonly expectsBegin?: boolean | null | undefined
 }
 
 /** Messages for a member of a group, with their header, ranges and payload as in DELIVER. */
@@ -114,13 +138,30 @@ export interface HandoutPacket {
   /** The number of this handout within the membership; the member repeats it in SETTLE. */
   readonly handout: number
   /**
-   * How often these messages were handed out, this time included: 1 for new ones. After a crash of the broker the
-   * number may be too low.
+   * The number of this attempt: 1 for new messages. It may be too low if a member that sends no BEGIN was lost with the
+   * messages.
    */
   readonly attempt: number
   readonly header: Uint8Array | null
   readonly ranges: number[] | null
   readonly payload: Uint8Array
+  /** Missing or null: no member was lost with these messages, or this member sends no BEGIN. */
+  readonly afterCrash?: CrashHint | null | undefined
+}
+
+/**
+ * A member reports that its program starts on messages. From now on their attempt counts if the member is lost. The
+ * answer is SETTLED, whose `late` lists the messages that the program must not start on.
+ */
+export interface BeginPacket {
+  readonly type: typeof PacketType.BEGIN
+  /** 0: no answer wanted. */
+  readonly requestId: number
+  readonly subscriptionId: number
+  /** Triples as in SETTLE. */
+  readonly messages: number[]
+  /** Whether the answer waits until the start is in the log. Then the packet names at most 1,024 messages. */
+  readonly isStored: boolean
 }
 
 /** A member reports the outcome of messages that were handed out to it. */
@@ -139,6 +180,8 @@ export interface SettlePacket {
   readonly delayMs: number | null
   /** For `retry` and `dead`: the reason, for the dead letter. */
   readonly reason: string | null
+  /** For `retry` and `dead`: more about the error. Missing or null: nothing more is known. */
+  readonly details?: FailureDetails | null | undefined
 }
 
 /** The outcome of the messages is safe. */
@@ -246,6 +289,21 @@ const ack: Field<TransactionAck> = {
   },
 }
 
+const detail = nullable(message(GROUP_DETAIL_LENGTH_MAX))
+
+const details: Field<FailureDetails> = {
+  description: `[code, causes, stack], each ${detail.description}`,
+  encode: ({ code, causes, stack }) => [code, causes, stack].map((each) => detail.encode(each)),
+  decode: (value, where) => {
+    const [code, causes, stack] = Array.isArray(value) ? value : refuseField(where, details.description, value)
+    return {
+      code: detail.decode(code, where),
+      causes: detail.decode(causes, where),
+      stack: detail.decode(stack, where),
+    }
+  },
+}
+
 const group = text(GROUP_NAME_BYTES_MAX)
 const counter = integer(0, Number.MAX_SAFE_INTEGER)
 
@@ -265,6 +323,7 @@ export const JOIN: PacketTable<JoinPacket> = {
     filters: addedLater(list(text(TOPIC_BYTES_MAX), FILTERS_PER_SUBSCRIBE_MAX)),
     givenUp: addedLater(claims),
     done: addedLater(claims),
+    consumer: addedLater(oneOf('loop', 'worker')),
   },
 }
 
@@ -278,6 +337,7 @@ export const JOINED: PacketTable<JoinedPacket> = {
     isKept: addedLater(bool),
     lost: addedLater(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)),
     passedOver: addedLater(offsetField<Offset>()),
+    expectsBegin: addedLater(bool),
   },
 }
 
@@ -291,7 +351,14 @@ export const HANDOUT: PacketTable<HandoutPacket> = {
     header: nullable(bytes),
     ranges: nullable(ranges(BATCH_RECORDS_MAX / 2, BATCH_RECORDS_MAX)),
     payload: bytes,
+    afterCrash: addedLater(oneOf('unknown', 'begun')),
   },
+}
+
+/** Fields of BEGIN, in their order on the wire. */
+export const BEGIN: PacketTable<BeginPacket> = {
+  name: 'BEGIN',
+  fields: { requestId: u32, subscriptionId: u32, messages: settled, isStored: bool },
 }
 
 /** Fields of SETTLE, in their order on the wire. */
@@ -304,6 +371,7 @@ export const SETTLE: PacketTable<SettlePacket> = {
     messages: settled,
     delayMs: nullable(integer(0, GROUP_DELAY_MS_MAX)),
     reason: nullable(message(GROUP_REASON_LENGTH_MAX)),
+    details: addedLater(details),
   },
 }
 

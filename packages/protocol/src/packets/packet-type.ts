@@ -33,6 +33,7 @@ export const PacketType = {
   LISTRESP: 33,
   RETRYREQ: 34,
   RETRYRESP: 35,
+  BEGIN: 36,
   SCHEDULE: 40,
   SCHEDREQ: 41,
   SCHEDRESP: 42,

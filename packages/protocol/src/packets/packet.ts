@@ -34,6 +34,8 @@ import {
 } from './deliver.js'
 import type { Field } from './field.js'
 import {
+  BEGIN,
+  type BeginPacket,
   HANDOUT,
   type HandoutPacket,
   JOIN,
@@ -108,6 +110,7 @@ export type Packet =
   | JoinPacket
   | JoinedPacket
   | HandoutPacket
+  | BeginPacket
   | SettlePacket
   | SettledPacket
   | WindowPacket
@@ -157,6 +160,7 @@ export const PACKET_TABLES: { readonly [P in Packet as P['type']]: PacketTable<P
   [PacketType.LISTRESP]: LISTRESP,
   [PacketType.RETRYREQ]: RETRYREQ,
   [PacketType.RETRYRESP]: RETRYRESP,
+  [PacketType.BEGIN]: BEGIN,
   [PacketType.SCHEDULE]: SCHEDULE,
   [PacketType.SCHEDREQ]: SCHEDREQ,
   [PacketType.SCHEDRESP]: SCHEDRESP,
@@ -201,12 +205,13 @@ export function encodeFrame(packet: Packet): Uint8Array {
 
 /**
  * Encodes the frame of a packet whose last field is bytes (PUBLISH, DELIVER, HANDOUT), without these bytes. The caller
- * must send them directly after the result, so that they need not be copied.
+ * must send them directly after the result, so that they need not be copied. A HANDOUT must have no
+ * `afterCrash`, which follows the bytes.
  */
 export function encodeFrameHead(packet: PublishPacket | DeliverPacket | HandoutPacket): Uint8Array {
   const payload = packet.type === PacketType.PUBLISH ? packet.batch : packet.payload
-  const layout = layouts[packet.type]!
-  const start = encodeMsgpack(toArray(packet, layout.names.length - 1))
+  const { names } = layouts[packet.type]!
+  const start = encodeMsgpack(toArray(packet, names.indexOf(packet.type === PacketType.PUBLISH ? 'batch' : 'payload')))
   const head = new Uint8Array(FRAME_LENGTH_BYTES + start.byteLength + BIN32_BYTES)
   writeU32(head, 0, start.byteLength + BIN32_BYTES + payload.byteLength)
   head.set(start, FRAME_LENGTH_BYTES)

@@ -15,7 +15,9 @@ export class FrameWriter {
   #small: Uint8Array[] = []
 
   add(packet: Packet): void {
-    if (packet.type !== PacketType.DELIVER && packet.type !== PacketType.HANDOUT) {
+    const endsInPayload =
+      packet.type === PacketType.DELIVER || (packet.type === PacketType.HANDOUT && packet.afterCrash == null)
+    if (!endsInPayload) {
       this.#small.push(encodeFrame(packet))
       return
     }

@@ -26,6 +26,13 @@ test('small frames are sent as one chunk, and large payloads without a copy, all
   expect(writer.take()).toEqual([])
 })
 
+test.each([null, 'begun'] as const)('a handout is read as it was written (afterCrash: %s)', (afterCrash) => {
+  const writer = new FrameWriter()
+  const packet = { ...delivery(10_000), type: PacketType.HANDOUT, handout: 1, attempt: 2, afterCrash } as Packet
+  writer.add(packet)
+  expect(decodePacket(concatBytes(writer.take()).subarray(4))).toEqual(packet)
+})
+
 test('subscribers share the bytes of a delivery, but only if their frames are the same', () => {
   const written = (packet: Packet) => {
     const writer = new FrameWriter()

@@ -81,7 +81,7 @@ export class Connection {
   /** Sends a packet. Packets of one turn of the event loop are written together. Does nothing after the end. */
   send(packet: Packet): void {
     if (this.#isEnded || this.#socket.destroyed) return
-    if (this.#output.bytes === 0) queueMicrotask(() => this.#write())
+    if (this.#output.bytes === 0) queueMicrotask(() => this.write())
     if (packet.type === PacketType.PUBLISH) {
       this.#output.add(encodeFrameHead(packet))
       this.#output.add(packet.batch)
@@ -94,7 +94,7 @@ export class Connection {
     if (this.#isEnded) return
     this.#isEnded = true
     this.#error ??= error
-    this.#write()
+    this.write()
     this.#socket.end(() => this.#socket.destroy())
     const deadline = setTimeout(() => this.#socket.destroy(), END_MS_MAX)
     this.#socket.once('close', () => clearTimeout(deadline))
@@ -111,7 +111,8 @@ export class Connection {
     else this.#socket.resetAndDestroy()
   }
 
-  #write(): void {
+  /** Writes the packets that were sent in this turn of the event loop to the socket now. */
+  write(): void {
     const writes = this.#output.take()
     if (writes.length === 0 || this.#socket.destroyed) return
     this.#socket.cork()
@@ -135,7 +136,7 @@ export class Connection {
       return
     }
     this.#handler.handlePause()
-    this.#write()
+    this.write()
   }
 
   /** The error for an address where another program answers: the first bytes are no packet. */

@@ -131,6 +131,11 @@ export class Link {
     this.#connection?.send(packet)
   }
 
+  /** See {@link Connection.write}. */
+  write(): void {
+    this.#connection?.write()
+  }
+
   /** Closes the connection after everything that was sent, and reconnects: to `leader`, if one is named. */
   disconnect(error: GomqError, leader?: string): void {
     this.#servers.handleLeader(leader)

@@ -6,12 +6,14 @@ import { checkOptions, optionRules, refuse, unchecked } from '../option-rules.js
 import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
 import { silent } from '../subscribing/silent.js'
+import { detailsOf, messageOf, reasonOf } from '../thrown-value.js'
+import { WatchedCall } from './watched-call.js'
 
 /** Options of `message.nack`. */
 export interface NackOptions {
   /**
-   * Milliseconds until the next attempt, an integer from 0 up to 366 days. By default the group's `retry` setting
-   * decides.
+   * Milliseconds until the next attempt, from 0 up to 366 days; fractions are rounded up. By default the group's
+   * `retry` setting decides.
    */
   readonly delayMs?: number
   /** Why the attempt failed. Shown by `gomqctl groups`, and kept in the dead letter if this was the last attempt. */
@@ -56,8 +58,10 @@ export class GroupMessage<T = unknown> extends Message<T> {
   readonly #groupOwner: GroupMessageOwner<HeldPlace>
   #settled: Promise<void> | undefined
   #outcome: SettleOutcome | undefined
-  #failure: Error | undefined
+  #failure: unknown
   #abort: AbortController | undefined
+  /** The last call that was meant to settle the message, and may have failed to. */
+  #call: WatchedCall<unknown> | undefined
 
   /** @internal */
   constructor(
@@ -73,8 +77,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /**
-   * How often the group has handed the message out, this time included: 1 the first time. After a crash of the broker
-   * it may be lower than the real number.
+   * The number of this attempt: 1 the first time. An attempt counts once a consumer has started on the message, also
+   * if that consumer's process then died.
    */
   get attempt(): number {
     return this.#held.handout.attempt
@@ -96,8 +100,28 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /** The reason that the program gave to {@link nack} or {@link fail}. @internal */
-  get failure(): Error | undefined {
+  get failure(): unknown {
     return this.#failure
+  }
+
+  /**
+   * A refused `nack` or `postpone`, or a commit, whose outcome the program does not know. The message is not done
+   * before it has resolved.
+   *
+   * @internal
+   */
+  get unheededCall(): Promise<unknown> | undefined {
+    return this.#call === undefined || this.#call.isHeeded || this.#outcome !== undefined ? undefined : this.#call
+  }
+
+  /** @internal */
+  get canPostpone(): boolean {
+    return this.#groupOwner.canPostpone(this.#held)
+  }
+
+  /** @internal */
+  get held(): HeldPlace {
+    return this.#held
   }
 
   /** Why the message went to another consumer, though the program had not settled it. @internal */
@@ -132,15 +156,16 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /**
    * Tells the group that the attempt failed. The group hands the message out again after a delay, or makes it a dead
-   * letter after `maxAttempts`.
+   * letter after `maxAttempts`. You need not await it. If it is refused and not awaited, a worker fails the attempt.
    *
    * @throws GomqError MESSAGE_REASSIGNED  see {@link ack}
-   * @throws GomqError INVALID_ARGUMENT    `delayMs` is not an integer from 0 up to 366 days
+   * @throws GomqError INVALID_ARGUMENT    `delayMs` is not a number from 0 up to 366 days
    */
-  async nack(options: NackOptions = {}): Promise<void> {
-    const { delayMs, reason } = checkOptions(options, NACK_RULES)
-    if (delayMs !== undefined && delayMs !== null) validateRetryDelay(delayMs)
-    return this.#settle('retry', { delayMs: delayMs ?? null, reason: reasonText(reason) }, reason)
+  nack(options: NackOptions = {}): Promise<void> {
+    return this.#unlessRefused(() => {
+      const { delayMs, reason } = checkOptions(options, NACK_RULES)
+      return this.#fail('retry', delayMs === undefined || delayMs === null ? null : wholeDelay(delayMs), reason)
+    })
   }
 
   /**
@@ -148,8 +173,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
    *
    * @throws GomqError MESSAGE_REASSIGNED  see {@link ack}
    */
-  async fail(reason?: string | Error): Promise<void> {
-    return this.#settle('dead', { delayMs: null, reason: reasonText(reason) }, reason)
+  fail(reason?: string | Error): Promise<void> {
+    return this.#fail('dead', null, reason)
   }
 
   /**
@@ -163,20 +188,22 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /**
    * Postpones the message: after `ms` milliseconds the group hands it out again, to any consumer. The attempt does not
-   * count.
+   * count. Fractions are rounded up. You need not await it; see {@link nack}.
    *
    * @throws GomqError MESSAGE_REASSIGNED   see {@link ack}
-   * @throws GomqError INVALID_ARGUMENT     `ms` is not an integer from 0 up to 366 days
+   * @throws GomqError INVALID_ARGUMENT     `ms` is not a number from 0 up to 366 days
    * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.3.0; the message is not settled
    */
-  async postpone(ms: number): Promise<void> {
-    validateRetryDelay(ms)
-    if (!this.#groupOwner.canPostpone(this.#held))
-      throw new GomqError(
-        'UNSUPPORTED_FEATURE',
-        'the broker cannot postpone messages; update it to @gomq/broker 0.3.0, or use nack({ delayMs }), which counts the attempt',
-      )
-    return this.#settle('returned', { delayMs: ms, reason: null })
+  postpone(ms: number): Promise<void> {
+    return this.#unlessRefused(() => {
+      const delayMs = wholeDelay(ms)
+      if (!this.canPostpone)
+        throw new GomqError(
+          'UNSUPPORTED_FEATURE',
+          'the broker cannot postpone messages; update it to @gomq/broker 0.3.0, or use nack({ delayMs }), which counts the attempt',
+        )
+      return this.#settle('returned', { delayMs, reason: null })
+    })
   }
 
   /**
@@ -188,7 +215,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    */
   extend(ms?: number): Promise<void> {
     const refusal = this.lostBy ?? (this.isSettled ? reassigned('it was already settled') : undefined)
-    return refusal === undefined ? this.#extend(ms) : silent(Promise.reject(refusal))
+    return refusal === undefined ? silent(this.#extend(ms)) : silent(Promise.reject(refusal))
   }
 
   /** Keeps the message until the program settles it. @internal */
@@ -207,9 +234,15 @@ export class GroupMessage<T = unknown> extends Message<T> {
    *
    * @internal
    */
-  giveUp(outcome: SettleOutcome, reason: string): void {
-    void silent(this.#settle(outcome, { delayMs: null, reason }))
+  giveUp(outcome: SettleOutcome, thrown: unknown): void {
+    const reason = reasonOf(thrown)
+    void silent(this.#settle(outcome, { delayMs: null, reason, details: detailsOf(thrown) }))
     this.#settled = silent(Promise.reject(reassigned(reason)))
+  }
+
+  /** Called when a transaction that acknowledges the message is committed. @internal */
+  handleCommit(commit: WatchedCall<unknown>): void {
+    this.#call = commit
   }
 
   /** @internal */
@@ -220,6 +253,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
   /** @internal */
   override acknowledge(): void {
     if (this.#outcome !== undefined) return
+    const call = this.unheededCall
+    if (call !== undefined) return void call.catch((error) => this.giveUp('retry', error))
     this.#outcome = 'done'
     this.#groupOwner.acknowledge(this.#held)
   }
@@ -229,20 +264,37 @@ export class GroupMessage<T = unknown> extends Message<T> {
     this.#groupOwner.extend(this.#held, ms)
   }
 
+  /** Makes a call whose arguments may be refused. */
+  #unlessRefused(call: () => Promise<void>): Promise<void> {
+    try {
+      return call()
+    } catch (error) {
+      const refusal = WatchedCall.of<void>(Promise.reject(error))
+      this.#call = refusal
+      return refusal
+    }
+  }
+
+  #fail(outcome: 'retry' | 'dead', delayMs: number | null, reason: unknown): Promise<void> {
+    if (reason === undefined || reason === null) return this.#settle(outcome, { delayMs, reason: null })
+    return this.#settle(outcome, { delayMs, reason: messageOf(reason), details: detailsOf(reason) }, reason)
+  }
+
   #settle(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown): Promise<void> {
     if (this.#settled === undefined) {
       // `acknowledge` has already settled the message, and keeps no promise for the broker's answer.
       if (this.#outcome !== undefined) return Promise.resolve()
       this.#outcome = outcome
-      if (reason !== undefined && reason !== null)
-        this.#failure = reason instanceof Error ? reason : new Error(String(reason))
+      this.#failure = reason
       this.#settled = this.#groupOwner.settle(this.#held, outcome, details)
     }
     return this.#settled
   }
 }
 
-function reasonText(reason: unknown): string | null {
-  if (reason === undefined || reason === null) return null
-  return reason instanceof Error ? reason.message : String(reason)
+/** @throws GomqError INVALID_ARGUMENT  the delay is not a number of ms from 0 up to 366 days */
+function wholeDelay(ms: number): number {
+  const whole = typeof ms === 'number' && ms > 0 ? Math.ceil(ms) : ms
+  validateRetryDelay(whole)
+  return whole
 }

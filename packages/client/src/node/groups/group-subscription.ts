@@ -4,13 +4,14 @@ import {
   type Membership,
   type MembershipListener,
   reassigned,
+  type StartAnswer,
 } from '../../session/groups/membership.js'
 import type { SettleAnswer, Settlement } from '../../session/groups/settlements.js'
 import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { HookedDeliveries } from '../hooks.js'
 import type { PublishOptions } from '../options.js'
 import type { MessageOwner } from '../subscribing/message.js'
-import { MessageBatches } from '../subscribing/message-batches.js'
+import { BATCH_MESSAGES_MAX, MessageBatches } from '../subscribing/message-batches.js'
 import { MessageIterator, type MessageSource } from '../subscribing/message-iterator.js'
 import { ReaderQueue } from '../subscribing/reader-queue.js'
 import { silent } from '../subscribing/silent.js'
@@ -21,6 +22,10 @@ export interface GroupSubscriptionOwner {
   nowMs(): number
   /** Sends acknowledgements and credit soon. */
   flushSoon(): void
+  /** Sends what is due when all runnable handlers have run. */
+  flushAfterTurn(): void
+  /** Writes what is due to the socket before it returns. */
+  flushNow(): void
   /** Whether acknowledgements are sent in the next microtasks. */
   isFlushDue(): boolean
   leave(membership: Membership): Promise<void>
@@ -55,6 +60,9 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   readonly #groupOwner: GroupMessageOwner
   readonly #readers = new ReaderQueue<GroupMessage<T>>()
   readonly #onEnd: (() => void)[] = []
+  /** Messages for the loops that wait until the broker allows their start, the oldest first. */
+  readonly #starting: GroupMessage<T>[] = []
+  #hasBatchLoop = false
   #membership!: Membership
   #asked: Settlement | undefined
   #answer: Promise<SettleAnswer> | undefined
@@ -104,7 +112,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       takeMore: (messages, countMax) => {
         const nowMs = owner.nowMs()
         while (this.#readers.count === 0 && messages.length < countMax) {
-          const message = this.#advance(nowMs)
+          const message = this.#advance(0, nowMs)
           if (message === undefined) return
           messages.push(message)
         }
@@ -115,6 +123,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       },
       withdraw: (reader) => {
         this.#readers.withdraw(reader)
+        for (const { held } of this.#starting.splice(this.#readers.count)) this.#membership.putBack(held as HeldMessage)
         this.#tellReaders()
       },
     }
@@ -157,6 +166,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
    * Starts a loop that yields arrays of the messages that have arrived, 1 to 1,024 each. See `Subscription.batches`.
    */
   batches(): AsyncIterableIterator<readonly GroupMessage<T>[]> {
+    this.#hasBatchLoop = true
     const loop = new MessageBatches(this.#source)
     return this.#hooks?.around(loop) ?? loop
   }
@@ -185,6 +195,25 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
    */
   takeNext(): GroupMessage<T> | undefined {
     return this.#source.take()?.value
+  }
+
+  /**
+   * Must be called directly before the program starts on a message. The loops do that themselves; a worker does it when
+   * it is ready to call its handler.
+   *
+   * @param isJustTaken  whether nothing was awaited since the message was taken. Saves a reading of the clock
+   * @internal
+   */
+  begin({ held }: GroupMessage<T>, isJustTaken: boolean): StartAnswer {
+    const answer = this.#membership.begin(held as HeldMessage, isJustTaken ? undefined : this.#owner.nowMs())
+    if (answer === 'after a flush') this.#owner.flushNow()
+    else this.#owner.flushAfterTurn()
+    return answer
+  }
+
+  /** Resolves when {@link begin} is to be called again, after it has answered `later`. @internal */
+  answerFor({ held }: GroupMessage<T>): Promise<void> {
+    return new Promise((resolve) => ((held as HeldMessage).onAnswer = resolve))
   }
 
   /** Whether acknowledgements are sent in the next microtasks. @internal */
@@ -224,29 +253,53 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   }
 
   #tellReaders(): void {
-    this.#membership.handleReaders(this.#readers.count)
+    this.#membership.handleReaders(Math.max(0, this.#readers.count - this.#starting.length))
     this.#owner.flushSoon()
   }
 
   #handleReadable(): void {
     if (this.#membership === undefined) return
-    const before = this.#readers.count
+    const before = this.#readers.count - this.#starting.length
     this.#readers.serve(() => this.#take())
-    if (this.#readers.count !== before) this.#tellReaders()
+    if (this.#readers.count - this.#starting.length !== before) this.#tellReaders()
     if (this.#membership.isOver) for (const listener of this.#onEnd.splice(0)) listener()
   }
 
   #take(): IteratorResult<GroupMessage<T>, undefined> | undefined {
-    const message = this.#advance()
+    const message = this.#advance(this.#hasBatchLoop ? BATCH_MESSAGES_MAX : Math.max(1, this.#readers.count))
     if (message !== undefined) return { done: false, value: message }
     const { end, isOver } = this.#membership
     if (end) throw end
     return isOver ? { done: true, value: undefined } : undefined
   }
 
-  #advance(nowMs: number = this.#owner.nowMs()): GroupMessage<T> | undefined {
+  /**
+   * The next message for the program; undefined if none has arrived, or its start is not allowed yet.
+   * @param startingMax  how many messages may wait for the broker's permission, because the program wants them now
+   */
+  #advance(startingMax: number, nowMs: number = this.#owner.nowMs()): GroupMessage<T> | undefined {
     const membership = this.#membership
-    const held: HeldMessage | undefined = membership.advance(nowMs)
+    if (membership.request.consumer === 'worker') return this.#takeMessage(nowMs)
+    const starting = this.#starting
+    while (starting.length > 0) {
+      const answer = this.begin(starting[0]!, false)
+      if (answer === 'later') break
+      const message = starting.shift()
+      if (answer !== 'never') return message
+    }
+    for (;;) {
+      if (starting.length >= startingMax && (starting.length > 0 || membership.mustAskForNext(nowMs))) return undefined
+      const message = this.#takeMessage(nowMs)
+      if (message === undefined || this.begin(message, true) !== 'later') return message
+      const held = message.held as HeldMessage
+      held.onAnswer = this.listener.handleReadable
+      starting.push(message)
+    }
+  }
+
+  #takeMessage(nowMs: number): GroupMessage<T> | undefined {
+    const membership = this.#membership
+    const held = membership.take(nowMs)
     return held && new GroupMessage(membership.records, membership.index, this.#messageOwner, this.#groupOwner, held)
   }
 }

@@ -9,7 +9,7 @@ export interface WorkerEvents<T = unknown> {
   /**
    * The attempt failed, because the handler threw, took longer than `timeoutMs`, or called `message.nack()`. The
    * message is tried again after a while, unless the handler had acknowledged it. `error` is what the handler threw, or
-   * the reason that it gave.
+   * the reason that it gave. A value that is no `Error` comes as an error with its message and fields, and as `cause`.
    */
   failed: (info: { readonly message: GroupMessage<T>; readonly error: Error }) => void
   /** The message became a dead letter: this was the last attempt, or the handler called `message.fail()`. */

@@ -6,6 +6,7 @@ import { callback, checkOptions, duration, integer, optionRules, type RulesOf, r
 import { type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { UnusableHandler } from '../threads/handler-thread.js'
 import { HandlerThreads } from '../threads/handler-threads.js'
+import { asError } from '../thrown-value.js'
 import { after, atMost, nextTurn } from '../timer.js'
 import type { GroupMessage } from './group-message.js'
 import { GROUP_RULES, type GroupOptions } from './group-options.js'
@@ -77,6 +78,8 @@ export class Worker<T = unknown> {
    */
   readonly #running: (GroupMessage<T> | undefined)[] = []
   #runningCount = 0
+  /** Set when the worker has joined. */
+  #subscription: GroupSubscription<T> | undefined
   /** Settles when the worker no longer waits for its handlers. */
   readonly #left: Promise<void>
   #leave!: () => void
@@ -147,7 +150,8 @@ export class Worker<T = unknown> {
   /**
    * Stops taking messages, gives back those that no handler has started, and waits for the running handlers. After
    * `timeoutMs` it stops waiting: `message.signal` aborts, and the messages go to other workers without counting the
-   * attempt. Waits without a limit by default. If it is called several times, the earliest deadline applies.
+   * attempt; with `maxAttempts: 1` they become dead letters. Waits without a limit by default. If it is called several
+   * times, the earliest deadline applies.
    *
    * @throws GomqError  the error that had already ended the worker
    */
@@ -182,8 +186,9 @@ export class Worker<T = unknown> {
     const stopTimer = after(ms, () => {
       this.#isCancelled = true
       for (const message of this.#running) {
-        message?.cancel(new GomqError('ABORTED', reason))
-        message?.giveUp('returned', reason)
+        if (message === undefined) continue
+        message.cancel(new GomqError('ABORTED', reason))
+        this.#abandon(message, reason)
       }
       this.#leave()
     })
@@ -195,7 +200,8 @@ export class Worker<T = unknown> {
     await this.#threads?.start()
     while (!this.#isClosing)
       try {
-        return await subscribe()
+        this.#subscription = await subscribe()
+        return this.#subscription
       } catch (error) {
         const { code } = GomqError.from(error)
         // The program has closed the client.
@@ -229,36 +235,43 @@ export class Worker<T = unknown> {
   /** @param loop  number of this loop, from 0 */
   async #work(subscription: GroupSubscription<T>, loop: number): Promise<void> {
     for (;;) {
-      const message = subscription.takeNext() ?? (await this.#waitForNext(subscription))
+      const waiting = subscription.takeNext()
+      const message = waiting ?? (await this.#waitForNext(subscription))
       if (message === undefined) return
       this.#stopTimer?.()
-      this.#running[loop] = message
       this.#runningCount++
-      // Keeps the message while the handler runs. A process that stops responding still loses it.
-      message.keep()
-      if (this.#listeners.has('lost')) this.#watch(message)
-      if (this.#turn !== undefined) {
+      const isReady = this.#turn === undefined && this.#threads === undefined
+      let answer = isReady ? subscription.begin(message, message === waiting) : undefined
+      const giveThreadBack = this.#threads && (await this.#waitForThread(this.#threads, message))
+      while (answer === undefined || answer === 'later') {
+        if (answer === 'later') await subscription.answerFor(message)
         // Checks again after each wait: another loop's handler may have blocked the event loop and set `#turn` anew. So
         // the handler must start directly after the last check.
         while (this.#turn !== undefined) await this.#turn
         if (this.#isClosing && !message.isSettled) message.giveUp('returned', 'its worker ends')
-        if (message.isSettled) {
-          this.#handleEnded(loop)
-          continue
+        answer = subscription.begin(message, false)
+      }
+      giveThreadBack?.()
+      if (answer !== 'never') {
+        this.#running[loop] = message
+        // Keeps the message while the handler runs. A process that stops responding still loses it.
+        message.keep()
+        if (this.#listeners.has('lost')) this.#watch(message)
+        const { maxAttempts } = subscription.settings!
+        try {
+          const result = await (this.#hooks === undefined
+            ? this.#handle(message)
+            : this.#hooks.handle([message], async () => this.#handle(message)))
+          if (message.unheededCall !== undefined) await message.unheededCall
+          // The next message need not wait for the broker's answer.
+          this.#handleSuccess(message, result, maxAttempts)
+        } catch (error) {
+          this.#handleFailure(message, error, maxAttempts)
+          if (this.#isUnusable(error)) throw error
         }
+        this.#running[loop] = undefined
       }
-      const { maxAttempts } = subscription.settings!
-      try {
-        const result = await (this.#hooks === undefined
-          ? this.#handle(message)
-          : this.#hooks.handle([message], async () => this.#handle(message)))
-        // The next message need not wait for the broker's answer.
-        this.#handleSuccess(message, result, maxAttempts)
-      } catch (error) {
-        this.#handleFailure(message, error, maxAttempts)
-        if (error instanceof UnusableHandler) throw error
-      }
-      this.#handleEnded(loop)
+      this.#runningCount--
       if (subscription.isFlushDue) {
         // Sends the acknowledgement before the next handler, which may end the process. The first microtask builds the
         // packet, and the second one writes it.
@@ -276,9 +289,31 @@ export class Worker<T = unknown> {
     return value
   }
 
-  #handleEnded(loop: number): void {
-    this.#running[loop] = undefined
-    this.#runningCount--
+  /**
+   * Waits until a thread has loaded the handler's file. That time is no part of the attempt.
+   *
+   * @returns a function that frees the thread, to be called directly before the handler
+   * @throws UnusableHandler
+   */
+  async #waitForThread(threads: HandlerThreads, message: GroupMessage<T>): Promise<() => void> {
+    try {
+      return await threads.reserve()
+    } catch (error) {
+      message.giveUp('returned', 'its worker ends')
+      this.#runningCount--
+      throw error
+    }
+  }
+
+  #isUnusable(error: unknown): boolean {
+    return this.#threads !== undefined && error instanceof UnusableHandler
+  }
+
+  /** Gives up a message whose handler was told to stop. The attempt counts only if the message must not run twice. */
+  #abandon(message: GroupMessage<T>, reason: string): void {
+    if (message.isSettled || this.#subscription!.settings!.maxAttempts > 1) return message.giveUp('returned', reason)
+    message.giveUp('retry', reason)
+    this.#tell(message, 1, { error: new GomqError('ABORTED', reason) })
   }
 
   #handle(message: GroupMessage<T>): unknown {
@@ -338,11 +373,15 @@ export class Worker<T = unknown> {
   #handleFailure(message: GroupMessage<T>, error: unknown, maxAttempts: number): void {
     if (message.lostBy !== undefined) return
     // If the handler was told to stop, or could not start, the message has not failed.
-    if (this.#isCancelled || error instanceof UnusableHandler) {
-      if (!message.isSettled) message.giveUp('returned', 'its worker ends')
-      return
+    if (this.#isCancelled || this.#isUnusable(error)) {
+      if (message.isSettled) return
+      return this.#isCancelled
+        ? this.#abandon(message, 'its worker ends')
+        : message.giveUp('returned', 'its worker ends')
     }
-    if (!message.isSettled) message.giveUp('retry', reasonOf(error))
+    if (!message.isSettled) message.giveUp('retry', error)
+    // A transaction has the message. If that fails too, the message is with this worker again.
+    else message.unheededCall?.catch(() => message.giveUp('retry', error))
     this.#tell(message, maxAttempts, { error })
   }
 
@@ -353,7 +392,7 @@ export class Worker<T = unknown> {
   #tell(message: GroupMessage<T>, maxAttempts: number, thrown?: { readonly error: unknown }): void {
     const { outcome, attempt } = message
     const error = thrown === undefined ? (message.failure ?? 'the handler gave no reason') : thrown.error
-    const info = { message, error: error instanceof Error ? error : new Error(String(error), { cause: error }) }
+    const info = { message, error: asError(error) }
     if (outcome === 'dead' || (outcome === 'retry' && attempt >= maxAttempts)) this.#listeners.tell('dead', info)
     else if (outcome === 'retry' || thrown !== undefined) this.#listeners.tell('failed', info)
   }
@@ -364,8 +403,4 @@ export class Worker<T = unknown> {
     }
     message.signal.addEventListener('abort', tell, { once: true })
   }
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? `${error.name}: ${error.message}` : String(error)
 }

@@ -10,9 +10,11 @@ import {
 } from '@gomq/protocol'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
+import { GroupMessage } from '../groups/group-message.js'
+import { WatchedCall } from '../groups/watched-call.js'
 import type { PublishOptions } from '../options.js'
 import type { Message } from '../subscribing/message.js'
-import type { TypedMessage } from '../typed/typed-message.js'
+import { TypedMessage } from '../typed/typed-message.js'
 
 /** What `transaction.commit()` resolves with. */
 export interface TransactionAck {
@@ -46,6 +48,7 @@ export class Transaction {
   #builder: BatchBuilder | undefined
   #baseTimestampMs = 0
   readonly #done: TransactedMessage[] = []
+  readonly #ofGroups: GroupMessage[] = []
   #isCommitted = false
 
   /** @internal */
@@ -80,12 +83,14 @@ export class Transaction {
   ack(message: Message | TypedMessage<unknown>): this {
     this.#checkOpen()
     this.#done.push(this.#owner.transactedOf(message))
+    const source = message instanceof TypedMessage ? message.source : message
+    if (source instanceof GroupMessage) this.#ofGroups.push(source)
     return this
   }
 
   /**
    * Sends everything and resolves when it is stored. If `commit` fails, the acknowledged messages stay with this
-   * consumer, or are delivered again.
+   * consumer, or are delivered again. If a handler does not await it, its worker does, and a failure fails the attempt.
    *
    * @throws GomqError MESSAGE_REASSIGNED  another consumer has one of the messages now; nothing was stored
    * @throws GomqError CONNECTION_LOST     the client did not reconnect in time; nothing was stored
@@ -94,7 +99,14 @@ export class Transaction {
    * @throws GomqError INVALID_ARGUMENT  the transaction is empty, or was committed before
    * @throws GomqError  another reason why the broker refused it; nothing was stored
    */
-  async commit(): Promise<TransactionAck> {
+  commit(): Promise<TransactionAck> {
+    if (this.#ofGroups.length === 0 || this.#isCommitted) return this.#commit()
+    const commit = WatchedCall.of(this.#commit())
+    for (const message of this.#ofGroups) message.handleCommit(commit)
+    return commit
+  }
+
+  async #commit(): Promise<TransactionAck> {
     this.#checkOpen()
     this.#finishBatch()
     if (this.#batches.length + this.#done.length === 0)

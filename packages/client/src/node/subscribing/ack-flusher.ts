@@ -27,7 +27,7 @@ export class AckFlusher {
       this.#flushedMs = nowMs
       // The microtask runs before the next handler, which may block the event loop.
       this.#flushSoon()
-    } else this.#flushAfterTurn()
+    } else this.flushAfterTurn()
   }
 
   /**
@@ -35,12 +35,13 @@ export class AckFlusher {
    * clock, which would take a tenth of the time spent on a message.
    */
   flushLater(): void {
-    if (++this.#count < ACKS_TOGETHER_MAX) return this.#flushAfterTurn()
+    if (++this.#count < ACKS_TOGETHER_MAX) return this.flushAfterTurn()
     this.#count = 0
     this.#flushSoon()
   }
 
-  #flushAfterTurn(): void {
+  /** Called when there is something to send only if it is still true after the runnable handlers have run. */
+  flushAfterTurn(): void {
     if (this.#isWaiting) return
     this.#isWaiting = true
     // Runs after all pending microtasks.

@@ -6,6 +6,7 @@ import { THREAD_PROGRAM } from '#thread-program'
 import { reassigned } from '../../session/groups/membership.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import type { ReplyOptions } from '../subscribing/message.js'
+import { asError, reasonOf } from '../thrown-value.js'
 import { after } from '../timer.js'
 import {
   errorFrom,
@@ -38,7 +39,7 @@ export class UnusableHandler extends GomqError {
       code === 'ERR_UNKNOWN_FILE_EXTENSION' && /\.[cm]?ts$/.test(path)
         ? '; this Node.js reads no TypeScript: compile the file, or use Node.js 22.18 or newer'
         : ''
-    super('INVALID_ARGUMENT', `the handler's file ${path} cannot be loaded: ${String(cause)}${advice}`, { cause })
+    super('INVALID_ARGUMENT', `the handler's file ${path} cannot be loaded: ${reasonOf(cause)}${advice}`, { cause })
   }
 }
 
@@ -105,7 +106,9 @@ export class HandlerThread {
     try {
       return await new Promise((resolve, reject) => {
         this.#work = { id, message, resolve, reject }
-        this.#send({ kind: 'work', id, attempt: message.attempt, batch }, [batch.buffer as ArrayBuffer])
+        this.#send({ kind: 'work', id, attempt: message.attempt, canPostpone: message.canPostpone, batch }, [
+          batch.buffer as ArrayBuffer,
+        ])
       })
     } finally {
       this.#work = undefined
@@ -155,7 +158,10 @@ export class HandlerThread {
     this.#becomeReady.reject(new UnusableHandler(this.#path, error))
     if (this.#work !== undefined) this.#work.reject(error)
     else if (this.#isIdle)
-      process.emitWarning(`the thread of ${this.#path} ended between two messages: ${error.stack}`, 'GomqWarning')
+      process.emitWarning(
+        `the thread of ${this.#path} ended between two messages: ${asError(error).stack}`,
+        'GomqWarning',
+      )
   }
 }
 
@@ -168,6 +174,11 @@ function startThread(options: WorkerOptions): Worker {
 
 /** Calls a method of the message for the thread. */
 function callMethod(message: GroupMessage, method: MessageMethod, argument: unknown): Promise<unknown> {
+  if (method === 'nack' || method === 'fail') {
+    const { delayMs, error } = argument as { delayMs: number; error: PlainError | undefined }
+    const reason = (error && errorFrom(error)) as Error
+    return method === 'nack' ? message.nack({ delayMs, reason }) : message.fail(reason)
+  }
   if (method !== 'reply') return (message[method] as (argument: unknown) => Promise<void>)(argument)
   const { value, options } = argument as { value: unknown; options: ReplyOptions }
   return message.reply(value, options)

@@ -15,9 +15,20 @@ export class HandlerThreads {
 
   /** Starts the first thread. @throws GomqError INVALID_ARGUMENT  the file cannot be loaded */
   async start(): Promise<void> {
-    const thread = this.#add()
+    const free = await this.reserve()
+    free()
+  }
+
+  /**
+   * Takes a thread that has loaded the file, and starts one if necessary.
+   *
+   * @returns a function that frees the thread for the next call of {@link run}
+   * @throws GomqError INVALID_ARGUMENT  the file cannot be loaded
+   */
+  async reserve(): Promise<() => void> {
+    const thread = this.#takeIdle() ?? this.#add()
     await thread.ready
-    this.#idle.push(thread)
+    return () => void this.#idle.push(thread)
   }
 
   /** Runs the handler for a message, see {@link HandlerThread.run}. */

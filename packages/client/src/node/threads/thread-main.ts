@@ -38,7 +38,7 @@ function call<Result = void>(id: number, method: MessageMethod, argument?: unkno
   })
 }
 
-function workOn({ id, attempt, batch }: Extract<ToThread, { kind: 'work' }>): Work {
+function workOn({ id, attempt, canPostpone, batch }: Extract<ToThread, { kind: 'work' }>): Work {
   const held: HeldPlace = { handout: { attempt }, isSettled: false, lostBy: undefined, onLost: undefined }
   const owner: MessageOwner = {
     qos: 1,
@@ -54,23 +54,23 @@ function workOn({ id, attempt, batch }: Extract<ToThread, { kind: 'work' }>): Wo
     acknowledge: (place) => void groupOwner.settle(place, 'done'),
     settle: (place, outcome, details) => {
       place.isSettled = true
-      const { delayMs, reason } = details ?? {}
+      const { delayMs } = details ?? {}
+      const error = message.failure === undefined ? undefined : plainError(message.failure)
       if (outcome === 'done') return silent(call(id, 'ack'))
-      if (outcome === 'retry') return silent(call(id, 'nack', { delayMs, reason }))
-      if (outcome === 'dead') return silent(call(id, 'fail', reason))
+      if (outcome === 'retry') return silent(call(id, 'nack', { delayMs, error }))
+      if (outcome === 'dead') return silent(call(id, 'fail', { error }))
       return silent(delayMs == null ? call(id, 'release') : call(id, 'postpone', delayMs))
     },
     // The worker keeps the message while the handler runs.
     extend: () => undefined,
-    // The message object in the main thread checks this.
-    canPostpone: () => true,
+    canPostpone: () => canPostpone,
     transacted: () => {
-      const message =
-        'a message in a thread belongs to the connection of the program: it cannot be in a transaction here'
-      throw new GomqError('INVALID_ARGUMENT', message)
+      const why = 'a message in a thread belongs to the connection of the program: it cannot be in a transaction here'
+      throw new GomqError('INVALID_ARGUMENT', why)
     },
   }
-  return { id, held, message: new GroupMessage(DeliveredRecords.ofBatch(batch, crc32), 0, owner, groupOwner, held) }
+  const message: GroupMessage = new GroupMessage(DeliveredRecords.ofBatch(batch, crc32), 0, owner, groupOwner, held)
+  return { id, held, message }
 }
 
 /** The default export of the file, even if TypeScript compiled it to CommonJS. */
@@ -86,6 +86,7 @@ async function run(handler: (message: GroupMessage) => unknown, work: Work): Pro
   current = work
   try {
     const result = await handler(message)
+    await message.unheededCall
     try {
       send({ kind: 'returned', id, result })
     } catch {

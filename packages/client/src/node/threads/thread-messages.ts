@@ -1,3 +1,5 @@
+import { causesOf, fieldOf, messageOf } from '../thrown-value.js'
+
 /** What a thread gets when it starts. */
 export interface ThreadData {
   /** URL of the file whose default export is the handler. */
@@ -7,7 +9,13 @@ export interface ThreadData {
 /** Messages to the thread. */
 export type ToThread =
   /** The next message, as a batch of one record. */
-  | { readonly kind: 'work'; readonly id: number; readonly attempt: number; readonly batch: Uint8Array }
+  | {
+      readonly kind: 'work'
+      readonly id: number
+      readonly attempt: number
+      readonly canPostpone: boolean
+      readonly batch: Uint8Array
+    }
   /** Asks the handler to stop. */
   | { readonly kind: 'abort'; readonly id: number; readonly isLost: boolean; readonly reason: PlainError }
   /** The answer to a {@link ThreadCall}. */
@@ -37,22 +45,41 @@ export interface ThreadCall {
 /** An error, or whatever was thrown, in a form that can be sent between threads. */
 export type PlainError =
   | { readonly value: string }
-  | { readonly name: string; readonly message: string; readonly stack: string | undefined; readonly code: unknown }
+  | {
+      readonly name: string | undefined
+      readonly message: string
+      readonly stack: string | undefined
+      readonly code: string | number | undefined
+      /** The chain of causes, the nearest first. */
+      readonly causes: readonly PlainError[]
+    }
 
-/** Converts a thrown value to a form that can be sent to another thread. */
-export function plainError(error: unknown): PlainError {
-  if (!(error instanceof Error)) return { value: String(error) }
-  const { name, message, stack } = error
-  const { code } = error as { code?: unknown }
-  return { name, message, stack, code: typeof code === 'string' || typeof code === 'number' ? code : undefined }
+/** Converts a thrown value to a form that can be sent to another thread. Never throws. */
+export function plainError(error: unknown, causes: readonly unknown[] = causesOf(error)): PlainError {
+  if (Object(error) !== error) return { value: messageOf(error) }
+  const [name, stack, code] = ['name', 'stack', 'code'].map((field) => fieldOf(error, field))
+  return {
+    name: typeof name === 'string' ? name : undefined,
+    message: messageOf(error),
+    stack: typeof stack === 'string' ? stack : undefined,
+    code: typeof code === 'string' || typeof code === 'number' ? code : undefined,
+    causes: causes.map((cause) => plainError(cause, [])),
+  }
 }
 
-/** Rebuilds the error with its name, code and stack. If the thrown value was not an `Error`, returns its text. */
+/**
+ * Rebuilds the error with its name, code, stack and causes. An object without a name becomes a plain object with its
+ * message, and any other value becomes its text.
+ */
 export function errorFrom(plain: PlainError): unknown {
   if ('value' in plain) return plain.value
-  const { name, message, stack, code } = plain
-  const error = new Error(message)
+  const { name, message, stack, code, causes } = plain
+  const [next, ...causesOfNext] = causes
+  const options = next && { cause: errorFrom({ ...next, causes: causesOfNext }) }
+  const coded = code === undefined ? {} : { code }
+  if (name === undefined) return { message, ...coded, ...options }
+  const error = new Error(message, options)
   Object.defineProperty(error, 'name', { value: name, configurable: true, writable: true })
-  if (stack !== undefined) error.stack = stack
-  return code === undefined ? error : Object.assign(error, { code })
+  error.stack = stack ?? ''
+  return Object.assign(error, coded)
 }

@@ -1,5 +1,6 @@
 import {
   ACK_RANGES_MAX,
+  type CrashHint,
   type DeliveredRecords,
   GomqError,
   type GroupSettings,
@@ -13,15 +14,19 @@ import {
   type SettleOutcome,
   type StartPosition,
 } from '@gomq/protocol'
-import { GROUP_AHEAD_MS, GROUP_SIGN_MS, GROUP_WAIT_MS_MAX } from '../limits.js'
+import { GROUP_AHEAD_MS, GROUP_QUEUED_MS_MAX, GROUP_SIGN_MS, GROUP_WAIT_MS_MAX } from '../limits.js'
 import type { TransactedMessage } from '../publishing/transacted-message.js'
 import { DeliveryQueue } from '../subscribing/delivery-queue.js'
 import { HeldMessages } from './held-messages.js'
 import { type NumberedHandout, type SettleDetails, type Settlement, Settlements } from './settlements.js'
+import { type Startable, type StartReport, Starts } from './starts.js'
 import { WorkSpeed } from './work-speed.js'
 
 /** Largest length of a list of claims in JOIN. Each range of messages takes four integers. */
 const CLAIMS_MAX = 4 * ACK_RANGES_MAX
+
+/** Above this many messages a millisecond, no start is reported with a write of its own. */
+const PROMPT_SPEED_MAX = 50
 
 /** What a consumer of a group asks for. */
 export interface MembershipRequest {
@@ -32,6 +37,8 @@ export interface MembershipRequest {
   readonly heldMax: number
   /** How many bytes of messages may be on their way to the client or queued in it. */
   readonly bytesMax: number
+  /** How the program takes messages; in a loop by default. */
+  readonly consumer?: 'loop' | 'worker'
 }
 
 /** Events of a membership. */
@@ -45,7 +52,7 @@ export interface MembershipListener {
 }
 
 /** A message that the program is working on. */
-export interface HeldMessage {
+export interface HeldMessage extends Startable {
   readonly handout: Handout
   readonly offset: Offset
   /** When the group takes the message back. The program may ask for more time. */
@@ -57,11 +64,25 @@ export interface HeldMessage {
   lostBy: GomqError | undefined
   /** Called when `lostBy` is set. */
   onLost: ((error: GomqError) => void) | undefined
+  /** Called when the wait for the broker's permission to start has ended, in whatever way. */
+  onAnswer: (() => void) | undefined
 }
+
+/**
+ * Whether the program may start on a message.
+ *
+ * - `now`: yes.
+ * - `after a flush`: yes, but the report should be written to the socket first.
+ * - `later`: not yet. Ask again when `onAnswer` is called.
+ * - `never`: the message is no longer with this consumer.
+ */
+export type StartAnswer = 'now' | 'after a flush' | 'later' | 'never'
 
 /** Messages that were handed out together. */
 export interface Handout extends NumberedHandout {
   readonly membership: Membership
+  readonly afterCrash: CrashHint | undefined
+  readonly arrivedMs: number
 }
 
 /**
@@ -78,6 +99,7 @@ export class Membership {
   readonly #listener: MembershipListener
   readonly #onDirty: (membership: Membership) => void
   readonly #settlements = new Settlements()
+  readonly #starts = new Starts<HeldMessage>()
   readonly #held = new HeldMessages<HeldMessage>()
   #queue = new DeliveryQueue()
   #handouts = new Map<DeliveredRecords, Handout>()
@@ -86,6 +108,9 @@ export class Membership {
   #settings: GroupSettings | undefined
   /** Whether the broker keeps messages for a member whose connection is lost. */
   #isKept = false
+  #reportsStarts = false
+  /** The latest time that this membership was told. */
+  #nowMs = Number.NEGATIVE_INFINITY
   /** Messages and bytes that the broker may still send. */
   #grantedMessages = 0
   #grantedBytes = 0
@@ -136,6 +161,11 @@ export class Membership {
     return this.#isKept ? this.#settings!.ackTimeoutMs : 0
   }
 
+  /** Whether the broker wants to know of each start. */
+  get reportsStarts(): boolean {
+    return this.#reportsStarts
+  }
+
   /** Whether the broker can hand a message out later without counting the attempt. */
   get canPostpone(): boolean {
     return this.#isKept
@@ -150,7 +180,12 @@ export class Membership {
     return !this.#settlements.isEmpty
   }
 
-  /** The delivery with the message that {@link advance} has moved to. */
+  /** A time that is not after the present. */
+  get knownMs(): number {
+    return this.#nowMs
+  }
+
+  /** The delivery with the message that {@link take} has moved to. */
   get records(): DeliveredRecords {
     return this.#queue.records
   }
@@ -183,6 +218,7 @@ export class Membership {
       ...credit,
       ...member,
       filters,
+      consumer: this.request.consumer ?? 'loop',
     }
   }
 
@@ -191,25 +227,20 @@ export class Membership {
    *
    * @param isNew  whether this is the first such packet on the connection
    */
-  handleJoined({ settings, isKept, lost, passedOver }: JoinedPacket, isNew: boolean): void {
+  handleJoined({ settings, isKept, lost, passedOver, expectsBegin }: JoinedPacket, isNew: boolean): void {
     this.#settings = settings as GroupSettings
     if (passedOver != null) this.#listener.handlePassedOver?.(passedOver)
     if (isNew) {
       this.#isKept = isKept ?? false
+      this.#reportsStarts = expectsBegin ?? false
       // Brokers of earlier releases give all of a member's messages to other consumers when its connection ends.
       if (!this.#isKept) this.#loseAll(reassigned('the connection to the broker was lost'))
     }
     if (lost != null) {
-      const ranges = new OffsetRanges()
-      for (let i = 0; i < lost.length; i += 2) ranges.add(lost[i]!, lost[i + 1]!)
-      const error = reassigned(
-        isNew ? 'the connection to the broker was lost for too long' : 'the group has taken it back',
-      )
-      for (const message of this.#held.toArray())
-        if (ranges.has(message.offset)) {
-          this.#held.settle(message)
-          lose(message, error)
-        }
+      // The messages that wait here arrived before this packet, so they are lost too.
+      this.#giveBack()
+      const why = isNew ? 'the connection to the broker was lost for too long' : 'the group has taken it back'
+      this.#loseAmong(this.#held.toArray(), lost, reassigned(why))
     }
     this.#markDirty()
   }
@@ -221,7 +252,8 @@ export class Membership {
    * @param asked  outcomes that were sent and not answered
    */
   handleClosed(asked: readonly Settlement[]): void {
-    this.#giveBack()
+    this.#starts.doubt()
+    this.#giveBackUnbegun()
     this.#queue = new DeliveryQueue()
     this.#grantedMessages = 0
     this.#grantedBytes = 0
@@ -230,16 +262,46 @@ export class Membership {
   }
 
   /** Queues messages that have arrived. If the client is leaving the group, it gives them back. */
-  handleHandout({ handout, attempt }: HandoutPacket, records: DeliveredRecords, nowMs: number): void {
+  handleHandout({ handout, attempt, afterCrash }: HandoutPacket, records: DeliveredRecords, nowMs: number): void {
     this.#grantedMessages = Math.max(0, this.#grantedMessages - records.count)
     // May fall below 0 after a message larger than the credit. The broker counts in the same way.
     this.#grantedBytes -= records.bytes
     if (this.#end !== undefined) return
-    this.#handouts.set(records, { membership: this, number: handout, attempt })
+    this.#handouts.set(records, {
+      membership: this,
+      number: handout,
+      attempt,
+      afterCrash: afterCrash ?? undefined,
+      arrivedMs: nowMs,
+    })
     this.#queue.push(records, 0)
     if (this.#isLeaving) return this.#giveBack()
     this.#waitingSinceMs ??= nowMs
     this.#listener.handleReadable()
+  }
+
+  /** Called when the broker has answered a request of this member that was sent at `sentMs` or later. */
+  handleAnswer(sentMs: number): void {
+    this.#starts.handleAnswer(sentMs)
+  }
+
+  /** Called when the machine may have slept. The clock of this client does not show for how long. */
+  handleSlept(): void {
+    this.#starts.doubt()
+  }
+
+  /**
+   * Called when the broker has answered a BEGIN.
+   * @param late  half-open ranges of the messages that the member no longer has; null: none
+   */
+  handleBegun({ asked, isStored }: StartReport<HeldMessage>, late: readonly number[] | null): void {
+    if (late !== null) this.#loseAmong(asked, late, reassigned('the group has taken it back'))
+    const allowed = asked.filter(({ isSettled }) => !isSettled)
+    for (const message of allowed) {
+      message.start = 'allowed'
+      message.isStartStored ||= isStored
+    }
+    for (const message of allowed) message.onAnswer?.()
   }
 
   handleWindow(isFull: boolean, open: number): void {
@@ -252,12 +314,31 @@ export class Membership {
   }
 
   /**
-   * Moves to the next message and gives it to the program.
+   * Moves to the next message and gives it to a program that starts on it at once, without asking.
    *
    * @returns undefined if none waits
    */
   advance(nowMs: number): HeldMessage | undefined {
-    // Also checked here: after a handler has blocked the event loop, `advance` runs before the next `handleTick`.
+    const message = this.take(nowMs)
+    if (message !== undefined) this.#start(message, nowMs)
+    return message
+  }
+
+  /** Whether {@link begin} would have to ask the broker about the next message. */
+  mustAskForNext(nowMs: number): boolean {
+    if (!this.#reportsStarts) return false
+    const [next] = this.#handouts.values()
+    return next !== undefined && this.#starts.mustAsk(next, false, this.#settings!, nowMs)
+  }
+
+  /**
+   * Moves to the next message. The program must not start on it before {@link begin} allows that.
+   *
+   * @returns undefined if none waits
+   */
+  take(nowMs: number): HeldMessage | undefined {
+    this.#nowMs = nowMs
+    // Also checked here: after a handler has blocked the event loop, `take` runs before the next `handleTick`.
     if (this.#hasStoodStill(nowMs)) this.#giveBack()
     if (this.isOver || !this.#queue.advance()) return undefined
     const { records, index } = this.#queue
@@ -268,15 +349,53 @@ export class Membership {
     const message: HeldMessage = {
       handout: this.#handout!,
       offset: records.offsetAt(index),
-      deadlineMs: nowMs + this.#settings!.ackTimeoutMs,
+      deadlineMs: Number.POSITIVE_INFINITY,
       isSettled: false,
       isInDoubt: false,
       lostBy: undefined,
       onLost: undefined,
+      start: 'taken',
+      isStartStored: false,
+      onAnswer: undefined,
     }
     this.#held.add(message)
     if (this.#wantsCredit) this.#markDirty()
     return message
+  }
+
+  /**
+   * Called when the program is about to start on a message that it has taken. See {@link Starts}.
+   * @param nowMs  may be left out directly after {@link take}
+   */
+  begin(message: HeldMessage, nowMs: number = this.#nowMs): StartAnswer {
+    this.#nowMs = nowMs
+    if (message.isSettled || !this.#isHere(message)) return 'never'
+    if (message.start === 'asked') return 'later'
+    if (this.#reportsStarts && this.#starts.mustAsk(message.handout, message.isStartStored, this.#settings!, nowMs)) {
+      this.#starts.ask(message)
+      this.#markDirty()
+      return 'later'
+    }
+    if (!this.#start(message, nowMs)) return 'now'
+    // A message that may have ended a process is always reported first. So it counts if it does that again.
+    if (message.handout.afterCrash !== undefined) return 'after a flush'
+    const isPrompt = this.#speed.finishedWithin(1) < PROMPT_SPEED_MAX && this.#starts.takePromptReport(nowMs)
+    return isPrompt ? 'after a flush' : 'now'
+  }
+
+  /** Gives back a message that the program has taken and will not start on. */
+  putBack(message: HeldMessage): void {
+    if (message.isSettled) return
+    this.#held.settle(message)
+    const settlement = this.#settlements.add(message.handout, message.offset, 'returned')
+    settlement.takesBackStart ||= message.start !== 'taken'
+    this.#markDirty()
+    message.onAnswer?.()
+  }
+
+  /** Removes and returns the starts to report. They are sent after the outcomes. */
+  takeStarts(): readonly StartReport<HeldMessage>[] {
+    return this.#starts.isEmpty ? [] : this.#starts.take(this.#settings!, this.#held.count)
   }
 
   /**
@@ -338,6 +457,7 @@ export class Membership {
 
   /** Called about every 100 ms. */
   handleTick(nowMs: number): void {
+    this.#nowMs = nowMs
     this.#speed.measure(nowMs)
     const ackTimeoutMs = this.#settings?.ackTimeoutMs ?? Number.POSITIVE_INFINITY
     const hasStoodStill = this.#hasStoodStill(nowMs)
@@ -349,8 +469,8 @@ export class Membership {
       lose(message, reassigned(reason))
     }
     const hasWaited = this.#waitingSinceMs !== undefined && nowMs - this.#waitingSinceMs >= GROUP_WAIT_MS_MAX
-    if (hasWaited || hasStoodStill) this.#giveBack()
-    if (this.#wantsCredit) this.#markDirty()
+    if (hasWaited || hasStoodStill || this.#mayHoldUpUrgent(nowMs)) this.#giveBack()
+    if (this.#wantsCredit || !this.#starts.isEmpty) this.#markDirty()
   }
 
   /**
@@ -359,8 +479,8 @@ export class Membership {
    */
   leave(): void {
     if (this.isOver) return
-    this.#giveBack()
     this.#isLeaving = true
+    this.#giveBackUnbegun()
     this.#listener.handleReadable()
   }
 
@@ -371,6 +491,24 @@ export class Membership {
     this.#loseAll(reassigned('the consumer has left the group'))
     this.#end = error
     this.#listener.handleReadable()
+  }
+
+  /** Marks a message as begun. @returns whether the broker is still to be told */
+  #start(message: HeldMessage, nowMs: number): boolean {
+    const isReported = this.#reportsStarts && message.start === 'taken'
+    message.start = 'begun'
+    message.onAnswer = undefined
+    message.deadlineMs = nowMs + this.#settings!.ackTimeoutMs
+    if (!isReported) return false
+    if (this.#starts.report(message) === 1) this.#markDirty()
+    return true
+  }
+
+  /** Whether messages have waited here for so long that the group may have a more urgent one by now. */
+  #mayHoldUpUrgent(nowMs: number): boolean {
+    const [oldest] = this.#handouts.values()
+    if (oldest === undefined || nowMs - oldest.arrivedMs < GROUP_QUEUED_MS_MAX) return false
+    return new Set(this.#settings?.priorities).size > 1
   }
 
   /** Whether this process was stopped for so long that the group may have given the waiting messages to others. */
@@ -408,6 +546,22 @@ export class Membership {
     }
     this.#handouts.clear()
     this.#markDirty()
+  }
+
+  #giveBackUnbegun(): void {
+    this.#giveBack()
+    for (const message of this.#held.toArray()) if (message.start !== 'begun') this.putBack(message)
+  }
+
+  /** Marks those of the messages as lost whose offsets are in the half-open ranges. */
+  #loseAmong(messages: readonly HeldMessage[], lost: readonly number[], error: GomqError): void {
+    const ranges = new OffsetRanges()
+    for (let i = 0; i < lost.length; i += 2) ranges.add(lost[i]!, lost[i + 1]!)
+    for (const message of messages) {
+      if (message.isSettled || !ranges.has(message.offset)) continue
+      this.#held.settle(message)
+      lose(message, error)
+    }
   }
 
   /**
@@ -455,6 +609,7 @@ export class Membership {
 function lose(message: HeldMessage, error: GomqError): void {
   message.lostBy = error
   message.onLost?.(error)
+  message.onAnswer?.()
 }
 
 /** The error for a message that another consumer has or will get. */

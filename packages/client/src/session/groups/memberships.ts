@@ -10,11 +10,18 @@ import {
   type SettledPacket,
   type WindowPacket,
 } from '@gomq/protocol'
-import { GROUP_LEAVING_MS_MAX, GROUP_SIGN_MS } from '../limits.js'
+import { GROUP_LEAVING_MS_MAX, GROUP_PING_MS_MIN, GROUP_SIGN_MS } from '../limits.js'
 import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
 import type { Waiter } from '../waiter.js'
-import { Membership, type MembershipListener, type MembershipRequest, reassigned } from './membership.js'
+import {
+  type HeldMessage,
+  Membership,
+  type MembershipListener,
+  type MembershipRequest,
+  reassigned,
+} from './membership.js'
 import { type Settlement, settlePacket } from './settlements.js'
+import type { StartReport } from './starts.js'
 
 /** Ids of memberships begin here. Ids of subscriptions on the same connection begin at 1. */
 const FIRST_ID = 0x8000_0000
@@ -26,6 +33,8 @@ export interface MembershipsPort extends SubscriptionsPort {
   readonly hasGroups: boolean
   /** A random number that cannot be guessed. */
   nextMemberKey(): number
+  /** Ends the connection if the broker sends nothing within this time. */
+  expectAnswer(withinMs: number): void
 }
 
 /** A membership that has not ended. */
@@ -42,9 +51,15 @@ interface Entry {
 
 /** A request of this connection that has no answer. */
 type Asked =
-  | { readonly what: 'join'; readonly entry: Entry; readonly isNew: boolean }
+  | { readonly what: 'join'; readonly entry: Entry; readonly isNew: boolean; readonly sentMs: number }
   | { readonly what: 'leave'; readonly entry: Entry }
-  | { readonly what: 'settle'; readonly entry: Entry; readonly settlement: Settlement }
+  | { readonly what: 'settle'; readonly entry: Entry; readonly settlement: Settlement; readonly sentMs: number }
+  | {
+      readonly what: 'begin'
+      readonly entry: Entry
+      readonly report: StartReport<HeldMessage>
+      readonly sentMs: number
+    }
 
 /** The groups of a session. Joins them on each connection, and reports the outcomes of their messages. */
 export class Memberships {
@@ -72,8 +87,9 @@ export class Memberships {
     return false
   }
 
-  isStanding(membership: Membership): boolean {
-    return this.#entries.get(membership.id)?.isStanding ?? false
+  /** Whether the membership lasts, and the client has not joined the group on this connection yet. */
+  isJoining(membership: Membership): boolean {
+    return this.#entries.get(membership.id)?.isStanding === false
   }
 
   /**
@@ -91,6 +107,7 @@ export class Memberships {
     const opening = { waiter, deadlineMs: nowMs + this.#port.requestTimeoutMs }
     const entry: Entry = { membership, isStanding: false, opening, leaving: null, nextSignMs: 0 }
     this.#entries.set(membership.id, entry)
+    membership.handleTick(nowMs)
     if (this.#port.isEstablished) this.#sendJoin(entry)
     return membership
   }
@@ -120,7 +137,12 @@ export class Memberships {
     this.#sendLeave(entry)
   }
 
-  /** Sends outcomes and credit. */
+  /** Takes no more messages in any group, and gives back those that the program has not begun. */
+  stopAll(): void {
+    for (const { membership } of [...this.#entries.values()]) membership.leave()
+  }
+
+  /** Sends outcomes, starts and credit. */
   flush(): void {
     if (this.#dirty.size === 0) return
     const dirty = [...this.#dirty]
@@ -129,6 +151,7 @@ export class Memberships {
       const entry = this.#entries.get(membership.id)
       if (entry === undefined || !entry.isStanding) continue
       this.#sendSettlements(entry)
+      this.#sendStarts(entry)
       const credit = membership.takeCredit()
       if (credit !== undefined) this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, ...credit })
     }
@@ -154,6 +177,7 @@ export class Memberships {
 
   handleJoined(packet: JoinedPacket): void {
     const { requestId, subscriptionId } = packet
+    const asked = this.#asked.get(requestId)
     const isNew = this.#asked.delete(requestId)
     const entry = this.#entries.get(subscriptionId)
     if (entry === undefined) {
@@ -163,6 +187,7 @@ export class Memberships {
     entry.isStanding = true
     entry.nextSignMs = 0
     entry.membership.handleJoined(packet, isNew)
+    if (asked?.what === 'join') entry.membership.handleAnswer(asked.sentMs)
     if (entry.leaving !== null) this.#sendSettlements(entry)
     this.#sendLeave(entry)
     if (entry.leaving !== null) return
@@ -182,11 +207,18 @@ export class Memberships {
     this.#entries.get(subscriptionId)?.membership.handleWindow(isFull, open)
   }
 
-  /** Called when the broker has stored outcomes. Ignores unknown ids. */
+  /** Called when the machine may have slept. */
+  handleSlept(): void {
+    for (const { membership } of this.#entries.values()) membership.handleSlept()
+  }
+
+  /** Called when the broker has answered SETTLE or BEGIN. Ignores unknown ids. */
   handleSettled({ requestId, late }: SettledPacket): void {
     const asked = this.#asked.get(requestId)
-    if (asked?.what !== 'settle') return
+    if (asked?.what !== 'settle' && asked?.what !== 'begin') return
     this.#asked.delete(requestId)
+    asked.entry.membership.handleAnswer(asked.sentMs)
+    if (asked.what === 'begin') return asked.entry.membership.handleBegun(asked.report, late)
     const error = late === null ? null : reassigned('its time limit passed')
     const ranges = new OffsetRanges()
     for (let i = 0; i < (late?.length ?? 0); i += 2) ranges.add(late![i]!, late![i + 1]!)
@@ -222,9 +254,11 @@ export class Memberships {
     if (asked.what === 'settle') {
       asked.settlement.finish(() => error)
       this.#sendLeave(asked.entry)
+    } else if (asked.what === 'begin') {
+      for (const held of asked.report.asked) asked.entry.membership.putBack(held)
     } else if (asked.what === 'join' && !asked.isNew && code === 'NO_SUCH_GROUP') {
-      // The group was removed while it had no consumer. The client creates it again, unless the client is leaving.
-      if (asked.entry.leaving === null) this.#sendJoin(asked.entry, true)
+      // The group was removed while it had no consumer. The client creates it again, unless it takes no more messages.
+      if (!asked.entry.membership.isOver) this.#sendJoin(asked.entry, true)
       else this.#end(asked.entry, null)
     } else this.#end(asked.entry, asked.what === 'join' ? error : null)
     return true
@@ -239,8 +273,11 @@ export class Memberships {
         this.#end(entry, new GomqError('TIMEOUT', `the broker did not answer within ${this.#port.requestTimeoutMs} ms`))
       else if (membership.isWorking && entry.isStanding && nowMs >= entry.nextSignMs) {
         // Sends a ping, because the group takes back the messages of a silent member.
-        entry.nextSignMs = nowMs + Math.min(GROUP_SIGN_MS, membership.settings!.ackTimeoutMs / 4)
+        const { ackTimeoutMs } = membership.settings!
+        entry.nextSignMs = nowMs + Math.min(GROUP_SIGN_MS, ackTimeoutMs / 4)
         this.#port.send({ type: PacketType.PINGREQ, requestId: this.#port.nextRequestId() })
+        // An older broker is silent for longer while it receives a large message.
+        if (membership.reportsStarts) this.#port.expectAnswer(Math.max(GROUP_PING_MS_MIN, ackTimeoutMs / 2))
       }
     }
   }
@@ -258,7 +295,7 @@ export class Memberships {
   #sendJoin(entry: Entry, isNew: boolean = entry.membership.settings === undefined): void {
     if (!this.#port.hasGroups) return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_GROUPS))
     const requestId = this.#port.nextRequestId()
-    this.#asked.set(requestId, { what: 'join', entry, isNew })
+    this.#asked.set(requestId, { what: 'join', entry, isNew, sentMs: entry.membership.knownMs })
     this.#port.send(entry.membership.joinPacket(requestId, isNew))
   }
 
@@ -267,8 +304,18 @@ export class Memberships {
     if (!entry.isStanding) return
     for (const settlement of membership.takeSettlements()) {
       const requestId = this.#port.nextRequestId()
-      this.#asked.set(requestId, { what: 'settle', entry, settlement })
+      this.#asked.set(requestId, { what: 'settle', entry, settlement, sentMs: membership.knownMs })
       this.#port.send(settlePacket(settlement, membership.id, requestId))
+    }
+  }
+
+  #sendStarts(entry: Entry): void {
+    const { membership } = entry
+    for (const report of membership.takeStarts()) {
+      const { messages, isStored, asked } = report
+      const requestId = asked.length === 0 ? 0 : this.#port.nextRequestId()
+      if (requestId !== 0) this.#asked.set(requestId, { what: 'begin', entry, report, sentMs: membership.knownMs })
+      this.#port.send({ type: PacketType.BEGIN, requestId, subscriptionId: membership.id, messages, isStored })
     }
   }
 

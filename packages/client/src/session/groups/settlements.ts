@@ -1,5 +1,6 @@
 import {
   ACK_RANGES_MAX,
+  type FailureDetails,
   type GomqError,
   type Offset,
   PacketType,
@@ -12,6 +13,7 @@ export interface SettleDetails {
   /** Milliseconds until the next attempt; null: as the group's settings say. */
   readonly delayMs: number | null
   readonly reason: string | null
+  readonly details?: FailureDetails | undefined
 }
 
 const NO_DETAILS: SettleDetails = { delayMs: null, reason: null }
@@ -33,6 +35,8 @@ export class Settlement {
   readonly messages: number[] = []
   /** For each range, how often its messages were handed out. */
   readonly attempts: number[] = []
+  /** Whether the broker may count some of the messages as begun, although the program never got them. */
+  takesBackStart = false
   readonly #listeners: ((answer: SettleAnswer) => void)[] = []
 
   constructor(outcome: SettleOutcome, details: SettleDetails) {
@@ -50,11 +54,14 @@ export class Settlement {
    * little later.
    */
   get mustArrive(): boolean {
-    return this.outcome !== 'returned' || this.details.delayMs !== null
+    return this.outcome !== 'returned' || this.details.delayMs !== null || this.takesBackStart
   }
 
-  says(outcome: SettleOutcome, { delayMs, reason }: SettleDetails): boolean {
-    return this.outcome === outcome && this.details.delayMs === delayMs && this.details.reason === reason
+  says(outcome: SettleOutcome, other: SettleDetails): boolean {
+    if (this.outcome !== outcome) return false
+    const { delayMs, reason, details } = this.details
+    if (delayMs !== other.delayMs || reason !== other.reason) return false
+    return details === other.details || JSON.stringify(details) === JSON.stringify(other.details)
   }
 
   add({ number, attempt }: NumberedHandout, offset: Offset): void {

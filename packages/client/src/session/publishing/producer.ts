@@ -62,6 +62,8 @@ interface OrderedRequest {
   readonly topics: ReadonlySet<string>
   /** The request is sent after batches with a smaller `turn`, and before the others. */
   readonly turn: number
+  /** Whether the caller keeps the order among such requests itself, so that this one need not wait for a hold. */
+  readonly holds: boolean
   send(): void
 }
 
@@ -108,6 +110,8 @@ export class Producer {
   readonly #diskFullWait: DiskFullWait
   /** Requests that wait for their place, in the order of the calls. */
   readonly #ordered: OrderedRequest[] = []
+  /** For each topic, the number of transactions that later publishes wait for. */
+  readonly #holds = new Map<string, number>()
   /** The `turn` of new publishes. It grows by one with each ordered request that has to wait. */
   #turn = 0
   #paced: { readonly share: number; readonly waiter: Waiter<void> }[] = []
@@ -221,21 +225,37 @@ export class Producer {
    * after `send` is called.
    */
   sendInOrder(topics: ReadonlySet<string>, send: () => void): void {
-    const request = { topics, turn: this.#turn + 1, send }
-    const isBehindOther = this.#ordered.some((other) => [...topics].some((topic) => other.topics.has(topic)))
-    if (!isBehindOther && !this.#isBehindPublishes(request)) return send()
-    this.#turn++
-    this.#ordered.push(request)
+    this.#order({ topics, turn: this.#turn + 1, holds: false, send })
+  }
+
+  /**
+   * Like {@link sendInOrder}, for a request that may be sent late or more than once. Later publishes to these topics
+   * wait until the function that `onDue` gets is called. Call {@link flush} after that.
+   */
+  holdInOrder(topics: ReadonlySet<string>, onDue: (release: () => void) => void): void {
+    const change = (by: number) => {
+      for (const topic of topics) {
+        const count = (this.#holds.get(topic) ?? 0) + by
+        if (count > 0) this.#holds.set(topic, count)
+        else this.#holds.delete(topic)
+      }
+    }
+    const send = () => {
+      change(1)
+      onDue(() => change(-1))
+    }
+    this.#order({ topics, turn: this.#turn + 1, holds: true, send })
   }
 
   /** Sends the waiting batches, as far as the broker's window and the connection allow. */
   flush(): void {
     this.#recoverIfAnswered()
     if (this.#isRecovering) return
-    while (this.#ordered.length > 0 && !this.#isBehindPublishes(this.#ordered[0]!)) this.#ordered.shift()!.send()
+    while (this.#ordered.length > 0 && !this.#mustWait(this.#ordered[0]!)) this.#ordered.shift()!.send()
     if (this.#diskFullWait.retryAtMs !== undefined) this.#sendUnlogged()
     while (this.#queue.length > 0 && this.#port.isWritable() && this.#diskFullWait.retryAtMs === undefined) {
       const batch = this.#queue.first!
+      if (this.#holds.size > 0 && this.#holds.has(batch.topic)) return
       if (this.#ordered.some(({ topics, turn }) => turn <= batch.turn && topics.has(batch.topic))) return
       if (!batch.isUnlogged && this.#inflight.length >= (this.#diskFullWait.refusal === undefined ? this.#window : 1))
         return
@@ -372,7 +392,15 @@ export class Producer {
     for (const { waiter } of this.#paced.splice(0)) waiter.reject(error)
   }
 
-  #isBehindPublishes({ topics, turn }: OrderedRequest): boolean {
+  #order(request: OrderedRequest): void {
+    const isBehindOther = this.#ordered.some((other) => [...request.topics].some((topic) => other.topics.has(topic)))
+    if (!isBehindOther && !this.#mustWait(request)) return request.send()
+    this.#turn++
+    this.#ordered.push(request)
+  }
+
+  #mustWait({ topics, turn, holds }: OrderedRequest): boolean {
+    if (!holds && [...topics].some((topic) => this.#holds.has(topic))) return true
     const isBefore = (batch: PublishBatch) => batch.turn < turn && topics.has(batch.topic)
     for (const batch of this.#queue) if (isBefore(batch)) return true
     return (

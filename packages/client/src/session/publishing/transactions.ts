@@ -35,12 +35,12 @@ export interface TransactionsPort {
   readonly frameBytesMax: number
   /** Whether this membership or subscription belongs to the session. */
   isReceiver(receiver: object): boolean
-  /** False for a membership that has not joined its group on this connection yet. */
-  isStanding(receiver: object): boolean
+  /** True for a membership that has not joined its group on this connection yet. */
+  isJoining(receiver: object): boolean
   nextRequestId(): number
   send(packet: Packet): void
-  /** See {@link Producer.sendInOrder}. */
-  sendInOrder(topics: ReadonlySet<string>, send: () => void): void
+  /** See {@link Producer.holdInOrder}. */
+  holdInOrder(topics: ReadonlySet<string>, onDue: (release: () => void) => void): void
 }
 
 /** A transaction without an answer. */
@@ -48,8 +48,12 @@ interface Pending {
   readonly batches: readonly Uint8Array[]
   readonly done: readonly TransactedMessage[]
   readonly waiter: Waiter<TransactedPacket>
-  /** Whether all earlier publishes to its topics have their answers. */
-  isDue: boolean
+  readonly topics: ReadonlySet<string>
+  /**
+   * Lets later publishes to its topics go, which wait for the answer. Undefined until all earlier publishes to these
+   * topics have their answers.
+   */
+  endHold: (() => void) | undefined
   /**
    * Whether only this transaction may settle its messages. Without a connection the messages go back to the program, so
    * that the client claims them when it reconnects.
@@ -70,6 +74,8 @@ interface Pending {
 export class Transactions {
   readonly #port: TransactionsPort
   readonly #pending = new Set<Pending>()
+  /** Those that were not sent on this connection, in the order of the calls. */
+  #unsent = new Set<Pending>()
 
   constructor(port: TransactionsPort) {
     this.#port = port
@@ -99,27 +105,38 @@ export class Transactions {
     if (refusal !== undefined) return waiter.reject(refusal)
     if (!reserveAll(done)) return waiter.reject(reassigned(NOT_HERE))
     const transaction: Pending = {
-      ...{ batches, done, waiter, isReserved: true },
-      ...{ isDue: false, requestId: undefined, isDoubted: false, deadlineMs: nowMs + waitMs },
+      ...{ batches, done, waiter, topics: new Set(batches.map(topicOf)), isReserved: true },
+      ...{ endHold: undefined, requestId: undefined, isDoubted: false, deadlineMs: nowMs + waitMs },
     }
     this.#pending.add(transaction)
+    this.#unsent.add(transaction)
     if (!isEstablished) release(transaction)
-    this.#port.sendInOrder(new Set(batches.map(topicOf)), () => {
-      transaction.isDue = true
-      if (this.#pending.has(transaction)) this.#trySend(transaction)
+    this.#port.holdInOrder(transaction.topics, (endHold) => {
+      if (!this.#pending.has(transaction)) return endHold()
+      transaction.endHold = endHold
+      if (this.#unsent.size === 1) this.#trySend(transaction)
     })
   }
 
-  /** Sends transactions that have waited for a connection and for the client to rejoin the groups of their messages. */
+  /**
+   * Sends transactions that have waited for a connection, for earlier publishes, or for the client to rejoin the groups
+   * of their messages. None passes an earlier one with the same topic.
+   */
   flush(): void {
-    for (const transaction of this.#pending) this.#trySend(transaction)
+    if (this.#unsent.size === 0) return
+    const blocked = new Set<string>()
+    for (const transaction of this.#unsent) {
+      const topics = [...transaction.topics]
+      if (!topics.some((topic) => blocked.has(topic))) this.#trySend(transaction)
+      if (this.#unsent.has(transaction)) for (const topic of topics) blocked.add(topic)
+    }
   }
 
   /** Called when the broker has stored a transaction. Ignores unknown ids. */
   handleTransacted(packet: TransactedPacket): void {
     const transaction = this.#find(packet.requestId)
     if (transaction === undefined) return
-    this.#pending.delete(transaction)
+    this.#remove(transaction)
     for (const message of transaction.done) message.finish()
     transaction.waiter.resolve(packet)
   }
@@ -138,6 +155,7 @@ export class Transactions {
 
   /** Called when the connection is lost. Transactions that can be repeated wait for the next one. */
   handleClosed(nowMs: number): void {
+    this.#unsent = new Set(this.#pending)
     for (const transaction of [...this.#pending]) {
       const { done, requestId } = transaction
       release(transaction)
@@ -178,15 +196,16 @@ export class Transactions {
   }
 
   #trySend(transaction: Pending): void {
-    const { batches, done, isDue, isDoubted } = transaction
-    if (!this.#port.isEstablished || !isDue || transaction.requestId !== undefined) return
-    if (!done.every(({ receiver }) => this.#port.isStanding(receiver))) return
+    const { batches, done, endHold, isDoubted } = transaction
+    if (!this.#port.isEstablished || endHold === undefined) return
+    if (done.some(({ receiver }) => this.#port.isJoining(receiver))) return
     const refusal = this.#whyNotSent(batches, done)
     if (refusal !== undefined) return this.#reject(transaction, refusal)
     if (!transaction.isReserved && !reserveAll(done)) return this.#reject(transaction, reassigned(NOT_HERE))
     transaction.isReserved = true
     const requestId = this.#port.nextRequestId()
     transaction.requestId = requestId
+    this.#unsent.delete(transaction)
     const isRepeated = isDoubted || null
     this.#port.send({ type: PacketType.TRANSACT, requestId, acks: acksOf(done), batches: [...batches], isRepeated })
   }
@@ -212,13 +231,19 @@ export class Transactions {
     return undefined
   }
 
+  #remove(transaction: Pending): void {
+    this.#pending.delete(transaction)
+    this.#unsent.delete(transaction)
+    transaction.endHold?.()
+  }
+
   #giveUp(transaction: Pending): void {
     this.#reject(transaction, new GomqError('CONNECTION_LOST', NO_CONNECTION))
   }
 
   #reject(transaction: Pending, error: GomqError): void {
     if (transaction.isReserved) for (const message of transaction.done) message.restore()
-    this.#pending.delete(transaction)
+    this.#remove(transaction)
     // The retry has failed, but the broker may have stored the first attempt.
     const isUnknown = transaction.isDoubted && error.code !== 'OUTCOME_UNKNOWN'
     transaction.waiter.reject(isUnknown ? new GomqError('OUTCOME_UNKNOWN', UNKNOWN, { cause: error }) : error)

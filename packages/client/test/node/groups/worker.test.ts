@@ -3,7 +3,7 @@ import { Worker } from '../../../src/node/groups/worker.js'
 import { memberWith } from '../../harness/group-member.js'
 
 test('after a handler that computes, the client can send and receive before the next handler begins', async () => {
-  const { subscription } = memberWith(['a', 'b', 'c'])
+  const { subscription } = memberWith(['a', 'b', 'c'], 'worker')
   const happened: string[] = []
   // The client uses such a timer to tell the broker that it is alive.
   const timer = setInterval(() => happened.push('timer'), 10)
@@ -22,7 +22,7 @@ test('after a handler that computes, the client can send and receive before the 
 })
 
 test("a worker that is closed while a handler computes gives back the messages that arrived with the handler's message", async () => {
-  const { subscription, membership } = memberWith(['a', 'b'])
+  const { subscription, membership } = memberWith(['a', 'b'], 'worker')
   const begun: string[] = []
   const worker = new Worker(
     async () => subscription,
@@ -37,14 +37,14 @@ test("a worker that is closed while a handler computes gives back the messages t
   expect(begun).toEqual(['a'])
   const said = membership.takeSettlements().map(({ outcome, messages }) => [outcome, ...messages])
   expect(said).toEqual([
-    ['done', 1, 0, 1],
     ['returned', 1, 1, 2],
+    ['done', 1, 0, 1],
   ])
 })
 
 test('a finished message is reported before the next handler begins, which may end the process', async () => {
   const happened: string[] = []
-  const { subscription } = memberWith(['a', 'b', 'c'], () => happened.push('sent'))
+  const { subscription } = memberWith(['a', 'b', 'c'], 'worker', () => happened.push('sent'))
   const worker = new Worker(
     async () => subscription,
     { group: 'g' },

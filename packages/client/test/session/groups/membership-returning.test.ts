@@ -2,7 +2,7 @@ import { type GomqError, GROUP_DEFAULTS, GROUPS_FEATURE, PacketType, type Transa
 import { expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
 import { handoutOf, SETTINGS } from '../../harness/group-member.js'
-import { Outcome } from '../../harness/messages.js'
+import { Outcome, message as publishRequest } from '../../harness/messages.js'
 import { batchAt } from '../../harness/scripted-broker.js'
 import { SessionPair } from '../../harness/session-pair.js'
 
@@ -282,4 +282,39 @@ test('a transaction fails if its message is lost, or if the client does not reco
   expect(other.outcome.isSettled).toBe(false)
   other.story.session.handleTick(1000 + SETTINGS.ackTimeoutMs)
   expect(other.outcome.error).toMatchObject({ code: 'CONNECTION_LOST' })
+})
+
+test('a publish waits for an earlier transaction with its topic, and so does a transaction, also over a reconnect', () => {
+  const story = new Story()
+  const [message] = story.work(1, 1, 10, 1)
+  const transact = (done: HeldMessage[]) => {
+    const acked = done.map((each) => story.membership.transacted(each))
+    story.session.transact([batchAt(0, 'events', 'x')], acked, new Outcome<TransactedPacket>(), story.nowMs)
+  }
+  transact([message!])
+  story.takeOnly(PacketType.TRANSACT)
+  story.session.handleClosed()
+  transact([])
+  story.session.publish(publishRequest('events', 'later'), new Outcome(), story.nowMs)
+  story.join()
+  const sent = story.takeAll(PacketType.TRANSACT)
+  expect(sent.map(({ acks }) => acks.length)).toEqual([1, 0])
+  for (const { requestId } of sent) {
+    story.session.flush(story.nowMs)
+    expect(story.takeAll(PacketType.PUBLISH)).toEqual([])
+    story.receive({ type: PacketType.TRANSACTED, requestId, baseOffsets: [], epoch: 1, durability: 'synced' })
+  }
+  story.session.flush(story.nowMs)
+  expect(story.takeAll(PacketType.PUBLISH)).toHaveLength(1)
+})
+
+test('a member that takes no more messages does not create its deleted group again', () => {
+  const story = new Story()
+  story.work(1, 1, 10, 1)
+  story.session.handleClosed()
+  story.membership.leave()
+  story.connect({ features: [GROUPS_FEATURE] })
+  const { requestId } = story.takeOnly(PacketType.JOIN)
+  story.receive({ type: PacketType.ERROR, requestId, code: 'NO_SUCH_GROUP', message: 'none' })
+  expect([story.takeAll(PacketType.JOIN), story.membership.end]).toEqual([[], null])
 })

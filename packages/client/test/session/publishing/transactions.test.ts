@@ -15,10 +15,10 @@ function working() {
   const transactions = new Transactions({
     ...port,
     isReceiver: () => true,
-    isStanding: () => true,
+    isJoining: () => false,
     nextRequestId: () => 7,
     send: (packet) => void sent.push(packet),
-    sendInOrder: (_, send) => send(),
+    holdInOrder: (_, onDue) => onDue(() => {}),
   })
   const state = new SubscriptionState(1, DURABLE, DEAF)
   const handedOut = () => drain(state).map(([offset]) => offset)

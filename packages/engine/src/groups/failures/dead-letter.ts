@@ -10,16 +10,16 @@ import {
   RECORD_HEADERS_MAX,
 } from '@gomq/protocol'
 import { storedRecord } from '../../stored-record.js'
+import type { Cause } from './causes.js'
 
 /** A message that a group has given up. */
-export interface DeadMessage {
+export interface DeadMessage extends Cause {
   /** The uncompressed batch that contains the message. */
   readonly batch: Uint8Array
   readonly topic: string
   /** Index of the message's record in the batch. */
   readonly index: number
   readonly attempts: number
-  readonly cause: string
 }
 
 const QOS = 1
@@ -32,7 +32,12 @@ export const DEAD_LETTER_HEADERS = {
   topic: 'dead-topic',
   offset: 'dead-offset',
   time: 'dead-time',
+  code: 'dead-code',
+  causes: 'dead-causes',
+  stack: 'dead-stack',
 } as const
+
+const LETTER_HEADERS: ReadonlySet<string> = new Set(Object.values(DEAD_LETTER_HEADERS))
 
 /**
  * Makes dead letters for `messages`, in the same order. A letter has the value, key and headers of its message, and
@@ -59,15 +64,15 @@ export function deadLetterBatches(
       finish()
       builder.begin(deadLetterTopic, attributes)
     }
-    // The origin headers are spread twice: first, so that the limit does not cut them off, and last, so that they
-    // replace the values of an earlier letter.
-    const origin = originOf(group, message)
-    const headers = { ...origin, ...record.headers, ...origin }
+    // The origin comes first, so that the limit does not cut it off. The details come last, so that they displace no
+    // header of the message. Both replace those of an earlier letter.
+    const own = Object.entries(record.headers ?? {}).filter(([name]) => !LETTER_HEADERS.has(name))
+    const headers = [...Object.entries(originOf(group, message)), ...own, ...detailsOf(message)]
     builder.append({
       timestampDeltaMs: 0,
       key: record.key,
       value: record.isText ? decodeUtf8(record.value) : record.value,
-      headers: Object.fromEntries(Object.entries(headers).slice(0, RECORD_HEADERS_MAX)),
+      headers: Object.fromEntries(headers.slice(0, RECORD_HEADERS_MAX)),
     })
   }
   finish()
@@ -92,4 +97,11 @@ function originOf(group: string, { batch, topic, index, attempts, cause }: DeadM
     [DEAD_LETTER_HEADERS.offset]: String(baseOffsetOf(batch) + index),
     [DEAD_LETTER_HEADERS.time]: new Date(appendTimeMsOf(batch)).toISOString(),
   }
+}
+
+function detailsOf({ details }: DeadMessage): [name: string, value: string][] {
+  return (['code', 'causes', 'stack'] as const).flatMap((field) => {
+    const value = details?.[field]
+    return value == null ? [] : [[DEAD_LETTER_HEADERS[field], value]]
+  })
 }

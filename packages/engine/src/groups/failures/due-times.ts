@@ -6,7 +6,7 @@ const SLOT_MS = 100
 /** The due times of up to a million messages. Their offsets are stored in slots of a tenth of a second. */
 export class DueTimes {
   readonly #offsets = new Map<number, number[]>()
-  #slots = new Deadlines<number>()
+  readonly #slots = new Deadlines<number>()
 
   /** When the next messages are due; undefined if there are none. */
   get nextMs(): number | undefined {
@@ -51,10 +51,5 @@ export class DueTimes {
       this.#slots.delete(slot)
     }
     return taken
-  }
-
-  clear(): void {
-    this.#offsets.clear()
-    this.#slots = new Deadlines()
   }
 }

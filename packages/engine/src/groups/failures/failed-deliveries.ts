@@ -1,8 +1,8 @@
 import { offsetsOf } from '../../flat-ranges.js'
+import type { Cause } from './causes.js'
 
 /** Why and how a delivery has failed. */
-export interface Failure {
-  readonly cause: string
+export interface Failure extends Cause {
   /** Consumer that had the message. */
   readonly clientId: string
   /**

@@ -1,4 +1,5 @@
 import { GROUP_CLAIMED_MAX } from '../../limits.js'
+import type { FailedAttempt } from '../../state/groups/failed-attempts.js'
 import {
   deleteOffsets,
   GIVEN_BACK_DUE,
@@ -15,7 +16,10 @@ import { OffsetNumbers } from '../../state/offset-numbers.js'
  * newer ones are stored here.
  */
 export class Failures {
+  readonly #group: Group
   readonly #waiting: Group['waiting']
+  /** When this leader loaded the group, in ms. */
+  readonly #loadedMs: number
   /**
    * Counts and due times that are newer than the committed ones: of messages that have failed, were given back or were
    * redriven. For a message with a lease, the log counts one failure too many. So its entry here has the true count,
@@ -32,8 +36,10 @@ export class Failures {
    */
   readonly #unrecorded = new Map<number, number>()
 
-  constructor({ waiting }: Group) {
-    this.#waiting = waiting
+  constructor(group: Group, loadedMs: number) {
+    this.#group = group
+    this.#waiting = group.waiting
+    this.#loadedMs = loadedMs
   }
 
   /** Number of failed deliveries of a message. */
@@ -81,9 +87,31 @@ export class Failures {
     else this.#presumed.delete(offset)
   }
 
-  /** Whether this attempt counts as failed only because its member was lost. */
-  isPresumed(offset: number, attempt: number): boolean {
-    return this.#presumed.get(offset) === attempt
+  /**
+   * Whether a committed record says that this attempt has failed since this leader began. The failure may be that of
+   * another member, which got the message with the same attempt number. A failure that counts only because a member was
+   * lost is ignored.
+   */
+  isRecorded(offset: number, attempt: number): boolean {
+    if (this.#presumed.get(offset) === attempt) return false
+    return this.#group.failed.of(offset).some((each) => each.attempt === attempt && each.atMs >= this.#loadedMs)
+  }
+
+  /**
+   * Whether an attempt counts as failed. That the message is done does not prove this: the group may have taken the
+   * message back without counting the attempt, and skipped it when it expired. So for such a message the answer is true
+   * only while the group remembers the failure.
+   */
+  counts(offset: number, attempt: number, isDone: boolean): boolean {
+    if (!isDone) return this.of(offset) >= attempt || this.#group.dead.has(offset)
+    if ((this.#unrecorded.get(offset) ?? 0) >= attempt) return true
+    return this.#group.failed.of(offset).some((each) => each.attempt >= attempt)
+  }
+
+  /** The failure that the log has for the last counted attempt; undefined: it is forgotten, or it is a lease. */
+  lastOf(offset: number): FailedAttempt | undefined {
+    const last = this.#group.failed.of(offset).at(-1)
+    return last?.attempt === this.of(offset) ? last : undefined
   }
 
   /**
@@ -98,11 +126,6 @@ export class Failures {
   /** Notes that a claim shows more failures than the log does. */
   setUnrecorded(offset: number, failures: number): void {
     if (this.#unrecorded.size < GROUP_CLAIMED_MAX) this.#unrecorded.set(offset, failures)
-  }
-
-  /** The count of {@link setUnrecorded}, also if the message is done; 0: there is none. */
-  unrecordedOf(offset: number): number {
-    return this.#unrecorded.get(offset) ?? 0
   }
 
   /** The attempt number of the member that holds the message. */
@@ -125,8 +148,11 @@ export class Failures {
   handleCommitted(retries: readonly number[], leased: Pick<ReadonlySet<number>, 'has'>): void {
     for (let i = 0; i < retries.length; i += 3) {
       const offset = retries[i]!
-      if (this.#recent.has(offset) && this.of(offset) === retries[i + 1] && !leased.has(offset))
-        this.#recent.delete(offset)
+      const recent = this.#recent.get(offset)
+      if (recent === undefined || leased.has(offset)) continue
+      const { failures, dueMs } = waitingOf(recent)
+      // Another due time belongs to a later record.
+      if (failures === retries[i + 1] && (dueMs === NEVER_DUE || dueMs === retries[i + 2])) this.#recent.delete(offset)
     }
   }
 

@@ -4,6 +4,7 @@ import { offsetsOf } from '../../flat-ranges.js'
 import { DEAD_LETTERS_AT_ONCE, GROUP_MESSAGES_PER_TURN, READ_BYTES_MAX } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { TopicBatch } from '../group-reads.js'
+import { CAUSES, type Cause } from './causes.js'
 import type { DeadMessage } from './dead-letter.js'
 
 /** The result of a read of {@link PendingDeadLetters}. */
@@ -18,8 +19,8 @@ export interface DeadLetterRead {
 export class PendingDeadLetters {
   /** Offsets that are not read yet. */
   readonly unread: ScatteredOffsets = new ScatteredOffsets()
-  /** Why each message was given up. Not known for messages from a snapshot or an earlier leader. */
-  readonly #causes = new Map<number, string>()
+  /** Why each message was given up. May be unknown for the messages of an earlier leader. */
+  readonly #causes = new Map<number, Cause>()
   readonly #readable: ReadableBatches | undefined
 
   constructor(readable: ReadableBatches | undefined) {
@@ -27,14 +28,9 @@ export class PendingDeadLetters {
   }
 
   /** @param cause  why the message was given up, if this is known */
-  add(offset: number, cause?: string): void {
+  add(offset: number, cause: Cause | undefined): void {
     this.unread.add(offset, offset + 1)
     if (cause !== undefined) this.#causes.set(offset, cause)
-  }
-
-  clear(): void {
-    this.unread.clear()
-    this.#causes.clear()
   }
 
   /**
@@ -77,8 +73,8 @@ export class PendingDeadLetters {
         const index = offset - base
         if (isHole(readable, index)) continue
         const attempts = failuresOf(offset)
-        const cause = this.#causes.get(offset) ?? 'the broker restarted before the cause was kept'
-        yield { batch: readable, topic, index, attempts, cause }
+        const cause = this.#causes.get(offset) ?? { cause: CAUSES.forgotten }
+        yield { batch: readable, topic, index, attempts, ...cause }
       }
     }
   }

@@ -4,6 +4,7 @@ import type { EngineContext } from '../../engine-context.js'
 import { pairsOf } from '../../flat-ranges.js'
 import { GROUP_AWAY_MS, GROUP_BUSY_MS, GROUP_CLAIMED_MAX, GROUP_SILENCE_MS_MIN } from '../../limits.js'
 import type { MessageStates } from '../messages/message-states.js'
+import { HeldMessages } from './held-messages.js'
 import type { LeaseWatch } from './lease-watch.js'
 import { type Claim, claimsOf, Member } from './member.js'
 import type { MemberSet } from './member-set.js'
@@ -117,7 +118,7 @@ export class AwayMembers {
       while (to > from && messages.isNoted(to - 1)) to--
       if (to > from) newTo = Math.max(newTo, to)
     }
-    if (!messages.isLoading && messages.inherit(newTo) && messages.claimKeys()) return true
+    if (!messages.isLoading && messages.inherit(newTo) && messages.readKeys()) return true
     this.#waiting.push(again)
     return false
   }
@@ -149,9 +150,9 @@ export class AwayMembers {
   ): { readonly member: Member; readonly lost: readonly number[] } {
     const away = this.#take(packet.member)
     if (away !== undefined) {
-      const { free, lost } = this.#memberSet.handleReturn(away, connection, packet)
+      const { free, lost } = this.#memberSet.handleReturn(away, connection, packet, nowMs)
       this.#messages().giveBack(free, nowMs)
-      this.#leases.handleReturned(away)
+      this.#leases.watch(away)
       return { member: away, lost }
     }
     const member = new Member(connection, packet)
@@ -172,23 +173,39 @@ export class AwayMembers {
    */
   #restore(member: Member, { claims, givenUp, done }: SessionJoinPacket, nowMs: number): readonly number[] {
     const { highWatermark } = this.#context.delivery
+    const { failures } = this.#messages()
     const lost = new OffsetRanges()
+    /** All claimed messages that the member neither holds nor has settled. */
+    const forfeited = new HeldMessages()
     let left = GROUP_CLAIMED_MAX
     const restored: { readonly handout: number; readonly ranges: readonly number[] }[] = []
     const own = new OffsetRanges()
+    const begun: Claim[] = []
     const restore = ([handout, attempt, from, to]: Claim, what: 'in work' | 'done' | 'given up') => {
       left -= to - from
-      if (to > highWatermark || left < 0) return lost.add(from, to)
+      if (to > highWatermark || left < 0) {
+        forfeited.add(handout, [from, to])
+        return lost.add(from, to)
+      }
       const held = new OffsetRanges()
       for (let offset = from; offset < to; offset++) {
         // Another member may have got the message with the same attempt number. That member's failure still counts.
-        const hasFailed = what === 'given up' && this.#messages().hasRecordedFailure(offset, attempt)
+        const hasFailed = what === 'given up' && failures.isRecorded(offset, attempt)
+        // A message that was given up had begun if it has a lease, for which the log counts its attempt.
+        if (what !== 'given up' || failures.of(offset) === attempt) begun.push([handout, attempt, offset, offset + 1])
         const state = own.has(offset) ? 'own' : hasFailed ? 'lost' : this.#claim(offset, attempt, nowMs)
-        if (state === 'held') held.add(offset, offset + 1)
         // 'done' for a message 'in work' means that another member has settled it, so this member has lost it.
-        else if (state === 'own' || (state === 'done' && what === 'done')) member.handleAnswered(offset, offset + 1)
-        else if (what !== 'given up') lost.add(offset, offset + 1)
-        else if (this.#hasCounted(offset, attempt, state === 'done')) member.handleAnswered(offset, offset + 1)
+        const isAnswered =
+          state === 'own' ||
+          (what === 'given up'
+            ? failures.counts(offset, attempt, state === 'done')
+            : state === 'done' && what === 'done')
+        if (state === 'held') held.add(offset, offset + 1)
+        else if (isAnswered) member.handleAnswered(handout, offset)
+        else {
+          forfeited.add(handout, [offset, offset + 1])
+          if (what !== 'given up') lost.add(offset, offset + 1)
+        }
       }
       if (held.isEmpty) return
       const ranges = held.toArray()
@@ -201,17 +218,10 @@ export class AwayMembers {
     for (const claim of [...claimsOf(givenUp)].reverse()) restore(claim, 'given up')
     restored.sort((a, b) => a.handout - b.handout)
     for (const { handout, ranges } of restored) this.#memberSet.restore(member, handout, ranges)
+    for (const [handout, , from, to] of begun) member.begin(handout, from, to, nowMs)
+    if (forfeited.count > 0) member.handleLost(forfeited)
     if (member.heldCount > 0) this.#leases.handleServed(member, nowMs)
     return lost.toArray()
-  }
-
-  /**
-   * Whether an attempt that a member has given up counts as failed. That the message is done does not prove this: the
-   * group may have taken the message back without counting the attempt, and skipped it when it expired.
-   */
-  #hasCounted(offset: number, attempt: number, isDone: boolean): boolean {
-    const messages = this.#messages()
-    return isDone ? messages.hadCounted(offset, attempt) : messages.hasCounted(offset, attempt)
   }
 
   /**
@@ -227,7 +237,7 @@ export class AwayMembers {
         if (offset < from || offset >= to) continue
         const free = this.#memberSet.release(other, handout, offset, offset + 1)
         if (free.length === 0) continue
-        other.handleAnswered(offset, offset + 1)
+        other.handleAnswered(handout, offset)
         messages.giveBack(free, nowMs)
         // Claim with the higher of the two attempt numbers, so that all earlier failures count.
         return messages.claim(offset, Math.max(attempt, otherAttempt))

@@ -26,6 +26,10 @@ export class HeldMessages {
     return this.#count
   }
 
+  get rangeCount(): number {
+    return this.#all.count
+  }
+
   /** The messages from an offset on, as ascending half-open ranges. */
   rangesFrom(offset: number): number[] {
     return this.#all.within(offset, Number.POSITIVE_INFINITY)

@@ -1,4 +1,6 @@
 import { completeGroupSettings, type GroupSettings, type GroupSettingsPart } from '@gomq/protocol'
+import type { Group } from '../../state/groups/groups.js'
+import { formerFilters } from '../../state/groups/topic-periods.js'
 import type { Member } from './member.js'
 
 /**
@@ -12,14 +14,16 @@ import type { Member } from './member.js'
  */
 export function joinedSettings(
   name: string,
-  known: GroupSettings,
+  { settings: known, periods }: Pick<Group, 'settings' | 'periods'>,
   said: GroupSettingsPart,
   others: readonly Pick<Member, 'filters'>[],
 ): GroupSettings {
   // `completeGroupSettings` refuses filters that are not a list.
   if (!Array.isArray(said.filters)) return completeGroupSettings(name, said, known)
   const { filters, priorities } = said as { filters: readonly string[]; priorities?: readonly number[] | null }
-  const priorityOf = (filter: string) => known.priorities[known.filters.indexOf(filter)] ?? 0
+  const former = formerFilters(periods)
+  const priorityOf = (filter: string) =>
+    known.priorities[known.filters.indexOf(filter)] ?? former.get(filter)?.span[1] ?? 0
   const isNeeded = (filter: string) =>
     others.some(({ filters: named }) => named === undefined || named.includes(filter))
   const kept = known.filters.filter((filter) => !filters.includes(filter) && isNeeded(filter))
@@ -32,4 +36,30 @@ export function joinedSettings(
     },
     known,
   )
+}
+
+/**
+ * What a member that connects again asks of its group. That is nothing, unless another program has dropped topics of
+ * this member while it was not connected. These topics return.
+ * @param named  the topic filters of the member's program
+ */
+export function returnedSettings(
+  { settings, periods }: Pick<Group, 'settings' | 'periods'>,
+  named: readonly string[],
+): GroupSettingsPart {
+  const former = formerFilters(periods)
+  const missing = new Set(named.filter((filter) => former.get(filter)?.period.isEndedByOperator === false))
+  return missing.size === 0 ? {} : { filters: [...settings.filters, ...missing] }
+}
+
+/**
+ * `wanted`, but with all topics of `known` at their priorities. Then no topic of the group has to go back in the log.
+ */
+export function withKnownTopics(wanted: GroupSettings, known: GroupSettings): GroupSettings {
+  const isAdded = (_: unknown, i: number) => !known.filters.includes(wanted.filters[i]!)
+  return {
+    ...wanted,
+    filters: [...known.filters, ...wanted.filters.filter(isAdded)],
+    priorities: [...known.priorities, ...wanted.priorities.filter(isAdded)],
+  }
 }

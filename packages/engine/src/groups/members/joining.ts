@@ -23,11 +23,12 @@ import { answerErrors } from '../../requests/late-errors.js'
 import { historyOf } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
+import { placesAfterChange, TOPIC_FLOORS_LEVEL } from '../../state/groups/topic-periods.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { newGroupRecords } from '../group-records.js'
 import { GroupTopics } from '../group-topics.js'
-import { joinedSettings } from './joined-settings.js'
+import { joinedSettings, returnedSettings, withKnownTopics } from './joined-settings.js'
 
 /** The steps that a deferred JOIN has already completed. */
 interface JoinProgress {
@@ -44,6 +45,11 @@ interface JoinProgress {
 export class Joining {
   readonly #context: EngineContext
   readonly #consumerGroups: ConsumerGroups
+  /**
+   * The groups that each connection has created from the earliest message. The other workers of its program belong to
+   * the same first start, so their topics begin there too.
+   */
+  readonly #madeFromEarliest = new WeakMap<Connection, Set<string>>()
 
   constructor(context: EngineContext, consumerGroups: ConsumerGroups) {
     this.#context = context
@@ -96,7 +102,7 @@ export class Joining {
     const position = startOffset(from, delivery)
     // An MQTT subscription always begins with new messages: its client needs no hint about stored ones.
     if (from.kind === 'new' && !isSubscriber) {
-      const topics = new GroupTopics(settings)
+      const topics = new GroupTopics({ settings, periods: [] })
       const wants = (topic: string) => topics.levelOf(topic) >= 0
       const exact: SessionJoinPacket = { ...packet, from: { kind: 'offset', offset: position as Offset } }
       this.#findStored(wants, delivery.logStartOffset as Offset, position as Offset, (passedOver) =>
@@ -104,6 +110,8 @@ export class Joining {
       )
       return
     }
+    if (from.kind === 'earliest')
+      this.#madeFromEarliest.set(connection, (this.#madeFromEarliest.get(connection) ?? new Set<string>()).add(name))
     const made = { settings, isPaused: false }
     const history = historyOf(undefined, made, { by: nameOf(connection), atMs: nowMs }, progress.passedOver)
     const join = this.#later(connection, packet, progress)
@@ -134,6 +142,7 @@ export class Joining {
       subscriptionId,
       settings,
       isKept: member.key !== undefined,
+      expectsBegin: member.reportsStarts || null,
       lost: lost.length === 0 ? null : lost.slice(0, 2 * ACK_RANGES_MAX),
       passedOver: (progress.passedOver ?? null) as Offset | null,
     })
@@ -148,7 +157,7 @@ export class Joining {
     const { name, settings, isPaused } = group
     const { records } = this.#consumerGroups
     const work = this.#consumerGroups.workOf(name)
-    const wanted = joinedSettings(name, settings, packet.settings, [...(work?.members ?? [])])
+    const wanted = this.#settingsAfter(packet, group)
     const history = historyOf(group, { settings: wanted, isPaused }, { by: nameOf(connection), atMs: nowMs })
     if (history === undefined) return false
     this.#checkRights(connection, wanted, settings.deadLetterTopic)
@@ -156,14 +165,26 @@ export class Joining {
     const losesTopics = packet.claims == null && settings.filters.some((filter) => !wanted.filters.includes(filter))
     const again = this.#later(connection, packet, {})
     if (losesTopics && (work ?? this.#consumerGroups.begin(group, nowMs)).waitsForReturn(nowMs, again)) return true
-    const record = { kind: 'group', name, settings: wanted, isPaused, history } as const
+    const isFirstStart = packet.from.kind === 'earliest' && this.#madeFromEarliest.get(connection)?.has(name)
+    const how = { isOperator: false, newFrom: isFirstStart ? this.#context.delivery.logStartOffset : undefined }
     const join = this.#later(connection, packet, { isAdopted: true })
-    const { filters, priorities } = wanted
-    const areTopicsNew = differingSetting(settings, { filters, priorities }) !== undefined
-    const positions = work?.positions ?? group.positions
-    if (areTopicsNew && new Set(positions).size > 1) records.changeTopics(group, record, nowMs, join)
-    else records.change(name, [record], nowMs, join)
+    records.changeSettings(name, { settings: wanted, isPaused, history }, how, nowMs, join)
     return true
+  }
+
+  /** The settings that the group gets when this client joins. */
+  #settingsAfter({ settings, filters }: SessionJoinPacket, group: Group): GroupSettings {
+    const { options, queue } = this.#context
+    const work = this.#consumerGroups.workOf(group.name)
+    const said = settings.filters == null ? { ...settings, ...returnedSettings(group, filters ?? []) } : settings
+    const level = Math.max(queue.featureLevel, options.readableLevel?.().level ?? TOPIC_FLOORS_LEVEL)
+    if (level >= TOPIC_FLOORS_LEVEL) return joinedSettings(group.name, group, said, [...(work?.members ?? [])])
+    // A broker of the cluster is too old or away, so the group cannot go back in the log. It drops no topic, because
+    // the topic could not return.
+    const wanted = joinedSettings(group.name, group, said, [{ filters: undefined }])
+    const before = { ...group, positions: work?.positions ?? group.positions }
+    const { needsFloors } = placesAfterChange(before, wanted, { endedAtMs: 1, isEndedByOperator: false })
+    return needsFloors ? withKnownTopics(wanted, group.settings) : wanted
   }
 
   /**

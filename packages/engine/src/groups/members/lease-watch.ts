@@ -1,5 +1,5 @@
 import { LEASE_AFTER_MS, LEASE_AFTER_MS_MAX, LEASE_MS_MIN, LEASED_SOON_MAX } from '../../limits.js'
-import type { Member } from './member.js'
+import type { HeldByStart, Member } from './member.js'
 import type { MemberSet } from './member-set.js'
 
 /** Finds the messages that members have held for so long that the log should record a lease for them. */
@@ -18,23 +18,23 @@ export class LeaseWatch {
   /** Must be called when a member has got messages. */
   handleServed(member: Member, nowMs: number): void {
     member.handleServed(nowMs)
-    this.handleReturned(member)
+    this.watch(member)
   }
 
-  /** Must be called when a member has come back with its messages. */
-  handleReturned(member: Member): void {
+  /** Must be called when a member has started on messages, or has come back with them. */
+  watch(member: Member): void {
     if (member.key !== undefined) this.nextMs = Math.min(this.nextMs, member.nextLeaseMs(this.#afterMs))
   }
 
-  /** @param onLongHeld  gets half-open ranges of offsets of one member */
-  look(ackTimeoutMs: number, nowMs: number, onLongHeld: (ranges: readonly number[]) => void): void {
+  /** @param onLongHeld  gets messages of one member */
+  look(ackTimeoutMs: number, nowMs: number, onLongHeld: (held: HeldByStart) => void): void {
     if (nowMs < this.nextMs) return
     this.nextMs = Number.POSITIVE_INFINITY
     const afterMs = this.#afterMs
     for (const member of this.#memberSet.members) {
       if (member.key === undefined) continue
-      const ranges = member.takeLongHeld(afterMs, Math.max(ackTimeoutMs, LEASE_MS_MIN), this.#perRecord, nowMs)
-      if (ranges.length > 0 && ackTimeoutMs >= LEASE_MS_MIN) onLongHeld(ranges)
+      const held = member.takeLongHeld(afterMs, Math.max(ackTimeoutMs, LEASE_MS_MIN), this.#perRecord, nowMs)
+      if (ackTimeoutMs >= LEASE_MS_MIN) onLongHeld(held)
       this.nextMs = Math.min(this.nextMs, member.nextLeaseMs(afterMs))
     }
   }

@@ -16,6 +16,8 @@ export class MemberSet {
   readonly members: Set<Member> = new Set()
   /** Number of messages that members hold. */
   inWork: number = 0
+  /** Number of separate ranges of these messages. */
+  inWorkRanges: number = 0
   readonly #byKey = new Map<number, Member>()
   /** Members that can take more messages. Some of their connections may have become blocked since. */
   readonly #ready = new Ranking<Member>()
@@ -35,11 +37,11 @@ export class MemberSet {
     }
   }
 
-  /** Like {@link next}, among the members that take the topic. Checks each member. */
-  nextFor(topic: string): Member | undefined {
+  /** Like {@link next}, among the members that are fit for a message. Checks each member. */
+  nextAmong(isFit: (member: Member) => boolean): Member | undefined {
     let next: Member | undefined
     for (const member of this.members)
-      if (member.isReady && member.takes(topic) && (next === undefined || rankOf(member) < rankOf(next))) next = member
+      if (member.isReady && isFit(member) && (next === undefined || rankOf(member) < rankOf(next))) next = member
     return next
   }
 
@@ -60,8 +62,10 @@ export class MemberSet {
     return this.members.delete(member)
   }
 
-  /** Must be called when a member may have become ready, or stopped being ready, to take more. */
+  /** Must be called when a member's messages have changed, or whether it is ready to take more. */
   update(member: Member): void {
+    this.inWorkRanges += member.heldRanges - member.countedRanges
+    member.countedRanges = member.heldRanges
     if (!member.isReady || !this.members.has(member)) this.#ready.delete(member)
     else this.#ready.set(member, rankOf(member))
   }

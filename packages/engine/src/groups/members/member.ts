@@ -1,8 +1,18 @@
 import { OffsetRanges, type SessionJoinPacket, topicMatches } from '@gomq/protocol'
 import type { Connection } from '../../connection.js'
-import { offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { isWithin, offsetsOf, pairsOf } from '../../flat-ranges.js'
 import { LEASE_AFTER_MS_MAX } from '../../limits.js'
+import { BegunMessages } from './begun-messages.js'
 import { HeldMessages } from './held-messages.js'
+
+/** Number of times that the group has taken a member's messages which the member remembers. */
+const LOSSES_MAX = 8
+
+/** Held messages as half-open ranges. All messages of a member that reports no starts count as begun. */
+export interface HeldByStart {
+  readonly begun: readonly number[]
+  readonly unbegun: readonly number[]
+}
 
 /** A member of a group. If its client sends a key, it stays the same member on later connections. Not stored. */
 export class Member {
@@ -30,6 +40,8 @@ export class Member {
    * a packet.
    */
   isSilent: boolean = false
+  /** The value of {@link heldRanges} that `MemberSet` has counted. */
+  countedRanges: number = 0
   /** Orders the members by when they last got messages. `MemberSet` sets it from a counter. */
   servedTurn: number = 0
   /**
@@ -39,22 +51,24 @@ export class Member {
   servedMs: number = 0
   /** When the member last settled messages, in ms. */
   settledMs: number = Number.NEGATIVE_INFINITY
-  /**
-   * True if it is certain that the messages which {@link answeredWithin} returns were settled by this member. False if
-   * another member may have settled them under an earlier leader.
-   */
-  isAnswerSure: boolean = true
-  readonly #held = new HeldMessages()
+  readonly #consumer: SessionJoinPacket['consumer']
+  /** Undefined: the member does not report its starts. */
+  readonly #begun: BegunMessages | undefined
+  /** The suspect of a crash that the member holds, and whether nothing else may run beside it. */
+  #suspect: { readonly offset: number; readonly isAlone: boolean } | undefined
+  #held = new HeldMessages()
   #nextHandout = 1
   /**
    * The handout of the last settled message, and the offset after that message. Members process messages in order, so
-   * the member has started all earlier messages.
+   * the member has started all earlier messages. Only needed if the member does not report its starts.
    */
   #begunTo = { handout: 0, offset: 0 }
-  /** The messages that the group most recently took from the member. Its client may not know that yet. */
-  readonly #lost = new OffsetRanges()
+  /** The messages that the group has taken from the member, the latest last. Its client may not know that yet. */
+  readonly #lost: HeldMessages[] = []
   /** Messages settled on an earlier connection. That connection may have ended before the answer arrived. */
-  readonly #answered = new OffsetRanges()
+  readonly #answered = new HeldMessages()
+  /** See {@link isAnswerSure}. */
+  #sureFrom = 0
   /**
    * A handout number. The messages of this handout and of all earlier ones have leases in the log. Later handouts have
    * no lease yet; `#served` records when they were handed out.
@@ -73,7 +87,10 @@ export class Member {
       member,
       settings,
       filters,
+      claims,
       givenUp,
+      done,
+      consumer,
     }: Pick<
       SessionJoinPacket,
       | 'subscriptionId'
@@ -83,7 +100,10 @@ export class Member {
       | 'member'
       | 'settings'
       | 'filters'
+      | 'claims'
       | 'givenUp'
+      | 'done'
+      | 'consumer'
     >,
   ) {
     this.connection = connection
@@ -94,11 +114,36 @@ export class Member {
     this.givenUp = [...claimsOf(givenUp)]
     this.creditMessages = creditMessages
     this.creditBytes = creditBytes
+    this.#consumer = consumer
+    this.#begun = consumer == null ? undefined : new BegunMessages()
+    // A number that the client still knows from an earlier leader must not name other messages.
+    for (const list of [claims, givenUp, done])
+      for (const [handout] of claimsOf(list)) this.#nextHandout = Math.max(this.#nextHandout, handout + 1)
   }
 
   /** Whether the member can get messages now. */
   get isReady(): boolean {
+    if (this.#suspect?.isAlone) return false
     return this.creditMessages > 0 && this.creditBytes > 0 && !this.isSilent && !this.connection.isBlocked
+  }
+
+  /** Whether the member sends BEGIN. */
+  get reportsStarts(): boolean {
+    return this.#begun !== undefined
+  }
+
+  get hasSuspect(): boolean {
+    return this.#suspect !== undefined
+  }
+
+  /** Whether the member gets the suspects of a crash one at a time. */
+  separatesSuspects(isLastAttempt: boolean): boolean {
+    return this.#consumer === 'worker' || (this.#consumer === 'loop' && isLastAttempt)
+  }
+
+  /** Must be called before the member gets a suspect that it separates from others. */
+  handleSuspect(offset: number, isAlone: boolean): void {
+    this.#suspect = { offset, isAlone }
   }
 
   /** Whether the member's program accepts the topic. */
@@ -119,6 +164,16 @@ export class Member {
   /** The held messages, as ascending half-open ranges. */
   get held(): number[] {
     return this.#held.rangesFrom(0)
+  }
+
+  get heldByStart(): HeldByStart {
+    const { held } = this
+    return { begun: this.#begun?.ranges ?? held, unbegun: this.#begun?.missingIn(held) ?? [] }
+  }
+
+  /** Number of separate ranges of held messages. */
+  get heldRanges(): number {
+    return this.#held.rangeCount
   }
 
   /** The first `countMax` held messages from an offset on, with the time at which the member got each. */
@@ -170,14 +225,27 @@ export class Member {
 
   /** Removes the messages in [from, to) of a handout. @returns those that the member held, as half-open ranges */
   release(handout: number, from: number, to: number): number[] {
-    return this.#held.remove(handout, from, to)
+    const ranges = this.#held.remove(handout, from, to)
+    this.#begun?.remove(ranges)
+    if (this.#suspect !== undefined && isWithin(ranges, this.#suspect.offset)) this.#suspect = undefined
+    return ranges
+  }
+
+  /**
+   * Records that the program starts on the messages in [from, to) of a handout.
+   * @returns those that the member holds, as half-open ranges
+   */
+  begin(handout: number, from: number, to: number, nowMs: number): number[] {
+    const ranges = this.#held.get(handout)?.offsets.within(from, to) ?? []
+    this.#begun?.add(ranges, nowMs)
+    return ranges
   }
 
   /**
    * Records that the member has processed these messages of a handout.
    * @param ranges  half-open ranges of messages that it held
    */
-  handleBegun(handout: number, ranges: readonly number[]): void {
+  handleProcessed(handout: number, ranges: readonly number[]): void {
     const { handout: last, offset: lastOffset } = this.#begunTo
     const offset = ranges.at(-1)
     if (offset !== undefined && (handout > last || (handout === last && offset > lastOffset)))
@@ -186,23 +254,11 @@ export class Member {
 
   /**
    * Takes all messages from a lost member.
-   * @returns three lists of half-open ranges. `begun`: the messages that the member has probably started to process,
-   *   plus the next one. `waiting`: the other messages, which were only queued in its client. `all`: both lists
-   *   together, ascending
+   * @returns three lists of half-open ranges. `begun`: the messages that the program had started on. `waiting`: the
+   *   other messages, which were only queued in its client. `all`: both lists together, ascending
    */
   lose(): { readonly begun: number[]; readonly waiting: number[]; readonly all: number[] } {
-    const begun: number[] = []
-    for (const { number: handout, offsets: held } of this.#held) {
-      const before = handout < this.#begunTo.handout
-      const border = before ? Number.POSITIVE_INFINITY : handout === this.#begunTo.handout ? this.#begunTo.offset : 0
-      for (const bound of held.within(0, border)) begun.push(bound)
-      const next = held.firstFrom(border)
-      if (next === undefined) continue
-      // The next message counts as started, too. So a message that crashes its consumer every time eventually becomes a
-      // dead letter.
-      begun.push(next, next + 1)
-      break
-    }
+    const begun = this.#begun?.ranges ?? this.#guessBegun()
     const all = this.forgetAll()
     const waiting = new OffsetRanges()
     for (const [from, to] of pairsOf(all)) waiting.add(from, to)
@@ -213,18 +269,23 @@ export class Member {
   /** Takes all messages from a member that gives them up. @returns half-open ranges, ascending */
   releaseAll(): number[] {
     const ranges = this.held
-    this.#held.clear()
+    this.#held = new HeldMessages()
+    this.#begun?.clear()
+    this.#suspect = undefined
     return ranges
   }
 
   /** Takes all messages from the member before its client knows. @returns half-open ranges, ascending */
   forgetAll(): number[] {
     if (this.heldCount === 0) return []
-    // `#lost` still lists the messages that were taken from the member the previous time. They are no longer needed:
-    // the client knew about that loss before the member got the messages that it holds now.
-    this.#lost.clear()
-    for (const [from, to] of pairsOf(this.releaseAll())) this.#lost.add(from, to)
-    return this.#lost.toArray()
+    this.handleLost(this.#held)
+    return this.releaseAll()
+  }
+
+  /** Remembers messages that the member has lost, so that a later claim does not count as a repeated report. */
+  handleLost(messages: HeldMessages): void {
+    if (this.#lost.push(messages) <= LOSSES_MAX) return
+    for (const { number } of this.#lost.shift()!) this.#sureFrom = Math.max(this.#sureFrom, number + 1)
   }
 
   /**
@@ -241,6 +302,7 @@ export class Member {
       givenUp,
       done,
     }: Pick<SessionJoinPacket, 'creditMessages' | 'creditBytes' | 'claims' | 'givenUp' | 'done'>,
+    nowMs: number,
   ): { readonly free: number[]; readonly lost: number[] } {
     this.connection = connection
     this.creditMessages = creditMessages
@@ -253,21 +315,29 @@ export class Member {
       const ranges = claimed.get(handout) ?? new OffsetRanges()
       ranges.add(from, to)
       claimed.set(handout, ranges)
-      const held = this.#held.get(handout)?.offsets.within(from, to) ?? []
+    }
+    for (const [handout, ranges] of claimed) {
       // A claimed message that is no longer held was either settled by the member or taken from it.
-      this.#answered.add(from, to)
-      for (const [heldFrom, heldTo] of pairsOf(held)) this.#answered.remove(heldFrom, heldTo)
+      const settled = new OffsetRanges()
+      for (const [from, to] of pairsOf(ranges.toArray()))
+        for (const [at, end] of pairsOf(this.#held.get(handout)?.offsets.gaps(from, to) ?? [from, to]))
+          settled.add(at, end)
+      for (const taken of this.#lost)
+        for (const [from, to] of pairsOf(taken.get(handout)?.offsets.toArray() ?? [])) {
+          for (const [at, end] of pairsOf(settled.within(from, to))) lost.add(at, end)
+          settled.remove(from, to)
+        }
+      if (!settled.isEmpty) this.#answered.add(handout, settled.toArray())
     }
-    for (const [from, to] of pairsOf(this.#lost.toArray())) {
-      for (const [claimedFrom, claimedTo] of pairsOf(this.#answered.within(from, to))) lost.add(claimedFrom, claimedTo)
-      this.#answered.remove(from, to)
-    }
-    this.#lost.clear()
+    // The report of a start may have been lost with the connection.
+    for (const [handout, , from, to] of [...claimsOf(claims), ...claimsOf(done)]) this.begin(handout, from, to, nowMs)
     const free: number[] = []
     for (const { number: handout, offsets } of [...this.#held])
       for (const [from, to] of pairsOf(offsets.toArray()))
         for (const [freeFrom, freeTo] of pairsOf(claimed.get(handout)?.gaps(from, to) ?? [from, to]))
           for (const bound of this.release(handout, freeFrom, freeTo)) free.push(bound)
+    // The client knows lost messages by their offsets alone, and may have got one of them again in a later handout.
+    if (!lost.isEmpty) for (const [from, to] of pairsOf(this.held)) lost.remove(from, to)
     return { free, lost: lost.toArray() }
   }
 
@@ -291,15 +361,18 @@ export class Member {
   nextLeaseMs(afterMs: number): number {
     if (this.heldCount === 0) return Number.POSITIVE_INFINITY
     const newMs = (this.#served[0]?.atMs ?? Number.POSITIVE_INFINITY) + afterMs
-    return this.#leasedTo === 0 ? newMs : Math.min(newMs, this.#renewMs)
+    return Math.min(
+      this.#leasedTo === 0 ? newMs : Math.min(newMs, this.#renewMs),
+      this.#begun?.nextLeaseMs(afterMs) ?? newMs,
+    )
   }
 
   /**
    * Returns the messages that need a lease in the log, because the member has held them for `afterMs`. Returns all
    * leased messages again after each half of `ackTimeoutMs`, to renew their leases.
-   * @returns half-open ranges of the oldest handouts. No further handout is added once there are `rangesMax` ranges
+   * @param rangesMax  no further handout is added once there are this many ranges
    */
-  takeLongHeld(afterMs: number, ackTimeoutMs: number, rangesMax: number, nowMs: number): number[] {
+  takeLongHeld(afterMs: number, ackTimeoutMs: number, rangesMax: number, nowMs: number): HeldByStart {
     let leasedTo = this.#leasedTo
     while (this.#served.length > 0 && this.#served[0]!.atMs <= nowMs - afterMs) leasedTo = this.#served.shift()!.handout
     const isRenewal = leasedTo > 0 && nowMs >= this.#renewMs
@@ -310,18 +383,46 @@ export class Member {
       for (const bound of offsets.toArray()) ranges.push(bound)
     }
     this.#leasedTo = leasedTo
-    return ranges
+    if (this.#begun === undefined) return { begun: ranges, unbegun: [] }
+    return { begun: this.#begun.takeLongHeld(afterMs, ackTimeoutMs, nowMs), unbegun: this.#begun.missingIn(ranges) }
   }
 
-  /** Records that these messages were done before this broker became the leader. The member may report them again. */
-  handleAnswered(from: number, to: number): void {
-    this.isAnswerSure = false
-    this.#answered.add(from, to)
+  /** Records that a message was done before this broker became the leader. The member may report it again. */
+  handleAnswered(handout: number, offset: number): void {
+    this.#sureFrom = Math.max(this.#sureFrom, handout + 1)
+    if (!this.#answered.get(handout)?.offsets.has(offset)) this.#answered.add(handout, [offset, offset + 1])
   }
 
-  /** The messages in [from, to) that the member settled before its last connection ended. It may report them again. */
-  answeredWithin(from: number, to: number): number[] {
-    return this.#answered.isEmpty ? [] : this.#answered.within(from, to)
+  /**
+   * The messages in [from, to) of a handout that the member settled before its last connection ended. It may report
+   * them again.
+   */
+  answeredWithin(handout: number, from: number, to: number): number[] {
+    return this.#answered.get(handout)?.offsets.within(from, to) ?? []
+  }
+
+  /**
+   * Whether it is certain that this member has settled the messages which {@link answeredWithin} returns for a handout.
+   * False if another member may have settled them, for example under an earlier leader.
+   */
+  isAnswerSure(handout: number): boolean {
+    return handout >= this.#sureFrom
+  }
+
+  /**
+   * The messages that a member without reports has probably started on: those before the last one that it settled, and
+   * the next one. So a message that crashes its consumer every time eventually becomes a dead letter.
+   */
+  #guessBegun(): number[] {
+    const begun: number[] = []
+    for (const { number: handout, offsets: held } of this.#held) {
+      const before = handout < this.#begunTo.handout
+      const border = before ? Number.POSITIVE_INFINITY : handout === this.#begunTo.handout ? this.#begunTo.offset : 0
+      for (const bound of held.within(0, border)) begun.push(bound)
+      const next = held.firstFrom(border)
+      if (next !== undefined) return [...begun, next, next + 1]
+    }
+    return begun
   }
 }
 

@@ -1,4 +1,12 @@
-import { baseOffsetOf, Compression, compressionOf, recordCountOf, recordsBytesOf, recordsWithin } from '@gomq/protocol'
+import {
+  baseOffsetOf,
+  Compression,
+  type CrashHint,
+  compressionOf,
+  recordCountOf,
+  recordsBytesOf,
+  recordsWithin,
+} from '@gomq/protocol'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 
 /** The messages of one batch that are still to be handed out, in order. The batch is never copied. */
@@ -6,6 +14,8 @@ export class BatchSlice {
   readonly topic: string
   /** The attempt that the next delivery will be; 1 for the first one. */
   readonly attempt: number
+  /** Set if a member was lost with these messages. */
+  readonly afterCrash: CrashHint | undefined
   /** Bytes of memory that the slice keeps in use. */
   readonly heldBytes: number
   count: number = 0
@@ -15,10 +25,11 @@ export class BatchSlice {
   #at = 0
 
   /** @param ranges  half-open ranges of record positions, ascending, not empty */
-  constructor(batch: Uint8Array, topic: string, ranges: number[], attempt: number) {
+  constructor(batch: Uint8Array, topic: string, ranges: number[], attempt: number, afterCrash?: CrashHint) {
     this.#batch = batch
     this.topic = topic
     this.attempt = attempt
+    this.afterCrash = afterCrash
     this.heldBytes = batch.byteLength
     this.#ranges = ranges
     for (let i = 0; i < ranges.length; i += 2) this.count += ranges[i + 1]! - ranges[i]!

@@ -7,33 +7,41 @@ import {
   recordsStartOf,
   tableStartOf,
 } from '@gomq/protocol'
+import { offsetsOf } from '../../flat-ranges.js'
+import { ScatteredOffsets } from '../../scattered-offsets.js'
 
 /** Largest number of arguments in one call, because each takes space on the stack. */
 const ARGUMENTS_MAX = 4096
 
-/** Messages that wait for an earlier one with their key, in order. */
+/** The unfinished messages of one key that the group has read. */
 interface KeyQueue {
-  /** The key's current message. A member holds it, or it waits for a retry. */
-  first: number
-  readonly parked: OffsetRanges
-  /** Messages that members got from an earlier leader. That leader knew that `first` was done. */
-  readonly claimed: Set<number>
+  readonly key: string
+  readonly offsets: OffsetRanges
+  /** How many of them are in work. More than one only if they were handed out before the group kept an order. */
+  inWork: number
 }
 
 /**
- * Lets one message of each key through at a time. The others are parked until it is done or dead. Messages without a
- * key are never parked.
+ * Lets a message through only if it is the first unfinished one of its key, and no message of its key is in work. The
+ * others are _parked_ here until that is so. Messages without a key are never parked.
  *
- *     admit a1 b2 a3 -> a1 b2      release a1 -> a3
+ *     admit a1 b2 a3 -> a1 b2      finish a1 -> a3
  */
 export class KeyOrder {
   readonly #queues = new Map<string, KeyQueue>()
-  /** The key of each message that is let through. */
-  readonly #keys = new Map<number, string>()
+  /** The queue of each message that is not parked. Parked messages may be millions, so they have no entry. */
+  readonly #unparked = new Map<number, KeyQueue>()
+  /** Includes messages without a key, and those whose key is not read yet. */
+  readonly #inWork = new ScatteredOffsets()
+  readonly #onUnparked: (offset: number) => void
+
+  /** @param onUnparked  gets a parked message whose turn has come; it must be passed to {@link admit} again */
+  constructor(onUnparked: (offset: number) => void) {
+    this.#onUnparked = onUnparked
+  }
 
   /**
-   * Adds messages in the order in which members must process them. A message that was already let through may be added
-   * again.
+   * Lets through the messages whose turn it is, and parks the others. Those that pass are in work.
    * @param batch   not compressed
    * @param ranges  half-open ranges of record positions
    * @returns the messages that may be handed out now, also as ranges
@@ -41,69 +49,101 @@ export class KeyOrder {
   admit(batch: Uint8Array, ranges: readonly number[]): number[] {
     const base = baseOffsetOf(batch)
     const admitted: number[] = []
-    for (let i = 0; i < ranges.length; i += 2)
-      for (let index = ranges[i]!; index < ranges[i + 1]!; index++) {
-        if (!this.#takeTurn(keyOf(batch, index), base + index)) continue
-        if (admitted.at(-1) === index) admitted[admitted.length - 1] = index + 1
-        else admitted.push(index, index + 1)
+    for (const index of offsetsOf(ranges)) {
+      const offset = base + index
+      const queue = this.#enqueue(keyOf(batch, index), offset)
+      if (queue !== undefined) {
+        if (queue.inWork > 0 || queue.offsets.min !== offset) {
+          this.#unparked.delete(offset)
+          continue
+        }
+        this.#unparked.set(offset, queue)
+        this.start(offset, offset + 1)
       }
+      if (admitted.at(-1) === index) admitted[admitted.length - 1] = index + 1
+      else admitted.push(index, index + 1)
+    }
     return admitted
   }
 
   /**
-   * Lets a member continue with a parked message that it got from an earlier leader. Checks all keys.
-   * @returns whether the message was parked
+   * Adds a message that was unfinished before this order began. Must be called in the order of the offsets.
+   * @param park  called if an earlier message has the same key. Returns whether the message is to be parked, because it
+   *   waits for nothing else
    */
-  claim(offset: number): boolean {
-    for (const [key, { parked, claimed }] of this.#queues) {
-      if (parked.remove(offset, offset + 1) === 0) continue
-      claimed.add(offset)
-      this.#keys.set(offset, key)
+  learn(batch: Uint8Array, index: number, park: (offset: number) => boolean): void {
+    const offset = baseOffsetOf(batch) + index
+    const queue = this.#enqueue(keyOf(batch, index), offset)
+    if (queue === undefined || this.#unparked.has(offset)) return
+    if (this.#inWork.has(offset)) queue.inWork++
+    else if (queue.offsets.min !== offset && park(offset)) return
+    this.#unparked.set(offset, queue)
+  }
+
+  /** The messages in [from, to), which are not parked, are in work. Other messages of their keys wait. */
+  start(from: number, to: number): void {
+    for (let offset = from; offset < to && this.#unparked.size > 0; offset++) {
+      const queue = this.#unparked.get(offset)
+      if (queue !== undefined && !this.#inWork.has(offset)) queue.inWork++
+    }
+    this.#inWork.add(from, to)
+  }
+
+  /** The messages in [from, to) are no longer in work, and are not finished. */
+  stop(from: number, to: number): void {
+    const stopped = this.#inWork.within(from, to)
+    if (stopped.length === 0) return
+    this.#inWork.remove(from, to)
+    for (const offset of offsetsOf(stopped)) {
+      const queue = this.#unparked.get(offset)
+      if (queue === undefined) continue
+      queue.inWork--
+      this.#advance(queue)
+    }
+  }
+
+  /** A message that is not parked is done or dead. */
+  finish(offset: number): void {
+    const queue = this.#unparked.get(offset)
+    this.#unparked.delete(offset)
+    if (queue !== undefined && this.#inWork.has(offset)) queue.inWork--
+    this.#inWork.remove(offset, offset + 1)
+    if (queue === undefined) return
+    queue.offsets.remove(offset, offset + 1)
+    if (queue.offsets.isEmpty) this.#queues.delete(queue.key)
+    else this.#advance(queue)
+  }
+
+  /** Takes out a parked message before its turn. Checks all keys. @returns whether the message was parked */
+  unpark(offset: number): boolean {
+    if (this.#unparked.has(offset)) return false
+    for (const queue of this.#queues.values()) {
+      if (!queue.offsets.has(offset)) continue
+      this.#unparked.set(offset, queue)
       return true
     }
     return false
   }
 
-  /**
-   * Releases the key of a message that is done or dead.
-   * @returns the key's next message, which may be handed out now
-   */
-  release(offset: number): number | undefined {
-    const key = this.#keys.get(offset)
+  /** Takes out the parked messages of each key, as half-open ranges. The order cannot be used afterwards. */
+  *end(): Generator<readonly number[]> {
+    for (const [offset, { offsets }] of this.#unparked) offsets.remove(offset, offset + 1)
+    for (const { offsets } of this.#queues.values()) yield offsets.toArray()
+  }
+
+  #enqueue(key: string | undefined, offset: number): KeyQueue | undefined {
     if (key === undefined) return undefined
-    this.#keys.delete(offset)
-    const queue = this.#queues.get(key)!
-    if (queue.claimed.delete(offset)) return undefined
-    const [claimed] = queue.claimed
-    if (claimed !== undefined) {
-      // A member already works on this message.
-      queue.claimed.delete(claimed)
-      queue.first = claimed
-      return undefined
-    }
-    const next = queue.parked.min
-    if (next === undefined) {
-      this.#queues.delete(key)
-      return undefined
-    }
-    queue.parked.remove(next, next + 1)
-    queue.first = next
-    this.#keys.set(next, key)
-    return next
+    let queue = this.#queues.get(key)
+    if (queue === undefined) this.#queues.set(key, (queue = { key, offsets: new OffsetRanges(), inWork: 0 }))
+    queue.offsets.add(offset, offset + 1)
+    return queue
   }
 
-  #takeTurn(key: string | undefined, offset: number): boolean {
-    if (key === undefined) return true
-    const queue = this.#queues.get(key)
-    if (queue === undefined) {
-      this.#queues.set(key, { first: offset, parked: new OffsetRanges(), claimed: new Set() })
-      this.#keys.set(offset, key)
-      return true
-    }
-    if (queue.first === offset) return true
-    if (queue.claimed.delete(offset)) this.#keys.delete(offset)
-    queue.parked.add(offset, offset + 1)
-    return false
+  #advance(queue: KeyQueue): void {
+    const first = queue.offsets.min!
+    if (queue.inWork > 0 || this.#unparked.has(first)) return
+    this.#unparked.set(first, queue)
+    this.#onUnparked(first)
   }
 }
 

@@ -5,6 +5,12 @@ import { OffsetNumbers } from '../../state/offset-numbers.js'
 import type { Failures } from '../failures/failures.js'
 import type { ProgressNotes } from './progress-notes.js'
 
+/**
+ * `unbegun`: the member has not reported a start. `begun`: the attempt counts. `awaited`: it counts, and the member
+ * waits for the record.
+ */
+export type LeaseKind = 'unbegun' | 'begun' | 'awaited'
+
 /** The parts of a group that {@link Leases} updates. */
 export interface LeasesParts {
   readonly failures: Failures
@@ -20,7 +26,7 @@ export interface LeasesParts {
 /**
  * The leases of a group's messages. While a message has a lease, the log lists it as if its current attempt had failed,
  * with the end of the lease as its due time. So if this broker is lost, the next leader hands the message out at that
- * time, unless its member comes back before.
+ * time, unless its member comes back before. The lease of a message that is not known to have begun counts no attempt.
  */
 export class Leases {
   readonly #parts: LeasesParts
@@ -28,7 +34,7 @@ export class Leases {
    * Messages with a lease. The value is 1 if {@link Failures.endsInLetter} was true before the lease, or if the member
    * has claimed the message. Otherwise it is 0.
    */
-  readonly #leased: OffsetNumbers
+  readonly #leased = new OffsetNumbers()
   /**
    * Messages that are free again, but whose lease has not ended yet. The lease must end before anything else happens to
    * such a message.
@@ -37,10 +43,8 @@ export class Leases {
   /** Number of leases in the next record. */
   #notedCount = 0
 
-  /** @param before  the previous instance, if members keep their messages */
-  constructor(parts: LeasesParts, before?: Leases) {
+  constructor(parts: LeasesParts) {
     this.#parts = parts
-    this.#leased = before ? before.#leased : new OffsetNumbers()
   }
 
   /** Whether leases of free messages still have to end. */
@@ -52,15 +56,16 @@ export class Leases {
     return this.#leased.has(offset)
   }
 
-  /** Starts or renews the leases of held messages, as many as fit into the next record. */
-  grant(ranges: readonly number[], untilMs: number): void {
+  /** Starts or renews the leases of held messages: all that are awaited, else as many as fit into the next record. */
+  grant(ranges: readonly number[], untilMs: number, kind: LeaseKind): void {
+    if (ranges.length === 0) return
     const { failures, notes, perRecord } = this.#parts
     for (const offset of offsetsOf(ranges)) {
-      if (this.#notedCount === perRecord) break
+      if (this.#notedCount >= perRecord && kind !== 'awaited') break
       this.#notedCount++
       this.#leased.set(offset, this.#leased.get(offset) ?? Number(failures.endsInLetter(offset)))
       // The count must not exceed the member's attempt, or the next leader would refuse the member's claim.
-      notes.retry(offset, failures.attemptOf(offset), untilMs)
+      notes.retry(offset, kind === 'unbegun' ? failures.of(offset) : failures.attemptOf(offset), untilMs)
       failures.set(offset, failures.of(offset))
     }
     this.#parts.handleProgress()

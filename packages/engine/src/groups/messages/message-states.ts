@@ -1,8 +1,8 @@
-import { baseOffsetOf, type GroupSettings, isExpired, OffsetRanges } from '@gomq/protocol'
+import { baseOffsetOf, type GroupSettings, isExpired } from '@gomq/protocol'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import type { EngineContext } from '../../engine-context.js'
 import { countOf, offsetsOf, pairsOf } from '../../flat-ranges.js'
-import { GROUP_ERRORS_MAX, KEYS_READ_BYTES_MAX } from '../../limits.js'
+import { GROUP_ERRORS_MAX, KEYS_READ_BYTES_MAX, leaseMsFor } from '../../limits.js'
 import type { GroupProgress } from '../../state/groups/group-records.js'
 import {
   deleteOffsets,
@@ -13,28 +13,27 @@ import {
   waitingOf,
 } from '../../state/groups/groups.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
+import { attemptsCause, CAUSES, type Cause, isLoss } from '../failures/causes.js'
 import { DueTimes } from '../failures/due-times.js'
 import { FailedDeliveries, type Failure } from '../failures/failed-deliveries.js'
 import { Failures } from '../failures/failures.js'
 import { PendingDeadLetters } from '../failures/pending-dead-letters.js'
 import { retryDelayMs } from '../failures/retry-delay.js'
 import type { GroupReads } from '../group-reads.js'
+import type { GroupTopics } from '../group-topics.js'
 import type { BatchSlice } from './batch-slice.js'
+import { CrashSuspects } from './crash-suspects.js'
 import { KeyOrder } from './key-order.js'
-import { Leases } from './leases.js'
+import { type LeaseKind, Leases } from './leases.js'
 import { PriorityLevel } from './priority-level.js'
 import { ProgressNotes } from './progress-notes.js'
 import { ReadyQueue } from './ready-queue.js'
-import { recover } from './recovery.js'
 import type { Redeliveries } from './redeliveries.js'
-import { UnclaimedKeys } from './unclaimed-keys.js'
+import { SetAside } from './set-aside.js'
+import { UnknownKeys } from './unknown-keys.js'
 
 /** Most characters of an error text that the log keeps for a failed delivery. A dead letter has the whole text. */
 const ERROR_LENGTH_MAX = 256
-
-const LOST = 'the consumer was lost, and did not come back in time'
-const EXPIRED = 'its time to live ended before the next attempt'
-const NOT_READABLE = 'the group has other topics now, and its consumers may not read this one'
 
 /** What {@link MessageStates} needs from the group. */
 export interface MessageStatesPort {
@@ -44,8 +43,7 @@ export interface MessageStatesPort {
   /** Most messages whose state changes in one turn of the event loop, or in one record. */
   readonly perTurn: number
   settings(): GroupSettings
-  /** The level of a topic; -1: it is not for the group. */
-  levelOf(topic: string): number
+  topics(): GroupTopics
   /** Whether every member may read the topic, which is one of the group's current or former topics. */
   mayRead(topic: string): boolean
   /** Whether new messages have to wait. */
@@ -62,24 +60,41 @@ export interface MessageStatesPort {
 }
 
 /**
- * The messages of a group that no member holds. Created from the committed group. Created again when the group moves to
- * another position, when `orderBy` changes, or when a change brings all priorities to the same position.
+ * The states of a group's messages, and every transition between them. A message is in exactly one state.
  *
- *     ready --> a member --> done
- *       ^          |
- *       |          v
- *     due times <- failed -> dying
+ *          parked     set aside
+ *            ^ |         ^ |
+ *            | v         | v     handleTaken, claim              finish
+ *     new -> ready ----------------------------------> in work ----------> done
+ *            ^ ^ ^                                      |   |               ^
+ *            | | +---------------- giveBack ------------+   | fail          | cancel
+ *            | |                                            v               |
+ *            | +-------- takeDue, retryNow ------------- waiting -----------+
+ *            |                                              | no attempt is left, or the message has expired
+ *            |                     markDead                 v
+ *            +--- revive --- dead <---------------------- dying
+ *
+ * - _ready_: the next free member gets it ({@link ready}).
+ * - _parked_: it waits for another message with its key ({@link KeyOrder}).
+ * - _set aside_: no member that is fit for it was free ({@link SetAside}).
+ * - _in work_: a member holds it. After a moment it gets a lease ({@link Leases}).
+ * - _waiting_: it has failed or was postponed, and has a due time ({@link DueTimes}).
+ * - _dying_: its dead letter is not written yet ({@link dying}).
+ *
+ * No change of settings moves a message, apart from the parked ones when `orderBy` ends. Only a seek replaces this
+ * object.
  */
 export class MessageStates {
   readonly ready: ReadyQueue
-  /** Messages that were given up and are to become dead letters. */
   readonly dying: PendingDeadLetters
+  readonly failures: Failures
   readonly #port: MessageStatesPort
   readonly #group: Group
-  /** When this leader loaded the group, in ms. */
-  readonly #beganMs: number
   readonly #dueTimes = new DueTimes()
-  readonly #failures: Failures
+  readonly #aside = new SetAside()
+  /** Suspects of a crash are set aside apart, because fewer members are fit for them. */
+  readonly #suspectsAside = new SetAside()
+  readonly #suspects = new CrashSuspects()
   readonly #failed = new FailedDeliveries()
   readonly #notes = new ProgressNotes()
   readonly #leases: Leases
@@ -89,44 +104,25 @@ export class MessageStates {
    */
   readonly #givenBack = new OffsetNumbers()
   /** Undefined: the group does not keep the order of keys. */
-  readonly #keyOrder: KeyOrder | undefined
-  readonly #unclaimed: UnclaimedKeys
-  /**
-   * Loads the group's unfinished messages, for example those that an earlier leader has left. Undefined when all are
-   * loaded.
-   */
-  #loading: Generator<void> | undefined
+  #keys: { readonly order: KeyOrder; readonly unknown: UnknownKeys } | undefined
+  /** Work on all unfinished messages that must end before anything is handed out. Each step takes one message. */
+  readonly #loading: Generator<void>[] = []
   /** Whether more is to be done in {@link handleTurn}, because it did not fit into this turn. */
   #hasMore = false
 
-  /**
-   * @param before  passed if the group is set up again at the same position, for example after a change of `orderBy`.
-   *   `messages` is the previous instance. `held` has the messages that members keep; other messages do not wait for
-   *   these, even if they have the same key
-   */
-  constructor(
-    port: MessageStatesPort,
-    group: Group,
-    before?: { readonly messages: MessageStates; readonly held: OffsetRanges },
-  ) {
+  constructor(port: MessageStatesPort, group: Group) {
     const { context, readable, reads } = port
     const { delivery } = context
     this.#port = port
     this.#group = group
-    this.#beganMs = before ? before.messages.#beganMs : delivery.nowMs
-    this.#failures = before ? before.messages.#failures : new Failures(group)
-    this.#leases = new Leases(
-      {
-        failures: this.#failures,
-        notes: this.#notes,
-        perRecord: port.perTurn,
-        handleGivenBack: (offset) => void this.#givenBack.set(offset, 0),
-        handleProgress: () => port.handleProgress(),
-      },
-      before ? before.messages.#leases : undefined,
-    )
-    this.#keyOrder = port.settings().orderBy === 'key' ? new KeyOrder() : undefined
-    this.#unclaimed = new UnclaimedKeys(readable)
+    this.failures = new Failures(group, delivery.nowMs)
+    this.#leases = new Leases({
+      failures: this.failures,
+      notes: this.#notes,
+      perRecord: port.perTurn,
+      handleGivenBack: (offset) => void this.#givenBack.set(offset, 0),
+      handleProgress: () => port.handleProgress(),
+    })
     this.dying = new PendingDeadLetters(readable)
     this.ready = new ReadyQueue(
       {
@@ -134,9 +130,11 @@ export class MessageStates {
         get highWatermark() {
           return delivery.highWatermark
         },
-        levelOf: (topic) => port.levelOf(topic),
-        failuresOf: (offset) => this.#failures.of(offset),
-        isKnown: (offset) => this.#failures.has(offset),
+        topics: () => port.topics(),
+        hasUnfinished: (topic) => this.#hasUnfinished(topic),
+        failuresOf: (offset) => this.failures.of(offset),
+        crashHintOf: (offset) => this.#suspects.hintOf(offset),
+        isKnown: (offset) => this.failures.has(offset),
         isGone: ({ batch, topic }, nowMs) => isExpired(batch, nowMs) || context.isRemoved(topic, batch),
         endIfGone: (slice, nowMs) => this.#endIfGone(slice, nowMs),
         handleGone: (ranges) => this.finish(ranges),
@@ -145,27 +143,18 @@ export class MessageStates {
       },
       group.positions,
     )
-    const places = {
-      redeliveries: this.ready.redeliveries,
-      dueTimes: this.#dueTimes,
-      dying: this.dying,
-      unclaimed: this.#keyOrder && this.#unclaimed,
-    }
-    this.#loading = recover(group, places, before?.held ?? new OffsetRanges(), port.perTurn)
-    this.#loadMore()
+    this.#loading.push(this.#recover(delivery.nowMs))
+    this.setOrder([])
   }
 
-  /**
-   * Whether the group is still loading its unfinished messages, for example those of an earlier leader. Nothing is
-   * handed out until all are loaded.
-   */
+  /** Whether the group is still loading its unfinished messages. Nothing is handed out until all are loaded. */
   get isLoading(): boolean {
-    return this.#loading !== undefined
+    return this.#loading.length > 0
   }
 
   /** Whether messages wait for earlier ones with their key. Then batches are never handed out as a whole. */
   get isOrdered(): boolean {
-    return this.#keyOrder !== undefined
+    return this.#keys !== undefined
   }
 
   /** When {@link takeDue} has something to do; undefined: nothing at the moment. */
@@ -191,54 +180,50 @@ export class MessageStates {
 
   handleTurn(nowMs: number): void {
     this.#hasMore = false
-    if (this.#loading !== undefined) return this.#loadMore()
+    if (this.isLoading) return this.#loadMore()
     this.takeDue(nowMs)
     if (!this.#failed.isEmpty) this.#noteFailed()
     this.#leases.endSome(nowMs)
   }
 
-  /** Makes retries that are due available again. */
-  takeDue(nowMs: number): void {
-    const due = this.#dueTimes.takeDue(nowMs, this.#port.perTurn)
-    const { maxAttempts } = this.#port.settings()
-    for (const offset of due) {
-      // The message has had its last attempt. The consumer of that attempt was lost together with an earlier leader.
-      if (this.#failures.of(offset) >= maxAttempts) this.#giveUp(offset, LOST)
-      else this.ready.redeliveries.add(offset, offset + 1)
-      if (this.#failures.dueMsOf(offset) === GIVEN_BACK_DUE) this.#givenBack.set(offset, 0)
+  /**
+   * Begins or ends the order of keys, as the settings say.
+   * @param inWork  half-open ranges of the messages that members hold
+   */
+  setOrder(inWork: readonly number[]): void {
+    if (this.#keys !== undefined) this.#loading.push(this.#unparkAll(this.#keys.order))
+    this.#keys = undefined
+    if (this.#port.settings().orderBy === 'key') {
+      const order = new KeyOrder((offset) => this.ready.addAgain(offset, offset + 1))
+      for (const [from, to] of pairsOf(inWork)) order.start(from, to)
+      this.#keys = { order, unknown: new UnknownKeys(this.#port.readable) }
+      this.#loading.push(this.#keys.unknown.load(this.#group))
     }
-    if (due.length === this.#port.perTurn) this.#resumeLater()
+    this.#loadMore()
   }
 
   /**
-   * Reads the keys of the messages that were unfinished when this leader began, to find the first message of each key.
+   * Reads the keys of the messages that were unfinished when the order of keys began.
    * @returns whether all these keys are known
    */
-  claimKeys(): boolean {
-    const keyOrder = this.#keyOrder
-    if (keyOrder === undefined || this.#unclaimed.unread.min === undefined) return true
-    const port = this.#port
+  readKeys(): boolean {
+    if (this.#keys?.unknown.unread.min === undefined) return true
+    const { order, unknown } = this.#keys
     const own = {
-      wants: (topic: string) => port.levelOf(topic) >= 0,
-      isKnown: (offset: number) => this.#failures.has(offset),
+      wants: (topic: string) => this.#hasUnfinished(topic),
+      isKnown: (offset: number) => this.failures.has(offset),
     }
-    port.reads.readAgain(this.#unclaimed, KEYS_READ_BYTES_MAX, own, (batches, from, nextOffset) => {
-      const { parked, free } = this.#unclaimed.take(batches, from, nextOffset, keyOrder)
-      // A parked message waits for the earlier messages with its key, even if its retry is due sooner.
-      for (const [at, to] of pairsOf(parked)) this.ready.redeliveries.remove(at, to)
-      for (const offset of free) {
-        const packed = this.#group.waiting.get(offset)
-        if (packed !== undefined) this.#dueTimes.add(offset, waitingOf(packed).dueMs)
-      }
-    })
+    const park = (offset: number) => this.ready.removeAgain(offset, offset + 1).length > 0
+    this.#port.reads.readAgain(unknown, KEYS_READ_BYTES_MAX, own, (batches, from, nextOffset) =>
+      unknown.take(batches, from, nextOffset, (batch, index) => order.learn(batch, index, park)),
+    )
     return false
   }
 
   /**
-   * Removes messages from `source`, to hand them to a member.
+   * Ready -> in work, or parked. Removes messages from `source`, to hand them to a member.
    * @param taken  half-open ranges of record positions in the batch
-   * @returns the positions that the member gets, also as ranges; the other messages wait for an earlier one with their
-   *   key
+   * @returns the positions that the member gets, also as ranges
    */
   handleTaken(source: PriorityLevel | Redeliveries, batch: Uint8Array, taken: number[]): number[] {
     const base = baseOffsetOf(batch)
@@ -246,47 +231,66 @@ export class MessageStates {
     for (const [from, to] of pairsOf(taken)) {
       this.#leases.end(base + from, base + to, this.#port.context.delivery.nowMs)
       deleteOffsets(this.#givenBack, base + from, base + to)
+      if (source instanceof PriorityLevel) this.#notes.open(base + from, base + to)
     }
-    if (source instanceof PriorityLevel)
-      for (const [from, to] of pairsOf(taken)) this.#notes.open(base + from, base + to)
-    return this.#keyOrder?.admit(batch, taken) ?? taken
+    return this.#keys?.order.admit(batch, taken) ?? taken
+  }
+
+  /** Ready -> set aside, or parked. Takes the first messages of `source`, because no member is fit for them now. */
+  setAside(source: PriorityLevel | Redeliveries): void {
+    const slice = source.slices[0]!
+    if (this.isOrdered && this.#port.readable !== undefined) slice.open(this.#port.readable)
+    const { batch, topic, afterCrash } = slice
+    const taken = slice.take(Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)
+    const ranges = this.handleTaken(source, batch, taken).map((position) => baseOffsetOf(batch) + position)
+    if (ranges.length === 0) return
+    const aside = afterCrash === 'begun' ? this.#suspectsAside : this.#aside
+    aside.add(topic, ranges)
+    // A topic that has left the group may never return, so its messages must not hold up their keys.
+    if (this.#port.topics().levelOf(topic) < 0) for (const offset of offsetsOf(ranges)) this.#keys?.order.finish(offset)
+    else for (const [from, to] of pairsOf(ranges)) this.#keys?.order.stop(from, to)
   }
 
   /**
-   * Takes out the first messages of `source`, because no member can take them now.
-   * @returns half-open ranges of offsets, for {@link giveBack}
+   * Set aside -> ready, when no other redelivery is ready.
+   * @param wantedOf  how many messages of a topic a member could take now
    */
-  setAside(source: PriorityLevel | Redeliveries): number[] {
-    const slice = source.slices[0]!
-    if (this.isOrdered && this.#port.readable !== undefined) slice.open(this.#port.readable)
-    const { batch } = slice
-    const taken = slice.take(Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)
-    return this.handleTaken(source, batch, taken).map((position) => baseOffsetOf(batch) + position)
+  resumeAside(wantedOf: (topic: string, areSuspects: boolean) => number): void {
+    if ((this.#aside.isEmpty && this.#suspectsAside.isEmpty) || this.ready.hasRedeliveries) return
+    for (const aside of [this.#suspectsAside, this.#aside])
+      for (const [from, to] of pairsOf(aside.take((topic) => wantedOf(topic, aside === this.#suspectsAside))))
+        this.#makeReady(from, to)
   }
 
-  /** Marks messages as done, whether they were handed out or not. */
+  /** Records a lease until `untilMs` for messages in work; see {@link Leases}. */
+  lease(ranges: readonly number[], untilMs: number, kind: LeaseKind): void {
+    this.#leases.grant(ranges, untilMs, kind)
+  }
+
+  /** Whether the next record has so many entries that it should be written before more are added. */
+  get areNotesFull(): boolean {
+    return this.#notes.retryCount >= this.#port.perTurn
+  }
+
+  /** In work -> done. Also for messages that were taken out of another state. */
   finish(ranges: readonly number[]): void {
     for (const [from, to] of pairsOf(ranges)) {
       this.#notes.finish(from, to)
-      this.#failures.finish(from, to)
       this.#leases.forget(from, to)
       deleteOffsets(this.#givenBack, from, to)
+      this.#forget(from, to)
     }
-    if (this.#keyOrder !== undefined) for (const offset of offsetsOf(ranges)) this.#releaseKey(offset)
     this.#port.handleProgress()
   }
 
-  /**
-   * Takes back messages that no consumer has processed. They are handed out again, and this does not count as a
-   * failure.
-   */
+  /** In work -> ready. The attempt does not count. */
   giveBack(ranges: readonly number[], nowMs: number): void {
     this.#release(ranges)
     for (const [from, to] of pairsOf(ranges)) this.#leases.end(from, to, nowMs)
   }
 
   /**
-   * Like {@link giveBack}, but for a member that has left or is lost. The messages are free at once. The member may
+   * Like {@link giveBack}, but for a member that has left or is lost. The messages are ready at once. The member may
    * have held a million, so their leases end over several turns. No answer waits for these records.
    */
   takeBack(ranges: readonly number[], nowMs: number): void {
@@ -294,74 +298,85 @@ export class MessageStates {
     this.#leases.endSome(nowMs)
   }
 
-  /**
-   * Ends all leases that are still open after {@link takeBack}. Must be called before the group changes or the broker
-   * stops.
-   */
+  /** Ends all leases that are still open after {@link takeBack}. Must be called before the broker stops. */
   endAllLeases(nowMs: number): void {
     this.#leases.end(0, Number.POSITIVE_INFINITY, nowMs)
   }
 
-  /** Records a lease until `untilMs` for messages that a member has held for a while; see {@link Leases}. */
-  lease(ranges: readonly number[], untilMs: number): void {
-    this.#leases.grant(ranges, untilMs)
+  /**
+   * In work -> waiting, ready or dying.
+   * @param onNoted  called when the last of the failures is noted for the next record, or when {@link close} drops them
+   */
+  fail(ranges: readonly number[], failure: Failure, onNoted?: () => void): void {
+    if (!failure.isPresumed) for (const [from, to] of pairsOf(ranges)) this.#suspects.remove(from, to)
+    this.#failed.add(ranges, failure, onNoted)
+    this.#noteFailed()
+  }
+
+  /** Marks the messages of a lost member, so that their next consumers are careful. Changes no state. */
+  suspect(begun: readonly number[], others: readonly number[]): void {
+    this.#suspects.add(begun, 'begun')
+    this.#suspects.add(others, 'unknown')
+  }
+
+  /** Waiting -> ready, or dying if no attempt is left. */
+  takeDue(nowMs: number): void {
+    const due = this.#dueTimes.takeDue(nowMs, this.#port.perTurn)
+    const { maxAttempts } = this.#port.settings()
+    for (const offset of due) {
+      if (this.failures.of(offset) >= maxAttempts) this.#giveUp(offset, this.#whyNoAttemptIsLeft(offset))
+      else this.#makeReady(offset, offset + 1)
+      if (this.failures.dueMsOf(offset) === GIVEN_BACK_DUE) this.#givenBack.set(offset, 0)
+    }
+    if (due.length === this.#port.perTurn) this.#resumeLater()
+  }
+
+  /** Waiting -> ready, before the due time. Ignores other messages. */
+  retryNow(offsets: readonly number[], nowMs: number): void {
+    for (const offset of offsets) {
+      if (!this.#unschedule(offset)) continue
+      this.#noteRetry(offset, this.failures.of(offset), nowMs)
+      this.#makeReady(offset, offset + 1)
+    }
+    this.#port.handleProgress()
+  }
+
+  /** Waiting, ready, parked or set aside -> done. Ignores other messages. */
+  cancel(offsets: readonly number[], nowMs: number): void {
+    // All are taken out first, because a finished message makes the next one of its key ready.
+    const cancelled = offsets.filter((offset) => this.#takeOut(offset))
+    for (const offset of cancelled) this.finish([offset, offset + 1])
+    this.#noteCancelled(cancelled, nowMs)
   }
 
   /**
-   * Gives a message back to a member that got it from an earlier leader, or that was away for so long that the message
-   * was taken back.
+   * Waiting, ready, parked or set aside -> in work. Gives a message back to a member that got it from an earlier
+   * leader, or that was away for so long that the message was taken back.
    * @param attempt  the attempt that the member processes
    * @returns `held`: the member has the message again. `done`: the message is done. `lost`: another member has it or
    *   will get it
    */
   claim(offset: number, attempt: number): 'held' | 'done' | 'lost' {
-    const { redeliveries, positions } = this.ready
+    const { failures } = this
     this.#leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
-    // Messages that were read for other members, but not handed to them, can still be claimed.
-    if (redeliveries.count > 0) redeliveries.release()
-    const failures = this.#failures.of(offset)
+    const count = failures.of(offset)
     // The member has seen `attempt - 1` failures. The log may count fewer, or one more if the message has a lease. So a
     // count of up to `attempt` is accepted.
-    const isFree =
-      attempt > 0 &&
-      failures <= attempt &&
-      (redeliveries.unread.has(offset) || this.#unschedule(offset) || this.#keyOrder?.claim(offset))
-    if (isFree) {
-      redeliveries.remove(offset, offset + 1)
+    if (attempt > 0 && count <= attempt && this.#takeOut(offset)) {
+      this.#keys?.order.start(offset, offset + 1)
       this.#givenBack.delete(offset)
-      const isOvertaken = failures === attempt && this.hasRecordedFailure(offset, attempt)
-      this.#failures.setOvertaken(offset, isOvertaken)
-      if (failures !== attempt - 1 && !isOvertaken) this.#failures.set(offset, attempt - 1)
-      if (failures < attempt - 1) this.#failures.setUnrecorded(offset, attempt - 1)
+      this.#suspects.remove(offset, offset + 1)
+      const isOvertaken = count === attempt && failures.isRecorded(offset, attempt)
+      failures.setOvertaken(offset, isOvertaken)
+      if (count !== attempt - 1 && !isOvertaken) failures.set(offset, attempt - 1)
+      if (count < attempt - 1) failures.setUnrecorded(offset, attempt - 1)
       this.#leases.handleClaimed(offset)
       return 'held'
     }
     const { open, dead } = this.#group
     // Perhaps no committed record lists the message yet, because a member has just claimed it, or it has just failed.
-    const isRecent = this.#leases.has(offset) || this.#failures.has(offset)
-    const isKnown = isRecent || dead.has(offset) || open.has(offset)
-    return isKnown || offset >= Math.min(...positions) ? 'lost' : 'done'
-  }
-
-  /** Whether the attempt counts as failed or the message is dead. */
-  hasCounted(offset: number, attempt: number): boolean {
-    return this.#failures.of(offset) >= attempt || this.#group.dead.has(offset)
-  }
-
-  /** Like {@link hasCounted}, for a message that is done. False if the group no longer remembers its failures. */
-  hadCounted(offset: number, attempt: number): boolean {
-    if (this.#failures.unrecordedOf(offset) >= attempt) return true
-    return this.#group.failed.of(offset).some((each) => each.attempt >= attempt)
-  }
-
-  /**
-   * Whether a committed record says that this attempt has failed since this leader began. The failure may be that of
-   * another member, which got the message with the same attempt number. A failure that counts only because a member was
-   * lost is ignored.
-   */
-  hasRecordedFailure(offset: number, attempt: number): boolean {
-    if (this.#failures.isPresumed(offset, attempt)) return false
-    return this.#group.failed.of(offset).some((each) => each.attempt === attempt && each.atMs >= this.#beganMs)
+    const isKnown = this.#leases.has(offset) || failures.has(offset) || dead.has(offset) || open.has(offset)
+    return isKnown || offset >= Math.min(...this.ready.positions) ? 'lost' : 'done'
   }
 
   /** Whether the log says that the message was handed out and is not done. */
@@ -370,8 +385,8 @@ export class MessageStates {
   }
 
   /**
-   * Called when an earlier leader has handed out new messages below `to` without recording it. Treats these messages as
-   * redeliveries.
+   * New -> ready as redeliveries. Called when an earlier leader has handed out new messages below `to` without
+   * recording it.
    * @returns whether it is finished; see {@link ReadyQueue.passOver}
    */
   inherit(to: number): boolean {
@@ -380,66 +395,34 @@ export class MessageStates {
     this.ready.forgetRead()
     return this.ready.passOver(to, (from, end) => {
       this.#notes.open(from, end)
-      if (this.#keyOrder !== undefined) this.#unclaimed.add(from, end)
+      this.#keys?.unknown.unread.add(from, end)
     })
   }
 
-  /**
-   * Handles failed deliveries.
-   * @param onNoted  called when the last of them is noted for the next record, or when {@link close} drops them
-   */
-  fail(ranges: readonly number[], failure: Failure, onNoted?: () => void): void {
-    this.#failed.add(ranges, failure, onNoted)
-    this.#noteFailed()
+  /** Dying -> dead. The dead letter is at `letterOffset`. */
+  markDead(offset: number, letterOffset: number): void {
+    this.#notes.markDead(offset, letterOffset)
+    this.#forget(offset, offset + 1)
+    this.#port.handleProgress()
   }
 
-  /** Hands out dead messages again as if they were new. */
+  /** Dead -> ready, as if the messages were new. */
   revive(offsets: readonly number[]): void {
     for (const offset of offsets) {
       // An earlier request has redriven this message, and its record has not committed yet.
-      if (this.#failures.isRecent(offset)) continue
-      this.#notes.retry(offset, 0, SENT_BACK_DUE)
-      this.#failures.set(offset, 0)
-      this.ready.redeliveries.add(offset, offset + 1)
+      if (this.failures.isRecent(offset)) continue
+      this.#noteRetry(offset, 0, SENT_BACK_DUE)
+      this.#makeReady(offset, offset + 1)
     }
     this.#port.handleProgress()
   }
 
-  /** Makes messages that wait for a retry available at once. Ignores other messages. */
-  retryNow(offsets: readonly number[], nowMs: number): void {
-    for (const offset of offsets)
-      if (this.#unschedule(offset)) {
-        this.#notes.retry(offset, this.#failures.of(offset), nowMs)
-        this.ready.redeliveries.add(offset, offset + 1)
-      }
-    this.#port.handleProgress()
-  }
-
-  /** Marks messages that wait for a retry as done. Ignores others. */
-  cancel(offsets: readonly number[], nowMs: number): void {
-    const cancelled = offsets.filter((offset) => this.#unschedule(offset))
-    for (const offset of cancelled) this.finish([offset, offset + 1])
-    this.#noteCancelled(cancelled, nowMs)
-  }
-
-  /** Discards dead messages permanently. */
+  /** Dead -> done. */
   discard(offsets: readonly number[], nowMs: number): void {
     // A message that is handed out again is no longer dead.
-    const discarded = offsets.filter((offset) => !this.#failures.isRecent(offset))
+    const discarded = offsets.filter((offset) => !this.failures.isRecent(offset))
     for (const offset of discarded) this.#notes.finish(offset, offset + 1)
     this.#noteCancelled(discarded, nowMs)
-    this.#port.handleProgress()
-  }
-
-  failuresOf(offset: number): number {
-    return this.#failures.of(offset)
-  }
-
-  /** Marks a message as dead. Its dead letter is at `letterOffset`. */
-  markDead(offset: number, letterOffset: number): void {
-    this.#notes.markDead(offset, letterOffset)
-    this.#failures.finish(offset, offset + 1)
-    this.#releaseKey(offset)
     this.#port.handleProgress()
   }
 
@@ -452,17 +435,43 @@ export class MessageStates {
 
   /** Must be called when a progress record has committed. */
   handleWritten({ retries }: GroupProgress): void {
-    this.#failures.handleCommitted(retries, this.#leases)
+    this.failures.handleCommitted(retries, this.#leases)
   }
 
-  /** Drops the failures that are not noted yet. Called before a new instance replaces this one. */
+  /** Drops the failures that are not noted yet. Called after a seek, which forgets all retries. */
   close(): void {
     this.#failed.clear()
     this.#port.handleProgress()
   }
 
+  /** Puts the messages that the log lists as unfinished into their states. Yields after each. */
+  *#recover(nowMs: number): Generator<void> {
+    const { open, waiting, failed } = this.#group
+    const leasedUntilMs = nowMs + leaseMsFor(this.#port.settings().ackTimeoutMs)
+    for (const [from, to] of pairsOf(open.toArray())) yield this.ready.addAgain(from, to)
+    for (const [offset, packed] of waiting) {
+      const { failures, dueMs } = waitingOf(packed)
+      if (dueMs === NEVER_DUE) this.dying.add(offset, this.#lastCauseOf(offset))
+      else this.#dueTimes.add(offset, dueMs)
+      if (dueMs > GIVEN_BACK_DUE && dueMs <= leasedUntilMs) {
+        // This may be a lease. Until it ends, a member may be working on the message.
+        this.#keys?.order.start(offset, offset + 1)
+        const last = this.failures.lastOf(offset)
+        if (last === undefined ? failures > 0 && !failed.isFull : isLoss(last.error))
+          this.suspect([offset, offset + 1], [])
+      }
+      yield
+    }
+  }
+
+  *#unparkAll(order: KeyOrder): Generator<void> {
+    for (const ranges of order.end()) for (const [from, to] of pairsOf(ranges)) yield this.ready.addAgain(from, to)
+  }
+
   #loadMore(): void {
-    if (this.#loading!.next().done) this.#loading = undefined
+    for (let left = this.#port.perTurn; left > 0 && this.isLoading; )
+      if (this.#loading[0]!.next().done) this.#loading.shift()
+      else left--
     if (this.isLoading || !this.#failed.isEmpty || this.#leases.hasReleased) this.#resumeLater()
   }
 
@@ -471,12 +480,55 @@ export class MessageStates {
     this.#port.wake()
   }
 
+  #hasUnfinished(topic: string): boolean {
+    const topics = this.#port.topics()
+    return topics.levelOf(topic) >= 0 || topics.isAway(topic, this.#port.context.delivery.nowMs)
+  }
+
+  #makeReady(from: number, to: number): void {
+    this.ready.addAgain(from, to)
+    this.#keys?.order.stop(from, to)
+  }
+
+  #release(ranges: readonly number[]): void {
+    for (const [from, to] of pairsOf(ranges)) {
+      this.#makeReady(from, to)
+      this.#leases.release(from, to)
+    }
+  }
+
+  /** Takes a message out of its state if it is waiting, ready, parked or set aside. @returns whether it was */
+  #takeOut(offset: number): boolean {
+    return (
+      this.#unschedule(offset) ||
+      this.ready.removeAgain(offset, offset + 1).length > 0 ||
+      this.#aside.delete(offset) ||
+      this.#suspectsAside.delete(offset) ||
+      (this.#keys?.order.unpark(offset) ?? false)
+    )
+  }
+
+  /** Removes a message from those that wait for a retry. @returns whether it was there */
+  #unschedule(offset: number): boolean {
+    const dueMs = this.failures.dueMsOf(offset)
+    return dueMs !== undefined && this.#dueTimes.delete(offset, dueMs)
+  }
+
+  /** Forgets the messages in [from, to), which are done or dead. The next messages with their keys become ready. */
+  #forget(from: number, to: number): void {
+    this.failures.finish(from, to)
+    this.#suspects.remove(from, to)
+    if (this.#keys === undefined) return
+    this.#keys.unknown.finish(from, to)
+    for (let offset = from; offset < to; offset++) this.#keys.order.finish(offset)
+  }
+
   /**
    * Notes as many failures as fit into the next record. The rest are noted after {@link takeNotes} has taken that
    * record.
    */
   #noteFailed(): void {
-    while (this.#notes.retryCount < this.#port.perTurn) {
+    while (!this.areNotesFull) {
       const next = this.#failed.take()
       if (next === undefined) break
       this.#fail(next.offset, next.failure)
@@ -484,11 +536,31 @@ export class MessageStates {
     this.#port.handleProgress()
   }
 
-  #release(ranges: readonly number[]): void {
-    for (const [from, to] of pairsOf(ranges)) {
-      this.ready.redeliveries.add(from, to)
-      this.#leases.release(from, to)
+  #fail(offset: number, failure: Failure): void {
+    const { cause, details, letterCause, clientId, isPostponed = false, isFinal, delayMs, atMs } = failure
+    const { maxAttempts, retry } = this.#port.settings()
+    const count = this.failures.of(offset) + (isPostponed ? 0 : 1)
+    this.failures.set(offset, count)
+    this.failures.setOvertaken(offset, false)
+    this.#leases.forget(offset, offset + 1)
+    if (!isPostponed) {
+      this.failures.setPresumed(offset, failure.isPresumed === true)
+      const isWithheld = letterCause !== undefined
+      const error = cause.slice(0, ERROR_LENGTH_MAX)
+      this.#notes.fail({ offset, attempt: count, atMs, clientId, error, isWithheld, ...(details && { details }) })
     }
+    if (isFinal || (count >= maxAttempts && !isPostponed))
+      return this.#giveUp(offset, letterCause === undefined ? { cause, details } : { cause: letterCause })
+    const waitMs = delayMs ?? retryDelayMs(retry, count, this.#port.context.options.random)
+    this.#noteRetry(offset, count, atMs + waitMs)
+    if (waitMs <= 0) return this.#makeReady(offset, offset + 1)
+    this.#dueTimes.add(offset, atMs + waitMs)
+    this.#keys?.order.stop(offset, offset + 1)
+  }
+
+  #noteRetry(offset: number, failures: number, dueMs: number): void {
+    this.failures.set(offset, failures, dueMs)
+    this.#notes.retry(offset, failures, dueMs)
   }
 
   /**
@@ -500,31 +572,10 @@ export class MessageStates {
       this.#notes.fail({ offset, attempt: 0, atMs, clientId: '', error: '', isWithheld: false, isCancelled: true })
   }
 
-  #fail(offset: number, failure: Failure): void {
-    const { cause, letterCause, clientId, isPostponed = false, isFinal, delayMs, atMs } = failure
-    const { maxAttempts, retry } = this.#port.settings()
-    const failures = this.#failures.of(offset) + (isPostponed ? 0 : 1)
-    this.#failures.set(offset, failures)
-    this.#failures.setOvertaken(offset, false)
-    this.#leases.forget(offset, offset + 1)
-    if (!isPostponed) this.#failures.setPresumed(offset, failure.isPresumed === true)
-    if (!isPostponed) {
-      const isWithheld = letterCause !== undefined
-      const error = cause.slice(0, ERROR_LENGTH_MAX)
-      this.#notes.fail({ offset, attempt: failures, atMs, clientId, error, isWithheld })
-    }
-    if (isFinal || (failures >= maxAttempts && !isPostponed)) return this.#giveUp(offset, letterCause ?? cause)
-    const waitMs = delayMs ?? retryDelayMs(retry, failures, this.#port.context.options.random)
-    this.#failures.set(offset, failures, atMs + waitMs)
-    this.#notes.retry(offset, failures, atMs + waitMs)
-    if (waitMs <= 0) this.ready.redeliveries.add(offset, offset + 1)
-    else this.#dueTimes.add(offset, atMs + waitMs)
-  }
-
   /**
-   * Ends messages that cannot be redelivered, because their topic was deleted, their time to live has ended, or a
-   * member may not read them. Messages of a deleted topic count as done. So do expired messages, unless
-   * {@link Failures.endsInLetter} is true for them. All others become dead letters.
+   * Ready -> done or dying, for messages that cannot be redelivered. Messages of a deleted topic are done. So are
+   * expired messages, unless {@link Failures.endsInLetter} is true for them. Those, and those of a former topic that a
+   * member may not read, become dead letters.
    * @returns whether they were ended
    */
   #endIfGone({ batch, topic, offsets }: BatchSlice, nowMs: number): boolean {
@@ -533,29 +584,36 @@ export class MessageStates {
     if (!isDeleted && !hasExpired && this.#port.mayRead(topic)) return false
     for (const [from, to] of pairsOf(offsets)) this.#leases.end(from, to, nowMs)
     for (const offset of offsetsOf(offsets))
-      if (isDeleted || (hasExpired && !this.#failures.endsInLetter(offset))) this.finish([offset, offset + 1])
-      else this.#giveUp(offset, hasExpired ? EXPIRED : NOT_READABLE)
-    if (this.dying.unread.min !== undefined) this.#resumeLater()
+      if (isDeleted || (hasExpired && !this.failures.endsInLetter(offset))) this.finish([offset, offset + 1])
+      else this.#giveUp(offset, { cause: hasExpired ? CAUSES.expired : CAUSES.notReadable })
     return true
   }
 
-  /** Removes a message from those that wait for a retry. @returns whether it was there */
-  #unschedule(offset: number): boolean {
-    const dueMs = this.#failures.dueMsOf(offset)
-    return dueMs !== undefined && this.#dueTimes.delete(offset, dueMs)
-  }
-
-  /** Gives up a message after its last attempt. */
-  #giveUp(offset: number, cause: string): void {
-    this.#notes.retry(offset, this.#failures.of(offset), NEVER_DUE)
+  /** Any state -> dying. The message must have been taken out of that state. */
+  #giveUp(offset: number, cause: Cause): void {
+    this.#notes.retry(offset, this.failures.of(offset), NEVER_DUE)
     this.#givenBack.delete(offset)
     this.dying.add(offset, cause)
+    // Nothing else may happen in the group that would write the dead letter.
+    this.#port.wake()
     this.#port.handleProgress()
   }
 
-  /** Lets the next message with the same key pass, because this one is done or dead. */
-  #releaseKey(offset: number): void {
-    const next = this.#keyOrder?.release(offset)
-    if (next !== undefined) this.ready.redeliveries.add(next, next + 1)
+  /** For a message that is due: either its last attempt was a lease that has ended, or `maxAttempts` was lowered. */
+  #whyNoAttemptIsLeft(offset: number): Cause {
+    const { maxAttempts } = this.#port.settings()
+    const { history, failed } = this.#group
+    const attempts = this.failures.of(offset)
+    const last = this.failures.lastOf(offset)
+    // A failure from after the last change of settings belongs to the time before a redrive.
+    const isLease = last === undefined ? !failed.isFull : last.atMs > (history?.changedAtMs ?? 0)
+    if (isLease) return { cause: CAUSES.leaseEnded }
+    return this.#lastCauseOf(offset) ?? { cause: attemptsCause(attempts, maxAttempts) }
+  }
+
+  /** The recorded error of the last attempt, if a dead letter may contain it. */
+  #lastCauseOf(offset: number): Cause | undefined {
+    const last = this.failures.lastOf(offset)
+    return last === undefined || last.isWithheld ? undefined : { cause: last.error, details: last.details }
   }
 }

@@ -1,5 +1,6 @@
 import { baseOffsetOf, nextOffsetOf, presentRanges } from '@gomq/protocol'
 import { BatchSlice } from './batch-slice.js'
+import type { Redeliveries } from './redeliveries.js'
 
 /**
  * The messages of one priority that no member has got yet. The level buffers what it reads from the log. When it has
@@ -11,6 +12,8 @@ import { BatchSlice } from './batch-slice.js'
  */
 export class PriorityLevel {
   readonly slices: BatchSlice[] = []
+  /** Messages of this priority or of a lower one to hand out again. Reading them shows which it is. */
+  readonly redeliveries: Redeliveries
   /** Number of messages in the slices. */
   count: number = 0
   /** The log was searched up to this offset. Out of date while {@link isTailing} is set. */
@@ -18,9 +21,18 @@ export class PriorityLevel {
   /** Whether everything that has committed was searched. */
   isTailing: boolean = false
   #bytes = 0
+  /** The log may have messages of this level up to here that are not buffered. */
+  #unreadTo: number
 
-  constructor(position: number) {
+  constructor(position: number, highWatermark: number, redeliveries: Redeliveries) {
     this.nextOffset = position
+    this.#unreadTo = highWatermark
+    this.redeliveries = redeliveries
+  }
+
+  /** Whether messages of this level may be waiting in the log, so that lower levels must wait for a read. */
+  get isBehind(): boolean {
+    return !this.isTailing && this.nextOffset < this.#unreadTo
   }
 
   /** Whether the buffer is less than half full, so that more should be read. */
@@ -40,20 +52,22 @@ export class PriorityLevel {
 
   /** Buffers a committed batch, if the level is tailing and has room. */
   handleCommitted(batch: Uint8Array, topic: string, bytesMax: number): void {
-    if (this.isFull(bytesMax)) this.fallBehind(batch)
-    else if (this.isTailing) this.#push(batch, topic)
+    if (this.isFull(bytesMax) || !this.isTailing) this.fallBehind(batch)
+    else this.#push(batch, topic, 0)
   }
 
   /** Stops tailing at a committed batch that is not buffered. The batch is read when a member can take it. */
   fallBehind(batch: Uint8Array): void {
+    this.#unreadTo = nextOffsetOf(batch)
     if (!this.isTailing) return
     this.isTailing = false
     this.nextOffset = baseOffsetOf(batch)
   }
 
-  add(batch: Uint8Array, topic: string): void {
-    if (nextOffsetOf(batch) <= this.nextOffset) return
-    this.#push(batch, topic)
+  /** Buffers a batch that was read. @param from  its messages below this offset are not new; at least `nextOffset` */
+  add(batch: Uint8Array, topic: string, from: number): void {
+    if (nextOffsetOf(batch) <= from) return
+    this.#push(batch, topic, Math.max(0, from - baseOffsetOf(batch)))
     this.nextOffset = nextOffsetOf(batch)
   }
 
@@ -78,15 +92,15 @@ export class PriorityLevel {
   /** Drops the buffer. Its messages are read again when a member can take them. */
   release(highWatermark: number): void {
     this.nextOffset = this.positionAt(highWatermark)
+    if (this.slices.length > 0) this.#unreadTo = highWatermark
     this.isTailing &&= this.slices.length === 0
     this.slices.length = 0
     this.count = 0
     this.#bytes = 0
   }
 
-  #push(batch: Uint8Array, topic: string): void {
-    const from = Math.max(0, this.nextOffset - baseOffsetOf(batch))
-    const ranges = presentRanges(batch, this.isTailing ? 0 : from)
+  #push(batch: Uint8Array, topic: string, fromIndex: number): void {
+    const ranges = presentRanges(batch, fromIndex)
     if (ranges.length === 0) return
     const slice = new BatchSlice(batch, topic, ranges, 1)
     this.slices.push(slice)

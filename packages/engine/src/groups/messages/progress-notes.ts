@@ -64,8 +64,11 @@ export class ProgressNotes {
   fail(delivery: FailedDelivery): void {
     // If there are very many failures, the record leaves out the errors of the last ones.
     if (this.#errorLength > ERRORS_LENGTH_MAX) return
-    this.#errorLength += delivery.error.length
-    this.#failed.push(delivery)
+    // Details are left out first.
+    const { details, ...plain } = delivery
+    const isDetailed = details !== undefined && this.#errorLength < ERRORS_LENGTH_MAX / 2
+    this.#errorLength += delivery.error.length + (isDetailed ? Object.values(details).join('').length : 0)
+    this.#failed.push(isDetailed ? delivery : plain)
   }
 
   /** Notes that the message is dead, and that its dead letter is at `letterOffset`. */

@@ -1,8 +1,14 @@
-import { baseOffsetOf, nextOffsetOf, presentRanges, recordCountOf } from '@gomq/protocol'
+import { baseOffsetOf, type CrashHint, nextOffsetOf, presentRanges, recordCountOf } from '@gomq/protocol'
 import { pairsOf } from '../../flat-ranges.js'
 import { GROUP_MESSAGES_PER_TURN } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import { BatchSlice } from './batch-slice.js'
+
+/** What the group knows of the earlier deliveries of a message. */
+export interface EarlierDeliveries {
+  failuresOf(offset: number): number
+  crashHintOf(offset: number): CrashHint | undefined
+}
 
 /**
  * Messages to hand out again, because they have failed, or a member has given them back or lost them. They are read
@@ -13,19 +19,14 @@ export class Redeliveries {
   count: number = 0
   /** Offsets that are not read yet. */
   readonly unread: ScatteredOffsets = new ScatteredOffsets()
-  readonly #failuresOf: (offset: number) => number
+  readonly #earlier: EarlierDeliveries
 
-  constructor(failuresOf: (offset: number) => number) {
-    this.#failuresOf = failuresOf
+  constructor(earlier: EarlierDeliveries) {
+    this.#earlier = earlier
   }
 
   get isEmpty(): boolean {
     return this.count === 0 && this.unread.min === undefined
-  }
-
-  /** Removes the offsets in [from, to) if they are not read yet. */
-  remove(from: number, to: number): void {
-    this.unread.remove(from, to)
   }
 
   add(from: number, to: number): void {
@@ -35,7 +36,7 @@ export class Redeliveries {
   /**
    * Handles the result of a read that covered [from, nextOffset). Messages that do not fit into one turn are read again
    * later.
-   * @returns half-open ranges of the wanted offsets that are no longer in the log
+   * @returns half-open ranges of the wanted offsets that are not in the batches
    */
   handleRead(
     batches: readonly { readonly batch: Uint8Array; readonly topic: string }[],
@@ -75,13 +76,15 @@ export class Redeliveries {
     this.count = 0
   }
 
-  /** Adds one slice for each run of messages with the same number of failures. */
+  /** Adds one slice for each run of messages whose earlier deliveries went alike. */
   #push(batch: Uint8Array, topic: string, base: number, from: number, to: number): void {
+    const earlier = this.#earlier
     for (let start = from; start < to; ) {
-      const failures = this.#failuresOf(base + start)
+      const failures = earlier.failuresOf(base + start)
+      const hint = earlier.crashHintOf(base + start)
       let end = start + 1
-      while (end < to && this.#failuresOf(base + end) === failures) end++
-      this.slices.push(new BatchSlice(batch, topic, [start, end], failures + 1))
+      while (end < to && earlier.failuresOf(base + end) === failures && earlier.crashHintOf(base + end) === hint) end++
+      this.slices.push(new BatchSlice(batch, topic, [start, end], failures + 1, hint))
       this.count += end - start
       start = end
     }

@@ -2,8 +2,8 @@ import { OffsetRanges } from '@gomq/protocol'
 import { pairsOf } from '../../flat-ranges.js'
 
 /**
- * Messages that were next in line when no member could take their topic. This happens when two versions of a program
- * specify different topics. The messages count as handed out and given back, so that they do not block others.
+ * Messages that were next in line when no member was fit for them, by topic. They count as handed out and given back,
+ * so that they do not block others.
  */
 export class SetAside {
   readonly #byTopic = new Map<string, OffsetRanges>()
@@ -39,7 +39,13 @@ export class SetAside {
     return taken
   }
 
-  clear(): void {
-    this.#byTopic.clear()
+  /** Removes a message. @returns whether it was here */
+  delete(offset: number): boolean {
+    for (const [topic, offsets] of this.#byTopic) {
+      if (offsets.remove(offset, offset + 1) === 0) continue
+      if (offsets.isEmpty) this.#byTopic.delete(topic)
+      return true
+    }
+    return false
   }
 }

@@ -1,15 +1,13 @@
 import {
   completeGroupSettings,
   GomqError,
-  type GroupSettings,
   type GroupSettingsPart,
   type Offset,
   validateGroupName,
 } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import { GROUPS_MAX } from '../../limits.js'
-import type { ControlRecord } from '../../state/control-record.js'
-import { historyOf, type KnownGroup } from '../../state/groups/group-history.js'
+import { historyOf } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
@@ -43,26 +41,23 @@ export class GroupCommands {
   put(name: string, change: GroupChange, position: Offset | undefined, nowMs: number, onCommitted?: () => void): void {
     validateGroupName(name)
     const { state, delivery, needFeatureLevel } = this.#context
-    const known = this.#coming(name)
+    const { records } = this.#consumerGroups
+    const known = records.coming(name)
     const settings = completeGroupSettings(name, change, known?.settings)
     const isPaused = change.isPaused ?? known?.isPaused ?? false
     const { by = 'an operator' } = change
     const history = historyOf(known, { settings, isPaused }, { by, atMs: nowMs, isOperator: true }, change.passedOver)
     if (known === undefined && state.groups.count >= GROUPS_MAX)
       throw new GomqError('LIMIT_EXCEEDED', `there are ${GROUPS_MAX} groups, the limit; remove one first`)
-    if (known !== undefined && topicsOf(settings) !== topicsOf(known.settings)) this.#checkLevels(name)
     const group = { settings, isPaused, history }
-    const records: readonly ControlRecord[] =
-      known === undefined
-        ? newGroupRecords(name, group, position ?? delivery.highWatermark)
-        : [{ kind: 'group', name, ...group }]
     needFeatureLevel(GROUPS_LEVEL, 'a consumer group', nowMs)
-    this.#consumerGroups.records.change(name, records, nowMs, onCommitted)
+    if (known !== undefined) records.changeSettings(name, group, { isOperator: true }, nowMs, onCommitted)
+    else records.change(name, newGroupRecords(name, group, position ?? delivery.highWatermark), nowMs, onCommitted)
   }
 
   /** Pauses or resumes a group. Its consumers stay members. @throws GomqError NO_SUCH_GROUP */
   pause(name: string, isPaused: boolean, nowMs: number, onCommitted?: () => void): void {
-    const { settings } = this.#coming(name) ?? this.#of(name)
+    const { settings } = this.#consumerGroups.records.coming(name) ?? this.#of(name)
     this.#consumerGroups.records.change(name, [{ kind: 'group', name, settings, isPaused }], nowMs, onCommitted)
   }
 
@@ -144,17 +139,6 @@ export class GroupCommands {
     return found.length
   }
 
-  /** The group with all pending changes, so that a change does not undo the previous one. */
-  #coming(name: string): KnownGroup | undefined {
-    const { state, queue } = this.#context
-    let group: KnownGroup | undefined = state.groups.get(name)
-    for (const record of queue.pendingControl()) {
-      if (record.kind === 'group' && record.name === name) group = { history: group?.history, ...record }
-      if (record.kind === 'forgetGroup' && record.name === name) group = undefined
-    }
-    return group
-  }
-
   /** Dead messages whose redrive is pending. A member may finish them before the redrive has committed. */
   #comingBack(name: string): Set<number> {
     const offsets = new Set<number>()
@@ -172,22 +156,4 @@ export class GroupCommands {
       `no group has the name ${JSON.stringify(name.slice(0, 80))}; see the list of groups`,
     )
   }
-
-  /**
-   * Checks that all priorities of the group are at the same position. Otherwise a message between two positions could
-   * be lost, or handed out twice.
-   */
-  #checkLevels(name: string): void {
-    const positions =
-      this.#consumerGroups.workOf(name)?.positions ?? this.#context.state.groups.get(name)?.positions ?? []
-    if (new Set(positions).size > 1)
-      throw new GomqError(
-        'INVALID_ARGUMENT',
-        'the filters of a group with priorities can change when it has handed out everything; wait until its lag is 0',
-      )
-  }
-}
-
-function topicsOf({ filters, priorities }: GroupSettings): string {
-  return JSON.stringify([filters, priorities])
 }

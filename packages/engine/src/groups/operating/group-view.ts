@@ -38,7 +38,7 @@ export interface GroupView {
    * the lowest of their positions.
    */
   readonly position: Offset
-  /** One position for each priority. */
+  /** At least one position for each priority. */
   readonly places: readonly GroupPlace[]
   /** Number of committed offsets from `position` on, in all topics, plus `returned`. */
   readonly lag: number
@@ -92,14 +92,17 @@ export function groupView(
   }
 }
 
-/** The positions of a group, one for each priority of its filters. */
+/** The positions of a group: one for each priority level, and one for each floor that a level has not reached. */
 export function placesOf(group: Group, work: GroupWork | undefined): GroupPlace[] {
-  const topics = new GroupTopics(group.settings)
-  return (work?.positions ?? group.positions).map((position, level) => ({
-    position: position as Offset,
-    filters: group.settings.filters,
-    wants: (topic) => topics.levelOf(topic) === level,
-  }))
+  const topics = new GroupTopics(group)
+  const floors = new Set(group.periods.flatMap(({ spans }) => spans.flatMap(([, , from, to]) => [from, to])))
+  return (work?.positions ?? group.positions).flatMap((lowest, level) =>
+    [lowest, ...[...floors].filter((floor) => floor > lowest)].map((position) => ({
+      position: position as Offset,
+      filters: group.settings.filters,
+      wants: (topic: string) => topics.levelOf(topic) === level && topics.firstNewFrom(topic, lowest) === position,
+    })),
+  )
 }
 
 function earliest(times: readonly (number | undefined)[]): number | undefined {

@@ -37,9 +37,10 @@ export function messageStanding(
   const [waiting] = messagesWaiting(group, work, offset, 1)
   if (waiting?.offset === offset) return { state: 'waiting', ...waiting }
   if (group.open.has(offset) || group.waiting.has(offset)) return { state: 'returned' }
-  const level = new GroupTopics(group.settings).levelOf(topic)
+  const topics = new GroupTopics(group)
+  const level = topics.levelOf(topic)
   if (level === -1) return undefined
-  if (offset >= (work?.positions ?? group.positions)[level]!) return { state: 'ahead' }
+  if (offset >= topics.firstNewFrom(topic, (work?.positions ?? group.positions)[level]!)) return { state: 'ahead' }
   const hadOtherTopics = group.formerTopics.find(([to]) => offset < to)?.[1].every((each) => !topicMatches(each, topic))
   if (hadOtherTopics || isWithin(group.skipped, offset)) return { state: 'passedOver' }
   const last = group.failed.of(offset).at(-1)

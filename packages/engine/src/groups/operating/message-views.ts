@@ -34,7 +34,7 @@ export function messagesInWork(work: GroupWork | undefined, from: number, countM
     .slice(0, countMax)
     .map(({ member: { connection }, offset, sinceMs }) => ({
       offset: offset as Offset,
-      attempt: work.messages.failuresOf(offset) + 1,
+      attempt: work.messages.failures.of(offset) + 1,
       sinceMs,
       clientId: partsOfSessionKey(connection.clientId).clientId,
       remote: connection.remote,

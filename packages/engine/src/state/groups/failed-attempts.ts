@@ -1,3 +1,4 @@
+import type { FailureDetails } from '@gomq/protocol'
 import { GROUP_ERRORS_MAX } from '../../limits.js'
 
 /** Number of attempts that are remembered for each message. These are the newest ones. */
@@ -11,6 +12,8 @@ export interface FailedAttempt {
   readonly atMs: number
   readonly clientId: string
   readonly error: string
+  /** Kept only for the newest attempt of a message, because details are long. */
+  readonly details?: FailureDetails
   /** Whether the dead letter of the message must not contain the error. */
   readonly isWithheld: boolean
   /** Whether an operator has cancelled the message. If so, `atMs` is the only other field with a meaning. */
@@ -29,6 +32,11 @@ export interface FailedDelivery extends FailedAttempt {
 export class FailedAttempts {
   readonly #byOffset = new Map<number, readonly FailedAttempt[]>()
 
+  /** Whether the failures of some messages may have been forgotten. */
+  get isFull(): boolean {
+    return this.#byOffset.size >= GROUP_ERRORS_MAX
+  }
+
   /** Failed attempts of a message, the oldest first. */
   of(offset: number): readonly FailedAttempt[] {
     return this.#byOffset.get(offset) ?? []
@@ -39,7 +47,7 @@ export class FailedAttempts {
     const known = this.of(offset)
     if (known.some(({ atMs, attempt }) => atMs === added.atMs && attempt === added.attempt)) return
     this.#byOffset.delete(offset)
-    this.#byOffset.set(offset, [...known, added].slice(-ATTEMPTS_MAX))
+    this.#byOffset.set(offset, [...known.map(withoutDetails), added].slice(-ATTEMPTS_MAX))
     if (this.#byOffset.size > GROUP_ERRORS_MAX) this.#byOffset.delete(this.#byOffset.keys().next().value!)
   }
 
@@ -55,6 +63,12 @@ export class FailedAttempts {
   }
 }
 
+function withoutDetails(attempt: FailedAttempt): FailedAttempt {
+  if (attempt.details === undefined) return attempt
+  const { details: _, ...rest } = attempt
+  return rest
+}
+
 /**
  * Failed deliveries as stored in the log. Many fail for the same reason, so each text is stored once.
  *
@@ -62,8 +76,15 @@ export class FailedAttempts {
  *
  * Client id and error are indexes into the texts. The kind is 1 if the error is withheld, 2 if an operator has
  * cancelled the message, otherwise 0.
+ *
+ * A third list follows if some deliveries have details. It has four numbers for each: the index of the delivery, and
+ * the indexes of its code, causes and stack in the texts, -1 for none. Earlier versions ignore this list.
  */
-export type StoredDeliveries = readonly [texts: readonly string[], numbers: readonly number[]]
+export type StoredDeliveries = readonly [
+  texts: readonly string[],
+  numbers: readonly number[],
+  details?: readonly number[],
+]
 
 /** Packs failed deliveries, keeping their order. */
 export function storedDeliveries(failed: Iterable<FailedDelivery>): StoredDeliveries {
@@ -74,13 +95,18 @@ export function storedDeliveries(failed: Iterable<FailedDelivery>): StoredDelive
     return place
   }
   const numbers: number[] = []
-  for (const { offset, attempt, atMs, clientId, error, isWithheld, isCancelled } of failed)
+  const detailed: number[] = []
+  for (const { offset, attempt, atMs, clientId, error, details, isWithheld, isCancelled } of failed) {
+    const texts = details === undefined ? [] : [details.code, details.causes, details.stack]
+    if (texts.length > 0)
+      detailed.push(numbers.length / 6, ...texts.map((text) => (text === null ? -1 : placeOf(text))))
     numbers.push(offset, attempt, atMs, placeOf(clientId), placeOf(error), isCancelled ? 2 : Number(isWithheld))
-  return [[...places.keys()], numbers]
+  }
+  return detailed.length === 0 ? [[...places.keys()], numbers] : [[...places.keys()], numbers, detailed]
 }
 
 /** The reverse of {@link storedDeliveries}. */
-export function fromStoredDeliveries([texts, numbers]: StoredDeliveries): FailedDelivery[] {
+export function fromStoredDeliveries([texts, numbers, detailed = []]: StoredDeliveries): FailedDelivery[] {
   const failed: FailedDelivery[] = []
   for (let i = 0; i < numbers.length; i += 6) {
     const [offset, attempt, atMs, clientId, error, kind] = numbers.slice(i, i + 6) as [
@@ -92,6 +118,10 @@ export function fromStoredDeliveries([texts, numbers]: StoredDeliveries): Failed
       ...{ clientId: texts[clientId]!, error: texts[error]!, isWithheld: kind === 1 },
       ...(kind === 2 && { isCancelled: true }),
     })
+  }
+  for (let i = 0; i < detailed.length; i += 4) {
+    const [code = null, causes = null, stack = null] = detailed.slice(i + 1, i + 4).map((place) => texts[place])
+    failed[detailed[i]!] = { ...failed[detailed[i]!]!, details: { code, causes, stack } }
   }
   return failed
 }

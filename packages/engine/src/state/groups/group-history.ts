@@ -1,5 +1,6 @@
 import { differingSetting, type GroupSettings, type GroupSettingsPart, toGroupFields } from '@gomq/protocol'
 import type { FormerTopics } from './former-topics.js'
+import { fromStoredPeriods, storedPeriods, type TopicPeriod } from './topic-periods.js'
 
 /** The last change of a group's settings, and related facts, to be shown to people. */
 export interface GroupHistory {
@@ -21,6 +22,7 @@ export interface GroupHistory {
 const HISTORY_AT = 10
 const SKIPPED_AT = 11
 const FORMER_TOPICS_AT = 12
+const PERIODS_AT = 13
 
 /**
  * Settings and history of a group as stored in the log. Earlier versions ignore the fields after the settings.
@@ -30,12 +32,13 @@ const FORMER_TOPICS_AT = 12
 export function storedGroupFields(
   settings: GroupSettingsPart,
   history: GroupHistory | undefined,
+  periods: readonly TopicPeriod[] = [],
   skipped: readonly number[] = [],
   formerTopics: readonly FormerTopics[] = [],
 ): unknown[] {
   const fields = toGroupFields(settings)
-  const isOfSnapshot = skipped.length > 0 || formerTopics.length > 0
-  if (history === undefined && !isOfSnapshot) return fields
+  const hasPlaces = periods.length > 0 || skipped.length > 0 || formerTopics.length > 0
+  if (history === undefined && !hasPlaces) return fields
   const stored = history && [
     history.changedAtMs,
     history.changedBy,
@@ -43,7 +46,8 @@ export function storedGroupFields(
     history.passedOver,
     history.addedFilters,
   ]
-  return [...fields, stored ?? null, ...(isOfSnapshot ? [skipped, formerTopics] : [])]
+  const places = [skipped, formerTopics, ...(periods.length > 0 ? [storedPeriods(periods)] : [])]
+  return [...fields, stored ?? null, ...(hasPlaces ? places : [])]
 }
 
 /** `Group.skipped` of a group in a snapshot; empty if an earlier version has written it. */
@@ -54,6 +58,12 @@ export function storedSkippedOf(fields: readonly unknown[]): readonly number[] {
 /** `Group.formerTopics` of a group in a snapshot; empty if an earlier version has written it. */
 export function storedFormerTopicsOf(fields: readonly unknown[]): readonly FormerTopics[] {
   return (fields[FORMER_TOPICS_AT] as readonly FormerTopics[] | undefined) ?? []
+}
+
+/** Reads the periods from {@link storedGroupFields}; undefined if the fields contain none. */
+export function storedPeriodsOf(fields: readonly unknown[]): readonly TopicPeriod[] | undefined {
+  const periods = fields[PERIODS_AT]
+  return Array.isArray(periods) ? fromStoredPeriods(periods) : undefined
 }
 
 /** Reads the history from {@link storedGroupFields}; undefined if the fields contain none. */

@@ -6,7 +6,8 @@ import {
   type StoredDeliveries,
   storedDeliveries,
 } from './failed-attempts.js'
-import { type GroupHistory, storedGroupFields, storedHistoryOf } from './group-history.js'
+import { type GroupHistory, storedGroupFields, storedHistoryOf, storedPeriodsOf } from './group-history.js'
+import type { TopicPeriod } from './topic-periods.js'
 
 /** Lowest feature level at which a log may contain groups. */
 export const GROUPS_LEVEL = 2
@@ -24,6 +25,8 @@ export type GroupRecord =
       readonly isPaused: boolean
       /** Missing: the group keeps its current history. */
       readonly history?: GroupHistory | undefined
+      /** Given if the topics or priorities change. A progress record with the new positions follows. */
+      readonly periods?: readonly TopicPeriod[]
     }
   /**
    * Moves the group to `position`. Messages from there on are handed out as new. Messages below it count as done, but
@@ -67,11 +70,16 @@ export const GROUP_RECORDS: RecordFormats<GroupRecord> = {
   group: {
     type: 14,
     level: GROUPS_LEVEL,
-    toBody: ({ name, settings, isPaused, history }) => [name, storedGroupFields(settings, history), isPaused],
+    toBody: ({ name, settings, isPaused, history, periods }) => [
+      name,
+      storedGroupFields(settings, history, periods),
+      isPaused,
+    ],
     fromBody: ([name, fields, isPaused]) => {
       const history = storedHistoryOf(fields)
+      const periods = storedPeriodsOf(fields)
       const settings = fromGroupFields(fields) as GroupSettings
-      return { kind: 'group', name, settings, isPaused, ...(history && { history }) }
+      return { kind: 'group', name, settings, isPaused, ...(history && { history }), ...(periods && { periods }) }
     },
   },
   seekGroup: {

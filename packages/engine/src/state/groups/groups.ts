@@ -1,4 +1,11 @@
-import { decodeMsgpack, encodeMsgpack, fromGroupFields, type GroupSettings, type Offset } from '@gomq/protocol'
+import {
+  decodeMsgpack,
+  differingSetting,
+  encodeMsgpack,
+  fromGroupFields,
+  type GroupSettings,
+  type Offset,
+} from '@gomq/protocol'
 import { countOf, offsetsOf } from '../../flat-ranges.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
@@ -13,9 +20,11 @@ import {
   storedFormerTopicsOf,
   storedGroupFields,
   storedHistoryOf,
+  storedPeriodsOf,
   storedSkippedOf,
 } from './group-history.js'
 import { GROUP_RECORDS, type GroupProgress, type GroupRecord } from './group-records.js'
+import { formerFilters, periodsAfterSeek, priorityLevels, type TopicPeriod } from './topic-periods.js'
 
 /** Largest number of list elements in one row of a snapshot, so that writing a row takes much less than one turn. */
 const NUMBERS_PER_ROW = 1024
@@ -66,6 +75,8 @@ export interface Group {
    * `waiting` and `dead`.
    */
   positions: number[]
+  /** Below their floors, topics count as handed out even above these positions. */
+  periods: readonly TopicPeriod[]
   /** Offsets that the group never got, see {@link skippedAfterMove}. Empty in groups created by an earlier version. */
   skipped: readonly number[]
   /** The topic filters that the group had before each of its last 16 changes of topics. */
@@ -88,11 +99,6 @@ export interface Group {
 /** Number of messages that were handed out and are neither done nor dead. */
 export function unfinished({ open, waiting }: Group): number {
   return countOf(open.toArray()) + waiting.size
-}
-
-/** The priorities of a group's filters, highest first. Each is a level with its own position. */
-export function priorityLevels({ priorities }: GroupSettings): number[] {
-  return [...new Set(priorities)].sort((a, b) => b - a)
 }
 
 /** Unpacks a value of {@link Group.waiting}. */
@@ -169,10 +175,19 @@ export class Groups implements Feature {
 
   /** Names, settings and positions as rows for a snapshot. Reads the state while it is iterated. */
   *entries(): Generator<unknown[]> {
-    for (const { name, settings, history, isPaused, positions, skipped, formerTopics } of this.#byName.values())
+    for (const {
+      name,
+      settings,
+      history,
+      isPaused,
+      positions,
+      periods,
+      skipped,
+      formerTopics,
+    } of this.#byName.values())
       yield [
         name,
-        encodeMsgpack(storedGroupFields(settings, history, skipped, formerTopics)),
+        encodeMsgpack(storedGroupFields(settings, history, periods, skipped, formerTopics)),
         isPaused ? 1 : 0,
         positions,
       ]
@@ -187,7 +202,7 @@ export class Groups implements Feature {
     const isPaused = rows.number() === 1
     const positions = [...rows.numbers()]
     const [skipped, formerTopics] = [storedSkippedOf(fields), storedFormerTopicsOf(fields)]
-    const places = { positions, skipped, formerTopics }
+    const places = { positions, periods: storedPeriodsOf(fields) ?? [], skipped, formerTopics }
     this.#byName.set(name, { name, settings, history, isPaused, ...places, ...this.#noMessages() })
   }
 
@@ -226,22 +241,29 @@ export class Groups implements Feature {
     for (const delivery of fromStoredDeliveries(stored)) group?.failed.add(delivery)
   }
 
-  #put({ name, settings, isPaused, history }: GroupRecord & { readonly kind: 'group' }, position: number): void {
+  #put(record: GroupRecord & { readonly kind: 'group' }, position: number): void {
+    const { name, settings, isPaused, history, periods } = record
     const known = this.#byName.get(name)
     const levels = priorityLevels(settings).length
     if (known === undefined) {
       const positions = Array<number>(levels).fill(position)
-      const places = { positions, skipped: skippedAfterMove([], 0, position), formerTopics: [] }
+      const places = { positions, periods: periods ?? [], skipped: skippedAfterMove([], 0, position), formerTopics: [] }
       this.#byName.set(name, { name, settings, history, isPaused, ...places, ...this.#noMessages() })
       return
     }
-    const { filters } = known.settings
-    if (filters.join() !== settings.filters.join())
-      known.formerTopics = afterTopicsChanged(known.formerTopics, Math.max(...known.positions), filters)
+    const { filters, priorities } = known.settings
+    if (filters.join() !== settings.filters.join()) {
+      // Topics that have left and may return are not passed over meanwhile.
+      const had = [...filters, ...formerFilters(known.periods).keys()]
+      known.formerTopics = afterTopicsChanged(known.formerTopics, Math.max(...known.positions), had)
+    }
+    // If an earlier version changes the topics, it writes no periods, and the known ones are no longer true.
+    const areTopicsSame = differingSetting(settings, { filters, priorities }) === undefined
+    known.periods = periods ?? (areTopicsSame ? known.periods : [])
     known.settings = settings
     known.isPaused = isPaused
     known.history = history ?? known.history
-    // The levels change only while all of them have the same position, so any of the positions will do.
+    // Either a progress record with the new positions follows, or all levels have the same position.
     if (levels !== known.positions.length) known.positions = Array<number>(levels).fill(Math.min(...known.positions))
   }
 
@@ -264,6 +286,7 @@ function seek(group: Group, position: number): void {
   group.skipped = skippedAfterMove(group.skipped, Math.max(...group.positions), position)
   group.formerTopics = formerTopicsBelow(group.formerTopics, position)
   group.positions = group.positions.map(() => position)
+  group.periods = periodsAfterSeek(group.periods, position)
   if (group.history !== undefined) group.history = { ...group.history, passedOver: null }
   group.open.clear()
   group.waiting.clear()

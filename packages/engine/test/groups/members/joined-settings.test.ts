@@ -173,9 +173,11 @@ test('if the order changes, consumers keep their messages, and no message is ski
   bench.sendSettle(1, [held[0]!], 'retry', { delayMs: 1000 })
   bench.join(2, 'g', { settings: { orderBy: 'key' } })
   bench.pass(500)
-  expect(texts(bench.takeHanded(2))).toEqual(['c'])
+  // 'b' has the key of 'c', and is in work.
+  expect(bench.takeHanded(2)).toEqual([])
   bench.settle(1, [held[1]!])
   expect(bench.takeSettled(1).at(-1)).toMatchObject({ late: null })
+  expect(texts(bench.takeHanded(2))).toEqual(['c'])
   bench.join(3, 'g', { settings: { orderBy: 'none' } })
   bench.pass(1000)
   expect([2, 3].flatMap((member) => texts(bench.takeHanded(member)))).toEqual(['a'])

@@ -19,7 +19,7 @@ function workQuickly(key: number | null, ackTimeoutMs: number): number[] {
   const leases = new LeaseWatch(memberSet, 5_000)
   const named: number[] = []
   for (let nowMs = 0; nowMs < 2000; nowMs += 100) {
-    leases.look(ackTimeoutMs, nowMs, (ranges) => named.push(...ranges))
+    leases.look(ackTimeoutMs, nowMs, ({ begun }) => named.push(...begun))
     const handout = memberSet.hold(member, [nowMs, nowMs + 1])
     leases.handleServed(member, nowMs)
     // If the member still remembered earlier handouts, their lease would be due by now.

@@ -193,17 +193,12 @@ describe('an operator', () => {
     expect(texts(bench.takeHanded(2))).toEqual(['b'])
   })
 
-  test('cannot change the topics of a group with priorities while these have different positions', () => {
+  test('can change the topics of a group with priorities while these have different positions', () => {
     const bench = new GroupBench()
     bench.publishFrom('jobs/slow', ['s1', 's2'])
     bench.join(1, 'g', { settings: { filters: ['jobs/#', 'jobs/fast'], priorities: [0, 9] }, messages: 1 })
-    const change = () =>
-      bench.engine.commands.groups.put('g', { filters: ['jobs/#'], priorities: [0] }, undefined, bench.nowMs)
-    expect(change).toThrow(/wait until its lag is 0/)
+    bench.command(({ groups }, nowMs) => groups.put('g', { filters: ['jobs/#'], priorities: [0] }, undefined, nowMs))
     bench.credit(1, 5)
-    bench.commitAll()
-    change()
-    bench.commitAll()
     bench.publishFrom('jobs/fast', ['f1'])
     expect(texts(bench.takeHanded(1))).toEqual(['s1', 's2', 'f1'])
   })

@@ -15,7 +15,7 @@ import { type Requester, requesterOf } from '../access/requester.js'
 import { digits, required, topicName } from '../fields/field.js'
 import { countSchema, type JsonSchema, objectSchema } from '../fields/json-schema.js'
 import { parseQuery } from '../fields/query.js'
-import { DeadLetters, type DeadMessageJson } from '../groups/dead-messages.js'
+import { DETAILS_SCHEMA, DeadLetters, type DeadMessageJson } from '../groups/dead-messages.js'
 import { seesPeople } from '../groups/group-json.js'
 import { maySee } from '../groups/groups-routes.js'
 import { StoredBatches } from '../groups/stored-batches.js'
@@ -59,12 +59,16 @@ const GROUP_SCHEMA: JsonSchema = objectSchema(
     failures: {
       type: 'array',
       description: 'Failed attempts, the oldest first, as far as the broker remembers them.',
-      items: objectSchema({
-        attempt: countSchema('How often the message had been handed out, this time included.'),
-        at: countSchema('When it failed, ms since 1970.'),
-        clientId: orNull('Consumer that had it; null: you may not administer the topics of the group.'),
-        error: { type: 'string', description: 'The first 256 characters of the error.' },
-      }),
+      items: objectSchema(
+        {
+          attempt: countSchema('How often the message had been handed out, this time included.'),
+          at: countSchema('When it failed, ms since 1970.'),
+          clientId: orNull('Consumer that had it; null: you may not administer the topics of the group.'),
+          error: { type: 'string', description: 'The first 256 characters of the error.' },
+          details: DETAILS_SCHEMA,
+        },
+        ['details'],
+      ),
     },
     mayChange: { type: 'boolean', description: 'Whether you may change the group and hand out its messages again.' },
   },
@@ -213,8 +217,9 @@ async function groupsOf(broker: Broker, requester: Requester, topic: string, off
     const mayChange = requester.mayManage(view.settings.filters)
     const common = { group: name, state: standing!.state, isPaused, members: members.length, mayChange }
     const isShown = seesPeople(requester, view)
-    const failures = listing.failedOf(name, offset).map(({ attempt, atMs, clientId, error }) => ({
+    const failures = listing.failedOf(name, offset).map(({ attempt, atMs, clientId, error, details }) => ({
       ...{ attempt, at: atMs, clientId: isShown ? clientId : null, error },
+      ...(details && { details }),
     }))
     const details = await detailsOf(standing!, isShown, () => deathOf(name))
     found.push({ ...common, ...details, ...(failures.length > 0 && { failures }) })

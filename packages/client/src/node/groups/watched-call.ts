@@ -1,0 +1,39 @@
+/**
+ * The promise of a call that is meant to settle a message, and that can fail without settling it. It knows whether the
+ * program has awaited it. If not, a handler that returns has not seen the failure, and its message is not done.
+ */
+export class WatchedCall<T> extends Promise<T> {
+  #isAwaited = false
+  #isPending = true
+
+  static override get [Symbol.species](): PromiseConstructor {
+    return Promise
+  }
+
+  /** Follows `call`. An unhandled rejection is ignored. */
+  static of<T>(call: Promise<T>): WatchedCall<T> {
+    const watched: WatchedCall<T> = new WatchedCall<T>((resolve, reject) => {
+      const end = () => {
+        watched.#isPending = false
+      }
+      call.then(end, end)
+      call.then(resolve, reject)
+    })
+    watched.catch(() => {})
+    return watched
+  }
+
+  /** Whether the program knows the outcome. */
+  get isHeeded(): boolean {
+    return this.#isAwaited && !this.#isPending
+  }
+
+  // biome-ignore lint/suspicious/noThenProperty: `await` calls it, and `catch` calls it without the first argument
+  override then<A = T, B = never>(
+    onResolved?: ((value: T) => A | PromiseLike<A>) | null,
+    onRejected?: ((reason: unknown) => B | PromiseLike<B>) | null,
+  ): Promise<A | B> {
+    this.#isAwaited ||= typeof onResolved === 'function'
+    return super.then(onResolved, onRejected)
+  }
+}

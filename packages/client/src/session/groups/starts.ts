@@ -1,0 +1,138 @@
+import { ACK_RANGES_MAX, BEGIN_STORED_MAX, type CrashHint, type GroupSettings } from '@gomq/protocol'
+import { GROUP_KEPT_MS_MAX, GROUP_KEPT_MS_MIN } from '../limits.js'
+import type { NumberedHandout } from './settlements.js'
+
+/** Starts that may be reported at once in a row. One more is allowed for each millisecond that passes. */
+const PROMPT_REPORTS_MAX = 100
+
+/** Share of the time for which a broker keeps a member's messages that the client relies on. */
+const SURE_SHARE = 3 / 4
+
+/**
+ * How far the start of a message has come.
+ *
+ *     taken -> begun
+ *       '-> asked -> allowed -> begun
+ */
+export type StartState = 'taken' | 'asked' | 'allowed' | 'begun'
+
+/** The part of a held message that concerns its start. */
+export interface Startable {
+  readonly handout: NumberedHandout & { readonly afterCrash: CrashHint | undefined }
+  readonly offset: number
+  readonly isSettled: boolean
+  start: StartState
+  /** Whether the start is in the broker's log. */
+  isStartStored: boolean
+}
+
+/** The content of a BEGIN. */
+export interface StartReport<M> {
+  /** Triples as in SETTLE. */
+  readonly messages: number[]
+  readonly isStored: boolean
+  /** The messages that wait for the answer; empty: no answer is wanted. */
+  readonly asked: readonly M[]
+}
+
+/**
+ * Tells the broker which messages the program starts on, so that exactly these count as attempts if the process dies.
+ * Usually the program does not wait for that. It waits for the broker's answer in two cases:
+ *
+ * - It is the message's last attempt. The start must be in the log, or a crash could cause one more attempt.
+ * - The broker has answered nothing for so long that it may have given the message to another member. For example, the
+ *   process was stopped, and the news of the loss is still unread.
+ */
+export class Starts<M extends Startable> {
+  #unreported: M[] = []
+  #unasked: M[] = []
+  /**
+   * When the client sent the latest request that was answered. The broker heard from the client after that time, and
+   * has told it of all earlier losses.
+   */
+  #reachedMs = Number.NEGATIVE_INFINITY
+  #promptReports = PROMPT_REPORTS_MAX
+  #promptMs = Number.NEGATIVE_INFINITY
+
+  /** Whether nothing is to be sent. */
+  get isEmpty(): boolean {
+    return this.#unreported.length === 0 && this.#unasked.length === 0
+  }
+
+  /** Called when the broker has answered a request of this member that was sent at `sentMs` or later. */
+  handleAnswer(sentMs: number): void {
+    this.#reachedMs = Math.max(this.#reachedMs, sentMs)
+  }
+
+  /** Called when earlier answers prove nothing any more: the connection is lost, or the machine has slept. */
+  doubt(): void {
+    this.#reachedMs = Number.NEGATIVE_INFINITY
+  }
+
+  /** Whether the program must wait for the broker before it starts on a message of this handout. */
+  mustAsk({ attempt }: NumberedHandout, isStored: boolean, settings: GroupSettings, nowMs: number): boolean {
+    const keptMs = Math.min(Math.max(settings.ackTimeoutMs, GROUP_KEPT_MS_MIN), GROUP_KEPT_MS_MAX)
+    return (attempt >= settings.maxAttempts && !isStored) || nowMs - this.#reachedMs >= SURE_SHARE * keptMs
+  }
+
+  ask(message: M): void {
+    message.start = 'asked'
+    this.#unasked.push(message)
+  }
+
+  /** @returns the number of starts that are not reported yet */
+  report(message: M): number {
+    return this.#unreported.push(message)
+  }
+
+  /** Whether one more report may have a write of its own. A write costs more than a quick handler. */
+  takePromptReport(nowMs: number): boolean {
+    this.#promptReports = Math.min(PROMPT_REPORTS_MAX, this.#promptReports + nowMs - this.#promptMs)
+    this.#promptMs = nowMs
+    if (this.#promptReports < 1) return false
+    this.#promptReports--
+    return true
+  }
+
+  /**
+   * Removes and returns what is to be sent. Messages that are settled by now need no report.
+   * @param heldCount  number of messages that the program has
+   */
+  take({ maxAttempts }: GroupSettings, heldCount: number): StartReport<M>[] {
+    const isLast = ({ handout }: M) => handout.attempt >= maxAttempts
+    // A suspect of a crash has its last attempt alone, so that it is not given up for what another message does.
+    const waitsForOthers = (message: M) => heldCount > 1 && isLast(message) && message.handout.afterCrash === 'begun'
+    const unasked = this.#unasked.filter(({ isSettled }) => !isSettled)
+    const asked = unasked.filter((message) => !waitsForOthers(message))
+    const mustStore = (message: M) => isLast(message) && !message.isStartStored
+    const reports = [
+      ...reportsOf(
+        this.#unreported.filter(({ isSettled }) => !isSettled),
+        'told',
+      ),
+      ...reportsOf(asked.filter(mustStore), 'stored'),
+      ...reportsOf(
+        asked.filter((message) => !mustStore(message)),
+        'answered',
+      ),
+    ]
+    this.#unreported = []
+    this.#unasked = unasked.filter(waitsForOthers)
+    return reports
+  }
+}
+
+function* reportsOf<M extends Startable>(
+  all: readonly M[],
+  how: 'told' | 'answered' | 'stored',
+): Generator<StartReport<M>> {
+  const countMax = Math.min(BEGIN_STORED_MAX, ACK_RANGES_MAX)
+  for (let first = 0; first < all.length; first += countMax) {
+    const some = all.slice(first, first + countMax)
+    const messages: number[] = []
+    for (const { handout, offset } of some)
+      if (messages.at(-3) === handout.number && messages.at(-1) === offset) messages[messages.length - 1] = offset + 1
+      else messages.push(handout.number, offset, offset + 1)
+    yield { messages, isStored: how === 'stored', asked: how === 'told' ? [] : some }
+  }
+}

@@ -1,0 +1,132 @@
+import { type CrashHint, GROUPS_FEATURE, type GroupSettings, PacketType } from '@gomq/protocol'
+import { expect, test } from 'vitest'
+import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
+import { GROUP_QUEUED_MS_MAX } from '../../../src/session/limits.js'
+import { handoutOf, SETTINGS } from '../../harness/group-member.js'
+import { Outcome } from '../../harness/messages.js'
+import { batchAt } from '../../harness/scripted-broker.js'
+import { SessionPair } from '../../harness/session-pair.js'
+
+/** A worker whose broker expects BEGIN. The test acts as the broker. */
+class Story extends SessionPair {
+  readonly membership: Membership
+  #offset = 10
+
+  constructor(settings: Partial<GroupSettings> = {}) {
+    super()
+    const request = { group: 'g', settings: {}, from: { kind: 'new' }, heldMax: 100, bytesMax: 1_000_000 } as const
+    this.membership = this.session.join(request, { handleReadable() {} }, new Outcome<Membership>(), this.nowMs)
+    this.connect({ features: [GROUPS_FEATURE] })
+    const { requestId, subscriptionId } = this.takeOnly(PacketType.JOIN)
+    const answer = { settings: { ...SETTINGS, ...settings }, isKept: true, expectsBegin: true }
+    this.receive({ type: PacketType.JOINED, requestId, subscriptionId, ...answer })
+  }
+
+  /** Hands out messages with the next offsets, and takes the first. */
+  next({ attempt = 1, count = 1, afterCrash }: { attempt?: number; count?: number; afterCrash?: CrashHint } = {}) {
+    const payload = batchAt(this.#offset, 't', ...Array<string>(count).fill('x'))
+    this.receive({ ...handoutOf(this.membership, this.#offset, attempt, payload), afterCrash })
+    this.#offset += count
+    return this.membership.take(this.nowMs)!
+  }
+
+  begin(message: HeldMessage) {
+    return this.membership.begin(message, this.nowMs)
+  }
+
+  flushed<Type extends typeof PacketType.BEGIN | typeof PacketType.SETTLE>(type: Type) {
+    this.session.flush(this.nowMs)
+    return this.takeAll(type)
+  }
+
+  /** Answers the only BEGIN. */
+  answer(late: number[] | null = null) {
+    const [begin, ...others] = this.flushed(PacketType.BEGIN)
+    expect(others).toEqual([])
+    this.receive({ type: PacketType.SETTLED, requestId: begin!.requestId, late })
+    return begin!
+  }
+
+  /** Lets time pass in steps of 100 ms. */
+  live(ms: number, each: () => void = () => {}): void {
+    for (let left = ms; left > 0; left -= 100) {
+      this.session.handleTick((this.nowMs += 100))
+      each()
+    }
+  }
+}
+
+test('a start is reported without waiting, unless the message is settled before the report leaves', () => {
+  const story = new Story()
+  const [slow, quick] = [story.next(), story.next()]
+  expect([story.begin(slow), story.begin(quick)]).toEqual(['after a flush', 'after a flush'])
+  story.membership.settle(quick, 'done')
+  expect(story.flushed(PacketType.BEGIN)).toMatchObject([{ requestId: 0, messages: [10, 10, 11], isStored: false }])
+})
+
+test('of many starts in a row only those after a crash get a write of their own', () => {
+  const story = new Story()
+  const answers = Array.from({ length: 200 }, () => story.begin(story.next()))
+  expect(answers.at(-1)).toBe('now')
+  expect(story.begin(story.next({ afterCrash: 'unknown' }))).toBe('after a flush')
+})
+
+test('the last attempt begins when its start is stored', () => {
+  const story = new Story({ maxAttempts: 3 })
+  const message = story.next({ attempt: 3 })
+  expect([story.begin(message), story.begin(message)]).toEqual(['later', 'later'])
+  expect(story.answer().isStored).toBe(true)
+  expect(story.begin(message)).toBe('now')
+})
+
+test('the last attempt of a suspect waits until the program has no other message', () => {
+  const story = new Story({ maxAttempts: 2 })
+  const other = story.next()
+  story.begin(other)
+  story.flushed(PacketType.BEGIN)
+  story.begin(story.next({ attempt: 2, afterCrash: 'begun' }))
+  expect(story.flushed(PacketType.BEGIN)).toEqual([])
+  story.membership.settle(other, 'done')
+  expect(story.answer().messages).toEqual([11, 11, 12])
+})
+
+test('a process that was stopped asks before it begins, also if it was stopped again before it read the answer', () => {
+  const story = new Story({ ackTimeoutMs: 3000 })
+  story.session.handleTick((story.nowMs += 5000))
+  const message = story.next()
+  expect(story.begin(message)).toBe('later')
+  expect(story.answer().isStored).toBe(false)
+  story.nowMs += 5000
+  expect(story.begin(message)).toBe('later')
+  story.answer([10, 11])
+  expect(story.begin(message)).toBe('never')
+})
+
+test('a message that waits for the permission to begin is given back when the connection ends', () => {
+  const story = new Story({ maxAttempts: 1 })
+  const message = story.next()
+  story.begin(message)
+  story.session.handleClosed()
+  expect(story.begin(message)).toBe('never')
+  expect(story.membership.outlivesConnection, 'a consumer that closes must still tell the broker').toBe(true)
+  story.connect({ features: [GROUPS_FEATURE] })
+  expect(story.takeOnly(PacketType.JOIN)).toMatchObject({ claims: [], givenUp: [10, 1, 10, 11] })
+})
+
+test('a worker notices a silent connection well within ackTimeoutMs', () => {
+  const story = new Story({ ackTimeoutMs: 6000 })
+  story.begin(story.next())
+  story.live(2900)
+  expect(story.disconnects).toEqual([])
+  story.live(300)
+  expect(story.disconnects[0]).toMatchObject({ code: 'KEEP_ALIVE_TIMEOUT' })
+})
+
+test('in a group with priorities, messages that were fetched ahead go back even while the program takes others', () => {
+  const story = new Story({ filters: ['t', 'urgent'], priorities: [0, 9] })
+  story.next({ count: 50 })
+  const takeOne = () => story.membership.take(story.nowMs + 50)
+  takeOne()
+  story.live(GROUP_QUEUED_MS_MAX, takeOne)
+  expect(story.flushed(PacketType.SETTLE)).toMatchObject([{ outcome: 'returned', messages: [10, 14, 60] }])
+})

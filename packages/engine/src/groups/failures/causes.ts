@@ -1,0 +1,36 @@
+import type { FailureDetails } from '@gomq/protocol'
+
+/** Why a delivery has failed, or why a message becomes a dead letter. */
+export interface Cause {
+  readonly cause: string
+  readonly details?: FailureDetails | undefined
+}
+
+/** The causes that the broker gives itself. */
+export const CAUSES = {
+  noReason: 'the consumer gave no reason',
+  disconnected: 'the connection to the consumer was lost',
+  notBack: 'the connection to the consumer was lost, and it did not come back in time',
+  left: 'the consumer left the group while it worked on the message',
+  leaseEnded: 'the consumer was lost, and did not come back in time',
+  expired: 'its time to live ended before the next attempt',
+  notReadable: 'the group has other topics now, and its consumers may not read this one',
+  forgotten: 'the broker restarted before the cause was kept',
+} as const
+
+const SILENT = 'the consumer gave no sign of life for'
+
+/** The cause for the messages of a member that has been silent for too long. */
+export function silenceCause(silentMs: number): string {
+  return `${SILENT} ${Math.round(silentMs / 1000)} s`
+}
+
+/** The cause for a message that has had more attempts than its group allows now, if its error cannot be given. */
+export function attemptsCause(attempts: number, maxAttempts: number): string {
+  return `it has had ${attempts} attempts, and maxAttempts is ${maxAttempts}`
+}
+
+/** Whether a recorded cause says that the member was lost. */
+export function isLoss(cause: string): boolean {
+  return cause === CAUSES.disconnected || cause === CAUSES.notBack || cause.startsWith(SILENT)
+}

@@ -1,0 +1,64 @@
+import { OffsetRanges } from '@gomq/protocol'
+import { pairsOf } from '../../flat-ranges.js'
+
+/** The messages that a member's program has started on, for a member that reports this. */
+export class BegunMessages {
+  readonly #all = new OffsetRanges()
+  /** Those without a lease. The first of them was begun at `#unleasedSinceMs`. */
+  readonly #unleased = new OffsetRanges()
+  #unleasedSinceMs = 0
+  #renewMs = 0
+
+  /** Ascending half-open ranges. */
+  get ranges(): number[] {
+    return this.#all.toArray()
+  }
+
+  /** @param ranges  half-open ranges of messages that the member holds */
+  add(ranges: readonly number[], nowMs: number): void {
+    if (this.#unleased.isEmpty) this.#unleasedSinceMs = nowMs
+    for (const [from, to] of pairsOf(ranges)) {
+      this.#all.add(from, to)
+      this.#unleased.add(from, to)
+    }
+  }
+
+  /** @param ranges  half-open ranges of messages that the member no longer holds */
+  remove(ranges: readonly number[]): void {
+    if (this.#all.isEmpty) return
+    for (const [from, to] of pairsOf(ranges)) {
+      this.#all.remove(from, to)
+      this.#unleased.remove(from, to)
+    }
+  }
+
+  /** The messages in these half-open ranges that are not begun. */
+  missingIn(ranges: readonly number[]): number[] {
+    return [...pairsOf(ranges)].flatMap(([from, to]) => this.#all.gaps(from, to))
+  }
+
+  clear(): void {
+    this.#all.clear()
+    this.#unleased.clear()
+  }
+
+  /** When {@link takeLongHeld} must be called; infinity: not before a message is added. */
+  nextLeaseMs(afterMs: number): number {
+    if (this.#all.isEmpty) return Number.POSITIVE_INFINITY
+    return this.#unleased.isEmpty ? this.#renewMs : this.#unleasedSinceMs + afterMs
+  }
+
+  /**
+   * The messages without a lease, once the first of them has run for `afterMs`. After each half of `ackTimeoutMs` all
+   * messages, to renew their leases.
+   * @returns half-open ranges
+   */
+  takeLongHeld(afterMs: number, ackTimeoutMs: number, nowMs: number): number[] {
+    if (nowMs < this.nextLeaseMs(afterMs)) return []
+    const isRenewal = nowMs >= this.#renewMs
+    if (isRenewal) this.#renewMs = nowMs + ackTimeoutMs / 2
+    const ranges = (isRenewal ? this.#all : this.#unleased).toArray()
+    this.#unleased.clear()
+    return ranges
+  }
+}

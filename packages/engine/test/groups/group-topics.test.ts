@@ -1,0 +1,160 @@
+import { type Offset, topicMatches } from '@gomq/protocol'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { GROUP_TOPIC_AWAY_MS } from '../../src/limits.js'
+import { GroupBench, texts } from '../support/group-bench.js'
+
+const start = (bench: GroupBench, id: number, filter: string, messages = 1000) =>
+  bench.join(id, 'g', { member: id, settings: { filters: [filter] }, messages })
+
+const finish = (bench: GroupBench, id: number): string[] => {
+  const handed = bench.takeHanded(id)
+  if (handed.length > 0) bench.settle(id, handed)
+  return texts(handed)
+}
+
+/** A program with one worker for `a` and one for `b` has done a message of each, and has stopped. */
+function stopped(bench: GroupBench = new GroupBench()): GroupBench {
+  start(bench, 1, 'a')
+  start(bench, 2, 'b')
+  for (const topic of ['a', 'b']) bench.publishFrom(topic, [`${topic}0`])
+  expect([finish(bench, 1), finish(bench, 2)]).toEqual([['a0'], ['b0']])
+  for (const id of [1, 2]) bench.leave(id)
+  for (const value of ['b1', 'a1', 'b2', 'a2']) bench.publishFrom(value[0]!, [value])
+  return bench
+}
+
+test('a topic that leaves a group and returns continues where it was, also over a crash', () => {
+  const bench = stopped()
+  start(bench, 3, 'a')
+  expect(bench.engine.listing.group('g')!.settings.filters).toEqual(['a'])
+  expect(finish(bench, 3)).toEqual(['a1', 'a2'])
+  bench.leave(3)
+  bench.join(4, 'g', { settings: { filters: ['a', 'b'] }, messages: 1 })
+  expect(finish(bench, 4)).toEqual(['b1'])
+  const stateOf = (topic: string) =>
+    bench.engine.listing.standingIn('g', topic, bench.stored(topic).at(-1)!.offset as Offset)?.state
+  expect([stateOf('a'), stateOf('b')]).toEqual(['done', 'ahead'])
+  bench.crash()
+  bench.join(5, 'g', { settings: {} })
+  expect(finish(bench, 5)).toEqual(['b2'])
+  expect([stateOf('a'), stateOf('b')]).toEqual(['done', 'done'])
+})
+
+test('the unfinished messages of a topic that has left go to no consumer of another topic, until a week has passed', () => {
+  const bench = stopped()
+  bench.join(3, 'g', { settings: {}, filters: ['b'] })
+  const [failed] = bench.takeHanded(3)
+  bench.settle(3, [failed!], 'retry', { delayMs: 10 })
+  bench.leave(3)
+  start(bench, 4, 'a')
+  bench.pass(1000)
+  expect(finish(bench, 4).sort()).toEqual(['a1', 'a2'])
+  start(bench, 5, 'b')
+  expect(texts(bench.takeHanded(5))).toEqual(['b1', 'b2'])
+  bench.leave(5)
+  bench.leave(4)
+  bench.nowMs += 1000
+  start(bench, 6, 'a')
+  expect(finish(bench, 6)).toEqual([])
+  bench.leave(6)
+  bench.nowMs += GROUP_TOPIC_AWAY_MS
+  start(bench, 7, 'a')
+  expect(finish(bench, 7)).toContain('b1')
+})
+
+test('a consumer that connects again gets back the topic that another program has dropped, but not one that an operator has', () => {
+  const bench = stopped()
+  start(bench, 3, 'a')
+  bench.join(4, 'g', { member: 2, settings: {}, filters: ['b'], claims: [] })
+  expect(finish(bench, 4)).toEqual(['b1', 'b2'])
+  bench.leave(4)
+  bench.command(({ groups }, nowMs) => groups.put('g', { filters: ['a'] }, undefined, nowMs))
+  bench.join(5, 'g', { member: 2, settings: {}, filters: ['b'], claims: [] })
+  expect(bench.engine.listing.group('g')!.settings.filters).toEqual(['a'])
+})
+
+test('a policy that removes what is acknowledged keeps the messages of a topic that may return', () => {
+  const bench = stopped()
+  bench.putPolicy('#', { isAckedRemoved: true })
+  bench.join(9, 'other', { settings: { filters: ['b'] } })
+  finish(bench, 9)
+  start(bench, 3, 'a')
+  finish(bench, 3)
+  for (let i = 0; i < 3; i++) bench.raise()
+  bench.clean()
+  start(bench, 4, 'b')
+  expect(finish(bench, 4)).toEqual(['b1', 'b2'])
+})
+
+test('while a broker of the cluster cannot read floors, a program drops no topic', () => {
+  const bench = stopped(new GroupBench({ readableLevel: () => ({ level: 3, reason: 'b2 is older' }) }))
+  start(bench, 3, 'a')
+  expect(finish(bench, 3)).toEqual(['a1', 'a2'])
+  start(bench, 4, 'b')
+  expect(finish(bench, 4)).toEqual(['b1', 'b2'])
+  expect(bench.engine.stats['featureLevel']).toBeLessThan(4)
+})
+
+test('all workers of the program that creates a group from the earliest message begin there', () => {
+  const bench = new GroupBench()
+  for (const value of ['b1', 'a1']) bench.publishFrom(value[0]!, [value])
+  start(bench, 1, 'a')
+  expect(finish(bench, 1)).toEqual(['a1'])
+  bench.sendJoin(1, 'g', { subscriptionId: 2, settings: { filters: ['b'] } })
+  bench.commitAll()
+  expect(texts(bench.takeHanded(1))).toEqual(['b1'])
+})
+
+const TOPICS = ['a/1', 'a/2', 'b/1', 'b/2', 'c']
+const FILTERS = [...TOPICS, 'a/+', '+/1', 'b/#']
+const layout = fc.uniqueArray(fc.tuple(fc.constantFrom(...FILTERS), fc.constantFrom(0, 0, 5, 9)), {
+  minLength: 1,
+  maxLength: 4,
+  selector: ([filter]) => filter,
+})
+const step = fc.oneof(
+  { weight: 4, arbitrary: fc.record({ publish: fc.constantFrom(...TOPICS) }) },
+  { weight: 3, arbitrary: fc.record({ work: fc.integer({ min: 1, max: 4 }), givesBack: fc.boolean() }) },
+  { weight: 3, arbitrary: fc.record({ layout, commits: fc.boolean() }) },
+  fc.constant({ crash: true }),
+)
+
+test('however the topics and priorities change, no message of a topic that the group has had is skipped or repeated', () => {
+  const run = fc.property(layout, fc.array(step, { maxLength: 40, size: 'max' }), (first, steps) => {
+    const bench = new GroupBench()
+    const had = new Set<string>()
+    const owed: string[] = []
+    const done: string[] = []
+    let id = 0
+    const put = (pairs: readonly (readonly [string, number])[]) => {
+      const change = { filters: pairs.map(([filter]) => filter), priorities: pairs.map(([, priority]) => priority) }
+      bench.engine.commands.groups.put('g', change, undefined, bench.nowMs)
+      for (const topic of TOPICS) if (change.filters.some((filter) => topicMatches(filter, topic))) had.add(topic)
+    }
+    const work = (messages: number, givesBack: boolean) => {
+      bench.join(++id, 'g', { settings: {}, messages })
+      const handed = bench.takeHanded(id).slice(givesBack ? 1 : 0)
+      if (handed.length > 0) bench.settle(id, handed)
+      done.push(...texts(handed))
+      bench.leave(id)
+    }
+    put(first)
+    for (const [i, each] of steps.entries()) {
+      if ('layout' in each) put(each.layout)
+      if (!('commits' in each) || each.commits) bench.commitAll()
+      if ('crash' in each) bench.crash()
+      else if ('work' in each) work(each.work, each.givesBack)
+      else if ('publish' in each) {
+        bench.publishFrom(each.publish, [`${each.publish} ${i}`])
+        if (had.has(each.publish)) owed.push(`${each.publish} ${i}`)
+      }
+    }
+    put([['#', 0]])
+    bench.commitAll()
+    work(1000, false)
+    expect(done).toEqual([...new Set(done)])
+    expect(done).toEqual(expect.arrayContaining(owed))
+  })
+  fc.assert(run, { numRuns: 150 })
+})

@@ -1,0 +1,169 @@
+import { type GroupSettingsPart, PacketType } from '@gomq/protocol'
+import { describe, expect, test } from 'vitest'
+import { GROUP_AWAY_MS, LEASE_AFTER_MS_MAX } from '../../src/limits.js'
+import { batchOf } from '../support/client-batch.js'
+import { GroupBench, type Handed, texts } from '../support/group-bench.js'
+
+const worker = (member: number, settings: GroupSettingsPart = {}) =>
+  ({ member, consumer: 'worker', settings: { filters: ['jobs/#'], ...settings } }) as const
+
+/** A worker on connection 1 holds the messages a to e. */
+function holding(settings: GroupSettingsPart = {}): { bench: GroupBench; held: Handed[] } {
+  const bench = new GroupBench({ groupReturnMs: 2000 })
+  bench.join(1, 'g', worker(1, settings))
+  bench.publishFrom('jobs/a', ['a', 'b', 'c', 'd', 'e'])
+  return { bench, held: bench.takeHanded(1) }
+}
+
+/** The worker on connection 1 dies, and one on connection 2 takes over. */
+function takeOver(bench: GroupBench, consumer: 'loop' | 'worker' = 'worker'): void {
+  bench.lose(1)
+  bench.join(2, 'g', { ...worker(2), consumer })
+  bench.pass(GROUP_AWAY_MS + 100)
+}
+
+const attempts = (handed: readonly Handed[]) => handed.map(({ text, attempt }) => `${text}${attempt}`).sort()
+
+describe('when a consumer is lost', () => {
+  test('exactly the messages that it had begun count as attempts', () => {
+    const { bench, held } = holding()
+    bench.sendBegin(1, [held[1]!, held[3]!])
+    takeOver(bench, 'loop')
+    const handed = bench.takeHanded(2)
+    expect(attempts(handed)).toEqual(['a1', 'b2', 'c1', 'd2', 'e1'])
+    expect(handed.map(({ afterCrash }) => afterCrash)).toEqual(['unknown', 'begun', 'unknown', 'begun', 'unknown'])
+  })
+
+  test('a worker gets the suspects one at a time, and the other messages at once', () => {
+    const { bench, held } = holding()
+    bench.sendBegin(1, held.slice(0, 3))
+    takeOver(bench)
+    const first = bench.takeHanded(2)
+    expect(attempts(first)).toEqual(['a2', 'd1', 'e1'])
+    bench.settle(2, first.slice(1))
+    expect(bench.takeHanded(2)).toEqual([])
+    bench.settle(2, first.slice(0, 1))
+    expect(attempts(bench.takeHanded(2))).toEqual(['b2'])
+  })
+
+  test.each(['worker', 'loop'] as const)('a %s gets nothing beside a suspect on its last attempt', (consumer) => {
+    const { bench, held } = holding({ maxAttempts: 2 })
+    bench.sendBegin(1, held.slice(0, 2))
+    takeOver(bench, consumer)
+    const first = bench.takeHanded(2)
+    expect(attempts(first)).toEqual(['a2'])
+    bench.settle(2, first)
+    expect(attempts(bench.takeHanded(2))).toEqual(['b2'])
+  })
+
+  test('a message on its last attempt becomes a dead letter, though nothing else happens in the group', () => {
+    const { bench, held } = holding({ maxAttempts: 1 })
+    bench.sendBegin(1, held, 'stored')
+    takeOver(bench)
+    expect(bench.stored('dead/g')).toHaveLength(5)
+  })
+
+  test('together with the broker, the messages that it had begun are suspects, and the others wait only briefly', () => {
+    const { bench, held } = holding()
+    bench.sendBegin(1, held.slice(0, 2))
+    bench.pass(LEASE_AFTER_MS_MAX)
+    bench.crash()
+    bench.join(2, 'g', worker(2))
+    bench.pass(2100)
+    expect(bench.takeHanded(2), 'the report of a start may have been lost').toEqual([])
+    bench.pass(GROUP_AWAY_MS)
+    const unbegun = bench.takeHanded(2)
+    expect(attempts(unbegun)).toEqual(['c1', 'd1', 'e1'])
+    bench.settle(2, unbegun)
+    for (let i = 0; i < 4; i++) {
+      bench.credit(2, 1)
+      bench.pass(10_000)
+    }
+    expect(attempts(bench.takeHanded(2))).toEqual(['a2'])
+  })
+})
+
+describe('with one attempt', () => {
+  test('the answer to BEGIN waits for the log, and a crash does not repeat the message', () => {
+    const { bench, held } = holding({ maxAttempts: 1, ackTimeoutMs: 200 })
+    bench.sendBegin(1, held.slice(0, 1), 'stored')
+    expect(bench.takeSettled(1)).toEqual([])
+    bench.commitAll()
+    expect(bench.takeSettled(1)).toMatchObject([{ late: null }])
+    bench.crash()
+    bench.join(2, 'g', worker(2))
+    bench.pass(2100)
+    expect(attempts(bench.takeHanded(2))).toEqual(['b1', 'c1', 'd1', 'e1'])
+    expect(bench.stored('dead/g')).toMatchObject([
+      { text: 'a', headers: { 'dead-cause': expect.stringMatching(/lost/) } },
+    ])
+  })
+
+  test('a consumer that leaves gives back only what it has not begun', () => {
+    const { bench, held } = holding({ maxAttempts: 1 })
+    bench.sendBegin(1, held.slice(0, 2), 'stored')
+    bench.settle(1, [held[1]!], 'returned')
+    bench.leave(1)
+    bench.join(2, 'g', worker(2))
+    expect(attempts(bench.takeHanded(2))).toEqual(['b1', 'c1', 'd1', 'e1'])
+    expect(texts(bench.stored('dead/g'))).toEqual(['a'])
+  })
+})
+
+test('the answer to BEGIN names the messages that the consumer has lost', () => {
+  const { bench, held } = holding()
+  bench.command(({ groups }, nowMs) => groups.seek('g', bench.engine.highWatermark, nowMs))
+  bench.sendBegin(1, held.slice(0, 1), 'answered')
+  expect(bench.takeSettled(1)).toMatchObject([{ late: [held[0]!.offset, held[0]!.offset + 1] }])
+})
+
+describe('a repeated transaction', () => {
+  const repeat = (bench: GroupBench, connectionId: number, { handout, offset }: Handed) => {
+    const acks = [{ subscriptionId: 1, messages: [handout, offset, offset + 1] }]
+    const batches = [batchOf('results', ['r'])]
+    bench.request(connectionId, { type: PacketType.TRANSACT, requestId: 99, acks, batches, isRepeated: true })
+    return bench.take(connectionId).find((packet) => 'requestId' in packet && packet.requestId === 99)
+  }
+
+  test('is not confirmed by what the consumer said about an earlier handout of the message', () => {
+    const { bench, held } = holding()
+    bench.settle(1, [held[0]!], 'returned')
+    const again = bench.takeHanded(1)
+    bench.lose(1)
+    bench.join(2, 'g', { ...worker(1), claims: [], givenUp: [held[0]!], done: again })
+    expect(repeat(bench, 2, again[0]!)).toMatchObject({ type: PacketType.TRANSACTED })
+    expect(texts(bench.stored('results'))).toEqual(['r'])
+  })
+
+  test('is not confirmed if the news that the message is lost was lost too', () => {
+    const { bench, held } = holding()
+    bench.command(({ groups }, nowMs) => groups.seek('g', bench.engine.highWatermark, nowMs))
+    bench.publishFrom('jobs/a', ['f'])
+    const claims = bench.takeHanded(1)
+    for (const id of [2, 3]) {
+      bench.lose(id - 1)
+      bench.join(id, 'g', { ...worker(1), claims, done: [held[0]!] })
+    }
+    expect(repeat(bench, 3, held[0]!)).toMatchObject({ type: PacketType.ERROR, code: 'MESSAGE_REASSIGNED' })
+  })
+})
+
+describe('the cause of a dead letter', () => {
+  const details = { code: 'E421', causes: 'Error: refused', stack: 'Error: SMTP\n    at send' }
+  const headers = { 'dead-cause': 'Error: SMTP', 'dead-code': 'E421', 'dead-causes': 'Error: refused' }
+
+  test('has the details of the error in headers of their own', () => {
+    const { bench, held } = holding()
+    bench.settle(1, [held[0]!], 'dead', { reason: 'Error: SMTP', details })
+    expect(bench.stored('dead/g')).toMatchObject([{ headers: { ...headers, 'dead-stack': details.stack } }])
+  })
+
+  test('is the last error if maxAttempts was lowered, also after a crash', () => {
+    const { bench, held } = holding()
+    bench.settle(1, [held[0]!], 'retry', { reason: 'Error: SMTP', details, delayMs: 5000 })
+    bench.crash()
+    bench.join(2, 'g', { ...worker(2, { maxAttempts: 1 }), messages: 0 })
+    bench.pass(5100)
+    expect(bench.stored('dead/g')).toMatchObject([{ headers }])
+  })
+})
