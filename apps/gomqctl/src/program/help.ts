@@ -94,8 +94,9 @@ Examples:
   gomqctl subscriptions --json | jq 'select(.lag > 1000)'
 
 LAG: messages of its topics that are still to come. 'up to' (JSON: isLagExact is false) marks an
-upper bound, which counts the messages of all topics: an exact count would cost too much. @gomq/broker
-0.1.0 always sends the upper bound. UNACKED: messages delivered and not yet acknowledged.
+upper bound, which counts the messages of all topics: an exact count would cost too much.
+@gomq/broker 0.1.0 always sends the upper bound.
+UNACKED: messages delivered and not yet acknowledged.
 `,
   search: `
 Examples:
