@@ -43,7 +43,7 @@ function transport(options: Partial<TcpTransportOptions> = {}) {
     listen: { host: '127.0.0.1', port: 0 },
     secrets: ['s'],
     cluster: 'c',
-    handshakeTimeoutMs: 500,
+    handshakeTimeoutMs: 60_000,
     ...options,
   })
   open.push(made)
@@ -149,7 +149,7 @@ describe('links between brokers', () => {
     const silent = createServer()
     await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve))
     const { port } = silent.address() as { port: number }
-    const asked = reach(transport(), `127.0.0.1:${port}`)
+    const asked = reach(transport({ handshakeTimeoutMs: 500 }), `127.0.0.1:${port}`)
     await sleep(50)
     silent.close()
     expect(await asked).toBe('failed')
@@ -177,7 +177,7 @@ describe('links between brokers', () => {
   })
 
   test('are not opened for strangers: random bytes, a forged append, silence, a flood', async () => {
-    const server = await listening()
+    const server = await listening({ handshakeTimeoutMs: 500 })
     const port = server.transport.port
     for (const bytes of [
       'GET / HTTP/1.1\r\n\r\n'.repeat(10),

@@ -17,11 +17,13 @@ describe('an owner of this machine and namespace', () => {
 
   test('is gone when it has ended, even before its parent has collected its exit code', async ({ skip }) => {
     skip(!existsSync('/proc/self/stat'), 'needs /proc')
-    const child = spawn('sh', ['-c', 'sleep 0 & exec sleep 5'])
-    await new Promise((resolve) => setTimeout(resolve, 200))
+    const child = spawn('sh', ['-c', 'sleep 300 & exec sleep 300'])
+    await expect.poll(() => readFileSync(`/proc/${child.pid}/comm`, 'utf8')).toBe('sleep\n')
     const zombie = Number(readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, 'utf8').trim())
-    const stat = readFileSync(`/proc/${zombie}/stat`, 'utf8')
-    expect(stat).toContain(') Z ')
+    process.kill(zombie, 'SIGKILL')
+    const readStat = () => readFileSync(`/proc/${zombie}/stat`, 'utf8')
+    await expect.poll(readStat).toContain(') Z ')
+    const stat = readStat()
     const startTime = stat.slice(stat.lastIndexOf(') ') + 2).split(' ')[19]!
     expect(sightOf({ ...thisOwner(), pid: zombie, startTime })).toBe('gone')
     child.kill('SIGKILL')

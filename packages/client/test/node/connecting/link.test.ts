@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:net'
 import { GomqError } from '@gomq/protocol'
-import { afterEach, expect, test } from 'vitest'
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { parseAddress } from '../../../src/node/connecting/address.js'
 import { Link } from '../../../src/node/connecting/link.js'
 
@@ -19,7 +19,7 @@ async function listen(): Promise<string> {
 
 function linkTo(
   addresses: string[],
-  connectTimeoutMs = 1000,
+  connectTimeoutMs = 60_000,
   greet?: (link: Link, opens: number) => void,
   waitForBrokerMs = 0,
 ) {
@@ -63,18 +63,22 @@ test('a client waits for a broker that starts later for as long as the option sa
   const address = await listen()
   const port = Number(address.split(':')[1])
   await new Promise((resolve) => servers.pop()!.close(resolve))
-  const early = linkTo([address], 1000, undefined, 100)
+  const early = linkTo([address], 60_000, undefined, 100)
+  // Each attempt takes 30 ms. The pause of 50 ms after the first one ends in time, the next pause would not.
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => 30 * early.log.length)
+  onTestFinished(() => clock.mockRestore())
   await expect(early.link.connect()).rejects.toMatchObject({ code: 'UNAVAILABLE' })
-  expect(early.log.length).toBeGreaterThan(1)
+  expect(early.log).toEqual(['closed', 'closed'])
+  clock.mockRestore()
 
-  const { link } = linkTo([address], 1000, undefined, Number.POSITIVE_INFINITY)
+  const { link } = linkTo([address], 60_000, undefined, Number.POSITIVE_INFINITY)
   const connecting = link.connect()
   setTimeout(() => servers.push(createServer((socket) => socket.resume()).listen(port, '127.0.0.1')), 100)
   await connecting
   await link.close(new GomqError('CLOSED', ''))
 
   const refuse = (each: Link) => each.disconnect(new GomqError('AUTH_FAILED', ''))
-  const refused = linkTo(['127.0.0.1:1', address], 1000, refuse, Number.POSITIVE_INFINITY)
+  const refused = linkTo(['127.0.0.1:1', address], 60_000, refuse, Number.POSITIVE_INFINITY)
   await expect(refused.link.connect()).rejects.toMatchObject({ code: 'AUTH_FAILED' })
 })
 
@@ -118,7 +122,7 @@ test('a client connects at once to the leader that a broker names, also if that 
   const leader = await listen()
   let connections = 0
   servers.at(-1)!.on('connection', () => connections++)
-  const { link, log } = linkTo([await listen(), '127.0.0.1:1'], 1000, (to, opens) => {
+  const { link, log } = linkTo([await listen(), '127.0.0.1:1'], 60_000, (to, opens) => {
     if (opens === 1) to.disconnect(new GomqError('NOT_LEADER', ''), leader)
     else to.handleEstablished(1000)
   })
@@ -139,7 +143,7 @@ test('a client stops following two brokers that name each other as leader', asyn
 
 test('a client waits for a cluster without a leader, and reports it if none is elected in time', async () => {
   const brokers = [await listen(), await listen()]
-  const elects = linkTo(brokers, 5000, (to, opens) => {
+  const elects = linkTo(brokers, 60_000, (to, opens) => {
     if (opens < 4) to.disconnect(new GomqError('NO_LEADER', ''))
     else to.handleEstablished(1000)
   })
@@ -150,7 +154,7 @@ test('a client waits for a cluster without a leader, and reports it if none is e
 })
 
 test("a client ignores a leader's address that is not valid", async () => {
-  const { link } = linkTo([await listen(), await listen()], 1000, (to, opens) => {
+  const { link } = linkTo([await listen(), await listen()], 60_000, (to, opens) => {
     if (opens === 1) to.disconnect(new GomqError('NOT_LEADER', ''), 'no address at all')
     else to.handleEstablished(1000)
   })

@@ -38,12 +38,12 @@ describe('a request', () => {
 
   test('receives replies through one QoS 0 subscription that is not durable, and waits no longer than its timeout', async () => {
     await respond('echo', (text) => text)
-    await mq.request('echo', 'a', { timeoutMs: 900, headers: { own: 'x' } })
+    await mq.request('echo', 'a', { timeoutMs: 90_000, headers: { own: 'x' } })
     await mq.request('echo', 'b')
     const listening = server.subscribes('reply/')
     expect(listening.map((each) => [each.qos, each.name, each.retained])).toEqual([[0, null, false]])
     const request = server.batches('echo')[0]!
-    expect(ttlMsOf(request)).toBe(900)
+    expect(ttlMsOf(request)).toBe(90_000)
     expect(DeliveredRecords.ofBatch(request, crc32).record(0).headers).toMatchObject({
       own: 'x',
       'reply-to': listening[0]!.filters[0],
@@ -53,9 +53,9 @@ describe('a request', () => {
 
   test('fails with TIMEOUT without a reply, and ignores a late reply', async () => {
     const requests = await mq.subscribe('slow')
-    const timedOut = mq.request('slow', 'x', { timeoutMs: 40 })
+    const timedOut = mq.request('slow', 'x', { timeoutMs: 40 }).catch((error: unknown) => error)
     const late = (await requests.next()).value!
-    await expect(timedOut).rejects.toMatchObject({ code: 'TIMEOUT' })
+    expect(await timedOut).toMatchObject({ code: 'TIMEOUT' })
     await late.reply('late')
     await respond('fast', () => 'in time')
     expect((await mq.request('fast', 'x')).text).toBe('in time')

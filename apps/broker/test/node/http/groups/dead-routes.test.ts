@@ -39,14 +39,14 @@ describe('dead messages', () => {
   test('stay in the list if they cannot be delivered again, because they have expired or their topic was deleted', async () => {
     const broker = await startBroker()
     const consumer = await GroupConsumer.join(broker.tcp.port, 'g', { filters: ['jobs', 'mails', 'orders'] })
-    await publish(broker, { topic: 'jobs', body: '1', ttlMs: 300 })
+    await publish(broker, { topic: 'jobs', body: '1', ttlMs: 5_000 })
     await publish(broker, { topic: 'mails', body: '2' })
     await publish(broker, { topic: 'orders', body: '3' })
     await consumer.settle(await consumer.take(3), 'dead')
     const dead = () => itemsOf(broker, '/v1/groups/dead?name=g')
     await expect.poll(async () => (await dead()).length).toBe(3)
     expect(await call(broker, 'DELETE', '/v1/topics?topic=mails')).toMatchObject({ status: 200 })
-    await setTimeout(400)
+    await setTimeout(5_100)
     const redriven = { name: 'g', redriven: 1, gone: 2 }
     expect((await put(broker, '/v1/groups/redrive?dryRun=true', { name: 'g' })).json).toEqual({
       ...redriven,
