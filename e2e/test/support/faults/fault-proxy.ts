@@ -62,6 +62,11 @@ export class FaultProxy {
     for (const pair of this.#pairs) if (this.#passagesOf(pair.source) === passages) this.#apply(pair, passages)
   }
 
+  /** Silences the open connections until {@link heal}, as a firewall that forgets them does. New connections work. */
+  silence(): void {
+    for (const pair of this.#pairs) this.#apply(pair, BLACK_HOLE)
+  }
+
   /** Removes all faults. */
   heal(): void {
     this.#passages.clear()

@@ -49,9 +49,14 @@ export class Release {
     return this.#program('gomqctl')
   }
 
+  /** The URL of its client, for `import()` in another process. */
+  get clientUrl(): string {
+    return pathToFileURL(this.#program('client')).href
+  }
+
   /** Imports its client, as a program written for that release does. */
   client(): Promise<typeof import('@gomq/client')> {
-    return import(/* @vite-ignore */ pathToFileURL(this.#program('client')).href)
+    return import(/* @vite-ignore */ this.clientUrl)
   }
 
   [Symbol.dispose](): void {

@@ -1,0 +1,186 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import type { GomqClient } from '@gomq/client'
+import { FaultProxy } from '../faults/fault-proxy.js'
+import type { BrokerProcess } from '../processes/broker-process.js'
+import { URGENT } from './choices.js'
+import { type Entry, type History, type Job, nowMs, type Settings } from './history.js'
+import { GROUP, Operator } from './operator.js'
+import { WorkerProcess } from './worker-process.js'
+
+const PLAIN_JOB = { topic: 'jobs/a', workMs: 0, acts: ['return'], delayMs: 0, isHeld: false } as const
+
+/** What a stage is made of. */
+export interface StageParts {
+  readonly broker: BrokerProcess
+  readonly producer: GomqClient
+  readonly history: History
+  readonly directory: string
+  readonly clientUrl: string
+  readonly hasPriorities: boolean
+  readonly settings: Settings
+}
+
+/** A version of the workers' program. */
+export interface Version {
+  readonly topics: readonly string[]
+  readonly concurrency: number
+  /** Whether the program has one worker for each topic, and not one for all. */
+  readonly isSplit?: boolean
+}
+
+/** A broker, a group and its workers. Whatever the test does to them is noted in the history. */
+export class Stage {
+  readonly history: History
+  readonly operator: Operator
+  /** The settings that the next program or request names. */
+  settings: Settings
+  readonly #parts: StageParts
+  readonly #processes: WorkerProcess[] = []
+  #brokerFault: Promise<unknown> = Promise.resolve()
+  #jobs = 0
+  #changes = 0
+  #isOver = false
+
+  constructor(parts: StageParts) {
+    this.#parts = parts
+    this.history = parts.history
+    this.operator = new Operator(parts.broker)
+    this.settings = parts.settings
+  }
+
+  get running(): WorkerProcess[] {
+    return this.#processes.filter(({ isRunning }) => isRunning)
+  }
+
+  /** Publishes `count` jobs. What `fields` leaves out is as in a job that succeeds at once. @returns their ids */
+  publish(fields: Partial<Job>, count = 1): Promise<number[]> {
+    const publishOne = async () => {
+      const value: Job = { ...PLAIN_JOB, ...fields, id: ++this.#jobs }
+      const { id: job, topic, key } = value
+      this.history.note({ type: 'publishing', job, value })
+      const { offset } = await this.#parts.producer.publish(topic, value, { qos: 2, ...(key ? { key } : {}) })
+      this.history.note({ type: 'published', job, offset })
+      return job
+    }
+    return Promise.all(Array.from({ length: count }, publishOne))
+  }
+
+  /** Lets the handlers of held jobs go on. */
+  letGo(jobs: readonly number[]): void {
+    for (const job of jobs) writeFileSync(join(this.#parts.directory, `${job}.go`), '')
+  }
+
+  /** Starts a program, and starts it again whenever a job kills it. */
+  async start(version: Version): Promise<WorkerProcess> {
+    const started = await this.#spawn(version)
+    await started.ready()
+    return started
+  }
+
+  /** Changes the group as an operator. @param topics  all topics that the group has afterwards */
+  async change(settings: Settings, topics?: readonly string[]): Promise<void> {
+    const by = `operator${++this.#changes}`
+    this.settings = settings
+    this.history.note({ type: 'changing', by, settings, topics: topics ?? [] })
+    if (topics !== undefined) this.history.note({ type: 'operatorAdds', topics })
+    const priorities = topics?.map((topic) => (topic === URGENT && this.#parts.hasPriorities ? 9 : 0))
+    // The broker may refuse to change the topics of a group with priorities while it has a lag.
+    if (!(await this.operator.set({ ...settings, filters: topics, priorities }))) await this.operator.set(settings)
+    this.history.note({ type: 'changed', by })
+  }
+
+  /** Redrives the dead jobs, except those that kill their process. */
+  async redrive(): Promise<void> {
+    const dead = (await this.operator.deadOffsets()) ?? []
+    const harmless = this.history.all('publishing').filter(({ value }) => !value.acts.includes('crash'))
+    const chosen = this.history
+      .all('published')
+      .filter(({ job, offset }) => dead.includes(offset) && harmless.some((entry) => entry.job === job))
+    if (chosen.length === 0) return
+    const jobs = chosen.map(({ job }) => job)
+    this.history.note({ type: 'redriving', jobs })
+    if (await this.operator.redrive(chosen.map(({ offset }) => offset))) this.history.note({ type: 'redriven', jobs })
+  }
+
+  async retryAll(): Promise<void> {
+    const fromMs = nowMs()
+    await this.operator.retryAll()
+    this.history.note({ type: 'retried', fromMs })
+  }
+
+  restartBroker(how: 'kill' | 'stop'): Promise<void> {
+    return this.#withBroker(async (broker) => {
+      const fromMs = nowMs()
+      await broker[how]()
+      await broker.restart()
+      this.history.note({ type: 'brokerDown', fromMs })
+    })
+  }
+
+  freezeBroker(forMs: number): Promise<void> {
+    return this.#withBroker(async ({ pid }) => {
+      process.kill(pid, 'SIGSTOP')
+      await delay(forMs)
+      process.kill(pid, 'SIGCONT')
+    })
+  }
+
+  /** Publishes a message, and notes a stall if the answer comes long after `fromMs`. */
+  async probe(fromMs: number): Promise<void> {
+    await this.#parts.producer.publish('probe', '')
+    if (nowMs() - fromMs > 250) this.history.note({ type: 'stalled', fromMs })
+  }
+
+  /**
+   * Waits for an entry of the history, but not for long. A step goes on without the entry: another fault or a slow
+   * machine may be in the way, and only the model judges.
+   */
+  async sees(isAwaited: (entry: Entry) => boolean, withinMs = 3_000): Promise<Entry | undefined> {
+    for (const endMs = nowMs() + withinMs; ; await delay(20)) {
+      const entry = this.history.read().findLast(isAwaited)
+      if (entry !== undefined || nowMs() > endMs) return entry
+    }
+  }
+
+  /** Waits as {@link sees} does until one of the jobs begins. @returns the process that runs it */
+  async runnerOf(jobs: readonly number[], withinMs?: number): Promise<WorkerProcess | undefined> {
+    const entry = await this.sees((entry) => entry.type === 'begin' && jobs.includes(entry.job), withinMs)
+    return this.running.find(({ name }) => entry?.type === 'begin' && name === entry.process)
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#isOver = true
+    await Promise.all(this.#processes.map((each) => each.kill()))
+    await this.#brokerFault
+  }
+
+  async #spawn(version: Version): Promise<WorkerProcess> {
+    const { broker, directory, clientUrl, hasPriorities } = this.#parts
+    const proxy = await FaultProxy.start(broker.tcp)
+    const { settings, history } = this
+    const { topics, concurrency, isSplit } = version
+    const name = `w${this.#processes.length + 1}`
+    const workers = (isSplit ? topics.map((topic) => [topic]) : [[...topics]]).map((topics) => {
+      const priorities = hasPriorities && topics.includes(URGENT) ? { priorities: { [URGENT]: 9 } } : {}
+      return { topics, options: { group: GROUP, from: 'earliest' as const, concurrency, ...settings, ...priorities } }
+    })
+    history.note({ type: 'changing', by: name, settings, topics })
+    const plan = { name, clientUrl, directory, historyPath: history.path, workers }
+    const started = new WorkerProcess(plan, proxy, history)
+    this.#processes.push(started)
+    if (this.#isOver) await started.kill()
+    void started.ended.then(async (isOnPurpose) => {
+      if (!isOnPurpose && !this.#isOver) await this.#spawn(version)
+    })
+    return started
+  }
+
+  /** Runs the faults of the broker one after the other. */
+  #withBroker(fault: (broker: BrokerProcess) => Promise<void>): Promise<void> {
+    const done = this.#brokerFault.then(() => fault(this.#parts.broker))
+    this.#brokerFault = done.catch(() => {})
+    return done
+  }
+}
