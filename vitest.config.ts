@@ -167,6 +167,9 @@ export default defineConfig(({ mode }) => ({
             'quick',
             e2eFiles(QUICK_E2E.filter(runsHere)),
           ),
+          // Some tests install packages, which takes minutes on a busy machine.
+          testTimeout: 1_200_000,
+          hookTimeout: 1_200_000,
           // Environment variables go back by themselves.
           unstubEnvs: true,
           env: withoutExtraCertificates,

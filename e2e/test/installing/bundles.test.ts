@@ -116,7 +116,7 @@ beforeAll(async () => {
   for (const path of ['package.json', ...files]) cpSync(join(ROOT, path), join(gomq, path), { recursive: true })
   symlinkSync(join(tools.directory, 'node_modules/webpack'), join(project.directory, 'node_modules/webpack'))
   broker = await BrokerProcess.start()
-}, 300_000)
+})
 
 afterAll(async () => {
   await broker[Symbol.asyncDispose]()

@@ -172,7 +172,7 @@ beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'gomq-tarballs-'))
   packed = await packAll(directory)
   project = new PackedProject()
-}, 300_000)
+})
 afterAll(() => {
   project[Symbol.dispose]()
   rmSync(directory, { recursive: true, force: true })
@@ -276,7 +276,7 @@ describe('in a project of CommonJS', () => {
     tools = new PackedProject()
     await tools.installQuickly(['jest@30', 'typescript-4@npm:typescript@4.9', 'typescript@5'])
     await installAll('commonjs', 11)
-  }, 300_000)
+  })
   afterAll(() => tools[Symbol.dispose]())
   const tool = (path: string) => join(tools.directory, 'node_modules', path)
 

@@ -72,4 +72,4 @@ test('a flow of Node-RED receives messages of devices and answers them', async (
   await device.publishAsync('home/hall', '21 degrees', { qos: 1 })
   await until('it answers to this', () => Promise.resolve(heard.includes('heard/home/hall 21 degrees')))
   expect(heard.filter((words) => words.startsWith('heard/home/hall'))).toHaveLength(1)
-}, 1_200_000)
+})
