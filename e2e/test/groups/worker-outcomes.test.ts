@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { startTestBroker } from '@gomq/broker/testing'
 import { connect, type GomqClient, type GroupMessage } from '@gomq/client'
@@ -31,6 +31,8 @@ function handlerFile(source: string): string {
 const CARELESS: Record<string, (message: GroupMessage, mq: GomqClient) => unknown> = {
   'a refused nack': (message) => message.nack({ delayMs: Number.NaN }),
   'a refused postpone whose error is only logged': (message) => message.postpone(-1).catch(() => {}),
+  'a refused postpone in a chain': (message) => message.postpone(-1).then(String).catch(String),
+  'a refused nack that a helper awaits': (message) => Promise.allSettled([message.nack({ delayMs: -1 })]),
   'a refused commit': (message, mq) => {
     const transaction = mq.transaction().ack(message)
     for (let i = 0; i <= 1000; i++) transaction.publish(`results/${i}`, 'x')
@@ -107,6 +109,28 @@ test('with one attempt, a client that closes leaves no dead letter of a job that
   staying.worker('jobs', once, ({ value }) => void begun.push(value))
   await until('all jobs have begun', async () => begun.length >= 200)
   expect(new Set(begun).size).toBe(begun.length)
+})
+
+test('a job whose thread ends before the handler is called runs in another thread', async () => {
+  const mq = await start('a')
+  // After the first job the thread is blocked until it is told to end, and so reads no further job.
+  const file = handlerFile(`import { existsSync, writeFileSync } from 'node:fs'
+    export default ({ text }) => {
+      if (text === 'a') setTimeout(() => {
+        writeFileSync(new URL('./blocked', import.meta.url), '')
+        while (!existsSync(new URL('./end', import.meta.url)));
+        process.exit(1)
+      })
+    }`)
+  const worker = mq.worker('jobs', { ...options, maxAttempts: 1 }, file)
+  const events: string[] = []
+  for (const name of ['completed', 'dead'] as const) worker.on(name, () => events.push(name))
+  await until('the thread is blocked', async () => events.length > 0 && existsSync(join(file, '../blocked')))
+  await mq.publish('jobs', 'b')
+  await until('the worker has the job', async () => worker.isWorking)
+  writeFileSync(join(file, '../end'), '')
+  await until('the job has ended', async () => events.length === 2)
+  expect(events).toEqual(['completed', 'completed'])
 })
 
 test('the start of a thread is no part of timeoutMs, and the dead letter has the details of what the thread threw', async () => {

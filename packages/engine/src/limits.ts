@@ -357,6 +357,12 @@ export const GROUP_CLAIMED_MAX = 100_000
 export const GROUP_TOPIC_AWAY_MS: number = 7 * 24 * 60 * 60 * 1000
 
 /**
+ * Milliseconds for which the unfinished messages of a topic that has left a group still hold up later messages with
+ * their keys. Long enough for all workers of a program to start. A topic that never returns must not block these keys.
+ */
+export const GROUP_AWAY_KEYS_MS = 60_000
+
+/**
  * Number of former topic filters whose positions a group remembers, and their total characters. The oldest are
  * forgotten first. Limits the records of a group whose programs make up topic names.
  */

@@ -1,5 +1,5 @@
 import { topicMatches } from '@gomq/protocol'
-import { GROUP_TOPIC_AWAY_MS } from '../limits.js'
+import { GROUP_AWAY_KEYS_MS, GROUP_TOPIC_AWAY_MS } from '../limits.js'
 import type { Group } from '../state/groups/groups.js'
 import { floorOf, formerFilters, highestFloor, priorityLevels } from '../state/groups/topic-periods.js'
 
@@ -39,9 +39,24 @@ export class GroupTopics {
 
   /** Whether the topic has left the group, and the group still keeps its unfinished messages for its return. */
   isAway(topic: string, nowMs: number): boolean {
+    return this.#hasLeftAfter(topic, nowMs - GROUP_TOPIC_AWAY_MS)
+  }
+
+  /** Whether later messages with the same keys wait for the unfinished messages of the topic. */
+  holdsKeys(topic: string, nowMs: number): boolean {
+    return this.levelOf(topic) >= 0 || this.#hasLeftAfter(topic, nowMs - GROUP_AWAY_KEYS_MS)
+  }
+
+  /** The next time after `nowMs` at which {@link holdsKeys} changes for some topic; infinity: never. */
+  keysFreeMsAfter(nowMs: number): number {
+    const ends = [...this.#former.values()].map(({ period }) => period.endedAtMs + GROUP_AWAY_KEYS_MS)
+    return Math.min(...ends.filter((endMs) => endMs > nowMs))
+  }
+
+  #hasLeftAfter(topic: string, sinceMs: number): boolean {
     if (this.#former.size === 0 || topic === this.#deadLetterTopic || this.levelOf(topic) >= 0) return false
     for (const [filter, { period }] of this.#former)
-      if (nowMs < period.endedAtMs + GROUP_TOPIC_AWAY_MS && topicMatches(filter, topic)) return true
+      if (period.endedAtMs > sinceMs && topicMatches(filter, topic)) return true
     return false
   }
 

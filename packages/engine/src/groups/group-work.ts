@@ -105,6 +105,8 @@ export class GroupWork {
   #isPaused: boolean
   #isHeld = false
   #topics: GroupTopics
+  /** When the messages of a topic that has left stop holding up their keys; infinity: never. */
+  #keysFreeMs: number
   readonly #rate: RateLimiter
   readonly #messagesPort: MessageStatesPort
   #messages: MessageStates
@@ -128,6 +130,7 @@ export class GroupWork {
     this.#settings = group.settings
     this.#isPaused = group.isPaused
     this.#topics = new GroupTopics(group)
+    this.#keysFreeMs = this.#topics.keysFreeMsAfter(nowMs)
     this.#rate = new RateLimiter(group.settings.ratePerSec)
     this.#watch = new MemberWatch(context, this.#memberSet)
     const perTurn = context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
@@ -245,6 +248,10 @@ export class GroupWork {
     const { ackTimeoutMs } = this.#settings
     // Until this time, members may still claim messages that are due, even after their last attempt.
     if (nowMs >= this.away.returnUntilMs) this.#messages.takeDue(nowMs)
+    if (nowMs >= this.#keysFreeMs) {
+      this.#keysFreeMs = this.#topics.keysFreeMsAfter(nowMs)
+      if (this.#messages.isOrdered) this.#messages.resumeAll()
+    }
     this.#watch.look(ackTimeoutMs, nowMs, (member, silentMs) => {
       this.#tell(member, this.#takeBack(member, silenceCause(silentMs), nowMs))
     })
@@ -351,6 +358,7 @@ export class GroupWork {
     this.#settings = group.settings
     this.#isPaused = group.isPaused
     this.#topics = new GroupTopics(group)
+    this.#keysFreeMs = Math.min(this.#keysFreeMs, this.#topics.keysFreeMsAfter(this.#port.context.delivery.nowMs))
     this.#rate.setRate(group.settings.ratePerSec)
     this.#partial.clear()
     for (const member of this.members) if (this.#isPartial(member)) this.#partial.add(member)
@@ -368,7 +376,7 @@ export class GroupWork {
     }
     if (areTopicsNew) this.#messages.ready.changeLevels(group.positions)
     else this.#messages.ready.forgetRead()
-    if (isReordered) this.#messages.setOrder(this.held.toArray())
+    if (isReordered || (areTopicsNew && orderBy === 'key')) this.#messages.setOrder(this.held.toArray())
   }
 
   /** Called when the change has committed. Messages are handed out again. */
@@ -442,7 +450,8 @@ export class GroupWork {
 
   /**
    * The member that gets the next messages of a topic; undefined: no member is fit for them now. Messages of a topic
-   * that has left the group go only to members that name it, and a member has at most one suspect of a crash.
+   * that has left the group go only to members that name it, and the members of a client have at most one suspect of a
+   * crash.
    */
   #nextFor(topic: string, isSuspect: boolean, nowMs: number): Member | undefined {
     const isForAll =
@@ -451,7 +460,10 @@ export class GroupWork {
         !this.wants(topic) ||
         this.#addedFilters.some((filter) => topicMatches(filter, topic)))
     if (isForAll && !isSuspect) return this.#memberSet.next
-    return this.#memberSet.nextAmong((member) => (isForAll || member.takes(topic)) && !(isSuspect && member.hasSuspect))
+    const busy = new Set(
+      isSuspect ? [...this.members].filter((each) => each.hasSuspect).map((each) => each.connection) : [],
+    )
+    return this.#memberSet.nextAmong((member) => (isForAll || member.takes(topic)) && !busy.has(member.connection))
   }
 
   #isPartial({ filters }: Member): boolean {
@@ -469,6 +481,7 @@ export class GroupWork {
       Math.max(this.#messages.nextDueMs ?? Number.POSITIVE_INFINITY, this.away.returnUntilMs),
       this.#watch.nextMs,
       this.#leases.nextMs,
+      this.#keysFreeMs,
       awayMs,
       nowMs < this.away.returnUntilMs ? this.away.returnUntilMs : Number.POSITIVE_INFINITY,
     )

@@ -57,8 +57,11 @@ export class Settling {
     if (isStored && countOf(named) > BEGIN_STORED_MAX)
       throw new GomqError('INVALID_ARGUMENT', `a BEGIN can store the start of at most ${BEGIN_STORED_MAX} messages`)
     const held: number[] = []
-    for (let i = 0; i < messages.length; i += 3)
-      for (const bound of member.begin(messages[i]!, messages[i + 1]!, messages[i + 2]!, nowMs)) held.push(bound)
+    for (let i = 0; i < messages.length; i += 3) {
+      const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
+      if (isStored || requestId === 0) member.begin(handout, from, to, nowMs)
+      if (isStored || requestId !== 0) for (const bound of member.heldWithin(handout, from, to)) held.push(bound)
+    }
     leases.watch(member)
     if (isStored) {
       if (this.#port.messages().areNotesFull) flush(nowMs)

@@ -1,7 +1,7 @@
 import { type Offset, topicMatches } from '@gomq/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { GROUP_TOPIC_AWAY_MS } from '../../src/limits.js'
+import { GROUP_AWAY_KEYS_MS, GROUP_TOPIC_AWAY_MS } from '../../src/limits.js'
 import { GroupBench, texts } from '../support/group-bench.js'
 
 const start = (bench: GroupBench, id: number, filter: string, messages = 1000) =>
@@ -61,6 +61,22 @@ test('the unfinished messages of a topic that has left go to no consumer of anot
   bench.nowMs += GROUP_TOPIC_AWAY_MS
   start(bench, 7, 'a')
   expect(finish(bench, 7)).toContain('b1')
+})
+
+test('the messages of a topic that has left hold up their keys for a minute, and get their places back when it returns', () => {
+  const bench = new GroupBench()
+  bench.join(1, 'g', { settings: { filters: ['a', 'b'], orderBy: 'key' } })
+  bench.publishFrom('b', ['b1', 'b2'], { keys: ['k', 'k'] })
+  bench.leave(1)
+  start(bench, 2, 'a')
+  for (const value of ['a3', 'b4']) bench.publishFrom(value[0]!, [value], { keys: ['k'] })
+  expect(finish(bench, 2)).toEqual([])
+  bench.nowMs += GROUP_AWAY_KEYS_MS - 1000
+  bench.credit(2, 1)
+  bench.pass(1100)
+  expect(finish(bench, 2)).toEqual(['a3'])
+  start(bench, 3, 'b')
+  expect([finish(bench, 3), finish(bench, 3), finish(bench, 3)]).toEqual([['b1'], ['b2'], ['b4']])
 })
 
 test('a consumer that connects again gets back the topic that another program has dropped, but not one that an operator has', () => {

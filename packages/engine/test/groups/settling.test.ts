@@ -28,6 +28,7 @@ describe('when a consumer is lost', () => {
   test('exactly the messages that it had begun count as attempts', () => {
     const { bench, held } = holding()
     bench.sendBegin(1, [held[1]!, held[3]!])
+    bench.sendBegin(1, [held[0]!], 'answered')
     takeOver(bench, 'loop')
     const handed = bench.takeHanded(2)
     expect(attempts(handed)).toEqual(['a1', 'b2', 'c1', 'd2', 'e1'])
@@ -44,6 +45,15 @@ describe('when a consumer is lost', () => {
     expect(bench.takeHanded(2)).toEqual([])
     bench.settle(2, first.slice(0, 1))
     expect(attempts(bench.takeHanded(2))).toEqual(['b2'])
+  })
+
+  test('two workers of one client share one suspect, because they end together', () => {
+    const { bench, held } = holding()
+    bench.sendBegin(1, held)
+    takeOver(bench)
+    bench.sendJoin(2, 'g', { ...worker(3), subscriptionId: 2 })
+    bench.commitAll()
+    expect(attempts(bench.takeHanded(2))).toEqual(['a2'])
   })
 
   test.each(['worker', 'loop'] as const)('a %s gets nothing beside a suspect on its last attempt', (consumer) => {
@@ -116,6 +126,25 @@ test('the answer to BEGIN names the messages that the consumer has lost', () => 
   bench.sendBegin(1, held.slice(0, 1), 'answered')
   expect(bench.takeSettled(1)).toMatchObject([{ late: [held[0]!.offset, held[0]!.offset + 1] }])
 })
+
+test.each([
+  ['retry', 20_000],
+  ['returned', 3_600_000],
+] as const)(
+  'a delay (%s, %i ms) holds when an earlier consumer gives the message back again after a crash',
+  (outcome, delayMs) => {
+    const { bench, held } = holding()
+    bench.join(2, 'g', worker(2))
+    bench.settle(1, held.slice(0, 1), 'returned')
+    bench.settle(2, bench.takeHanded(2), outcome, { delayMs })
+    bench.settle(1, held.slice(1))
+    bench.crash()
+    bench.join(3, 'g', { ...worker(1), claims: [], givenUp: held.slice(0, 1) })
+    bench.settle(3, held.slice(0, 1), 'returned')
+    bench.pass(10_000)
+    expect(bench.takeHanded(3)).toEqual([])
+  },
+)
 
 describe('a repeated transaction', () => {
   const repeat = (bench: GroupBench, connectionId: number, { handout, offset }: Handed) => {

@@ -151,7 +151,8 @@ export interface HandoutPacket {
 
 /**
  * A member reports that its program starts on messages. From now on their attempt counts if the member is lost. The
- * answer is SETTLED, whose `late` lists the messages that the program must not start on.
+ * answer is SETTLED, whose `late` lists the messages that the program must not start on. A BEGIN that wants an answer
+ * and is not stored only asks: the member reports the start afterwards.
  */
 export interface BeginPacket {
   readonly type: typeof PacketType.BEGIN

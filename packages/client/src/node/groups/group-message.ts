@@ -7,6 +7,7 @@ import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
 import { silent } from '../subscribing/silent.js'
 import { detailsOf, messageOf, reasonOf } from '../thrown-value.js'
+import { nextTurn } from '../timer.js'
 import { WatchedCall } from './watched-call.js'
 
 /** Options of `message.nack`. */
@@ -269,7 +270,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
     try {
       return call()
     } catch (error) {
-      const refusal = WatchedCall.of<void>(Promise.reject(error))
+      // The refusal comes in a later turn, so a handler that returns without waiting for it cannot have seen it.
+      const refusal = WatchedCall.of<void>(nextTurn().then(() => Promise.reject(error)))
       this.#call = refusal
       return refusal
     }

@@ -28,12 +28,12 @@ export class WatchedCall<T> extends Promise<T> {
     return this.#isAwaited && !this.#isPending
   }
 
-  // biome-ignore lint/suspicious/noThenProperty: `await` calls it, and `catch` calls it without the first argument
+  // biome-ignore lint/suspicious/noThenProperty: `await` calls it with two functions, `catch` and a chain with one
   override then<A = T, B = never>(
     onResolved?: ((value: T) => A | PromiseLike<A>) | null,
     onRejected?: ((reason: unknown) => B | PromiseLike<B>) | null,
   ): Promise<A | B> {
-    this.#isAwaited ||= typeof onResolved === 'function'
+    this.#isAwaited ||= typeof onResolved === 'function' && typeof onRejected === 'function'
     return super.then(onResolved, onRejected)
   }
 }

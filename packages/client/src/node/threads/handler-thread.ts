@@ -54,6 +54,7 @@ export class HandlerThread {
   #becomeReady!: { resolve(): void; reject(error: UnusableHandler): void }
   #work: Work | undefined
   #lastId = 0
+  readonly #begunId = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
   /** True from loading the file until {@link end}. If the thread then exits between messages, a warning is emitted. */
   #isIdle = false
   #hasEnded = false
@@ -64,7 +65,7 @@ export class HandlerThread {
     this.#ready.catch(() => {})
     // A thread inherits the flags of Node.js. Flags that say how to load the program's own source must not apply to it.
     const isWithoutFlags = process.execArgv.some((flag) => flag.startsWith('--input-type'))
-    const workerData: ThreadData = { file: pathToFileURL(path).href }
+    const workerData: ThreadData = { file: pathToFileURL(path).href, begunId: this.#begunId }
     this.#thread = startThread({ workerData, ...(isWithoutFlags && { execArgv: [] }) })
     this.#thread.unref()
     this.#thread.on('message', (message: FromThread) => this.#handleMessage(message))
@@ -74,6 +75,11 @@ export class HandlerThread {
 
   get hasEnded(): boolean {
     return this.#hasEnded
+  }
+
+  /** Whether the thread has ended without calling the handler for its last message. */
+  get hasEndedBeforeWork(): boolean {
+    return this.#hasEnded && Atomics.load(this.#begunId, 0) !== (this.#lastId | 0)
   }
 
   /**

@@ -31,11 +31,17 @@ export class HandlerThreads {
     return () => void this.#idle.push(thread)
   }
 
-  /** Runs the handler for a message, see {@link HandlerThread.run}. */
-  async run(message: GroupMessage): Promise<unknown> {
-    const thread = this.#takeIdle() ?? this.#add()
+  /**
+   * Runs the handler for a message, see {@link HandlerThread.run}. If what an earlier message has left behind ends the
+   * thread before the handler is called, a new thread takes over.
+   */
+  async run(message: GroupMessage, isFirstTry: boolean = true): Promise<unknown> {
+    const thread = (isFirstTry ? this.#takeIdle() : undefined) ?? this.#add()
     try {
       return await thread.run(message)
+    } catch (error) {
+      if (!isFirstTry || !thread.hasEndedBeforeWork || message.signal.aborted) throw error
+      return await this.run(message, false)
     } finally {
       if (!thread.hasEnded) this.#idle.push(thread)
       else this.#all.delete(thread)

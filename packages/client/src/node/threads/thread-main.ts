@@ -23,7 +23,7 @@ interface Work {
 }
 
 const port = parentPort!
-const { file } = workerData as ThreadData
+const { file, begunId } = workerData as ThreadData
 const calls = new Map<number, { resolve(result: unknown): void; reject(error: unknown): void }>()
 let lastCall = 0
 let current: Work | undefined
@@ -84,6 +84,7 @@ async function load(): Promise<(message: GroupMessage) => unknown> {
 async function run(handler: (message: GroupMessage) => unknown, work: Work): Promise<void> {
   const { id, message } = work
   current = work
+  Atomics.store(begunId, 0, id)
   try {
     const result = await handler(message)
     await message.unheededCall

@@ -4,6 +4,8 @@ import { causesOf, fieldOf, messageOf } from '../thrown-value.js'
 export interface ThreadData {
   /** URL of the file whose default export is the handler. */
   readonly file: string
+  /** One shared number: the id of the last message for which the thread has called the handler. */
+  readonly begunId: Int32Array
 }
 
 /** Messages to the thread. */

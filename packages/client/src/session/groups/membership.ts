@@ -388,7 +388,7 @@ export class Membership {
     if (message.isSettled) return
     this.#held.settle(message)
     const settlement = this.#settlements.add(message.handout, message.offset, 'returned')
-    settlement.takesBackStart ||= message.start !== 'taken'
+    settlement.takesBackStart ||= message.handout.attempt >= this.#settings!.maxAttempts
     this.#markDirty()
     message.onAnswer?.()
   }
@@ -495,7 +495,7 @@ export class Membership {
 
   /** Marks a message as begun. @returns whether the broker is still to be told */
   #start(message: HeldMessage, nowMs: number): boolean {
-    const isReported = this.#reportsStarts && message.start === 'taken'
+    const isReported = this.#reportsStarts && !message.isStartStored
     message.start = 'begun'
     message.onAnswer = undefined
     message.deadlineMs = nowMs + this.#settings!.ackTimeoutMs

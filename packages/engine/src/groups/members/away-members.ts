@@ -3,6 +3,7 @@ import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import { pairsOf } from '../../flat-ranges.js'
 import { GROUP_AWAY_MS, GROUP_BUSY_MS, GROUP_CLAIMED_MAX, GROUP_SILENCE_MS_MIN } from '../../limits.js'
+import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import type { MessageStates } from '../messages/message-states.js'
 import { HeldMessages } from './held-messages.js'
 import type { LeaseWatch } from './lease-watch.js'
@@ -174,6 +175,7 @@ export class AwayMembers {
   #restore(member: Member, { claims, givenUp, done }: SessionJoinPacket, nowMs: number): readonly number[] {
     const { highWatermark } = this.#context.delivery
     const { failures } = this.#messages()
+    const { clientId } = partsOfSessionKey(member.connection.clientId)
     const lost = new OffsetRanges()
     /** All claimed messages that the member neither holds nor has settled. */
     const forfeited = new HeldMessages()
@@ -190,7 +192,9 @@ export class AwayMembers {
       const held = new OffsetRanges()
       for (let offset = from; offset < to; offset++) {
         // Another member may have got the message with the same attempt number. That member's failure still counts.
-        const hasFailed = what === 'given up' && failures.isRecorded(offset, attempt)
+        const hasFailed =
+          what === 'given up' &&
+          (failures.isRecorded(offset, attempt) || this.#messages().waitsForDelay(offset, attempt, clientId))
         // A message that was given up had begun if it has a lease, for which the log counts its attempt.
         if (what !== 'given up' || failures.of(offset) === attempt) begun.push([handout, attempt, offset, offset + 1])
         const state = own.has(offset) ? 'own' : hasFailed ? 'lost' : this.#claim(offset, attempt, nowMs)

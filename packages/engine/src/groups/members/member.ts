@@ -219,8 +219,8 @@ export class Member {
 
   /** Whether the member holds all messages in [from, to) of a handout. */
   holds(handout: number, from: number, to: number): boolean {
-    const ranges = this.#held.get(handout)?.offsets.within(from, to)
-    return ranges?.length === 2 && ranges[0] === from && ranges[1] === to
+    const ranges = this.heldWithin(handout, from, to)
+    return ranges.length === 2 && ranges[0] === from && ranges[1] === to
   }
 
   /** Removes the messages in [from, to) of a handout. @returns those that the member held, as half-open ranges */
@@ -231,14 +231,14 @@ export class Member {
     return ranges
   }
 
-  /**
-   * Records that the program starts on the messages in [from, to) of a handout.
-   * @returns those that the member holds, as half-open ranges
-   */
-  begin(handout: number, from: number, to: number, nowMs: number): number[] {
-    const ranges = this.#held.get(handout)?.offsets.within(from, to) ?? []
-    this.#begun?.add(ranges, nowMs)
-    return ranges
+  /** The messages in [from, to) of a handout that the member holds, as half-open ranges. */
+  heldWithin(handout: number, from: number, to: number): number[] {
+    return this.#held.get(handout)?.offsets.within(from, to) ?? []
+  }
+
+  /** Records that the program starts on the messages in [from, to) of a handout, as far as the member holds them. */
+  begin(handout: number, from: number, to: number, nowMs: number): void {
+    this.#begun?.add(this.heldWithin(handout, from, to), nowMs)
   }
 
   /**

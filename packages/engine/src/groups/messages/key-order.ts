@@ -40,6 +40,11 @@ export class KeyOrder {
     this.#onUnparked = onUnparked
   }
 
+  /** The messages in work, as half-open ranges. */
+  get inWork(): number[] {
+    return this.#inWork.toArray()
+  }
+
   /**
    * Lets through the messages whose turn it is, and parks the others. Those that pass are in work.
    * @param batch   not compressed

@@ -81,8 +81,7 @@ export interface MessageStatesPort {
  * - _waiting_: it has failed or was postponed, and has a due time ({@link DueTimes}).
  * - _dying_: its dead letter is not written yet ({@link dying}).
  *
- * No change of settings moves a message, apart from the parked ones when `orderBy` ends. Only a seek replaces this
- * object.
+ * A change of settings at most makes parked and set aside messages ready. Only a seek replaces this object.
  */
 export class MessageStates {
   readonly ready: ReadyQueue
@@ -187,10 +186,13 @@ export class MessageStates {
   }
 
   /**
-   * Begins or ends the order of keys, as the settings say.
-   * @param inWork  half-open ranges of the messages that members hold
+   * Begins or ends the order of keys, as the settings say. Also called after a change of topics, because the messages
+   * of a topic that returns must get their places back. The log must list all unfinished messages.
+   * @param held  half-open ranges of the messages that members hold
    */
-  setOrder(inWork: readonly number[]): void {
+  setOrder(held: readonly number[]): void {
+    const inWork = this.#keys?.order.inWork ?? held
+    this.resumeAll()
     if (this.#keys !== undefined) this.#loading.push(this.#unparkAll(this.#keys.order))
     this.#keys = undefined
     if (this.#port.settings().orderBy === 'key') {
@@ -246,8 +248,8 @@ export class MessageStates {
     if (ranges.length === 0) return
     const aside = afterCrash === 'begun' ? this.#suspectsAside : this.#aside
     aside.add(topic, ranges)
-    // A topic that has left the group may never return, so its messages must not hold up their keys.
-    if (this.#port.topics().levelOf(topic) < 0) for (const offset of offsetsOf(ranges)) this.#keys?.order.finish(offset)
+    if (!this.#port.topics().holdsKeys(topic, this.#port.context.delivery.nowMs))
+      for (const offset of offsetsOf(ranges)) this.#keys?.order.finish(offset)
     else for (const [from, to] of pairsOf(ranges)) this.#keys?.order.stop(from, to)
   }
 
@@ -257,9 +259,12 @@ export class MessageStates {
    */
   resumeAside(wantedOf: (topic: string, areSuspects: boolean) => number): void {
     if ((this.#aside.isEmpty && this.#suspectsAside.isEmpty) || this.ready.hasRedeliveries) return
-    for (const aside of [this.#suspectsAside, this.#aside])
-      for (const [from, to] of pairsOf(aside.take((topic) => wantedOf(topic, aside === this.#suspectsAside))))
-        this.#makeReady(from, to)
+    this.#resume(wantedOf)
+  }
+
+  /** Set aside -> ready, for all messages. Those for which no member is fit are set aside again. */
+  resumeAll(): void {
+    this.#resume(() => Number.POSITIVE_INFINITY)
   }
 
   /** Records a lease until `untilMs` for messages in work; see {@link Leases}. */
@@ -379,6 +384,17 @@ export class MessageStates {
     return isKnown || offset >= Math.min(...this.ready.positions) ? 'lost' : 'done'
   }
 
+  /**
+   * Whether the message waits for a delay that a member has asked for, and not for the end of this client's lease. The
+   * log stores both alike, so a short postponement is not recognised.
+   */
+  waitsForDelay(offset: number, attempt: number, clientId: string): boolean {
+    const leasedUntilMs = this.#port.context.delivery.nowMs + leaseMsFor(this.#port.settings().ackTimeoutMs)
+    if ((this.failures.dueMsOf(offset) ?? 0) > leasedUntilMs && !this.#leases.has(offset)) return true
+    const last = this.failures.lastOf(offset)
+    return last?.attempt === attempt && last.clientId !== clientId && !isLoss(last.error)
+  }
+
   /** Whether the log says that the message was handed out and is not done. */
   isNoted(offset: number): boolean {
     return this.#group.open.has(offset) || this.#group.waiting.has(offset)
@@ -483,6 +499,12 @@ export class MessageStates {
   #hasUnfinished(topic: string): boolean {
     const topics = this.#port.topics()
     return topics.levelOf(topic) >= 0 || topics.isAway(topic, this.#port.context.delivery.nowMs)
+  }
+
+  #resume(wantedOf: (topic: string, areSuspects: boolean) => number): void {
+    for (const aside of [this.#suspectsAside, this.#aside])
+      for (const [from, to] of pairsOf(aside.take((topic) => wantedOf(topic, aside === this.#suspectsAside))))
+        this.ready.addAgain(from, to)
   }
 
   #makeReady(from: number, to: number): void {
