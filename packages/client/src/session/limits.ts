@@ -197,3 +197,9 @@ export const GROUP_KEPT_MS_MAX = 8_000
  * this many ms. Then the client connects again, in time to keep its messages.
  */
 export const GROUP_PING_MS_MIN = 500
+
+/**
+ * Milliseconds for which a suspect of a crash waits for the consumer's other messages to end, before its last attempt.
+ * The consumer gets nothing meanwhile, so one long job must not hold it up.
+ */
+export const GROUP_DRAIN_MS_MAX = 10_000

@@ -395,7 +395,7 @@ export class Membership {
 
   /** Removes and returns the starts to report. They are sent after the outcomes. */
   takeStarts(): readonly StartReport<HeldMessage>[] {
-    return this.#starts.isEmpty ? [] : this.#starts.take(this.#settings!, this.#held.count)
+    return this.#starts.isEmpty ? [] : this.#starts.take(this.#settings!, this.#held.count, this.#nowMs)
   }
 
   /**

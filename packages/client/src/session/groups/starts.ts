@@ -1,5 +1,5 @@
 import { ACK_RANGES_MAX, BEGIN_STORED_MAX, type CrashHint, type GroupSettings } from '@gomq/protocol'
-import { GROUP_KEPT_MS_MAX, GROUP_KEPT_MS_MIN } from '../limits.js'
+import { GROUP_DRAIN_MS_MAX, GROUP_KEPT_MS_MAX, GROUP_KEPT_MS_MIN } from '../limits.js'
 import type { NumberedHandout } from './settlements.js'
 
 /** Starts that may be reported at once in a row. One more is allowed for each millisecond that passes. */
@@ -18,7 +18,7 @@ export type StartState = 'taken' | 'asked' | 'allowed' | 'begun'
 
 /** The part of a held message that concerns its start. */
 export interface Startable {
-  readonly handout: NumberedHandout & { readonly afterCrash: CrashHint | undefined }
+  readonly handout: NumberedHandout & { readonly afterCrash: CrashHint | undefined; readonly arrivedMs: number }
   readonly offset: number
   readonly isSettled: boolean
   start: StartState
@@ -98,10 +98,14 @@ export class Starts<M extends Startable> {
    * Removes and returns what is to be sent. Messages that are settled by now need no report.
    * @param heldCount  number of messages that the program has
    */
-  take({ maxAttempts }: GroupSettings, heldCount: number): StartReport<M>[] {
+  take({ maxAttempts }: GroupSettings, heldCount: number, nowMs: number): StartReport<M>[] {
     const isLast = ({ handout }: M) => handout.attempt >= maxAttempts
     // A suspect of a crash has its last attempt alone, so that it is not given up for what another message does.
-    const waitsForOthers = (message: M) => heldCount > 1 && isLast(message) && message.handout.afterCrash === 'begun'
+    const waitsForOthers = (message: M) =>
+      heldCount > 1 &&
+      isLast(message) &&
+      message.handout.afterCrash === 'begun' &&
+      nowMs - message.handout.arrivedMs < GROUP_DRAIN_MS_MAX
     const unasked = this.#unasked.filter(({ isSettled }) => !isSettled)
     const asked = unasked.filter((message) => !waitsForOthers(message))
     const mustStore = (message: M) => isLast(message) && !message.isStartStored

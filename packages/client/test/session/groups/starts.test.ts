@@ -1,7 +1,7 @@
 import { type CrashHint, GROUPS_FEATURE, type GroupSettings, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
-import { GROUP_QUEUED_MS_MAX } from '../../../src/session/limits.js'
+import { GROUP_DRAIN_MS_MAX, GROUP_QUEUED_MS_MAX } from '../../../src/session/limits.js'
 import { handoutOf, SETTINGS } from '../../harness/group-member.js'
 import { Outcome } from '../../harness/messages.js'
 import { batchAt } from '../../harness/scripted-broker.js'
@@ -88,6 +88,16 @@ test('the last attempt of a suspect waits until the program has no other message
   expect(story.flushed(PacketType.BEGIN)).toEqual([])
   story.membership.settle(other, 'done')
   expect(story.answer().messages).toEqual([11, 11, 12])
+})
+
+test('the last attempt of a suspect does not wait for a long job for ever', () => {
+  const story = new Story({ maxAttempts: 2 })
+  story.begin(story.next())
+  story.begin(story.next({ attempt: 2, afterCrash: 'begun' }))
+  story.live(GROUP_DRAIN_MS_MAX - 100)
+  expect(story.flushed(PacketType.BEGIN)).toMatchObject([{ isStored: false }])
+  story.live(100)
+  expect(story.answer().isStored).toBe(true)
 })
 
 test('a process that was stopped asks before it begins, also if it was stopped again before it read the answer', () => {
