@@ -162,9 +162,7 @@ test('a consumer with equal settings in other words leaves the group unchanged, 
   })
 })
 
-test('consumers and metrics show that too many messages of a group are not done', async (context) => {
-  if (!process.env['GOMQ_LONG'])
-    context.skip("known to fail, as leased messages do not fill a group's window: GOMQ_LONG=1")
+test('consumers and metrics show that too many messages of a group are not done', async () => {
   const started = await startTestBroker({ http: true })
   onTestFinished(() => started.stop())
   const mq = await connect(started.url)
