@@ -50,22 +50,22 @@ importers:
   apps/broker:
     dependencies:
       '@gomq/cluster':
-        specifier: ^0.3.0
+        specifier: ^0.3.1
         version: link:../../packages/cluster
       '@gomq/console':
         specifier: ^0.3.0
         version: link:../console
       '@gomq/engine':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../../packages/engine
       '@gomq/mqtt':
-        specifier: ^0.3.0
+        specifier: ^0.3.1
         version: link:../../packages/mqtt
       '@gomq/protocol':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../../packages/protocol
       '@gomq/storage':
-        specifier: ^0.3.0
+        specifier: ^0.3.1
         version: link:../../packages/storage
       commander:
         specifier: ^14.0.3
@@ -123,13 +123,13 @@ importers:
   apps/gomqctl:
     dependencies:
       '@gomq/client':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../../packages/client
       '@gomq/protocol':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../../packages/protocol
       '@gomq/storage':
-        specifier: ^0.3.0
+        specifier: ^0.3.1
         version: link:../../packages/storage
       cli-progress:
         specifier: ^3.12.0
@@ -151,10 +151,10 @@ importers:
   bench:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../packages/client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -188,28 +188,28 @@ importers:
   e2e:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../packages/client
       '@gomq/cluster':
-        specifier: ^0.3.0
+        specifier: ^0.3.1
         version: link:../packages/cluster
       '@gomq/engine':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../packages/engine
       '@gomq/protocol':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../packages/protocol
       '@gomq/storage':
-        specifier: ^0.3.0
+        specifier: ^0.3.1
         version: link:../packages/storage
       '@gomq/test-support':
         specifier: ^0.0.0
         version: link:../tools/test-support
       gomqctl:
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../apps/gomqctl
     devDependencies:
       '@arethetypeswrong/core':
@@ -237,10 +237,10 @@ importers:
   examples/nest:
     dependencies:
       '@gomq/client':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../../packages/client
       '@gomq/nestjs':
-        specifier: ^0.1.0
+        specifier: ^0.1.1
         version: link:../../packages/nestjs
       '@nestjs/common':
         specifier: ^12.7.0
@@ -265,7 +265,7 @@ importers:
         version: 7.8.2
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../../apps/broker
       '@nestjs/testing':
         specifier: ^12.6.3
@@ -280,14 +280,14 @@ importers:
   examples/orders:
     dependencies:
       '@gomq/client':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../../packages/client
       zod:
         specifier: ^4.6.7
         version: 4.6.7
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../../apps/broker
       '@types/node':
         specifier: ^20.9.5
@@ -299,7 +299,7 @@ importers:
   packages/client:
     dependencies:
       '@gomq/protocol':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../protocol
     devDependencies:
       '@opentelemetry/api':
@@ -321,7 +321,7 @@ importers:
   packages/cluster:
     dependencies:
       '@gomq/protocol':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../protocol
       etcd3:
         specifier: ^1.1.2
@@ -330,7 +330,7 @@ importers:
   packages/engine:
     dependencies:
       '@gomq/protocol':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../protocol
     devDependencies:
       '@gomq/test-support':
@@ -340,11 +340,11 @@ importers:
   packages/mqtt:
     dependencies:
       '@gomq/protocol':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../protocol
     devDependencies:
       '@gomq/engine':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../engine
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -356,10 +356,10 @@ importers:
   packages/nestjs:
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../../apps/broker
       '@gomq/client':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../client
       '@nestjs/common':
         specifier: ^12.7.0
@@ -401,7 +401,7 @@ importers:
   packages/storage:
     dependencies:
       '@gomq/protocol':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../protocol
     devDependencies:
       '@gomq/test-support':
@@ -411,19 +411,19 @@ importers:
   sim:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../packages/client
       '@gomq/cluster':
-        specifier: ^0.3.0
+        specifier: ^0.3.1
         version: link:../packages/cluster
       '@gomq/protocol':
-        specifier: ^0.3.0
+        specifier: ^0.4.0
         version: link:../packages/protocol
       '@gomq/storage':
-        specifier: ^0.3.0
+        specifier: ^0.3.1
         version: link:../packages/storage
       commander:
         specifier: ^14.0.3
