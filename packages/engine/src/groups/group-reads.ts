@@ -41,6 +41,10 @@ export class GroupReads {
     this.#port = port
   }
 
+  isPending(purpose: object): boolean {
+    return this.#reading.has(purpose)
+  }
+
   /** Ignores the answers to pending reads, because the group continues at another position. */
   forget(): void {
     this.#reading = new Set()

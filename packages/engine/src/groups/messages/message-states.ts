@@ -407,8 +407,6 @@ export class MessageStates {
    */
   inherit(to: number): boolean {
     if (to <= Math.min(...this.ready.positions)) return true
-    // `forgetRead` also updates the `nextOffset` of each level, which `passOver` needs.
-    this.ready.forgetRead()
     return this.ready.passOver(to, (from, end) => {
       this.#notes.open(from, end)
       this.#keys?.unknown.unread.add(from, end)

@@ -69,6 +69,8 @@ export class ReadyQueue {
 
   /** The source of the next messages; undefined: there are none, or they are being read. */
   next(nowMs: number): PriorityLevel | Redeliveries | undefined {
+    // A member that is joining may claim the next messages.
+    if (this.#isPassingOver) return undefined
     /** Whether a higher level is being read. Lower levels then only read ahead. */
     let isWaiting = false
     for (const level of this.#levels) {
@@ -106,6 +108,11 @@ export class ReadyQueue {
    * @returns whether it is finished; if not, call it again when a read has ended
    */
   passOver(to: number, onPassed: (from: number, to: number) => void): boolean {
+    // Each member that waits calls this again after every read of the group. A new start would drop the pending read,
+    // perhaps for ever.
+    if (this.#isPassingOver) return false
+    // Also updates the `nextOffset` of each level.
+    this.forgetRead()
     const levels = this.#levels
     const from = Math.min(...levels.map(({ nextOffset }) => nextOffset))
     if (from >= to || to - from > GROUP_CLAIMED_MAX) return true
@@ -150,6 +157,10 @@ export class ReadyQueue {
       level.release(this.#port.highWatermark)
       level.redeliveries.release()
     }
+  }
+
+  get #isPassingOver(): boolean {
+    return this.#port.reads.isPending(this.#levels)
   }
 
   #readAgain(level: PriorityLevel): void {

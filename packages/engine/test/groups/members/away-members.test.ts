@@ -1,3 +1,5 @@
+import { PacketType } from '@gomq/protocol'
+import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import type { Connection } from '../../../src/connection.js'
 import type { EngineContext } from '../../../src/engine-context.js'
@@ -6,13 +8,14 @@ import { LeaseWatch } from '../../../src/groups/members/lease-watch.js'
 import { Member } from '../../../src/groups/members/member.js'
 import { MemberSet } from '../../../src/groups/members/member-set.js'
 import type { MessageStates } from '../../../src/groups/messages/message-states.js'
+import { GroupBench } from '../../support/group-bench.js'
 
 test('members that are away for too long are found, whichever members came back before', () => {
   const context = { delivery: { highWatermark: 0 } } as EngineContext
   const memberSet = new MemberSet()
   const messages = { giveBack: () => {} } as unknown as MessageStates
   const away = new AwayMembers(context, memberSet, new LeaseWatch(memberSet, 5_000), () => messages, 0)
-  const connection = {} as Connection
+  const connection = { clientId: 'c' } as Connection
   const packet = (key: number) => ({ subscriptionId: 1, creditMessages: 1, creditBytes: 1, settings: {}, member: key })
   const [a, b, c] = [1, 2, 3].map((key) => new Member(connection, packet(key))) as [Member, Member, Member]
   const admit = (key: number) => away.admit(connection, packet(key) as Parameters<AwayMembers['admit']>[1], 0).member
@@ -28,4 +31,37 @@ test('members that are away for too long are found, whichever members came back 
   expect(away.nextMs).toBe(1300)
   expect(admit(2)).toBe(b)
   expect(away.nextMs).toBe(Number.POSITIVE_INFINITY)
+})
+
+test('members that claim unrecorded messages after a crash all join, in whatever order reads end', () => {
+  for (let seed = 1; seed <= 200; seed++) {
+    const random = new SeededRandom(seed)
+    const bench = new GroupBench({ groupReturnMs: 2000 })
+    const filters = ['a', 'b', 'urgent']
+    const settings = { filters, priorities: [0, 0, 9], orderBy: 'key' } as const
+    bench.join(1, 'g', { member: 1, settings, messages: 0 })
+    // After a change of topics, the claimed messages must be read.
+    bench.join(2, 'g', { member: 2, settings: { filters: [...filters, 'more'] }, messages: 0 })
+    for (let i = 0; i < 20; i++) bench.publishFrom(random.pick(filters), ['x'], { keys: [`k${random.below(8)}`] })
+    for (const member of [1, 2]) bench.credit(member, 1 + random.below(6))
+    while (bench.reads.length > 0) bench.answerRead()
+    const claims = [bench.takeHanded(1), bench.takeHanded(2)]
+    bench.crash()
+    const ids = [3, 4, 5]
+    for (const id of ids) bench.connect(id, `c${id}`)
+    bench.sendJoin(5, 'g', { settings: {}, messages: random.below(3) })
+    for (const [i, held] of claims.entries())
+      bench.sendJoin(3 + i, 'g', { member: 1 + i, settings: {}, claims: held, messages: 0 })
+    bench.engine.handleTick((bench.nowMs += random.pick([0, 2100])))
+    for (let reads = 0; bench.reads.length > 0; reads++) {
+      expect(reads, `seed ${seed}`).toBeLessThan(200)
+      if (random.chance(0.5)) bench.reads.reverse()
+      bench.answerRead()
+    }
+    for (const id of ids)
+      expect(
+        bench.take(id).map(({ type }) => type),
+        `seed ${seed}`,
+      ).toContain(PacketType.JOINED)
+  }
 })
