@@ -212,7 +212,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     ],
   ].map(([reason, line]) => ({ reason: reason!, line: line!, releases: ['0.1.0', '0.2.0'], shownBy: [] })),
   ...[
-    ['A job that must run at most once ran twice.', 'With `maxAttempts: 1` and a client of 0.4.0'],
+    ['A job that must run at most once ran twice.', 'With `maxAttempts: 1` and `@gomq/client` 0.4.0'],
     ['A restart skipped jobs, and gave retries to the wrong handler.', 'A topic that returns to a group continues'],
   ].map(([reason, line]) => ({ reason: reason!, line: line!, releases: ['0.2.0', '0.3.0'], shownBy: [] })),
 ]

@@ -41,3 +41,10 @@ function anchorsOf(markdown: string): Set<string> {
     ),
   )
 }
+
+test('every test file that the promises name by its path exists', () => {
+  const text = readFileSync(new URL('docs/promises.md', root), 'utf8')
+  const paths = [...text.matchAll(/`((?:apps|packages|e2e|sim|tools)\/[\w./-]+\.test\.ts)`/g)].map((match) => match[1]!)
+  expect(paths.length).toBeGreaterThan(50)
+  expect(paths.filter((path) => !existsSync(new URL(path, root)))).toEqual([])
+})
