@@ -13,7 +13,6 @@ import {
 import type { GroupMessage } from './groups/group-message.js'
 import type { ClientHook, Delivery } from './hooks.js'
 import type { Message } from './subscribing/message.js'
-import { asError, fieldOf, messageOf } from './thrown-value.js'
 
 /** Options of {@link openTelemetry}. */
 export interface OpenTelemetryOptions {
@@ -198,8 +197,14 @@ function timeOf(message: Message): number {
 }
 
 function fail(span: Span, error: unknown): void {
-  const type = [fieldOf(error, 'code'), fieldOf(error, 'name')].find((each) => /string|number/.test(typeof each))
-  span.setAttribute('error.type', String(type ?? 'Error'))
-  span.recordException(asError(error) === error ? (error as Error) : messageOf(error))
-  span.setStatus({ code: SpanStatusCode.ERROR, message: messageOf(error) })
+  try {
+    const { code, name, message } = Object(error) as { code?: unknown; name?: unknown; message?: unknown }
+    const text = String(message ?? error)
+    span.setAttribute('error.type', String(code ?? name ?? 'Error'))
+    span.recordException(error instanceof Error ? error : text)
+    span.setStatus({ code: SpanStatusCode.ERROR, message: text })
+  } catch {
+    // The value cannot be read or made into text. That error must not replace the one that the program has thrown.
+    span.setStatus({ code: SpanStatusCode.ERROR })
+  }
 }
