@@ -12,15 +12,16 @@ export interface OutageWatchOptions {
 }
 
 /**
- * Logs the start and the end of each outage in which publishes wait. An outage that has ended by the next check is not
- * logged, because it was an election or the restart of a broker. Refused publishes are logged by the code that refuses
- * them.
+ * Logs the reasons and the end of each outage in which publishes wait. An outage that has ended by the next check is
+ * not logged, because it was an election or the restart of a broker. Refused publishes are logged by the code that
+ * refuses them.
  */
 export class OutageWatch {
   readonly #options: OutageWatchOptions
   #timer: Timer | undefined
   #sinceMs: number | undefined
-  #isLogged = false
+  /** The reasons that were logged for this outage, without their numbers, which may change at every check. */
+  readonly #logged = new Set<string>()
 
   constructor(options: OutageWatchOptions) {
     this.#options = options
@@ -42,16 +43,18 @@ export class OutageWatch {
     const now = outage()
     const nowMs = monotonicMsOf(scheduler)
     if (now?.publishes !== 'waiting') {
-      if (this.#isLogged)
+      if (this.#logged.size > 0)
         brokerLog.info(
           { lastedMs: Math.round(nowMs - this.#sinceMs!) },
           'publishes are stored again: the outage is over',
         )
       this.#sinceMs = undefined
-      this.#isLogged = false
+      this.#logged.clear()
     } else if (this.#sinceMs === undefined) this.#sinceMs = nowMs
-    else if (!this.#isLogged) {
-      this.#isLogged = true
+    else {
+      const kind = now.reason.replace(/\d+/g, '')
+      if (this.#logged.has(kind)) return
+      this.#logged.add(kind)
       brokerLog.error({ reason: now.reason }, 'no publish is stored: publishers wait until the outage is over')
     }
   }

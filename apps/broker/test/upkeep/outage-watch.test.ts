@@ -4,8 +4,9 @@ import { OutageWatch } from '../../src/upkeep/outage-watch.js'
 import { ManualScheduler } from '../harness/manual-scheduler.js'
 
 const WAITING: Outage = { publishes: 'waiting', reason: 'b2 is down' }
+const behind = (seconds: number): Outage => ({ publishes: 'waiting', reason: `b3 is ${seconds} s behind` })
 
-test('the beginning and the end of an outage are logged once each, but not an election', () => {
+test('each reason and the end of an outage are logged once each, but not an election', () => {
   const scheduler = new ManualScheduler()
   const lines: unknown[] = []
   const note = (fields: object, message: string) => void lines.push([message, fields])
@@ -19,13 +20,14 @@ test('the beginning and the end of an outage are logged once each, but not an el
   }
   for (const now of [undefined, WAITING, undefined, { publishes: 'refused', reason: 'no room' } as const]) look(now)
   expect(lines).toEqual([])
-  for (const now of [WAITING, WAITING, WAITING, undefined, undefined]) look(now)
+  for (const now of [WAITING, WAITING, WAITING, behind(7), behind(6), WAITING, undefined, undefined]) look(now)
   expect(lines).toEqual([
     ['no publish is stored: publishers wait until the outage is over', { reason: 'b2 is down' }],
-    ['publishes are stored again: the outage is over', { lastedMs: 3_000 }],
+    ['no publish is stored: publishers wait until the outage is over', { reason: 'b3 is 7 s behind' }],
+    ['publishes are stored again: the outage is over', { lastedMs: 6_000 }],
   ])
   watch.stop()
   look(WAITING)
   look(WAITING)
-  expect(lines).toHaveLength(2)
+  expect(lines).toHaveLength(3)
 })
