@@ -23,5 +23,8 @@ test('the number of replicas can rise and fall under load, and the cluster then 
     expect(await resize(two, 1)).toMatchObject({ code: 0, stderr: expect.stringContaining('replicas: 1') })
     await gaps.across(() => one.kill())
     await Promise.all([leader.restart(), one.restart()])
+    // All logs are compared at the end, and only replicas are sure to have caught up.
+    await expect.poll(async () => (await resize(two, 3)).code).toBe(0)
+    await cluster.settled(60_000, 3)
   })
 })
