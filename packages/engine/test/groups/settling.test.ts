@@ -146,6 +146,20 @@ test.each([
   },
 )
 
+test('a postponement is refused if the consumer has lost the message, and confirmed again if its answer was lost', () => {
+  const { bench, held } = holding()
+  const postpone = (connectionId: number, message: Handed) => {
+    bench.settle(connectionId, [message], 'returned', { delayMs: 3_600_000 })
+    return bench.takeSettled(connectionId).at(-1)!.late
+  }
+  postpone(1, held[0]!)
+  bench.crash()
+  bench.join(2, 'g', { ...worker(1), claims: held.slice(1), givenUp: held.slice(0, 1) })
+  expect(postpone(2, held[0]!)).toBeNull()
+  bench.command(({ groups }, nowMs) => groups.seek('g', bench.engine.highWatermark, nowMs))
+  expect(postpone(2, held[1]!)).toEqual([held[1]!.offset, held[1]!.offset + 1])
+})
+
 describe('a repeated transaction', () => {
   const repeat = (bench: GroupBench, connectionId: number, { handout, offset }: Handed) => {
     const acks = [{ subscriptionId: 1, messages: [handout, offset, offset + 1] }]
@@ -194,5 +208,53 @@ describe('the cause of a dead letter', () => {
     bench.join(2, 'g', { ...worker(2, { maxAttempts: 1 }), messages: 0 })
     bench.pass(5100)
     expect(bench.stored('dead/g')).toMatchObject([{ headers }])
+  })
+})
+
+describe('after a restart of the broker', () => {
+  test('a failure from before a redrive is not taken for the current attempt', () => {
+    const { bench, held } = holding({ maxAttempts: 1 })
+    bench.settle(1, held.slice(1))
+    bench.settle(1, [held[0]!], 'retry', { reason: 'the old error' })
+    bench.pass(100)
+    bench.lose(1)
+    bench.join(2, 'g', worker(2))
+    bench.command(({ groups }, nowMs) => groups.redrive('g', [held[0]!.offset], nowMs))
+    const again = bench.takeHanded(2)
+    bench.sendBegin(2, again, 'stored')
+    bench.commitAll()
+    bench.crash()
+    bench.join(3, 'g', { ...worker(2), claims: [], givenUp: again })
+    bench.settle(3, again, 'returned', { delayMs: 500 })
+    bench.pass(3_000)
+    expect(attempts(bench.takeHanded(3))).toEqual(['a1'])
+  })
+
+  test("an operator's retry does not give a message an attempt beyond maxAttempts", () => {
+    const { bench, held } = holding({ maxAttempts: 1 })
+    bench.settle(1, held.slice(1))
+    bench.sendBegin(1, [held[0]!], 'stored')
+    bench.commitAll()
+    bench.crash()
+    bench.join(2, 'g', worker(2))
+    bench.command(({ groups }, nowMs) => groups.retryNow('g', [held[0]!.offset], nowMs))
+    bench.pass(3_000)
+    expect(bench.takeHanded(2)).toEqual([])
+    expect(bench.stored('dead/g').map(({ text }) => text)).toEqual(['a'])
+  })
+
+  test('a suspect stays one when a member claims it that has not crashed with it', () => {
+    const { bench, held } = holding()
+    bench.settle(1, held.slice(1))
+    bench.sendBegin(1, [held[0]!])
+    takeOver(bench)
+    const again = bench.takeHanded(2)
+    bench.commitAll()
+    bench.crash()
+    bench.join(3, 'g', { ...worker(2), claims: again })
+    bench.join(4, 'g', worker(3))
+    bench.settle(3, again, 'returned')
+    bench.pass(3_000)
+    expect([...bench.takeHanded(3), ...bench.takeHanded(4)]).toMatchObject([{ attempt: 2, afterCrash: 'begun' }])
   })
 })

@@ -111,7 +111,7 @@ export class Failures {
   /** The failure that the log has for the last counted attempt; undefined: it is forgotten, or it is a lease. */
   lastOf(offset: number): FailedAttempt | undefined {
     const last = this.#group.failed.of(offset).at(-1)
-    return last?.attempt === this.of(offset) ? last : undefined
+    return last?.attempt === this.of(offset) && !last.isRedriven ? last : undefined
   }
 
   /**

@@ -192,15 +192,15 @@ export class AwayMembers {
       const held = new OffsetRanges()
       for (let offset = from; offset < to; offset++) {
         // Another member may have got the message with the same attempt number. That member's failure still counts.
-        const hasFailed =
-          what === 'given up' &&
-          (failures.isRecorded(offset, attempt) || this.#messages().waitsForDelay(offset, attempt, clientId))
+        const isDelayed = what === 'given up' && this.#messages().waitsForDelay(offset, attempt, clientId)
+        const hasFailed = isDelayed || (what === 'given up' && failures.isRecorded(offset, attempt))
         // A message that was given up had begun if it has a lease, for which the log counts its attempt.
         if (what !== 'given up' || failures.of(offset) === attempt) begun.push([handout, attempt, offset, offset + 1])
         const state = own.has(offset) ? 'own' : hasFailed ? 'lost' : this.#claim(offset, attempt, nowMs)
         // 'done' for a message 'in work' means that another member has settled it, so this member has lost it.
         const isAnswered =
           state === 'own' ||
+          isDelayed ||
           (what === 'given up'
             ? failures.counts(offset, attempt, state === 'done')
             : state === 'done' && what === 'done')

@@ -327,21 +327,19 @@ export class MessageStates {
   /** Waiting -> ready, or dying if no attempt is left. */
   takeDue(nowMs: number): void {
     const due = this.#dueTimes.takeDue(nowMs, this.#port.perTurn)
-    const { maxAttempts } = this.#port.settings()
     for (const offset of due) {
-      if (this.failures.of(offset) >= maxAttempts) this.#giveUp(offset, this.#whyNoAttemptIsLeft(offset))
-      else this.#makeReady(offset, offset + 1)
+      this.#handleDue(offset)
       if (this.failures.dueMsOf(offset) === GIVEN_BACK_DUE) this.#givenBack.set(offset, 0)
     }
     if (due.length === this.#port.perTurn) this.#resumeLater()
   }
 
-  /** Waiting -> ready, before the due time. Ignores other messages. */
+  /** Like {@link takeDue}, but before the due time. Ignores messages that do not wait. */
   retryNow(offsets: readonly number[], nowMs: number): void {
     for (const offset of offsets) {
       if (!this.#unschedule(offset)) continue
       this.#noteRetry(offset, this.failures.of(offset), nowMs)
-      this.#makeReady(offset, offset + 1)
+      this.#handleDue(offset)
     }
     this.#port.handleProgress()
   }
@@ -370,7 +368,9 @@ export class MessageStates {
     if (attempt > 0 && count <= attempt && this.#takeOut(offset)) {
       this.#keys?.order.start(offset, offset + 1)
       this.#givenBack.delete(offset)
-      this.#suspects.remove(offset, offset + 1)
+      // A member that returns clears only its own attempt of suspicion.
+      const isEarlierSuspect = count < attempt && this.#suspects.hintOf(offset) === 'begun'
+      if (!isEarlierSuspect) this.#suspects.remove(offset, offset + 1)
       const isOvertaken = count === attempt && failures.isRecorded(offset, attempt)
       failures.setOvertaken(offset, isOvertaken)
       if (count !== attempt - 1 && !isOvertaken) failures.set(offset, attempt - 1)
@@ -503,6 +503,11 @@ export class MessageStates {
     for (const aside of [this.#suspectsAside, this.#aside])
       for (const [from, to] of pairsOf(aside.take((topic) => wantedOf(topic, aside === this.#suspectsAside))))
         this.ready.addAgain(from, to)
+  }
+
+  #handleDue(offset: number): void {
+    if (this.failures.of(offset) < this.#port.settings().maxAttempts) this.#makeReady(offset, offset + 1)
+    else this.#giveUp(offset, this.#whyNoAttemptIsLeft(offset))
   }
 
   #makeReady(from: number, to: number): void {

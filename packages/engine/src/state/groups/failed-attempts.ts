@@ -18,6 +18,8 @@ export interface FailedAttempt {
   readonly isWithheld: boolean
   /** Whether an operator has cancelled the message. If so, `atMs` is the only other field with a meaning. */
   readonly isCancelled?: boolean
+  /** Whether the message was redriven afterwards, so this attempt no longer counts. Set only on the newest attempt. */
+  readonly isRedriven?: boolean
 }
 
 /** A failed delivery of the message at `offset`. */
@@ -45,10 +47,19 @@ export class FailedAttempts {
   /** Adds an attempt, unless it is known: a part of the log may be applied twice. */
   add({ offset, ...added }: FailedDelivery): void {
     const known = this.of(offset)
-    if (known.some(({ atMs, attempt }) => atMs === added.atMs && attempt === added.attempt)) return
+    const index = known.findIndex(({ atMs, attempt }) => atMs === added.atMs && attempt === added.attempt)
+    // A redrive that was applied twice may have marked an attempt that came after it.
+    if (index >= 0 && known[index]!.isRedriven) this.#byOffset.set(offset, known.with(index, added))
+    if (index >= 0) return
     this.#byOffset.delete(offset)
-    this.#byOffset.set(offset, [...known.map(withoutDetails), added].slice(-ATTEMPTS_MAX))
+    this.#byOffset.set(offset, [...known.map(asOlder), added].slice(-ATTEMPTS_MAX))
     if (this.#byOffset.size > GROUP_ERRORS_MAX) this.#byOffset.delete(this.#byOffset.keys().next().value!)
+  }
+
+  /** Notes that the message begins with its first attempt again. */
+  handleRedriven(offset: number): void {
+    const known = this.of(offset)
+    if (known.length > 0) this.#byOffset.set(offset, known.with(-1, { ...known.at(-1)!, isRedriven: true }))
   }
 
   /** Removes the cancellations from `position` on. Call it after a seek, when the group gets these messages again. */
@@ -63,9 +74,10 @@ export class FailedAttempts {
   }
 }
 
-function withoutDetails(attempt: FailedAttempt): FailedAttempt {
-  if (attempt.details === undefined) return attempt
-  const { details: _, ...rest } = attempt
+/** Removes the fields that only the newest attempt has. */
+function asOlder(attempt: FailedAttempt): FailedAttempt {
+  if (attempt.details === undefined && !attempt.isRedriven) return attempt
+  const { details: _, isRedriven: __, ...rest } = attempt
   return rest
 }
 
@@ -75,7 +87,7 @@ function withoutDetails(attempt: FailedAttempt): FailedAttempt {
  *     [['mailer-1', 'SMTP 421'], [812, 1, 1735689600000, 0, 1, 0]]        offset, attempt, time, client id, error, kind
  *
  * Client id and error are indexes into the texts. The kind is 1 if the error is withheld, 2 if an operator has
- * cancelled the message, otherwise 0.
+ * cancelled the message, otherwise 0. In a snapshot, 4 is added if the message was redriven afterwards.
  *
  * A third list follows if some deliveries have details. It has four numbers for each: the index of the delivery, and
  * the indexes of its code, causes and stack in the texts, -1 for none. Earlier versions ignore this list.
@@ -96,11 +108,12 @@ export function storedDeliveries(failed: Iterable<FailedDelivery>): StoredDelive
   }
   const numbers: number[] = []
   const detailed: number[] = []
-  for (const { offset, attempt, atMs, clientId, error, details, isWithheld, isCancelled } of failed) {
+  for (const { offset, attempt, atMs, clientId, error, details, isWithheld, isCancelled, isRedriven } of failed) {
     const texts = details === undefined ? [] : [details.code, details.causes, details.stack]
     if (texts.length > 0)
       detailed.push(numbers.length / 6, ...texts.map((text) => (text === null ? -1 : placeOf(text))))
-    numbers.push(offset, attempt, atMs, placeOf(clientId), placeOf(error), isCancelled ? 2 : Number(isWithheld))
+    const kind = (isCancelled ? 2 : Number(isWithheld)) + (isRedriven ? 4 : 0)
+    numbers.push(offset, attempt, atMs, placeOf(clientId), placeOf(error), kind)
   }
   return detailed.length === 0 ? [[...places.keys()], numbers] : [[...places.keys()], numbers, detailed]
 }
@@ -115,8 +128,9 @@ export function fromStoredDeliveries([texts, numbers, detailed = []]: StoredDeli
     ]
     failed.push({
       ...{ offset, attempt, atMs },
-      ...{ clientId: texts[clientId]!, error: texts[error]!, isWithheld: kind === 1 },
-      ...(kind === 2 && { isCancelled: true }),
+      ...{ clientId: texts[clientId]!, error: texts[error]!, isWithheld: kind % 4 === 1 },
+      ...(kind % 4 === 2 && { isCancelled: true }),
+      ...(kind >= 4 && { isRedriven: true }),
     })
   }
   for (let i = 0; i < detailed.length; i += 4) {

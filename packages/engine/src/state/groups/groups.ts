@@ -308,6 +308,8 @@ function progress(group: Group, { positions, opened, done, retries, dead, failed
     settle(group, dead[i]!, dead[i]! + 1)
     group.dead.set(dead[i]!, dead[i + 1]!)
   }
+  for (let i = 0; i < retries.length; i += 3)
+    if (retries[i + 2] === SENT_BACK_DUE) group.failed.handleRedriven(retries[i]!)
   for (const delivery of failed) group.failed.add(delivery)
 }
 
