@@ -1,8 +1,12 @@
+import { writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
 import { startTestBroker } from '@gomq/broker/testing'
 import { connect, type Message } from '@gomq/client'
 import { contextOf, type OpenTelemetryOptions, openTelemetry } from '@gomq/client/otel'
 import { freePort } from '@gomq/test-support'
-import { context, propagation, SpanKind, SpanStatusCode, trace } from '@opentelemetry/api'
+import { context, metrics, propagation, SpanKind, SpanStatusCode, trace } from '@opentelemetry/api'
+import { MeterProvider, MetricReader } from '@opentelemetry/sdk-metrics'
 import {
   InMemorySpanExporter,
   NodeTracerProvider,
@@ -11,6 +15,7 @@ import {
 } from '@opentelemetry/sdk-trace-node'
 import { connectAsync } from 'mqtt'
 import { afterAll, afterEach, expect, onTestFinished, test } from 'vitest'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const exporter = new InMemorySpanExporter()
 const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] })
@@ -145,4 +150,137 @@ test('a worker continues the trace of messages that other programs publish over 
   await devices.close()
   const parents = exporter.getFinishedSpans().map(({ parentSpanContext }) => parentSpanContext?.spanId)
   expect(parents.toSorted()).toEqual(['a'.repeat(16), 'b'.repeat(16)])
+})
+
+function withTenant<Result>(value: string, run: () => Result): Result {
+  return context.with(propagation.setBaggage(context.active(), propagation.createBaggage({ tenant: { value } })), run)
+}
+
+const tenantOf = (of = context.active()) => propagation.getBaggage(of)?.getEntry('tenant')?.value
+
+test.each(['continue', 'link'] as const)(
+  "with trace: '%s' a handler has the baggage of its message, however old, and never that of the worker's start",
+  async (how) => {
+    const mq = await start({ trace: how, baggage: true })
+    const tenants: unknown[] = []
+    withTenant('starter', () => mq.worker('jobs', { ...group, group: 'g' }, () => void tenants.push(tenantOf())))
+    await withTenant('new', () => mq.publish('jobs', 1))
+    await withTenant('old', () => mq.publish('jobs', 2, { timestamp: Date.now() - 7_200_000 }))
+    await mq.publish('jobs', 3)
+    await expect.poll(() => tenants).toEqual(['new', 'old', undefined])
+  },
+)
+
+test('each message of a batch keeps its own baggage', async () => {
+  const mq = await start({ baggage: true })
+  await Promise.all(['a', 'b'].map((tenant) => withTenant(tenant, () => mq.publish('jobs', tenant))))
+  const tenants: unknown[][] = []
+  for await (const batch of (await mq.subscribe('jobs', { from: 'earliest', untilEnd: true })).batches())
+    tenants.push(batch.map((message) => tenantOf(contextOf(message))))
+  expect(tenants).toEqual([['a', 'b']])
+})
+
+test('a request has a span until its answer, and the reply of a loop is in its trace', async () => {
+  const mq = await start()
+  const questions = await mq.subscribe('double')
+  const answering = (async () => {
+    for await (const question of questions) return void (await question.reply(2))
+  })()
+  await mq.request('double', 1)
+  await answering
+  const all = await spans(4)
+  const chain = ['request double', 'publish double', 'process double', 'publish reply/+'].map((name) => all.get(name)!)
+  expect(chain.map((span) => span.parentSpanContext?.spanId)).toEqual(
+    chain.map((_, i) => chain[i - 1]?.spanContext().spanId),
+  )
+  expect(chain[3]!.attributes).toMatchObject({
+    'messaging.destination.temporary': true,
+    'messaging.message.conversation_id': '1',
+  })
+})
+
+test('a request that times out is a failed span', async () => {
+  const mq = await start()
+  await expect(mq.request('nobody', 1, { timeoutMs: 50 })).rejects.toThrow()
+  expect(exporter.getFinishedSpans().find(({ name }) => name === 'request nobody')).toMatchObject({
+    kind: SpanKind.CLIENT,
+    status: { code: SpanStatusCode.ERROR },
+    attributes: { 'error.type': 'TIMEOUT' },
+  })
+})
+
+test('error.type is a name, whatever a handler throws, and a nack without a reason is a failure', async () => {
+  const mq = await start()
+  class CardDeclined extends Error {}
+  const thrown = [
+    Object.assign(new CardDeclined('no'), { code: 11000 }),
+    Object.assign(new RangeError('no'), { code: '23505' }),
+    Object.assign(new Error('no'), { code: 'ECONNRESET' }),
+    new DOMException('late', 'TimeoutError'),
+    { code: 'the card of Ann is declined' },
+  ]
+  mq.worker('jobs', { ...group, group: 'g', maxAttempts: 6 }, (job) => {
+    if (job.attempt === 6) return job.nack()
+    throw thrown[job.attempt - 1]
+  })
+  await mq.publish('jobs', 'x')
+  await spans(7)
+  const types = exporter.getFinishedSpans().flatMap(({ attributes }) => attributes['error.type'] ?? [])
+  expect(types).toEqual(['CardDeclined', 'RangeError', 'ECONNRESET', 'TimeoutError', 'Error', 'Error'])
+})
+
+test('a handler in a thread runs in the span of its message, with its baggage', async () => {
+  const mq = await start({ trace: 'link', baggage: true })
+  const file = join(temporaryDirectory(), 'handler.cjs')
+  const path = (name: string) => JSON.stringify(createRequire(import.meta.url).resolve(name))
+  writeFileSync(
+    file,
+    `const { propagation, trace } = require(${path('@opentelemetry/api')})
+    new (require(${path('@opentelemetry/sdk-trace-node')}).NodeTracerProvider)().register()
+    module.exports = async () => {
+      await new Promise(setImmediate)
+      return [trace.getActiveSpan()?.spanContext().spanId, propagation.getActiveBaggage()?.getEntry('tenant').value]
+    }`,
+  )
+  const worker = mq.worker('jobs', { ...group, group: 'g' }, file)
+  const completed = new Promise((resolve) => worker.on('completed', ({ result }) => resolve(result)))
+  await withTenant('acme', () => mq.publish('jobs', 'x'))
+  expect(await completed).toEqual([(await spans(2)).get('process jobs')!.spanContext().spanId, 'acme'])
+})
+
+test('a meter provider gets the client metrics without ids, also if it is registered after the hook', async () => {
+  const mq = await start()
+  await mq.publish('early', 'x')
+  const reader = new (class extends MetricReader {
+    protected async onShutdown() {}
+    protected async onForceFlush() {}
+  })()
+  metrics.setGlobalMeterProvider(new MeterProvider({ readers: [reader] }))
+  onTestFinished(() => metrics.disable())
+  mq.worker('orders/+', { ...group, group: 'billing' }, (order) => order.text === 'bad' && order.fail('bad'))
+  await mq.publishAll('orders/17', ['good', 'good'])
+  await mq.publish('orders/18', 'bad')
+  await spans(6)
+  const recorded = (await reader.collect()).resourceMetrics.scopeMetrics[0]!.metrics
+  const points = Object.fromEntries(recorded.map(({ descriptor, dataPoints }) => [descriptor.name, dataPoints]))
+  const sending = {
+    'messaging.system': 'gomq',
+    'messaging.operation.name': 'publish',
+    'messaging.operation.type': 'send',
+    'messaging.destination.template': 'orders/+',
+    'server.address': '127.0.0.1',
+    'server.port': expect.any(Number),
+  }
+  expect(points['messaging.client.sent.messages']!.map(({ value, attributes }) => [value, attributes])).toEqual([
+    [3, sending],
+  ])
+  expect(points).toMatchObject({
+    'messaging.client.operation.duration': [{ value: { count: 2 } }],
+    'messaging.client.consumed.messages': [{ value: 3, attributes: { 'messaging.consumer.group.name': 'billing' } }],
+    'messaging.process.duration': [
+      { value: { count: 2 } },
+      { value: { count: 1 }, attributes: { 'error.type': 'Error' } },
+    ],
+  })
+  expect(points['messaging.client.consumed.messages']![0]!.attributes).not.toHaveProperty(['error.type'])
 })

@@ -32,7 +32,7 @@ const ENTRY_POINTS: Readonly<Record<string, Readonly<Record<string, readonly str
     ],
     'Delays and schedules': ['Delayed.*', 'ScheduleOptions', 'Schedules', 'Schedule.*'],
     'Typed topics': ['TypedTopic', 'Typed.*', 'OnInvalid', 'Invalid.*'],
-    Hooks: ['ClientHook', 'PublishCall', 'PublishOutcome', 'Delivery'],
+    Hooks: ['ClientHook', 'PublishCall', 'PublishOutcome', 'RequestCall', 'Delivery', 'ServerAddress'],
     'Errors and other types': ['GomqError'],
   },
   'packages/client/src/node/admin/index.ts': {

@@ -38,7 +38,7 @@ import { Group } from './groups/group.js'
 import { type GroupOptions, groupRequest } from './groups/group-options.js'
 import { GroupSubscription } from './groups/group-subscription.js'
 import { Worker, type WorkerOptions, type WorkHandler } from './groups/worker.js'
-import { HookedDeliveries, HookedPublish } from './hooks.js'
+import { type Delivery, HookedDeliveries, HookedPublish, hookedRequest, type ServerAddress } from './hooks.js'
 import { checkOptions, flag, optionRules, refuse, warnOfIgnored, warnOnce } from './option-rules.js'
 import {
   MESSAGE_RULES,
@@ -71,7 +71,7 @@ import { after } from './timer.js'
 import { PublishOrder } from './typed/publish-order.js'
 import type { StandardSchema } from './typed/standard-schema.js'
 import { TypedMessage } from './typed/typed-message.js'
-import { TypedTopic } from './typed/typed-topic.js'
+import { TypedTopic, type TypedTopicPort } from './typed/typed-topic.js'
 
 /** Milliseconds between two checks of deadlines, and so the precision of timeouts. */
 const TICK_MS = 100
@@ -252,9 +252,14 @@ export class GomqClient {
    * @throws GomqError CLOSED, ABORTED    the client was closed, or the signal fired, before the answer arrived
    */
   publish(topic: string, value: unknown, options: PublishOptions = NO_OPTIONS): Promise<PublishAck> {
+    return this.#publishHooked(topic, value, options)
+  }
+
+  /** @param request  the message that this one answers */
+  #publishHooked(topic: string, value: unknown, options: PublishOptions, request?: Message): Promise<PublishAck> {
     if (this.#options.hooks.length === 0) return this.#publishOne(topic, value, options, null)
     try {
-      const call = this.#hookedPublish(topic, options)
+      const call = this.#hookedPublish(topic, options, request)
       const publishing = this.#publishOne(topic, value, options, call.headers)
       return call.settle(publishing, ({ offset }) => ({ count: 1, lastOffset: offset }))
     } catch (error) {
@@ -395,10 +400,11 @@ export class GomqClient {
   ): Promise<Subscription | GroupSubscription> {
     if (options !== null && 'group' in Object(options)) {
       const { group } = options as GroupOptions
-      return this.#join(filters, options as GroupOptions, this.#hookedDeliveries(filters, group))
+      return this.#join(filters, options as GroupOptions, this.#hookedDeliveries(filters, { group, isWorker: false }))
     }
     const request = subscribeRequest(filters, options, this.#options.isAlwaysDurable)
-    return this.#subscribe(request, options, this.#hookedDeliveries(request.filters))
+    const source = { group: undefined, subscription: request.name ?? undefined, isWorker: false }
+    return this.#subscribe(request, options, this.#hookedDeliveries(request.filters, source))
   }
 
   /**
@@ -428,7 +434,7 @@ export class GomqClient {
     handler: WorkHandler<T> | HandlerFile,
   ): Worker<T> {
     this.#assertOpen()
-    const hooks = this.#hookedDeliveries(filters, options?.group, true)
+    const hooks = this.#hookedDeliveries(filters, { group: options?.group, isWorker: true })
     return new Worker((how) => this.#join<T>(filters, how, undefined, 'worker'), options, handler, hooks)
   }
 
@@ -507,8 +513,9 @@ export class GomqClient {
           transacted ?? refuse('the message', message, 'one of a group, or of a durable subscription of QoS 1 or 2')
         )
       },
-      commit: (batches, done, ids) => {
-        const committing = this.#commit(batches, done, ids)
+      commit: (batches, done, ids, checking) => {
+        const commit = () => this.#commit(batches, done, ids)
+        const committing = checking?.then(commit) ?? commit()
         // The broker reports one offset per batch, and messages may share a batch, so the hooks get no offset.
         for (const call of calls) void silent(call.settle(committing, () => ({ count: 1, lastOffset: NO_OFFSET })))
         return committing
@@ -529,7 +536,9 @@ export class GomqClient {
    * @throws GomqError CLOSED, ABORTED, BUFFER_FULL, or why the request could not be published
    */
   request<T = unknown>(topic: string, value: unknown, options: RequestOptions = {}): Promise<Message<T>> {
-    return this.#requester.request(topic, value, options) as Promise<Message<T>>
+    const request = () => this.#requester.request(topic, value, options) as Promise<Message<T>>
+    const { hooks } = this.#options
+    return hooks.length === 0 ? request() : hookedRequest(hooks, { ...this.#caller(), topic }, request)
   }
 
   /**
@@ -540,7 +549,7 @@ export class GomqClient {
    *     await orders.publish({ id: 7 })
    */
   topic<S extends StandardSchema>(name: string, schema: S): TypedTopic<S> {
-    return new TypedTopic(this, name, schema, this.#typedOrder)
+    return new TypedTopic(this as TypedTopicPort, name, schema, this.#typedOrder)
   }
 
   /**
@@ -620,7 +629,7 @@ export class GomqClient {
       flushSoon: () => this.#acks.flushSoon(),
       flushLater: () => this.#acks.flushLater(),
       unsubscribe: (state, forget) => this.#unsubscribe(state, forget),
-      publish: (topic, value, options) => this.publish(topic, value, options),
+      publish: (topic, value, how, answered) => this.#publishHooked(topic, value, how, answered),
       handleLag: (subscription, lagRecords) => this.#listeners.tell('lag', { subscription, lagRecords }),
       handleMissed: (subscription, from, to) => this.#listeners.tell('missed', { subscription, from, to }),
       handleRewound: (subscription, from, to) => this.#listeners.tell('rewound', { subscription, from, to }),
@@ -659,7 +668,7 @@ export class GomqClient {
         },
         isFlushDue: () => this.#flushIsDue,
         leave,
-        publish: (topic, value, how) => this.publish(topic, value, how),
+        publish: (topic, value, how, answered) => this.#publishHooked(topic, value, how, answered),
         handleWindow: (group, isFull, openMessages) =>
           this.#listeners.tell('groupWindow', { subscription: group, isFull, openMessages }),
         // A program that sets `from` itself needs no event.
@@ -696,20 +705,26 @@ export class GomqClient {
     )
   }
 
-  #hookedPublish(topic: string | undefined, options: PublishOptions | undefined): HookedPublish {
-    return new HookedPublish(this.#options.hooks, this.clientId, topic, options?.headers)
+  /** What every hook is told about the client. */
+  #caller(): { readonly clientId: string; readonly server: ServerAddress } {
+    const { host, port } = this.#link.address
+    return { clientId: this.clientId, server: { host, port } }
+  }
+
+  #hookedPublish(topic: string | undefined, options: PublishOptions | undefined, request?: Message): HookedPublish {
+    const source = { ...this.#caller(), topic, ...(request && { request }) }
+    return new HookedPublish(this.#options.hooks, source, options?.headers)
   }
 
   /** The hooks for messages of a subscription or worker; undefined without hooks. */
   #hookedDeliveries(
-    filters: string | readonly string[],
-    group?: string,
-    isWorker: boolean = false,
+    given: string | readonly string[],
+    source: Pick<Delivery, 'group' | 'subscription' | 'isWorker'>,
   ): HookedDeliveries | undefined {
     const { hooks } = this.#options
     if (!hooks.some(({ handle }) => handle !== undefined)) return undefined
-    const { clientId } = this
-    return new HookedDeliveries(hooks, { clientId, filters: [filters].flat(), group, isWorker })
+    const filters = [given].flat()
+    return new HookedDeliveries(hooks, () => ({ ...this.#caller(), filters, ...source }))
   }
 
   #unsubscribe(state: SubscriptionState, forget: boolean): Promise<void> {

@@ -5,8 +5,8 @@ import { callback, isRecord, type OptionRule } from './option-rules.js'
 import type { Message } from './subscribing/message.js'
 
 /**
- * Functions that a client calls around each publish and around the work on each message, for tracing and frameworks.
- * Pass them to `connect` as `hooks`. Both functions are optional.
+ * Functions that a client calls around each publish, each request and the work on each message, for tracing and
+ * frameworks. Pass them to `connect` as `hooks`. All functions are optional.
  *
  *     const timing: ClientHook = {
  *       publish: ({ headers }) => void (headers['sent-by'] = 'billing'),
@@ -39,12 +39,39 @@ export interface ClientHook {
    * For a loop, the promise of `handle` resolves when the loop asks for its next message or ends.
    */
   handle?<Result>(delivery: Delivery, handle: () => Promise<Result>): Promise<Result>
+  /**
+   * Called once for each call of `request`. It must call `request` once and return its result, which settles with the
+   * answer, a timeout or another failure. The request's own publish happens inside it.
+   */
+  request?<Result>(call: RequestCall, request: () => Promise<Result>): Promise<Result>
+  /** The headers that carry the trace of a message into the thread of its handler. @internal */
+  threadHeaders?(message: Message): Record<string, string>
+}
+
+/** The broker that the client is connected to. Between connections it is the first one that the program named. */
+export interface ServerAddress {
+  readonly host: string
+  readonly port: number
+}
+
+/** A call of `request`. */
+export interface RequestCall {
+  /** The id of the client that asks. */
+  readonly clientId: string
+  /** The client's broker. */
+  readonly server?: ServerAddress
+  /** The topic of the request. */
+  readonly topic: string
 }
 
 /** A call that publishes one or more messages. */
 export interface PublishCall {
   /** The id of the client that publishes. */
   readonly clientId: string
+  /** The client's broker. */
+  readonly server?: ServerAddress
+  /** For `message.reply`: the message that it answers. */
+  readonly request?: Message | undefined
   /** Undefined if each message of a `publishAll` names its own topic. */
   readonly topic: string | undefined
   /**
@@ -68,26 +95,29 @@ export interface PublishOutcome {
 export interface Delivery {
   /** The id of the client that received the messages. */
   readonly clientId: string
+  /** The client's broker. */
+  readonly server?: ServerAddress
   /** One message, or the messages of a batch. */
   readonly messages: readonly (Message | GroupMessage)[]
   /** The topic filters of the subscription, as the program gave them. */
   readonly filters: readonly string[]
   /** Name of the consumer group; undefined for a subscription without one. */
   readonly group: string | undefined
+  /** Name of a durable subscription. */
+  readonly subscription?: string | undefined
   /** Whether a worker's handler gets the message. False: a loop gets it. */
   readonly isWorker: boolean
 }
 
 /** The rule for the option `hooks`. */
 export const HOOKS_RULE: OptionRule = {
-  expected: 'an array of objects with the functions publish or handle',
+  expected: 'an array of objects with the functions publish, request or handle',
   accepts: (value) =>
     Array.isArray(value) &&
     Array.from(value).every((hook) => {
-      const { publish, handle } = Object(hook) as Partial<ClientHook>
-      return (
-        [publish, handle].every((each) => each === undefined || callback.accepts(each)) && (publish ?? handle) != null
-      )
+      const { publish, handle, request } = Object(hook) as Partial<ClientHook>
+      const areCallable = [publish, handle].every((each) => each === undefined || callback.accepts(each))
+      return areCallable && ((publish ?? handle) != null || callback.accepts(request))
     }),
 }
 
@@ -100,10 +130,9 @@ export class HookedPublish {
   readonly #ends: ((outcome: PublishOutcome) => void)[] = []
 
   /** Calls the hooks. If one throws, reports the error to the earlier hooks and rethrows it. */
-  constructor(hooks: readonly ClientHook[], clientId: string, topic: string | undefined, headers: unknown) {
+  constructor(hooks: readonly ClientHook[], source: Omit<PublishCall, 'headers'>, headers: unknown) {
     const call: PublishCall = {
-      clientId,
-      topic,
+      ...source,
       headers: isRecord(headers) ? { ...(headers as PublishCall['headers']) } : {},
     }
     this.headers = call.headers
@@ -152,25 +181,44 @@ export class HookedPublish {
   }
 }
 
+/** Runs `request` inside all hooks. The first hook is the outermost. */
+export function hookedRequest<Result>(
+  hooks: readonly ClientHook[],
+  call: RequestCall,
+  request: () => Promise<Result>,
+): Promise<Result> {
+  let inner = request
+  for (const hook of hooks.toReversed()) {
+    const next = inner
+    if (typeof hook.request === 'function') inner = async () => hook.request!(call, next)
+  }
+  return inner()
+}
+
 /** The hooks around the messages of one subscription or worker. */
 export class HookedDeliveries {
   readonly #hooks: readonly ClientHook[]
-  readonly #source: Omit<Delivery, 'messages'>
+  readonly #source: () => Omit<Delivery, 'messages'>
 
-  constructor(hooks: readonly ClientHook[], source: Omit<Delivery, 'messages'>) {
+  constructor(hooks: readonly ClientHook[], source: () => Omit<Delivery, 'messages'>) {
     this.#hooks = hooks
     this.#source = source
   }
 
   /** Runs `handle` inside all hooks. The first hook is the outermost. */
   async handle<Result>(messages: Delivery['messages'], handle: () => Promise<Result>): Promise<Result> {
-    const delivery: Delivery = { ...this.#source, messages }
+    const delivery: Delivery = { ...this.#source(), messages }
     let inner = handle
     for (const hook of this.#hooks.toReversed()) {
       const next = inner
       if (hook.handle !== undefined) inner = async () => hook.handle!(delivery, next)
     }
     return inner()
+  }
+
+  /** The headers that carry the trace of a message into a thread; undefined if no hook traces. */
+  threadHeaders(message: Message): Record<string, string> | undefined {
+    return this.#hooks.findLast((hook) => hook.threadHeaders !== undefined)?.threadHeaders?.(message)
   }
 
   /**

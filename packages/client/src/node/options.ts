@@ -37,58 +37,58 @@ export interface PublishOptions {
    * - `2`: the same, and subscribers with QoS 2 get it exactly once.
    * - `0`: sent once to the connected subscribers, and not stored unless it is retained or delayed.
    */
-  readonly qos?: 0 | 1 | 2
+  readonly qos?: 0 | 1 | 2 | undefined
   /**
    * What the message is about, such as a customer's id. Groups can keep the order of messages with the same key, and
    * compaction keeps the last message of each key.
    */
-  readonly key?: string | Uint8Array
+  readonly key?: string | Uint8Array | null | undefined
   /**
    * Whether the broker keeps the message as the last value of its topic, for later subscribers. An empty retained
    * message clears that value. False by default.
    */
-  readonly retain?: boolean
+  readonly retain?: boolean | undefined
   /** At most 64 headers, with text or bytes as values. Subscribers find them in `message.headers`. */
-  readonly headers?: Readonly<Record<string, string | Uint8Array>>
+  readonly headers?: Readonly<Record<string, string | Uint8Array>> | null | undefined
   /** Milliseconds after which the broker no longer delivers the message, from 1. By default it never expires. */
-  readonly ttlMs?: number
+  readonly ttlMs?: number | undefined
   /**
    * An id for deduplication, 1 to 256 bytes in UTF-8. Of the messages with the same id and topic, the broker stores
    * only the first within `dedupeMs`, and no other while the first is delayed. The later calls resolve with the offset
    * of the first, and with `isDuplicate: true`.
    */
-  readonly dedupeId?: string
+  readonly dedupeId?: string | undefined
   /**
    * Milliseconds for which the broker remembers `dedupeId`, from the first message on: at most 366 days; 3,600,000 (an
    * hour) by default.
    */
-  readonly dedupeMs?: number
+  readonly dedupeMs?: number | undefined
   /**
    * Whether the message replaces a delayed message with the same {@link dedupeId} that is not due yet. This debounces:
    * only the last message of a burst is delivered. Needs `dedupeId`, and `delayMs` or `deliverAt`. False by default.
    */
-  readonly replace?: boolean
+  readonly replace?: boolean | undefined
   /**
    * With {@link replace}: the longest time, in milliseconds, from the first message of a burst to the delivery of the
    * last. Less than 366 days; by default there is no limit.
    */
-  readonly maxWaitMs?: number
+  readonly maxWaitMs?: number | undefined
   /**
    * Milliseconds until the message is delivered, by the broker's clock; at most ten years. The broker stores the
    * message at once. To cancel it, use {@link GomqClient.delayed} with the offset that `publish` resolves with.
    */
-  readonly delayMs?: number
+  readonly delayMs?: number | undefined
   /**
    * When the message is delivered: a `Date`, milliseconds since 1970, or text with a time zone such as
    * `2027-03-01T09:00:00+01:00`. A time in the past means now.
    */
-  readonly deliverAt?: Date | number | string
+  readonly deliverAt?: Date | number | string | undefined
   /** When the message was created, in milliseconds since 1970 or as a `Date`. By default the time of the call. */
-  readonly timestamp?: number | Date
+  readonly timestamp?: number | Date | undefined
   /** Aborts the call with ABORTED. The message may still be sent and stored. */
-  readonly signal?: AbortSignal
+  readonly signal?: AbortSignal | undefined
   /** Milliseconds to wait for the answer, instead of `publishTimeoutMs`. `Infinity` means no limit. */
-  readonly timeoutMs?: number
+  readonly timeoutMs?: number | undefined
 }
 
 /** A message for `publishAll`, with its own topic and options. */
@@ -232,7 +232,7 @@ export function startPosition(from: SubscribeFrom): StartPosition {
  *
  * @throws GomqError INVALID_ARGUMENT  a value is neither text nor bytes
  */
-export function headersOption(given: PublishOptions['headers'] | null): Headers | null {
+export function headersOption(given: PublishOptions['headers']): Headers | null {
   if (given === undefined || given === null) return null
   const copy: Record<string, string | Uint8Array> = Object.create(null) as Record<string, string | Uint8Array>
   for (const name of Object.keys(given)) {

@@ -30,7 +30,7 @@ const WAY_OUT = 'read message.bytes instead, or skip the message with message.ac
  */
 export function encodeValue(value: unknown, headers: Headers | null, bytesMax: number): EncodedValue {
   if (typeof value === 'string') {
-    if (isUnicode(value)) return { value, headers }
+    if (isUnicode(value)) return { value, headers: withoutMsgpackType(headers) }
     throw new GomqError('INVALID_ARGUMENT', 'value contains half a surrogate pair, which is not valid Unicode')
   }
   const bytes = bytesOf(value)
@@ -38,6 +38,13 @@ export function encodeValue(value: unknown, headers: Headers | null, bytesMax: n
   const packed = packValue(value, { bytesMax })
   if (headers === null) return { value: packed, headers: MSGPACK_HEADERS }
   return { value: packed, headers: { ...headers, [CONTENT_TYPE_HEADER]: MSGPACK_CONTENT_TYPE } }
+}
+
+/** A program may pass on the headers of a message that held an object. Their content type is wrong for text. */
+function withoutMsgpackType(headers: Headers | null): Headers | null {
+  if (headers?.[CONTENT_TYPE_HEADER] !== MSGPACK_CONTENT_TYPE) return headers
+  const { [CONTENT_TYPE_HEADER]: _, ...others } = headers
+  return Object.keys(others).length === 0 ? null : others
 }
 
 /**

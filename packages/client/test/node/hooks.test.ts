@@ -102,6 +102,6 @@ test('in a loop, the handling of a message or a batch lasts until the loop asks 
 test('the option `hooks` is refused if it contains anything else', async () => {
   const hooks = [{ publish: 'x' }] as never
   await expect(connect('127.0.0.1:1', { hooks })).rejects.toThrow(
-    'hooks is an array; expected an array of objects with the functions publish or handle',
+    'hooks is an array; expected an array of objects with the functions publish, request or handle',
   )
 })

@@ -39,11 +39,15 @@ import { PublishEncoder } from '../publishing/publish-encoder.js'
  * A message that the broker publishes when the client is lost: its process died, or the network failed. After `close()`
  * the broker publishes no will.
  */
-export interface WillOptions extends Pick<PublishOptions, 'qos' | 'key' | 'retain' | 'headers' | 'ttlMs'> {
+export interface WillOptions extends Pick<PublishOptions, 'qos' | 'retain' | 'ttlMs'> {
   /** A topic name, without wildcards. */
   readonly topic: string
   /** The value, as for `publish`. The whole will, with topic, key and headers, may have about 60 KiB. */
   readonly value: unknown
+  /** As for `publish`. */
+  readonly key?: string | Uint8Array
+  /** As for `publish`. */
+  readonly headers?: Readonly<Record<string, string | Uint8Array>>
   /**
    * Seconds that the broker waits after the connection has ended, 0 by default. If the client reconnects in that time,
    * nothing is published.

@@ -88,10 +88,14 @@ export class Link {
     this.#handler = handler
   }
 
+  /** The address that is connected, or else the first given one. */
+  get address(): Address {
+    return this.#isEstablished ? this.#address! : this.#options.addresses[0]!
+  }
+
   /** The given addresses, after the one that is connected, which may be a leader that another broker has named. */
   get addresses(): readonly Address[] {
-    const connected = this.#isEstablished ? [this.#address!] : []
-    return [...new Set([...connected, ...this.#options.addresses])]
+    return [...new Set([this.address, ...this.#options.addresses])]
   }
 
   /**

@@ -7,9 +7,7 @@ import {
   type StartAnswer,
 } from '../../session/groups/membership.js'
 import type { SettleAnswer, Settlement } from '../../session/groups/settlements.js'
-import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { HookedDeliveries } from '../hooks.js'
-import type { PublishOptions } from '../options.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { BATCH_MESSAGES_MAX, MessageBatches } from '../subscribing/message-batches.js'
 import { MessageIterator, type MessageSource } from '../subscribing/message-iterator.js'
@@ -29,7 +27,7 @@ export interface GroupSubscriptionOwner {
   /** Whether acknowledgements are sent in the next microtasks. */
   isFlushDue(): boolean
   leave(membership: Membership): Promise<void>
-  publish(topic: string, value: unknown, options: PublishOptions): Promise<PublishAck>
+  readonly publish: MessageOwner['publish']
   handleWindow(subscription: GroupSubscription, isFull: boolean, openMessages: number): void
   handlePassedOver(subscription: GroupSubscription, offset: number): void
 }
@@ -75,7 +73,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     this.#messageOwner = {
       qos: 1,
       isRetained: () => false,
-      publish: (topic, value, options) => owner.publish(topic, value, options),
+      publish: owner.publish,
       // A `GroupMessage` settles itself.
       ack: () => undefined,
       transacted: () => undefined,

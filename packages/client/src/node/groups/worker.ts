@@ -4,7 +4,7 @@ import { onAbort } from '../abort.js'
 import { CLOSE_RULES, type CloseOptions } from '../close-options.js'
 import type { HookedDeliveries } from '../hooks.js'
 import { callback, checkOptions, duration, integer, optionRules, type RulesOf, refuse } from '../option-rules.js'
-import { type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
+import { CheckedFile, HANDLER_EXPECTED, type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { UnusableHandler } from '../threads/handler-thread.js'
 import { HandlerThreads } from '../threads/handler-threads.js'
 import { asError } from '../thrown-value.js'
@@ -101,18 +101,19 @@ export class Worker<T = unknown> {
   constructor(
     subscribe: (options: GroupOptions) => Promise<GroupSubscription<T>>,
     options: WorkerOptions,
-    handler: WorkHandler<T> | HandlerFile,
+    handler: WorkHandler<T> | HandlerFile | CheckedFile,
     hooks?: HookedDeliveries,
   ) {
     const { concurrency, timeoutMs, signal, ...rest } = checkOptions(options, workerRules)
     this.#group = options?.group
     this.#timeoutMs = timeoutMs ?? Number.POSITIVE_INFINITY
-    if (isHandlerFile(handler)) {
-      const threads = new HandlerThreads(handler)
+    if (handler instanceof CheckedFile || isHandlerFile(handler)) {
+      const { file, check } = handler instanceof CheckedFile ? handler : { file: handler, check: undefined }
+      const threads = new HandlerThreads(file, check)
       this.#threads = threads
-      this.#handler = (message) => threads.run(message)
+      this.#handler = (message) => threads.run(message, hooks?.threadHeaders(message))
     } else if (callback.accepts(handler)) this.#handler = handler as WorkHandler<T>
-    else refuse('the handler', handler, 'a function, or the URL or absolute path of a file that exports one')
+    else refuse('the handler', handler, HANDLER_EXPECTED)
     this.#hooks = hooks
     this.#left = new Promise((resolve) => (this.#leave = resolve))
     this.#isClosing = signal?.aborted === true

@@ -19,7 +19,10 @@ import { GroupMessage } from '../groups/group-message.js'
 import { WatchedCall } from '../groups/watched-call.js'
 import type { PublishOptions } from '../options.js'
 import type { Message } from '../subscribing/message.js'
+import { silent } from '../subscribing/silent.js'
+import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 import { TypedMessage } from '../typed/typed-message.js'
+import type { TypedTopic } from '../typed/typed-topic.js'
 
 /** What `transaction.commit()` resolves with. */
 export interface TransactionAck {
@@ -41,10 +44,12 @@ export interface TransactionOwner {
   readonly random: Random
   encode(topic: string, value: unknown, options: PublishOptions): PublishRequest
   transactedOf(message: Message | TypedMessage<unknown>): TransactedMessage
+  /** @param checking  if it is given, the commit waits for it, and fails with it */
   commit(
     batches: readonly Uint8Array[],
     done: readonly TransactedMessage[],
     ids: TransactionIds,
+    checking: Promise<unknown> | undefined,
   ): Promise<TransactedPacket>
 }
 
@@ -64,6 +69,8 @@ export class Transaction {
   #baseTimestampMs = 0
   readonly #done: TransactedMessage[] = []
   readonly #ofGroups: GroupMessage[] = []
+  /** The answers that async schemas still owe. */
+  readonly #checks: Promise<void>[] = []
   #isCommitted = false
 
   /** @internal */
@@ -79,12 +86,24 @@ export class Transaction {
    * @throws GomqError INVALID_ARGUMENT  the QoS is 0, or the transaction was already committed
    * @throws GomqError  the message is invalid, see `client.publish`
    */
-  publish(topic: string, value: unknown, options: PublishOptions = {}): this {
+  publish(topic: string, value: unknown, options?: PublishOptions): this
+  /**
+   * Adds a message to a typed topic, if its value matches the schema. With an async schema, `commit` waits for the
+   * answer, and fails for a value that does not match.
+   *
+   * @throws InvalidValueError  the value does not match the schema; the transaction stays as it was
+   */
+  publish<S extends StandardSchema>(topic: TypedTopic<S>, value: SchemaInput<S>, options?: PublishOptions): this
+  publish(topic: string | TypedTopic<StandardSchema>, value: unknown, options: PublishOptions = {}): this {
     this.#checkOpen()
-    const request = this.#owner.encode(topic, value, options)
+    const typed = typeof topic === 'object' && typeof topic?.checkValue === 'function' ? topic : undefined
+    const checking = typed?.checkValue(value)
+    if (checking !== undefined) silent(checking)
+    const request = this.#owner.encode(typed?.name ?? (topic as string), value, options)
     if ((request.attributes & Attribute.QOS_MASK) === 0)
       throw new GomqError('INVALID_ARGUMENT', 'a message of a transaction must be stored; publish it with QoS 1 or 2')
     this.#add(request)
+    if (checking !== undefined) this.#checks.push(checking)
     return this
   }
 
@@ -127,7 +146,8 @@ export class Transaction {
       throw new GomqError('INVALID_ARGUMENT', 'the transaction is empty; publish or acknowledge something first')
     this.#isCommitted = true
     const ids = this.#ids.some((each) => each !== null) ? this.#ids : undefined
-    return ackOf(await this.#owner.commit(this.#batches, this.#done, ids), ids)
+    const checking = this.#checks.length === 0 ? undefined : Promise.all(this.#checks)
+    return ackOf(await this.#owner.commit(this.#batches, this.#done, ids, checking), ids)
   }
 
   #checkOpen(): void {

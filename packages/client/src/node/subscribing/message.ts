@@ -21,7 +21,10 @@ import { PUBLISH_RULES, type PublishOptions } from '../options.js'
 import { recogniseCopies } from './recognise-copies.js'
 
 /** Options of `message.reply`. */
-export type ReplyOptions = Pick<PublishOptions, 'headers' | 'signal' | 'timeoutMs'>
+export interface ReplyOptions extends Pick<PublishOptions, 'signal' | 'timeoutMs'> {
+  /** As for `publish`. */
+  readonly headers?: Readonly<Record<string, string | Uint8Array>> | undefined
+}
 
 const REPLY_RULES: RulesOf<ReplyOptions> = optionRules<ReplyOptions>({
   headers: PUBLISH_RULES.headers,
@@ -35,8 +38,8 @@ export interface MessageOwner {
   readonly qos: 0 | 1 | 2
   /** Whether the message at this offset was retained before the subscription began. */
   isRetained(offset: Offset): boolean
-  /** Publishes an answer. */
-  publish(topic: string, value: unknown, options: PublishOptions): Promise<PublishAck>
+  /** Publishes an answer to `request`. */
+  publish(topic: string, value: unknown, options: PublishOptions, request: Message): Promise<PublishAck>
   /** Acknowledges one message of a delivery; undefined if the subscription has ended. */
   ack(offset: Offset, records: DeliveredRecords): AckGroup | undefined
   /** Wraps the message for a transaction; undefined if the broker keeps no acknowledgements for it. */
@@ -168,7 +171,7 @@ export class Message<T = unknown> {
       )
     const correlationId = headers?.[CORRELATION_ID_HEADER]
     const correlation = correlationId === undefined ? {} : { [CORRELATION_ID_HEADER]: correlationId }
-    return this.#owner.publish(topic, value, { ...given, headers: { ...given.headers, ...correlation }, qos: 0 })
+    return this.#owner.publish(topic, value, { ...given, headers: { ...given.headers, ...correlation }, qos: 0 }, this)
   }
 
   /**

@@ -1,11 +1,9 @@
 import { GomqError, type Offset } from '@gomq/protocol'
 import { queueMicrotask } from '@gomq/protocol/node/internal'
-import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { AckGroup } from '../../session/subscribing/ack-group.js'
 import type { SubscriptionListener, SubscriptionState } from '../../session/subscribing/subscription-state.js'
 import type { HookedDeliveries } from '../hooks.js'
 import { checkOptions, flag, optionRules } from '../option-rules.js'
-import type { PublishOptions } from '../options.js'
 import { Message, type MessageOwner } from './message.js'
 import { MessageBatches } from './message-batches.js'
 import { MessageIterator, type MessageSource } from './message-iterator.js'
@@ -21,7 +19,7 @@ export interface SubscriptionOwner {
   /** Sends credit and automatic acknowledgements after all runnable handlers have run. */
   flushLater(): void
   unsubscribe(state: SubscriptionState, forget: boolean): Promise<void>
-  publish(topic: string, value: unknown, options: PublishOptions): Promise<PublishAck>
+  readonly publish: MessageOwner['publish']
   handleLag(subscription: Subscription, lagRecords: number): void
   handleMissed(subscription: Subscription, from: Offset, to: Offset): void
   handleRewound(subscription: Subscription, from: Offset, to: Offset): void
@@ -61,7 +59,7 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
     this.#messageOwner = {
       qos,
       isRetained: (offset) => this.#state.isRetained(offset),
-      publish: (topic, value, options) => owner.publish(topic, value, options),
+      publish: owner.publish,
       ack: (offset, records) => {
         const group = this.#state.ack(offset, records)
         if (this.#state.isDirty) isAutoAck ? owner.flushLater() : owner.flushSoon()

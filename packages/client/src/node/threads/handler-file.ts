@@ -2,12 +2,30 @@ import { existsSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { GomqError } from '@gomq/protocol'
+import type { GroupMessage } from '../groups/group-message.js'
 
 /**
  * A file with a worker's handler: `new URL('./invoice.js', import.meta.url)`, or an absolute path as `require.resolve`
  * returns it.
  */
 export type HandlerFile = URL | string
+
+/** What a worker takes as its handler, for error messages. */
+export const HANDLER_EXPECTED = 'a function, or the URL or absolute path of a file that exports one'
+
+/** Resolves with the value for the handler, or with undefined if the handler must not get the message. */
+export type MessageCheck = (message: GroupMessage) => Promise<{ readonly value: unknown } | undefined>
+
+/** The handler's file of a typed topic. */
+export class CheckedFile {
+  readonly file: HandlerFile
+  readonly check: MessageCheck
+
+  constructor(file: HandlerFile, check: MessageCheck) {
+    this.file = file
+    this.check = check
+  }
+}
 
 /** Whether the value is a file URL or an absolute path. */
 export function isHandlerFile(value: unknown): value is HandlerFile {

@@ -17,6 +17,7 @@ import {
   type ThreadCall,
   type ThreadData,
   type ToThread,
+  type WorkExtras,
 } from './thread-messages.js'
 
 /** Milliseconds that a handler has to end after its signal has fired. Then the thread is terminated. */
@@ -97,12 +98,14 @@ export class HandlerThread {
    *
    * @throws UnusableHandler  the file cannot be loaded; nothing was done
    */
-  async run(message: GroupMessage): Promise<unknown> {
+  async run(message: GroupMessage, extras: WorkExtras = {}): Promise<unknown> {
     await this.#ready
     const { signal } = message
     signal.throwIfAborted()
     const batch = message.toBatch(crc32)
     const id = ++this.#lastId
+    // The thread may have ended while the message was checked.
+    if (this.#hasEnded) throw new Error(`the thread of ${this.#path} has ended`)
     let stopTimer: (() => void) | undefined
     const abort = () => {
       this.#send({ kind: 'abort', id, isLost: message.lostBy !== undefined, reason: plainError(signal.reason) })
@@ -112,9 +115,8 @@ export class HandlerThread {
     try {
       return await new Promise((resolve, reject) => {
         this.#work = { id, message, resolve, reject }
-        this.#send({ kind: 'work', id, attempt: message.attempt, canPostpone: message.canPostpone, batch }, [
-          batch.buffer as ArrayBuffer,
-        ])
+        const { attempt, canPostpone } = message
+        this.#send({ kind: 'work', id, attempt, canPostpone, batch, ...extras }, [batch.buffer as ArrayBuffer])
       })
     } finally {
       this.#work = undefined

@@ -1,15 +1,18 @@
 import type { GroupMessage } from '../groups/group-message.js'
-import { type HandlerFile, handlerPath } from './handler-file.js'
+import { type HandlerFile, handlerPath, type MessageCheck } from './handler-file.js'
 import { HandlerThread } from './handler-thread.js'
+import type { WorkExtras } from './thread-messages.js'
 
 /** The threads of a worker whose handler is in a file: one for each message that it works on at a time. */
 export class HandlerThreads {
   readonly #path: string
+  readonly #check: MessageCheck | undefined
   readonly #all = new Set<HandlerThread>()
   readonly #idle: HandlerThread[] = []
 
   /** @throws GomqError INVALID_ARGUMENT  the file does not exist */
-  constructor(file: HandlerFile) {
+  constructor(file: HandlerFile, check?: MessageCheck) {
+    this.#check = check
     this.#path = handlerPath(file)
   }
 
@@ -35,13 +38,21 @@ export class HandlerThreads {
    * Runs the handler for a message, see {@link HandlerThread.run}. If what an earlier message has left behind ends the
    * thread before the handler is called, a new thread takes over.
    */
-  async run(message: GroupMessage, isFirstTry: boolean = true): Promise<unknown> {
-    const thread = (isFirstTry ? this.#takeIdle() : undefined) ?? this.#add()
+  async run(message: GroupMessage, traceHeaders?: WorkExtras['traceHeaders']): Promise<unknown> {
+    // The thread is taken before the check, so that no other message takes it meanwhile.
+    let thread = this.#takeIdle() ?? this.#add()
     try {
-      return await thread.run(message)
-    } catch (error) {
-      if (!isFirstTry || !thread.hasEndedBeforeWork || message.signal.aborted) throw error
-      return await this.run(message, false)
+      const checked = this.#check && (await this.#check(message))
+      if (this.#check !== undefined && checked === undefined) return undefined
+      const extras = { traceHeaders, checked: checked && { value: checked.value } }
+      try {
+        return await thread.run(message, extras)
+      } catch (error) {
+        if (!thread.hasEndedBeforeWork || message.signal.aborted) throw error
+        this.#all.delete(thread)
+        thread = this.#add()
+        return await thread.run(message, extras)
+      }
     } finally {
       if (!thread.hasEnded) this.#idle.push(thread)
       else this.#all.delete(thread)

@@ -4,6 +4,7 @@ import { crc32 } from '@gomq/protocol/node'
 import { GroupMessage, type GroupMessageOwner, type HeldPlace } from '../groups/group-message.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { silent } from '../subscribing/silent.js'
+import { TypedGroupMessage } from '../typed/typed-message.js'
 import {
   errorFrom,
   type FromThread,
@@ -11,7 +12,9 @@ import {
   plainError,
   type ThreadData,
   type ToThread,
+  type WorkExtras,
 } from './thread-messages.js'
+import { inTrace } from './thread-trace.js'
 
 // `HandlerThread` starts this file in a thread. It loads the handler's file and works on one message at a time.
 
@@ -21,6 +24,8 @@ interface Work {
   readonly held: HeldPlace
   readonly message: GroupMessage
 }
+
+type Handler = (message: GroupMessage | TypedGroupMessage<unknown>) => unknown
 
 const port = parentPort!
 const { file, begunId } = workerData as ThreadData
@@ -74,19 +79,20 @@ function workOn({ id, attempt, canPostpone, batch }: Extract<ToThread, { kind: '
 }
 
 /** The default export of the file, even if TypeScript compiled it to CommonJS. */
-async function load(): Promise<(message: GroupMessage) => unknown> {
+async function load(): Promise<Handler> {
   const { default: exported } = (await import(file)) as { default?: { default?: unknown } }
   const handler = typeof exported === 'function' ? exported : exported?.default
   if (typeof handler !== 'function') throw new Error('its default export is not a function')
-  return handler as (message: GroupMessage) => unknown
+  return handler as Handler
 }
 
-async function run(handler: (message: GroupMessage) => unknown, work: Work): Promise<void> {
+async function run(handler: Handler, work: Work, { traceHeaders, checked }: WorkExtras): Promise<void> {
   const { id, message } = work
+  const given = checked === undefined ? message : new TypedGroupMessage(message, checked.value)
   current = work
   Atomics.store(begunId, 0, id)
   try {
-    const result = await handler(message)
+    const result = await inTrace(traceHeaders, () => handler(given))
     await message.unheededCall
     try {
       send({ kind: 'returned', id, result })
@@ -103,7 +109,7 @@ async function run(handler: (message: GroupMessage) => unknown, work: Work): Pro
 load().then(
   (handler) => {
     port.on('message', (message: ToThread) => {
-      if (message.kind === 'work') void run(handler, workOn(message))
+      if (message.kind === 'work') void run(handler, workOn(message), message)
       else if (message.kind === 'answer') {
         const waiting = calls.get(message.call)!
         calls.delete(message.call)

@@ -8,16 +8,24 @@ export interface ThreadData {
   readonly begunId: Int32Array
 }
 
+/** What the main thread has found out about a message. */
+export interface WorkExtras {
+  /** The headers that name the span of the work on the message, and its baggage. */
+  readonly traceHeaders?: Readonly<Record<string, string>> | undefined
+  /** For a typed topic: what its schema has returned. */
+  readonly checked?: { readonly value: unknown } | undefined
+}
+
 /** Messages to the thread. */
 export type ToThread =
   /** The next message, as a batch of one record. */
-  | {
+  | (WorkExtras & {
       readonly kind: 'work'
       readonly id: number
       readonly attempt: number
       readonly canPostpone: boolean
       readonly batch: Uint8Array
-    }
+    })
   /** Asks the handler to stop. */
   | { readonly kind: 'abort'; readonly id: number; readonly isLost: boolean; readonly reason: PlainError }
   /** The answer to a {@link ThreadCall}. */

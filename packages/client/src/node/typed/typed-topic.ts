@@ -9,6 +9,7 @@ import type { PublishOptions, SubscribeOptions } from '../options.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions } from '../publishing/schedules.js'
 import type { Message } from '../subscribing/message.js'
 import type { Subscription } from '../subscribing/subscription.js'
+import { CheckedFile, HANDLER_EXPECTED, type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { MessageChecker, type OnInvalid } from './message-checker.js'
 import type { PublishOrder } from './publish-order.js'
 import type { SchemaInput, SchemaOutput, SchemaResult, StandardSchema } from './standard-schema.js'
@@ -37,7 +38,7 @@ export interface TypedTopicPort {
   publish(topic: string, value: unknown, options?: PublishOptions): Promise<PublishAck>
   subscribe(filter: string, options: GroupOptions): Promise<GroupSubscription>
   subscribe(filter: string, options?: SubscribeOptions): Promise<Subscription>
-  worker(filter: string, options: WorkerOptions, handler: WorkHandler): Worker
+  worker(filter: string, options: WorkerOptions, handler: WorkHandler | CheckedFile): Worker
   schedule(
     name: string,
     when: ScheduleOptions,
@@ -97,7 +98,7 @@ export class TypedTopic<S extends StandardSchema> {
    * @throws GomqError          as `client.publish`
    */
   async publish(value: SchemaInput<S>, options?: PublishOptions): Promise<PublishAck> {
-    return this.#order.run(this.name, this.#checkValue(value), () => this.#port.publish(this.name, value, options))
+    return this.#order.run(this.name, this.checkValue(value), () => this.#port.publish(this.name, value, options))
   }
 
   /**
@@ -112,7 +113,7 @@ export class TypedTopic<S extends StandardSchema> {
     value: SchemaInput<S>,
     options?: ScheduledMessageOptions,
   ): Promise<Schedule> {
-    await this.#checkValue(value)
+    await this.checkValue(value)
     return this.#port.schedule(name, when, this.name, value, options)
   }
 
@@ -143,19 +144,27 @@ export class TypedTopic<S extends StandardSchema> {
   /**
    * Calls a function with each message of a group, as `client.worker` does. A message that does not match the schema
    * becomes a dead letter at once, with the path of the invalid field in its reason, unless you pass `onInvalid`.
+   *
+   * A handler in a file gets a copy of what the schema returns, as `structuredClone` makes it: instances of your own
+   * classes become plain objects. The schema and `onInvalid` run in the program's main thread.
    */
-  worker(options: TypedWorkerOptions, handler: (message: TypedGroupMessage<SchemaOutput<S>>) => unknown): Worker {
-    if (!callback.accepts(handler)) refuse('the handler', handler, callback.expected)
+  worker(
+    options: TypedWorkerOptions,
+    handler: ((message: TypedGroupMessage<SchemaOutput<S>>) => unknown) | HandlerFile,
+  ): Worker {
+    if (!callback.accepts(handler) && !isHandlerFile(handler)) refuse('the handler', handler, HANDLER_EXPECTED)
     const { onInvalid, ...rest } = optionsObject(options)
     const checker = this.#groupChecker(onInvalid)
+    if (isHandlerFile(handler))
+      return this.#port.worker(this.name, rest, new CheckedFile(handler, (source) => checker.check(source)))
     return this.#port.worker(this.name, rest, async (source) => {
       const message = await checker.check(source)
       return message && handler(message)
     })
   }
 
-  /** Checks a value. Returns a promise only if the schema is async. @throws InvalidValueError */
-  #checkValue(value: unknown): Promise<void> | undefined {
+  /** Checks a value. Returns a promise only if the schema is async. @throws InvalidValueError @internal */
+  checkValue(value: unknown): Promise<void> | undefined {
     const refuseIssues = ({ issues }: SchemaResult<unknown>) => {
       if (issues !== undefined) throw new InvalidValueError(this.name, issues)
     }
