@@ -51,6 +51,23 @@ tests:
               summary: The disk of b1 will be nearly full within a day.
               runbook: docs/operating/monitoring.md#gomqdiskfullsoon
 
+  - name: a log that fills its disk in ten days, beside one that grew fast for an hour
+    interval: 5m
+    input_series:
+      - series: gomq_disk_lasts_seconds{job="gomq", instance="b1"}
+        values: 864000-300x80
+      - series: gomq_disk_lasts_seconds{job="gomq", instance="b2"}
+        values: 864000x12 9e6x68
+    alert_rule_test:
+      - { eval_time: 5h, alertname: GomqDiskLastsDays, exp_alerts: [] }
+      - eval_time: 6h10m
+        alertname: GomqDiskLastsDays
+        exp_alerts:
+          - exp_labels: { severity: warning, job: gomq, instance: b1 }
+            exp_annotations:
+              summary: The log of b1 will fill its disk within two weeks.
+              runbook: docs/operating/monitoring.md#gomqdisklastsdays
+
   - name: a broker that copies the log
     interval: 1m
     input_series:

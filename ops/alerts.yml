@@ -43,6 +43,14 @@ groups:
           summary: The disk of {{ $labels.instance }} will be nearly full within a day.
           runbook: docs/operating/monitoring.md#gomqdiskfullsoon
 
+      - alert: GomqDiskLastsDays
+        expr: gomq_disk_lasts_seconds < 14 * 86400
+        for: 6h
+        labels: { severity: warning }
+        annotations:
+          summary: The log of {{ $labels.instance }} will fill its disk within two weeks.
+          runbook: docs/operating/monitoring.md#gomqdisklastsdays
+
       - alert: GomqBrokerDown
         expr: up{job="gomq"} == 0
         for: 5m

@@ -109,6 +109,7 @@ export class HostedLog {
       brokerLog,
       reserveBytes: () => this.#options.diskReserveBytes ?? 2 * (segmentBytes + this.#snapshots.newestBytes),
       unsyncedBytes: () => this.#roles?.leaderRole?.driver.unsyncedBytes ?? 0,
+      logBytes: () => this.#log.bytes,
       onRoom: (noRoom) => {
         if (noRoom === undefined) this.#cleaning?.handleRoom()
         this.#roles?.leaderRole?.handleRoom(noRoom, this.#disk.spareBytes)

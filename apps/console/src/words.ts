@@ -30,6 +30,11 @@ export function sentenceOf(message: string): string {
   return `${message.charAt(0).toUpperCase()}${message.slice(1)}.`
 }
 
+/** How long the disk lasts, as a sentence. */
+export function lastsText(seconds: number): string {
+  return `At the present rate the disk lasts ${seconds > 730 * 86_400 ? 'for years' : spanText(seconds)}.`
+}
+
 /** A duration in its two largest units: `3d 4h`, `5m 1s`. */
 export function spanText(seconds: number): string {
   const whole = Math.max(0, Math.round(seconds))

@@ -48,6 +48,7 @@ export const ALLOWED_IMPORTS: { readonly [home: string]: readonly string[] } = {
  * only one file.
  */
 export const SHARED_DEPENDENCIES: { readonly [dependency: string]: RegExp } = {
+  opentelemetry: /^packages\/client\/src\/node\/otel[./]/,
   fastify: /^apps\/broker\/src\/node\/http\//,
   zod: /^apps\/broker\/src\/node\/configuration\//,
   commander: /^apps\/gomqctl\/src\//,

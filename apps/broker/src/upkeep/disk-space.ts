@@ -3,7 +3,8 @@ import { GomqError } from '@gomq/protocol'
 import type { FileSystem } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
 import { DISK_CLEANER_SHARE, DISK_LOOK_INTERVAL_MS, DISK_RESUME_SHARE } from '../limits.js'
-import type { Scheduler, Timer } from '../scheduler.js'
+import { monotonicMsOf, type Scheduler, type Timer } from '../scheduler.js'
+import { DiskForecast } from './disk-forecast.js'
 
 const MIB: number = 1024 * 1024
 const WHAT_TO_DO = 'free some space there, and publish again'
@@ -18,6 +19,8 @@ export interface DiskSpaceOptions {
   reserveBytes(): number
   /** Appended bytes that may not be on the disk yet; none by default. They do not count as free. */
   unsyncedBytes?(): number
+  /** Size of the log, for the forecast. Without it there is none. */
+  logBytes?(): number
   /** Called when publishes must be refused with this error from now on; undefined: they are accepted again. */
   onRoom(noRoom: GomqError | undefined): void
   /** Called about once a second, so that other checks of the files need no timer. */
@@ -36,6 +39,7 @@ export interface DiskSpaceOptions {
  */
 export class DiskSpace {
   readonly #options: DiskSpaceOptions
+  readonly #forecast = new DiskForecast()
   /** Free bytes at the last check; undefined before the first check, and if the system does not report them. */
   #freeBytes: number | undefined
   #reserveBytes = 0
@@ -51,10 +55,12 @@ export class DiskSpace {
     this.#options = options
   }
 
-  /** Current counts. The free bytes are left out if they are unknown or unlimited. */
+  /** Current counts. The free bytes are left out if they are unknown or unlimited, and the forecast too. */
   get stats(): Readonly<Record<string, number>> {
+    const diskLastsSec = this.#forecast.secondsFor((this.#freeBytes ?? Number.NaN) - this.#reserveBytes)
     return {
       ...(this.#freeBytes !== undefined && Number.isFinite(this.#freeBytes) && { diskFreeBytes: this.#freeBytes }),
+      ...(diskLastsSec !== undefined && { diskLastsSec }),
       diskReserveBytes: this.#reserveBytes,
       isDiskLow: Number(this.#isLow),
       isDiskFull: Number(this.#stalled !== undefined),
@@ -173,7 +179,9 @@ export class DiskSpace {
   #lookLater(): void {
     if (this.#isStopped) return
     this.#timer = this.#options.scheduler.schedule(DISK_LOOK_INTERVAL_MS, () => {
-      this.#options.onLook?.()
+      const { onLook, logBytes, scheduler } = this.#options
+      onLook?.()
+      if (logBytes !== undefined) this.#forecast.handleTick(logBytes, monotonicMsOf(scheduler))
       void this.#look().then(() => this.#lookLater())
     })
   }

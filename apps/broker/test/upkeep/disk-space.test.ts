@@ -38,6 +38,7 @@ async function watched(freeBytes: number | Error) {
     brokerLog,
     reserveBytes: () => 80 * MIB,
     unsyncedBytes: () => disk.unsyncedBytes,
+    logBytes: () => disk.looks * MIB,
     onRoom: (noRoom) => told.push(noRoom?.message),
   })
   await space.start()
@@ -47,6 +48,14 @@ async function watched(freeBytes: number | Error) {
   }
   return { space, disk, told, brokerLog, second, settle: second }
 }
+
+test('after a minute the counts say how long the space above the reserve lasts', async () => {
+  const { space, second } = await watched(1_080 * MIB)
+  for (let i = 0; i < 60; i++) await second()
+  expect(space.stats).not.toHaveProperty('diskLastsSec')
+  await second()
+  expect(space.stats['diskLastsSec']).toBe(1_000)
+})
 
 describe('the free space of the disk', () => {
   test('is checked each second, and below the reserve publishes are refused until an eighth more is free', async () => {

@@ -3,7 +3,7 @@ import type { JSX } from 'preact'
 import { call } from '../broker.js'
 import { type Column, Heading, Loaded, Moment, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
-import { bytesText, countText, pageUrl } from '../words.js'
+import { bytesText, countText, lastsText, pageUrl } from '../words.js'
 
 /** For each keeper: its words, which the name follows; the action that frees the space; the page of that action. */
 const KEEPERS: Readonly<Record<DiskShare['keeper'], readonly [string, string, string?]>> = {
@@ -46,12 +46,13 @@ export function DiskPage(): JSX.Element {
     <>
       <Heading title="Disk" />
       <Loaded from={usage}>
-        {({ bytes, ownBytes, freeBytes, countedAt, isComplete, keepers, topics }) => (
+        {({ bytes, ownBytes, freeBytes, lastsSec, countedAt, isComplete, keepers, topics }) => (
           <>
             <p class="sub">
               Topics take {bytesText(bytes)}
               {ownBytes !== null && `, and the broker's own records ${bytesText(ownBytes)}`}.{' '}
               {freeBytes !== null && `${bytesText(freeBytes)} are free. `}
+              {lastsSec !== null && `${lastsText(lastsSec)} `}
               Counted at <Moment at={countedAt} />.{' '}
               {!isComplete && <span class="warn">A part of the log is not counted.</span>}
             </p>

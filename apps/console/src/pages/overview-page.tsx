@@ -6,7 +6,7 @@ import { clusterTroubleOf, headlineOf } from '../headline.js'
 import { Failure, Heading, Loaded } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { signedInUser } from '../session.js'
-import { causesOf, countText, flowText, pageUrl, sentenceOf, troubleOf } from '../words.js'
+import { causesOf, countText, flowText, lastsText, pageUrl, sentenceOf, troubleOf } from '../words.js'
 import { GroupTable } from './groups-page.js'
 import { RecentLines, useRecent } from './recent-lines.js'
 
@@ -14,6 +14,8 @@ import { RecentLines, useRecent } from './recent-lines.js'
 const TROUBLED_MAX = 5
 /** Largest number of groups in the table, which lists the worst ones first. */
 const LISTED_MAX = 10
+/** A disk that lasts a shorter time is highlighted. The alert `GomqDiskLastsDays` has the same limit. */
+const DISK_WARNING_SEC = 14 * 86_400
 /** Where the broker stores MQTT 3.1.1 messages that are beyond its limits. */
 const REFUSED_TOPIC = 'dead/mqtt/refused'
 
@@ -24,7 +26,7 @@ export function OverviewPage(): JSX.Element {
   const cluster = usePolled(call('getCluster', {}))
   const [hasMore, setMore] = useState(false)
   const recent = useRecent('15m')
-  const { publishes, reason } = health.answer ?? {}
+  const { publishes, reason, diskLastsSec } = health.answer ?? {}
   const troubled = worstFirst(groups.answer?.items ?? []).filter((group) => troubleOf(group, Date.now()) !== undefined)
   const clusterTrouble = cluster.answer && clusterTroubleOf(cluster.answer)
   return (
@@ -35,6 +37,12 @@ export function OverviewPage(): JSX.Element {
         <p class="sub">
           {flowText(recent?.series.publishedPerSec.at(-1), recent?.series.deliveredPerSec.at(-1))}{' '}
           <a href={pageUrl('topics', '#')}>Watch or publish</a>
+          {diskLastsSec !== undefined && (
+            <span class={diskLastsSec < DISK_WARNING_SEC ? 'warn' : undefined}>
+              {' · '}
+              {lastsText(diskLastsSec)} <a href={pageUrl('disk')}>What fills it</a>
+            </span>
+          )}
         </p>
       )}
       {publishes !== undefined ? (

@@ -3,6 +3,7 @@ import type { Command } from 'commander'
 import { printable, shellWord } from '../output/format.js'
 import { bytesCell, type Columns, pageText } from '../output/lists.js'
 import { print } from '../output/output.js'
+import { roundDurationText } from '../output/units.js'
 import { addAdminCommand } from '../program/command.js'
 import { parseCount } from '../program/options.js'
 
@@ -55,6 +56,8 @@ only show what would be removed, where they can.
         bytes === null ? [] : `${bytesCell(bytes, true)}${bytes < 1024 ? ' bytes' : ''} ${what}`,
       )
       notes.hint(printable(totals.join(', ')))
+      if (usage.lastsSec !== null)
+        notes.hint(`at the present rate the disk lasts ${roundDurationText(1000 * usage.lastsSec)}`)
       if (!usage.isComplete) notes.report('a part of the log is not counted yet; if it is large, run the command again')
     },
   })

@@ -1,6 +1,6 @@
+import { type Attributes, type Context, context, propagation, trace } from '@opentelemetry/api'
 import type { GroupMessage } from './groups/group-message.js'
 import type { ClientHook, Delivery } from './hooks.js'
-import { type Attributes, type Context, context, propagation, trace } from './otel/api.js'
 import { DestinationNames } from './otel/destination-names.js'
 import { headersOf, linksTo, publishedIn, withBaggageOf } from './otel/message-context.js'
 import { Operation } from './otel/operation.js'

@@ -19,4 +19,6 @@ export interface Health {
   readonly publishes?: 'refused' | 'waiting'
   /** Why not. If the broker has users, only those who may monitor get it. */
   readonly reason?: string
+  /** Seconds until the disk is nearly full, if the log grows; for those who may monitor. */
+  readonly diskLastsSec?: number
 }

@@ -1,4 +1,4 @@
-import { type Counter, type Histogram, type MeterProvider, metrics } from './api.js'
+import { type Counter, type Histogram, type MeterProvider, metrics } from '@opentelemetry/api'
 
 /** The client metrics of OpenTelemetry's conventions for messaging. */
 export interface Instruments {

@@ -1,5 +1,5 @@
+import { type Baggage, type Context, type Link, propagation, ROOT_CONTEXT, trace } from '@opentelemetry/api'
 import type { Message } from '../subscribing/message.js'
-import { type Baggage, type Context, type Link, propagation, ROOT_CONTEXT, trace } from './api.js'
 
 /**
  * The headers that carry a context: one object for the trace, and one for the baggage. The registered propagators

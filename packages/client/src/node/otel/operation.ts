@@ -1,6 +1,14 @@
 import { performance } from 'node:perf_hooks'
+import {
+  type Attributes,
+  type Context,
+  type Link,
+  type Span,
+  SpanKind,
+  SpanStatusCode,
+  trace,
+} from '@opentelemetry/api'
 import type { ServerAddress } from '../hooks.js'
-import { type Attributes, type Context, type Link, type Span, SpanKind, SpanStatusCode, trace } from './api.js'
 import { instruments } from './instruments.js'
 
 type OperationName = 'publish' | 'request' | 'process'

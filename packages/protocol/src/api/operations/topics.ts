@@ -148,6 +148,11 @@ export interface DiskUsage {
   readonly ownBytes: number | null
   /** Free space of the disk. Null without the role `monitor`, or if it is not known. */
   readonly freeBytes: number | null
+  /**
+   * Seconds until publishes are refused, if the log grows as in the last day. Null without the role `monitor`, in the
+   * broker's first minute, and if the log has not grown.
+   */
+  readonly lastsSec: number | null
   /** The largest shares, summed over their topics. */
   readonly keepers: readonly DiskShare[]
   /** The largest shares of single topics. */
@@ -187,6 +192,11 @@ export const getDiskUsage: Operation<DiskInput, DiskUsage, Defaulted<DiskInput, 
       bytes: count('Bytes of all topics that you may see.'),
       ownBytes: nullable(count("Bytes of the broker's own records; null without the role `monitor`.")),
       freeBytes: nullable(count('Free space of the disk; null without the role `monitor`, or if it is not known.')),
+      lastsSec: nullable(
+        count(
+          'Seconds until publishes are refused, if the log grows as in the last day. Null without the role `monitor`, in the first minute, and if the log has not grown.',
+        ),
+      ),
       keepers: list(SHARE, 'The largest shares, summed over their topics.'),
       topics: list(SHARE, 'The largest shares of single topics.'),
     }),

@@ -25,6 +25,7 @@ export function diskUsage(broker: Broker, censuses: Censuses): Handlers['getDisk
       bytes,
       ownBytes: requester.isMonitor ? census.ownBytes : null,
       freeBytes: (requester.isMonitor ? broker.stats['diskFreeBytes'] : null) ?? null,
+      lastsSec: (requester.isMonitor ? broker.stats['diskLastsSec'] : null) ?? null,
       keepers: keepers.map((share) => shareJson(share, requester)),
       topics: topics.map((share) => shareJson(share, requester)),
     }

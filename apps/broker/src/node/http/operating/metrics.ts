@@ -83,6 +83,10 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   },
   diskFreeBytes: { name: 'gomq_disk_free_bytes', help: 'Free space of the disk.' },
   diskReserveBytes: { name: 'gomq_disk_reserve_bytes', help: 'Free space below which publishes are refused.' },
+  diskLastsSec: {
+    name: 'gomq_disk_lasts_seconds',
+    help: 'Time until publishes are refused, if the log grows as in the last day or since the start. Missing in the first minute, and if it has not grown.',
+  },
   isDiskLow: { name: 'gomq_disk_low', help: '1 while publishes are refused because the disk is nearly full.' },
   isDiskFull: { name: 'gomq_disk_full', help: '1 while the disk is full and nothing can be stored.' },
   waitingFiles: {

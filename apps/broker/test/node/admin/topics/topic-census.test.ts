@@ -83,6 +83,7 @@ test('sums hold only what the user may see', async () => {
   expect(usage).toMatchObject({
     ownBytes: null,
     freeBytes: null,
+    lastsSec: null,
     keepers: [{ topic: 'a/mine', topics: 1, name: null }],
   })
   expect(usage['bytes']).toBeLessThan(1000)
