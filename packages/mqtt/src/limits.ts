@@ -56,3 +56,9 @@ export const LETTER_BEGINNING_BYTES: number = 16 * 1024
 
 /** UTF-16 code units that a dead letter keeps of a topic name. A whole name might not fit into the headers. */
 export const LETTER_TOPIC_LENGTH_MAX = 4096
+
+/**
+ * The most QoS 2 messages of a client that keep their packet ids for a second filter that is behind. That filter needs
+ * free packet ids to catch up. Beyond this, a message may come once for each filter if the connection ends.
+ */
+export const LAGGING_WAITS_MAX = 30_000

@@ -412,6 +412,7 @@ export class MqttTranslator {
    * Sends the engine acknowledgements, credit, and the packet ids that must be stored before the client gets an answer.
    */
   #tellEngine(): void {
+    this.#deliveries.freePassed()
     this.#subscriptions.addRequests(this.#requests)
     this.#packetIds.flush()
   }

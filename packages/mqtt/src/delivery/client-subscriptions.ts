@@ -102,6 +102,13 @@ export class ClientSubscriptions {
     )
   }
 
+  /** The filters that match the message at `offset`, and have not delivered it yet. */
+  filtersBehind(topic: string, offset: number): string[] {
+    if (this.#byId.size < 2) return []
+    const behind = this.#matching(topic).filter(({ isRetainedOnly, passedTo }) => !isRetainedOnly && passedTo <= offset)
+    return behind.map(({ filter }) => filter)
+  }
+
   /**
    * The highest QoS of the subscriptions that match the message [MQTT-3.3.5-1].
    * @param offset  -1 for a message that is not stored

@@ -16,6 +16,7 @@ import type { PublisherTag } from '../publishing/publisher-tag.js'
 import type { ClientSubscription } from './client-subscription.js'
 import type { ClientSubscriptions } from './client-subscriptions.js'
 import type { DeliveredBatch, DeliveredBatches } from './delivered-batch.js'
+import { LaggingFilters } from './lagging-filters.js'
 import { SharedSubscription } from './shared-subscription.js'
 
 /** Highest packet id [MQTT-2.3.1-1]. */
@@ -41,9 +42,9 @@ interface Inflight {
   /** QoS 2: the client has answered PUBREL. */
   isCompleted: boolean
   /**
-   * QoS 2: the number of subscriptions that may redeliver the message, because their acknowledgement is not stored yet.
-   * While it is above 0, the packet id stays in use, so that a redelivery is recognised and not sent to the client
-   * again.
+   * QoS 2: the number of subscriptions that may redeliver the message, because they have not reached it or their
+   * acknowledgement is not stored yet. While it is above 0, the packet id stays in use, so that a redelivery is
+   * recognised and not sent to the client again.
    */
   repeaters: number
 }
@@ -71,6 +72,7 @@ export type PacketIdsByOffset = Iterable<readonly [Offset, number]>
 export class Deliveries {
   readonly #batches: DeliveredBatches
   readonly #subscriptions: ClientSubscriptions
+  readonly #lagging: LaggingFilters
   readonly #log: PacketIdLog
   readonly #send: (packet: MqttAnswer) => void
   readonly #inflight = new Map<number, Inflight>()
@@ -109,6 +111,7 @@ export class Deliveries {
   ) {
     this.#batches = batches
     this.#subscriptions = subscriptions
+    this.#lagging = new LaggingFilters(subscriptions)
     this.#log = log
     this.#send = send
   }
@@ -130,6 +133,11 @@ export class Deliveries {
         for (const part of parts) yield* part
       },
     }
+  }
+
+  /** Frees the packet ids that were kept for a subscription that has caught up or ended. */
+  freePassed(): void {
+    this.#lagging.look()
   }
 
   /** Makes new packet ids continue after `packetId`. */
@@ -388,14 +396,10 @@ export class Deliveries {
   #start({ message, offset, copies }: Waiting): void {
     const recalled = this.#recalled.get(offset)
     const messageId = recalled ?? this.#freePacketId()
-    this.#inflight.set(messageId, {
-      offset,
-      qos: message.qos,
-      copies,
-      isReceived: false,
-      isCompleted: false,
-      repeaters: 0,
-    })
+    const inflight: Inflight = { offset, qos: message.qos, copies, isReceived: false, isCompleted: false, repeaters: 0 }
+    this.#inflight.set(messageId, inflight)
+    if (message.qos === 2 && this.#log.isKept)
+      inflight.repeaters += this.#lagging.waitFor(message.topic, offset, () => this.#handleSafe(messageId, inflight))
     if (offset >= 0 && !this.#packetIds.has(offset)) this.#packetIds.set(offset, messageId)
     const { topic, payload, qos, dup, retain } = message
     const numbered: MqttMessage =
