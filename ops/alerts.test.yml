@@ -153,6 +153,44 @@ tests:
               runbook: docs/operating/monitoring.md#gomqdeadletters
       - { eval_time: 15m, alertname: GomqDeadLetters, exp_alerts: [] }
 
+  - name: retention catches up with a group while the leader changes, and a subscription expires
+    interval: 1m
+    input_series:
+      - series: gomq_group_at_risk{instance="b1", group="slow"}
+        values: 0 0 1 1 1 stale
+      - series: gomq_group_missed_messages{instance="b1", group="slow"}
+        values: 0x4 stale
+      - series: gomq_group_missed_messages{instance="b2", group="slow"}
+        values: _x5 50x80
+      - series: gomq_expired_subscriptions_total{instance="b2"}
+        values: _x5 0 0 1x80
+    alert_rule_test:
+      - { eval_time: 1m, alertname: GomqGroupAtRisk, exp_alerts: [] }
+      - eval_time: 3m
+        alertname: GomqGroupAtRisk
+        exp_alerts:
+          - exp_labels: { severity: warning, group: slow }
+            exp_annotations:
+              summary: Retention will remove messages of the group slow, unless the group catches up.
+              runbook: docs/operating/monitoring.md#gomqgroupatrisk
+      - { eval_time: 3m, alertname: GomqGroupMissedMessages, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: GomqGroupMissedMessages
+        exp_alerts:
+          - exp_labels: { severity: critical, group: slow }
+            exp_annotations:
+              summary: Retention has removed messages that the group slow had not delivered.
+              runbook: docs/operating/monitoring.md#gomqgroupmissedmessages
+      - { eval_time: 70m, alertname: GomqGroupMissedMessages, exp_alerts: [] }
+      - { eval_time: 6m, alertname: GomqSubscriptionExpired, exp_alerts: [] }
+      - eval_time: 8m
+        alertname: GomqSubscriptionExpired
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: A durable subscription has expired with unacknowledged messages.
+              runbook: docs/operating/monitoring.md#gomqsubscriptionexpired
+
   - name: a certificate that ends in three days
     interval: 1m
     input_series:

@@ -96,6 +96,33 @@ groups:
           summary: The group {{ $labels.group }} has new dead letters.
           runbook: docs/operating/monitoring.md#gomqdeadletters
 
+      - alert: GomqGroupAtRisk
+        expr: max by (job, group) (gomq_group_at_risk) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Retention will remove messages of the group {{ $labels.group }}, unless the group catches up.
+          runbook: docs/operating/monitoring.md#gomqgroupatrisk
+
+      - alert: GomqGroupMissedMessages
+        expr: |
+          max by (job, group) (gomq_group_missed_messages)
+          > min by (job, group) (min_over_time(gomq_group_missed_messages[1h]))
+        labels: { severity: critical }
+        annotations:
+          summary: Retention has removed messages that the group {{ $labels.group }} had not delivered.
+          runbook: docs/operating/monitoring.md#gomqgroupmissedmessages
+
+      - alert: GomqSubscriptionExpired
+        expr: |
+          max by (job) (
+            increase(gomq_expired_subscriptions_total[1h]) > 0
+            or (gomq_expired_subscriptions_total > 0 unless gomq_expired_subscriptions_total offset 1h)
+          )
+        labels: { severity: warning }
+        annotations:
+          summary: A durable subscription has expired with unacknowledged messages.
+          runbook: docs/operating/monitoring.md#gomqsubscriptionexpired
+
       - alert: GomqGroupFailing
         expr: |
           sum by (job, group) (increase(gomq_group_failed_total[10m])) > 2

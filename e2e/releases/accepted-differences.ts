@@ -30,6 +30,20 @@ const OTHER_WORDS = 'Texts for people may have other words: what `gomqctl` write
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
     ground: 'wrong',
+    reason: 'A broker that had been off dropped subscriptions with their backlog.',
+    line: 'The broker grants native clients a `sessionExpirySec` above 7 days',
+    releases: ['0.1.0', '0.2.0', '0.3.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'wrong',
+    reason: 'Jobs that nobody had done were removed in silence, and shown as done.',
+    line: 'The event `missed` also comes for consumer groups',
+    releases: ['0.2.0', '0.3.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'wrong',
     reason: 'Below a path of a proxy, the console stayed blank.',
     line: "The console's page names its script and its style by relative addresses.",
     releases: ['0.3.0'],

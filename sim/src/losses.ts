@@ -99,7 +99,7 @@ export class Losses {
     const newer = this.#countNewer(policy.filter, message.offset)
     if (policy.maxCount !== null && newer >= policy.maxCount) return true
     if (policy.maxBytes !== null && newer * BATCH_BYTES_MAX >= policy.maxBytes) return true
-    if (policy.isAckedRemoved && this.#isAcked(policy, message, call)) return true
+    if (policy.isAckedRemoved && ageMs >= (policy.keepAckedMs ?? 0) && this.#isAcked(policy, message, call)) return true
     if (!policy.isCompacted || call.key === null) return false
     const isLast = this.#lastOfKey.get(`${call.topic} ${call.key}`) === message.offset
     if (!isLast || this.#unknown.some(({ topic, key }) => topic === call.topic && key === call.key)) return true

@@ -161,8 +161,7 @@ export class HostedLog {
       snapshots: this.#snapshots,
       committedState: () => this.#roles.committedState,
       mayRaiseFloors: () => this.#roles.isServing,
-      handleSurvey: (floors, version) =>
-        this.#command(({ policies }, nowMs) => void policies.handleSurvey(floors, version, nowMs)),
+      policies: (run) => this.#command(({ policies }, nowMs) => run(policies, nowMs)),
       handleLogStart: (offset) => this.#roles.leaderRole?.handleLogStart(offset),
       isDiskLow: () => this.#disk.noRoom !== undefined,
       spareBytes: () => this.#disk.spareBytes,

@@ -80,6 +80,7 @@ const WAITING_MIN = 10
 /** Why a group needs an operator's attention; undefined if it is healthy. */
 export function troubleOf(group: GroupInfo, nowMs: number): string | undefined {
   const { dead, isPaused, lagMin, lagSec, members, isWindowFull, inWorkSince, waiting, inWork, failedInRow } = group
+  if (group.isAtRisk) return 'is so far behind that a policy may remove its messages'
   if (dead > 0) return `has ${deadLettersText(dead)}`
   if (isWindowFull) return 'has so many unfinished messages that it delivers no new ones'
   if (failedInRow === undefined && waiting >= WAITING_MIN)

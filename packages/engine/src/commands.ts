@@ -17,7 +17,10 @@ import type { UserKeeper } from './users/user-keeper.js'
  */
 export interface Commands {
   /** Retention policies and the removal of topics. */
-  readonly policies: Pick<Retention, 'put' | 'remove' | 'deleteTopic' | 'handleSurvey' | 'moveOn'>
+  readonly policies: Pick<
+    Retention,
+    'put' | 'remove' | 'deleteTopic' | 'doomedBy' | 'handleSurvey' | 'handleForecast' | 'moveOn'
+  >
   readonly users: Pick<UserKeeper, 'change'>
   readonly groups: GroupCommands
   /** Sessions of disconnected clients. */

@@ -92,6 +92,11 @@ export class CommitQueue {
     return this.#logEndOffset
   }
 
+  /** Append time of the newest batch, ms since 1970. */
+  get lastAppendMs(): number {
+    return this.#lastAppendMs
+  }
+
   /**
    * The functions to call directly after the newest batch has committed, before later batches are delivered. The caller
    * may add to them.

@@ -39,10 +39,12 @@ import { NamingPublishers } from './requests/naming-publishers.js'
 import { ProducerSweep } from './requests/producer-sweep.js'
 import { Publishing } from './requests/publishing.js'
 import { Retention } from './requests/retention.js'
+import { SessionExpiry } from './requests/session-expiry.js'
 import { SessionKeeper } from './requests/session-keeper.js'
 import { SessionStore } from './requests/session-store.js'
 import { Subscribing } from './requests/subscribing.js'
 import { Transacting } from './requests/transacting.js'
+import { Uptime } from './requests/uptime.js'
 import { openIn } from './schedules/open-message.js'
 import { ScheduleRequests } from './schedules/schedule-requests.js'
 import { Scheduling } from './schedules/scheduling.js'
@@ -79,6 +81,8 @@ export class Engine extends DeprecatedEngineMethods {
   readonly #naming: NamingPublishers
   readonly #publishing: Publishing
   readonly #sessions: SessionKeeper
+  readonly #expiry: SessionExpiry
+  readonly #uptime: Uptime
   readonly #acknowledging: Acknowledging
   readonly #subscribing: Subscribing
   readonly #retention: Retention
@@ -139,10 +143,12 @@ export class Engine extends DeprecatedEngineMethods {
     }
     this.#naming = new NamingPublishers(this.#context)
     this.#publishing = new Publishing(this.#context, this.#naming)
-    this.#sessions = new SessionKeeper(this.#context, this.#publishing)
+    this.#expiry = new SessionExpiry(this.#context, this.#reads)
+    this.#sessions = new SessionKeeper(this.#context, this.#publishing, this.#expiry)
     this.#acknowledging = new Acknowledging(this.#context)
     this.#subscribing = new Subscribing(this.#context, this.#sessions, this.#acknowledging)
     this.#consumerGroups = new ConsumerGroups(this.#context)
+    this.#uptime = new Uptime(this.#context, this.#expiry, this.#consumerGroups.idling)
     this.#joining = new Joining(this.#context, this.#consumerGroups)
     this.#delayed = new DelayedMessages(this.#context, this.#publishing, this.#naming, this.#reads)
     this.#retention = new Retention(this.#context, this.#acknowledging, this.#consumerGroups, this.#delayed)
@@ -156,7 +162,7 @@ export class Engine extends DeprecatedEngineMethods {
       this.#naming,
       this.#idFilter,
     )
-    this.listing = new Listing(this.#context, this.#naming, (group) => this.#consumerGroups.workOf(group))
+    this.listing = new Listing(this.#context, this.#naming, this.#consumerGroups)
     const groups = new GroupCommands(this.#context, this.#consumerGroups)
     this.#groupQueries = new GroupQueries(this.#context, this.listing, groups, this.#reads)
     this.#users = new UserKeeper(this.#context, this.#consumerGroups)
@@ -177,6 +183,7 @@ export class Engine extends DeprecatedEngineMethods {
       this.#scheduling,
       this.#naming,
       this.#idLimit,
+      this.#uptime,
     ]
     this.#commands = {
       policies: this.#retention,
@@ -202,6 +209,7 @@ export class Engine extends DeprecatedEngineMethods {
       subscriptions: connections.subscriptionCount,
       ...state.stats,
       dedupeIdsMax: this.#idLimit.idsMax,
+      expiredSubscriptions: this.#expiry.count,
       droppedMessages: this.#publishing.dropped,
       deadLetteredMessages: this.#publishing.deadLettered,
       unretainedMessages: this.#publishing.unretained,
@@ -245,9 +253,8 @@ export class Engine extends DeprecatedEngineMethods {
 
   /** Starts to lead. Clients are accepted when the first record has committed. */
   start(nowMs: number): void {
-    const { options, queue } = this.#context
-    const { epoch, brokerId } = options
-    queue.appendControl([{ kind: 'epochStart', epoch, brokerId }], nowMs, () => {
+    const { epoch, brokerId } = this.#context.options
+    this.#uptime.start({ kind: 'epochStart', epoch, brokerId }, nowMs, () => {
       this.#role = 'leading'
       this.#consumerGroups.start(this.#context.delivery.nowMs)
       this.#scheduling.start(this.#context.delivery.nowMs)
@@ -481,6 +488,7 @@ export class Engine extends DeprecatedEngineMethods {
       this.#disconnect(connection, 'SHUTTING_DOWN', message, 'stopped', nowMs)
     this.#acknowledging.flush(nowMs)
     this.#consumerGroups.shutdown(nowMs)
+    if (this.#role === 'leading') this.#uptime.shutdown(nowMs)
   }
 
   #connect(connection: Connection, packet: EngineRequest, nowMs: number): void {

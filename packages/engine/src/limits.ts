@@ -102,10 +102,25 @@ export const KEYS_READ_BYTES_MAX: number = 128 * 1024
 export const CURSOR_PERSIST_OFFSETS = 1_000_000
 
 /**
- * Longest time in seconds that a session is kept without a connection: 7 days. Clients that do not return are then
- * forgotten.
+ * Longest time in seconds that an MQTT session is kept without a connection: 7 days. A client of MQTT 3.1.1 cannot name
+ * a time, so devices that do not return would stay for ever.
  */
 export const SESSION_EXPIRY_SEC_MAX: number = 7 * 24 * 60 * 60
+
+/** Milliseconds after its start at which a leader first checks whether it must note in the log that it runs. */
+export const UPTIME_NOTE_MS_MIN = 1_000
+
+/** Longest time in ms between two such checks. After a crash, the time since the last note counts towards no expiry. */
+export const UPTIME_NOTE_MS_MAX: number = 60 * 60 * 1000
+
+/** Number of expired subscriptions that are remembered for clients that return. The oldest are forgotten first. */
+export const EXPIRED_SUBSCRIPTIONS_MAX = 10_000
+
+/** Number of separate ranges of offsets that one search for missed messages holds. It bounds the work of one turn. */
+export const DOOMED_RANGES_MAX = 20_000
+
+/** Number of ranges of missed messages that a group remembers for their history. The oldest are forgotten first. */
+export const MISSED_SPANS_MAX = 64
 
 /** Largest number of sessions. Keeps random client ids from filling the memory. */
 export const SESSIONS_MAX = 50_000

@@ -9,6 +9,7 @@ import {
 import type { Subscription } from './delivery/subscription.js'
 import type { EngineContext } from './engine-context.js'
 import { countOf, isWithin } from './flat-ranges.js'
+import type { ConsumerGroups } from './groups/consumer-groups.js'
 import type { GroupWork } from './groups/group-work.js'
 import { type GroupView, groupView, placesOf } from './groups/operating/group-view.js'
 import { type MessageStanding, messageStanding } from './groups/operating/message-standing.js'
@@ -119,11 +120,13 @@ export class Listing {
   readonly #context: EngineContext
   readonly #naming: NamingPublishers
   readonly #workOf: (group: string) => GroupWork | undefined
+  readonly #groups: ConsumerGroups
 
-  constructor(context: EngineContext, naming: NamingPublishers, workOf: (group: string) => GroupWork | undefined) {
+  constructor(context: EngineContext, naming: NamingPublishers, groups: ConsumerGroups) {
     this.#context = context
     this.#naming = naming
-    this.#workOf = workOf
+    this.#workOf = (group) => groups.workOf(group)
+    this.#groups = groups
   }
 
   /** All schedules; at most 10,000. */
@@ -219,6 +222,15 @@ export class Listing {
     return this.#context.state.policies.floorOf(topic)
   }
 
+  /** For each policy with messages that are past half of a limit: the offset below which they are, and its topics. */
+  risks(): { readonly filter: string; readonly before: Offset; governs(topic: string): boolean }[] {
+    const { policies } = this.#context.state
+    return this.#groups.missing.forecast.map(({ filter, before }) => ({
+      ...{ filter, before },
+      governs: (topic) => policies.for(topic)?.filter === filter,
+    }))
+  }
+
   /** Changes whenever a policy is set or removed, or a topic is deleted. */
   get policiesStamp(): string {
     const { policies } = this.#context.state
@@ -295,7 +307,7 @@ export class Listing {
   /** The state of the message at `offset` in a group; undefined if the topic does not belong to the group. */
   standingIn(name: string, topic: string, offset: Offset): MessageStanding | undefined {
     const group = this.#context.state.groups.get(name)
-    return group && messageStanding(group, this.#workOf(name), topic, offset)
+    return group && messageStanding(this.#context.state, group, this.#workOf(name), topic, offset)
   }
 
   /** Client ids with a durable subscription to the topic. Visits all of them while it is iterated. */

@@ -35,10 +35,19 @@ export class LogReads {
   /** Reads batches of these topics from `from` on. */
   read(from: number, bytesMax: number, topics: readonly string[], then: (result: EngineReadResult) => void): void {
     const wanted = new Set(topics)
-    const wants = (name: string) => wanted.has(name)
-    // With many topics it is faster to check each batch.
-    const filters = topics.length <= FILTERS_MAX ? { filters: topics } : {}
-    this.#ask({ from: from as Offset, bytesMax, wants, ...filters }, then)
+    this.readMatching(from, bytesMax, topics, (name) => wanted.has(name), then)
+  }
+
+  /** Reads batches from `from` on. @param wants  true only for topics that match one of the filters */
+  readMatching(
+    from: number,
+    bytesMax: number,
+    filters: readonly string[],
+    wants: (topic: string) => boolean,
+    then: (result: EngineReadResult) => void,
+  ): void {
+    // With many filters it is faster to check each batch.
+    this.#ask({ from: from as Offset, bytesMax, wants, ...(filters.length <= FILTERS_MAX && { filters }) }, then)
   }
 
   /**

@@ -81,6 +81,10 @@ export interface Outbox {
   consumerLost?(group: string, lost: LostConsumer): void
   /** Messages of a group became dead letters. */
   messagesDied?(group: string, died: DiedMessages): void
+  /** A policy has removed `messages` below `beforeOffset` that a group had not delivered; `total` with earlier ones. */
+  messagesMissed?(group: string, missed: Readonly<Record<'messages' | 'total' | 'beforeOffset', number>>): void
+  /** A durable subscription has expired. Its first unacknowledged message is at `offset`. */
+  subscriptionExpired?(clientId: string, name: string, offset: number): void
   /**
    * A run of a schedule could not be published, and will be tried again. Not reported again until a run has succeeded.
    */

@@ -11,14 +11,12 @@ import {
   randomInteger,
   validateTopicName,
 } from '@gomq/protocol'
+import { SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
 import { MqttError } from './codec/mqtt-error.js'
 import type { MqttConnect } from './codec/mqtt-packet.js'
 import { ReasonCode } from './codec/reason-code.js'
 import type { MqttParts } from './parts.js'
 import { batchOfWill } from './publishing/batch-gatherer.js'
-
-/** Session expiry that asks for the longest time that the broker grants. */
-const SESSION_EXPIRY_NEVER = 0xffff_ffff
 
 /** Return codes of CONNACK in MQTT 3.1.1 [MQTT-3.2.2-6]. */
 const ReturnCode = {
@@ -107,7 +105,7 @@ export function connectRequestOf(
     keepAliveSec: keepalive,
     agent: AGENTS[protocolVersion]!,
     cleanSession: clean,
-    sessionExpirySec: protocolVersion === 5 ? (properties.sessionExpirySec ?? 0) : clean ? 0 : SESSION_EXPIRY_NEVER,
+    sessionExpirySec: protocolVersion === 5 ? (properties.sessionExpirySec ?? 0) : clean ? 0 : SESSION_NEVER_EXPIRES,
     will: will === undefined ? null : batchOfWill(will, randomIdentity(parts.random), nowMs, parts.crc32),
     willDelaySec: will?.properties?.willDelaySec ?? 0,
   })

@@ -13,4 +13,5 @@ export {
 } from './group-setting-table.js'
 export { storedGroupSettings, validateRetry } from './group-settings.js'
 export { ignoredChange } from './schedule-settings.js'
+export { SESSION_NEVER_EXPIRES } from './session-expiry.js'
 export { shown } from './shown-value.js'

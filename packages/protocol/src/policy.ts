@@ -30,6 +30,11 @@ export interface RetentionPolicy {
    * as in a work queue.
    */
   readonly isAckedRemoved: boolean
+  /**
+   * With `isAckedRemoved`: an acknowledged message is removed only when it was appended at least so many ms ago, from
+   * 1. Missing: it is removed at once.
+   */
+  readonly keepAckedMs?: number
   /** Whether only the last message of each topic and key is kept. Messages without a key are all kept. */
   readonly isCompacted: boolean
   /**
@@ -71,6 +76,10 @@ export function validatePolicy(policy: RetentionPolicy): void {
   }
   for (const name of ['isAckedRemoved', 'isCompacted'] as const)
     if (typeof policy[name] !== 'boolean') refuse(`${name} is ${shown(policy[name])}; it must be true or false`)
+  const { keepAckedMs } = policy
+  if (keepAckedMs !== undefined && !(Number.isSafeInteger(keepAckedMs) && keepAckedMs >= 1))
+    refuse(`keepAckedMs is ${shown(keepAckedMs)}; it must be a whole number of milliseconds from 1 to 2^53 - 1`)
+  if (keepAckedMs !== undefined && !policy.isAckedRemoved) refuse('keepAckedMs needs isAckedRemoved')
   if (!Number.isSafeInteger(policy.tombstoneMs) || policy.tombstoneMs < 0)
     refuse(`tombstoneMs is ${shown(policy.tombstoneMs)}; it must be a whole number of milliseconds from 0 to 2^53 - 1`)
 }

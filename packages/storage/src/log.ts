@@ -39,8 +39,8 @@ import { type SkippedOffsets, skippedOffsetsOf } from './skipped-offsets.js'
 import { LogWriter } from './writing/log-writer.js'
 import { Turns } from './writing/turns.js'
 
-/** Which records {@link Log.countFrom} counts. */
-export type CountRequest = Omit<WantedOffsets, 'to'>
+/** Which records {@link Log.countFrom} counts. By default `to` is the high watermark. */
+export type CountRequest = Omit<WantedOffsets, 'to'> & { readonly to?: Offset }
 
 /**
  * The commit log: record batches in the order of their offsets, in segment files of one data directory. Opened by
@@ -220,10 +220,11 @@ export class Log {
   }
 
   *#count(request: CountRequest): Generator<void, CountedOffsets> {
-    const to = this.highWatermark
+    const to = Math.min(request.to ?? this.highWatermark, this.highWatermark) as Offset
     let [count, steps, isExact] = [0, 0, true]
     let oldestMs: number | undefined
-    for (const { index, endOffset } of [...this.#state.segments]) {
+    for (const { index, baseOffset, endOffset } of [...this.#state.segments]) {
+      if (baseOffset > to) break
       if (endOffset <= request.from) continue
       const stepsMax = request.stepsMax - steps
       const counted = index && stepsMax > 0 ? yield* index.countOffsets({ ...request, to, stepsMax }) : undefined

@@ -41,7 +41,8 @@ export class Operator extends Caller {
   #policyFor(filter: string): RetentionPolicy {
     const { random } = this
     const policy = { filter, ...RETENTION_DEFAULTS }
-    if (filter.startsWith('q')) return { ...policy, isAckedRemoved: true }
+    if (filter.startsWith('q'))
+      return { ...policy, isAckedRemoved: true, ...(random.chance(0.3) && { keepAckedMs: 500 + random.below(3_000) }) }
     if (filter.startsWith('k')) return { ...policy, isCompacted: true, tombstoneMs: random.pick([0, 500, 2_000]) }
     return {
       ...policy,

@@ -28,7 +28,8 @@ export class HurriedWork extends Caller {
     const choice = random.below(20)
     if (choice > 2) await broker.publishTogether([this.#batch()])
     else if (choice > 0) {
-      const policy = random.chance(0.5) ? { maxCount: 1 + random.below(20) } : { isAckedRemoved: true }
+      const acked = { isAckedRemoved: true, ...(random.chance(0.3) && { keepAckedMs: 1 + random.below(1000) }) }
+      const policy = random.chance(0.5) ? { maxCount: 1 + random.below(20) } : acked
       const call = { filter: FILTER, policy: { ...RETENTION_DEFAULTS, filter: FILTER, ...policy } }
       this.world.history.policies.push({ ...call, outcome: 'info' })
       await broker.putPolicy(call.policy)

@@ -146,6 +146,20 @@ export class EngineOutbox implements Outbox {
     )
   }
 
+  messagesMissed(group: string, missed: Parameters<NonNullable<Outbox['messagesMissed']>>[1]): void {
+    this.#parts.brokerLog.warn(
+      { group: printable(group), ...missed },
+      "a retention policy has removed messages that a group had not delivered; add consumers, or use 'gomqctl policy set <filter> --keep-acked 7d', which removes only finished messages",
+    )
+  }
+
+  subscriptionExpired(clientId: string, name: string, offset: number): void {
+    this.#parts.pacedLog.warn(
+      { clientId: printable(clientId), subscription: printable(name), offset },
+      'a durable subscription has expired with unacknowledged messages; a subscription from this offset gets those that are still stored',
+    )
+  }
+
   idsNearLimit(ids: number, idsMax: number): void {
     this.#parts.brokerLog.warn(
       { ids, idsMax },

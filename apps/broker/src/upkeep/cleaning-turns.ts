@@ -12,6 +12,7 @@ import { DISK_TAIL_BYTES_MIN, DISK_TAIL_SHARE } from '../limits.js'
 import type { Scheduler, Timer } from '../scheduler.js'
 import { gatherPinned } from './pinned-offsets.js'
 import type { PolicyDryRun } from './policy-dry-run.js'
+import { agedFloors, halved, type PolicyCommand, raiseFloors } from './raise-floors.js'
 import type { SnapshotWriter } from './snapshot-writer.js'
 
 /** Options and dependencies of the cleaning. */
@@ -31,11 +32,7 @@ export interface CleaningTurnsOptions {
   committedState(): CommittedState | undefined
   /** Whether this broker may raise floors; true by default. */
   mayRaiseFloors?(): boolean
-  /**
-   * Asks the engine to raise floors. Called even if `floors` is empty: before anything is removed, the engine must
-   * record which messages consumers work on. Settles when all these records have committed.
-   */
-  handleSurvey(floors: readonly WantedFloor[], version: number): Promise<void>
+  readonly policies: PolicyCommand
   /** Reports the log start offset after a cleaning. */
   handleLogStart(offset: Offset): void
   /** Whether publishes are refused because the disk is nearly full; false by default. */
@@ -170,13 +167,25 @@ export class CleaningTurns {
   }
 
   async #raiseFloors(): Promise<void> {
-    const { committedState, handleSurvey, mayRaiseFloors } = this.#options
+    const { log, scheduler, committedState, policies, mayRaiseFloors } = this.#options
     const state = committedState()
     if (state === undefined || this.#isFull || mayRaiseFloors?.() === false) return
     const known = retentionRulesOf(state)
     const floors = known.rules.length === 0 ? [] : await this.#survey(known)
     if (this.#isStopped || this.#isFull) return
-    await this.#unlessFull(handleSurvey(floors, known.version))
+    const parts = { log, policies, nowMs: () => scheduler.nowMs(), isStopped: () => this.#isStopped || this.#isFull }
+    await this.#unlessFull(raiseFloors(parts, floors, known.version))
+    if (parts.isStopped()) return
+    const forecast = state.groups.count === 0 ? [] : await this.#forecast(retentionRulesOf(state))
+    if (!parts.isStopped()) await this.#unlessFull(policies((commands) => commands.handleForecast(forecast)))
+  }
+
+  /** The floors that the policies would have with half of their limits. */
+  async #forecast(known: RetentionRules): Promise<readonly WantedFloor[]> {
+    const { log, cleaner } = this.#options
+    if (known.rules.every(({ policy }) => (policy.maxAgeMs ?? policy.maxBytes ?? policy.maxCount) === null)) return []
+    const rules = known.rules.map((rule) => ({ ...rule, policy: halved(rule.policy) }))
+    return (await cleaner.survey(log, this.#surveyRules({ ...known, rules }))).floors
   }
 
   /**
@@ -214,10 +223,12 @@ export class CleaningTurns {
 
   async #survey(known: RetentionRules): Promise<readonly WantedFloor[]> {
     const { log, cleaner } = this.#options
-    const { floors, policies, damages } = await cleaner.survey(log, this.#surveyRules(known))
+    const rules = this.#surveyRules(known)
+    const { floors, policies, damages } = await cleaner.survey(log, rules)
     this.#tell(damages)
     const cleaned = policies.filter(({ before, deadBytes }) => before > 0 && deadBytes === 0)
-    return [...floors, ...cleaned.map(({ filter, before }) => ({ filter, before, isCleaned: true as const }))]
+    const spent = cleaned.map(({ filter, before }) => ({ filter, before, isCleaned: true as const }))
+    return [...floors, ...spent, ...(await agedFloors(log, rules))]
   }
 
   async #clean(): Promise<void> {

@@ -27,6 +27,14 @@ function makeTurns(cleaner: Partial<Cleaner> = {}, options: Partial<CleaningTurn
   const said: unknown[] = []
   let before = 20
   const errors: unknown[] = []
+  const policies = {
+    doomedBy: () => ({ searchedTo: Number.POSITIVE_INFINITY }),
+    handleSurvey: (floors: unknown, version: number) => {
+      said.push(['floors', floors, version])
+      before = 30
+    },
+    handleForecast: () => undefined,
+  }
   const turns = new CleaningTurns({
     log: { highWatermark: 100, logStartOffset: 40 } as unknown as Log,
     cleaner: {
@@ -50,13 +58,10 @@ function makeTurns(cleaner: Partial<Cleaner> = {}, options: Partial<CleaningTurn
         policies: { values: () => [{ policy, floor: { before, kept: [] } }], version: 3 },
         retained: { count: 2, offsets: () => [70, 50] },
         pins: { count: 2, offsets: () => [55, 80] },
-        groups: { openOffsets: () => [] },
+        groups: { count: 0, openOffsets: () => [] },
         delays: { count: 0, offsets: () => [] },
       }) as never,
-    handleSurvey: async (floors, version) => {
-      said.push(['floors', floors, version])
-      before = 30
-    },
+    policies: async (run) => run(policies as never, 5),
     handleLogStart: (offset) => said.push(['log start', offset]),
     ...options,
   })
@@ -133,7 +138,7 @@ test('a damaged segment is logged once, and counted as long as it exists', async
 })
 
 test('while the log waits for disk space, messages below the current floors are removed, and no floor is raised', async () => {
-  const { turns, said } = makeTurns({}, { handleSurvey: () => new Promise(() => undefined) })
+  const { turns, said } = makeTurns({}, { policies: () => new Promise(() => undefined) })
   const waiting = turns.run()
   await new Promise((resolve) => setTimeout(resolve, 5))
   expect(said).toEqual([['survey', [20], 60]])

@@ -30,7 +30,11 @@ const SESSION_COLUMNS: readonly Column<SessionInfo>[] = [
   {
     head: 'Kept',
     cell: ({ closedAt, expirySec }) =>
-      closedAt === null ? '–' : `until ${momentText(closedAt + 1000 * expirySec, Date.now())}`,
+      expirySec === 0xffff_ffff
+        ? 'until it is deleted'
+        : closedAt === null
+          ? '–'
+          : `until ${momentText(closedAt + 1000 * expirySec, Date.now())}`,
   },
 ]
 

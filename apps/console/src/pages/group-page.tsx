@@ -3,7 +3,7 @@ import type { ComponentChildren, JSX } from 'preact'
 import { call } from '../broker.js'
 import { Change, Heading, Loaded, Moment, Paged, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
-import { countText, messagesText, pageUrl, spanText, troubleOf } from '../words.js'
+import { countText, messagesText, momentText, pageUrl, spanText, troubleOf } from '../words.js'
 import { DeadMessages } from './dead-messages.js'
 import { GroupHistory } from './group-history.js'
 import { GroupSettings } from './group-settings.js'
@@ -48,6 +48,12 @@ function About({ group, onDone }: { readonly group: GroupInfo; readonly onDone: 
         {waiting > 0 && `; ${messagesText(waiting)} ${waiting === 1 ? 'waits' : 'wait'} for a retry`}.{' '}
         {trouble !== undefined && <span class="bad">The group {trouble}.</span>}
       </p>
+      {group.missed !== undefined && (
+        <p class="bad">
+          The group has missed {messagesText(group.missed)} that a policy removed before delivery, most recently at{' '}
+          {momentText(group.missedAt!, Date.now())}.
+        </p>
+      )}
       {mayChange ? (
         <div class="buttons">
           <Change

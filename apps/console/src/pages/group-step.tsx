@@ -32,6 +32,8 @@ export function GroupStep(props: {
           <Attempts failures={failures} />
         </li>
       )
+    case 'missed':
+      return <li class="f">{link} missed it: a policy removed it before it was delivered.</li>
     case 'passedOver':
       return (
         <li class="w">

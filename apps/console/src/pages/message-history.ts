@@ -9,6 +9,7 @@ const STATES: Readonly<Record<MessageInGroup['state'], readonly [one: string, se
   returned: ['has not finished it', 'have not finished it'],
   ahead: ['has not reached it', 'have not reached it'],
   cancelled: ['does not retry it', 'do not retry it'],
+  missed: ['has missed it', 'have missed it'],
   passedOver: ['skipped it', 'skipped it'],
   done: ['is done with it', 'are done with it'],
 }

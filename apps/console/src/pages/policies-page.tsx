@@ -14,6 +14,7 @@ const LIMITS = [
   ['maxAgeMs', 'Keep for', DURATION],
   ['maxBytes', 'Keep at most', SIZE],
   ['maxCount', 'Messages at most', COUNT],
+  ['keepAckedMs', 'Keep acknowledged for', DURATION],
 ] as const
 
 type Limits<Amount> = Readonly<Record<(typeof LIMITS)[number][0], Amount>> &
@@ -23,6 +24,7 @@ const NO_LIMITS: Limits<Typed> = {
   maxAgeMs: null,
   maxBytes: null,
   maxCount: null,
+  keepAckedMs: null,
   isCompacted: false,
   isAckedRemoved: false,
 }
@@ -76,13 +78,16 @@ export function PoliciesPage(): JSX.Element {
 }
 
 /** What a policy keeps: `7d, 10,000 messages`. */
-function keptText({ maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted }: Limits<number | null>): string {
+function keptText(limits: Limits<number | null> | PolicyInfo): string {
+  const { maxAgeMs, maxBytes, maxCount, keepAckedMs, isAckedRemoved, isCompacted } = limits
   const parts = [
     maxAgeMs !== null && spanText(maxAgeMs / 1000),
     maxBytes !== null && bytesText(maxBytes),
     maxCount !== null && messagesText(maxCount),
     isCompacted && 'the last message of each key',
-    isAckedRemoved && 'until all have acknowledged it',
+    keepAckedMs != null
+      ? `until all have acknowledged it and it is ${spanText(keepAckedMs / 1000)} old`
+      : isAckedRemoved && 'until all have acknowledged it',
   ]
   return parts.filter(Boolean).join(', ') || 'everything'
 }

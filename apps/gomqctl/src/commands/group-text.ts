@@ -36,6 +36,8 @@ export function groupText(group: ShownGroup, isTable: boolean): string {
     ['in work', group.inWork],
     ['waiting for a retry', group.waiting],
     ['dead', group.dead],
+    ...(group.missed === undefined ? [] : [['missed', group.missed]]),
+    ...(group.isAtRisk ? [['at risk', 'yes']] : []),
     ['window full', yesOrNo(group.isWindowFull)],
     ['position', group.position],
     ...settingRows(group, isTable),

@@ -45,7 +45,7 @@ open, paused, or full: so many messages are unfinished that no new one is delive
       ['DEAD', ({ dead }) => dead],
       ['STATE', ({ isPaused, isWindowFull }) => (isPaused ? 'paused' : isWindowFull ? 'full' : 'open')],
     ],
-    hint: skippedHint,
+    hint: (group) => retentionHint(group) ?? skippedHint(group),
   })
   addSettings(groups)
   addSteering(groups)
@@ -303,4 +303,13 @@ function countText({ name, dryRun }: MessageSelection, count: number, done: stri
 function skippedHint({ name, passedOver }: GroupInfo): string | undefined {
   if (typeof passedOver !== 'number') return undefined
   return `${name} started after messages that were already stored, from offset ${passedOver} on; 'gomqctl groups seek ${name} ${passedOver}' delivers them`
+}
+
+function retentionHint({ name, missed, isAtRisk }: GroupInfo): string | undefined {
+  const facts = [
+    ...(missed === undefined ? [] : [`has removed ${missed} of its messages before they were delivered`]),
+    ...(isAtRisk ? ['will remove messages that wait in it, unless it catches up'] : []),
+  ]
+  if (facts.length === 0) return undefined
+  return `group ${name}: a retention policy ${facts.join(', and ')}; a policy with only --keep-acked removes no unfinished message`
 }

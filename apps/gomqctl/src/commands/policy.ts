@@ -21,6 +21,7 @@ interface PolicyOptions {
   readonly maxBytes?: number
   readonly maxCount?: number
   readonly acked?: boolean
+  readonly keepAcked?: number
   readonly compact?: boolean
   readonly tombstone?: number
   readonly dryRun?: boolean
@@ -31,7 +32,11 @@ const COLUMNS: Columns<PolicyInfo> = [
   ['AGE', ({ maxAgeMs }) => cellOf(maxAgeMs, durationText)],
   ['BYTES', ({ maxBytes }) => cellOf(maxBytes, sizeText)],
   ['COUNT', ({ maxCount }) => maxCount],
-  ['ACKED', ({ isAckedRemoved }) => yesOrNo(isAckedRemoved)],
+  [
+    'ACKED',
+    ({ isAckedRemoved, keepAckedMs }) =>
+      keepAckedMs === undefined ? yesOrNo(isAckedRemoved) : durationText(keepAckedMs),
+  ],
   ['COMPACT', ({ isCompacted }) => yesOrNo(isCompacted)],
   ['TOMBSTONE', ({ isCompacted, tombstoneMs }) => (isCompacted ? durationText(tombstoneMs) : undefined)],
   ['BEFORE', ({ before }) => before],
@@ -54,7 +59,7 @@ export function addPolicy(program: Command): void {
 Examples:
   gomqctl policy list                                     filters, limits and floors
   gomqctl policy set 'metrics/#' --max-age 7d
-  gomqctl policy set 'jobs/#' --acked
+  gomqctl policy set 'jobs/#' --keep-acked 7d
 
 Only the policy with the most specific filter applies to a topic; policies are never combined.
 Without a policy the broker keeps messages for ever.
@@ -72,6 +77,7 @@ Examples:
   gomqctl policy list --json | jq -r .filter
 
 BEFORE: the broker has removed the messages of its topics below this offset, except retained ones.
+ACKED: whether acknowledged messages are removed, or from which age on.
 `,
     columns: COLUMNS,
     hint: ({ filter, keptFor }) =>
@@ -117,7 +123,7 @@ function addSet(policy: Command): void {
 Examples:
   gomqctl policy set 'metrics/#' --max-age 7d --max-bytes 1GiB
   gomqctl policy set 'metrics/#' --max-age 1d --dry-run   what it would remove
-  gomqctl policy set 'jobs/#' --acked                     a work queue
+  gomqctl policy set 'jobs/#' --keep-acked 7d             a work queue: finished jobs stay a week
   gomqctl policy set 'users/+' --compact --tombstone 48h  the last value of each key
   gomqctl policy set 'metrics/kept'                       kept for ever, whatever metrics/# says
 
@@ -129,6 +135,7 @@ A dry run prints how many bytes the policy would remove, how many would stay, an
         maxBytes: options.maxBytes,
         maxCount: options.maxCount,
         isAckedRemoved: options.acked,
+        keepAckedMs: options.keepAcked,
         isCompacted: options.compact,
         tombstoneMs: options.tombstone,
       }
@@ -144,6 +151,7 @@ A dry run prints how many bytes the policy would remove, how many would stay, an
     .option('--max-bytes <size>', 'keep this much, in all topics together: 500MiB, 1GiB', parseSizeBytes)
     .option('--max-count <n>', 'keep this many messages, in all topics together', parseCount)
     .option('--acked', 'remove messages that every durable subscription and every group is done with')
+    .option('--keep-acked <time>', 'like --acked, but only messages that are at least this old: 7d', parseMaxAgeMs)
     .option('--compact', 'keep the last message of each topic and key')
     .option(
       '--tombstone <time>',
@@ -159,12 +167,13 @@ function filterArgument(): Argument {
 
 /** A sentence that says what a policy does, so that a wrong unit is noticed. */
 function policyWords(filter: string, policy: PolicySettings): string {
-  const { maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted } = policy
+  const { maxAgeMs, maxBytes, maxCount, isAckedRemoved, keepAckedMs, isCompacted } = policy
+  const aged = typeof keepAckedMs === 'number' ? `both older than ${durationWords(keepAckedMs)} and ` : ''
   const removed = [
     ...(typeof maxAgeMs === 'number' ? [`older than ${durationWords(maxAgeMs)}`] : []),
     ...(typeof maxBytes === 'number' ? [`older than the newest ${sizeText(maxBytes)}`] : []),
     ...(typeof maxCount === 'number' ? [`older than the newest ${maxCount}`] : []),
-    ...(isAckedRemoved ? ['acknowledged by every durable subscription and group'] : []),
+    ...(isAckedRemoved || aged !== '' ? [`${aged}acknowledged by every durable subscription and group`] : []),
   ]
   const topics = `messages of ${filter}`
   const latest = isCompacted ? 'only the last message of each topic and key is kept' : undefined

@@ -1,4 +1,5 @@
 import type { ClientOwner } from '@gomq/protocol/api/internal'
+import { SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { type Columns, lagCell, timeCell } from '../output/lists.js'
 import { yesOrNo } from '../output/table.js'
@@ -27,7 +28,7 @@ Examples:
       ['CLIENT', ({ clientId }) => clientId],
       ['CONNECTED', ({ connected }) => yesOrNo(connected)],
       ['CLOSED', ({ closedAt }) => timeCell(closedAt)],
-      ['EXPIRY', ({ expirySec }) => `${expirySec}s`],
+      ['EXPIRY', ({ expirySec }) => (expirySec === SESSION_NEVER_EXPIRES ? 'never' : `${expirySec}s`)],
       ['SUBSCRIPTIONS', ({ subscriptions }) => subscriptions],
       ['WILL', ({ hasWill }) => yesOrNo(hasWill)],
       ...OWNER,

@@ -94,6 +94,9 @@ function* aboutGroup(group: MessageInGroup, { offset, gone }: MessageHistory, no
       yield `group ${name}: cancelled${since == null ? '' : ` ${momentText(since, nowMs)}`}, it is not retried`
       yield* failureLines(failures, nowMs)
       return
+    case 'missed':
+      yield `group ${name}: missed, because a retention policy removed it before it was delivered`
+      return
     case 'passedOver':
       yield `group ${name}: skipped, because the group started after it or a seek went past it`
       yield `${command('seek', `${offset}`)}   delivers everything from this message on`

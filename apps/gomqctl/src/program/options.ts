@@ -1,6 +1,7 @@
 import { type Compression, GomqError } from '@gomq/client'
 import { meansOff, meansOn, validateGroupName, validateTopicFilter, validateTopicName } from '@gomq/protocol'
 import { type LogPosition, parseDuration, parsePosition, parseSize } from '@gomq/protocol/api/internal'
+import { SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
 import { InvalidArgumentError } from 'commander'
 import { usageError } from '../output/exit.js'
 
@@ -191,10 +192,11 @@ export function parseDurationMs(text: string): number {
   return timeMs
 }
 
-/** Parses a session expiry such as `0`, `3600`, `12h` or `7d` into seconds, up to 4,294,967,295. */
+/** Parses a session expiry such as `0`, `3600`, `12h`, `7d` or `never` into seconds, up to 4,294,967,295. */
 export function parseSessionExpiry(text: string): number {
+  if (text === 'never') return SESSION_NEVER_EXPIRES
   const seconds = timeMsOf(text, '3600s, 12h or 7d', 's') / 1000
-  if (seconds > 0xffff_ffff) throw new InvalidArgumentError('Use at most 49710d.')
+  if (seconds > SESSION_NEVER_EXPIRES) throw new InvalidArgumentError('Use at most 49710d.')
   if (!Number.isInteger(seconds)) throw new InvalidArgumentError('Use whole seconds.')
   return seconds
 }

@@ -2,6 +2,7 @@ import type { GomqError } from '@gomq/protocol'
 import type { GroupSubscription } from './groups/group-subscription.js'
 import type { LaterEvents } from './later-events.js'
 import { Listeners } from './listeners.js'
+import { warnOnce } from './option-rules.js'
 import type { Subscription } from './subscribing/subscription.js'
 
 /** The events of a client and the arguments of their listeners. */
@@ -27,8 +28,17 @@ export interface ClientEvents extends LaterEvents<LaterClientEvents> {
    * is from offset `from` up to, not including, `to`. It may have held only messages of other topics. The subscription
    * continues at `to` automatically; earlier messages may still wait in the client. Emitted once for each range, but
    * not for compaction, nor for what was removed before a subscription from `'earliest'` began.
+   *
+   * Also emitted when a durable subscription that had expired with unacknowledged messages is made again. And emitted
+   * when retention has removed messages that a consumer group had not delivered. Then `group` is its name, and
+   * `subscription` is the `GroupSubscription`, which has neither `unsubscribe` nor `caughtUp`.
    */
-  missed: (info: { readonly subscription: Subscription; readonly from: number; readonly to: number }) => void
+  missed: (info: {
+    readonly subscription: Subscription
+    readonly from: number
+    readonly to: number
+    readonly group?: string
+  }) => void
 }
 
 interface LaterClientEvents {
@@ -81,5 +91,18 @@ export class ClientListeners extends Listeners<ClientEvents> {
       'groupWindow',
       'passedOver',
     ])
+  }
+
+  /**
+   * Emits `missed`. Without a listener, a loss of a group or durable subscription becomes a warning of the process.
+   * @param name  of the group or durable subscription; null: the subscription is not durable
+   */
+  tellMissed(info: Parameters<ClientEvents['missed']>[0], name: string | null): void {
+    if (this.has('missed') || name === null) return this.tell('missed', info)
+    const who = `the ${info.group === undefined ? 'subscription' : 'group'} ${JSON.stringify(name)}`
+    warnOnce(
+      `missed by ${who}`,
+      `${who} may have missed messages between the offsets ${info.from} and ${info.to - 1}, because of retention or because it had expired; listen to the event 'missed' to handle this`,
+    )
   }
 }

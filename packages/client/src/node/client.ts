@@ -148,6 +148,11 @@ export class GomqClient {
           this.#encoder.takesDelayed = connack.features.includes(DELAY_FEATURE)
           // Brokers of earlier releases may deliver larger messages than they accept now.
           this.#link.handleEstablished(Math.max(connack.frameBytesMax, frameBytesMaxFor(MESSAGE_BYTES_LIMIT)))
+          if (options.sessionExpirySec > connack.sessionExpirySec && connack.sessionExpirySec > 0)
+            warnOnce(
+              'session expiry',
+              `this broker keeps durable subscriptions for only ${connack.sessionExpirySec} s; update it to get the sessionExpirySec that was asked for`,
+            )
           this.#listeners.tell('connected', { clientId: connack.clientId, brokerId: connack.brokerId })
         },
         refused: (error) => this.#listeners.tell('refused', error),
@@ -631,7 +636,7 @@ export class GomqClient {
       unsubscribe: (state, forget) => this.#unsubscribe(state, forget),
       publish: (topic, value, how, answered) => this.#publishHooked(topic, value, how, answered),
       handleLag: (subscription, lagRecords) => this.#listeners.tell('lag', { subscription, lagRecords }),
-      handleMissed: (subscription, from, to) => this.#listeners.tell('missed', { subscription, from, to }),
+      handleMissed: (subscription, from, to) => this.#listeners.tellMissed({ subscription, from, to }, request.name),
       handleRewound: (subscription, from, to) => this.#listeners.tell('rewound', { subscription, from, to }),
       handleStalled: (subscription, unackedRanges) => this.#listeners.tell('stalled', { subscription, unackedRanges }),
     }
@@ -671,6 +676,9 @@ export class GomqClient {
         publish: (topic, value, how, answered) => this.#publishHooked(topic, value, how, answered),
         handleWindow: (group, isFull, openMessages) =>
           this.#listeners.tell('groupWindow', { subscription: group, isFull, openMessages }),
+        // The released type of the event names only `Subscription`, and widening it would break programs.
+        handleMissed: (group, from, to) =>
+          this.#listeners.tellMissed({ subscription: group as never, from, to, group: options.group }, options.group),
         // A program that sets `from` itself needs no event.
         handlePassedOver: (group, offset) => {
           if (options.from === undefined) this.#listeners.tell('passedOver', { subscription: group, offset })

@@ -456,6 +456,7 @@ export class ClientSession {
       case PacketType.TAIL:
         return this.#subscriptions.handleTail(packet)
       case PacketType.MISSED:
+        this.#memberships.handleMissed(packet)
         return this.#subscriptions.handleMissed(packet)
       case PacketType.LAGRESP:
         return this.#subscriptions.handleLag(packet)

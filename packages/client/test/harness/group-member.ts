@@ -38,6 +38,7 @@ export function memberWith(
     leave: async () => {},
     publish: () => Promise.reject(new Error('nobody publishes here')),
     handleWindow: () => {},
+    handleMissed: () => {},
     handlePassedOver: () => undefined,
   }
   const subscription = new GroupSubscription(owner, false)

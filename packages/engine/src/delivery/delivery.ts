@@ -113,8 +113,10 @@ export class Delivery {
   /**
    * Starts deliveries to a subscription after its SUBACK was sent.
    * @param askedFrom  the requested start, which may be below the actual start
+   * @param expiredAt  the first offset that an expired subscription with the same name had not acknowledged
    */
-  attach(subscription: Subscription, askedFrom: Offset = subscription.resumeAt): void {
+  attach(subscription: Subscription, askedFrom: Offset = subscription.resumeAt, expiredAt?: number): void {
+    if (expiredAt !== undefined) this.#offsetSkipper.missSince(subscription, expiredAt)
     if (askedFrom < subscription.resumeAt) this.#offsetSkipper.missRange(subscription, askedFrom, subscription.resumeAt)
     for (const filter of subscription.filters) this.#trie.add(filter, subscription)
     this.#forgetMatches()

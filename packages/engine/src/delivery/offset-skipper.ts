@@ -66,6 +66,11 @@ export class OffsetSkipper {
     this.#miss(subscription, from, to)
   }
 
+  /** Counts as missed everything from `from` up to the start of a subscription, because its predecessor has expired. */
+  missSince(subscription: Subscription, from: number): void {
+    grow(subscription, from, subscription.resumeAt)
+  }
+
   /** Skips a batch that retention has removed. The records that the subscription wanted count as missed. */
   skipDead(subscription: Subscription, batch: Uint8Array): void {
     const wanted = subscription.wantedOf(batch)

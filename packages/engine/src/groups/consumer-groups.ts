@@ -28,7 +28,9 @@ import type { Group } from '../state/groups/groups.js'
 import type { GroupReadsPort } from './group-reads.js'
 import { GroupRecords } from './group-records.js'
 import { type GroupPort, GroupWork } from './group-work.js'
+import { Idling } from './idling.js'
 import type { Member } from './members/member.js'
+import { Missing } from './missing.js'
 
 /** Largest number of topics whose matching groups are cached. The cache is cleared when a group changes. */
 const MATCHES_MAX = 10_000
@@ -49,6 +51,8 @@ export interface Membership {
  */
 export class ConsumerGroups {
   readonly records: GroupRecords
+  readonly missing: Missing
+  readonly idling: Idling
   readonly #context: EngineContext
   readonly #port: GroupPort
   readonly #works = new Map<string, GroupWork>()
@@ -78,6 +82,8 @@ export class ConsumerGroups {
     this.#context = context
     const { inflate, crc32 } = context.options
     this.records = new GroupRecords(context, this)
+    this.missing = new Missing(context, this)
+    this.idling = new Idling(context, this)
     // A read for a deleted group may finish after a new group with the same name was created.
     const isThere = (work: GroupWork) => this.#works.get(work.name) === work
     const shareOfBuffer = () => GROUPS_BUFFER_BYTES_MAX / this.#works.size
@@ -124,6 +130,7 @@ export class ConsumerGroups {
   /** Creates the {@link GroupWork} of a group that {@link workOf} does not find. */
   begin(group: Group, nowMs: number): GroupWork {
     const work = new GroupWork(this.#port, group, nowMs, this.#inherited.has(group.name) ? this.#returnUntilMs : 0)
+    work.emptySinceMs -= this.#context.state.idleGroups.idleMsOf(group.name)
     this.#works.set(group.name, work)
     for (const filter of group.settings.filters) this.#trie.add(filter, work)
     this.#matches.clear()
@@ -283,6 +290,7 @@ export class ConsumerGroups {
       for (const filter of work.settings.filters) this.#trie.add(filter, work)
       this.#dismiss(work, nowMs)
       work.release(nowMs)
+      this.missing.tell(name)
     }
     this.#matches.clear()
   }

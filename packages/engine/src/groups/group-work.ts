@@ -97,7 +97,7 @@ const WHOLE_SHARE_MAX = 1.25
 export class GroupWork {
   readonly name: string
   readonly counts: { -readonly [K in keyof GroupCounts]: number } = { ...NO_COUNTS }
-  /** When the last member left. */
+  /** When the last member left, moved forward by the time in which no broker has led since. */
   emptySinceMs: number
   readonly away: AwayMembers
   readonly settling: Settling

@@ -26,6 +26,7 @@ import type { Group } from '../state/groups/groups.js'
 import { formerFilters } from '../state/groups/topic-periods.js'
 import type { PolicyEntry } from '../state/retention/policies.js'
 import {
+  atMost,
   floorFor,
   isSameFloor,
   keeping,
@@ -34,9 +35,10 @@ import {
   type PolicyFloor,
   raise,
 } from '../state/retention/policy-floor.js'
-import type { PolicyRecord } from '../state/retention/policy-records.js'
+import { KEEP_ACKED_LEVEL, type PolicyRecord } from '../state/retention/policy-records.js'
 import { type AckedPlace, ackedFloor, type LowestPlaces, lowestPlaces } from './acked-floors.js'
 import type { Acknowledging } from './acknowledging.js'
+import type { DoomedBatches } from './doomed-batches.js'
 
 /** A floor computed by a survey of the log. */
 export interface WantedFloor {
@@ -44,6 +46,8 @@ export interface WantedFloor {
   readonly before: Offset
   /** Whether everything below the floor was already removed from the disk. */
   readonly isCleaned?: true
+  /** For a policy with `keepAckedMs`: the batches below this offset are older than that. */
+  readonly agedBefore?: Offset
 }
 
 /**
@@ -88,19 +92,36 @@ export class Retention {
    * Handles the result of a survey. First records which messages group members work on, so that these are kept. Then
    * raises floors with one control record, if any is higher than before. Ignores the floors if the policies have
    * changed since the survey, or are about to, because an operator may have just chosen to keep these messages.
+   * @param doomed  the finished search from {@link doomedBy}. The floors rise only as far as it has read, and what
+   *   groups miss is recorded together with them. Without it nothing is counted
    * @returns the offset that must commit before anything is removed; undefined: nothing was appended
    */
-  handleSurvey(wanted: readonly WantedFloor[], version: number, nowMs: number): Offset | undefined {
+  handleSurvey(
+    wanted: readonly WantedFloor[],
+    version: number,
+    nowMs: number,
+    doomed?: DoomedBatches,
+  ): Offset | undefined {
     const { queue } = this.#context
     const end = queue.logEndOffset
     this.#consumerGroups.keepWork(nowMs)
     const isWorkWritten = queue.logEndOffset > end
-    const records = this.#recordsFor(wanted, version, nowMs)
+    const records = this.#recordsFor(wanted, version, nowMs, doomed)
     if (records.length > 0) this.#append(records, nowMs)
     return isWorkWritten || records.length > 0 ? queue.logEndOffset : undefined
   }
 
-  #recordsFor(wanted: readonly WantedFloor[], version: number, nowMs: number): ControlRecord[] {
+  /** Begins the search for messages that these floors take from groups. The caller reads the log for it. */
+  doomedBy(wanted: readonly WantedFloor[]): DoomedBatches {
+    return this.#consumerGroups.missing.search(wanted)
+  }
+
+  /** Notes the floors that the policies would have with half of their limits. Messages below them are at risk. */
+  handleForecast(floors: readonly WantedFloor[]): void {
+    this.#consumerGroups.missing.forecast = floors
+  }
+
+  #recordsFor(wanted: readonly WantedFloor[], version: number, nowMs: number, doomed?: DoomedBatches): ControlRecord[] {
     // Consumers may work on messages that an earlier leader handed out without recording it.
     if (this.#consumerGroups.awaitsMembers(nowMs)) return []
     const { state, queue, delivery } = this.#context
@@ -132,10 +153,15 @@ export class Retention {
       const floor = raise(known, committed(lowest), higher)
       if (!isSameFloor(floor, known)) risen.set(filter, floor)
     }
-    for (const { filter, before } of wanted) raiseFloor(filter, before)
-    for (const [filter, floor] of this.#acked(places, nowMs)) raiseFloor(filter, lowestOf(floor), floor)
+    for (const { filter, before } of wanted) raiseFloor(filter, Math.min(before, doomed?.searchedTo ?? before))
+    const missed = doomed === undefined ? [] : this.#consumerGroups.missing.recordsFor(doomed, wanted, nowMs)
+    // The next survey tries again.
+    if (missed === undefined) risen.clear()
+    for (const [filter, floor] of this.#acked(places, wanted, nowMs)) raiseFloor(filter, lowestOf(floor), floor)
     const tick: ControlRecord[] = risen.size === 0 ? [] : [tickOf(risen)]
-    return [...tick, ...this.#spentPolicies(wanted.filter(({ filter }) => !risen.has(filter)))]
+    const spent = this.#spentPolicies(wanted.filter(({ filter }) => !risen.has(filter)))
+    // Records that earlier versions skip come last, so that the others have the same offsets in every version.
+    return [...tick, ...spent, ...(missed ?? [])]
   }
 
   /** Removes policies for deleted topics whose messages are gone, if there are many such policies. */
@@ -167,11 +193,14 @@ export class Retention {
    * @param onCommitted  called when the policy is in effect
    * @throws GomqError INVALID_FILTER, INVALID_ARGUMENT  from `validatePolicy`
    * @throws GomqError LIMIT_EXCEEDED                    there are too many policies
+   * @throws GomqError UNSUPPORTED_FEATURE               a broker of the cluster is too old for `keepAckedMs`
    */
   put(policy: RetentionPolicy, nowMs: number, onCommitted?: () => void): void {
     validatePolicy(policy)
     const filters = this.#filtersToBe()
     if (filters.get(policy.filter) !== 'set') checkPolicyLimit(filters)
+    if (policy.keepAckedMs !== undefined)
+      this.#context.needFeatureLevel(KEEP_ACKED_LEVEL, 'a policy that keeps acknowledged messages', nowMs)
     this.#context.queue.appendControl([{ kind: 'policy', policy }], nowMs, onCommitted)
   }
 
@@ -216,6 +245,7 @@ export class Retention {
     this.#context.queue.appendControl(records, nowMs, () => {
       for (const [filter, floor] of floors) if (this.#coming.get(filter) === floor) this.#coming.delete(filter)
       if (records.some(({ kind }) => kind === 'deletedDelays')) this.#delayed.deletedTopics.remove()
+      for (const record of records) if (record.kind === 'missed') this.#consumerGroups.missing.handleCommitted(record)
       onCommitted?.()
     })
   }
@@ -237,7 +267,11 @@ export class Retention {
    * Floors of the policies that remove acknowledged messages.
    * @param coming  subscriptions and groups whose records are pending
    */
-  #acked(coming: readonly AckedPlace[], nowMs: number): [filter: string, floor: PolicyFloor][] {
+  #acked(
+    coming: readonly AckedPlace[],
+    wanted: readonly WantedFloor[],
+    nowMs: number,
+  ): [filter: string, floor: PolicyFloor][] {
     const { delivery, state } = this.#context
     const { durables, groups, policies } = state
     const acked = [...policies.values()].filter(({ policy }) => policy.isAckedRemoved)
@@ -247,12 +281,15 @@ export class Retention {
     const lastPlaces = this.#lastPlaces
     this.#lastPlaces = places
     const farBehind = delivery.highWatermark - this.#cursorOffsetsMax - 2 * groups.count
-    return acked.flatMap(({ filter, floor: { kept } }) => {
+    return acked.flatMap(({ filter, policy, floor: { kept } }) => {
       const wasKept = new Set(kept.map((topics) => topics.filter))
       const isResting = (subscribed: string, place: number) =>
         wasKept.has(subscribed) || (place < farBehind && lastPlaces.get(subscribed) === place)
       const floor = ackedFloor(filter, places, isResting)
-      return floor === undefined ? [] : [[filter, floor]]
+      if (floor === undefined) return []
+      if (policy.keepAckedMs === undefined) return [[filter, floor]]
+      const aged = wanted.find((each) => each.filter === filter && each.agedBefore !== undefined)
+      return [[filter, atMost(floor, aged?.agedBefore ?? (0 as Offset))]]
     })
   }
 

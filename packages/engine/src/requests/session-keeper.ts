@@ -25,6 +25,7 @@ import {
   topicOf,
   utf8Bytes,
 } from '@gomq/protocol'
+import { SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
 import type { Connection } from '../connection.js'
 import { Deadlines } from '../deadlines.js'
 import type { EngineContext } from '../engine-context.js'
@@ -45,6 +46,7 @@ import { isBridgeState } from './bridge-state.js'
 import { ClientInstances } from './client-instances.js'
 import { Openings } from './openings.js'
 import type { Publishing } from './publishing.js'
+import type { SessionExpiry } from './session-expiry.js'
 
 /** Features that every client gets if it asks for them. */
 const OWN_FEATURES: readonly string[] = [
@@ -60,6 +62,9 @@ const OWN_FEATURES: readonly string[] = [
 /** Milliseconds after which a session is checked again, if its records are pending or its client is reconnecting. */
 const UNSETTLED_RETRY_MS = 100
 
+/** The translator of MQTT names the version of the protocol as the agent. */
+const MQTT_AGENT_START = 'MQTT '
+
 const NO_ROOM = `the broker keeps ${SESSIONS_MAX} sessions, its limit; do without a will and durable subscriptions, or wait until some expire`
 
 /**
@@ -69,6 +74,7 @@ const NO_ROOM = `the broker keeps ${SESSIONS_MAX} sessions, its limit; do withou
 export class SessionKeeper {
   readonly #context: EngineContext
   readonly #publishing: Publishing
+  readonly #expiry: SessionExpiry
   /** Client ids of sessions without a connection, by the time when the will is due or the session expires. */
   readonly #deadlines = new Deadlines<string>()
   readonly #instances = new ClientInstances()
@@ -76,7 +82,8 @@ export class SessionKeeper {
   /** Earliest time for the wills of clients that were connected to the previous leader. */
   #graceEndsMs = 0
 
-  constructor(context: EngineContext, publishing: Publishing) {
+  constructor(context: EngineContext, publishing: Publishing, expiry: SessionExpiry) {
+    this.#expiry = expiry
     this.#context = context
     this.#publishing = publishing
   }
@@ -195,7 +202,7 @@ export class SessionKeeper {
     return [{ kind: 'session', clientId, expirySec: sessionExpirySec, will: null, willDelaySec: 0 }]
   }
 
-  /** Changes how long the client's session is kept after the connection has ended. */
+  /** Changes how long an MQTT client's session is kept after the connection has ended. */
   setExpiry(connection: Connection, sessionExpirySec: number, nowMs: number): void {
     const expirySec = connection.isNamed ? Math.min(sessionExpirySec, SESSION_EXPIRY_SEC_MAX) : 0
     connection.sessionExpirySec = expirySec
@@ -277,7 +284,8 @@ export class SessionKeeper {
       // Otherwise the next CONNECT would take over data that the client has discarded.
       if (before !== undefined) records.push({ kind: 'forgetSession', clientId: before })
     } else if (before !== undefined) records.push(...this.#adopt(clientId, before))
-    connection.sessionExpirySec = connection.isNamed ? Math.min(packet.sessionExpirySec, SESSION_EXPIRY_SEC_MAX) : 0
+    const expirySecMax = packet.agent.startsWith(MQTT_AGENT_START) ? SESSION_EXPIRY_SEC_MAX : SESSION_NEVER_EXPIRES
+    connection.sessionExpirySec = connection.isNamed ? Math.min(packet.sessionExpirySec, expirySecMax) : 0
     connection.hasWill = packet.will !== null
     const sessionPresent = isKept && !packet.cleanSession
     if (packet.will !== null || sessionPresent) {
@@ -391,8 +399,9 @@ export class SessionKeeper {
     const isExpired = expiresMs <= nowMs
     const isWillDue = session.will !== null && this.#willDueMs(session) <= nowMs
     if (isWillDue) this.#publishWill(clientId, session.will!, nowMs)
-    if (isExpired && (session.will === null || isWillDue))
-      queue.appendControl([{ kind: 'forgetSession', clientId }], nowMs)
+    // The removal of durable subscriptions takes a while, so their will is settled first.
+    if (isExpired && (session.will === null || (isWillDue && state.durables.countOf(clientId) === 0)))
+      this.#expiry.expire(session, nowMs, () => this.#deadlines.set(clientId, nowMs + UNSETTLED_RETRY_MS))
     else {
       if (isWillDue) queue.appendControl([{ kind: 'willSettled', clientId }], nowMs)
       this.#schedule(isWillDue ? { ...session, will: null } : session)

@@ -40,6 +40,8 @@ interface Opening {
   readonly options: number
   /** The requested start, which may be below the start of the log. */
   readonly askedFrom: Offset
+  /** The first offset that an expired subscription with this name had not acknowledged. */
+  readonly expiredAt: number | undefined
 }
 
 /** Opens and closes subscriptions. */
@@ -266,7 +268,8 @@ export class Subscribing {
     connection.filterCount += subscription.asked.length
     if (name !== null) this.#attached.set(keyOf(connection.clientId, name), subscription)
     const { requestId, options = 0 } = packet
-    const opening = { subscription, requestId, options, askedFrom: asked }
+    const expiredAt = name === null ? undefined : this.#context.state.expired.offsetOf(connection.clientId, name)
+    const opening = { subscription, requestId, options, askedFrom: asked, expiredAt }
     if (known !== undefined && isSame(known, packet)) this.#attach(opening)
     else if (known === undefined && packet.retained) this.#search(opening, nowMs)
     else this.#stand(opening, nowMs)
@@ -353,7 +356,7 @@ export class Subscribing {
     connection.follow(queue)
   }
 
-  #attach({ subscription, requestId, askedFrom }: Opening): void {
+  #attach({ subscription, requestId, askedFrom, expiredAt }: Opening): void {
     const { delivery, send } = this.#context
     send(subscription.connection.id, {
       type: PacketType.SUBACK,
@@ -362,7 +365,7 @@ export class Subscribing {
       startOffset: subscription.resumeAt,
       resumed: subscription.isResumed,
     })
-    delivery.attach(subscription, askedFrom)
+    delivery.attach(subscription, askedFrom, expiredAt)
   }
 
   /**

@@ -3,6 +3,8 @@ import { Delays } from './delays/delays.js'
 import { Schedules } from './delays/schedules.js'
 import type { Feature, RecordFormat } from './feature.js'
 import { Groups } from './groups/groups.js'
+import { IdleGroups } from './groups/idle-groups.js'
+import { MissedMessages } from './groups/missed-messages.js'
 import { DedupeIds } from './producers/dedupe-ids.js'
 import { ProducerOwners } from './producers/producer-owners.js'
 import { Producers } from './producers/producers.js'
@@ -11,6 +13,7 @@ import { RetainedMessages } from './retained/retained-messages.js'
 import { Pins } from './retention/pins.js'
 import { Policies } from './retention/policies.js'
 import { DurableSubscriptions } from './sessions/durable-subscriptions.js'
+import { ExpiredSubscriptions } from './sessions/expired-subscriptions.js'
 import { PacketIds } from './sessions/packet-ids.js'
 import { Sessions } from './sessions/sessions.js'
 import { Users } from './users/users.js'
@@ -37,6 +40,9 @@ export class Features {
   readonly delays: Delays = new Delays()
   readonly publisherNames: PublisherNames = new PublisherNames()
   readonly answers: CallAnswers = new CallAnswers()
+  readonly missed: MissedMessages = new MissedMessages()
+  readonly idleGroups: IdleGroups = new IdleGroups()
+  readonly expired: ExpiredSubscriptions = new ExpiredSubscriptions()
 
   /** Messages that a feature still needs, regardless of retention policies. */
   get pins(): Pins {

@@ -191,3 +191,19 @@ describe('a policy that removes what is acknowledged', () => {
     expect(floorOf(bench)).toBeLessThanOrEqual(handed[1]!.offset)
   })
 })
+
+test('a policy with keepAckedMs removes only jobs that are both finished and old, also after a restart', () => {
+  const bench = queue()
+  bench.putPolicy('jobs/#', { isAckedRemoved: true, keepAckedMs: 1000 })
+  const [a, b, c] = bench.takeHanded(1)
+  bench.settle(1, [a!, b!])
+  bench.crash()
+  bench.pass(3000)
+  const floorWith = (agedBefore: number) => {
+    const wanted = [{ filter: 'jobs/#', before: 0 as Offset, agedBefore: agedBefore as Offset }]
+    bench.command(({ policies }, nowMs) => policies.handleSurvey(wanted, bench.engine.retentionRules().version, nowMs))
+    return bench.engine.listing.floorOf('jobs/a')
+  }
+  expect([floorOf(bench), floorWith(b!.offset), floorWith(bench.logEnd)]).toEqual([0, b!.offset, c!.offset])
+  expect(bench.engine.stats['featureLevel']).toBe(4)
+})

@@ -97,11 +97,13 @@ describe('a session expires', () => {
     expect(bench.engine.stats).toMatchObject({ connections: 1, sessions: 1, durableSubscriptions: 1 })
   })
 
-  test('after a crash with the full time for connected clients, and with the remaining time for others', () => {
+  test('after a restart with the full time for connected clients, and with the remaining time for others', () => {
     const bench = withSession(60)
     bench.connect(2, 'd', { sessionExpirySec: 60 })
     bench.subscribe(2, 1, ['a'], { name: 's' })
     bench.pass(30_000)
+    bench.engine.shutdown(bench.nowMs)
+    bench.commitAll()
     bench.crash()
     bench.pass(29_999)
     expect(bench.engine.stats['sessions']).toBe(2)
@@ -118,9 +120,9 @@ describe('a session expires', () => {
     expect(bench.engine.stats).toMatchObject({ sessions: 0, durableSubscriptions: 0 })
   })
 
-  test('after the time in the last CONNECT, which the broker limits to 7 days', () => {
+  test('after the time in the last CONNECT, which the broker limits to 7 days for MQTT', () => {
     const bench = withSession(60)
-    bench.connect(2, 'c', { sessionExpirySec: 0xffff_ffff })
+    bench.connect(2, 'c', { sessionExpirySec: 0xffff_ffff, agent: 'MQTT 3.1.1' })
     expect(bench.takeConnack(2)?.sessionExpirySec).toBe(SESSION_EXPIRY_SEC_MAX)
     bench.lose(2)
     bench.pass(SESSION_EXPIRY_SEC_MAX * 1000 - 1)
@@ -145,7 +147,8 @@ describe('a session expires', () => {
       ticks++
     }
     expect(bench.engine.stats['sessions']).toBe(0)
-    expect(ticks).toBeLessThan(5)
+    // Ten of them are the checks whether the broker must note that it runs.
+    expect(ticks).toBeLessThan(15)
   })
 })
 

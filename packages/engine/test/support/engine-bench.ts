@@ -1,4 +1,5 @@
 import {
+  appendTimeMsOf,
   baseOffsetOf,
   type ConnackPacket,
   type ConnectPacket,
@@ -28,6 +29,8 @@ import type { Commands } from '../../src/commands.js'
 import { Engine } from '../../src/engine.js'
 import type { EngineOptions } from '../../src/engine-options.js'
 import type { EngineRead } from '../../src/outbox.js'
+import type { DoomedBatches } from '../../src/requests/doomed-batches.js'
+import type { WantedFloor } from '../../src/requests/retention.js'
 import { CommittedState } from '../../src/state/committed-state.js'
 import { type ControlRecord, decodeControlBatch } from '../../src/state/control-record.js'
 import type { SkippedOffsets } from '../../src/state/skipped-offsets.js'
@@ -275,7 +278,18 @@ export class EngineBench {
   survey(...floors: readonly (readonly [filter: string, before: number])[]): boolean {
     const wanted = floors.map(([filter, before]) => ({ filter, before: before as Offset }))
     const { version } = this.engine.retentionRules()
-    return this.engine.commands.policies.handleSurvey(wanted, version, this.nowMs) !== undefined
+    return (
+      this.engine.commands.policies.handleSurvey(wanted, version, this.nowMs, this.searchDoomed(wanted)) !== undefined
+    )
+  }
+
+  /** Searches the committed log for the messages that these floors take from groups. */
+  searchDoomed(wanted: readonly WantedFloor[]): DoomedBatches {
+    const doomed = this.engine.commands.policies.doomedBy(wanted)
+    const read = doomed.nextRead
+    const isRead = (batch: Uint8Array) => nextOffsetOf(batch) > read!.from && read!.wants(topicOf(batch))
+    if (read !== undefined) doomed.handleRead(this.dataBatches().filter(isRead), this.logEnd, this.nowMs)
+    return doomed
   }
 
   /** Raises the floors of policies and commits. */
@@ -536,7 +550,7 @@ export class EngineBench {
       logStartOffset: this.logStart as Offset,
       logEndOffset: this.logEnd as Offset,
       skippedOffsets: [...this.skipped],
-      lastAppendTimeMs: 0,
+      lastAppendTimeMs: this.log.length === 0 ? 0 : appendTimeMsOf(this.log.at(-1)!),
       ...(this.#authorizer === undefined ? {} : { authorizer: this.#authorizer }),
       ...(this.#readableLevel && { readableLevel: this.#readableLevel }),
       outbox: {

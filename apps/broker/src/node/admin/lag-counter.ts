@@ -1,5 +1,5 @@
 import type { SubscriptionView } from '@gomq/engine'
-import { type Offset, topicMatches } from '@gomq/protocol'
+import { filtersOverlap, type Offset, topicMatches } from '@gomq/protocol'
 import type { Backlog } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../broker.js'
 import { LongWork } from './long-work.js'
@@ -54,6 +54,23 @@ export class LagCounter {
   /** Finds only the age of the oldest waiting message, which takes less work. */
   async lagSecOf(places: readonly LagPlace[]): Promise<number> {
     return (await this.#count(places, 1)).lagSec
+  }
+
+  /** Whether a waiting message is past half of a limit of its policy. True also if counting would cost too much. */
+  async isAtRisk(places: readonly LagPlace[]): Promise<boolean> {
+    const broker = this.#broker
+    for (const { filter, before: to, governs } of broker.listing.risks())
+      for (const { position: from, filters, wants } of places) {
+        if (from >= to || !filters.some((own) => filtersOverlap(own, filter))) continue
+        const floorOf = (topic: string) =>
+          wants(topic) && governs(topic) ? broker.listing.floorOf(topic) : Number.POSITIVE_INFINITY
+        const stepsMax = Math.max(STEPS_MIN, this.#stepsLeft)
+        const request = { from, to, filters, floorOf, countMax: 1, stepsMax, nowMs: broker.nowMs() }
+        const { count, isExact, steps } = await this.#work.finish(broker.countFrom(request))
+        this.#stepsLeft -= steps
+        if (count > 0 || !isExact) return true
+      }
+    return false
   }
 
   async #count(places: readonly LagPlace[], countMax: number) {

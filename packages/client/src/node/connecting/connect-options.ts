@@ -7,6 +7,7 @@ import {
   type ProducerId,
   type TlsCredentials,
 } from '@gomq/protocol'
+import { SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
 import { crc32, tlsCredentials } from '@gomq/protocol/node'
 import { packWill, type Will } from '../../session/connect-request.js'
 import {
@@ -90,9 +91,9 @@ export interface ConnectOptions {
    */
   readonly cleanSession?: boolean
   /**
-   * Seconds for which the broker keeps durable subscriptions after the connection has ended, 0 to 4,294,967,295; the
-   * broker may allow less. By default 604,800 (7 days) with a `clientId`, and 0 without one or with
-   * `cleanSession: true`.
+   * Seconds for which the broker keeps durable subscriptions after the connection has ended, 0 to 4,294,967,295.
+   * `Infinity`: until somebody deletes them. Time in which no broker runs does not count. Brokers before 0.4.0 allow 7
+   * days at most. By default 604,800 (7 days) with a `clientId`, and 0 without one or with `cleanSession: true`.
    */
   readonly sessionExpirySec?: number
   /** A message that the broker publishes if this client is lost. None by default. */
@@ -191,7 +192,10 @@ export const CONNECT_RULES: RulesOf<ConnectOptions> = optionRules<ConnectOptions
   password: { ...text(CREDENTIAL_BYTES_MAX), isSecret: true },
   tls: group<TlsOptions>({ ca: pem, cert: pem, key: { ...pem, isSecret: true } }),
   cleanSession: flag,
-  sessionExpirySec: seconds,
+  sessionExpirySec: {
+    expected: `${seconds.expected}, or Infinity`,
+    accepts: (value) => value === Number.POSITIVE_INFINITY || seconds.accepts(value),
+  },
   will: group<WillOptions>({
     topic: unchecked,
     value: unchecked,
@@ -239,7 +243,7 @@ export function resolveConnectOptions(given: ConnectOptions): ResolvedConnectOpt
     credentials: resolveTls(options.tls ?? {}),
     cleanSession: cleanSession ?? false,
     isAlwaysDurable: cleanSession === false,
-    sessionExpirySec: options.sessionExpirySec ?? expirySecDefault,
+    sessionExpirySec: Math.min(options.sessionExpirySec ?? expirySecDefault, SESSION_NEVER_EXPIRES),
     will: options.will ? resolveWill(options.will) : null,
     keepAliveSec: options.keepAliveSec ?? 10,
     connectTimeoutMs: options.connectTimeoutMs ?? 5_000,

@@ -29,6 +29,7 @@ export interface GroupSubscriptionOwner {
   leave(membership: Membership): Promise<void>
   readonly publish: MessageOwner['publish']
   handleWindow(subscription: GroupSubscription, isFull: boolean, openMessages: number): void
+  handleMissed(subscription: GroupSubscription, from: number, to: number): void
   handlePassedOver(subscription: GroupSubscription, offset: number): void
 }
 
@@ -137,6 +138,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   readonly listener: MembershipListener = {
     handleReadable: () => this.#handleReadable(),
     handleWindow: (isFull, open) => this.#owner.handleWindow(this, isFull, open),
+    handleMissed: (from, to) => this.#owner.handleMissed(this, from, to),
     handlePassedOver: (offset) => this.#owner.handlePassedOver(this, offset),
   }
 

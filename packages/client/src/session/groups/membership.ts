@@ -47,6 +47,8 @@ export interface MembershipListener {
   handleReadable(): void
   /** The group has stopped handing out new messages (`isFull`), or has continued. `open` messages are not done. */
   handleWindow?(isFull: boolean, open: number): void
+  /** Retention has removed messages in [from, to) before the group delivered them. */
+  handleMissed?(from: Offset, to: Offset): void
   /** The group is new, and skips messages that were already stored. The first of them is at `offset`. */
   handlePassedOver?(offset: Offset): void
 }
@@ -302,6 +304,10 @@ export class Membership {
       message.isStartStored ||= isStored
     }
     for (const message of allowed) message.onAnswer?.()
+  }
+
+  handleMissed(from: Offset, to: Offset): void {
+    this.#listener.handleMissed?.(from, to)
   }
 
   handleWindow(isFull: boolean, open: number): void {

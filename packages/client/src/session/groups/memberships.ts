@@ -4,6 +4,7 @@ import {
   GomqError,
   type HandoutPacket,
   type JoinedPacket,
+  type MissedPacket,
   OffsetRanges,
   PASSING_REFUSALS,
   PacketType,
@@ -201,6 +202,10 @@ export class Memberships {
     const { crc32, inflate } = this.#port
     const records = DeliveredRecords.ofPacket(packet, crc32, inflate)
     this.#entries.get(packet.subscriptionId)?.membership.handleHandout(packet, records, nowMs)
+  }
+
+  handleMissed({ subscriptionId, from, to }: MissedPacket): void {
+    this.#entries.get(subscriptionId)?.membership.handleMissed(from, to)
   }
 
   handleWindow({ subscriptionId, isFull, open }: WindowPacket): void {

@@ -131,6 +131,7 @@ export class Joining {
     if (older !== undefined && older !== connection)
       this.#context.disconnect(older, 'CONNECTION_LOST', 'the client has connected again', nowMs)
     if (!work.away.knowsClaimed(packet, this.#later(connection, packet, { isAdopted: true }))) return
+    this.#consumerGroups.idling.handleJoin(name, nowMs)
     const { member, lost } = work.away.admit(connection, packet, nowMs)
     this.#consumerGroups.enroll(connection, subscriptionId, { member, work })
     this.#context.send(connection.id, {
@@ -144,6 +145,7 @@ export class Joining {
       passedOver: (progress.passedOver ?? null) as Offset | null,
     })
     work.join(member, lost.slice(2 * ACK_RANGES_MAX), nowMs)
+    this.#consumerGroups.missing.tell(name)
   }
 
   /**

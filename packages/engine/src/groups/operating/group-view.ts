@@ -52,6 +52,8 @@ export interface GroupView {
   readonly returned: number
   /** Number of dead messages that can be handed out again. */
   readonly dead: number
+  /** How many messages policies have removed before the group delivered them, and when last; undefined: none. */
+  readonly missed?: { readonly count: number; readonly atMs: number } | undefined
   /** Whether so many messages are unfinished that no new ones are handed out. */
   readonly isWindowFull: boolean
   readonly members: readonly MemberView[]
@@ -63,7 +65,7 @@ export interface GroupView {
 export function groupView(
   group: Group,
   work: GroupWork | undefined,
-  { connections, delivery }: Pick<EngineContext, 'connections' | 'delivery'>,
+  { connections, delivery, state }: Pick<EngineContext, 'connections' | 'delivery' | 'state'>,
 ): GroupView {
   const places = placesOf(group, work)
   const position = Math.min(...places.map((place) => place.position)) as Offset
@@ -82,6 +84,7 @@ export function groupView(
     waiting,
     returned,
     dead: group.dead.size,
+    missed: state.missed.get(group.name),
     isWindowFull: work?.isWindowFull ?? false,
     members: [...(work?.members ?? [])].map(({ connection, heldCount }) => ({
       ...partsOfSessionKey(connection.clientId),

@@ -1,5 +1,6 @@
 import { type Offset, topicMatches } from '@gomq/protocol'
 import { isWithin } from '../../flat-ranges.js'
+import type { CommittedState } from '../../state/committed-state.js'
 import { type Group, UNKNOWN_TIME } from '../../state/groups/groups.js'
 import { GroupTopics } from '../group-topics.js'
 import type { GroupWork } from '../group-work.js'
@@ -19,6 +20,8 @@ export type MessageStanding =
   | { readonly state: 'dead' }
   /** An operator has cancelled the message, or a seek has dropped it unfinished. Then the time is null. */
   | { readonly state: 'cancelled'; readonly atMs: number | null }
+  /** A policy has removed the message before the group delivered it. */
+  | { readonly state: 'missed' }
   | { readonly state: 'done' }
 
 /**
@@ -26,6 +29,7 @@ export type MessageStanding =
  * @param work  undefined: this leader has not created it yet
  */
 export function messageStanding(
+  { missed, policies }: Pick<CommittedState, 'missed' | 'policies'>,
   group: Group,
   work: GroupWork | undefined,
   topic: string,
@@ -40,10 +44,16 @@ export function messageStanding(
   const topics = new GroupTopics(group)
   const level = topics.levelOf(topic)
   if (level === -1) return undefined
-  if (offset >= topics.firstNewFrom(topic, (work?.positions ?? group.positions)[level]!)) return { state: 'ahead' }
+  const isMissed = missed.get(group.name)?.spans.some(([filter, its, from, to]) => {
+    if (its !== level || offset >= to || offset < topics.firstNewFrom(topic, from)) return false
+    return policies.get(filter) === undefined ? topicMatches(filter, topic) : policies.for(topic)?.filter === filter
+  })
+  if (offset >= topics.firstNewFrom(topic, (work?.positions ?? group.positions)[level]!))
+    return { state: isMissed && offset < policies.floorOf(topic) ? 'missed' : 'ahead' }
   const hadOtherTopics = group.formerTopics.find(([to]) => offset < to)?.[1].every((each) => !topicMatches(each, topic))
   if (hadOtherTopics || isWithin(group.skipped, offset)) return { state: 'passedOver' }
   const last = group.failed.of(offset).at(-1)
+  if (isMissed && last === undefined) return { state: 'missed' }
   return last?.isCancelled
     ? { state: 'cancelled', atMs: last.atMs === UNKNOWN_TIME ? null : last.atMs }
     : { state: 'done' }

@@ -79,3 +79,8 @@ export function isSameFloor(a: PolicyFloor, b: PolicyFloor): boolean {
     a.kept.every(({ filter, before }, i) => filter === b.kept[i]!.filter && before === b.kept[i]!.before)
   )
 }
+
+/** The floor, lowered to `highest` for every topic that is above it. */
+export function atMost({ before, kept }: PolicyFloor, highest: Offset): PolicyFloor {
+  return { before: Math.min(before, highest) as Offset, kept: kept.filter((topics) => topics.before < highest) }
+}

@@ -1,6 +1,9 @@
-import type { Offset, RetentionPolicy } from '@gomq/protocol'
+import { FEATURE_LEVEL_MIN, type Offset, type RetentionPolicy } from '@gomq/protocol'
 import type { RecordFormats } from '../feature.js'
 import type { PolicyFloor } from './policy-floor.js'
+
+/** Lowest feature level at which a policy may have `keepAckedMs`. An earlier version would remove too early. */
+export const KEEP_ACKED_LEVEL = 4
 
 /** Control records of retention policies. */
 export type PolicyRecord =
@@ -32,6 +35,7 @@ export type PolicyRecord =
 export const POLICY_RECORDS: RecordFormats<PolicyRecord> = {
   policy: {
     type: 10,
+    levelOf: ({ policy }) => (policy.keepAckedMs === undefined ? FEATURE_LEVEL_MIN : KEEP_ACKED_LEVEL),
     toBody: ({ policy, isForDeletion }) => toFields(policy, isForDeletion),
     fromBody: (body) => ({
       kind: 'policy',
@@ -68,8 +72,9 @@ export type PolicyFields = readonly [
   isAckedRemoved: boolean,
   isCompacted: boolean,
   tombstoneMs: number,
-  /** 1 if the broker created the policy to delete a topic, otherwise missing. Earlier versions ignore it. */
-  isForDeletion?: 1,
+  /** 1 if the broker created the policy to delete a topic, otherwise 0 or missing. Earlier versions ignore it. */
+  isForDeletion?: 0 | 1,
+  keepAckedMs?: number,
 ]
 
 /** The fields of a floor with exceptions in control records and snapshots. */
@@ -93,6 +98,7 @@ function higherFrom(fields: readonly (readonly [filter: string, ...floor: FloorF
 export function toFields(policy: RetentionPolicy, isForDeletion = false): PolicyFields {
   const { filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs } = policy
   const fields = [filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs] as const
+  if (policy.keepAckedMs !== undefined) return [...fields, isForDeletion ? 1 : 0, policy.keepAckedMs]
   return isForDeletion ? [...fields, 1] : fields
 }
 
@@ -103,6 +109,7 @@ export function isForDeletion(fields: PolicyFields): boolean {
 
 /** The reverse of {@link toFields}. Ignores additional fields of later versions. */
 export function fromFields(fields: PolicyFields): RetentionPolicy {
-  const [filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs] = fields
-  return { filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs }
+  const [filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs, , keepAckedMs] = fields
+  const policy = { filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs }
+  return keepAckedMs === undefined ? policy : { ...policy, keepAckedMs }
 }

@@ -31,6 +31,12 @@ export interface GroupInfo extends GroupSettings, Backlog {
   readonly failedInRow?: number
   /** Number of dead letters that can be redriven. */
   readonly dead: number
+  /** Number of messages that a retention policy has removed before they were delivered. Missing: none. */
+  readonly missed?: number
+  /** When that last happened. */
+  readonly missedAt?: number
+  /** True if a message that was not delivered yet is past half of a limit of its policy; otherwise missing. */
+  readonly isAtRisk?: boolean
   /** Whether nothing new is delivered, because too many messages are not done. */
   readonly isWindowFull: boolean
   /** Every message of its topics below this offset was delivered. */
@@ -69,6 +75,11 @@ const GROUP = object<GroupInfo>({
     ),
   ),
   dead: count('Dead letters that can be redriven.'),
+  missed: optional(count('Messages that a retention policy has removed before they were delivered. Missing: none.')),
+  missedAt: optional(count('When that last happened, ms since 1970.')),
+  isAtRisk: optional(
+    boolean('True if a message that was not delivered yet is past half of a limit of its policy; otherwise missing.'),
+  ),
   isWindowFull: boolean('Whether nothing new is delivered because too many messages are not done.'),
   position: count(
     'Every message of its topics below this offset was delivered; with priorities, the lowest of their positions.',

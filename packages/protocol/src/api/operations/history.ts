@@ -42,7 +42,7 @@ export interface MessageHistory {
 export interface MessageInGroup {
   readonly group: string
   /** `ahead`: not reached yet. `returned`: the next free consumer gets it. `passedOver`: the group skipped it. */
-  readonly state: 'ahead' | 'inWork' | 'waiting' | 'returned' | 'dead' | 'cancelled' | 'done' | 'passedOver'
+  readonly state: 'ahead' | 'inWork' | 'waiting' | 'returned' | 'dead' | 'cancelled' | 'done' | 'passedOver' | 'missed'
   readonly isPaused: boolean
   /** Number of the group's consumers. */
   readonly members: number
@@ -84,8 +84,8 @@ const time = (description: string) => nullable(integer(description))
 const IN_GROUP = object<MessageInGroup>({
   group: string(),
   state: literal(
-    ['ahead', 'inWork', 'waiting', 'returned', 'dead', 'cancelled', 'done', 'passedOver'],
-    '`ahead`: the group has not reached the message. `inWork`: a consumer has it. `waiting`: it comes again at `dueAt`, because it failed, or was postponed if `attempts` is 0. `returned`: the next free consumer gets it. `cancelled`: an operator has cancelled or discarded it, or a seek or a purge has dropped it unfinished; the broker remembers 10,000 of these for each group. `done`: no consumer gets it again; if it has expired, perhaps none ever got it. `passedOver`: the group started after the message, or a seek skipped it.',
+    ['ahead', 'inWork', 'waiting', 'returned', 'dead', 'cancelled', 'done', 'passedOver', 'missed'],
+    '`ahead`: the group has not reached the message. `inWork`: a consumer has it. `waiting`: it comes again at `dueAt`, because it failed, or was postponed if `attempts` is 0. `returned`: the next free consumer gets it. `cancelled`: an operator has cancelled or discarded it, or a seek or a purge has dropped it unfinished; the broker remembers 10,000 of these for each group. `done`: no consumer gets it again; if it has expired, perhaps none ever got it. `passedOver`: the group started after the message, or a seek skipped it. `missed`: a retention policy removed it before the group delivered it.',
   ),
   isPaused: boolean('Whether the group delivers nothing.'),
   members: count('Consumers of the group that are connected.'),

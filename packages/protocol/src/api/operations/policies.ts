@@ -22,6 +22,7 @@ const POLICY = object<PolicyInfo>({
   maxBytes: nullable(count('Bytes kept; null: no bound.')),
   maxCount: nullable(count('Messages kept; null: no bound.')),
   isAckedRemoved: boolean(),
+  keepAckedMs: optional(count('Age in milliseconds up to which acknowledged messages are kept. Missing: not at all.')),
   isCompacted: boolean(),
   tombstoneMs: count('Milliseconds that the empty last message of a key is kept at least.'),
   before: count('Batches of its topics that end at this offset or below are removed, unless they are retained.'),
@@ -55,6 +56,11 @@ export interface PolicySettings {
   readonly maxCount?: Amount | undefined
   /** Removes a message once every group and durable subscription is done with it. */
   readonly isAckedRemoved?: boolean | undefined
+  /**
+   * Removes a message once every group and durable subscription is done with it, and it is at least this old:
+   * milliseconds, or a duration such as `'7d'`. It never removes unfinished work. Implies `isAckedRemoved`.
+   */
+  readonly keepAckedMs?: Amount | undefined
   /** Keeps only the last message of each topic and key. */
   readonly isCompacted?: boolean | undefined
   /** How long the empty last message of a key is kept at least: milliseconds, or a duration. */
@@ -77,7 +83,7 @@ type PolicyInput = PolicySettings & DryRunInput & { readonly filter: string }
 export const setPolicy: Operation<
   PolicyInput,
   PolicyInfo | PolicyPreview,
-  Converted<PolicyInput, 'maxAgeMs' | 'maxBytes' | 'maxCount' | 'tombstoneMs'>
+  Converted<PolicyInput, 'maxAgeMs' | 'maxBytes' | 'maxCount' | 'keepAckedMs' | 'tombstoneMs'>
 > = {
   method: 'PUT',
   path: '/v1/policies',
@@ -107,6 +113,12 @@ export const setPolicy: Operation<
       [true, false],
       'Whether messages are removed once every durable subscription has them.',
       false,
+    ),
+    keepAckedMs: amount(
+      1,
+      parseDuration,
+      "a duration such as '7d' or '12h', or milliseconds",
+      'Messages are removed once they are acknowledged and also this old. Implies `isAckedRemoved`.',
     ),
     isCompacted: oneOf([true, false], 'Whether only the last message of each topic and key is kept.', false),
     tombstoneMs: amount(

@@ -21,6 +21,8 @@ export async function groupJson(view: GroupView, lags: LagCounter, requester: Re
     waiting,
     ...(done + failed > 0 && { failedInRow: failed - failedBeforeDone }),
     dead,
+    ...(view.missed !== undefined && { missed: view.missed.count, missedAt: view.missed.atMs }),
+    ...((await lags.isAtRisk(view.places)) && { isAtRisk: true }),
     isWindowFull,
     position,
     changedAt: history?.changedAtMs ?? null,

@@ -50,12 +50,14 @@ const filterOf = ({ filter }: PolicyInfo): string => filter
 
 /** @throws GomqError INVALID_ARGUMENT, INVALID_FILTER */
 function completePolicy(fields: CheckedInputOf<'setPolicy'>): RetentionPolicy {
+  const keepAckedMs = fields.keepAckedMs ?? undefined
   const policy: RetentionPolicy = {
     filter: fields.filter,
     maxAgeMs: fields.maxAgeMs ?? RETENTION_DEFAULTS.maxAgeMs,
     maxBytes: fields.maxBytes ?? RETENTION_DEFAULTS.maxBytes,
     maxCount: fields.maxCount ?? RETENTION_DEFAULTS.maxCount,
-    isAckedRemoved: fields.isAckedRemoved ?? RETENTION_DEFAULTS.isAckedRemoved,
+    isAckedRemoved: keepAckedMs !== undefined || (fields.isAckedRemoved ?? RETENTION_DEFAULTS.isAckedRemoved),
+    ...(keepAckedMs !== undefined && { keepAckedMs }),
     isCompacted: fields.isCompacted ?? RETENTION_DEFAULTS.isCompacted,
     tombstoneMs: fields.tombstoneMs ?? RETENTION_DEFAULTS.tombstoneMs,
   }

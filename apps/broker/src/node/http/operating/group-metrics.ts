@@ -17,6 +17,7 @@ export interface MeasuredGroup extends Backlog {
   readonly view: GroupView
   /** Seconds since the oldest message that a consumer still has was handed out; 0 if there is none. */
   readonly inWorkSec: number
+  readonly isAtRisk: boolean
 }
 
 interface GroupMetric extends Omit<Metric, 'samples'> {
@@ -60,6 +61,16 @@ export const GROUP_METRICS: readonly GroupMetric[] = [
     name: 'gomq_group_dead_messages',
     help: 'Dead letters that can be redriven.',
     numberOf: ({ view }) => view.dead,
+  },
+  {
+    name: 'gomq_group_at_risk',
+    help: '1 while a message that was not delivered yet is past half of a limit of its retention policy.',
+    numberOf: ({ isAtRisk }) => Number(isAtRisk),
+  },
+  {
+    name: 'gomq_group_missed_messages',
+    help: 'Messages that retention removed before they were delivered, since the group was created.',
+    numberOf: ({ view }) => view.missed?.count ?? 0,
   },
   {
     name: 'gomq_group_window_full',
@@ -110,7 +121,7 @@ export async function measuredGroups(broker: Broker): Promise<MeasuredGroup[] | 
     if (view === undefined) continue
     const nowMs = broker.nowMs()
     const inWorkSec = Math.max(0, nowMs - (view.inWorkSinceMs ?? nowMs)) / 1000
-    groups.push({ view, inWorkSec, ...(await groupBacklog(view, lags)) })
+    groups.push({ view, inWorkSec, isAtRisk: await lags.isAtRisk(view.places), ...(await groupBacklog(view, lags)) })
   }
   return groups
 }

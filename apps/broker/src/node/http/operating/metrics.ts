@@ -65,6 +65,10 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   sentPackets: { name: 'gomq_sent_packets_total', help: 'Packets to clients.' },
   receivedBytes: { name: 'gomq_received_bytes_total', help: 'Bytes from clients.' },
   sentBytes: { name: 'gomq_sent_bytes_total', help: 'Bytes to clients.' },
+  expiredSubscriptions: {
+    name: 'gomq_expired_subscriptions_total',
+    help: 'Durable subscriptions that expired with unacknowledged messages.',
+  },
   droppedMessages: {
     name: 'gomq_dropped_messages_total',
     help: 'QoS 0 messages that were refused, because of missing rights or a full disk.',

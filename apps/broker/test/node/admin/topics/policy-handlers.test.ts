@@ -131,3 +131,34 @@ describe('/v1/policies', () => {
     expect(missed[0]?.id).toBe(`${offsets[1]}`)
   })
 })
+
+describe('a policy and a group without consumers', () => {
+  async function withJobs(policy: object) {
+    const broker = await startBroker(['--clean-interval-ms', '100'])
+    await broker.broker.command(({ groups }, nowMs) => groups.put('g', { filters: ['jobs/#'] }, undefined, nowMs))
+    expect((await put(broker, policy)).status).toBe(200)
+    const offsets = await publishEach(broker, 'jobs/a', '1', '2', '3', '4')
+    const group = async () => ((await get(broker, '/v1/groups?name=g')).json['items'] as object[])[0]
+    return { broker, offsets, group }
+  }
+
+  test('the group is at risk from half of a limit on, and counts what the limit removes', async () => {
+    const { broker, offsets, group } = await withJobs({ filter: 'jobs/#', maxCount: 6 })
+    await expect.poll(group).toMatchObject({ isAtRisk: true, lag: 4 })
+    expect(await group()).not.toHaveProperty('missed')
+    await publishEach(broker, 'jobs/a', '5', '6', '7', '8')
+    await expect.poll(group).toMatchObject({ missed: 2, lag: 6 })
+    const history = await get(broker, `/v1/messages/history?topic=jobs/a&offset=${offsets[1]}`)
+    expect(history.json['groups']).toMatchObject([{ state: 'missed' }])
+    await put(broker, { filter: 'jobs/#', maxCount: 100 })
+    await expect.poll(group).not.toHaveProperty('isAtRisk')
+  })
+
+  test('keepAckedMs removes old jobs only when the group is done with them', async () => {
+    const { broker, offsets, group } = await withJobs({ filter: 'jobs/#', keepAckedMs: '1ms' })
+    await broker.broker.command(({ groups }, nowMs) => groups.seek('g', offsets[2] as never, nowMs))
+    const policy = async () => (await policies(broker))['items']
+    await expect.poll(policy).toMatchObject([{ isAckedRemoved: true, keepAckedMs: 1, before: offsets[2] }])
+    expect(await group()).toMatchObject({ lag: 2 })
+  })
+})

@@ -80,7 +80,7 @@ describe('GET /metrics', () => {
       gomq_group_oldest_in_work_seconds: expect.any(Number),
       gomq_group_work_seconds_total: expect.any(Number),
       ...{ gomq_group_members: 1, gomq_group_lag: 0, gomq_group_lag_min: 0, gomq_group_lag_seconds: 0 },
-      gomq_group_in_work: 1,
+      ...{ gomq_group_in_work: 1, gomq_group_at_risk: 0, gomq_group_missed_messages: 0 },
       ...{ gomq_group_waiting: 1, gomq_group_dead_messages: 1, gomq_group_window_full: 0, gomq_group_paused: 0 },
       ...{ gomq_group_handed_out_total: 4, gomq_group_done_total: 1, gomq_group_failed_total: 2 },
       gomq_group_dead_letters_total: 1,

@@ -1,0 +1,65 @@
+import type { Commands, WantedFloor } from '@gomq/engine'
+import type { DoomedBatches } from '@gomq/engine/internal'
+import { GomqError, type Offset, type RetentionPolicy } from '@gomq/protocol'
+import type { Log, SurveyRules } from '@gomq/storage'
+
+/** Runs a command for policies on the leader. Settles when its records have committed. */
+export type PolicyCommand = <T>(run: (policies: Commands['policies'], nowMs: number) => T) => Promise<T>
+
+/** What {@link raiseFloors} works with. */
+export interface FloorRaising {
+  readonly log: Log
+  readonly policies: PolicyCommand
+  nowMs(): number
+  isStopped(): boolean
+}
+
+/**
+ * Raises the floors that a survey wants. First reads which messages they take from groups, because afterwards any
+ * broker may remove them. A long search raises the floors in several steps.
+ *
+ * Must be called even without floors: before anything is removed, the engine records what consumers work on.
+ */
+export async function raiseFloors(parts: FloorRaising, floors: readonly WantedFloor[], version: number): Promise<void> {
+  for (let reached = -1; !parts.isStopped(); ) {
+    const doomed = await parts.policies((policies) => policies.doomedBy(floors))
+    await search(parts, doomed)
+    if (parts.isStopped()) return
+    await parts.policies((policies, nowMs) => policies.handleSurvey(floors, version, nowMs, doomed))
+    // If a search ends where the last one did, the engine has not raised the floors.
+    if (doomed.searchedTo === Number.POSITIVE_INFINITY || doomed.searchedTo <= reached) return
+    reached = doomed.searchedTo
+  }
+}
+
+/** For each policy with `keepAckedMs`, the offset below which its messages are old enough. */
+export async function agedFloors(log: Log, { rules, nowMs }: SurveyRules): Promise<WantedFloor[]> {
+  const floors: WantedFloor[] = []
+  for (const { filter, keepAckedMs } of rules.map(({ policy }) => policy))
+    if (keepAckedMs !== undefined)
+      floors.push({ filter, before: 0 as Offset, agedBefore: await log.offsetForTime(nowMs - keepAckedMs + 1) })
+  return floors
+}
+
+/** The policy with half of its limits of age, size and count. What it would remove is at risk. */
+export function halved(policy: RetentionPolicy): RetentionPolicy {
+  const half = (limit: number | null) => limit && Math.ceil(limit / 2)
+  const { maxAgeMs, maxBytes, maxCount } = policy
+  return { ...policy, maxAgeMs: half(maxAgeMs), maxBytes: half(maxBytes), maxCount: half(maxCount) }
+}
+
+async function search({ log, nowMs, isStopped }: FloorRaising, doomed: DoomedBatches): Promise<void> {
+  for (let read = doomed.nextRead; read !== undefined && !isStopped(); read = doomed.nextRead) {
+    try {
+      const { batches, nextOffset } = await log.read({
+        ...read,
+        from: Math.max(read.from, log.logStartOffset) as Offset,
+      })
+      doomed.handleRead(batches, nextOffset > read.from ? nextOffset : doomed.range.to, nowMs())
+    } catch (error) {
+      if (!(error instanceof GomqError) || error.code !== 'CORRUPT_BATCH') throw error
+      // Damage must not stop retention, or the disk would fill. The messages behind it are not counted.
+      doomed.handleRead([], doomed.range.to, nowMs())
+    }
+  }
+}

@@ -1,0 +1,184 @@
+import { filtersOverlap, type Offset, PacketType } from '@gomq/protocol'
+import type { EngineContext } from '../engine-context.js'
+import { pairsOf } from '../flat-ranges.js'
+import { MISSED_SPANS_MAX } from '../limits.js'
+import { DoomedBatches } from '../requests/doomed-batches.js'
+import type { Group } from '../state/groups/groups.js'
+import type { Missed, MissedRecord, MissedSpan } from '../state/groups/missed-messages.js'
+import { lowestOf, NO_FLOOR } from '../state/retention/policy-floor.js'
+import { GroupTopics } from './group-topics.js'
+import type { GroupWork } from './group-work.js'
+
+/** The floor that a survey wants for the policy with this filter. */
+interface Floor {
+  readonly filter: string
+  readonly before: Offset
+}
+
+/** What {@link Missing} needs from the groups. */
+export interface MissingPort {
+  workOf(name: string): GroupWork | undefined
+  readonly records: { readonly changing: ReadonlyMap<string, unknown> }
+}
+
+/**
+ * Accounts for the messages that a limit of age, size or count takes from groups. They are counted before the floor
+ * rises, and the count is in the same batch as the floor. So no crash or change of the leader loses or repeats it.
+ */
+export class Missing {
+  /** The floors that the policies would have with half of their limits, as of the last survey. */
+  forecast: readonly Floor[] = []
+  readonly #context: EngineContext
+  readonly #port: MissingPort
+  /** The newest record of each group that has not committed. */
+  readonly #coming = new Map<string, MissedRecord>()
+  /** How many messages each of these records adds. */
+  readonly #added = new WeakMap<MissedRecord, number>()
+  /** The spans of each group that may grow as long as its number of deliveries stays the same. */
+  readonly #growing = new WeakMap<Group, { readonly handedOut: number; readonly keys: ReadonlySet<string> }>()
+
+  constructor(context: EngineContext, port: MissingPort) {
+    this.#context = context
+    this.#port = port
+  }
+
+  /** Begins the search for the messages below these floors that some group has not reached. */
+  search(wanted: readonly Floor[]): DoomedBatches {
+    const { policies } = this.#context.state
+    const behind = [...this.#behind(wanted)]
+    const floors = new Map<string, number>()
+    for (const { filter, before } of wanted) floors.set(filter, Math.max(before, floors.get(filter) ?? 0))
+    const topics = behind.map(({ group }) => new GroupTopics(group))
+    return new DoomedBatches(this.#context, {
+      groups: new Set(behind.map(({ group }) => group.name)),
+      from: behind.reduce((lowest, { from }) => Math.min(lowest, from), Number.POSITIVE_INFINITY),
+      to: behind.reduce((highest, { to }) => Math.max(highest, to), 0),
+      floorOf: (topic) => {
+        const floor = floors.get(policies.for(topic)?.filter ?? '') ?? 0
+        return floor > 0 && topics.some((each) => each.levelOf(topic) >= 0) ? floor : 0
+      },
+    })
+  }
+
+  /**
+   * The records that must be appended together with the floors.
+   * @returns undefined if the floors must not rise now, because a group has changed since the search began
+   */
+  recordsFor(doomed: DoomedBatches, wanted: readonly Floor[], nowMs: number): MissedRecord[] | undefined {
+    const behind = [...this.#behind(wanted)]
+    const isSearched = ({ group, from, to }: (typeof behind)[number]) =>
+      doomed.range.groups.has(group.name) && from >= doomed.range.from && to <= doomed.range.to
+    if (!behind.every(isSearched) || this.#isMoving(behind.map(({ group }) => group.name))) return undefined
+    return behind.flatMap(({ group }) => this.#recordFor(group, doomed, nowMs) ?? [])
+  }
+
+  /** Called when a record of {@link recordsFor} has committed. */
+  handleCommitted(record: MissedRecord): void {
+    const { name, count, untold } = record
+    if (this.#coming.get(name) === record) this.#coming.delete(name)
+    const messages = this.#added.get(record)
+    if (messages === undefined) return
+    this.#context.options.outbox.messagesMissed?.(name, { messages, total: count, beforeOffset: untold![1] })
+    this.tell(name)
+  }
+
+  /** Tells the consumers of a group what no consumer was told yet. MQTT has no packet for it. */
+  tell(name: string): void {
+    const { state, queue, delivery, send } = this.#context
+    const missed = state.missed.get(name)
+    if (missed?.untold == null || this.#coming.has(name) || this.#port.records.changing.has(name)) return
+    const members = [...(this.#port.workOf(name)?.members ?? [])].filter(({ isSubscriber }) => !isSubscriber)
+    if (members.length === 0) return
+    const [from, to] = missed.untold as [Offset, Offset]
+    for (const { connection, id } of members)
+      send(connection.id, { type: PacketType.MISSED, subscriptionId: id, from, to })
+    const told = this.#expect({ ...missed, untold: null })
+    queue.appendControl([told], delivery.nowMs, () => this.handleCommitted(told))
+  }
+
+  /** The groups that have not reached a new floor of their topics, each with the offsets that it may lose. */
+  *#behind(wanted: readonly Floor[]): Generator<{ group: Group; from: number; to: number }> {
+    const { groups, policies } = this.#context.state
+    const rising = wanted
+      .map((floor) => ({ ...floor, known: lowestOf(policies.get(floor.filter)?.floor ?? NO_FLOOR) }))
+      .filter(({ before, known }) => before > known)
+    if (rising.length === 0) return
+    for (const group of groups.values()) {
+      const position = Math.min(...this.#positionsOf(group))
+      let [from, to] = [Number.POSITIVE_INFINITY, 0]
+      for (const { filter, before, known } of rising)
+        if (position < before && group.settings.filters.some((own) => filtersOverlap(own, filter)))
+          [from, to] = [Math.min(from, Math.max(position, known)), Math.max(to, before)]
+      if (to > 0) yield { group, from, to }
+    }
+  }
+
+  /** Whether one of these groups has a pending change, or any group is being created or moved. */
+  #isMoving(names: readonly string[]): boolean {
+    const { changing } = this.#port.records
+    if (changing.size === 0) return false
+    if (names.some((name) => changing.has(name))) return true
+    return [...this.#context.queue.pendingControl()].some(({ kind }) => kind === 'seekGroup')
+  }
+
+  #recordFor(group: Group, { byTopic }: DoomedBatches, nowMs: number): MissedRecord | undefined {
+    const { name } = group
+    const { missed, policies } = this.#context.state
+    const topics = new GroupTopics(group)
+    const positions = this.#positionsOf(group)
+    const found = new Map<string, MissedSpan>()
+    let count = 0
+    for (const [topic, ranges] of byTopic) {
+      const level = topics.levelOf(topic)
+      if (level < 0) continue
+      const firstNew = topics.firstNewFrom(topic, positions[level]!)
+      let first = Number.POSITIVE_INFINITY
+      for (const [from, to] of pairsOf(ranges)) {
+        if (to <= firstNew) continue
+        count += to - Math.max(from, firstNew)
+        first = Math.min(first, Math.max(from, firstNew))
+      }
+      if (first === Number.POSITIVE_INFINITY) continue
+      const { filter } = policies.for(topic)!
+      const [, , from = first, to = 0] = found.get(`${level} ${filter}`) ?? []
+      found.set(`${level} ${filter}`, [filter, level, Math.min(from, first), Math.max(to, ranges.at(-1)!)])
+    }
+    if (count === 0) return undefined
+    const known = this.#coming.get(name) ?? missed.get(name)
+    const handedOut = this.#port.workOf(name)?.counts.handedOut ?? 0
+    const last = this.#growing.get(group)
+    const keys = last?.handedOut === handedOut ? last.keys : new Set<string>()
+    const spans = withSpans(known?.spans ?? [], found.values(), keys)
+    this.#growing.set(group, { handedOut, keys: new Set([...keys, ...found.keys()]) })
+    let [from, to] = known?.untold ?? [Number.POSITIVE_INFINITY, 0]
+    for (const span of found.values()) [from, to] = [Math.min(from, span[2]), Math.max(to, span[3])]
+    const record = this.#expect({ name, count: (known?.count ?? 0) + count, atMs: nowMs, spans, untold: [from, to] })
+    this.#added.set(record, count)
+    return record
+  }
+
+  #expect(missed: Missed): MissedRecord {
+    const record = { ...missed, kind: 'missed' } as const
+    this.#coming.set(record.name, record)
+    return record
+  }
+
+  #positionsOf(group: Group): readonly number[] {
+    return this.#port.workOf(group.name)?.positions ?? group.positions
+  }
+}
+
+/** @param growing  level and filter of the spans after which the group has delivered nothing */
+function withSpans(
+  known: readonly MissedSpan[],
+  added: Iterable<MissedSpan>,
+  growing: ReadonlySet<string>,
+): MissedSpan[] {
+  const spans = [...known]
+  for (const [filter, level, from, to] of added) {
+    const last = spans.findLastIndex((span) => span[0] === filter && span[1] === level)
+    const grows = last >= 0 && (growing.has(`${level} ${filter}`) || spans[last]![3] === from)
+    spans.push([filter, level, grows ? Math.min(from, spans.splice(last, 1)[0]![2]) : from, to])
+  }
+  return spans.slice(-MISSED_SPANS_MAX)
+}

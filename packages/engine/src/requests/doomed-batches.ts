@@ -1,0 +1,69 @@
+import { baseOffsetOf, isExpired, nextOffsetOf, type Offset, presentRanges, topicOf } from '@gomq/protocol'
+import type { EngineContext } from '../engine-context.js'
+import { pairsOf } from '../flat-ranges.js'
+import { DOOMED_RANGES_MAX, READ_BYTES_MAX } from '../limits.js'
+import type { EngineRead } from '../outbox.js'
+
+/** What a {@link DoomedBatches} searches. */
+export interface DoomedRange {
+  /** The groups whose topics are searched. */
+  readonly groups: ReadonlySet<string>
+  /** Half-open; empty if no group is behind a new floor. */
+  readonly from: number
+  readonly to: number
+  /** The new floor of a topic; 0 if the topic need not be searched. */
+  floorOf(topic: string): number
+}
+
+/**
+ * Finds the messages below new floors that a group may still want, while they are in the log. The caller passes the
+ * result of each {@link nextRead} to {@link handleRead}.
+ */
+export class DoomedBatches {
+  readonly range: DoomedRange
+  /** The offsets that were found, as ascending half-open ranges. */
+  readonly byTopic: Map<string, number[]> = new Map()
+  readonly #context: Pick<EngineContext, 'isRemoved' | 'state'>
+  #nextOffset: number
+  #ranges = 0
+
+  constructor(context: Pick<EngineContext, 'isRemoved' | 'state'>, range: DoomedRange) {
+    this.#context = context
+    this.range = range
+    this.#nextOffset = range.from
+  }
+
+  /** No floor may rise above this offset. Infinity: the whole range was searched. */
+  get searchedTo(): number {
+    return this.#nextOffset < this.range.to ? this.#nextOffset : Number.POSITIVE_INFINITY
+  }
+
+  /** Undefined: the search has ended, or holds as much as it may. */
+  get nextRead(): EngineRead | undefined {
+    const from = this.#nextOffset as Offset
+    if (from >= this.range.to || this.#ranges >= DOOMED_RANGES_MAX) return undefined
+    return { from, bytesMax: READ_BYTES_MAX, wants: (topic) => this.range.floorOf(topic) > from }
+  }
+
+  /** @param nextOffset  everything below it was read, or cannot be read */
+  handleRead(batches: readonly Uint8Array[], nextOffset: number, nowMs: number): void {
+    const { state, isRemoved } = this.#context
+    for (const batch of batches) {
+      const [topic, base] = [topicOf(batch), baseOffsetOf(batch)]
+      if (nextOffsetOf(batch) > this.range.floorOf(topic) || state.retained.offsetOf(topic) === base) continue
+      if (isExpired(batch, nowMs) || isRemoved(topic, batch)) continue
+      for (const [from, to] of pairsOf(presentRanges(batch))) this.#add(topic, base + from, base + to)
+    }
+    this.#nextOffset = nextOffset
+  }
+
+  #add(topic: string, from: number, to: number): void {
+    let ranges = this.byTopic.get(topic)
+    if (ranges === undefined) this.byTopic.set(topic, (ranges = []))
+    if (ranges.at(-1) === from) ranges[ranges.length - 1] = to
+    else {
+      ranges.push(from, to)
+      this.#ranges++
+    }
+  }
+}
