@@ -37,17 +37,12 @@ export class SessionExpiry {
     return firstMs
   }
 
-  /** The records that extend the sessions of native clients by the time from `fromMs` to `toMs`. */
+  /** The records that put off expiry and will of native clients by the time from `fromMs` to `toMs`. */
   *recordsAfterOutage(fromMs: number, toMs: number): Generator<ControlRecord> {
     for (const session of this.#context.state.sessions.values()) {
       if (!this.#isCounting(session)) continue
-      const { clientId, will } = session
-      const atMs = session.closedAtMs!
-      const outageSec = Math.max(0, Math.ceil((toMs - Math.max(fromMs, atMs)) / 1000))
-      const expirySec = Math.min(session.expirySec + outageSec, SESSION_NEVER_EXPIRES)
-      // The will is not put off: it says that the client is gone, and that is true.
-      const willDelaySec = Math.min(session.willDelaySec, session.expirySec)
-      yield { kind: 'session', clientId, expirySec, will, willDelaySec }
+      const { clientId, will, closedAtMs } = session
+      const atMs = closedAtMs! + Math.max(0, toMs - Math.max(fromMs, closedAtMs!))
       yield { kind: 'sessionClosed', clientId, atMs, isWillOwed: will !== null }
     }
   }

@@ -81,10 +81,8 @@ export class Uptime implements Timed {
     let batch: ControlRecord[] = []
     for (const [at, record] of records.entries()) {
       batch.push(record)
-      // The two records of a session stay together. Wills and the settings of groups may be large.
-      if (record.kind === 'session') continue
-      const isLarge = record.kind === 'group' || (record.kind === 'sessionClosed' && record.isWillOwed)
-      if (!isLarge && batch.length < RECORDS_PER_BATCH && at < records.length - 1) continue
+      // The settings of a group may be large.
+      if (record.kind !== 'group' && batch.length < RECORDS_PER_BATCH && at < records.length - 1) continue
       this.#context.queue.appendControl(batch, atMs)
       batch = []
     }

@@ -64,7 +64,10 @@ export interface Session {
   /** A batch with one record, to be published if the connection is lost; null: there is no will. */
   readonly will: Uint8Array | null
   readonly willDelaySec: number
-  /** When the last connection ended, by the leader's clock; null: the log has no record that it has ended. */
+  /**
+   * When the last connection ended, by the leader's clock; null: the log has no record that it has ended. With a native
+   * durable subscription, it is moved forward by the time in which no broker has run since.
+   */
   readonly closedAtMs: number | null
   /** Offset of the record that last changed the session. */
   readonly changedAt: number

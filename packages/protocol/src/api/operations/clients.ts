@@ -40,9 +40,12 @@ export const listClients: Listing<NoInput, ClientInfo> = {
 /** The state that the broker keeps for a client id. */
 export interface SessionInfo extends ClientOwner {
   readonly connected: boolean
-  /** Seconds that the session outlives its connection, including outages. 4,294,967,295: until it is deleted. */
+  /** Seconds that the session outlives its connection. 4,294,967,295: until it is deleted. */
   readonly expirySec: number
-  /** When the last connection ended, in milliseconds since 1970; null while connected. */
+  /**
+   * When the last connection ended, in milliseconds since 1970; null while connected. With a native durable
+   * subscription it moves forward by the time in which no broker ran.
+   */
   readonly closedAt: number | null
   /** Number of its durable subscriptions. */
   readonly subscriptions: number
@@ -61,10 +64,12 @@ export const listSessions: Listing<NoInput, SessionInfo> = {
       object<SessionInfo>({
         ...CLIENT_OWNER,
         connected: boolean(),
-        expirySec: count(
-          'Seconds that the session outlives its connection, including time in which no broker ran; 4294967295: until it is deleted.',
+        expirySec: count('Seconds that the session outlives its connection; 4294967295: until it is deleted.'),
+        closedAt: nullable(
+          count(
+            'When the last connection ended, ms since 1970; null while connected. With a native durable subscription it moves forward by the time in which no broker ran.',
+          ),
         ),
-        closedAt: nullable(count('When the last connection ended, ms since 1970; null while connected.')),
         subscriptions: count('Durable subscriptions.'),
         hasWill: boolean('Whether the broker publishes a will if the connection of the client is lost.'),
       }),
