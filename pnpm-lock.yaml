@@ -376,6 +376,9 @@ importers:
       '@gomq/client':
         specifier: ^0.4.0
         version: link:../client
+      '@gomq/test-support':
+        specifier: ^0.0.0
+        version: link:../../tools/test-support
       '@nestjs/common':
         specifier: ^12.7.0
         version: 12.7.2(reflect-metadata@0.2.2)(rxjs@7.8.2)
@@ -388,6 +391,9 @@ importers:
       '@nestjs/testing':
         specifier: ^12.6.3
         version: 12.6.3(@nestjs/common@12.7.2(reflect-metadata@0.2.2)(rxjs@7.8.2))(@nestjs/core@12.7.0)(@nestjs/microservices@12.6.3)
+      mqtt:
+        specifier: ^5.16.0
+        version: 5.16.0
       reflect-metadata:
         specifier: ^0.2.2
         version: 0.2.2

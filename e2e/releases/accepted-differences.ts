@@ -391,6 +391,36 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['wrong', 'Tests with fake timers hung.', 'Client and broker [ignore fake timers]'],
     ],
   ),
+  ...withoutCalls(
+    ['0.3.0'],
+    [
+      [
+        'unsafe',
+        'Any publisher could call a handler that was meant for TCP.',
+        '`GomqServer` of NestJS leaves out handlers that name another transport.',
+      ],
+      [
+        'wrong',
+        'Handlers used up their attempts before the database was open.',
+        '`GomqServer` starts its handlers when the application is initialised, and obeys `startWorkers: false`.',
+      ],
+      [
+        'wrong',
+        'Events were lost, and guards were left out.',
+        'In NestJS, a failed event is retried whatever a filter returns, and guards with a scope or on a factory run for workers.',
+      ],
+      [
+        'wrong',
+        'The values before the last one were dropped.',
+        '`GomqClientProxy.send` gives each value of a streamed answer.',
+      ],
+      [
+        'wrong',
+        'A method ran at the times of another.',
+        'Two `@GomqSchedule` of one name with different times end the start.',
+      ],
+    ],
+  ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
 ]
 

@@ -10,9 +10,9 @@ import {
 } from '@nestjs/common'
 import { DiscoveryModule } from '@nestjs/core'
 import { GomqHealthIndicator } from './gomq-health.js'
-import { GomqWorkers } from './gomq-workers.js'
 import type { GomqModuleExtras, GomqModuleOptions } from './module-options.js'
 import { getGomqToken, optionsToken, TEST_URL } from './tokens.js'
+import { GomqWorkers } from './workers/gomq-workers.js'
 
 /** Injection tokens within one module. */
 const OPTIONS = 'options of this GomqModule'

@@ -4,9 +4,9 @@ import { Test } from '@nestjs/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { GomqHealthIndicator } from '../src/gomq-health.js'
 import { GomqModule } from '../src/gomq-module.js'
-import { GomqWorker } from '../src/handlers.js'
 import type { GomqOptionsFactory } from '../src/module-options.js'
 import { InjectGomq } from '../src/tokens.js'
+import { GomqWorker } from '../src/workers/decorators.js'
 import { logger, sharedBroker } from './harness/start-app.js'
 
 test('an application can have several named clients, and their options can be computed later', async () => {

@@ -53,6 +53,7 @@ export const SHARED_DEPENDENCIES: { readonly [dependency: string]: RegExp } = {
   zod: /^apps\/broker\/src\/node\/configuration\//,
   commander: /^apps\/gomqctl\/src\//,
   nestjs: /^packages\/nestjs\/src\//,
+  rxjs: /^packages\/nestjs\/src\//,
   preact: /^apps\/console\/src\//,
 }
 
@@ -73,5 +74,5 @@ export function isShipped(file: SourceFile): boolean {
 
 /** Whether the file is an entry point of a package. Only entry points may re-export. */
 export function isEntryPoint(file: SourceFile): boolean {
-  return /^src\/(node\/|api\/)?((testing\/|admin\/)?index|internal)\.ts$/.test(file.inner)
+  return /^src\/(node\/|api\/)?((testing\/|admin\/)?index|internal|microservices)\.ts$/.test(file.inner)
 }

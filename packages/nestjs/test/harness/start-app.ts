@@ -1,5 +1,6 @@
 import { startTestBroker, type TestBroker } from '@gomq/broker/testing'
-import type { ConsoleLogger, Provider } from '@nestjs/common'
+import type { GomqClient } from '@gomq/client'
+import type { ConsoleLogger, Provider, Type } from '@nestjs/common'
 import { Test, type TestingModule } from '@nestjs/testing'
 import { onTestFinished } from 'vitest'
 import { GomqModule } from '../../src/gomq-module.js'
@@ -21,10 +22,11 @@ export async function compileApp(
   providers: Provider[],
   options: Partial<GomqModuleOptions & GomqModuleExtras> = {},
   controllers: (new () => object)[] = [],
+  imports: Type[] = [],
 ): Promise<TestingModule> {
   logged.length = 0
   const gomq = GomqModule.forRoot({ url: 'gomq://127.0.0.1:1', ...options })
-  const app = await Test.createTestingModule({ imports: [gomq, GomqTestingModule], providers, controllers })
+  const app = await Test.createTestingModule({ imports: [gomq, GomqTestingModule, ...imports], providers, controllers })
     .setLogger(logger)
     .compile()
   // The test may have closed the application, or its start may have failed.
@@ -42,4 +44,11 @@ export async function sharedBroker(): Promise<TestBroker> {
   const broker = await startTestBroker()
   onTestFinished(() => broker.stop())
   return broker
+}
+
+/** The next dead letter of a group. */
+export async function deadLetter(mq: GomqClient, group: string): Promise<Record<string, unknown>> {
+  const letters = await mq.subscribe(`dead/${group}`, { from: 'earliest' })
+  const { value } = await letters.next()
+  return { ...value!.headers, value: value!.value }
 }

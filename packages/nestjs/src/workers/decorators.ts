@@ -1,4 +1,4 @@
-import type { ScheduleOptions, WorkerOptions } from '@gomq/client'
+import type { ScheduleOptions, WorkerEvents, WorkerOptions } from '@gomq/client'
 import { type ArgumentsHost, Body, createParamDecorator, type ExecutionContext } from '@nestjs/common'
 
 /** Options of {@link GomqWorker}: the options of `client.worker`, plus the client to use. */
@@ -14,10 +14,23 @@ export interface Handler {
   readonly schedule?: { readonly name: string; readonly when: ScheduleOptions }
 }
 
+/** What a method with {@link OnGomqWorkerEvent} listens to. */
+export interface Listener {
+  readonly event: keyof WorkerEvents
+  readonly group: string | undefined
+}
+
 /** Key of the metadata where Nest keeps the decorators of parameters. */
 export const PARAMETERS = '__routeArguments__'
 
 const HANDLERS = 'gomq:handlers'
+const LISTENERS = 'gomq:listeners'
+
+/**
+ * The names of all decorated methods, by their prototype. The metadata is on the function, as Nest keeps it, and so is
+ * lost if another decorator replaces the function.
+ */
+export const decoratedMethods: Map<object, Set<string | symbol>> = new Map()
 
 const SourceMessage = createParamDecorator((_: unknown, context: ExecutionContext) => context.getArgByIndex(1))
 
@@ -55,6 +68,22 @@ export function GomqSchedule(
   return handles({ filters: `schedules/${name}`, options: worker, schedule: { name, when } })
 }
 
+/**
+ * Calls the method for an event of the workers of its class, with the argument that `worker.on` gives. An error of the
+ * method is logged, and changes nothing for the message.
+ *
+ *     @OnGomqWorkerEvent('dead')
+ *     alert({ message, error }: { message: GroupMessage; error: Error }) {}
+ *
+ * @param options  `group` selects the workers of that group instead, in any class, also those of `@EventPattern`
+ */
+export function OnGomqWorkerEvent(
+  event: keyof WorkerEvents,
+  options: { readonly group?: string } = {},
+): MethodDecorator {
+  return (target, name, descriptor) => append(LISTENERS, { event, group: options.group }, target, name, descriptor)
+}
+
 /** Whether a guard, interceptor or filter runs for a message of a worker, and not for a request. */
 export function isGomqContext(host: ArgumentsHost): boolean {
   return host.getType<string>() === 'gomq'
@@ -65,10 +94,14 @@ export function handlersOf(method: unknown): readonly Handler[] {
   return typeof method === 'function' ? (Reflect.getMetadata(HANDLERS, method) ?? []) : []
 }
 
+/** The events that a method listens to; empty for most methods. */
+export function listenersOf(method: unknown): readonly Listener[] {
+  return typeof method === 'function' ? (Reflect.getMetadata(LISTENERS, method) ?? []) : []
+}
+
 function handles(handler: Handler): MethodDecorator {
   return (target, name, descriptor) => {
-    const method = descriptor.value as object
-    Reflect.defineMetadata(HANDLERS, [...handlersOf(method), handler], method)
+    append(HANDLERS, handler, target, name, descriptor)
     // Nest runs pipes only for parameters with a decorator, so a parameter without one gets a decorator here.
     const parameters: Record<string, { index: number }> =
       Reflect.getMetadata(PARAMETERS, target.constructor, name) ?? {}
@@ -76,4 +109,14 @@ function handles(handler: Handler): MethodDecorator {
     if (!decorated.has(0)) Body()(target, name, 0)
     if (!decorated.has(1)) SourceMessage()(target, name, 1)
   }
+}
+
+function append(key: string, item: object, target: object, name: string | symbol, descriptor?: PropertyDescriptor) {
+  const method: unknown = descriptor?.value
+  if (typeof method !== 'function')
+    throw new Error(
+      `${target.constructor.name}.${String(name)} is not a method; write it as one, and put GoMQ's decorator below any that turns it into a property`,
+    )
+  Reflect.defineMetadata(key, [...(Reflect.getMetadata(key, method) ?? []), item], method)
+  decoratedMethods.set(target, (decoratedMethods.get(target) ?? new Set()).add(name))
 }

@@ -1,21 +1,26 @@
 import type { GroupMessage } from '@gomq/client'
-import { BadRequestException } from '@nestjs/common'
+import { BadRequestException, Logger } from '@nestjs/common'
 import type { ContextId, ExternalContextCreator } from '@nestjs/core'
-import { PARAMETERS } from './handlers.js'
+import { EmptyError, isObservable } from 'rxjs'
+import { completion } from '../completion.js'
+import { PARAMETERS } from './decorators.js'
 
 /** Key of the metadata where Nest keeps the filters of a method. */
-const FILTERS = '__exceptionFilters__'
+export const FILTERS = '__exceptionFilters__'
 
 /** The parameter types of `@Body()`, and of `@Ctx()` from the microservices. */
 const BODY = 3
-const CONTEXT = 4
+const CONTEXT = 6
 
-/** An object and its method that handles messages. `contextId` is set if Nest created the object for one message. */
+/** An object and its method that handles messages. `contextId` is set if Nest created providers for one message. */
 export interface Handling {
   readonly instance: object
   readonly method: string
   readonly contextId?: ContextId
-  readonly inquirerId?: string
+  /** Id of the provider or controller. */
+  readonly inquirerId: string
+  /** Key of the module that has the guards and other enhancers of the method. */
+  readonly moduleKey: string
 }
 
 /**
@@ -26,9 +31,15 @@ export interface Handling {
  * that only logs must not cause a failed message to be acknowledged.
  */
 export function methodCall(
-  contexts: ExternalContextCreator,
-  { instance, method, contextId, inquirerId }: Handling,
+  creator: ExternalContextCreator,
+  { instance, method, contextId, inquirerId, moduleKey }: Handling,
 ): (message: GroupMessage) => Promise<unknown> {
+  const contexts: ExternalContextCreator = Object.assign(Object.create(creator), {
+    // Nest 11 searches by class, and so finds no module for a controller or a provider with another token.
+    getContextModuleKey: () => moduleKey,
+    // Nest fails for an empty Observable, with an error that the method's own code may throw too.
+    transformToResult: (result: unknown) => result,
+  })
   const callback = (instance as Record<string, (...args: unknown[]) => unknown>)[method]!
   const parameters = {
     exchangeKeyForValue: (type: number, property: unknown, [value, message]: unknown[]) => {
@@ -51,16 +62,29 @@ export function methodCall(
   return async (message) => {
     const { value } = message
     try {
-      return await call(value, message)
+      const result: unknown = await call(value, message)
+      return isObservable(result) ? await completion(result, message) : result
     } catch (error) {
       const thrown: unknown = await filter(value, message, error).then(
         () => error,
-        (other) => other,
+        (other) => (other === error || isChosen(other, message) ? other : error),
       )
       if (!(thrown instanceof BadRequestException)) throw thrown
-      await message.fail(reasonOf(thrown))
+      return message.fail(reasonOf(thrown))
     }
   }
+}
+
+/**
+ * Whether a filter threw this on purpose. A filter for HTTP fails with a `TypeError` when it takes the message for a
+ * response, and Nest throws an `EmptyError` if a filter returns an empty Observable.
+ */
+function isChosen(thrown: unknown, { topic }: GroupMessage): boolean {
+  if (!(thrown instanceof TypeError)) return !(thrown instanceof EmptyError)
+  new Logger('GomqWorkers').warn(
+    `an exception filter failed for a message of '${topic}': ${thrown.message}; a filter for HTTP must ask isGomqContext(host) first`,
+  )
+  return false
 }
 
 /** The validation errors that Nest's pipes found. They are in the exception's response, not in its `message`. */

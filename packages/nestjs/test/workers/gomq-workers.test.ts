@@ -1,6 +1,7 @@
 import { TestBroker } from '@gomq/broker/testing'
 import { GomqClient, type GroupMessage } from '@gomq/client'
 import {
+  type ArgumentsHost,
   BadRequestException,
   Body,
   type CanActivate,
@@ -21,18 +22,12 @@ import {
   UsePipes,
 } from '@nestjs/common'
 import { APP_FILTER, REQUEST } from '@nestjs/core'
-import { of } from 'rxjs'
+import { Ctx, Payload } from '@nestjs/microservices'
+import { EMPTY, firstValueFrom, of, Subject } from 'rxjs'
 import { describe, expect, test } from 'vitest'
-import { GomqWorkers } from '../src/gomq-workers.js'
-import { GomqSchedule, GomqWorker, isGomqContext } from '../src/handlers.js'
-import { again, compileApp, logged, startApp } from './harness/start-app.js'
-
-/** The next dead letter of a group. */
-async function deadLetter(mq: GomqClient, group: string): Promise<Record<string, unknown>> {
-  const letters = await mq.subscribe(`dead/${group}`, { from: 'earliest' })
-  const { value } = await letters.next()
-  return { ...value!.headers, value: value!.value }
-}
+import { GomqSchedule, GomqWorker, isGomqContext, OnGomqWorkerEvent } from '../../src/workers/decorators.js'
+import { GomqWorkers } from '../../src/workers/gomq-workers.js'
+import { again, compileApp, deadLetter, logged, startApp } from '../harness/start-app.js'
 
 describe('a handler', () => {
   test('gets the value and the message, which is done when the handler returns and retried when it throws', async () => {
@@ -167,13 +162,15 @@ describe('known faults of other integrations:', () => {
     ['returns nothing', () => undefined],
     ['is async', async () => undefined],
     ['returns a value', () => of('told')],
+    ['returns an empty Observable', () => EMPTY],
+    ['writes an HTTP response', (host: ArgumentsHost) => host.switchToHttp().getResponse().status(500)],
   ])('a filter that only tells about an error and %s does not finish the message', async (_, answer) => {
     const told: unknown[] = []
     @Catch()
     class Filter implements ExceptionFilter {
-      catch(error: Error) {
+      catch(error: Error, host: ArgumentsHost) {
         told.push(error.message)
-        return answer()
+        return answer(host)
       }
     }
     @Injectable()
@@ -185,7 +182,9 @@ describe('known faults of other integrations:', () => {
     }
     const mq = (await startApp([Orders, { provide: APP_FILTER, useClass: Filter }])).get(GomqClient)
     await mq.publish('orders', 7)
-    expect(await deadLetter(mq, 'orders')).toMatchObject({ value: 7 })
+    const letter = await deadLetter(mq, 'orders')
+    expect(letter).toMatchObject({ value: 7 })
+    expect(JSON.stringify(letter)).toContain('broken')
     expect(told).toEqual(['broken', 'broken'])
   })
 
@@ -317,4 +316,71 @@ test("a worker with an unknown client makes the start fail with the client's nam
     take() {}
   }
   await expect((await compileApp([Orders])).init()).rejects.toThrow(/'shop'/)
+})
+
+test('an empty Observable is a success, and an EmptyError of the method is not', async () => {
+  const outcomes: string[] = []
+  @Injectable()
+  class Orders {
+    @GomqWorker('orders/+', { group: 'orders', maxAttempts: 1 })
+    take(@Payload() _: unknown, @Ctx() { topic }: GroupMessage) {
+      return topic === 'orders/empty' ? EMPTY : firstValueFrom(EMPTY)
+    }
+    @OnGomqWorkerEvent('completed')
+    @OnGomqWorkerEvent('dead')
+    tell({ message, error }: { message: GroupMessage; error?: Error }) {
+      outcomes.push(`${message.topic} ${error?.name ?? 'done'}`)
+    }
+  }
+  const mq = (await startApp([Orders])).get(GomqClient)
+  await Promise.all([mq.publish('orders/empty', 1), mq.publish('orders/throws', 1)])
+  await expect.poll(() => outcomes.toSorted()).toEqual(['orders/empty done', 'orders/throws EmptyError'])
+})
+
+test('an Observable that stays open is unsubscribed after timeoutMs', async () => {
+  const open = new Subject()
+  @Injectable()
+  class Orders {
+    @GomqWorker('orders', { group: 'orders', maxAttempts: 1, timeoutMs: 20 })
+    take() {
+      return open
+    }
+  }
+  const mq = (await startApp([Orders])).get(GomqClient)
+  await mq.publish('orders', 1)
+  await deadLetter(mq, 'orders')
+  expect(open.observed).toBe(false)
+})
+
+test('each failed attempt is logged, and told to the listeners of its class and of its group', async () => {
+  const told: string[] = []
+  @Injectable()
+  class Orders {
+    @GomqWorker('orders', { group: 'orders', ...again })
+    take() {
+      throw new Error('broken')
+    }
+    @OnGomqWorkerEvent('failed')
+    failed({ message }: { message: GroupMessage }) {
+      told.push(`failed ${message.attempt}`)
+      throw new Error('a bug of the listener')
+    }
+  }
+  @Injectable({ scope: Scope.REQUEST })
+  class Alerts {
+    @OnGomqWorkerEvent('dead', { group: 'orders' })
+    dead({ error }: { error: Error }) {
+      told.push(`dead ${error.message}`)
+    }
+    @OnGomqWorkerEvent('dead', { group: 'others' })
+    @OnGomqWorkerEvent('failed')
+    other() {
+      told.push('other')
+    }
+  }
+  await (await startApp([Orders, Alerts])).get(GomqClient).publish('orders', 1)
+  await expect.poll(() => told).toEqual(['failed 1', 'failed 2', 'dead broken'])
+  expect(logged.filter((line) => /^group 'orders' failed in attempt \d .*broken/.test(line))).toHaveLength(2)
+  expect(logged).toContain('Orders.failed: Error: a bug of the listener')
+  expect(logged.join()).toContain('Alerts.other is never called')
 })

@@ -1,0 +1,151 @@
+import type { GomqClient, GroupMessage, Headers } from '@gomq/client'
+import { Logger } from '@nestjs/common'
+import type { WritePacket } from '@nestjs/microservices'
+import { firstValueFrom, last, map, merge, type Observable, Subject, Subscription, takeUntil, tap, timer } from 'rxjs'
+import { EMPTY_HEADER, END_HEADER, ERROR_HEADER, HEARTBEAT_MS, PART_HEADER, STREAM_HEADER } from './answer-format.js'
+import { asRecord } from './gomq-record.js'
+
+/** Milliseconds that an Observable without a value keeps its place among the requests that run at the same time. */
+const SILENT_MS_MAX = 10_000
+
+/** Milliseconds that a closing server has to tell its callers. */
+const LAST_WORD_MS = 1_000
+
+/** `Server.send` of Nest: turns a stream into packets, and marks the last one. */
+type Send = (stream: Observable<unknown>, respond: (packet: WritePacket) => Promise<void>) => unknown
+
+/** Sends the results of request handlers to their callers, and ends the streams among them. */
+export class Answers {
+  readonly #client: GomqClient
+  readonly #send: Send
+  readonly #streamTimeoutMs: number
+  readonly #logger = new Logger('GomqServer')
+  /** The answers that are not complete. `stop` ends one with a reason. */
+  readonly #open = new Set<{ readonly id: unknown; readonly stop: Subject<string>; readonly sent: Promise<void> }>()
+  /** The topic where callers say that they have left; undefined if the broker does not let the server read it. */
+  #stopTopic: Promise<string | undefined> | undefined
+  #closeStops: (() => Promise<void>) | undefined
+
+  constructor(client: GomqClient, send: Send, streamTimeoutMs: number) {
+    this.#client = client
+    this.#send = send
+    this.#streamTimeoutMs = streamTimeoutMs
+  }
+
+  /**
+   * Answers a request with the values of `result`. Resolves when the request no longer needs a place: at the first
+   * value or the end, or after {@link SILENT_MS_MAX}. The stream goes on after that.
+   */
+  answer(request: GroupMessage, result: Observable<unknown>): Promise<void> {
+    const id = request.headers?.[STREAM_HEADER]
+    const placed = deferred()
+    const sent = deferred()
+    const open = { id, stop: new Subject<string>(), sent: sent.promise }
+    this.#open.add(open)
+    const timers = new Subscription()
+    timers.add(timer(SILENT_MS_MAX).subscribe(() => placed.resolve()))
+
+    let parts = 0
+    let isOver = false
+    const write = async (packet: WritePacket, hasValue: boolean) => {
+      const isError = 'err' in packet
+      const isLast = isError || packet.isDisposed === true
+      const { data, options } = asRecord(isError ? describe(packet.err) : packet.response)
+      const headers: Record<string, string | Uint8Array> = { ...options.headers }
+      if (isError) headers[ERROR_HEADER] = '1'
+      const isPart = parts > 0 || !isLast
+      if (isPart) {
+        const stopTopic = parts === 0 ? await this.#listenForStops() : undefined
+        if (stopTopic !== undefined) headers['reply-to'] = stopTopic
+        Object.assign(headers, { [STREAM_HEADER]: id, [PART_HEADER]: `${parts}` })
+        if (isLast) headers[END_HEADER] = '1'
+        if (!hasValue) headers[EMPTY_HEADER] = '1'
+      }
+      await (isPart ? this.#publishPart(request, data ?? null, headers) : request.reply(data ?? null, { headers }))
+      if (isPart && parts++ === 0) timers.add(timer(HEARTBEAT_MS, HEARTBEAT_MS).subscribe(() => void respond({})))
+      isOver = isLast
+    }
+    const writeOrFail = async (packet: WritePacket) => {
+      if (isOver) return
+      try {
+        await write(packet, 'response' in packet || 'err' in packet)
+      } catch (error) {
+        this.#logger.error(`the answer to a request to '${request.topic}' was not sent: ${error}`)
+        // If this fails too, the broker cannot be reached, and the caller's timeout tells it.
+        await write({ err: new Error('Internal server error') }, true).catch(() => {})
+        isOver = true
+        open.stop.next('the answer was not sent')
+      }
+      if (isOver) {
+        timers.unsubscribe()
+        this.#open.delete(open)
+        sent.resolve()
+      }
+      placed.resolve()
+    }
+    let writing = Promise.resolve()
+    const respond = (packet: WritePacket) => (writing = writing.then(() => writeOrFail(packet)))
+
+    const tooLong = `the stream did not end within ${this.#streamTimeoutMs} ms (streamTimeoutMs)`
+    const ended = merge(open.stop, timer(this.#streamTimeoutMs).pipe(map(() => tooLong)))
+    const values = result.pipe(takeUntil(ended.pipe(map(fail))))
+    // A caller that cannot read a stream gets its last value.
+    const lastOnly = () =>
+      values.pipe(
+        tap(() => placed.resolve()),
+        last(null, null),
+      )
+    this.#send(id === undefined ? lastOnly() : values, respond)
+    return placed.promise
+  }
+
+  /** Ends the open streams with an error for their callers. */
+  async close(): Promise<void> {
+    const open = [...this.#open]
+    for (const { stop } of open) stop.next('the server has closed')
+    const ending = Promise.allSettled([...open.map(({ sent }) => sent), this.#closeStops?.()])
+    this.#stopTopic = this.#closeStops = undefined
+    await firstValueFrom(merge(ending, timer(LAST_WORD_MS)))
+  }
+
+  /** As `reply`, but with QoS 1: the caller subscribes when it has the first part, and reads on from there. */
+  #publishPart({ headers: asked }: GroupMessage, value: unknown, headers: Headers): Promise<unknown> {
+    const correlation = { 'correlation-id': asked?.['correlation-id'] ?? '' }
+    return this.#client.publish(String(asked?.['reply-to']), value, { headers: { ...headers, ...correlation }, qos: 1 })
+  }
+
+  #listenForStops(): Promise<string | undefined> {
+    const topic = `reply/${crypto.randomUUID()}`
+    this.#stopTopic ??= this.#client.subscribe(topic, { qos: 0, retained: false }).then(
+      (stops) => {
+        this.#closeStops = () => stops.unsubscribe({ forget: true })
+        this.#takeStops(stops).catch(() => (this.#stopTopic = undefined))
+        return topic
+      },
+      (error: Error) => {
+        this.#logger.warn(`a stream whose caller has left runs until streamTimeoutMs: ${error.message}`)
+        return undefined
+      },
+    )
+    return this.#stopTopic
+  }
+
+  async #takeStops(stops: AsyncIterable<{ readonly text: string }>): Promise<void> {
+    for await (const { text } of stops)
+      for (const { id, stop } of this.#open) if (id === text) stop.next('the caller has left')
+  }
+}
+
+function fail(reason: string): never {
+  throw new Error(reason)
+}
+
+/** An error in the form that Nest gives to callers. */
+function describe(error: unknown): unknown {
+  return error instanceof Error ? { status: 'error', message: error.message } : error
+}
+
+function deferred(): { readonly promise: Promise<void>; resolve(): void } {
+  let resolve!: () => void
+  return { promise: new Promise((settle) => (resolve = settle)), resolve }
+}

@@ -1,0 +1,201 @@
+import type { GomqClient, GroupMessage, Worker, WorkHandler } from '@gomq/client'
+import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common'
+import { DiscoveryService, ExternalContextCreator, MetadataScanner, ModuleRef, ModulesContainer } from '@nestjs/core'
+import type { GomqModuleOptions } from '../module-options.js'
+import { getGomqToken, optionsToken } from '../tokens.js'
+import type { GomqWorkerOptions, Handler } from './decorators.js'
+import { type FoundMethod, findMethods, type Host } from './discovery.js'
+import { Scopes } from './scopes.js'
+import { StartChecks } from './start-checks.js'
+
+/** A handler and the function that handles its messages. @internal */
+export interface Job extends Handler {
+  /** Names the handler in the log. */
+  readonly label: string
+  readonly handle: WorkHandler
+  /** The object that has the decorated method. */
+  readonly host?: Host
+  /** The transporter that has the handler. */
+  readonly owner?: JobOwner
+}
+
+/** @internal */
+export interface JobOwner {
+  /** Called when the owner's workers have ended. */
+  handleEnded(): Promise<void>
+}
+
+/**
+ * Runs the methods with `@GomqWorker` and `@GomqSchedule` and the handlers of `GomqServer`. They start after the
+ * providers that they use, and at shutdown stop before them.
+ */
+@Injectable()
+export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
+  readonly #discovery: DiscoveryService
+  readonly #scanner: MetadataScanner
+  readonly #scopes: Scopes
+  readonly #moduleRef: ModuleRef
+  readonly #logger = new Logger(GomqWorkers.name)
+  readonly #checks = new StartChecks((text) => this.#logger.warn(text))
+  #methods: readonly FoundMethod[] = []
+  #finding: Promise<void> | undefined
+  /** The jobs that have not started. */
+  #waiting: Job[] = []
+  readonly #running: { readonly owner: JobOwner | undefined; close(): Promise<void> }[] = []
+  #isInitialised = false
+  #isStartedByHand = false
+
+  /** @internal */
+  constructor(
+    @Inject(DiscoveryService) discovery: DiscoveryService,
+    @Inject(MetadataScanner) scanner: MetadataScanner,
+    @Inject(ExternalContextCreator) contexts: ExternalContextCreator,
+    @Inject(ModuleRef) moduleRef: ModuleRef,
+    @Inject(ModulesContainer) modules: ModulesContainer,
+  ) {
+    this.#discovery = discovery
+    this.#scanner = scanner
+    this.#scopes = new Scopes(contexts, moduleRef)
+    this.#moduleRef = moduleRef
+    // Nest starts modules in the order of their distance from the root, the farthest first, and ends them in the
+    // reverse order. With distance -1 this module starts last and ends first, so handlers run only while everything
+    // that they use is running.
+    for (const module of modules.values()) if (module.providers.has(GomqWorkers)) module.distance = -1
+  }
+
+  /** @internal */
+  get isInitialised(): boolean {
+    return this.#isInitialised
+  }
+
+  /** @internal */
+  async onApplicationBootstrap(): Promise<void> {
+    this.#finding ??= this.#find()
+    await this.#finding
+    this.#isInitialised = true
+    await this.#startDue()
+  }
+
+  /**
+   * Starts the workers, schedules and transporters of modules with `startWorkers: false`. Calling it again does
+   * nothing.
+   */
+  async start(): Promise<void> {
+    this.#finding ??= this.#find()
+    await this.#finding
+    this.#isStartedByHand = true
+    await this.#startDue()
+  }
+
+  /**
+   * Starts a worker that ends together with the workers of decorated methods. Resolves when it has joined its group.
+   *
+   * @throws GomqError  the broker refuses the worker
+   */
+  run(filters: string | readonly string[], options: GomqWorkerOptions, handler: WorkHandler): Promise<Worker> {
+    return this.#run({ filters, options, handle: handler })
+  }
+
+  /** Starts the jobs of a transporter when the decorated methods start, or now if they have started. @internal */
+  async add(jobs: readonly Job[]): Promise<void> {
+    this.#enqueue(jobs)
+    await this.#startDue()
+  }
+
+  /** Ends the jobs of a transporter. @internal */
+  remove(owner: JobOwner): Promise<void> {
+    return this.#end((each) => each.owner === owner)
+  }
+
+  /** @internal */
+  clientOf(name: string | undefined): GomqClient {
+    return this.#moduleRef.get(getGomqToken(name) as string, { strict: false })
+  }
+
+  /** @internal */
+  onModuleDestroy(): Promise<void> {
+    return this.#end(() => true)
+  }
+
+  async #find(): Promise<void> {
+    this.#methods = findMethods(this.#discovery, this.#scanner, (text) => this.#logger.warn(text))
+    for (const method of this.#methods) {
+      const { host, label, handlers, listeners } = method
+      const hasWorkers = this.#methods.some((each) => each.host === host && each.handlers.length > 0)
+      if (!hasWorkers && listeners.some(({ group }) => group === undefined))
+        this.#logger.warn(
+          `${label} is never called, because its class has no @GomqWorker; name a group: @OnGomqWorkerEvent(event, { group })`,
+        )
+      if (handlers.length === 0) continue
+      const handle = await this.#scopes.handlerOf(method)
+      this.#enqueue(handlers.map((handler) => ({ ...handler, label, host, handle })))
+    }
+  }
+
+  #enqueue(jobs: readonly Job[]): void {
+    for (const job of jobs) this.#checks.check(job.label, job)
+    this.#waiting.push(...jobs)
+  }
+
+  async #startDue(): Promise<void> {
+    const isDue = ({ options }: Job) =>
+      this.#isStartedByHand || (this.#isInitialised && this.#optionsOf(options.client).startWorkers !== false)
+    const due = this.#waiting.filter(isDue)
+    this.#waiting = this.#waiting.filter((job) => !isDue(job))
+    await Promise.all(due.map((job) => this.#start(job)))
+  }
+
+  async #start(job: Job): Promise<void> {
+    await this.#run(job)
+    const { filters, options, schedule } = job
+    if (schedule) await this.clientOf(options.client).schedule(schedule.name, schedule.when, String(filters), null)
+  }
+
+  async #run({ filters, options, handle, host, owner }: Omit<Job, 'label'>): Promise<Worker> {
+    const { client, ...rest } = options
+    const worker = this.clientOf(client).worker(filters, rest, handle)
+    const { closeTimeoutMs = 10_000 } = this.#optionsOf(client)
+    this.#running.push({ owner, close: () => worker.close({ timeoutMs: closeTimeoutMs }) })
+    this.#listen(worker, options.group, host)
+    let isStarting = true
+    // If a worker fails after its start, the process ends, so that the failure is noticed.
+    worker.done.catch((error) => {
+      if (!isStarting) throw error
+    })
+    await worker.ready
+    isStarting = false
+    return worker
+  }
+
+  #listen(worker: Worker, group: string, host: Host | undefined): void {
+    const nameOf = ({ offset, topic }: GroupMessage) => `the message at offset ${offset} of '${topic}'`
+    worker.on('failed', ({ message, error }) =>
+      this.#logger.warn(
+        `group '${group}' failed in attempt ${message.attempt} of ${nameOf(message)}: ${error.message}`,
+      ),
+    )
+    worker.on('dead', ({ message, error }) =>
+      this.#logger.error(`group '${group}' made a dead letter of ${nameOf(message)}: ${error.message}`),
+    )
+    for (const method of this.#methods)
+      for (const listener of method.listeners) {
+        if (listener.group === undefined ? method.host !== host : listener.group !== group) continue
+        worker.on(listener.event, (info?: { readonly message: GroupMessage | string }) => {
+          const message = typeof info?.message === 'object' ? info.message : undefined
+          this.#scopes.call(method, info, message).catch((error) => this.#logger.error(`${method.label}: ${error}`))
+        })
+      }
+  }
+
+  async #end(isMeant: (job: { readonly owner?: JobOwner | undefined }) => boolean): Promise<void> {
+    this.#waiting = this.#waiting.filter((job) => !isMeant(job))
+    const ending = this.#running.filter(isMeant)
+    // A worker that had already ended rejects here, and has reported the reason before.
+    await Promise.allSettled(ending.map(({ close }) => close()))
+    await Promise.all([...new Set(ending.map(({ owner }) => owner))].map((owner) => owner?.handleEnded()))
+  }
+
+  #optionsOf(name: string | undefined): GomqModuleOptions {
+    return this.#moduleRef.get(optionsToken(name), { strict: false })
+  }
+}

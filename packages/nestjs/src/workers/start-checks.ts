@@ -1,0 +1,79 @@
+import type { GomqWorkerOptions, Handler } from './decorators.js'
+
+/** The options in which the workers of one group may differ. */
+const OWN_OPTIONS = new Set(['concurrency', 'timeoutMs', 'prefetch', 'from'])
+
+/** Tells at the start which handlers of an application cannot work as they are written. */
+export class StartChecks {
+  readonly #warn: (text: string) => void
+  readonly #checked: (Handler & { readonly label: string })[] = []
+
+  constructor(warn: (text: string) => void) {
+    this.#warn = warn
+  }
+
+  /**
+   * Checks a handler, by itself and against the earlier ones.
+   *
+   * @param label  names the handler in the log
+   * @throws Error  an earlier schedule has the same name and other times
+   */
+  check(label: string, handler: Handler): void {
+    const { options, schedule } = handler
+    const filters = [handler.filters].flat()
+    if (schedule === undefined) for (const filter of filters) this.#checkFilter(label, String(filter))
+    for (const other of this.#checked) {
+      if (other.options.client !== options.client) continue
+      const both = `${other.label} and ${label}`
+      if (schedule && other.schedule?.name === schedule.name && !isSame(other.schedule.when, schedule.when))
+        throw new Error(
+          `${both} give the schedule '${schedule.name}' different times, and the broker keeps one schedule for each name; rename one`,
+        )
+      if (other.options.group !== options.group || other.label === label) continue
+      if ([other.filters].flat().some((one) => filters.some((filter) => overlap(String(one), String(filter)))))
+        this.#warn(
+          `${both} share the group '${options.group}' and a topic, so each message goes to only one of them; give each a group of its own`,
+        )
+      else if (settingsDiffer(other.options, options))
+        this.#warn(
+          `${both} give the group '${options.group}' different settings, and a group has only one set; give each a group of its own`,
+        )
+    }
+    this.#checked.push({ ...handler, label })
+  }
+
+  #checkFilter(label: string, filter: string): void {
+    if (filter.startsWith('$share/'))
+      this.#warn(`${label} gets no messages from '${filter}'; remove '$share/NAME/', because its group shares them`)
+    // The pattern of an object is JSON.
+    else if (!filter.startsWith('{') && /\*|(^|[./])>$/.test(filter))
+      this.#warn(
+        `${label} gets only messages whose topic is exactly '${filter}', because '*' and '>' are not wildcards in GoMQ; separate levels with '/', and write '+' for one level or '#' for the rest, as in 'orders/+'`,
+      )
+  }
+}
+
+/** Whether some topic matches both filters. */
+function overlap(one: string, other: string): boolean {
+  const [left, right] = [one.split('/'), other.split('/')]
+  for (let level = 0; level < Math.max(left.length, right.length); level++) {
+    const pair = [left[level], right[level]]
+    if (pair.includes('#')) return true
+    if (pair.includes(undefined) || (pair[0] !== pair[1] && !pair.includes('+'))) return false
+  }
+  return true
+}
+
+function settingsDiffer(one: GomqWorkerOptions, other: GomqWorkerOptions): boolean {
+  const others = new Map(Object.entries(other))
+  return Object.entries(one).some(
+    ([name, value]) => !OWN_OPTIONS.has(name) && others.has(name) && !isSame(value, others.get(name)),
+  )
+}
+
+/** Compares options, whose keys may have any order. */
+function isSame(one: unknown, other: unknown): boolean {
+  const sorted = (_: string, value: unknown) =>
+    value?.constructor === Object ? Object.fromEntries(Object.entries(value).sort()) : value
+  return JSON.stringify(one, sorted) === JSON.stringify(other, sorted)
+}
