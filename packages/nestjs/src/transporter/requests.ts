@@ -38,8 +38,10 @@ export class Requests {
     const id = crypto.randomUUID()
     const abort = new AbortController()
     this.#pending.set(id, { topic, callback, abort, parts: 0 })
+    const { timeoutMs, headers, ...rest } = options
+    const asked = { ...rest, ...(timeoutMs !== undefined && { timeoutMs }), signal: abort.signal }
     this.#client
-      .request(topic, data, { ...options, headers: { ...options.headers, [STREAM_HEADER]: id }, signal: abort.signal })
+      .request(topic, data, { ...asked, headers: { ...headers, [STREAM_HEADER]: id } })
       .then((answer) => {
         if (answer.headers?.[STREAM_HEADER] !== id || answer.headers[PART_HEADER] === undefined)
           return this.#end(id, { ...packetOf(answer), isDisposed: true })
