@@ -112,6 +112,12 @@ export class MemoryReplication implements Replication {
 
   /** Copies the leader's batches that this log lacks, and commits up to the leader's high watermark. */
   async copyFrom(leader: MemoryReplication): Promise<void> {
+    await this.storeFrom(leader)
+    await expect.poll(() => this.appliedOffset).toBe(this.log.highWatermark)
+  }
+
+  /** Like {@link copyFrom}, but does not wait until the batches are applied. */
+  async storeFrom(leader: MemoryReplication): Promise<void> {
     const { log } = this
     for (let at = log.logEndOffset; at < leader.log.syncedOffset; ) {
       const { batches, nextOffset } = await leader.log.read({ from: at, to: leader.log.syncedOffset, bytesMax: 1e6 })
@@ -120,7 +126,6 @@ export class MemoryReplication implements Replication {
     }
     await expect.poll(() => log.syncedOffset).toBe(log.logEndOffset)
     this.commit(leader.log.highWatermark)
-    await expect.poll(() => this.appliedOffset).toBe(log.highWatermark)
   }
 
   /** Simulates an operator who chooses this copy for recovery: its log continues above the offsets of the others. */

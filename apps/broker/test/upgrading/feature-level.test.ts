@@ -58,7 +58,8 @@ test('a leader raises the level when all brokers can read it, and a member that 
 
   a.replication.readableLevel = { level: 2, reason: '' }
   await a.broker.command((commands, nowMs) => commands.needFeatureLevel(2, 'a delayed message', nowMs))
-  await expect(b.replication.copyFrom(a.replication)).rejects.toThrow()
+  await b.replication.storeFrom(a.replication)
   await expect.poll(() => failures).toMatchObject([TOO_OLD])
   expect(b.broker.state).toBe('failed')
+  expect(b.replication.appliedOffset).toBeLessThan(a.replication.log.highWatermark)
 })
