@@ -35,6 +35,7 @@ export function brokerParts(
 
 /** Adds the broker's log lines about cleaning to the trace. */
 function note(world: World, who: string, fields: object, message: string): void {
+  if (message === 'all removed messages are out of the files') world.history.scrubs++
   if (message !== 'the log was cleaned') return
   world.history.cleanings++
   world.trace.add(who, `${message} ${JSON.stringify(fields)}`)

@@ -96,6 +96,10 @@ export class History {
   readonly redelivered: string[] = []
   readonly wills: WillOwner[] = []
   readonly policies: PolicyCall[] = []
+  /** Offsets that an operator has tried to erase. */
+  readonly erasures: Map<number, 'ok' | 'info'> = new Map()
+  /** Number of scrubs that have changed files. */
+  scrubs = 0
   /** Latest time at which a cleaning may have happened. */
   endMs = 0
   /** Number of times that something was removed from the log. */

@@ -58,15 +58,20 @@ export class Losses {
     return this.#pinned.has(offset)
   }
 
-  /** Whether policies may have removed the message. */
+  /** Whether policies or an erasure may have removed the message. */
   mayBeGone(message: Delivered): boolean {
     const { offset, topic } = message
+    if (this.mayBeErased(offset)) return true
     let may = this.#mayBeGone.get(offset)
     if (may === undefined) {
       may = !this.isPinned(offset) && this.policiesOf(topic).some((each) => this.#lets(each, message))
       this.#mayBeGone.set(offset, may)
     }
     return may
+  }
+
+  mayBeErased(offset: number): boolean {
+    return this.#history.erasures.has(offset)
   }
 
   /** The publish that the message comes from; undefined if the history has none, as for a will. */

@@ -7,8 +7,8 @@ import type { Cleaner, CleaningRules, FileSystem } from '@gomq/storage'
  *
  * - A log acknowledges before the sync. A producer has no identity. A consumer resumes one message too late. An
  *   acknowledgement is lost.
- * - A cleaner ignores retained messages, applies a floor to every topic, computes floors that are too high, or cleans
- *   above the snapshots.
+ * - A cleaner erases one message too many, ignores retained messages, applies a floor to every topic, computes floors
+ *   that are too high, or cleans above the snapshots.
  * - A starting broker treats every previous owner of the directory as dead, and writes to a file that a paused process
  *   still has open.
  * - Messages of an atomic unit are stored one by one.
@@ -22,6 +22,7 @@ export const PLANTS = [
   'no-dedupe',
   'skipped-offset',
   'lost-acks',
+  'wide-erasure',
   'unpinned',
   'wide-floor',
   'high-floors',
@@ -113,11 +114,14 @@ export function plantedCleaner(plant: Plant | null, cleaner: Cleaner): Cleaner {
       return { ...result, floors }
     },
     clean: (log, rules, budgetBytes) => cleaner.clean(log, plantedRules(plant, rules, log.highWatermark), budgetBytes),
+    hasRemoved: (log, rules) => cleaner.hasRemoved!(log, rules),
   }
 }
 
 function plantedRules(plant: Plant | null, rules: CleaningRules, highWatermark: Offset): CleaningRules {
   if (plant === 'unpinned') return { ...rules, pinned: new Float64Array(0) }
+  if (plant === 'wide-erasure')
+    return { ...rules, erased: (rules.erased ?? new Float64Array(0)).map((bound, i) => bound + (i % 2)) }
   if (plant === 'beyond-snapshot') return { ...rules, cleanableTo: highWatermark }
   if (plant !== 'wide-floor') return rules
   const before = rules.rules.reduce((max, rule) => Math.max(max, rule.before), 0) as Offset

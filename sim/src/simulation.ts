@@ -3,6 +3,7 @@ import type { Crc32, Offset } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { BrokerMachine, SOLO_ADDRESS } from './broker-machine.js'
 import { check, type Violation, willValue } from './checker.js'
+import { Eraser } from './clients/eraser.js'
 import { Operator } from './clients/operator.js'
 import { Publisher } from './clients/publisher.js'
 import { Subscriber, type SubscriberPlan } from './clients/subscriber.js'
@@ -42,6 +43,8 @@ const SCHEDULE_EVERY = 6
 const SCHEDULE_FIRST = 4
 /** Every sixth seed, starting with 6, has delayed messages. None of them has groups or a schedule. */
 const REMINDERS_EVERY = 6
+/** Of every six seeds, these have erasures and scrubs: one without groups, and one with them. */
+const ERASER_SEEDS: readonly number[] = [3, 5]
 
 /** Options of a run. */
 export interface SimulationOptions {
@@ -159,6 +162,11 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     (isGoverned || brokers > 1) && seed % REMINDERS_EVERY === 0
       ? new Reminders(world, site, new SeededRandom(seed + 9_000_011))
       : undefined
+  // Other planted bugs are found sooner without it.
+  const eraser =
+    isGoverned && !isUpgraded && ERASER_SEEDS.includes(seed % 6) && (plant === null || plant === 'wide-erasure')
+      ? new Eraser(world, site, new SeededRandom(seed + 10_000_019))
+      : undefined
   crew = hasGroups ? new Crew(world, site) : undefined
   const hurriedWork = hasGroups ? new HurriedWork(world, site, new SeededRandom(seed + 7_000_003)) : undefined
   const upgrade =
@@ -181,6 +189,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   await run(3_000)
   for (const publisher of publishers) publisher.stop()
   operator?.stop()
+  eraser?.stop()
   unitWriter?.stop()
   deployment?.stop()
   reminders?.stop()
@@ -223,6 +232,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   checkGroups(history, crew?.groups ?? [], report)
   deployment?.check(history.readBack, report)
   reminders?.check(history.readBack, report)
+  eraser?.check(report)
   return result()
 }
 
@@ -300,6 +310,8 @@ function countsOf(history: History): Record<string, number> {
   counts['stored'] = history.readBack.length
   counts['delivered'] = history.lives.reduce((sum, life) => sum + life.delivered.length, 0)
   counts['cleanings'] = history.cleanings
+  counts['erased'] = [...history.erasures.values()].filter((outcome) => outcome === 'ok').length
+  counts['scrubs'] = history.scrubs
   counts['missed'] = history.lives.reduce((sum, life) => sum + life.missed.length, 0)
   counts['policies'] = history.policies.filter(({ outcome }) => outcome === 'ok').length
   counts['acked'] = history.lives.reduce((sum, life) => sum + life.ackConfirmed.size, 0)

@@ -12,6 +12,8 @@ export interface ReplicationParts {
   readonly handler: ReplicationHandler
   /** The first offset that is not yet applied to the broker's state; 0 if there is no state. */
   appliedOffset(): Offset
+  /** The last request for a scrub that this broker has carried out; 0: none. */
+  readonly scrubbedTo?: () => number
   /** The outage that this broker would have as the leader, because its disk is full; undefined if it has room. */
   ownOutage(): Outage | undefined
   /** Moves the log end above all offsets that other copies of the log may have used; see `ClusterRecovery`. */
@@ -81,6 +83,8 @@ export interface BrokerOptions {
   readonly cleaner?: Cleaner & { close?(): Promise<void> }
   /** Milliseconds from the end of one cleaning to the start of the next. */
   readonly cleanIntervalMs: number
+  /** Milliseconds within which a removed message leaves all files; a day by default. */
+  readonly scrubWithinMs?: number
   /** Topic filters that get their own metrics; none by default. */
   readonly countedTopics?: readonly string[]
   /** Counts of the process, such as descriptors and log lines, which are reported with those of the broker. */

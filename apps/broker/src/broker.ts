@@ -328,9 +328,36 @@ export class Broker extends ReleasedCommands {
     return this.#log.offsetForTime(timeMs)
   }
 
-  /** Reads committed batches; see `Log.read`. */
-  read(request: ReadRequest): Promise<ReadResult> {
-    return this.#log.read(request)
+  /** Reads committed batches, without erased messages; see `Log.read`. */
+  async read(request: ReadRequest): Promise<ReadResult> {
+    const before = this.#roles.committedState
+    const result = await this.#log.read(request)
+    return (this.#roles.committedState ?? before)?.erasures.hiddenIn(result, this.#options) ?? result
+  }
+
+  /** Whether the message at this offset was erased. */
+  isErased(offset: number): boolean {
+    return this.#roles.committedState?.erasures.has(offset) === true
+  }
+
+  /**
+   * Asks all brokers to get the removed messages out of their files now. Settles when the request has committed.
+   * @throws GomqError  the errors of {@link command}; UNSUPPORTED_FEATURE
+   */
+  async scrub(): Promise<void> {
+    await this.command(({ erasing }, nowMs) => erasing.scrub(nowMs))
+    this.#hosted.cleaning?.handleApplied()
+  }
+
+  /** The last request for a scrub, and the last that this broker has carried out; offsets, or 0 for none. */
+  get scrubs(): { readonly requestAt: number; readonly scrubbedTo: number } {
+    const requestAt = this.#roles.committedState?.erasures.scrubAt ?? 0
+    return { requestAt, scrubbedTo: this.#hosted.cleaning?.scrubs.scrubbedTo ?? 0 }
+  }
+
+  /** The log for the operator. */
+  get brokerLog(): BrokerOptions['log'] {
+    return this.#options.log
   }
 
   /**

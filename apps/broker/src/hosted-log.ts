@@ -91,6 +91,7 @@ export class HostedLog {
       ...this.#roles.stats,
       ...this.#disk.stats,
       ...this.#cleaning?.stats,
+      ...(this.#cleaning && { scrubbedAsOfSeconds: Math.floor(this.#cleaning.scrubs.cleanAsOfMs / 1000) }),
       ...(this.#options.cluster !== undefined && clusterStats(this.#replication.status, this.#log, this.#roles)),
       ...{ logStartOffset, highWatermark },
     }
@@ -145,7 +146,9 @@ export class HostedLog {
     const parts = { log, handler: roles, appliedOffset: () => roles.appliedOffset, ownOutage, quietly, skipOffsets }
     const { featureLevelMax } = this
     const about = { brokerId, version: this.#options.brokerVersion, featureLevelMax, startedAtMs: scheduler.nowMs() }
-    this.#replication = cluster?.replicate(parts) ?? new SoloReplication({ ...parts, ...about })
+    this.#replication =
+      cluster?.replicate({ ...parts, scrubbedTo: () => this.#cleaning?.scrubs.scrubbedTo ?? 0 }) ??
+      new SoloReplication({ ...parts, ...about })
     // Without a cluster, the recovery is logged when the broker serves.
     if (cluster !== undefined) this.#countRecovered()
   }
@@ -159,6 +162,8 @@ export class HostedLog {
       ...{ cleaner, scheduler, brokerLog, intervalMs, segmentBytes },
       log: this.#log,
       snapshots: this.#snapshots,
+      scrubWithinMs: this.#options.scrubWithinMs,
+      appliedOffset: () => this.#roles.appliedOffset,
       committedState: () => this.#roles.committedState,
       mayRaiseFloors: () => this.#roles.isServing,
       policies: (run) => this.#command(({ policies }, nowMs) => run(policies, nowMs)),
@@ -226,7 +231,10 @@ export class HostedLog {
   }
 
   #quietly<T>(work: () => Promise<T>): Promise<T> {
-    const alone = () => this.#snapshots.quietly(work)
+    const alone = () => {
+      this.#cleaning?.scrubs.handleReplaced()
+      return this.#snapshots.quietly(work)
+    }
     return this.#cleaning?.alone(alone) ?? alone()
   }
 
@@ -240,7 +248,10 @@ export class HostedLog {
       loadInstalled: (state) => this.#loader.loadInstalled(state),
       makeLeaderRole: (epoch, state) => this.#makeLeaderRole(epoch, state),
       onServing: (leaderRole) => this.#handleServing(leaderRole),
-      onFolded: (bytes) => this.#handleGrown(bytes),
+      onFolded: (bytes) => {
+        this.#handleGrown(bytes)
+        this.#cleaning?.handleApplied()
+      },
       onFailure: (error) => {
         // Until the replication is created, `open` is still running and throws the error itself.
         if (this.#replication !== undefined) this.#events.onFailure(error)

@@ -85,3 +85,12 @@ export const LEAVING_TIMEOUT_MS = 500
 
 /** Highest value of `--dedupe-ids-max`. A start reads a snapshot at once, so it must stay below 2 GiB. */
 export const DEDUPE_IDS_LIMIT = 30_000_000
+
+/** Milliseconds within which a removed message leaves all files, by default. */
+export const SCRUB_WITHIN_MS_DEFAULT = 86_400_000
+
+/** Most messages that one request erases. Their offsets and topics are held in memory. */
+export const ERASED_AT_ONCE_MAX = 1_000_000
+
+/** Messages that are erased in one step of the engine; more would delay other clients' messages. */
+export const ERASED_PER_STEP = 1_000

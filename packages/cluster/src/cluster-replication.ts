@@ -17,7 +17,7 @@ import type { LinkId, Ready } from './core/ready.js'
 import { Replica } from './core/replica.js'
 import { RETRY_MS, TICK_MS } from './limits.js'
 import { isNoRoom, isRefused, type LogChange, LogChanges } from './log-changes.js'
-import type { Outage } from './messages.js'
+import type { Outage, ReplicaMessage } from './messages.js'
 import { type OutageFacts, outageOf } from './outage.js'
 import { readableLevelOf } from './readable-level.js'
 import type { ReplicaLog, ReplicaRecord, ReplicaRecordStore, SnapshotStore } from './replica-log.js'
@@ -58,6 +58,8 @@ export interface ClusterReplicationOptions {
   readonly handler: ReplicationHandler
   /** Offset up to which the broker's state has applied the log; 0 if there is no state. */
   appliedOffset(): Offset
+  /** The last request for a scrub that this broker has carried out; 0, the default: none. */
+  scrubbedTo?(): number
 }
 
 /**
@@ -74,6 +76,8 @@ export class ClusterReplication implements Replication {
   /** For each link that is still being opened, the function that cancels the attempt. */
   readonly #opening: Map<LinkId, () => void> = new Map()
   /** Undefined until the {@link ReplicaRecord} is loaded. */
+  /** What the member at each link has said of its scrubs. The replica core does not need it. */
+  readonly #scrubbedTo: Map<LinkId, number> = new Map()
   #replica: Replica | undefined
   #rounds: CoordinatorRounds | undefined
   #tick: ScheduledCall | undefined
@@ -95,7 +99,10 @@ export class ClusterReplication implements Replication {
   get status(): ClusterStatus {
     const { addresses, version, startedAtMs } = this.#options
     const featureLevelMax = this.#featureLevelMax
-    return statusOf({ ...this.#outageFacts, addresses, version, featureLevelMax, startedAtMs }, this.#nowMs())
+    return statusOf(
+      { ...this.#outageFacts, addresses, version, featureLevelMax, startedAtMs, scrubbedTo: this.#scrubbedTo },
+      this.#nowMs(),
+    )
   }
 
   get #outageFacts(): OutageFacts {
@@ -310,7 +317,7 @@ export class ClusterReplication implements Replication {
         this.#opening.delete(item.link)
         return this.#links.get(item.link)?.close()
       case 'send':
-        return this.#links.get(item.link)?.send(item.message)
+        return this.#links.get(item.link)?.send(this.#withScrubbedTo(item.message))
       case 'readLog':
         return this.#readFor(item.link, log.readForMember(item.from, item.bytesMax), (replica, piece) =>
           replica.leadership?.handleLogRead(item.link, piece),
@@ -402,6 +409,11 @@ export class ClusterReplication implements Replication {
     )
   }
 
+  #withScrubbedTo(message: ReplicaMessage): ReplicaMessage {
+    const scrubbedTo = this.#options.scrubbedTo?.() ?? 0
+    return message.kind === 'synced' && scrubbedTo > 0 ? { ...message, scrubbedTo } : message
+  }
+
   #accept(link: Link): LinkHandler {
     if (this.#replica === undefined || this.#isOver) {
       link.close()
@@ -431,11 +443,15 @@ export class ClusterReplication implements Replication {
   #handlerOf(id: LinkId, link: Link): LinkHandler {
     this.#links.set(id, link)
     return {
-      handleMessage: (message) => this.#input((replica, nowMs) => replica.handleMessage(id, message, nowMs)),
+      handleMessage: (message) => {
+        if (message.kind === 'synced') this.#scrubbedTo.set(id, message.scrubbedTo ?? 0)
+        this.#input((replica, nowMs) => replica.handleMessage(id, message, nowMs))
+      },
       handleProgress: () => this.#input((replica, nowMs) => replica.handleProgress(id, nowMs)),
       handleDrained: () => undefined,
       handleClosed: () => {
         this.#links.delete(id)
+        this.#scrubbedTo.delete(id)
         this.#input((replica, nowMs) => replica.handleLinkClosed(id, nowMs))
       },
     }

@@ -1,5 +1,6 @@
 import { type Epoch, FEATURE_LEVEL_MIN, type Offset } from '@gomq/protocol'
 import type { BrokerAddresses, ClusterView, Replica as Copy } from './cluster-view.js'
+import type { LinkId } from './core/ready.js'
 import type { Replica } from './core/replica.js'
 import { includesReplica, isSameReplica } from './core/same-replica.js'
 import { coordinatorTroubleOf, type OutageFacts, outageOf } from './outage.js'
@@ -11,6 +12,8 @@ export interface StatusFacts extends OutageFacts {
   readonly version: string
   readonly featureLevelMax: number
   readonly startedAtMs: number | undefined
+  /** What the member at each link has said of its scrubs. */
+  readonly scrubbedTo?: ReadonlyMap<LinkId, number>
 }
 
 /** The cluster as this broker sees it at `nowMs` (monotonic clock). */
@@ -48,8 +51,10 @@ function brokersOf(facts: StatusFacts, view: ClusterView | undefined): BrokerSta
     const logEndOffset: Offset | undefined = isSelf ? end : confirmed ? member.syncedOffset : undefined
     const isLeading = view?.leader !== undefined && isSameReplica(view.leader, copy)
     const hasLeft = registered === undefined && !isSelf
+    const scrubbedTo = confirmed && member.link !== undefined ? facts.scrubbedTo?.get(member.link) : undefined
     return {
       ...copy,
+      ...(scrubbedTo !== undefined && { scrubbedTo }),
       role: isSelf ? (replica?.role ?? 'joining') : isLeading ? 'leader' : hasLeft ? 'gone' : 'member',
       addresses: isSelf ? facts.addresses : registered?.addresses,
       version: isSelf ? facts.version : (registered?.version ?? ''),

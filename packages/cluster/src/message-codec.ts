@@ -120,7 +120,11 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
     case TYPE.cleanedEnd:
       return { kind: 'cleanedEnd' }
     case TYPE.synced:
-      return { kind: 'synced', offset: fields.offset('offset') }
+      return {
+        kind: 'synced',
+        offset: fields.offset('offset'),
+        ...(!fields.isDone && { scrubbedTo: fields.number('scrub') }),
+      }
     case TYPE.handover:
       return { kind: 'handover' }
     default:
@@ -154,8 +158,9 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
     case 'cleaned':
       return [message.endOffset, flat(message.epochStarts)]
     case 'reset':
-    case 'synced':
       return [message.offset]
+    case 'synced':
+      return message.scrubbedTo === undefined ? [message.offset] : [message.offset, message.scrubbedTo]
     case 'chunk':
     case 'cleanedBatches':
     case 'cleanedEnd':

@@ -65,7 +65,10 @@ export type ReplicaMessage =
   | { readonly kind: 'cleaned'; readonly endOffset: Offset; readonly epochStarts: readonly EpochStart[] }
   | { readonly kind: 'cleanedBatches'; readonly batches: readonly Uint8Array[] }
   | { readonly kind: 'cleanedEnd' }
-  /** From the member: its log below `offset` is on disk and matches the leader's (R4). Also answers a heartbeat. */
-  | { readonly kind: 'synced'; readonly offset: Offset }
+  /**
+   * From the member: its log below `offset` is on disk and matches the leader's (R4). Also answers a heartbeat.
+   * `scrubbedTo` names the last request for a scrub that the member has carried out; earlier releases ignore it.
+   */
+  | { readonly kind: 'synced'; readonly offset: Offset; readonly scrubbedTo?: number }
   /** From the leader: it has resigned, so the member may try to become the leader at once. */
   | { readonly kind: 'handover' }

@@ -22,6 +22,8 @@ export interface BrokerStatus extends Replica {
   readonly logEndOffset: Offset | undefined
   /** Number of offsets behind the end of the leader's log. */
   readonly lag: number | undefined
+  /** The last request for a scrub that another broker has carried out. Only the leader knows it, while they are linked. */
+  readonly scrubbedTo?: number
 }
 
 /** The cluster as one broker sees it. */

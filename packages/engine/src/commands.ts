@@ -2,6 +2,7 @@ import type { KeyedAnswers } from './calls/keyed-answers.js'
 import type { Deduplicating } from './dedupe/deduplicating.js'
 import type { DelayedMessages } from './delays/delayed-messages.js'
 import type { GroupCommands } from './groups/operating/group-commands.js'
+import type { Erasing } from './requests/erasing.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
 import type { Publishing } from './requests/publishing.js'
 import type { Retention } from './requests/retention.js'
@@ -21,6 +22,8 @@ export interface Commands {
     Retention,
     'put' | 'remove' | 'deleteTopic' | 'doomedBy' | 'handleSurvey' | 'handleForecast' | 'moveOn'
   >
+  /** Erasing single messages, and scrubbing the files of all brokers. */
+  readonly erasing: Pick<Erasing, 'erase' | 'scrub'>
   readonly users: Pick<UserKeeper, 'change'>
   readonly groups: GroupCommands
   /** Sessions of disconnected clients. */

@@ -34,6 +34,7 @@ import { Listing } from './listing.js'
 import { LogReads } from './log-reads.js'
 import type { EngineReadResult } from './outbox.js'
 import { Acknowledging } from './requests/acknowledging.js'
+import { Erasing } from './requests/erasing.js'
 import { needFeatureLevel } from './requests/feature-gate.js'
 import { NamingPublishers } from './requests/naming-publishers.js'
 import { ProducerSweep } from './requests/producer-sweep.js'
@@ -187,6 +188,7 @@ export class Engine extends DeprecatedEngineMethods {
     ]
     this.#commands = {
       policies: this.#retention,
+      erasing: new Erasing(this.#context, this.#consumerGroups, this.#delayed),
       users: this.#users,
       groups,
       sessions: this.#sessions,
@@ -389,8 +391,9 @@ export class Engine extends DeprecatedEngineMethods {
   }
 
   /** Handles the result of `Outbox.read`. Ignores a result that is no longer needed. */
-  handleRead(token: number, result: EngineReadResult, nowMs: number): void {
-    const { connections, delivery } = this.#context
+  handleRead(token: number, read: EngineReadResult, nowMs: number): void {
+    const { connections, delivery, state, options } = this.#context
+    const result = 'error' in read ? read : state.erasures.hiddenIn(read, options)
     delivery.nowMs = nowMs
     if (this.#reads.handleRead(token, result)) return
     if (this.#consumerGroups.handleRead(token, result)) return this.#consumerGroups.records.flushIfIdle(nowMs)

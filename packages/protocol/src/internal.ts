@@ -1,6 +1,7 @@
 // For the other packages of GoMQ. Unstable: any release may change it.
 export { ADMIN_PREAMBLE, beginsWithAdminPreamble } from './admin-preamble.js'
 export { batchOfRanges } from './batch/batch-part.js'
+export { keepOnly } from './batch/keep-only.js'
 export { NO_PRODUCER } from './batch/no-producer.js'
 export { publishedTopicOf } from './batch/published-topic.js'
 export { checkHeaderCount } from './batch/record-writer.js'

@@ -1,2 +1,2 @@
 // For the other packages of GoMQ. Unstable: any release may change it.
-export { readNewestSnapshot } from './snapshot.js'
+export { readNewestSnapshot, removeRejectedSnapshots } from './snapshot.js'

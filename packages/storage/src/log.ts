@@ -320,6 +320,16 @@ export class Log {
   }
 
   /**
+   * Seals the active segment now, unless it is empty, so that its batches can be cleaned. Does nothing if the disk is
+   * full or the log is being truncated; {@link sealedSegments} tells.
+   * @throws GomqError CLOSED, or the error of `onFailure`
+   */
+  async seal(): Promise<void> {
+    this.#checkAlive()
+    if (this.#rebuilding === undefined) await this.#writer.seal()
+  }
+
+  /**
    * Commits everything below `offset`. The high watermark can only rise, up to `syncedOffset`; anything else throws
    * InvariantError.
    *

@@ -37,6 +37,11 @@ export interface SnapshotSource {
   readonly endOffset: () => Offset
   /** The state, entry by entry. It may change between the slices in which the entries are taken. */
   readonly entries: Iterable<Uint8Array>
+  /**
+   * Whether a snapshot with this `beginOffset` exists, and this one is its spare. Then the two replace all older ones,
+   * although the log has not grown between them.
+   */
+  readonly isSpare?: boolean
   /** Clock that limits the slices, in ms with fractions. Without it a slice has 1,000 entries. */
   readonly nowMs?: () => number
   /** Called between two slices; settles when writing may continue. */
@@ -78,10 +83,18 @@ export async function writeSnapshot(options: SnapshotLocation & SnapshotSource):
   const { fs, directory, beginOffset } = options
   const folder = folderOf(directory)
   await fs.makeDirectory(folder)
-  const mine = snapshotName(beginOffset)
+  const mine = snapshotName(beginOffset, options.isSpare)
   await replaceFile(fs, folder, mine, (file) => writeEntries(file, options))
   const older = (await fs.list(folder)).filter((name) => isSnapshotName(name) && name < mine).sort()
-  for (const name of older.slice(0, -(SNAPSHOTS_KEPT - 1))) await fs.remove(`${folder}/${name}`)
+  for (const name of options.isSpare ? older : older.slice(0, -(SNAPSHOTS_KEPT - 1)))
+    await fs.remove(`${folder}/${name}`)
+}
+
+/** Removes the snapshots that a start has put aside, and makes the removal of all older snapshots permanent. */
+export async function removeRejectedSnapshots({ fs, directory }: SnapshotLocation): Promise<void> {
+  const folder = folderOf(directory)
+  for (const name of await fs.list(folder)) if (name.endsWith('.rejected')) await fs.remove(`${folder}/${name}`)
+  await fs.syncDirectory(folder)
 }
 
 /**
@@ -250,7 +263,8 @@ function misfit(
   name: string,
   { logStartOffset, logEndOffset, snapshotNeededFrom = 0 as Offset }: StoredRange,
 ): string | undefined {
-  if (snapshotName(beginOffset) !== name) return `it begins at offset ${beginOffset}, which does not match its name`
+  if (Number.parseInt(name, 10) !== beginOffset)
+    return `it begins at offset ${beginOffset}, which does not match its name`
   if (endOffset > logEndOffset) return `it ends at offset ${endOffset} and the log at ${logEndOffset}`
   if (beginOffset < logStartOffset) return `it begins at offset ${beginOffset} and the log at ${logStartOffset}`
   if (beginOffset < snapshotNeededFrom)
@@ -264,11 +278,12 @@ export function folderOf(directory: string): string {
 }
 
 /** Name of the snapshot that begins at `beginOffset`. */
-export function snapshotName(beginOffset: Offset): string {
-  return `${String(beginOffset).padStart(20, '0')}.snapshot`
+export function snapshotName(beginOffset: Offset, isSpare: boolean = false): string {
+  // A spare sorts before its snapshot, so it counts as the older one.
+  return `${String(beginOffset).padStart(20, '0')}${isSpare ? '.copy' : ''}.snapshot`
 }
 
 /** Whether a file name in the snapshots folder is the name of a snapshot. */
 export function isSnapshotName(name: string): boolean {
-  return /^\d{20}\.snapshot$/.test(name)
+  return /^\d{20}(\.copy)?\.snapshot$/.test(name)
 }

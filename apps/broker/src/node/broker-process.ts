@@ -149,6 +149,7 @@ export class BrokerProcess {
       snapshotIntervalBytes: configuration.snapshotIntervalBytes,
       cleaner: cleanerFor(parts.fs, configuration.segmentBytes, fileMode),
       cleanIntervalMs: configuration.cleanIntervalMs,
+      scrubWithinMs: configuration.scrubWithinMs,
       unsyncedBytesMax: configuration.unsyncedBytesMax,
       diskReserveBytes: configuration.diskReserveBytes,
       countedTopics: configuration.countTopics,

@@ -71,7 +71,7 @@ export async function joinCluster(
   })
   const membership: ClusterMembership = {
     isFilling: (await records.load())?.isFilling ?? false,
-    replicate: ({ log: ours, handler, appliedOffset, ownOutage, quietly, skipOffsets }) => {
+    replicate: ({ log: ours, handler, appliedOffset, ownOutage, scrubbedTo, quietly, skipOffsets }) => {
       const replicated = replicaLog(ours)
       const emptied: ReplicaLog = Object.create(replicated, {
         reset: { value: (offset: Offset) => quietly(() => replicated.reset(offset)) },
@@ -111,6 +111,7 @@ export async function joinCluster(
         random: systemRandom,
         handler,
         appliedOffset,
+        ...(scrubbedTo && { scrubbedTo }),
         ownOutage,
         onWarning: (reason) => log.warn({}, reason),
         recovery:

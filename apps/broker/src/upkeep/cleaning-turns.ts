@@ -6,13 +6,14 @@ import {
   type WantedFloor,
 } from '@gomq/engine'
 import { GomqError, type Offset } from '@gomq/protocol'
-import type { Cleaner, Log, SegmentDamage, SurveyRules } from '@gomq/storage'
+import type { Cleaner, CleaningRules, Log, SegmentDamage, SurveyRules } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
-import { DISK_TAIL_BYTES_MIN, DISK_TAIL_SHARE } from '../limits.js'
+import { DISK_TAIL_BYTES_MIN, DISK_TAIL_SHARE, SCRUB_WITHIN_MS_DEFAULT } from '../limits.js'
 import type { Scheduler, Timer } from '../scheduler.js'
 import { gatherPinned } from './pinned-offsets.js'
 import type { PolicyDryRun } from './policy-dry-run.js'
 import { agedFloors, halved, type PolicyCommand, raiseFloors } from './raise-floors.js'
+import { Scrubs } from './scrubs.js'
 import type { SnapshotWriter } from './snapshot-writer.js'
 
 /** Options and dependencies of the cleaning. */
@@ -25,6 +26,10 @@ export interface CleaningTurnsOptions {
   /** Milliseconds from the end of one cleaning to the start of the next. */
   readonly intervalMs: number
   readonly segmentBytes: number
+  /** Milliseconds within which a removed message must leave all files; a day by default. */
+  readonly scrubWithinMs?: number | undefined
+  /** The offset up to which the log is applied to the state; the high watermark by default. */
+  appliedOffset?(): Offset
   /**
    * The state with the policies and the pinned messages. The cleaning reads it in slices, and it may change in between.
    * Undefined while this broker has no committed state; then nothing is cleaned.
@@ -56,6 +61,10 @@ export interface CleaningTurnsOptions {
  */
 export class CleaningTurns {
   readonly #options: CleaningTurnsOptions
+  readonly scrubs: Scrubs
+  readonly #intervalMs: number
+  /** The last request for a scrub for which a cleaning was begun. */
+  #requestAt = 0
   #timer: Timer | undefined
   /** Settles when the last queued task has ended; see {@link alone}. */
   #last: Promise<void> = Promise.resolve()
@@ -77,6 +86,18 @@ export class CleaningTurns {
   constructor(options: CleaningTurnsOptions) {
     this.#options = options
     this.#budgetBytes = options.segmentBytes
+    const { log, cleaner, intervalMs, scrubWithinMs: withinMs = SCRUB_WITHIN_MS_DEFAULT } = options
+    const appliedOffset = () => options.appliedOffset?.() ?? log.highWatermark
+    this.#intervalMs = Math.min(intervalMs, withinMs / 8)
+    this.scrubs = new Scrubs({
+      ...{ ...options, withinMs, appliedOffset },
+      hasRemoved: async () => {
+        const rules = await this.#cleaningRules(appliedOffset())
+        return rules === undefined || (await cleaner.hasRemoved!(log, rules))
+      },
+      rewrite: async () => (await this.#clean(true)) && this.#damaged.size === 0,
+      isStopped: () => this.#isStopped,
+    })
   }
 
   /**
@@ -94,11 +115,18 @@ export class CleaningTurns {
 
   /** Schedules the cleanings. The first one runs after the interval. */
   start(): void {
-    const { scheduler, intervalMs } = this.#options
     if (this.#isStopped) return
-    this.#timer = scheduler.schedule(intervalMs, () => {
+    this.#timer = this.#options.scheduler.schedule(this.#intervalMs, () => {
       void this.run().finally(() => this.start())
     })
+  }
+
+  /** Called when batches were applied to the state. Runs a cleaning at once if they ask for a scrub. */
+  handleApplied(): void {
+    const requestAt = this.#options.committedState()?.erasures.scrubAt ?? 0
+    if (requestAt <= this.#requestAt) return
+    this.#requestAt = requestAt
+    void this.run()
   }
 
   /** Adds appended bytes to the budget for rewriting. */
@@ -154,12 +182,14 @@ export class CleaningTurns {
   }
 
   async #run(): Promise<void> {
-    const { brokerLog } = this.#options
+    const { brokerLog, cleaner, committedState } = this.#options
     if (this.#isStopped) return
     try {
       await this.#raiseFloors()
       await this.#reachEnd()
-      if (!this.#isStopped) await this.#clean()
+      if (!this.#isStopped) await this.#clean(false)
+      const state = committedState()
+      if (!this.#isStopped && state !== undefined && cleaner.hasRemoved !== undefined) await this.scrubs.runIfDue(state)
     } catch (error) {
       if (!this.#isStopped)
         brokerLog.error({ err: error }, 'the log could not be cleaned; nothing is lost, and it is tried again')
@@ -231,22 +261,34 @@ export class CleaningTurns {
     return [...floors, ...spent, ...(await agedFloors(log, rules))]
   }
 
-  async #clean(): Promise<void> {
-    const { log, cleaner, committedState, scheduler, handleLogStart, brokerLog } = this.#options
+  /** Undefined if there is no state, or the cleaning has stopped. */
+  async #cleaningRules(cleanableTo: Offset): Promise<CleaningRules | undefined> {
+    const { committedState, scheduler } = this.#options
     const state = committedState()
-    if (state === undefined) return
+    if (state === undefined) return undefined
+    // `cleanableTo` must be computed before the pinned offsets are collected. Then a message that becomes retained
+    // meanwhile is above `cleanableTo`, and is not removed.
+    const rules = { ...this.#surveyRules(retentionRulesOf(state)), cleanableTo }
+    const { ranges: erased, erasedAt } = state.erasures
+    const pinned = await gatherPinned(pinnedOffsetsOf(state), cleanableTo, scheduler, () => this.#isStopped)
+    return pinned && { ...rules, pinned, erased, erasedAt }
+  }
+
+  /** @returns whether it has cleaned */
+  async #clean(isScrub: boolean): Promise<boolean> {
+    const { log, cleaner, committedState, handleLogStart, brokerLog } = this.#options
+    if (committedState() === undefined) return false
     try {
-      // `cleanableTo` must be computed before the pinned offsets are collected. Then a message that becomes retained
-      // meanwhile is above `cleanableTo`, and is not removed.
-      const rules = this.#surveyRules(retentionRulesOf(state))
-      const pinned = await gatherPinned(pinnedOffsetsOf(state), rules.cleanableTo, scheduler, () => this.#isStopped)
-      if (pinned === undefined) return
-      const { damages, ...cleaned } = await cleaner.clean(log, { ...rules, pinned }, this.#budgetBytes)
+      const rules = await this.#cleaningRules(this.#cleanableTo)
+      if (rules === undefined) return false
+      const { damages, ...cleaned } = await cleaner.clean(log, { ...rules, isScrub }, this.#budgetBytes)
       this.#tell(damages)
-      this.#budgetBytes -= cleaned.rewrittenBytes
+      // A scrub does not use the budget, or ordinary cleaning would rest for long after it.
+      if (!isScrub) this.#budgetBytes -= cleaned.rewrittenBytes
       this.#removedBytes += cleaned.removedBytes
       this.#rewrittenBytes += cleaned.rewrittenBytes
       if (cleaned.removedBytes > 0) brokerLog.info(cleaned, 'the log was cleaned')
+      return true
     } finally {
       // A cleaning may have moved the log start offset before it failed.
       handleLogStart(log.logStartOffset)
@@ -264,9 +306,12 @@ export class CleaningTurns {
   }
 
   #surveyRules({ rules }: RetentionRules): SurveyRules {
-    const { log, snapshots, scheduler } = this.#options
-    const cleanableTo = Math.min(log.highWatermark, snapshots.olderBeginOffset) as Offset
-    return { rules, cleanableTo, nowMs: scheduler.nowMs() }
+    return { rules, cleanableTo: this.#cleanableTo, nowMs: this.#options.scheduler.nowMs() }
+  }
+
+  get #cleanableTo(): Offset {
+    const { log, snapshots } = this.#options
+    return Math.min(log.highWatermark, snapshots.olderBeginOffset) as Offset
   }
 
   /** Runs `work` when the cleaner has finished its current task. The next task waits for `work`. */

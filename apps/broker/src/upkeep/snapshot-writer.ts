@@ -1,5 +1,6 @@
 import type { Crc32, Offset } from '@gomq/protocol'
 import { type FileSystem, keptSnapshots, writeSnapshot } from '@gomq/storage'
+import { removeRejectedSnapshots } from '@gomq/storage/internal'
 import type { BrokerLog } from '../broker-log.js'
 import type { Scheduler } from '../scheduler.js'
 
@@ -92,10 +93,25 @@ export class SnapshotWriter {
    * the log still has everything.
    */
   begin(): void {
+    this.#begin(false)
+  }
+
+  /**
+   * Replaces all snapshots by two new ones, even if the log does not grow meanwhile. {@link olderBeginOffset} tells
+   * whether that has worked.
+   */
+  async replaceAll(): Promise<void> {
+    await this.renew()
+    this.#begin(this.#options.state()?.appliedOffset === this.#newestBeginOffset)
+    await this.idle()
+    await removeRejectedSnapshots(this.#options)
+  }
+
+  #begin(isSpare: boolean): void {
     const state = this.#options.state()
     if (this.#writing !== undefined || this.#quiet > 0 || state === undefined) return
     this.#bytesSince = 0
-    this.#writing = this.#write(state).finally(() => {
+    this.#writing = this.#write(state, isSpare).finally(() => {
       this.#writing = undefined
     })
   }
@@ -137,7 +153,7 @@ export class SnapshotWriter {
     await this.#writing
   }
 
-  async #write(state: SnapshotState): Promise<void> {
+  async #write(state: SnapshotState, isSpare: boolean): Promise<void> {
     const { fs, directory, crc32, scheduler, brokerLog } = this.#options
     const beginOffset = state.appliedOffset
     const generation = this.#generation
@@ -150,6 +166,7 @@ export class SnapshotWriter {
         directory,
         crc32,
         beginOffset,
+        isSpare,
         endOffset: () => {
           check()
           return state.appliedOffset

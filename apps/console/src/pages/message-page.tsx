@@ -12,6 +12,7 @@ import { MessageValue } from './message-value.js'
 const GONE = {
   expired: 'It has expired and is not delivered any more.',
   removed: 'A policy or an operator has removed it.',
+  erased: 'An operator has erased it.',
   unknown: 'It is not in the log any more, if there ever was such a message.',
 }
 

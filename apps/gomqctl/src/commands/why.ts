@@ -50,7 +50,7 @@ export function historyText(history: MessageHistory, nowMs: number): string {
   for (const { clientId, name, state, attached } of subscriptions)
     lines.push(`subscription ${name} of ${clientId}: ${subscriptionWords(state)}${attached ? '' : '; not connected'}`)
   if (hasMoreSubscriptions) lines.push('and more subscriptions: gomqctl subscriptions')
-  if (groups.length + subscriptions.length === 0 && deliverAt === null && gone !== 'delivered')
+  if (groups.length + subscriptions.length === 0 && deliverAt === null && gone !== 'delivered' && gone !== 'erased')
     lines.push('', 'No consumer group and no durable subscription that you may see reads this topic.')
   return lines.map(printable).join('\n')
 }
@@ -69,6 +69,7 @@ function* aboutMessage(history: MessageHistory, nowMs: number): Generator<string
     yield `it was delayed, and delivered as message ${deliveredOffset}`
     yield `  gomqctl why ${shellWord(topic)} ${deliveredOffset}   shows what happened to it`
   } else if (gone === 'delivered') yield `it was delayed, and ${DELAY_OUTCOMES[history.delayOutcome ?? 'unknown']}`
+  else if (gone === 'erased') yield 'erased by an operator: nobody gets it, and its history is gone'
   else if (gone === 'unknown') yield 'not in the log any more, if there ever was such a message'
   else if (deliverAt !== null) {
     const command = (verb: string) => `  gomqctl delayed ${verb} ${shellWord(topic)} ${offset}`

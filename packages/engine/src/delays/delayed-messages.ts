@@ -154,6 +154,11 @@ export class DelayedMessages implements Timed {
     return () => this.#free([offset])
   }
 
+  /** Drops these messages from those that were read ahead. */
+  forgetRead(offsets: readonly number[]): void {
+    for (const offset of offsets) this.#ahead.forget(offset)
+  }
+
   /**
    * Whether a message waits at `atMs`. One that is due counts as delivered, however late its release is, so that a
    * backlog or an outage changes no outcome. Only while the disk is nearly full does it wait until its release: to

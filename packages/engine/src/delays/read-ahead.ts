@@ -1,4 +1,4 @@
-import { DELAYED_PREFIX, type GomqError, recordCountOf } from '@gomq/protocol'
+import { baseOffsetOf, DELAYED_PREFIX, type GomqError, isHole, recordCountOf } from '@gomq/protocol'
 import { DELAYED_AHEAD_BYTES_MAX, DELAYED_BYTES_AT_ONCE } from '../limits.js'
 import type { LogReads } from '../log-reads.js'
 
@@ -51,7 +51,8 @@ export class ReadAhead {
       whole,
       ({ kept, gone, damaged, error }) => {
         this.#isReading = false
-        for (const [offset, batch] of kept) this.#put(offset, batch)
+        for (const [offset, batch] of kept)
+          this.#put(offset, isHole(batch, offset - baseOffsetOf(batch)) ? null : batch)
         for (const offset of gone) this.#put(offset, null)
         for (const [offset, reason] of damaged) this.#port.handleDamaged(offset, reason)
         this.#port.handleRead(error)

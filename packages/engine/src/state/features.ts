@@ -10,6 +10,7 @@ import { ProducerOwners } from './producers/producer-owners.js'
 import { Producers } from './producers/producers.js'
 import { PublisherNames } from './producers/publisher-names.js'
 import { RetainedMessages } from './retained/retained-messages.js'
+import { Erasures } from './retention/erasures.js'
 import { Pins } from './retention/pins.js'
 import { Policies } from './retention/policies.js'
 import { DurableSubscriptions } from './sessions/durable-subscriptions.js'
@@ -33,7 +34,7 @@ export class Features {
   readonly retained: RetainedMessages = new RetainedMessages()
   readonly policies: Policies = new Policies()
   readonly packetIds: PacketIds = new PacketIds()
-  readonly groups: Groups = new Groups(this.#pins)
+  readonly groups: Groups = new Groups(this.#pins, (offset) => this.erasures.has(offset))
   readonly users: Users = new Users()
   readonly schedules: Schedules = new Schedules()
   readonly dedupeIds: DedupeIds = new DedupeIds((offset) => this.delays.dueMsOf(offset))
@@ -43,6 +44,7 @@ export class Features {
   readonly missed: MissedMessages = new MissedMessages()
   readonly idleGroups: IdleGroups = new IdleGroups()
   readonly expired: ExpiredSubscriptions = new ExpiredSubscriptions()
+  readonly erasures: Erasures = new Erasures()
 
   /** Messages that a feature still needs, regardless of retention policies. */
   get pins(): Pins {

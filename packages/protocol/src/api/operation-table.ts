@@ -2,6 +2,7 @@ import type { Page } from './listing.js'
 import * as broker from './operations/broker.js'
 import * as clients from './operations/clients.js'
 import * as delayed from './operations/delayed.js'
+import * as erasure from './operations/erasure.js'
 import * as groupMessages from './operations/group-messages.js'
 import * as groups from './operations/groups.js'
 import * as history from './operations/history.js'
@@ -18,6 +19,7 @@ export type Operations = typeof messages &
   typeof history &
   typeof topics &
   typeof policies &
+  typeof erasure &
   typeof schedules &
   typeof delayed &
   typeof groups &
@@ -34,6 +36,7 @@ export const OPERATIONS: Operations = {
   ...history,
   ...topics,
   ...policies,
+  ...erasure,
   ...schedules,
   ...delayed,
   ...groups,

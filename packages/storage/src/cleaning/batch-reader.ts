@@ -3,6 +3,7 @@ import {
   batchBytesOf,
   type Crc32,
   HEADER_BYTES,
+  type Inflate,
   isBatchIntact,
   isHeaderIntact,
   nextOffsetOf,
@@ -22,6 +23,7 @@ import { DamagedSegmentError } from './damaged-segments.js'
 export interface WalkContext {
   readonly fs: FileSystem
   readonly crc32: Crc32
+  readonly inflate?: Inflate | undefined
   /** Called after each read from disk; settles when the cleaner may continue. */
   readonly pause: () => Promise<void>
 }

@@ -1,4 +1,4 @@
-import { type Crc32, concatBytes, isControl, type Offset, tableStartOf } from '@gomq/protocol'
+import { type Crc32, concatBytes, type Inflate, isControl, type Offset, tableStartOf } from '@gomq/protocol'
 import type { FileSystem } from '../file-system.js'
 import { COMPACTION_KEY_BYTES_DEFAULT, SEGMENT_BYTES_DEFAULT, WALK_CHUNK_BYTES } from '../limits.js'
 import type { Log } from '../log.js'
@@ -65,12 +65,20 @@ export interface Cleaner {
    * @throws the errors of {@link survey} and of `Log.replaceSegments`
    */
   clean(log: CleanableLog, rules: CleaningRules, budgetBytes: number): Promise<CleaningResult>
+  /**
+   * Whether the files may hold a removed message, including the active segment. Changes nothing. A cleaner without this
+   * method is not asked to scrub.
+   * @throws the errors of {@link survey}
+   */
+  hasRemoved?(log: CleanableLog, rules: CleaningRules): Promise<boolean>
 }
 
 /** Options of a cleaner in this thread. */
 export interface CleanerOptions {
   readonly fs: FileSystem
   readonly crc32: Crc32
+  /** Needed to remove single messages from compressed batches. */
+  readonly inflate?: Inflate
   /** Segment size of the log in bytes; 128 MiB by default. Merged segments are not larger. */
   readonly segmentBytes?: number
   /**
@@ -87,8 +95,8 @@ export interface CleanerOptions {
 
 /** Creates a cleaner that works in this thread: for simulation, tests, and small logs. */
 export function createCleaner(options: CleanerOptions): Cleaner {
-  const { fs, crc32, pause = () => Promise.resolve() } = options
-  const work = new LocalCleaningWork({ fs, crc32, pause }, options.keyBytesMax ?? COMPACTION_KEY_BYTES_DEFAULT)
+  const { fs, crc32, inflate, pause = () => Promise.resolve() } = options
+  const work = new LocalCleaningWork({ fs, crc32, inflate, pause }, options.keyBytesMax ?? COMPACTION_KEY_BYTES_DEFAULT)
   return new LogCleaner(work, options.segmentBytes ?? SEGMENT_BYTES_DEFAULT)
 }
 
@@ -136,11 +144,22 @@ export class LogCleaner implements Cleaner {
       const cleaned = await this.#work.rewrite({ segments })
       if (cleaned !== undefined) await turn.replace(segments, cleaned)
     }
-    if (turn.rewrittenBytes < budgetBytes) await this.#compact(turn)
+    if (rules.isScrub) while (await this.#compact(turn));
+    else if (turn.rewrittenBytes < budgetBytes) await this.#compact(turn)
     return { ...turn.result, damages: await this.#work.damages() }
   }
 
-  /** Sends header and topic of each batch in [from, to) to `#work`. */
+  async hasRemoved(log: CleanableLog, rules: CleaningRules): Promise<boolean> {
+    const segments = committedSegments(log)
+    await this.#work.begin({ segments, rules: { ...rules, isScrub: true } })
+    const baseOffset = segments.at(-1)?.endOffset ?? log.logStartOffset
+    this.#open = undefined
+    await this.#work.addOpen({ baseOffset, isAnew: true, heads: new Uint8Array(0) })
+    await this.#addOpen(log, baseOffset, baseOffset, log.highWatermark)
+    return (rules.erasedAt ?? 0) > baseOffset || this.#work.hasRemoved()
+  }
+
+  /** Sends header and topic of each batch in [from, to) to `#work`, except for control batches. */
   async #addOpen(log: CleanableLog, baseOffset: Offset, from: Offset, to: Offset): Promise<void> {
     for (let at = from; at < to; ) {
       const { batches, nextOffset } = await log.read({ from: at, to, bytesMax: WALK_CHUNK_BYTES })
@@ -152,17 +171,19 @@ export class LogCleaner implements Cleaner {
     }
   }
 
-  async #compact(turn: Turn): Promise<void> {
+  /** @returns whether a pass was due */
+  async #compact(turn: Turn): Promise<boolean> {
     const { segments } = turn
     let isWhole = false
     try {
-      if (!(await this.#work.beginCompaction({ segments }))) return
+      if (!(await this.#work.beginCompaction({ segments }))) return false
       await turn.prepare()
       for (const segment of segments) {
         const cleaned = await this.#work.compact({ segment })
         if (cleaned !== undefined) await turn.replace([segment], cleaned)
       }
       isWhole = true
+      return true
     } finally {
       await this.#work.endCompaction({ isWhole })
     }

@@ -59,6 +59,8 @@ export interface CleaningWork {
   /** Adds new batches of the open part. May be called several times. */
   addOpen(open: OpenPart): Promise<void>
   survey(): Promise<SurveyResult>
+  /** Whether a scrub has work in the sealed segments or in the open part. The rules must be those of a scrub. */
+  hasRemoved(): Promise<boolean>
   /**
    * Plans which segments to drop and which to rewrite.
    * @param request.segments  the segments that may be cleaned, from the log's start on
@@ -107,6 +109,12 @@ export class LocalCleaningWork implements CleaningWork {
   /** Everything below this offset was compacted with the filters in {@link #compactedFilters}. */
   #compactedTo = 0 as Offset
   #compactedFilters = ''
+  /** From then on a scrub compacts even without new data, to remove tombstones; ms since 1970. */
+  #nextTombstoneMs = Number.POSITIVE_INFINITY
+  /** Whether a pass has left records below {@link #compactedTo} only because they were pinned. */
+  #hasLeftPinned = false
+  /** Number of passes in this turn that have reached the end of the segments. */
+  #passesToEnd = 0
   #hasLooked = false
 
   /** @param keyBytesMax  memory for keys in a compaction pass, from 1 byte to 1 GiB */
@@ -126,7 +134,11 @@ export class LocalCleaningWork implements CleaningWork {
     this.#ledger.begin(segments, this.#book)
     this.#damaged.keep(segments)
     const filters = JSON.stringify(rules.rules.map(({ policy }) => [policy.filter, policy.isCompacted]))
-    if (filters !== this.#compactedFilters) this.#compactedTo = 0 as Offset
+    if (filters !== this.#compactedFilters || (this.#book.isScrub && this.#hasLeftPinned)) {
+      this.#compactedTo = 0 as Offset
+      this.#hasLeftPinned = false
+    }
+    this.#passesToEnd = 0
     this.#compactedFilters = filters
     await this.#removeStrays()
   }
@@ -164,6 +176,16 @@ export class LocalCleaningWork implements CleaningWork {
     return { floors, policies, damages: this.#damaged.damages }
   }
 
+  async hasRemoved(): Promise<boolean> {
+    const book = this.#book
+    if (this.#open.hasRemoved(book) || [...this.#open.totals.keys()].some((rule) => book.isCompacted(rule))) return true
+    for (const segment of this.#segments) {
+      const { isScrubbed, isDamaged } = await this.#weigh(segment)
+      if (isScrubbed || isDamaged) return true
+    }
+    return this.#damaged.despite(() => this.#isCompactionDue(this.#segments))
+  }
+
   async plan({ segments, budgetBytes, segmentBytes }: Parameters<CleaningWork['plan']>[0]): Promise<CleaningPlan> {
     const weighed: WeighedSegment[] = []
     for (const segment of segments) weighed.push(await this.#weigh(segment))
@@ -180,6 +202,7 @@ export class LocalCleaningWork implements CleaningWork {
     this.#pass = await this.#damaged.despite(() =>
       CompactionPass.learn(this.#context, this.#sound(segments), book, this.#compactedTo, this.#keyBytesMax),
     )
+    if (this.#pass.to >= (this.#sound(segments).at(-1)?.endOffset ?? 0)) this.#passesToEnd++
     for (const segment of segments) if (this.#damaged.has(segment)) this.#pass.handleDamaged(segment)
     return true
   }
@@ -195,8 +218,12 @@ export class LocalCleaningWork implements CleaningWork {
   }
 
   async endCompaction({ isWhole }: Parameters<CleaningWork['endCompaction']>[0]): Promise<void> {
-    if (isWhole && this.#pass !== undefined) this.#compactedTo = this.#pass.to
+    const pass = this.#pass
     this.#pass = undefined
+    if (!isWhole || pass === undefined) return
+    this.#compactedTo = pass.to
+    this.#nextTombstoneMs = pass.nextTombstoneMs
+    this.#hasLeftPinned ||= pass.hasPinned
   }
 
   async damages(): Promise<readonly SegmentDamage[]> {
@@ -244,7 +271,8 @@ export class LocalCleaningWork implements CleaningWork {
 
   /**
    * Whether a compaction pass is worth its cost. A pass also rewrites the data that is already compacted, so it runs
-   * only if there is at least as much new data as compacted data.
+   * only if there is at least as much new data as compacted data. A scrub needs only some new data, or a tombstone
+   * to remove. Two passes are enough for the tombstones: the first removes the values that they hide.
    */
   async #isCompactionDue(segments: readonly SegmentView[]): Promise<boolean> {
     const book = this.#book
@@ -258,6 +286,7 @@ export class LocalCleaningWork implements CleaningWork {
         else dirty += bytes
       }
     }
-    return dirty > 0 && dirty >= clean
+    if (!book.isScrub) return dirty > 0 && dirty >= clean
+    return dirty > 0 || (this.#nextTombstoneMs <= book.nowMs && this.#passesToEnd < 2)
   }
 }

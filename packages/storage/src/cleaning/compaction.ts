@@ -44,6 +44,10 @@ export class CompactionPass {
    * Base offset of the first damaged segment. It may contain older records of any key, so all tombstones above it stay.
    */
   #damagedFrom = Number.POSITIVE_INFINITY
+  /** When a later pass can remove the first tombstone that this one leaves, ms since 1970. */
+  nextTombstoneMs: number = Number.POSITIVE_INFINITY
+  /** Whether a record stays only because it is pinned. */
+  hasPinned: boolean = false
 
   private constructor(book: RuleBook, keys: LatestKeys, to: Offset) {
     this.#book = book
@@ -112,18 +116,21 @@ export class CompactionPass {
     if (key === null) return false
     const offset = (baseOffsetOf(batch) + index) as Offset
     const latest = this.#keys.latest(topic, key)
-    if (latest === undefined || latest < offset) return false
-    if (latest > offset) {
+    if (latest !== undefined && latest > offset) {
       this.#keys.markOlder(topic, key)
-      return !this.#book.isPinned(offset)
+      return this.#isUnpinned(offset)
     }
-    return (
-      offset < this.#damagedFrom &&
-      isRipe(record, batch, this.#book) &&
-      !this.#unseen.has(topic) &&
-      !this.#keys.hasOlder(topic, key) &&
-      !this.#book.isPinned(offset)
-    )
+    if (record.value.byteLength > 0 || offset >= this.#damagedFrom || this.#unseen.has(topic)) return false
+    if (latest === offset && isRipe(record, batch, this.#book) && !this.#keys.hasOlder(topic, key))
+      return this.#isUnpinned(offset)
+    this.nextTombstoneMs = Math.min(this.nextTombstoneMs, ripeAtMs(batch, this.#book))
+    return false
+  }
+
+  #isUnpinned(offset: Offset): boolean {
+    const isPinned = this.#book.isPinned(offset)
+    this.hasPinned ||= isPinned
+    return !isPinned
   }
 }
 
@@ -179,9 +186,11 @@ function decoded(batch: Uint8Array, start: number, end: number): DecodedRecord |
 
 /** Whether the record is a tombstone that is old enough to be removed. */
 function isRipe(record: DecodedRecord, batch: Uint8Array, book: RuleBook): boolean {
-  if (record.value.byteLength > 0) return false
-  const { tombstoneMs } = book.rules[factsOf(batch, book).rule]!.policy
-  return appendTimeMsOf(batch) + tombstoneMs <= book.nowMs
+  return record.value.byteLength === 0 && ripeAtMs(batch, book) <= book.nowMs
+}
+
+function ripeAtMs(batch: Uint8Array, book: RuleBook): number {
+  return appendTimeMsOf(batch) + book.rules[factsOf(batch, book).rule]!.policy.tombstoneMs
 }
 
 function isCompacted(head: Uint8Array, book: RuleBook): boolean {

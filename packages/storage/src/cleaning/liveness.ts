@@ -77,6 +77,20 @@ export function livesForPins(facts: BatchFacts, book: RuleBook): boolean {
   return facts.endOffset <= book.cleanableTo && !facts.isControl && !facts.isCompressed && isOver(facts, book)
 }
 
+/**
+ * Says for each message of a live batch whether it is live. Undefined if all are.
+ * @param isScrub  whether a compressed batch is worth decompressing, to remove the messages around its pinned ones
+ */
+export function livingOf(
+  facts: BatchFacts,
+  book: RuleBook,
+  isScrub: boolean,
+): ((offset: number) => boolean) | undefined {
+  const isForPins = livesForPins(isScrub ? { ...facts, isCompressed: false } : facts, book)
+  if (!isForPins && book.erasedWithin(facts.baseOffset, facts.endOffset) === 0) return undefined
+  return (offset) => book.erasedWithin(offset, offset + 1) === 0 && (!isForPins || book.isPinned(offset as Offset))
+}
+
 /** Whether the batch has expired, or ends at or below the floor of its rule. */
 function isOver({ expiresAtMs, endOffset, rule, kept }: BatchFacts, book: RuleBook): boolean {
   return (expiresAtMs > 0 && expiresAtMs + EXPIRY_MARGIN_MS <= book.nowMs) || endOffset <= book.beforeOf(rule, kept)

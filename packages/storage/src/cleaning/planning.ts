@@ -17,6 +17,8 @@ export interface WeighedSegment {
   readonly liveBytes: number
   /** Whether `liveBytes` was computed with the rules of this turn. */
   readonly isFresh: boolean
+  /** Whether it must be rewritten, because this turn is a scrub and the segment holds removed messages. */
+  readonly isScrubbed?: boolean
   /** A damaged segment is neither cleaned nor merged, so its neighbours cannot be merged across it. */
   readonly isDamaged?: boolean
 }
@@ -38,6 +40,7 @@ export interface CleaningPlan {
  *
  * - Leading segments without live data are dropped. Nothing is written for this.
  * - A segment that is less than half live is rewritten if the budget allows it. Below 5 %, it is always rewritten.
+ * - A scrub rewrites every segment that holds a removed message.
  * - A rewritten segment is merged with its neighbours, up to `segmentBytes`. A neighbour is merged if it would be
  *   rewritten anyway, or if it is small compared to the rewritten data. So a log with little live data has few files,
  *   and each byte is merged only a few times.
@@ -107,12 +110,12 @@ function fitTogether(group: readonly WeighedSegment[]): boolean {
   return offsets <= SEGMENT_SPAN_MAX && timesMs <= SEGMENT_SPAN_MAX
 }
 
-function isCandidate({ batchBytes, liveBytes }: WeighedSegment): boolean {
-  return liveBytes < CLEANED_BELOW_SHARE * batchBytes
+function isCandidate({ batchBytes, liveBytes, isScrubbed = false }: WeighedSegment): boolean {
+  return isScrubbed || liveBytes < CLEANED_BELOW_SHARE * batchBytes
 }
 
-function isAlwaysCleaned({ batchBytes, liveBytes }: WeighedSegment): boolean {
-  return liveBytes < CLEANED_ALWAYS_SHARE * batchBytes
+function isAlwaysCleaned({ batchBytes, liveBytes, isScrubbed = false }: WeighedSegment): boolean {
+  return isScrubbed || liveBytes < CLEANED_ALWAYS_SHARE * batchBytes
 }
 
 function liveBytesOf(group: readonly WeighedSegment[]): number {

@@ -1,10 +1,11 @@
-import { isControl, type Offset, presentRanges, withHoles } from '@gomq/protocol'
+import { isControl, type Offset } from '@gomq/protocol'
+import { keepOnly } from '@gomq/protocol/internal'
 import { joinedEpochStarts } from '../format/epoch-start.js'
 import { type CleanedSegment, CleanedSegmentWriter } from '../segment/cleaned-segment-writer.js'
 import { folderOfSegment, type SegmentView } from '../segment/segment.js'
 import { BatchReader, type WalkContext } from './batch-reader.js'
 import type { CompactionPass } from './compaction.js'
-import { factsOf, isDeadBatch, livesForPins } from './liveness.js'
+import { factsOf, isDeadBatch, livingOf } from './liveness.js'
 import type { RuleBook } from './rules.js'
 
 /** The indexes of the live records in each batch that has dead ones, by the base offset of the batch. */
@@ -79,12 +80,12 @@ async function write(
           if (isDeadBatch(facts, book)) continue
           const records = isControl(head) ? undefined : living.get(facts.baseOffset)
           if (records?.size === 0) continue
+          const isLive = livingOf(facts, book, book.isScrub)
+          const isKept = (offset: number) =>
+            (records?.has(offset - facts.baseOffset) ?? true) && (isLive?.(offset) ?? true)
           const batch = await reader.batch()
-          const isPinned = (index: number) => book.isPinned((facts.baseOffset + index) as Offset)
-          if (records !== undefined) await writer.add(withHoles(batch, (index) => records.has(index), crc32))
-          else if (!livesForPins(facts, book)) await writer.add(batch)
-          // Checked first, because an earlier compaction may have removed all pinned records of the batch.
-          else if (indexesOf(batch).some(isPinned)) await writer.add(withHoles(batch, isPinned, crc32))
+          const kept = records === undefined && isLive === undefined ? batch : keepOnly(batch, isKept, context)
+          if (kept !== undefined) await writer.add(kept)
         }
       })
     }
@@ -94,13 +95,4 @@ async function write(
     await writer.abandon().catch(() => undefined)
     throw error
   }
-}
-
-/** Indexes of the remaining records. */
-function indexesOf(batch: Uint8Array): number[] {
-  const indexes: number[] = []
-  const ranges = presentRanges(batch)
-  for (let i = 0; i < ranges.length; i += 2)
-    for (let index = ranges[i]!; index < ranges[i + 1]!; index++) indexes.push(index)
-  return indexes
 }

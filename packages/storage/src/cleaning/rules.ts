@@ -52,6 +52,12 @@ export interface CleaningRules extends SurveyRules {
    * SharedArrayBuffer, a million offsets can be sent to a worker quickly; the buffer must not change during the call.
    */
   readonly pinned: Float64Array
+  /** Messages that were erased, as ascending half-open ranges of offsets. They are dead, even if they are pinned. */
+  readonly erased?: Float64Array
+  /** Control batches that begin below this offset may quote erased messages, so a scrub removes them. 0 by default. */
+  readonly erasedAt?: number
+  /** Whether every removed message must leave the files, however little room that frees. False by default. */
+  readonly isScrub?: boolean
 }
 
 /** The rule index of a topic that has no rule. */
@@ -64,6 +70,9 @@ export class RuleBook {
   readonly nowMs: number
   /** All filters as one string. Indexes into `rules` from an earlier book stay valid if this string is the same. */
   readonly filters: string
+  readonly erasedAt: number
+  readonly isScrub: boolean
+  readonly #erased: Float64Array
   readonly #sorted: Float64Array | undefined
   readonly #table: PolicyTable<{ readonly filter: string; readonly index: number }>
 
@@ -73,6 +82,10 @@ export class RuleBook {
     this.rules = rules
     // Copied before sorting, because the array may be shared.
     this.#sorted = 'pinned' in from ? from.pinned.slice().sort() : undefined
+    const { erased = new Float64Array(0), erasedAt = 0, isScrub = false } = 'pinned' in from ? from : {}
+    this.#erased = erased
+    this.erasedAt = erasedAt
+    this.isScrub = isScrub
     this.cleanableTo = cleanableTo
     this.nowMs = nowMs
     this.filters = JSON.stringify(rules.map(({ policy, kept = [] }) => [policy.filter, ...kept.map(filterOf)]))
@@ -115,13 +128,23 @@ export class RuleBook {
     return rule !== NO_RULE && this.rules[rule]!.policy.isCompacted
   }
 
+  /** Number of erased messages in [from, to). */
+  erasedWithin(from: number, to: number): number {
+    const erased = this.#erased
+    let count = 0
+    // Ranges ascend and do not touch, so their bounds ascend, too. An even index is the start of a range.
+    for (let at = firstFrom(erased, from + 1) & ~1; erased[at]! < to; at += 2)
+      count += Math.min(erased[at + 1]!, to) - Math.max(erased[at]!, from)
+    return count
+  }
+
   isPinned(offset: Offset): boolean {
     return this.hasPinnedWithin(offset, offset + 1)
   }
 
   /** Whether any message in [from, to) is pinned. */
   hasPinnedWithin(from: number, to: number): boolean {
-    return this.#pinned[this.#pinnedFrom(from)]! < to
+    return this.#pinned[firstFrom(this.#pinned, from)]! < to
   }
 
   /**
@@ -130,7 +153,7 @@ export class RuleBook {
    */
   pinnedWithin(from: Offset, to: Offset): { readonly count: number; readonly hash: number } {
     const pinned = this.#pinned
-    const start = this.#pinnedFrom(from)
+    const start = firstFrom(pinned, from)
     let at = start
     let hash = 0x811c_9dc5
     for (; at < pinned.length && pinned[at]! < to; at++) hash = Math.imul(hash ^ (pinned[at]! - from), 0x0100_0193)
@@ -141,18 +164,18 @@ export class RuleBook {
     invariant(this.#sorted !== undefined, 'what is pinned was not gathered, and something is to be removed')
     return this.#sorted
   }
+}
 
-  #pinnedFrom(offset: number): number {
-    const pinned = this.#pinned
-    let low = 0
-    let high = pinned.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if (pinned[middle]! < offset) low = middle + 1
-      else high = middle
-    }
-    return low
+/** Index of the first of the ascending offsets that is not below `offset`. */
+function firstFrom(offsets: Float64Array, offset: number): number {
+  let low = 0
+  let high = offsets.length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (offsets[middle]! < offset) low = middle + 1
+    else high = middle
   }
+  return low
 }
 
 function filterOf({ filter }: KeptTopics): string {

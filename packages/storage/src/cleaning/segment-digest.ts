@@ -5,11 +5,12 @@ import {
   isControl,
   type Offset,
   presentCountOf,
+  presentRanges,
   recordCountOf,
 } from '@gomq/protocol'
 import { EXPIRY_MARGIN_MS } from '../limits.js'
 import type { BatchReader } from './batch-reader.js'
-import { type BatchFacts, factsOf, isDeadBatch, livesForPins } from './liveness.js'
+import { type BatchFacts, factsOf, isDeadBatch, livesForPins, livingOf } from './liveness.js'
 import { NO_RULE, type RuleBook } from './rules.js'
 
 /** Totals of a rule's batches in a segment. */
@@ -28,6 +29,8 @@ export interface RuleTotals {
 const INITIAL_BATCHES = 64
 /** Memory of one batch in all columns, in bytes. */
 const BATCH_ROW_BYTES = 8 + 4 + 4 + 4 + 8 + 8 + 4 + 4 + 1
+/** Memory of the entry of a batch with holes, without its ranges, in bytes. */
+const PRESENT_ENTRY_BYTES = 64
 
 /**
  * The facts of every batch in a part of the log, in columns. It contains indexes of rules, so it is valid only as long
@@ -48,12 +51,15 @@ export class SegmentDigest {
   #rules = new Int32Array(INITIAL_BATCHES)
   /** Bits of {@link RuleBook.keptFor}. */
   #kept = new Int32Array(INITIAL_BATCHES)
+  /** For each batch with holes, by its index: the ranges of its remaining records. */
+  readonly #present = new Map<number, readonly number[]>()
+  #presentBytes = 0
 
   get count(): number {
     return this.#count
   }
   get memoryBytes(): number {
-    return this.#rules.length * BATCH_ROW_BYTES
+    return this.#rules.length * BATCH_ROW_BYTES + this.#presentBytes
   }
 
   static async of(reader: BatchReader, book: RuleBook): Promise<SegmentDigest> {
@@ -83,6 +89,11 @@ export class SegmentDigest {
     this.#compressed[at] = facts.isCompressed ? 1 : 0
     this.#rules[at] = isControl(batch) ? CONTROL : facts.rule
     this.#kept[at] = facts.kept
+    if (hasHoles(batch)) {
+      const present = presentRanges(batch)
+      this.#present.set(at, present)
+      this.#presentBytes += PRESENT_ENTRY_BYTES + 8 * present.length
+    }
     let totals = this.totals.get(facts.rule)
     if (totals === undefined) {
       totals = { bytes: 0, count: 0, firstTimeMs: timeMs, lastTimeMs: timeMs, endOffset: facts.endOffset }
@@ -148,6 +159,21 @@ export class SegmentDigest {
       if (expires + EXPIRY_MARGIN_MS > book.nowMs && expires > 0) expiresAtMs = Math.min(expiresAtMs, expires)
     }
     return { bytes, expiresAtMs }
+  }
+
+  /** Whether a scrub would remove anything, apart from compaction. Control batches count only after an erasure. */
+  hasRemoved(book: RuleBook): boolean {
+    for (let at = 0; at < this.#count; at++) {
+      const facts = this.factsAt(at)
+      if (facts.isControl ? facts.baseOffset < book.erasedAt : isDeadBatch(facts, book)) return true
+      const isLive = livingOf(facts, book, true)
+      if (isLive === undefined) continue
+      const present = this.#present.get(at) ?? [0, this.#spans[at]!]
+      for (let i = 0; i < present.length; i += 2)
+        for (let index = present[i]!; index < present[i + 1]!; index++)
+          if (!isLive(facts.baseOffset + index)) return true
+    }
+    return false
   }
 
   #grow(): void {

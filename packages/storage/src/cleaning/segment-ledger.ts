@@ -12,7 +12,9 @@ interface Entry {
   /** The facts of each batch. Dropped if memory is short, and read from the segment again when needed. */
   digest: SegmentDigest | undefined
   /** The live size, computed with the rules that `basis` describes. */
-  weighed: { readonly basis: string; readonly liveBytes: number; readonly expiresAtMs: number } | undefined
+  weighed:
+    | { readonly basis: string; readonly liveBytes: number; readonly expiresAtMs: number; readonly hasRemoved: boolean }
+    | undefined
 }
 
 /**
@@ -57,22 +59,30 @@ export class SegmentLedger {
 
   /**
    * Computes how much of the segment is live. Returns the previous value if the segment would have to be read again and
-   * this turn has reached {@link RESURVEYED_BYTES_MAX}.
+   * this turn has reached {@link RESURVEYED_BYTES_MAX}, unless it is a scrub.
    */
   async weigh(segment: SegmentView, book: RuleBook): Promise<WeighedSegment> {
     const entry = await this.#entry(segment, book)
     const { batchBytes, weighed } = entry
     const basis = basisOf(segment, entry.totals, book)
     if (weighed?.basis === basis && weighed.expiresAtMs + EXPIRY_MARGIN_MS > book.nowMs)
-      return { segment, batchBytes, liveBytes: weighed.liveBytes, isFresh: true }
-    if (weighed !== undefined && entry.digest === undefined) {
+      return {
+        segment,
+        batchBytes,
+        liveBytes: weighed.liveBytes,
+        isFresh: true,
+        isScrubbed: book.isScrub && weighed.hasRemoved,
+      }
+    if (weighed !== undefined && entry.digest === undefined && !book.isScrub) {
       if (this.#resurveyedBytes >= RESURVEYED_BYTES_MAX)
         return { segment, batchBytes, liveBytes: weighed.liveBytes, isFresh: false }
       this.#resurveyedBytes += segment.bytes
     }
-    const { bytes, expiresAtMs } = (await this.digest(segment, book)).live(book)
-    entry.weighed = { basis, liveBytes: bytes, expiresAtMs }
-    return { segment, batchBytes, liveBytes: bytes, isFresh: true }
+    const digest = await this.digest(segment, book)
+    const { bytes, expiresAtMs } = digest.live(book)
+    const hasRemoved = digest.hasRemoved(book)
+    entry.weighed = { basis, liveBytes: bytes, expiresAtMs, hasRemoved }
+    return { segment, batchBytes, liveBytes: bytes, isFresh: true, isScrubbed: book.isScrub && hasRemoved }
   }
 
   async #entry(segment: SegmentView, book: RuleBook): Promise<Entry> {
@@ -119,7 +129,8 @@ function basisOf(
   const floors = [...totals.keys()]
     .filter((rule) => rule !== NO_RULE)
     .map((rule) => [rule, ...floorsOf(book.rules[rule]!).map(clamped)].join(':'))
-  return [clamped(book.cleanableTo), count, hash, ...floors].join(' ')
+  const erased = [clamped(book.erasedAt), book.erasedWithin(baseOffset, endOffset)]
+  return [clamped(book.cleanableTo), count, hash, ...erased, ...floors].join(' ')
 }
 
 function floorsOf({ before, deletedBefore = 0 as Offset, kept = [] }: RetentionRule): readonly Offset[] {

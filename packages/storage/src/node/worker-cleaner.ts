@@ -2,6 +2,7 @@ import { Worker } from 'node:worker_threads'
 import { GomqError } from '@gomq/protocol'
 import { type CleanableLog, type Cleaner, type CleanerOptions, LogCleaner } from '../cleaning/cleaner.js'
 import type { CleaningWork } from '../cleaning/cleaning-work.js'
+import type { CleaningRules } from '../cleaning/rules.js'
 import type { Fence } from '../file-system.js'
 import { CLEANING_PAUSE_MS, COMPACTION_KEY_BYTES_DEFAULT, SEGMENT_BYTES_DEFAULT } from '../limits.js'
 import { type CleaningAnswer, type CleaningCall, type CleaningThreadData, errorFrom } from './cleaning-messages.js'
@@ -39,7 +40,7 @@ class ThreadCleaner implements WorkerCleaner {
   readonly #data: Omit<CleaningThreadData, 'fence'>
   readonly #segmentBytes: number
   #current:
-    | { readonly fence: Fence | undefined; readonly thread: CleaningThread; readonly cleaner: Cleaner }
+    | { readonly fence: Fence | undefined; readonly thread: CleaningThread; readonly cleaner: LogCleaner }
     | undefined
   #closing: Promise<void> | undefined
 
@@ -60,12 +61,16 @@ class ThreadCleaner implements WorkerCleaner {
     return this.#run(log, (cleaner) => cleaner.clean(log, rules, budgetBytes))
   }
 
+  hasRemoved(log: CleanableLog, rules: CleaningRules): Promise<boolean> {
+    return this.#run(log, (cleaner) => cleaner.hasRemoved(log, rules))
+  }
+
   close(): Promise<void> {
     this.#closing ??= this.#current?.thread.end(closed()) ?? Promise.resolve()
     return this.#closing
   }
 
-  async #run<T>({ fence }: CleanableLog, work: (cleaner: Cleaner) => Promise<T>): Promise<T> {
+  async #run<T>({ fence }: CleanableLog, work: (cleaner: LogCleaner) => Promise<T>): Promise<T> {
     if (this.#closing !== undefined) throw closed()
     // The thread's fence and cached segment data belong to one lock owner. Another owner needs a new thread and a new
     // `LogCleaner`.
@@ -109,6 +114,7 @@ class CleaningThread {
       begin: call('begin'),
       addOpen: call('addOpen'),
       survey: call('survey'),
+      hasRemoved: call('hasRemoved'),
       plan: call('plan'),
       rewrite: call('rewrite'),
       beginCompaction: call('beginCompaction'),

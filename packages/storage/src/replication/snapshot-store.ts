@@ -80,7 +80,7 @@ async function openWhole({ fs, directory, crc32 }: SnapshotLocation, name: strin
     const check = new SnapshotCheck(crc32)
     for (let at = 0; at < bytes; at += SNAPSHOT_FLUSH_BYTES) if (!check.add(await read(at, SNAPSHOT_FLUSH_BYTES))) break
     const { beginOffset } = check.whole ?? {}
-    if (beginOffset !== undefined && snapshotName(beginOffset) === name) return { beginOffset, bytes, read, close }
+    if (beginOffset === Number.parseInt(name, 10)) return { beginOffset, bytes, read, close }
   } catch (error) {
     await close()
     throw error

@@ -56,6 +56,8 @@ export class LogWriter {
   #failure: GomqError | undefined
   #bytesSinceCheckpoint = 0
   #mustRoll = false
+  /** Callers of {@link seal} that wait. */
+  readonly #sealing: (() => void)[] = []
   /** Writes of index files run one after the other. */
   #indexWrites: Promise<void> = Promise.resolve()
   /** Writes of the checkpoint run one after the other. Rounds, cleaning and truncation all cause them. */
@@ -248,10 +250,22 @@ export class LogWriter {
     this.#mustRoll = true
   }
 
+  /** Seals the active segment, unless it is empty. Settles when that is done, or was given up on a full disk. */
+  seal(): Promise<void> {
+    if (this.#failure !== undefined) return Promise.resolve()
+    const sealed = new Promise<void>((resolve) => this.#sealing.push(resolve))
+    this.look()
+    return sealed
+  }
+
   async #run(): Promise<void> {
     try {
       await this.#gather()
-      while (this.#queue.length > 0 && this.#failure === undefined) {
+      while (this.#queue.length + this.#sealing.length > 0 && this.#failure === undefined) {
+        if (this.#sealing.length > 0) {
+          await this.#sealNow()
+          continue
+        }
         const round = await this.#next()
         // Let the event loop run between small rounds. A commit may append further batches, such as the next delayed
         // messages. On a quick disk a small round ends in the turn in which it begins. So without this wait, no client
@@ -263,7 +277,24 @@ export class LogWriter {
       await this.fail(error)
     } finally {
       this.#rounds = undefined
+      this.#endSealing()
     }
+  }
+
+  async #sealNow(): Promise<void> {
+    try {
+      await this.#lock.confirm()
+      if (this.#failure === undefined && this.#state.active.index!.bytes > 0) await this.#roll()
+    } catch (error) {
+      if (!isDiskFull(error)) throw error
+      // The new segment's file may exist already, so no more may be written to the old one.
+      this.#mustRoll = true
+    }
+    this.#endSealing()
+  }
+
+  #endSealing(): void {
+    for (const resolve of this.#sealing.splice(0)) resolve()
   }
 
   /** Waits for further batches of this turn of the event loop, and checks the file before the next round. */

@@ -4,6 +4,7 @@ import type { StatsHistory } from '../../measuring/stats-history.js'
 import type { PolicyDryRun } from '../../upkeep/policy-dry-run.js'
 import { brokerHandlers } from './broker-handlers.js'
 import { clientHandlers } from './clients/client-handlers.js'
+import { erasureHandlers } from './erasing/erasure-handlers.js'
 import { deadCauses } from './groups/dead-causes.js'
 import { groupHandlers } from './groups/group-handlers.js'
 import { messageChangeHandlers } from './groups/message-changes.js'
@@ -48,6 +49,7 @@ export function adminHandlers({ broker, messageBytesMax, authentication, dryRun,
     getDiskUsage: diskUsage(broker, censuses),
     ...topicListHandlers(broker, censuses),
     ...policyHandlers(broker, dryRun),
+    ...erasureHandlers(broker),
     ...scheduleHandlers(broker, messageBytesMax),
     ...delayedHandlers(broker),
     ...groupHandlers(broker, history?.groups),

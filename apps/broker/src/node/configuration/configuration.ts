@@ -31,6 +31,7 @@ export interface Configuration {
   readonly tailCacheBytes: number
   readonly snapshotIntervalBytes: number
   readonly cleanIntervalMs: number
+  readonly scrubWithinMs: number
   readonly unsyncedBytesMax: number
   /** Undefined: the size of two segments and two snapshots. */
   readonly diskReserveBytes: number | undefined

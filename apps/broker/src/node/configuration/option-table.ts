@@ -1,6 +1,6 @@
 import { MESSAGE_BYTES_LIMIT } from '@gomq/protocol'
 import { REPLICAS_MAX } from '@gomq/protocol/api/internal'
-import { DEDUPE_IDS_LIMIT } from '../../limits.js'
+import { DEDUPE_IDS_LIMIT, SCRUB_WITHIN_MS_DEFAULT } from '../../limits.js'
 import type { Configuration } from './configuration.js'
 import {
   boolean,
@@ -186,6 +186,12 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     fallback: '10000',
     description: 'Time between two searches of the log for messages that the retention policies remove.',
     schema: durationMs(10, 86_400_000),
+  },
+  scrubWithinMs: {
+    placeholder: 'milliseconds',
+    fallback: String(SCRUB_WITHIN_MS_DEFAULT),
+    description: "Time within which a message that was removed or erased leaves all of this broker's files.",
+    schema: durationMs(1_000, 365 * 86_400_000),
   },
   unsyncedBytesMax: {
     placeholder: 'size',

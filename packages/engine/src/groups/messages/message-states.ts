@@ -587,6 +587,8 @@ export class MessageStates {
   }
 
   #fail(offset: number, failure: Failure): void {
+    // The error may quote the message, so it is not recorded.
+    if (this.#port.context.state.erasures.has(offset)) return this.finish([offset, offset + 1])
     const { cause, details, letterCause, clientId, isPostponed = false, isFinal, delayMs, atMs } = failure
     const { maxAttempts, retry } = this.#port.settings()
     const count = this.failures.of(offset) + (isPostponed ? 0 : 1)

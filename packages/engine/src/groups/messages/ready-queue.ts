@@ -161,6 +161,11 @@ export class ReadyQueue {
     }
   }
 
+  /** Like {@link forgetRead}, but lets a {@link passOver} end, which has dropped the buffers when it began. */
+  readAnew(): void {
+    if (!this.#isPassingOver) this.forgetRead()
+  }
+
   get #isPassingOver(): boolean {
     return this.#port.reads.isPending(this.#levels)
   }

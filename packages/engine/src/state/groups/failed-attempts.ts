@@ -56,6 +56,11 @@ export class FailedAttempts {
     if (this.#byOffset.size > GROUP_ERRORS_MAX) this.#byOffset.delete(this.#byOffset.keys().next().value!)
   }
 
+  /** Forgets the attempts of the messages for which `isGone` is true. */
+  forget(isGone: (offset: number) => boolean): void {
+    for (const offset of this.#byOffset.keys()) if (isGone(offset)) this.#byOffset.delete(offset)
+  }
+
   /** Notes that the message begins with its first attempt again. */
   handleRedriven(offset: number): void {
     const known = this.of(offset)

@@ -5,6 +5,7 @@ import { GROUP_ERRORS_MAX } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { OffsetNumbers } from '../offset-numbers.js'
+import type { ErasureRecord } from '../retention/erasures.js'
 import { PinningMap, type Pins } from '../retention/pins.js'
 import { skippedAfterMove } from '../skipped-ranges.js'
 import { OWN_ELEMENTS_MAX, type StateRows } from '../state-rows.js'
@@ -133,11 +134,13 @@ export class Groups implements Feature {
     },
   ]
   readonly #pins: Pins
+  readonly #isErased: (offset: number) => boolean
   readonly #byName = new Map<string, Group>()
 
   /** @param pins  pins the messages that wait for a retry or are dead */
-  constructor(pins: Pins) {
+  constructor(pins: Pins, isErased: (offset: number) => boolean = () => false) {
     this.#pins = pins
+    this.#isErased = isErased
   }
 
   get count(): number {
@@ -158,8 +161,9 @@ export class Groups implements Feature {
     for (const { open } of this.#byName.values()) yield* offsetsOf(open.toArray()) as Iterable<Offset>
   }
 
-  apply(record: GroupRecord, offset: number): void {
-    if (record.kind === 'group') this.#put(record, offset + 1)
+  apply(record: GroupRecord | ErasureRecord, offset: number): void {
+    if (record.kind === 'erasure') this.#forgetErrors(record)
+    else if (record.kind === 'group') this.#put(record, offset + 1)
     else if (record.kind === 'forgetGroup') this.#forget(record.name)
     else if (record.kind === 'seekGroup' || record.kind === 'groupProgress') {
       // The group may be missing when the log is replayed after a snapshot: a later record deletes the group, and the
@@ -167,7 +171,7 @@ export class Groups implements Feature {
       const group = this.#byName.get(record.name)
       if (group === undefined) return
       if (record.kind === 'seekGroup') seek(group, record.position)
-      else progress(group, record)
+      else progress(group, this.#withoutErasedErrors(record))
     }
   }
 
@@ -237,6 +241,17 @@ export class Groups implements Feature {
     const group = this.#byName.get(rows.text())
     const stored = decodeMsgpack(rows.bytesOrNull()!, OWN_ELEMENTS_MAX) as StoredDeliveries
     for (const delivery of fromStoredDeliveries(stored)) group?.failed.add(delivery)
+  }
+
+  #forgetErrors({ ranges }: ErasureRecord): void {
+    const erased = new Set(offsetsOf(ranges))
+    if (erased.size > 0) for (const { failed } of this.#byName.values()) failed.forget((offset) => erased.has(offset))
+  }
+
+  /** A consumer may have failed with a message while its erasure was pending. */
+  #withoutErasedErrors(record: GroupProgress): GroupProgress {
+    const failed = record.failed?.filter(({ offset }) => !this.#isErased(offset))
+    return failed === undefined ? record : { ...record, failed }
   }
 
   #put(record: GroupRecord & { readonly kind: 'group' }, position: number): void {

@@ -1,5 +1,6 @@
 import type { Offset } from '@gomq/protocol'
 import type { Feature, SnapshotPart } from '../feature.js'
+import type { ErasureRecord } from '../retention/erasures.js'
 import type { Row } from '../state-rows.js'
 import { LevelCursor, RetainedLevel, type RetainedNode } from './retained-tree.js'
 import { RetainedWalk } from './retained-walk.js'
@@ -58,6 +59,11 @@ export class RetainedMessages implements Feature {
       if (node === undefined) this.#count++
       level.set(last, offset)
     }
+  }
+
+  apply(record: ErasureRecord): void {
+    if (record.kind !== 'erasure') return
+    for (const [topic, offset] of record.retained) if (this.offsetOf(topic) === offset) this.clear(topic)
   }
 
   /** Removes the retained message of the topic [MQTT-3.3.1-10]. Does nothing if there is none. */

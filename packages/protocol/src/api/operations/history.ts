@@ -10,7 +10,7 @@ export interface MessageHistory {
   readonly topic: string
   readonly offset: number
   /** Null: the message is stored. `delivered`: it was delayed and no longer waits; `delayOutcome` says why. */
-  readonly gone: 'expired' | 'removed' | 'delivered' | 'unknown' | null
+  readonly gone: 'expired' | 'removed' | 'erased' | 'delivered' | 'unknown' | null
   /** When it is delivered, while it is delayed. */
   readonly deliverAt: number | null
   /**
@@ -136,8 +136,8 @@ export const getMessageHistory: Operation<{ readonly topic: string; readonly off
       topic: string(),
       offset: count('Offset of the message in the log.'),
       gone: literal(
-        ['expired', 'removed', 'delivered', 'unknown', null],
-        'Null: the message is stored. `removed`: a policy or an operator removed it. `delivered`: it was delayed, and no longer waits; `delayOutcome` says why. `unknown`: the log has no message at this offset, and it is not known whether there was one.',
+        ['expired', 'removed', 'erased', 'delivered', 'unknown', null],
+        'Null: the message is stored. `removed`: a policy or an operator removed it. `erased`: an operator erased it, and nothing else is known of it. `delivered`: it was delayed, and no longer waits; `delayOutcome` says why. `unknown`: the log has no message at this offset, and it is not known whether there was one.',
       ),
       deliverAt: time('When the message is delivered, if it is delayed, ms since 1970; null: it is not.'),
       delayOutcome: optional(

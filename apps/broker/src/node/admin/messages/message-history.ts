@@ -40,7 +40,7 @@ export function messageHistory(broker: Broker): Handlers['getMessageHistory'] {
     const part = await storedPart(broker, requester, topic, offset)
     const stored = { ...part, mayChange: requester.mayPublish(topic) }
     // Consumers get a delayed message only at its new offset, after it is delivered.
-    if (stored.deliverAt !== null || stored.gone === 'delivered')
+    if (stored.deliverAt !== null || stored.gone === 'delivered' || stored.gone === 'erased')
       return { topic, offset, ...stored, groups: [], subscriptions: [], hasMoreSubscriptions: false }
     const groups = await groupsOf(broker, requester, topic, offset, stored.gone !== 'unknown')
     return { topic, offset, ...stored, groups, ...(await subscriptionsOf(broker, requester, topic, offset)) }
@@ -66,7 +66,7 @@ const NOTHING = {
 /** @throws GomqError INVALID_ARGUMENT  the message at this offset has another topic */
 async function storedPart(broker: Broker, requester: Requester, topic: string, offset: Offset): Promise<StoredPart> {
   const batch = await new StoredBatches(broker).storedAt(offset)
-  if (batch === undefined) return { gone: 'unknown', ...NOTHING }
+  if (batch === undefined) return { gone: broker.isErased(offset) ? 'erased' : 'unknown', ...NOTHING }
   const found = topicOf(batch)
   const isDelayed = found === delayedTopicOf(topic)
   if (found !== topic && !isDelayed) {

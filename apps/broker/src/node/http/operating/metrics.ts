@@ -107,6 +107,10 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   },
   cleanedBytes: { name: 'gomq_cleaned_bytes_total', help: 'Bytes that cleaning has freed.' },
   rewrittenBytes: { name: 'gomq_rewritten_bytes_total', help: 'Bytes that cleaning has written.' },
+  scrubbedAsOfSeconds: {
+    name: 'gomq_scrubbed_timestamp_seconds',
+    help: 'No file of this broker holds a message that was removed or erased before this time.',
+  },
   damagedSegments: { name: 'gomq_damaged_segments', help: 'Segments that cannot be cleaned because they are damaged.' },
   isWriteOutage: { name: 'gomq_write_outage', help: '1 while no publish is stored, for whatever reason.' },
   logStartOffset: { name: 'gomq_log_start_offset', help: 'First offset of the log.' },

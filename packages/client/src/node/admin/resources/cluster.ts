@@ -1,4 +1,4 @@
-import type { ClusterInfo } from '@gomq/protocol/api/internal'
+import type { ClusterInfo, ScrubStatus } from '@gomq/protocol/api/internal'
 import type { AdminCalls } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 
@@ -19,5 +19,15 @@ export class ClusterAdmin {
   /** Changes how many brokers keep the log. */
   resize(replicas: number, options?: CallOptions): Promise<ClusterInfo> {
     return this.#calls.call('resizeCluster', { replicas }, options)
+  }
+
+  /** Asks all brokers to get removed and erased messages out of their files now. Resolves before they are done. */
+  scrub(options?: CallOptions): Promise<ScrubStatus> {
+    return this.#calls.call('startScrub', {}, options)
+  }
+
+  /** Which brokers have carried out the last {@link scrub}. */
+  scrubStatus(options?: CallOptions): Promise<ScrubStatus> {
+    return this.#calls.call('getScrub', {}, options)
   }
 }

@@ -1,5 +1,12 @@
-import type { FoundMessage, MessageHistory, MessageJson, MessageQuery } from '@gomq/protocol/api/internal'
-import type { AdminCalls } from '../admin-calls.js'
+import type {
+  ErasureQuery,
+  ErasureResult,
+  FoundMessage,
+  MessageHistory,
+  MessageJson,
+  MessageQuery,
+} from '@gomq/protocol/api/internal'
+import type { AdminCalls, DryRunOptions } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 
 /** Options of {@link MessagesAdmin.read}. */
@@ -42,5 +49,15 @@ export class MessagesAdmin {
       if (next === undefined) return
       asked = { ...options, from: next }
     }
+  }
+
+  /**
+   * Erases messages for good, with their dead letters, delayed copies and recorded errors. When it resolves, no reader
+   * gets them any more. They leave the files with the next scrub. A dry run only counts them.
+   *
+   *     await gomq.messages.erase({ filter: 'orders/#', key: 'customer-7' })
+   */
+  erase(query: ErasureQuery & DryRunOptions): Promise<ErasureResult> {
+    return this.#calls.call<'eraseMessages', ErasureQuery & DryRunOptions>('eraseMessages', {}, query)
   }
 }

@@ -1,0 +1,60 @@
+import { GomqError } from '@gomq/protocol'
+import type { ScrubStatus } from '@gomq/protocol/api/internal'
+import type { Broker } from '../../../broker.js'
+import { ERASED_PER_STEP } from '../../../limits.js'
+import { printable } from '../../../printable.js'
+import type { Handlers } from '../handler.js'
+import { ErasureSearch } from './erasure-search.js'
+
+/** The operations that erase messages, and that get them out of the files. */
+export function erasureHandlers(broker: Broker): Pick<Handlers, 'eraseMessages' | 'startScrub' | 'getScrub'> {
+  return {
+    eraseMessages: async ({ dryRun, ...query }, { requester }) => {
+      const { filter, offsets, key } = query
+      requester.manages(filter)
+      if ((offsets === undefined) === (key === undefined))
+        throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by a key')
+      const search = new ErasureSearch(broker, query)
+      await search.begin()
+      if (dryRun) return { ...search.result, dryRun }
+      await erase(broker, search)
+      const { messages, copies } = search.result
+      const by = { user: printable(requester.user ?? ''), filter: printable(filter) }
+      broker.brokerLog.info({ ...by, offsets, isByKey: key !== undefined, messages, copies }, 'messages were erased')
+      return search.result
+    },
+
+    startScrub: async () => {
+      await broker.scrub()
+      return scrubStatus(broker)
+    },
+
+    getScrub: () => scrubStatus(broker),
+  }
+}
+
+/** Erases what was found, and then the copies that the broker has made of it in the meantime. */
+async function erase(broker: Broker, search: ErasureSearch): Promise<void> {
+  for (let found = search.takeFound(); found.length > 0; found = search.takeFound()) {
+    // The newest go first, because copies are found through their originals: after a crash, a second request finds the
+    // rest.
+    for (let end = found.length; end > 0; end -= ERASED_PER_STEP) {
+      const some = found.slice(Math.max(0, end - ERASED_PER_STEP), end)
+      await broker.command(({ erasing }, nowMs) => erasing.erase(some, nowMs))
+    }
+    // When this has committed, so has every copy and error that was appended while the erasure was pending.
+    await broker.command(({ erasing }, nowMs) => erasing.erase([], nowMs))
+    await search.findLateCopies()
+  }
+}
+
+function scrubStatus(broker: Broker): ScrubStatus {
+  const { requestAt, scrubbedTo: own } = broker.scrubs
+  const { brokers: known, replicas } = broker.cluster
+  const isRequested = requestAt > 0
+  const brokers = known.map(({ id, role, scrubbedTo = 0 }) => ({
+    id,
+    isDone: isRequested && (id === broker.id && role !== 'gone' ? own : scrubbedTo) >= requestAt,
+  }))
+  return { isRequested, isDone: brokers.length >= replicas && brokers.every(({ isDone }) => isDone), brokers }
+}

@@ -1,0 +1,234 @@
+import { DEAD_LETTER_HEADERS } from '@gomq/engine/internal'
+import {
+  Attribute,
+  attributesOf,
+  type DecodedRecord,
+  delayedTopicOf,
+  GomqError,
+  isControl,
+  isDelayed,
+  type Offset,
+  producerIdOf,
+  topicMatches,
+  topicOf,
+} from '@gomq/protocol'
+import type { ErasureQuery, ErasureResult } from '@gomq/protocol/api/internal'
+import { NO_PRODUCER, publishedTopicOf } from '@gomq/protocol/internal'
+import type { Broker } from '../../../broker.js'
+import { ERASED_AT_ONCE_MAX } from '../../../limits.js'
+import { LongWork } from '../long-work.js'
+import { delayOutcomeOf } from '../messages/delay-outcome.js'
+import { textOrBase64 } from '../messages/message-json.js'
+import { StoredBatches } from '../messages/stored-batches.js'
+import { storedRecords } from '../messages/stored-records.js'
+
+const READ_BYTES = 256 * 1024
+
+interface Found {
+  readonly offset: number
+  readonly topic: string
+}
+
+interface StoredMessage {
+  readonly offset: Offset
+  readonly record: DecodedRecord
+  readonly publishedAtMs: number
+}
+
+/**
+ * Finds the messages that an erasure names, and the copies that the broker has made of them:
+ *
+ *     delayed message -> the message in its topic -> a dead letter for each group
+ */
+export class ErasureSearch {
+  readonly #broker: Broker
+  readonly #query: ErasureQuery
+  readonly #asked: ReadonlySet<number>
+  readonly #work = new LongWork()
+  readonly #seen = new Set<number>()
+  #found: Found[] = []
+  #copies = 0
+  readonly #missing: number[] = []
+  /** The delayed messages at the given offsets, each with its batch. */
+  readonly #delayed = new Map<Offset, Uint8Array>()
+  /** When the delayed messages with the key were published. They keep that time when they are due. */
+  readonly #delayedAtMs = new Set<number>()
+  #searchedTo = 0
+
+  constructor(broker: Broker, query: ErasureQuery) {
+    this.#broker = broker
+    this.#query = query
+    this.#asked = new Set(query.offsets?.toSorted((a, b) => a - b))
+  }
+
+  get result(): ErasureResult {
+    return { messages: this.#seen.size - this.#copies, copies: this.#copies, missing: this.#missing }
+  }
+
+  /**
+   * Searches the log as far as it has committed.
+   * @throws GomqError INVALID_ARGUMENT  an offset belongs to a message outside the filter
+   * @throws GomqError LIMIT_EXCEEDED, CORRUPT_BATCH
+   */
+  async begin(): Promise<void> {
+    await this.#findAsked()
+    const [first = 0] = this.#asked
+    await this.#search(first, false)
+  }
+
+  /** Searches what has committed since the last search. Messages that were published meanwhile are left alone. */
+  async findLateCopies(): Promise<void> {
+    for (const [offset, batch] of this.#delayed) await this.#findReleased(batch, offset)
+    await this.#search(this.#searchedTo, true)
+  }
+
+  /** What was found since the last call, by offset. */
+  takeFound(): readonly Found[] {
+    const found = this.#found.sort((a, b) => a.offset - b.offset)
+    this.#found = []
+    return found
+  }
+
+  async #findAsked(): Promise<void> {
+    const { filter } = this.#query
+    const stored = new StoredBatches(this.#broker)
+    /** Messages that may have been delayed, by the topic in which they would have waited. */
+    const released = new Map<string, StoredMessage[]>()
+    for (const offset of this.#asked as ReadonlySet<Offset>) {
+      const batch = offset < this.#broker.highWatermark ? await stored.storedAt(offset) : undefined
+      if (batch === undefined || isControl(batch)) {
+        this.#missing.push(offset)
+        continue
+      }
+      if (!topicMatches(filter, publishedTopicOf(batch)))
+        throw new GomqError(
+          'INVALID_ARGUMENT',
+          `the message at offset ${offset} is not in ${JSON.stringify(filter)}; nothing is erased`,
+        )
+      this.#add(batch, offset, false)
+      if (isDelayed(batch)) this.#delayed.set(offset, batch)
+      if (isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
+        await this.#findReleased(batch, offset)
+      if (isDelayed(batch) || !isOwn(batch)) continue
+      const topic = delayedTopicOf(topicOf(batch))
+      released.set(topic, [...(released.get(topic) ?? []), ...messagesOf(batch).filter((one) => one.offset === offset)])
+    }
+    if (released.size > 0) await this.#findDelayed(released)
+  }
+
+  async #findReleased(delayed: Uint8Array, offset: Offset): Promise<void> {
+    const copyOffset = (await delayOutcomeOf(this.#broker, delayed, offset)).deliveredOffset as Offset | null
+    const copy = copyOffset === null ? undefined : await new StoredBatches(this.#broker).storedAt(copyOffset)
+    if (copy !== undefined) this.#add(copy, copyOffset!, true)
+  }
+
+  /** Finds the delayed messages by their content. A twin may be found too, but it no longer waits, so it is not needed. */
+  #findDelayed(released: ReadonlyMap<string, readonly StoredMessage[]>): Promise<void> {
+    const wants = (topic: string) => released.has(topic)
+    return this.#read(0, this.#broker.highWatermark, wants, (batch) => {
+      for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
+        const isSame = (one: StoredMessage) =>
+          one.publishedAtMs === publishedAtMs &&
+          one.offset > offset &&
+          Buffer.compare(one.record.value, record.value) === 0
+        if (this.#broker.listing.delayedUntil(offset) === undefined && released.get(topicOf(batch))!.some(isSame))
+          this.#add(batch, offset, true)
+      }
+    })
+  }
+
+  /** @param isLate  whether only the broker's own copies are wanted */
+  async #search(from: number, isLate: boolean): Promise<void> {
+    const { filter, key } = this.#query
+    const hasKey = ({ key: own }: DecodedRecord) => own !== null && textOrBase64(own) === key
+    this.#searchedTo = this.#broker.highWatermark
+    await this.#read(
+      from,
+      this.#searchedTo,
+      () => true,
+      (batch) => {
+        const mayHaveKey =
+          key !== undefined &&
+          (attributesOf(batch) & Attribute.KEYED) !== 0 &&
+          topicMatches(filter, publishedTopicOf(batch))
+        const mayHaveLetters = isOwn(batch) && asBuffer(batch).includes(DEAD_LETTER_HEADERS.offset)
+        if (!mayHaveKey && !mayHaveLetters) return
+        for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
+          const isNamed = mayHaveKey && hasKey(record)
+          if (isNamed && !isLate && isDelayed(batch)) this.#delayedAtMs.add(publishedAtMs)
+          if (isNamed && !isLate)
+            this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
+          else if (isNamed && isOwn(batch) && this.#delayedAtMs.has(publishedAtMs)) this.#add(batch, offset, true)
+          else if (mayHaveLetters && this.#isLetter(record, !isLate && hasKey(record))) this.#add(batch, offset, true)
+        }
+      },
+    )
+  }
+
+  /** Whether the record is the dead letter of a message to erase. That message may be gone from the log already. */
+  #isLetter({ headers }: DecodedRecord, hasKey: boolean): boolean {
+    const [topic, offset] = [headers?.[DEAD_LETTER_HEADERS.topic], headers?.[DEAD_LETTER_HEADERS.offset]]
+    if (typeof topic !== 'string' || typeof offset !== 'string') return false
+    if (this.#seen.has(Number(offset))) return true
+    return (hasKey || this.#asked.has(Number(offset))) && topicMatches(this.#query.filter, topic)
+  }
+
+  #add(batch: Uint8Array, offset: Offset, isCopy: boolean): void {
+    if (this.#seen.has(offset)) return
+    if (this.#seen.size === ERASED_AT_ONCE_MAX)
+      throw new GomqError(
+        'LIMIT_EXCEEDED',
+        `more than ${ERASED_AT_ONCE_MAX} messages would be erased, the limit; use a narrower filter, or delete the topic`,
+      )
+    this.#seen.add(offset)
+    this.#found.push({ offset, topic: topicOf(batch) })
+    if (isCopy) this.#copies++
+  }
+
+  async #read(
+    from: number,
+    to: number,
+    wants: (topic: string) => boolean,
+    visit: (batch: Uint8Array) => void,
+  ): Promise<void> {
+    for (let at = from; ; ) {
+      at = Math.max(at, this.#broker.logStartOffset)
+      if (at >= to) return
+      const request = { from: at as Offset, to: to as Offset, bytesMax: READ_BYTES, wants }
+      const { batches, nextOffset } = await this.#broker.read(request).catch((error: unknown) => {
+        // The cleaner has moved the start of the log meanwhile.
+        if (this.#broker.logStartOffset > at) return { batches: [], nextOffset: at }
+        throw error
+      })
+      for (const batch of batches) {
+        if (this.#work.isPauseDue) await this.#work.pause()
+        if (!isControl(batch) && wants(topicOf(batch))) visit(batch)
+      }
+      at = nextOffset
+    }
+  }
+}
+
+/** Whether the broker may have made the batch. */
+function isOwn(batch: Uint8Array): boolean {
+  return producerIdOf(batch) === NO_PRODUCER.producerId
+}
+
+function asBuffer({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
+  return Buffer.from(buffer, byteOffset, byteLength)
+}
+
+/** The messages of a batch, without those that cannot be decoded. */
+function messagesOf(batch: Uint8Array): StoredMessage[] {
+  const messages: StoredMessage[] = []
+  const records = storedRecords(batch)
+  for (let index = 0; index < records.count; index++)
+    try {
+      const record = records.record(index)
+      const publishedAtMs = records.baseTimestampMs + record.timestampDeltaMs
+      messages.push({ offset: records.offsetAt(index), record, publishedAtMs })
+    } catch (error) {
+      if (!(error instanceof GomqError) || error.code !== 'BAD_RECORD') throw error
+    }
+  return messages
+}

@@ -1,0 +1,110 @@
+import type { CommittedState } from '@gomq/engine'
+import type { Offset } from '@gomq/protocol'
+import type { Log } from '@gomq/storage'
+import type { BrokerLog } from '../broker-log.js'
+import type { Scheduler } from '../scheduler.js'
+import type { SnapshotWriter } from './snapshot-writer.js'
+
+/** After a failure, the next attempt waits for this share of the deadline. */
+const RETRY_SHARE = 1 / 24
+
+/** How long a scrub waits for the sealed batches to commit, and how often it looks. */
+const COMMIT_WAIT_MS = 1_000
+const COMMIT_LOOK_MS = 20
+
+/** Options and dependencies of {@link Scrubs}. */
+export interface ScrubsOptions {
+  readonly log: Log
+  readonly snapshots: SnapshotWriter
+  readonly scheduler: Scheduler
+  readonly brokerLog: BrokerLog
+  /** Milliseconds within which a removed message must leave all files. */
+  readonly withinMs: number
+  /** The offset up to which the log is applied to the state. */
+  appliedOffset(): Offset
+  /** Whether the log's files may hold a removed message. */
+  hasRemoved(): Promise<boolean>
+  /** Rewrites all cleanable segments that hold a removed message. Returns whether none was left out. */
+  rewrite(): Promise<boolean>
+  isStopped(): boolean
+}
+
+/**
+ * Gets removed messages out of all files by a deadline. Twice within the deadline, and on request, it looks for removed
+ * messages. Only if there are any does it write:
+ *
+ *     seal the active segment -> replace both snapshots -> rewrite the segments that hold removed messages
+ *
+ * Each broker does this by itself, and stores nothing about it: after a start it looks again.
+ */
+export class Scrubs {
+  readonly #options: ScrubsOptions
+  #cleanAsOfMs: number
+  #scrubbedTo = 0
+  #failed: { readonly atMs: number; readonly requestAt: number } | undefined
+
+  constructor(options: ScrubsOptions) {
+    const { log, scheduler } = options
+    this.#options = options
+    // Nothing was removed before it was stored.
+    const oldest = log.sealedSegments.find(({ lastTimeMs }) => lastTimeMs > 0)
+    const activeMs = log.timeBefore(log.sealedSegments.at(-1)?.endOffset ?? log.logStartOffset)
+    this.#cleanAsOfMs = oldest?.firstTimeMs ?? (activeMs || scheduler.nowMs())
+  }
+
+  /** No file holds a message that was removed before this time, ms since 1970. */
+  get cleanAsOfMs(): number {
+    return this.#cleanAsOfMs
+  }
+
+  /** The last request that was carried out, named by the offset after its record; 0: none since the start. */
+  get scrubbedTo(): number {
+    return this.#scrubbedTo
+  }
+
+  /** Called when the log gets files from another broker, which may not have scrubbed them yet. */
+  handleReplaced(): void {
+    this.#scrubbedTo = 0
+  }
+
+  /** Scrubs, if the deadline or a request asks for it. Must not run beside another task of the cleaner. */
+  async runIfDue({ erasures }: CommittedState): Promise<void> {
+    const { scheduler, withinMs } = this.#options
+    const nowMs = scheduler.nowMs()
+    const requestAt = erasures.scrubAt
+    // The clock may have been set back.
+    const hasPassed = (sinceMs: number, waitMs: number) => Math.abs(nowMs - sinceMs) >= waitMs
+    if (requestAt <= this.#scrubbedTo && !hasPassed(this.#cleanAsOfMs, withinMs / 2)) return
+    if (this.#failed?.requestAt === requestAt && !hasPassed(this.#failed.atMs, withinMs * RETRY_SHARE)) return
+    this.#failed = { atMs: nowMs, requestAt }
+    const outcome = await this.#scrub(erasures.erasedAt)
+    if (outcome !== 'failed') this.#failed = undefined
+    if (outcome !== 'done') return
+    this.#cleanAsOfMs = nowMs
+    this.#scrubbedTo = requestAt
+  }
+
+  async #scrub(erasedAt: number): Promise<'done' | 'later' | 'failed'> {
+    const { log, snapshots, scheduler, brokerLog, appliedOffset, hasRemoved, rewrite, isStopped } = this.#options
+    const wantedTo = appliedOffset()
+    if (snapshots.olderBeginOffset >= erasedAt && !(await hasRemoved())) return 'done'
+    await log.seal()
+    const sealedTo = log.sealedSegments.at(-1)?.endOffset ?? log.logStartOffset
+    for (let waitedMs = 0; appliedOffset() < sealedTo && waitedMs < COMMIT_WAIT_MS; waitedMs += COMMIT_LOOK_MS)
+      if (!isStopped()) await new Promise<void>((resolve) => scheduler.schedule(COMMIT_LOOK_MS, resolve))
+    // The segment with the last applied batch can be cleaned only when all of it has committed.
+    const neededTo = log.sealedSegments.find(({ endOffset }) => endOffset >= wantedTo)?.endOffset ?? sealedTo
+    if (isStopped() || neededTo < wantedTo || appliedOffset() < neededTo) return 'later'
+    await snapshots.replaceAll()
+    if (snapshots.olderBeginOffset >= neededTo && (await rewrite())) {
+      brokerLog.info({ offset: wantedTo }, 'all removed messages are out of the files')
+      return 'done'
+    }
+    if (!isStopped())
+      brokerLog.warn(
+        {},
+        'removed messages may still be in the files, because a segment is damaged or a snapshot could not be written; it is tried again',
+      )
+    return 'failed'
+  }
+}

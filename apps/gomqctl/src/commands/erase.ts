@@ -1,0 +1,92 @@
+import { GomqError } from '@gomq/protocol'
+import type { ScrubStatus } from '@gomq/protocol/api/internal'
+import { sleep } from '@gomq/protocol/node/internal'
+import type { Command } from 'commander'
+import { ask } from '../connecting/admin.js'
+import { addAdminCommand } from '../program/command.js'
+import { type GlobalOptions, parseEach, parseFilter, parseOffset } from '../program/options.js'
+
+/** Milliseconds between two questions while `--wait` waits. */
+const LOOK_MS = 250
+
+/** Adds `erase`. */
+export function addErase(program: Command): void {
+  addAdminCommand(program, 'erase', {
+    operation: 'eraseMessages',
+    summary: 'erase single messages',
+    description: 'erase messages for good, with their dead letters, delayed copies and recorded errors',
+    help: `
+Examples:
+  gomqctl erase 'orders/#' --key customer-7 --dry-run     count the messages with this key
+  gomqctl erase 'orders/#' --key customer-7
+  gomqctl erase orders/eu 812 815                         two messages, by offset
+
+No reader gets the messages from then on. They leave the files of all brokers within a day, or at
+once with 'gomqctl scrub --wait'. Backups keep them.
+`,
+    action: async (
+      { call, report },
+      filter: string,
+      given: number[] | undefined,
+      { key, dryRun }: { key?: string; dryRun?: boolean },
+    ) => {
+      const offsets = given?.length ? given : undefined
+      if ((offsets === undefined) === (key === undefined))
+        throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by --key')
+      const answer = await call({ filter, offsets, key, dryRun })
+      const { messages, copies, missing } = answer
+      const what = `${messages} ${messages === 1 ? 'message' : 'messages'} and ${copies} ${copies === 1 ? 'copy' : 'copies'}`
+      const absent = missing.length === 0 ? '' : `; no message is stored at ${missing.join(', ')}`
+      await report(`${dryRun ? `nothing is changed; ${what} would be erased` : `${what} are erased`}${absent}`, answer)
+    },
+  })
+    .argument('<filter>', 'the topics of the messages', parseFilter)
+    .argument('[offsets...]', 'the offsets of the messages', parseEach(parseOffset))
+    .option('--key <key>', 'erase all messages with this key; bytes in base64')
+    .option('--dry-run', 'count the messages, and change nothing')
+}
+
+/** Adds `scrub`. */
+export function addScrub(program: Command): void {
+  addAdminCommand(program, 'scrub', {
+    operation: 'startScrub',
+    summary: 'get removed messages out of the files',
+    description: 'get removed and erased messages out of the files of all brokers now',
+    help: `
+Examples:
+  gomqctl scrub --wait                                    ends when all brokers are done
+  gomqctl scrub --status                                  how far the last scrub is
+
+It removes no message that a reader can still get. A broker that does not run does it when it is back.
+`,
+    action: async ({ call, report, globals, notes }, { wait, status }: { wait?: boolean; status?: boolean }) => {
+      let answer = status ? await ask(globals, 'getScrub', {}) : await call({})
+      if (wait) answer = await whenDone(globals, answer, (text) => notes.report(text))
+      await report(statusText(answer), answer)
+    },
+  })
+    .option('--wait', 'wait until all brokers are done')
+    .option('--status', 'only print how far the last scrub is; needs only the right to monitor')
+}
+
+async function whenDone(
+  globals: GlobalOptions,
+  first: ScrubStatus,
+  tell: (text: string) => void,
+): Promise<ScrubStatus> {
+  let [status, told] = [first, '']
+  while (status.isRequested && !status.isDone) {
+    if (told !== statusText(status)) tell(statusText(status))
+    told = statusText(status)
+    await sleep(LOOK_MS)
+    status = await ask(globals, 'getScrub', {})
+  }
+  return status
+}
+
+function statusText({ isRequested, isDone, brokers }: ScrubStatus): string {
+  if (!isRequested) return 'no scrub was asked for yet'
+  if (isDone) return `removed messages are out of the files of ${brokers.map(({ id }) => id).join(', ')}`
+  const left = brokers.filter((broker) => !broker.isDone).map(({ id }) => id)
+  return `not done yet: ${left.join(', ') || 'a broker that is missing'}`
+}

@@ -1,0 +1,109 @@
+import { type Field, flag, refuse, required, text, topicFilter } from '../field.js'
+import type { DryRunInput, NoInput, Operation } from '../operation.js'
+import { boolean, count, list, literal, object, optional, string } from '../shape.js'
+
+/** The messages to erase: those with these offsets, or all with this key. */
+export interface ErasureQuery {
+  /** The topics of the messages. */
+  readonly filter: string
+  /** Up to 1,000. */
+  readonly offsets?: readonly number[] | undefined
+  /** The whole key; bytes in base64. */
+  readonly key?: string | undefined
+}
+
+/** What was erased, or would be. */
+export interface ErasureResult {
+  /** Messages in the topics of the filter, including those that are still delayed. */
+  readonly messages: number
+  /** Their dead letters, and the other copies that the broker has made of them. */
+  readonly copies: number
+  /** Those of the given offsets at which no message is stored. */
+  readonly missing: readonly number[]
+  readonly dryRun?: true
+}
+
+const OFFSETS_MAX = 1_000
+const KEY_LENGTH_MAX = 100_000
+
+const OFFSETS: Field<readonly number[]> = {
+  schema: {
+    type: 'array',
+    items: { type: 'integer', minimum: 0 },
+    minItems: 1,
+    maxItems: OFFSETS_MAX,
+    description: 'Offsets of the messages. Give this or `key`.',
+  },
+  parse: (value, name) =>
+    Array.isArray(value) &&
+    value.length >= 1 &&
+    value.length <= OFFSETS_MAX &&
+    value.every((one) => Number.isSafeInteger(one) && one >= 0)
+      ? value
+      : refuse(`${name} is not a list of 1 to ${OFFSETS_MAX} offsets`),
+}
+
+export const eraseMessages: Operation<ErasureQuery & DryRunInput, ErasureResult> = {
+  method: 'POST',
+  path: '/v1/messages/erase',
+  right: 'manage',
+  summary:
+    'Erases messages with their dead letters, delayed copies and recorded errors. Answers when no reader gets them.',
+  input: {
+    filter: required(topicFilter('The topics of the messages.')),
+    offsets: OFFSETS,
+    key: text(KEY_LENGTH_MAX, 'Erases all messages with this key; bytes in base64.'),
+    dryRun: flag('Whether to say only what would be erased.'),
+  },
+  example: '{"filter": "orders/#", "key": "customer-7"}',
+  answer: {
+    description: 'What is erased, or would be.',
+    shape: object<ErasureResult>({
+      messages: count('Messages in the topics of the filter, including those that are still delayed.'),
+      copies: count('Their dead letters, and the other copies that the broker has made of them.'),
+      missing: list(count('A given offset at which no message is stored.')),
+      dryRun: optional(literal([true])),
+    }),
+  },
+  problems: [507],
+}
+
+/** How far the brokers are with the last request for a scrub. */
+export interface ScrubStatus {
+  /** Whether a scrub was ever asked for. */
+  readonly isRequested: boolean
+  /** Whether all brokers are done. */
+  readonly isDone: boolean
+  /** A broker that does not run is not done. */
+  readonly brokers: readonly { readonly id: string; readonly isDone: boolean }[]
+}
+
+const STATUS = object<ScrubStatus>({
+  isRequested: boolean('Whether a scrub was ever asked for.'),
+  isDone: boolean('Whether no broker has a message in its files that was removed before the last request.'),
+  brokers: list(
+    object<ScrubStatus['brokers'][number]>({
+      id: string(),
+      isDone: boolean('False also for a broker that does not run.'),
+    }),
+  ),
+})
+
+export const startScrub: Operation<NoInput, ScrubStatus> = {
+  method: 'POST',
+  path: '/v1/scrub',
+  right: 'administer',
+  summary: 'Asks all brokers to get removed and erased messages out of their files now. Answers before they are done.',
+  input: {},
+  answer: { description: 'How far the brokers are.', shape: STATUS },
+  problems: [507],
+}
+
+export const getScrub: Operation<NoInput, ScrubStatus> = {
+  method: 'GET',
+  path: '/v1/scrub',
+  right: 'monitor',
+  summary: 'Which brokers have carried out the last request for a scrub.',
+  input: {},
+  answer: { description: 'How far the brokers are.', shape: STATUS },
+}
