@@ -25,6 +25,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   'no-dedupe': { invariant: /no duplicates/, seed: 1, steps: FEW_STEPS },
   'skipped-offset': { invariant: /no skipped message/, seed: 1, steps: FEW_STEPS },
   'lost-acks': { invariant: /confirmed acks are final/, seed: 1, steps: FEW_STEPS },
+  'wide-erasure': { invariant: /no lost write/, seed: 3, steps: FEW_STEPS },
   unpinned: { invariant: /retained is the newest/, seed: 6 },
   'wide-floor': { invariant: /no lost write/, seed: 1, steps: FEW_STEPS },
   'high-floors': { invariant: /no lost write/, seed: 1, steps: FEW_STEPS },

@@ -1,4 +1,6 @@
 import type { Broker } from '@gomq/broker'
+import { messageValue } from '../checker.js'
+import { isOfGroup } from '../groups/group-plan.js'
 import type { Report } from '../history.js'
 import { Caller } from './caller.js'
 
@@ -21,10 +23,15 @@ export class Eraser extends Caller {
   protected call(broker: Broker): void {
     const { history, trace } = this.world
     const inUnits = new Set(history.units.flat())
-    // Without one of the others, the checks of units, retained messages and compaction would expect other results.
+    // Without one of the others, the checks of units, groups, retained messages and compaction would expect other results.
     const erasable = history.publishes.filter(
       (call) =>
-        call.outcome === 'ok' && call.offset >= 0 && !call.isRetained && call.key === null && !inUnits.has(call),
+        call.outcome === 'ok' &&
+        call.offset >= 0 &&
+        !call.isRetained &&
+        call.key === null &&
+        !inUnits.has(call) &&
+        !isOfGroup(messageValue(call.publisher, call.sequence)),
     )
     const next = () => this.callLater()
     if (erasable.length === 0 || this.random.chance(0.25)) return this.watch(broker, broker.scrub(), next, next)

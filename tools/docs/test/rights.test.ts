@@ -48,6 +48,8 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   topics: { line: 'topics', before: published, shown: '' },
   'topics tree': { line: 'topics tree', before: published, shown: '' },
   'topics delete': { line: 'topics delete a', before: published },
+  erase: { line: 'erase a --key k' },
+  scrub: { line: 'scrub' },
   disk: { line: 'disk', before: published, shown: '' },
   sessions: { line: 'sessions', shown: '' },
   'sessions delete': { line: 'sessions delete c' },

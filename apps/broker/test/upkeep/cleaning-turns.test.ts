@@ -36,7 +36,7 @@ function makeTurns(cleaner: Partial<Cleaner> = {}, options: Partial<CleaningTurn
     handleForecast: () => undefined,
   }
   const turns = new CleaningTurns({
-    log: { highWatermark: 100, logStartOffset: 40 } as unknown as Log,
+    log: { highWatermark: 100, logStartOffset: 40, sealedSegments: [], timeBefore: () => 0 } as unknown as Log,
     cleaner: {
       survey: async (_, rules) => {
         said.push(['survey', rules.rules.map((rule) => rule.before), rules.cleanableTo])
@@ -59,6 +59,8 @@ function makeTurns(cleaner: Partial<Cleaner> = {}, options: Partial<CleaningTurn
         retained: { count: 2, offsets: () => [70, 50] },
         pins: { count: 2, offsets: () => [55, 80] },
         groups: { count: 0, openOffsets: () => [] },
+        groups: { openOffsets: () => [] },
+        erasures: { ranges: new Float64Array(0), erasedAt: 0, scrubAt: 0 },
         delays: { count: 0, offsets: () => [] },
       }) as never,
     policies: async (run) => run(policies as never, 5),

@@ -1,0 +1,1 @@
+export { filesWith } from './files-with.js'
