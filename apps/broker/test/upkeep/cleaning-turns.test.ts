@@ -5,6 +5,7 @@ import { silentLog } from '../../src/broker-log.js'
 import { CleaningTurns, type CleaningTurnsOptions } from '../../src/upkeep/cleaning-turns.js'
 
 const policy = { ...RETENTION_DEFAULTS, filter: 'a', maxCount: 10 }
+const LOG = { highWatermark: 100, logStartOffset: 40, sealedSegments: [], timeBefore: () => 0 }
 const NOTHING = {
   removedBytes: 0,
   rewrittenBytes: 0,
@@ -36,7 +37,7 @@ function makeTurns(cleaner: Partial<Cleaner> = {}, options: Partial<CleaningTurn
     handleForecast: () => undefined,
   }
   const turns = new CleaningTurns({
-    log: { highWatermark: 100, logStartOffset: 40, sealedSegments: [], timeBefore: () => 0 } as unknown as Log,
+    log: LOG as unknown as Log,
     cleaner: {
       survey: async (_, rules) => {
         said.push(['survey', rules.rules.map((rule) => rule.before), rules.cleanableTo])
@@ -170,7 +171,7 @@ test('after a stop nothing is cleaned, and the cleaner is closed', async () => {
 
 test('on a nearly full disk a run seals the active segment and writes two snapshots after it, once', async () => {
   const said: string[] = []
-  const log = { highWatermark: 100, logStartOffset: 40, logEndOffset: 100, sealSoon: () => said.push('seal') }
+  const log = { ...LOG, logEndOffset: 100, sealSoon: () => said.push('seal') }
   const snapshots = { olderBeginOffset: 0, newestBeginOffset: 60, renew: async () => {} }
   snapshots.renew = async () => {
     snapshots.olderBeginOffset = snapshots.newestBeginOffset
@@ -191,7 +192,7 @@ test('on a nearly full disk a run seals the active segment and writes two snapsh
 
 test('a disk that stays nearly full is cleaned up to its new end when a part of the spare bytes was used', async () => {
   let seals = 0
-  const log = { highWatermark: 100, logStartOffset: 40, logEndOffset: 100, sealSoon: () => seals++ }
+  const log = { ...LOG, logEndOffset: 100, sealSoon: () => seals++ }
   const snapshots = { olderBeginOffset: 100, newestBeginOffset: 100 }
   const disk = { isDiskLow: () => true, spareBytes: () => 4_000_000 }
   const { turns } = makeTurns({}, { log: log as never, snapshots: snapshots as never, ...disk })
@@ -206,7 +207,7 @@ test('a disk that stays nearly full is cleaned up to its new end when a part of 
 
 test('if the disk is full again before the next run, the log is cleaned up to its new end', async () => {
   const said: string[] = []
-  const log = { highWatermark: 100, logStartOffset: 40, logEndOffset: 100, sealSoon: () => said.push('seal') }
+  const log = { ...LOG, logEndOffset: 100, sealSoon: () => said.push('seal') }
   const snapshots = { olderBeginOffset: 100, newestBeginOffset: 100, renew: async () => {} }
   snapshots.renew = async () => void (snapshots.olderBeginOffset = log.highWatermark)
   const { turns } = makeTurns({}, { log: log as never, snapshots: snapshots as never, isDiskLow: () => true })

@@ -1,7 +1,5 @@
 import { DEAD_LETTER_HEADERS } from '@gomq/engine/internal'
 import {
-  Attribute,
-  attributesOf,
   type DecodedRecord,
   delayedTopicOf,
   GomqError,
@@ -147,10 +145,7 @@ export class ErasureSearch {
       this.#searchedTo,
       () => true,
       (batch) => {
-        const mayHaveKey =
-          key !== undefined &&
-          (attributesOf(batch) & Attribute.KEYED) !== 0 &&
-          topicMatches(filter, publishedTopicOf(batch))
+        const mayHaveKey = key !== undefined && topicMatches(filter, publishedTopicOf(batch))
         const mayHaveLetters = isOwn(batch) && asBuffer(batch).includes(DEAD_LETTER_HEADERS.offset)
         if (!mayHaveKey && !mayHaveLetters) return
         for (const { offset, record, publishedAtMs } of messagesOf(batch)) {

@@ -1,1 +1,0 @@
-export { filesWith } from './files-with.js'
