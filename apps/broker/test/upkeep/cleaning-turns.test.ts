@@ -60,7 +60,6 @@ function makeTurns(cleaner: Partial<Cleaner> = {}, options: Partial<CleaningTurn
         retained: { count: 2, offsets: () => [70, 50] },
         pins: { count: 2, offsets: () => [55, 80] },
         groups: { count: 0, openOffsets: () => [] },
-        groups: { openOffsets: () => [] },
         erasures: { ranges: new Float64Array(0), erasedAt: 0, scrubAt: 0 },
         delays: { count: 0, offsets: () => [] },
       }) as never,

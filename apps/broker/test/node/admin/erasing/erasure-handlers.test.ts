@@ -1,6 +1,6 @@
 import { readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { filesWith } from '@gomq/test-support/files'
+import { filesWith } from '@gomq/test-support/files-with'
 import { pino } from 'pino'
 import { describe, expect, test } from 'vitest'
 import { startBroker, temporaryDirectory } from '../../../harness/broker-process.js'
@@ -56,7 +56,7 @@ describe('an erasure', () => {
     const again = await startBroker([], directory)
     expect(await found(again, 'text')).toEqual([first, first + 2])
     expect(await itemsOf(again, '/v1/delayed?topic=orders/us')).toEqual([])
-    expect((await get(again, '/metrics')).text).toContain('gomq_retained_messages 0')
+    expect(again.broker.stats['retainedMessages']).toBe(0)
     expect(await history(again, 'orders/eu', first + 1)).toMatchObject({ gone: 'erased', key: null, groups: [] })
 
     expect(filesWith(directory, 'secret')).not.toEqual([])
