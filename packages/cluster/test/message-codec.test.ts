@@ -125,6 +125,6 @@ describe('messages between brokers', () => {
     writeU32(front, 0, head.byteLength)
     writeU32(front, 4, crc32(head))
     const longer = concatBytes([front, head])
-    expect(decodeMessage(longer, crc32)).toEqual({ kind: 'synced', offset: 9 })
+    expect(decodeMessage(longer, crc32)).toEqual({ kind: 'synced', offset: 9, scrubbedTo: 1 })
   })
 })

@@ -458,3 +458,9 @@ export const DEDUPE_SWEEP_MS = 10_000
 
 /** Bytes of dead letters for refused messages that are kept by default. Keeps a faulty device from filling the disk. */
 export const REFUSED_BYTES_KEPT: number = 64 * 1024 * 1024
+
+/**
+ * Floors that are remembered of policies that were removed or overridden. Each costs time for every old batch that is
+ * read. A scrub has usually removed their messages long before they are forgotten.
+ */
+export const FORMER_FLOORS_MAX = 100

@@ -305,8 +305,8 @@ export class CleaningTurns {
     this.#damaged = new Set(damages.map(({ file }) => file))
   }
 
-  #surveyRules({ rules }: RetentionRules): SurveyRules {
-    return { rules, cleanableTo: this.#cleanableTo, nowMs: this.#options.scheduler.nowMs() }
+  #surveyRules({ rules, former }: RetentionRules): SurveyRules {
+    return { rules, ...(former && { former }), cleanableTo: this.#cleanableTo, nowMs: this.#options.scheduler.nowMs() }
   }
 
   get #cleanableTo(): Offset {

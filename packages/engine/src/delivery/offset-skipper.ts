@@ -1,7 +1,6 @@
 import { nextOffsetOf, type Offset, PacketType, topicOf } from '@gomq/protocol'
 import type { Outbox } from '../outbox.js'
 import { type Policies, type ThinnedBounds, thinnedBounds } from '../state/retention/policies.js'
-import { floorFor } from '../state/retention/policy-floor.js'
 import type { SkippedOffsets } from '../state/skipped-offsets.js'
 import type { Subscription } from './subscription.js'
 
@@ -148,10 +147,7 @@ export class OffsetSkipper {
   }
 
   #wasDeadBefore({ floorsAtStart }: Subscription, batch: Uint8Array): boolean {
-    if (floorsAtStart === undefined) return false
-    const entry = this.#policies.for(topicOf(batch))
-    const floor = entry && floorsAtStart.byFilter.get(entry.filter)
-    return floor !== undefined && nextOffsetOf(batch) <= floorFor(floor, topicOf(batch))
+    return floorsAtStart !== undefined && nextOffsetOf(batch) <= floorsAtStart.floorOf(topicOf(batch))
   }
 
   /** Moves the position, and drops the early acknowledgements below it, which the cursor now includes. */

@@ -3,6 +3,8 @@ import {
   BatchBuilder,
   baseOffsetOf,
   type Crc32,
+  comparePolicies,
+  filtersOverlap,
   GomqError,
   nextOffsetOf,
   type Offset,
@@ -201,7 +203,11 @@ export class Retention {
     if (filters.get(policy.filter) !== 'set') checkPolicyLimit(filters)
     if (policy.keepAckedMs !== undefined)
       this.#context.needFeatureLevel(KEEP_ACKED_LEVEL, 'a policy that keeps acknowledged messages', nowMs)
-    this.#context.queue.appendControl([{ kind: 'policy', policy }], nowMs, onCommitted)
+    const losing = filters.has(policy.filter)
+      ? []
+      : [...filters.keys()].filter((other) => overrides(policy.filter, other))
+    const former = losing.flatMap((other) => this.#formerFloor(other, filters))
+    this.#context.queue.appendControl([{ kind: 'policy', policy }, ...former], nowMs, onCommitted)
   }
 
   /**
@@ -209,10 +215,15 @@ export class Retention {
    * @throws GomqError NO_SUCH_POLICY
    */
   remove(filter: string, nowMs: number, onCommitted?: () => void): void {
-    if (!this.#filtersToBe().has(filter)) throw noSuchPolicy(filter)
+    const filters = this.#filtersToBe()
+    if (!filters.has(filter)) throw noSuchPolicy(filter)
     const known = this.#context.state.policies.get(filter)
     const delays = known === undefined ? [] : this.#deletedDelays(known)
-    this.#append([{ kind: 'removePolicy', filter }, ...delays], nowMs, onCommitted)
+    this.#append(
+      [{ kind: 'removePolicy', filter }, ...delays, ...this.#formerFloor(filter, filters)],
+      nowMs,
+      onCommitted,
+    )
   }
 
   /**
@@ -248,6 +259,20 @@ export class Retention {
       for (const record of records) if (record.kind === 'missed') this.#consumerGroups.missing.handleCommitted(record)
       onCommitted?.()
     })
+  }
+
+  /** The record that keeps removed what a policy has removed so far, including pending floors; none if it is nothing. */
+  #formerFloor(filter: string, filters: ReadonlyMap<string, unknown>): ControlRecord[] {
+    const { state, queue } = this.#context
+    const known = state.policies.get(filter)
+    const floor = this.#coming.get(filter) ?? known?.floor ?? NO_FLOOR
+    if (floor.before === 0) return []
+    let deletedBefore: number = known?.deletedBefore ?? 0
+    for (const record of queue.pendingControl())
+      if (record.kind === 'retentionTick' && record.isDeletion && record.floors[0]?.[0] === filter)
+        deletedBefore = record.floors[0][1]
+    const rivals = [...filters.keys()].filter((other) => overrides(other, filter))
+    return [{ kind: 'formerFloor', floor: { filter, rivals, ...floor, deletedBefore } }]
   }
 
   /** The filters of all policies, including pending changes, and whether a user or a topic deletion created each. */
@@ -312,6 +337,11 @@ export class Retention {
       }
     this.#acknowledging.flush(nowMs)
   }
+}
+
+/** Whether a policy with `filter` takes topics from one with `other`, because it is more specific. */
+function overrides(filter: string, other: string): boolean {
+  return filter !== other && filtersOverlap(filter, other) && comparePolicies({ filter }, { filter: other }) < 0
 }
 
 /** Checks that another policy may be set. @throws GomqError LIMIT_EXCEEDED */

@@ -140,8 +140,7 @@ export class CommittedState extends Features {
   isDeleted(topic: string, batch: Uint8Array): boolean {
     if (isDelayed(batch)) return baseOffsetOf(batch) < this.delayedDeletedBefore(topic)
     return (
-      nextOffsetOf(batch) <= this.policies.floorMax &&
-      this.#endsAt(this.policies.for(topic)?.deletedBefore, topic, batch)
+      nextOffsetOf(batch) <= this.policies.floorMax && this.#endsAt(this.policies.deletedBeforeOf(topic), topic, batch)
     )
   }
 
@@ -150,7 +149,7 @@ export class CommittedState extends Features {
    * from the topic's policy.
    */
   delayedDeletedBefore(topic: string): number {
-    return Math.max(this.delays.deleted.get(topic) ?? 0, this.policies.for(topic)?.deletedBefore ?? 0)
+    return Math.max(this.delays.deleted.get(topic) ?? 0, this.policies.deletedBeforeOf(topic))
   }
 
   /**
@@ -217,8 +216,8 @@ export class CommittedState extends Features {
   }
 
   /** Whether the batch ends at or below the floor, and is not the topic's retained message. */
-  #endsAt(floor: Offset | undefined, topic: string, batch: Uint8Array): boolean {
-    if (floor === undefined || nextOffsetOf(batch) > floor) return false
+  #endsAt(floor: Offset, topic: string, batch: Uint8Array): boolean {
+    if (nextOffsetOf(batch) > floor) return false
     return !(attributesOf(batch) & Attribute.RETAIN) || this.retained.offsetOf(topic) !== baseOffsetOf(batch)
   }
 

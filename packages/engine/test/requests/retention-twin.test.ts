@@ -59,7 +59,9 @@ class Program {
   readonly stored: Stored[] = []
   readonly consumers: Consumer[]
   /** The floor of each policy after the last step, by filter. */
+  /** The highest floor that each topic has ever had. */
   floors = new Map<string, number>()
+  #byFilter = new Map<string, number>()
   readonly #records = new WeakMap<Uint8Array, ControlRecord[]>()
   #nextConnection = 10
   #published = 0
@@ -86,11 +88,7 @@ class Program {
   }
 
   isDead({ topic, base, next, isRetained }: Stored, floors = this.floors): boolean {
-    const governing = [...floors.keys()]
-      .map((filter) => ({ filter }))
-      .sort(comparePolicies)
-      .find(({ filter }) => topicMatches(filter, topic))
-    if (governing === undefined || next > floors.get(governing.filter)!) return false
+    if (next > (floors.get(topic) ?? 0)) return false
     const newest = this.committed.findLast((each) => each.topic === topic && each.isRetained)
     return !isRetained || newest?.base !== base
   }
@@ -103,8 +101,8 @@ class Program {
     for (const each of this.committed) if (this.isDead(each)) each.wasDead = true
     for (const consumer of this.consumers) if (consumer.connectionId !== undefined) this.#collect(consumer, before)
     for (const rule of bench.engine.listing.policies())
-      expect(this.floors.get(rule.policy.filter), rule.policy.filter).toBe(rule.before)
-    expect(bench.engine.listing.policies().length).toBe(this.floors.size)
+      expect(this.#byFilter.get(rule.policy.filter), rule.policy.filter).toBe(rule.before)
+    expect(bench.engine.listing.policies().length).toBe(this.#byFilter.size)
   }
 
   publish(): void {
@@ -197,7 +195,8 @@ class Program {
   }
 
   #fold(): Map<string, number> {
-    const floors = new Map<string, number>()
+    const floors = (this.#byFilter = new Map<string, number>())
+    const byTopic = new Map<string, number>()
     for (const batch of this.bench.log) {
       if (!isControl(batch) || nextOffsetOf(batch) > this.bench.highWatermark) continue
       let records = this.#records.get(batch)
@@ -208,9 +207,15 @@ class Program {
         else if (record.kind === 'retentionTick')
           for (const [filter, before] of record.floors)
             if (floors.has(filter)) floors.set(filter, Math.max(before, floors.get(filter)!))
+        if (record.kind !== 'retentionTick') continue
+        const policies = [...floors].map(([filter, before]) => ({ filter, before })).sort(comparePolicies)
+        for (const topic of TOPICS) {
+          const before = policies.find(({ filter }) => topicMatches(filter, topic))?.before ?? 0
+          byTopic.set(topic, Math.max(before, byTopic.get(topic) ?? 0))
+        }
       }
     }
-    return floors
+    return byTopic
   }
 
   #collect(consumer: Consumer, floorsBefore: ReadonlyMap<string, number>): void {

@@ -25,9 +25,14 @@ export interface BatchFacts {
   readonly rule: number
   /** Which lower floors of the rule apply to its topic, see {@link RuleBook.keptFor}. */
   readonly kept: number
-  /** When its records expire, ms since 1970; 0: never. */
+  /** When its records expire, ms since 1970; 0: never. A former floor makes it {@link LONG_AGO} or {@link DELETED}. */
   readonly expiresAtMs: number
 }
+
+/** The expiry of a batch that stays only for its pinned messages. */
+const LONG_AGO = 1
+/** The expiry of a batch that is dead even if it is pinned. */
+const DELETED = 2
 
 /** Reads the facts from header and topic of a batch. */
 export function factsOf(head: Uint8Array, book: RuleBook): BatchFacts {
@@ -41,7 +46,7 @@ export function factsOf(head: Uint8Array, book: RuleBook): BatchFacts {
     isCompressed: (attributesOf(head) & Attribute.COMPRESSION_MASK) !== 0,
     rule,
     kept: book.keptFor(topic, rule),
-    expiresAtMs: expiresAtMsOf(head),
+    expiresAtMs: control ? 0 : expiresAtMsOf(head, book.former.of(topic)),
   }
 }
 
@@ -49,8 +54,9 @@ export function factsOf(head: Uint8Array, book: RuleBook): BatchFacts {
  * When a batch expires, ms since 1970; 0: never. A delayed batch counts as expired. It stays only while its messages
  * are pinned, which is until they are published or cancelled.
  */
-function expiresAtMsOf(head: Uint8Array): number {
-  if (isDelayed(head)) return 1
+function expiresAtMsOf(head: Uint8Array, former: { before: number; deletedBefore: number }): number {
+  if (nextOffsetOf(head) <= former.deletedBefore) return DELETED
+  if (isDelayed(head) || nextOffsetOf(head) <= former.before) return LONG_AGO
   return (attributesOf(head) & Attribute.EXPIRING) === 0 ? 0 : appendTimeMsOf(head) + ttlMsOf(head)
 }
 
@@ -68,7 +74,8 @@ function expiresAtMsOf(head: Uint8Array): number {
  */
 export function isDeadBatch(facts: BatchFacts, book: RuleBook): boolean {
   if (facts.endOffset > book.cleanableTo) return false
-  if (facts.isControl || facts.endOffset <= book.deletedBeforeOf(facts.rule)) return true
+  if (facts.isControl || facts.expiresAtMs === DELETED || facts.endOffset <= book.deletedBeforeOf(facts.rule))
+    return true
   return isOver(facts, book) && !book.hasPinnedWithin(facts.baseOffset, facts.endOffset)
 }
 

@@ -1,4 +1,5 @@
 import { invariant, type Offset, PolicyTable, type RetentionPolicy, topicMatches } from '@gomq/protocol'
+import { type FormerFloor, FormerFloors } from '@gomq/protocol/internal'
 
 /** Topics that keep their messages longer than the other topics of their policy. */
 export interface KeptTopics {
@@ -34,6 +35,8 @@ export interface RetentionRule {
 export interface SurveyRules {
   /** In any order. The most specific filter that matches a topic decides. */
   readonly rules: readonly RetentionRule[]
+  /** The floors of policies that have lost topics; none by default. */
+  readonly former?: readonly FormerFloor[]
   /**
    * Batches that end above this offset are not cleaned. It is the high watermark, or the begin offset of the older of
    * the two kept snapshots if that is lower. Control batches below it are dead, because the snapshot contains their
@@ -68,7 +71,8 @@ export class RuleBook {
   readonly rules: readonly RetentionRule[]
   readonly cleanableTo: Offset
   readonly nowMs: number
-  /** All filters as one string. Indexes into `rules` from an earlier book stay valid if this string is the same. */
+  readonly former: FormerFloors
+  /** All filters and former floors as one string. Indexes into `rules` from an earlier book stay valid if this string is the same. */
   readonly filters: string
   readonly erasedAt: number
   readonly isScrub: boolean
@@ -78,7 +82,8 @@ export class RuleBook {
 
   /** @param from  a survey passes no `pinned`; then the methods about pinned messages must not be called */
   constructor(from: SurveyRules | CleaningRules) {
-    const { rules, cleanableTo, nowMs } = from
+    const { rules, former = [], cleanableTo, nowMs } = from
+    this.former = new FormerFloors(former)
     this.rules = rules
     // Copied before sorting, because the array may be shared.
     this.#sorted = 'pinned' in from ? from.pinned.slice().sort() : undefined
@@ -89,6 +94,7 @@ export class RuleBook {
     this.cleanableTo = cleanableTo
     this.nowMs = nowMs
     this.filters = JSON.stringify(rules.map(({ policy, kept = [] }) => [policy.filter, ...kept.map(filterOf)]))
+    if (former.length > 0) this.filters += JSON.stringify(former)
     this.#table = new PolicyTable(rules.map(({ policy }, index) => ({ filter: policy.filter, index })))
   }
 

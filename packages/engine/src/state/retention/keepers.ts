@@ -98,7 +98,7 @@ export class Keepers {
     const filter = entry?.filter ?? (slash < 0 ? topic : `${topic.slice(0, slash)}/#`)
     return {
       floor: policies.floorOf(topic),
-      deletedBefore: entry?.deletedBefore ?? 0,
+      deletedBefore: policies.deletedBeforeOf(topic),
       retainedOffset: retained.offsetOf(topic),
       keeper: this.#named(entry !== undefined && removesAny(entry.policy) ? 'policy' : 'noPolicy', filter),
       slowest: entry?.policy.isAckedRemoved ? this.#slowestOf(topic) : undefined,

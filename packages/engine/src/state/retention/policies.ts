@@ -1,16 +1,21 @@
 import { filtersOverlap, type Offset, PolicyTable, type RetentionPolicy } from '@gomq/protocol'
+import { type FormerFloor, FormerFloors } from '@gomq/protocol/internal'
+import { FORMER_FLOORS_MAX } from '../../limits.js'
 import type { ArraysPart, Feature, RecordFormats } from '../feature.js'
 import { floorFor, lowestFor, lowestOf, NO_FLOOR, type PolicyFloor, raise } from './policy-floor.js'
 import {
   type FloorFields,
+  type FormerFields,
   fromFields,
   fromFloorFields,
+  fromFormerFields,
   isForDeletion,
   POLICY_RECORDS,
   type PolicyFields,
   type PolicyRecord,
   toFields,
   toFloorFields,
+  toFormerFields,
 } from './policy-records.js'
 
 /** A policy with its floor. */
@@ -35,6 +40,8 @@ export interface Floors {
   readonly byFilter: ReadonlyMap<string, PolicyFloor>
   /** The highest floor of a removed policy. Messages below it may have been removed. */
   readonly removed: number
+  /** The floor of a topic, including its former floors. */
+  floorOf(topic: string): number
 }
 
 /** The half-open range of offsets in which messages of some filters may have been removed. Empty if none were. */
@@ -44,12 +51,12 @@ export interface ThinnedBounds {
 }
 
 const NOWHERE: ThinnedBounds = { from: 0, to: 0 }
-const NO_FLOORS: Floors = { byFilter: new Map(), removed: 0 }
+const NO_FLOORS: Floors = { byFilter: new Map(), removed: 0, floorOf: () => 0 }
 
 /**
  * The committed policies and their floors. Control records that are older than the last change of an entry are ignored,
- * so that a part of the log may be applied twice. Replacing the policy of a filter keeps its floor; removing the policy
- * drops the floor.
+ * so that a part of the log may be applied twice. Replacing the policy of a filter keeps its floor; if a policy loses
+ * topics, a former floor keeps their messages removed.
  */
 export class Policies implements Feature {
   readonly records: RecordFormats<PolicyRecord> = POLICY_RECORDS
@@ -59,6 +66,9 @@ export class Policies implements Feature {
   readonly #byFilter = new Map<string, PolicyEntry>()
   #table: PolicyTable<PolicyEntry> | undefined
   #floors: Floors | undefined
+  /** By the offset of their record, the oldest first. */
+  readonly #former = new Map<number, FormerFloor>()
+  #formerFloors = new FormerFloors([])
   #floorMax = 0
   #removedBefore = 0
   #version = 0
@@ -84,6 +94,7 @@ export class Policies implements Feature {
         : {
             byFilter: new Map([...this.#byFilter.values()].map(({ filter, floor }) => [filter, floor])),
             removed: this.#removedBefore,
+            floorOf: floorsNow(this.#byFilter.values(), this.#formerFloors),
           }
     return this.#floors
   }
@@ -103,7 +114,17 @@ export class Policies implements Feature {
   /** Batches of the topic that end at or below this offset count as removed, unless they are retained or pinned. */
   floorOf(topic: string): Offset {
     const entry = this.for(topic)
-    return entry === undefined ? (0 as Offset) : floorFor(entry.floor, topic)
+    return Math.max(floorFor(entry?.floor ?? NO_FLOOR, topic), this.#formerFloors.of(topic).before) as Offset
+  }
+
+  /** Batches of the topic that end at or below this offset were deleted with it, even if they are pinned. */
+  deletedBeforeOf(topic: string): Offset {
+    return Math.max(this.for(topic)?.deletedBefore ?? 0, this.#formerFloors.of(topic).deletedBefore) as Offset
+  }
+
+  /** The floors of policies that have lost topics. */
+  get former(): readonly FormerFloor[] {
+    return [...this.#former.values()]
   }
 
   /** All policies. Reads the state while it is iterated. */
@@ -116,7 +137,8 @@ export class Policies implements Feature {
       const known = this.#byFilter.get(record.policy.filter)
       const floors = { floor: known?.floor ?? NO_FLOOR, deletedBefore: known?.deletedBefore ?? (0 as Offset) }
       this.#put(record.policy, { ...floors, isForDeletion: record.isForDeletion === true, changedAt: offset })
-    } else if (record.kind === 'retentionTick') {
+    } else if (record.kind === 'formerFloor') this.#addFormer(offset, record.floor)
+    else if (record.kind === 'retentionTick') {
       for (const [filter, lowest] of record.floors)
         this.#raise(filter, lowest, record.higher?.get(filter), record.isDeletion === true, offset)
     } else if (record.kind === 'removePolicy') {
@@ -141,10 +163,14 @@ export class Policies implements Feature {
       else yield deletedBefore === 0 ? entry : [...entry, deletedBefore]
     }
     if (this.#removedBefore > 0) yield [null, this.#removedBefore]
+    // Earlier releases read only the first two fields, which then change nothing.
+    for (const [offset, floor] of [...this.#former]) yield [null, 0, offset, toFormerFields(floor)]
   }
 
   /** Restores an array of {@link entries}. */
   restore(entry: readonly unknown[]): void {
+    if (entry[0] === null && entry.length > 2)
+      return this.#addFormer(entry[2] as number, fromFormerFields(entry[3] as FormerFields))
     const [fields, before, changedAt, deletedBefore = 0 as Offset, higher] = entry as [
       PolicyFields | null,
       Offset,
@@ -169,6 +195,14 @@ export class Policies implements Feature {
     this.#handleChanged()
   }
 
+  #addFormer(offset: number, floor: FormerFloor): void {
+    if (offset <= Math.max(-1, ...this.#former.keys())) return
+    this.#former.set(offset, floor)
+    if (this.#former.size > FORMER_FLOORS_MAX) this.#former.delete(this.#former.keys().next().value!)
+    this.#formerFloors = new FormerFloors(this.former)
+    this.#handleChanged()
+  }
+
   #raise(filter: string, lowest: Offset, higher: PolicyFloor | undefined, isDeletion: boolean, offset: number): void {
     const entry = this.#byFilter.get(filter)
     if (entry === undefined || entry.changedAt >= offset) return
@@ -183,8 +217,18 @@ export class Policies implements Feature {
     this.#version++
     this.#table = undefined
     this.#floors = undefined
-    this.#floorMax = 0
+    this.#floorMax = Math.max(0, ...this.former.map(({ before }) => before))
     for (const { floor } of this.#byFilter.values()) this.#floorMax = Math.max(this.#floorMax, floor.before)
+  }
+}
+
+/** Returns the floor that a topic has now, even if it is called after the policies have changed. */
+function floorsNow(entries: Iterable<PolicyEntry>, former: FormerFloors): (topic: string) => number {
+  const floors = [...entries].map(({ filter, floor }) => ({ filter, floor }))
+  let table: PolicyTable<(typeof floors)[number]> | undefined
+  return (topic) => {
+    table ??= new PolicyTable(floors)
+    return Math.max(floorFor(table.for(topic)?.floor ?? NO_FLOOR, topic), former.of(topic).before)
   }
 }
 

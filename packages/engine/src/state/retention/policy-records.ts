@@ -1,4 +1,5 @@
 import { FEATURE_LEVEL_MIN, type Offset, type RetentionPolicy } from '@gomq/protocol'
+import type { FormerFloor } from '@gomq/protocol/internal'
 import type { RecordFormats } from '../feature.js'
 import type { PolicyFloor } from './policy-floor.js'
 
@@ -18,6 +19,8 @@ export type PolicyRecord =
       readonly isForDeletion?: true
     }
   | { readonly kind: 'removePolicy'; readonly filter: string }
+  /** Keeps removed what a policy has removed, when it loses topics. Earlier releases skip it. */
+  | { readonly kind: 'formerFloor'; readonly floor: FormerFloor }
   /**
    * Raises floors: batches of each policy's topics that end at or below `before` now count as removed.
    * - `isDeletion`: a user has deleted the topics, so pinned batches are removed, too.
@@ -47,6 +50,11 @@ export const POLICY_RECORDS: RecordFormats<PolicyRecord> = {
     type: 11,
     toBody: ({ filter }) => [filter],
     fromBody: ([filter]) => ({ kind: 'removePolicy', filter }),
+  },
+  formerFloor: {
+    type: 143,
+    toBody: ({ floor }) => toFormerFields(floor),
+    fromBody: (body) => ({ kind: 'formerFloor', floor: fromFormerFields(body) }),
   },
   retentionTick: {
     type: 12,
@@ -88,6 +96,25 @@ export function toFloorFields({ before, kept }: PolicyFloor): FloorFields {
 /** The reverse of {@link toFloorFields}. */
 export function fromFloorFields([before, kept]: FloorFields): PolicyFloor {
   return { before, kept: kept.map(([filter, lower]) => ({ filter, before: lower })) }
+}
+
+/** The fields of a former floor in control records and snapshots. */
+export type FormerFields = readonly [
+  filter: string,
+  rivals: readonly string[],
+  floor: FloorFields,
+  deletedBefore: number,
+  ...unknown[],
+]
+
+/** The fields of a former floor, in the order on disk. */
+export function toFormerFields(floor: FormerFloor): FormerFields {
+  return [floor.filter, floor.rivals, toFloorFields(floor), floor.deletedBefore]
+}
+
+/** The reverse of {@link toFormerFields}. */
+export function fromFormerFields([filter, rivals, floor, deletedBefore]: FormerFields): FormerFloor {
+  return { filter, rivals, ...fromFloorFields(floor), deletedBefore }
 }
 
 function higherFrom(fields: readonly (readonly [filter: string, ...floor: FloorFields])[]): Map<string, PolicyFloor> {

@@ -1,4 +1,5 @@
 import type { Offset, RetentionPolicy } from '@gomq/protocol'
+import type { FormerFloor } from '@gomq/protocol/internal'
 import type { CommittedState } from '../committed-state.js'
 import type { PolicyFloor } from './policy-floor.js'
 
@@ -12,6 +13,8 @@ export interface RetentionRule extends PolicyFloor {
 /** The rules for a survey of the log. The cleaner uses them too, together with the pinned offsets. */
 export interface RetentionRules {
   readonly rules: readonly RetentionRule[]
+  /** The floors of policies that have lost topics; missing: none. */
+  readonly former?: readonly FormerFloor[]
   /** Changes with the policies. The result of a survey with an old version is ignored. */
   readonly version: number
 }
@@ -19,7 +22,8 @@ export interface RetentionRules {
 /** The committed policies and their floors. They are the same on every broker that has applied the same log. */
 export function retentionRulesOf({ policies }: CommittedState): RetentionRules {
   const rules = [...policies.values()].map(({ policy, floor, deletedBefore }) => ({ policy, ...floor, deletedBefore }))
-  return { rules, version: policies.version }
+  const { former = [], version } = policies
+  return { rules, ...(former.length > 0 && { former }), version }
 }
 
 /** Offsets of messages that are kept, regardless of the floors. */

@@ -149,7 +149,7 @@ export const deletePolicy: Operation<{ readonly filter: string }, PolicyInfo> = 
   method: 'DELETE',
   path: '/v1/policies',
   right: 'manage',
-  summary: 'Removes a retention policy and its floor: what is not cleaned yet may be seen again.',
+  summary: 'Removes a retention policy. What it has removed stays removed.',
   input: { filter: required(FILTER) },
   answer: { description: 'The policy as it was.', shape: POLICY },
   problems: [404, 507],

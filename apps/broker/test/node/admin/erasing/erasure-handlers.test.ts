@@ -127,6 +127,27 @@ describe('an erasure', () => {
   })
 })
 
+test('what was deleted or removed stays so when its policy goes, also after a scrub and a restart', async () => {
+  const { broker, directory } = await start(['--clean-interval-ms', '20'])
+  await put(broker, '/v1/policies', { filter: 'a/own' })
+  await put(broker, '/v1/policies', { filter: 'a/#', maxCount: 1 })
+  const own = await store(broker, { topic: 'a/own', body: 'text' })
+  for (const topic of ['typo', 'a/b', 'a/c']) await store(broker, { topic, body: 'text secret' })
+  const last = await store(broker, { topic: 'a/d', body: 'text' })
+  await call(broker, 'DELETE', '/v1/topics?topic=typo', '{}')
+  await expect.poll(() => found(broker, 'text')).toEqual([own, last])
+  await put(broker, '/v1/policies', { filter: 'a/b' })
+  expect(await found(broker, 'text')).toEqual([own, last])
+  for (const filter of ['typo', 'a/%23', 'a/own']) await call(broker, 'DELETE', `/v1/policies?filter=${filter}`, '{}')
+  expect(await found(broker, 'text')).toEqual([own, last])
+  await scrub(broker)
+  expect(filesWith(directory, 'secret')).toEqual([])
+  await broker.stop()
+  const again = await startBroker([], directory)
+  expect(await found(again, 'text')).toEqual([own, last])
+  expect(again.broker.retentionRules().former).toHaveLength(3)
+})
+
 describe('a scrub', () => {
   const files = (directory: string) =>
     ['log', 'snapshots'].flatMap((folder) =>

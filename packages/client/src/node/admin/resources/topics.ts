@@ -88,7 +88,7 @@ export class PoliciesAdmin {
   }
 
   /**
-   * Removes a policy, and returns it as it was. Removed messages that are still on the disk may be seen again.
+   * Removes a policy, and returns it as it was. What it has removed stays removed.
    * @throws GomqError NO_SUCH_POLICY
    */
   delete(filter: string, options?: CallOptions): Promise<PolicyInfo> {

@@ -1,0 +1,49 @@
+import type { Offset } from './numbers.js'
+import { PolicyTable } from './policy.js'
+import { topicMatches } from './topic-name.js'
+
+/** How far a policy had removed messages when it stopped applying to some or all of its topics. It never changes. */
+export interface FormerFloor {
+  readonly filter: string
+  /** The other policies that overlapped it then. Topics of the more specific ones were not its own. */
+  readonly rivals: readonly string[]
+  readonly before: Offset
+  /** Topics that had a lower floor. */
+  readonly kept: readonly { readonly filter: string; readonly before: Offset }[]
+  /** Batches that end at or below this offset are removed, even if they are pinned. */
+  readonly deletedBefore: number
+}
+
+/** The offsets at or below which the batches of a topic are removed, and deleted. */
+export interface TopicFloors {
+  readonly before: number
+  readonly deletedBefore: number
+}
+
+const NONE: TopicFloors = { before: 0, deletedBefore: 0 }
+
+/** Former floors in a form that is quick to query. The engine and the cleaner must agree on them. */
+export class FormerFloors {
+  readonly #floors: readonly { readonly floor: FormerFloor; readonly table: PolicyTable<{ filter: string }> }[]
+
+  constructor(floors: readonly FormerFloor[]) {
+    this.#floors = floors.map((floor) => ({
+      floor,
+      table: new PolicyTable([floor.filter, ...floor.rivals].map((filter) => ({ filter }))),
+    }))
+  }
+
+  /** The highest of the former floors of a topic. */
+  of(topic: string): TopicFloors {
+    let found = NONE
+    for (const { floor, table } of this.#floors) {
+      if (!topicMatches(floor.filter, topic) || table.for(topic)?.filter !== floor.filter) continue
+      const lower = floor.kept.filter(({ filter }) => topicMatches(filter, topic)).map(({ before }) => before)
+      found = {
+        before: Math.max(found.before, Math.min(floor.before, ...lower)),
+        deletedBefore: Math.max(found.deletedBefore, floor.deletedBefore),
+      }
+    }
+    return found
+  }
+}
