@@ -37,6 +37,13 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   },
   {
     ground: 'wrong',
+    reason: 'Deleted messages came back, and groups ran them.',
+    line: 'Removing a policy, or setting a more specific one',
+    releases: ['0.1.0', '0.2.0', '0.3.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'wrong',
     reason: 'Jobs that nobody had done were removed in silence, and shown as done.',
     line: 'The event `missed` also comes for consumer groups',
     releases: ['0.2.0', '0.3.0'],

@@ -73,7 +73,7 @@ test('an erased marker leaves all files of three brokers, of which one was away 
   // The feature level rises only while all brokers run.
   await admin(mq).cluster.scrub()
   await away!.kill()
-  const erased = await gomqctl(leader, ['erase', 'shop/#', '--key', KEY, '--json'])
+  const erased = await gomqctl(leader, ['topics', 'erase', 'shop/#', '--key', KEY, '--json'])
   expect(JSON.parse(erased.stdout)).toEqual({ messages: 5, copies: 1, missing: [] })
   await expectOnlyKept(cluster)
 
@@ -87,7 +87,7 @@ test('an erased marker leaves all files of three brokers, of which one was away 
   await rebuilt!.kill()
   await rm(rebuilt!.dataDirectory, { recursive: true })
   await rebuilt!.restart()
-  expect(await gomqctl(leader, ['scrub', '--status', '--wait'])).toMatchObject({ code: 0 })
+  expect(await gomqctl(leader, ['cluster', 'scrub', '--status', '--wait'])).toMatchObject({ code: 0 })
   expectNoMarker(cluster)
 
   await cluster.settled()

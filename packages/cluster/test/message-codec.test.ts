@@ -118,13 +118,13 @@ describe('messages between brokers', () => {
   })
 
   test('additional fields of a newer version are ignored', () => {
-    const frame = frameOf({ kind: 'synced', offset: offset(9) })
-    // The head is a list of two elements. This adds a third.
-    const head = concatBytes([Uint8Array.of(0x93), frame.subarray(9), Uint8Array.of(1)])
+    const frame = frameOf({ kind: 'synced', offset: offset(9), scrubbedTo: 7 })
+    // The head is a list of three elements. This adds a fourth.
+    const head = concatBytes([Uint8Array.of(0x94), frame.subarray(9), Uint8Array.of(1)])
     const front = new Uint8Array(8)
     writeU32(front, 0, head.byteLength)
     writeU32(front, 4, crc32(head))
     const longer = concatBytes([front, head])
-    expect(decodeMessage(longer, crc32)).toEqual({ kind: 'synced', offset: 9, scrubbedTo: 1 })
+    expect(decodeMessage(longer, crc32)).toEqual({ kind: 'synced', offset: 9, scrubbedTo: 7 })
   })
 })

@@ -9,6 +9,7 @@ import { yesOrNo } from '../output/table.js'
 import { roundDurationText } from '../output/units.js'
 import { type AdminRun, addAdminCommand } from '../program/command.js'
 import { parseCount } from '../program/options.js'
+import { addScrub } from './erase.js'
 
 /** Adds `cluster`. */
 export function addCluster(program: Command): void {
@@ -43,6 +44,7 @@ the log, stop the extra brokers afterwards.
   }).addOption(
     new Option('--replicas <count>', 'number of brokers that keep the log').argParser(parseCount).makeOptionMandatory(),
   )
+  addScrub(cluster)
 }
 
 /** Whether an answer has the form of a cluster. Another server may listen at the address. */

@@ -9,20 +9,20 @@ import { type GlobalOptions, parseEach, parseFilter, parseOffset } from '../prog
 /** Milliseconds between two questions while `--wait` waits. */
 const LOOK_MS = 250
 
-/** Adds `erase`. */
-export function addErase(program: Command): void {
-  addAdminCommand(program, 'erase', {
+/** Adds `topics erase`. */
+export function addErase(topics: Command): void {
+  addAdminCommand(topics, 'erase', {
     operation: 'eraseMessages',
     summary: 'erase single messages',
     description: 'erase messages for good, with their dead letters, delayed copies and recorded errors',
     help: `
 Examples:
-  gomqctl erase 'orders/#' --key customer-7 --dry-run     count the messages with this key
-  gomqctl erase 'orders/#' --key customer-7
-  gomqctl erase orders/eu 812 815                         two messages, by offset
+  gomqctl topics erase 'orders/#' --key customer-7 --dry-run   count the messages with this key
+  gomqctl topics erase 'orders/#' --key customer-7
+  gomqctl topics erase orders/eu 812 815                       two messages, by offset
 
 No reader gets the messages from then on. They leave the files of all brokers within a day, or at
-once with 'gomqctl scrub --wait'. Backups keep them.
+once with 'gomqctl cluster scrub --wait'. Backups keep them.
 `,
     action: async (
       { call, report },
@@ -46,18 +46,18 @@ once with 'gomqctl scrub --wait'. Backups keep them.
     .option('--dry-run', 'count the messages, and change nothing')
 }
 
-/** Adds `scrub`. */
-export function addScrub(program: Command): void {
-  addAdminCommand(program, 'scrub', {
+/** Adds `cluster scrub`. */
+export function addScrub(cluster: Command): void {
+  addAdminCommand(cluster, 'scrub', {
     operation: 'startScrub',
     summary: 'get removed messages out of the files',
     description: 'get removed and erased messages out of the files of all brokers now',
     help: `
 Examples:
-  gomqctl scrub --wait                                    ends when all brokers are done
-  gomqctl scrub --status                                  how far the last scrub is
+  gomqctl cluster scrub --wait                                 ends when all brokers are done
+  gomqctl cluster scrub --status                               how far the last scrub is
 
-It removes no message that a reader can still get. A broker that does not run does it when it is back.
+It removes no message that a reader can still get. A broker that is off does it when it is back.
 `,
     action: async ({ call, report, globals, notes }, { wait, status }: { wait?: boolean; status?: boolean }) => {
       let answer = status ? await ask(globals, 'getScrub', {}) : await call({})

@@ -4,6 +4,7 @@ import { pagesOf } from '../connecting/admin.js'
 import { bytesCell, type Columns, printPages, timeCell } from '../output/lists.js'
 import { addAdminCommand, addListedNoun } from '../program/command.js'
 import { parseTopicName } from '../program/options.js'
+import { addErase } from './erase.js'
 
 /** A topic, or the topics of a branch. */
 interface TreeRow extends TopicNumbers {
@@ -37,7 +38,7 @@ export function addTopics(program: Command): void {
     noun: 'topics',
     operation: 'listTopics',
     description: 'print the topics that the broker knows',
-    summary: 'list or delete topics',
+    summary: 'list or delete topics, or erase single messages',
     rightRemark: 'it shows what you may read',
     help: `
 Examples:
@@ -90,4 +91,5 @@ the topic has a policy of its own, with the limits that applied to it before.
   })
     .argument('<topic>', 'the topic, no wildcards', parseTopicName)
     .option('--dry-run', 'print how much it would remove, and change nothing')
+  addErase(topics)
 }

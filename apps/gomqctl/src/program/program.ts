@@ -7,7 +7,6 @@ import { addCompletion } from '../commands/completion.js'
 import { addContext } from '../commands/context.js'
 import { addDelayed } from '../commands/delayed.js'
 import { addDisk } from '../commands/disk.js'
-import { addErase, addScrub } from '../commands/erase.js'
 import { addGroups } from '../commands/groups.js'
 import { addList } from '../commands/list.js'
 import { addLog } from '../commands/log.js'
@@ -42,8 +41,6 @@ const COMMANDS: readonly ((program: Command) => void)[] = [
   addSearch,
   addWhy,
   addTopics,
-  addErase,
-  addScrub,
   addDisk,
   addSessions,
   addSubscriptions,

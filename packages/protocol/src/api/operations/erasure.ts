@@ -90,8 +90,9 @@ const STATUS = object<ScrubStatus>({
 })
 
 export const startScrub: Operation<NoInput, ScrubStatus> = {
-  method: 'POST',
+  method: 'PUT',
   path: '/v1/scrub',
+  isBodiless: true,
   right: 'administer',
   summary: 'Asks all brokers to get removed and erased messages out of their files now. Answers before they are done.',
   input: {},

@@ -18,7 +18,7 @@ const history = async (broker: HttpTarget, topic: string, offset: number) =>
   (await get(broker, `/v1/messages/history?topic=${topic}&offset=${offset}`)).json
 
 async function scrub(broker: HttpTarget): Promise<void> {
-  await call(broker, 'POST', '/v1/scrub', {})
+  await put(broker, '/v1/scrub', {})
   await expect.poll(async () => (await get(broker, '/v1/scrub')).json).toMatchObject({ isDone: true })
 }
 

@@ -78,7 +78,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'PUT /v1/groups/cancel': { body: { name: 'g' }, before: groupMade },
   'GET /version': {},
   'POST /v1/messages/erase': { body: { filter: 'a', key: 'k' } },
-  'POST /v1/scrub': { body: {} },
+  'PUT /v1/scrub': { body: {} },
   'GET /v1/scrub': {},
   'GET /v1/cluster': {},
   'PUT /v1/cluster': { body: { replicas: 1 } },
