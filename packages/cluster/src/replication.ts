@@ -22,7 +22,9 @@ export interface BrokerStatus extends Replica {
   readonly logEndOffset: Offset | undefined
   /** Number of offsets behind the end of the leader's log. */
   readonly lag: number | undefined
-  /** The last request for a scrub that another broker has carried out. Only the leader knows it, while they are linked. */
+  /**
+   * The last request for a scrub that another broker has carried out. Only the leader knows it, while they are linked.
+   */
   readonly scrubbedTo?: number
 }
 

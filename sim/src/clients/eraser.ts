@@ -23,7 +23,8 @@ export class Eraser extends Caller {
   protected call(broker: Broker): void {
     const { history, trace } = this.world
     const inUnits = new Set(history.units.flat())
-    // Without one of the others, the checks of units, groups, retained messages and compaction would expect other results.
+    // Without one of the others, the checks of units, groups, retained messages and compaction would expect other
+    // results.
     const erasable = history.publishes.filter(
       (call) =>
         call.outcome === 'ok' &&

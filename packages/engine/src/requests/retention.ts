@@ -261,7 +261,9 @@ export class Retention {
     })
   }
 
-  /** The record that keeps removed what a policy has removed so far, including pending floors; none if it is nothing. */
+  /**
+   * The record that keeps removed what a policy has removed so far, including pending floors; none if it is nothing.
+   */
   #formerFloor(filter: string, filters: ReadonlyMap<string, unknown>): ControlRecord[] {
     const { state, queue } = this.#context
     const known = state.policies.get(filter)

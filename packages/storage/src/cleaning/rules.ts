@@ -72,7 +72,10 @@ export class RuleBook {
   readonly cleanableTo: Offset
   readonly nowMs: number
   readonly former: FormerFloors
-  /** All filters and former floors as one string. Indexes into `rules` from an earlier book stay valid if this string is the same. */
+  /**
+   * All filters and former floors as one string. Indexes into `rules` from an earlier book stay valid if this string is
+   * the same.
+   */
   readonly filters: string
   readonly erasedAt: number
   readonly isScrub: boolean

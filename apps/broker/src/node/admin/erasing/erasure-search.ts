@@ -120,7 +120,9 @@ export class ErasureSearch {
     if (copy !== undefined) this.#add(copy, copyOffset!, true)
   }
 
-  /** Finds the delayed messages by their content. A twin may be found too, but it no longer waits, so it is not needed. */
+  /**
+   * Finds the delayed messages by their content. A twin may be found too, but it no longer waits, so it is not needed.
+   */
   #findDelayed(released: ReadonlyMap<string, readonly StoredMessage[]>): Promise<void> {
     const wants = (topic: string) => released.has(topic)
     return this.#read(0, this.#broker.highWatermark, wants, (batch) => {

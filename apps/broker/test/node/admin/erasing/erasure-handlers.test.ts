@@ -1,6 +1,6 @@
 import { readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { filesWith } from '@gomq/test-support/files-with'
+import { filesWith } from '@gomq/test-support'
 import { pino } from 'pino'
 import { describe, expect, test } from 'vitest'
 import { startBroker, temporaryDirectory } from '../../../harness/broker-process.js'

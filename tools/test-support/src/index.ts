@@ -1,0 +1,2 @@
+export { filesWith } from './files-with.js'
+export * from './free-port.js'
