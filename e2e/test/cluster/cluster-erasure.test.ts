@@ -44,7 +44,7 @@ async function plant(cluster: ClusterProcesses): Promise<void> {
   )
   await worker.close()
   for (const { dataDirectory } of cluster.brokers)
-    await until('the marker is stored', () => filesWith(dataDirectory, MARKER).length > 0)
+    await until('the marker is stored', async () => filesWith(dataDirectory, MARKER).length > 0)
 }
 
 async function expectOnlyKept(cluster: ClusterProcesses): Promise<void> {
