@@ -1,10 +1,10 @@
+import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
-import { filesWith } from '@gomq/test-support'
 import { expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { readAll } from '../support/clients/read-all.js'
@@ -17,6 +17,11 @@ const KEY = `${MARKER}-key`
 const KEPT = Array.from({ length: 50 }, (_, i) => `a text that must stay, and that compresses well: ${i}`)
 
 skipWithoutEtcd()
+
+function filesWith(directory: string, text: string): string[] {
+  const { stdout } = spawnSync('grep', ['-rlaF', text, '.'], { cwd: directory, encoding: 'utf8' })
+  return stdout.split('\n').filter((name) => name !== '')
+}
 
 /** Stores the marker between other messages, compressed, retained, delayed, in a dead letter, and in an error. */
 async function plant(cluster: ClusterProcesses): Promise<void> {

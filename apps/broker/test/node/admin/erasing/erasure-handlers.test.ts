@@ -1,9 +1,9 @@
 import { readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { filesWith } from '@gomq/test-support'
 import { pino } from 'pino'
 import { describe, expect, test } from 'vitest'
 import { startBroker, temporaryDirectory } from '../../../harness/broker-process.js'
+import { filesWith } from '../../../harness/files-with.js'
 import { GroupConsumer } from '../../../harness/group-consumer.js'
 import { call, get, type HttpTarget, itemsOf, publish, put } from '../../../harness/http-client.js'
 

@@ -1,2 +1,0 @@
-export { filesWith } from './files-with.js'
-export * from './free-port.js'
