@@ -391,6 +391,9 @@ importers:
       '@nestjs/testing':
         specifier: ^12.6.3
         version: 12.6.3(@nestjs/common@12.7.2(reflect-metadata@0.2.2)(rxjs@7.8.2))(@nestjs/core@12.7.0)(@nestjs/microservices@12.6.3)
+      '@opentelemetry/api':
+        specifier: ~1.9.0
+        version: 1.9.1
       mqtt:
         specifier: ^5.16.0
         version: 5.16.0

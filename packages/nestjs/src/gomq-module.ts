@@ -58,6 +58,11 @@ async function open(options: GomqModuleOptions, testUrl?: string): Promise<GomqC
       `a new group does not get the messages that its topics had before, from offset ${offset} on; choose from: 'earliest' or from: 'new' in @GomqWorker`,
     ),
   )
+  client.on('refused', (error) =>
+    new Logger(GomqModule.name).error(
+      `the broker has refused an answer to a request, or another message with QoS 0: ${error.message}. A service that answers needs the right to publish to reply/#`,
+    ),
+  )
   return client
 }
 
@@ -72,16 +77,22 @@ async function open(options: GomqModuleOptions, testUrl?: string): Promise<GomqC
 export class GomqModule extends Configurable implements OnApplicationShutdown {
   readonly #client: GomqClient
   readonly #options: GomqModuleOptions
+  readonly #workers: GomqWorkers
 
   /** @internal */
-  constructor(@Inject(CLIENT) client: GomqClient, @Inject(OPTIONS) options: GomqModuleOptions) {
+  constructor(
+    @Inject(CLIENT) client: GomqClient,
+    @Inject(OPTIONS) options: GomqModuleOptions,
+    @Inject(GomqWorkers) workers: GomqWorkers,
+  ) {
     super()
+    this.#workers = workers
     this.#client = client
     this.#options = options
   }
 
   /** Closes the client. This is Nest's last shutdown hook, so providers can still publish in the earlier ones. */
   onApplicationShutdown(): Promise<void> {
-    return this.#client.close({ timeoutMs: this.#options.closeTimeoutMs ?? 10_000 })
+    return this.#workers.closeClient(this.#client, this.#options)
   }
 }

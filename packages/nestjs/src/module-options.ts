@@ -10,8 +10,8 @@ export interface GomqModuleOptions extends ConnectOptions {
    */
   readonly startWorkers?: boolean
   /**
-   * Milliseconds that handlers have to finish when the application shuts down; 10,000 by default. Then their messages
-   * go to other processes, and the attempt does not count.
+   * Milliseconds that handlers and the client have together to finish when the application shuts down; 10,000 by
+   * default. Then the messages of running handlers go to other processes, and the attempt does not count.
    */
   readonly closeTimeoutMs?: number
 }

@@ -35,6 +35,12 @@ const LINKS_MAX = 128
 /** The header that joins a request and its answer. This entry point does not load the protocol for one name. */
 const CORRELATION_ID_HEADER = 'correlation-id'
 
+/**
+ * A handler whose work outlasts it, or fails without failing the message, puts a promise on the message under this key.
+ * The promise resolves at the end of the work, with the error or undefined. `@gomq/nestjs` does so for requests.
+ */
+const LATE_FAILURE = Symbol.for('gomq.lateFailure')
+
 /** The context of each message that a hook has seen. */
 const contexts = new WeakMap<object, Context>()
 
@@ -112,6 +118,7 @@ export function openTelemetry(options: OpenTelemetryOptions = {}): ClientHook {
           ({ outcome }) => outcome === 'retry' || outcome === 'dead',
         )
         if (failed !== undefined) operation.fail(failed.failure ?? 'the handler gave no reason')
+        else operation.endAfter(Object(messages[0])[LATE_FAILURE])
         return result
       })
     },

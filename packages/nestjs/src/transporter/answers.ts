@@ -3,13 +3,35 @@ import { Logger } from '@nestjs/common'
 import type { WritePacket } from '@nestjs/microservices'
 import { firstValueFrom, last, map, merge, type Observable, Subject, Subscription, takeUntil, tap, timer } from 'rxjs'
 import { EMPTY_HEADER, END_HEADER, ERROR_HEADER, HEARTBEAT_MS, PART_HEADER, STREAM_HEADER } from './answer-format.js'
-import { asRecord } from './gomq-record.js'
+import { asRecord, GomqRecord } from './gomq-record.js'
+import { snapshot } from './snapshot.js'
 
 /** Milliseconds that an Observable without a value keeps its place among the requests that run at the same time. */
 const SILENT_MS_MAX = 10_000
 
 /** Milliseconds that a closing server has to tell its callers. */
 const LAST_WORD_MS = 1_000
+
+/** Parts of one stream that wait for the broker's acknowledgement at the same time. */
+const INFLIGHT_PARTS_MAX = 256
+
+/** Values of one stream that wait to be published. An Observable cannot be slowed down, so one more ends it. */
+const BACKLOG_VALUES_MAX = 100_000
+
+const TOO_FAST = `the stream makes values faster than the broker stores them, and ${BACKLOG_VALUES_MAX} are waiting; send several values in one with bufferCount or bufferTime`
+
+const CALLER_LEFT = 'the caller has left'
+
+/** An answer on its way. The promises never reject. */
+export interface Answer {
+  /**
+   * Resolves when the request no longer needs a place: at the first value or the end, or after {@link SILENT_MS_MAX}.
+   * The stream goes on after that.
+   */
+  readonly placed: Promise<void>
+  /** Resolves at the end, with the error; with undefined if the answer is complete, or its caller has left. */
+  readonly failure: Promise<unknown>
+}
 
 /** `Server.send` of Nest: turns a stream into packets, and marks the last one. */
 type Send = (stream: Observable<unknown>, respond: (packet: WritePacket) => Promise<void>) => unknown
@@ -32,11 +54,8 @@ export class Answers {
     this.#streamTimeoutMs = streamTimeoutMs
   }
 
-  /**
-   * Answers a request with the values of `result`. Resolves when the request no longer needs a place: at the first
-   * value or the end, or after {@link SILENT_MS_MAX}. The stream goes on after that.
-   */
-  answer(request: GroupMessage, result: Observable<unknown>): Promise<void> {
+  /** Answers a request with the values of `result`. */
+  answer(request: GroupMessage, result: Observable<unknown>): Answer {
     const id = request.headers?.[STREAM_HEADER]
     const placed = deferred()
     const sent = deferred()
@@ -46,66 +65,77 @@ export class Answers {
     timers.add(timer(SILENT_MS_MAX).subscribe(() => placed.resolve()))
 
     let parts = 0
+    let backlog = 0
     let isOver = false
-    const write = async (packet: WritePacket, hasValue: boolean) => {
+    let hasFailed = false
+    let failure: unknown
+    /** The publishes that may still wait for the broker, oldest first. They never reject. */
+    const inflight: Promise<unknown>[] = []
+    const publish = async (packet: WritePacket, stopTopic?: string) => {
       const isError = 'err' in packet
       const isLast = isError || packet.isDisposed === true
       const { data, options } = asRecord(isError ? describe(packet.err) : packet.response)
       const headers: Record<string, string | Uint8Array> = { ...options.headers }
       if (isError) headers[ERROR_HEADER] = '1'
-      const isPart = parts > 0 || !isLast
-      if (isPart) {
-        const stopTopic = parts === 0 ? await this.#listenForStops() : undefined
-        if (stopTopic !== undefined) headers['reply-to'] = stopTopic
-        Object.assign(headers, { [STREAM_HEADER]: id, [PART_HEADER]: `${parts}` })
-        if (isLast) headers[END_HEADER] = '1'
-        if (!hasValue) headers[EMPTY_HEADER] = '1'
-      }
-      await (isPart ? this.#publishPart(request, data ?? null, headers) : request.reply(data ?? null, { headers }))
-      if (isPart && parts++ === 0) timers.add(timer(HEARTBEAT_MS, HEARTBEAT_MS).subscribe(() => void respond({})))
-      isOver = isLast
+      if (isLast && parts === 0) return request.reply(data ?? null, { headers })
+      if (stopTopic !== undefined) headers['reply-to'] = stopTopic
+      Object.assign(headers, { [STREAM_HEADER]: id, [PART_HEADER]: `${parts++}` })
+      if (isLast) headers[END_HEADER] = '1'
+      if (!isError && !('response' in packet)) headers[EMPTY_HEADER] = '1'
+      return this.#publishPart(request, data ?? null, headers)
     }
-    const writeOrFail = async (packet: WritePacket) => {
+    const giveUp = async (error: unknown) => {
+      if (hasFailed) return
+      hasFailed = true
+      failure = error
+      this.#logger.error(`the answer to a request to '${request.topic}' was not sent: ${error}`)
+      open.stop.next('the answer was not sent')
+      // If this fails too, the broker cannot be reached, and the caller's timeout tells it.
+      await publish({ err: new Error('Internal server error') }).catch(() => {})
+    }
+    const write = async (packet: WritePacket) => {
       if (isOver) return
-      try {
-        await write(packet, 'response' in packet || 'err' in packet)
-      } catch (error) {
-        this.#logger.error(`the answer to a request to '${request.topic}' was not sent: ${error}`)
-        // If this fails too, the broker cannot be reached, and the caller's timeout tells it.
-        await write({ err: new Error('Internal server error') }, true).catch(() => {})
-        isOver = true
-        open.stop.next('the answer was not sent')
-      }
+      isOver = 'err' in packet || packet.isDisposed === true
+      if ('err' in packet && packet.err?.message !== CALLER_LEFT) failure ??= packet.err ?? 'the stream failed'
+      const beginsStream = parts === 0 && !isOver
+      const stopTopic = beginsStream ? await this.#listenForStops() : undefined
+      if (beginsStream) timers.add(timer(HEARTBEAT_MS, HEARTBEAT_MS).subscribe(() => void respond({})))
+      // Publishes to one topic keep their order, so a part need not wait for the one before it.
+      if (!hasFailed) inflight.push(publish(packet, stopTopic).catch(giveUp))
+      if ('response' in packet) backlog--
+      if (beginsStream || inflight.length >= INFLIGHT_PARTS_MAX) await inflight.shift()
       if (isOver) {
         timers.unsubscribe()
+        await Promise.all(inflight)
         this.#open.delete(open)
         sent.resolve()
       }
       placed.resolve()
     }
     let writing = Promise.resolve()
-    const respond = (packet: WritePacket) => (writing = writing.then(() => writeOrFail(packet)))
+    const respond = (packet: WritePacket) => (writing = writing.then(() => write(packet)))
 
     const tooLong = `the stream did not end within ${this.#streamTimeoutMs} ms (streamTimeoutMs)`
     const ended = merge(open.stop, timer(this.#streamTimeoutMs).pipe(map(() => tooLong)))
-    const values = result.pipe(takeUntil(ended.pipe(map(fail))))
+    const values = result.pipe(map(captured), takeUntil(ended.pipe(map(fail))))
+    const bounded = () => values.pipe(tap(() => ++backlog > BACKLOG_VALUES_MAX && fail(TOO_FAST)))
     // A caller that cannot read a stream gets its last value.
     const lastOnly = () =>
       values.pipe(
         tap(() => placed.resolve()),
         last(null, null),
       )
-    this.#send(id === undefined ? lastOnly() : values, respond)
-    return placed.promise
+    this.#send(id === undefined ? lastOnly() : bounded(), respond)
+    return { placed: placed.promise, failure: sent.promise.then(() => failure) }
   }
 
   /** Ends the open streams with an error for their callers. */
-  async close(): Promise<void> {
+  async close(timeoutMs: number): Promise<void> {
     const open = [...this.#open]
     for (const { stop } of open) stop.next('the server has closed')
     const ending = Promise.allSettled([...open.map(({ sent }) => sent), this.#closeStops?.()])
     this.#stopTopic = this.#closeStops = undefined
-    await firstValueFrom(merge(ending, timer(LAST_WORD_MS)))
+    await firstValueFrom(merge(ending, timer(Math.min(timeoutMs, LAST_WORD_MS))))
   }
 
   /** As `reply`, but with QoS 1: the caller subscribes when it has the first part, and reads on from there. */
@@ -131,9 +161,14 @@ export class Answers {
   }
 
   async #takeStops(stops: AsyncIterable<{ readonly text: string }>): Promise<void> {
-    for await (const { text } of stops)
-      for (const { id, stop } of this.#open) if (id === text) stop.next('the caller has left')
+    for await (const { text } of stops) for (const { id, stop } of this.#open) if (id === text) stop.next(CALLER_LEFT)
   }
+}
+
+/** The value as it is now. Nest queues it, and the handler may change its object in the meantime. */
+function captured(value: unknown): GomqRecord {
+  const { data, options } = asRecord(value)
+  return new GomqRecord(snapshot(data), { headers: snapshot(options.headers) as Headers | undefined })
 }
 
 function fail(reason: string): never {

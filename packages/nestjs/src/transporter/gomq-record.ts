@@ -1,6 +1,9 @@
 import type { PublishOptions } from '@gomq/client'
 
-/** How a record is published. A request uses `headers`, `key`, `qos` and `timeoutMs`, and an answer `headers`. */
+/**
+ * How a record is published. `send` takes `headers`, `key`, `qos` and `timeoutMs`, and refuses the others. An answer
+ * uses `headers`.
+ */
 export type GomqRecordOptions = Omit<PublishOptions, 'signal'>
 
 /** Data with headers and other options, for `emit`, `send` and the result of a handler. */
@@ -40,7 +43,7 @@ export class GomqRecordBuilder<T = unknown> {
     return this.setOptions({ headers })
   }
 
-  /** Adds options of `client.publish`, such as `key`, `delayMs` and `dedupeId`. */
+  /** Adds options of `client.publish`, such as `key`, and for `emit` also `delayMs` and `dedupeId`. */
   setOptions(options: GomqRecordOptions): this {
     this.#options = { ...this.#options, ...options }
     return this

@@ -26,6 +26,9 @@ export interface GomqServerOptions extends Omit<GomqWorkerOptions, 'group'> {
 /** Marks a handler that only {@link GomqServer} runs: `@EventPattern('ordered', GOMQ_TRANSPORT)`. */
 export const GOMQ_TRANSPORT: symbol = Symbol.for('gomq')
 
+/** Tells the hook of `@gomq/client/otel` how the work on a message ends, without failing the message. */
+const LATE_FAILURE = Symbol.for('gomq.lateFailure')
+
 /** Number of requests that a process answers at the same time. */
 const REQUESTS_MAX = 100
 
@@ -60,7 +63,8 @@ export class GomqServer extends Server implements CustomTransportStrategy {
   /** By the name of the client. */
   readonly #answers = new Map<string | undefined, Answers>()
   readonly #owner: JobOwner = {
-    handleEnded: async () => void (await Promise.all([...this.#answers.values()].map((each) => each.close()))),
+    handleEnded: async (timeoutMs) =>
+      void (await Promise.all([...this.#answers.values()].map((each) => each.close(timeoutMs)))),
   }
   #reminder: Unsubscribable | undefined
 
@@ -97,13 +101,15 @@ export class GomqServer extends Server implements CustomTransportStrategy {
     const options = { idleExpirySec: IDLE_EXPIRY_SEC, ...this.#options, group: `${service}.${name}`, ...extras }
     const { group } = options
     const decorator = isEventHandler ? '@EventPattern' : '@MessagePattern'
-    if (this.#jobs.has(group))
+    const label = `${decorator}('${route}')`
+    const other = this.#jobs.get(group)
+    if (other !== undefined)
       throw new Error(
-        `two handlers of '${route}' have the group '${group}'; give one a group of its own: ${decorator}('${route}', { group: '${group}-2' })`,
+        `two handlers, ${other.label} and ${label}, have the group '${group}'; give one a group of its own: ${decorator}('${route}', { group: '${group}-2' })`,
       )
     this.messageHandlers.set(group, Object.assign(handler, { isEventHandler, extras }))
     this.#jobs.set(group, {
-      label: `${decorator}('${route}')`,
+      label,
       owner: this.#owner,
       filters: filter,
       // A request expires when its sender stops waiting, so `from: 'earliest'` never delivers an outdated one.
@@ -180,6 +186,7 @@ export class GomqServer extends Server implements CustomTransportStrategy {
   }
 
   async #handleRequest(handler: MessageHandler, context: GomqContext, client: string | undefined): Promise<void> {
+    const errors = filteredErrors(context)
     let result: Observable<unknown>
     try {
       const returned: unknown = await handler(context.value, context)
@@ -187,7 +194,11 @@ export class GomqServer extends Server implements CustomTransportStrategy {
     } catch (error) {
       result = throwError(() => error)
     }
-    await this.#answersOf(client).answer(context, result.pipe(finalize(() => this.#endProcessing(context))))
+    const values = result.pipe(finalize(() => this.#endProcessing(context)))
+    const { placed, failure } = this.#answersOf(client).answer(context, values)
+    // The caller gets what Nest makes of an error. The span gets the error itself.
+    Object.assign(context, { [LATE_FAILURE]: failure.then((error) => errors[0] ?? error) })
+    await placed
   }
 
   #endProcessing(context: GomqContext): void {

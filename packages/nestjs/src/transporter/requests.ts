@@ -7,6 +7,19 @@ import type { GomqRecord } from './gomq-record.js'
 /** Milliseconds without a part after which the server of a stream counts as gone. */
 const SILENCE_MS_MAX = 3 * HEARTBEAT_MS
 
+/** The options of `publish` that a request does not have. */
+const EMIT_OPTIONS = [
+  'delayMs',
+  'deliverAt',
+  'dedupeId',
+  'dedupeMs',
+  'replace',
+  'maxWaitMs',
+  'retain',
+  'ttlMs',
+  'timestamp',
+] as const
+
 interface Pending {
   readonly topic: string
   readonly callback: (packet: WritePacket) => void
@@ -35,6 +48,12 @@ export class Requests {
 
   /** Sends a request, and gives its answers to `callback`. Returns a function that ends the wait. */
   send(topic: string, { data, options }: GomqRecord, callback: Pending['callback']): () => void {
+    const unfit = EMIT_OPTIONS.filter((name) => (options[name] ?? false) !== false)
+    if (unfit.length > 0) {
+      const text = `send('${topic}') cannot use ${unfit.join(', ')}: a request takes only headers, key, qos and timeoutMs; use emit(), or leave the option out`
+      callback({ err: new GomqError('INVALID_ARGUMENT', text) })
+      return () => {}
+    }
     const id = crypto.randomUUID()
     const abort = new AbortController()
     this.#pending.set(id, { topic, callback, abort, parts: 0 })
@@ -77,7 +96,8 @@ export class Requests {
     const number = Number(part.headers?.[PART_HEADER])
     // The first part comes twice: as the answer, and through the subscription.
     if (pending === undefined || !(number >= pending.parts)) return
-    if (number > pending.parts)
+    // After a part that the server could not publish, it sends an error.
+    if (number > pending.parts && part.headers?.[ERROR_HEADER] === undefined)
       return this.#end(id, { err: new Error(`a value of the stream from '${pending.topic}' was lost on the way`) })
     if (pending.parts++ === 0) pending.first = part
     if (part.headers?.[END_HEADER] !== undefined) {

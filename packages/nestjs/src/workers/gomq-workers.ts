@@ -3,6 +3,7 @@ import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnModuleD
 import { DiscoveryService, ExternalContextCreator, MetadataScanner, ModuleRef, ModulesContainer } from '@nestjs/core'
 import type { GomqModuleOptions } from '../module-options.js'
 import { getGomqToken, optionsToken } from '../tokens.js'
+import { CloseTime } from './close-time.js'
 import type { GomqWorkerOptions, Handler } from './decorators.js'
 import { type FoundMethod, findMethods, type Host } from './discovery.js'
 import { Scopes } from './scopes.js'
@@ -21,8 +22,8 @@ export interface Job extends Handler {
 
 /** @internal */
 export interface JobOwner {
-  /** Called when the owner's workers have ended. */
-  handleEnded(): Promise<void>
+  /** Called when the owner's workers have ended. Resolves within `timeoutMs`. */
+  handleEnded(timeoutMs: number): Promise<void>
 }
 
 /**
@@ -41,7 +42,8 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   #finding: Promise<void> | undefined
   /** The jobs that have not started. */
   #waiting: Job[] = []
-  readonly #running: { readonly owner: JobOwner | undefined; close(): Promise<void> }[] = []
+  #running: { readonly owner: JobOwner | undefined; readonly worker: Worker; readonly module: GomqModuleOptions }[] = []
+  readonly #closeTime = new CloseTime()
   #isInitialised = false
   #isStartedByHand = false
 
@@ -117,6 +119,11 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     return this.#end(() => true)
   }
 
+  /** Closes a client in the time that the workers have left. @internal */
+  closeClient(client: GomqClient, options: GomqModuleOptions): Promise<void> {
+    return this.#closeTime.spend((leftMs) => client.close({ timeoutMs: leftMs(options) }))
+  }
+
   async #find(): Promise<void> {
     this.#methods = findMethods(this.#discovery, this.#scanner, (text) => this.#logger.warn(text))
     for (const method of this.#methods) {
@@ -154,8 +161,7 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   async #run({ filters, options, handle, host, owner }: Omit<Job, 'label'>): Promise<Worker> {
     const { client, ...rest } = options
     const worker = this.clientOf(client).worker(filters, rest, handle)
-    const { closeTimeoutMs = 10_000 } = this.#optionsOf(client)
-    this.#running.push({ owner, close: () => worker.close({ timeoutMs: closeTimeoutMs }) })
+    this.#running.push({ owner, worker, module: this.#optionsOf(client) })
     this.#listen(worker, options.group, host)
     let isStarting = true
     // If a worker fails after its start, the process ends, so that the failure is noticed.
@@ -190,9 +196,13 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   async #end(isMeant: (job: { readonly owner?: JobOwner | undefined }) => boolean): Promise<void> {
     this.#waiting = this.#waiting.filter((job) => !isMeant(job))
     const ending = this.#running.filter(isMeant)
-    // A worker that had already ended rejects here, and has reported the reason before.
-    await Promise.allSettled(ending.map(({ close }) => close()))
-    await Promise.all([...new Set(ending.map(({ owner }) => owner))].map((owner) => owner?.handleEnded()))
+    await this.#closeTime.spend(async (leftMs) => {
+      // A worker that had already ended rejects here, and has reported the reason before.
+      await Promise.allSettled(ending.map(({ worker, module }) => worker.close({ timeoutMs: leftMs(module) })))
+      const owners = new Map(ending.map(({ owner, module }) => [owner, module]))
+      await Promise.all([...owners].map(([owner, module]) => owner?.handleEnded(leftMs(module))))
+    })
+    this.#running = this.#running.filter((each) => !ending.includes(each))
   }
 
   #optionsOf(name: string | undefined): GomqModuleOptions {

@@ -1,10 +1,24 @@
 import { TestBroker } from '@gomq/broker/testing'
 import { GomqClient, type GroupMessage } from '@gomq/client'
+import { openTelemetry } from '@gomq/client/otel'
 import { Catch, Controller, Inject, Injectable, Scope, UseFilters, UseGuards } from '@nestjs/common'
 import { REQUEST } from '@nestjs/core'
 import { Ctx, EventPattern, MessagePattern, Payload, RpcException } from '@nestjs/microservices'
-import { BehaviorSubject, EMPTY, firstValueFrom, lastValueFrom, of, throwError } from 'rxjs'
-import { describe, expect, test, vi } from 'vitest'
+import { trace } from '@opentelemetry/api'
+import {
+  BehaviorSubject,
+  concat,
+  EMPTY,
+  firstValueFrom,
+  lastValueFrom,
+  map,
+  of,
+  range,
+  throwError,
+  timer,
+  toArray,
+} from 'rxjs'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { GomqClientProxy, GomqRecordBuilder, GomqServer, type GomqServerOptions } from '../../src/microservices.js'
 import { GomqWorkers } from '../../src/workers/gomq-workers.js'
 import { again, compileApp, deadLetter, logged } from '../harness/start-app.js'
@@ -284,4 +298,91 @@ test('a proxy that closes its own client still sends the event that waited for t
   const emitted = lastValueFrom(own.emit('last', 'words'))
   await Promise.all([own.close(), emitted])
   expect((await (await mq.subscribe('last', { from: 'earliest' })).next()).value!.value).toBe('words')
+})
+
+test('a value is sent as it was when it was emitted, and one that cannot be sent ends the stream', async () => {
+  class Price {
+    #cents = 0
+    raise = () => this.#cents++
+    toJSON = () => this.#cents
+  }
+  @Controller()
+  class Counts {
+    @MessagePattern('count')
+    count() {
+      const state = { list: [] as number[], bytes: new Uint8Array(1), at: new Date(0), price: new Price() }
+      return range(1, 3).pipe(
+        map((n) => {
+          state.list.push(n)
+          state.bytes[0] = n
+          state.at.setTime(n)
+          state.price.raise()
+          return state
+        }),
+      )
+    }
+    @MessagePattern('unfit')
+    unfit() {
+      return of(1, Symbol('no value'))
+    }
+  }
+  const { proxy } = await startService(Counts)
+  const states = await lastValueFrom(proxy.send('count', 0).pipe(toArray()))
+  expect(states.map(({ list, bytes, at, price }) => [list.length, bytes[0], +at, price])).toEqual(
+    [1, 2, 3].map((n) => [n, n, n, n]),
+  )
+  await expect(lastValueFrom(proxy.send('unfit', 0))).rejects.toMatchObject({ message: 'Internal server error' })
+})
+
+test('a failed request has a failed span, runs once, and makes no dead letter', async () => {
+  const ended: Record<string, unknown> = {}
+  const startSpan = (name: string) => {
+    const span = trace.wrapSpanContext({ traceId: '', spanId: '', traceFlags: 0 })
+    const setAttribute = vi.spyOn(span, 'setAttribute')
+    span.end = () => (ended[name] = Object.fromEntries(setAttribute.mock.calls)['error.type'] ?? 'none')
+    return span
+  }
+  trace.setGlobalTracerProvider({ getTracer: () => ({ startSpan }) as never })
+  onTestFinished(() => trace.disable())
+  const late = timer(20).pipe(map(() => BigInt('no number')))
+  const handlers = {
+    throws: vi.fn(() => Promise.reject(new RangeError('no'))),
+    rpc: vi.fn(() => Promise.reject(new RpcException('no'))),
+    stream: vi.fn(() => concat(of(1), late)),
+    fine: vi.fn(() => of(1, 2)),
+  }
+  @Controller()
+  class Fails {
+    @MessagePattern('run/+')
+    run(@Payload() name: keyof typeof handlers) {
+      return handlers[name]()
+    }
+  }
+  const app = await compileApp([], { hooks: [openTelemetry()] }, [Fails])
+  await app.createNestMicroservice({ strategy: new GomqServer(app.get(GomqWorkers), { service: 'a' }) }).listen()
+  const proxy = new GomqClientProxy(app.get(GomqClient))
+  const types = { throws: 'RangeError', rpc: 'RpcException', stream: 'SyntaxError', fine: 'none' }
+  for (const [name, type] of Object.entries(types)) {
+    await lastValueFrom(proxy.send(`run/${name}`, name)).catch(() => {})
+    await expect.poll(() => ended['process run/+']).toBe(type)
+  }
+  for (const handler of Object.values(handlers)) expect(handler).toHaveBeenCalledOnce()
+  expect(logged.join()).not.toContain('dead letter')
+})
+
+test('send refuses the options that only emit can honour', async () => {
+  const { proxy } = await startService()
+  const record = new GomqRecordBuilder(1).setOptions({ delayMs: 5, dedupeId: 'a', retain: false }).build()
+  await expect(lastValueFrom(proxy.send('any', record))).rejects.toThrow(/cannot use delayMs, dedupeId: .*use emit/)
+})
+
+test('the error for two patterns with one group names both', async () => {
+  @Controller()
+  class Both {
+    @EventPattern<string>('a.b')
+    dot() {}
+    @EventPattern<string>('a/b')
+    slash() {}
+  }
+  await expect(startService(Both)).rejects.toThrow("@EventPattern('a.b') and @EventPattern('a/b')")
 })

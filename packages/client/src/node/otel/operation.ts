@@ -45,6 +45,7 @@ export class Operation {
   readonly #name: OperationName
   #attributes: Attributes
   readonly #startMs: number = performance.now()
+  #lateFailure: Promise<unknown> | undefined
 
   constructor(name: OperationName, subject: OperationSubject, parent: Context) {
     const { clientId, server, template, topic, common, details, links = [] } = subject
@@ -101,6 +102,11 @@ export class Operation {
     this.span.end()
   }
 
+  /** Makes {@link around} leave the operation open until `failure` resolves, with an error or undefined. */
+  endAfter(failure: Promise<unknown> | undefined): void {
+    this.#lateFailure = failure
+  }
+
   /** Awaits `work`, and ends with it. */
   async around<Result>(work: () => Promise<Result>): Promise<Result> {
     try {
@@ -109,7 +115,12 @@ export class Operation {
       this.fail(error)
       throw error
     } finally {
-      this.end()
+      if (this.#lateFailure === undefined) this.end()
+      else
+        void this.#lateFailure.then((error) => {
+          if (error !== undefined) this.fail(error)
+          this.end()
+        })
     }
   }
 }

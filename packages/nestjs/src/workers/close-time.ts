@@ -1,0 +1,32 @@
+import type { GomqModuleOptions } from '../module-options.js'
+
+/** Milliseconds that a step still gets when the time is up, to give back messages and send its last ones. */
+const STEP_MS_MIN = 100
+
+/** The longest pause, in milliseconds, between two steps of one close. */
+const SAME_CLOSE_MS = 30_000
+
+/**
+ * Shares `closeTimeoutMs` among the steps of a close: transporters, workers, streams and clients. The time that the
+ * application's own hooks take between the steps does not count, because they may still publish.
+ */
+export class CloseTime {
+  #spentMs = 0
+  #lastStepEndMs = 0
+
+  /** Runs a step. `leftMs` tells it how long it may take. */
+  async spend(step: (leftMs: (options: GomqModuleOptions) => number) => Promise<unknown>): Promise<void> {
+    const startMs = performance.now()
+    // A transporter may be closed long before its application. That was another close.
+    if (startMs - this.#lastStepEndMs > SAME_CLOSE_MS) this.#spentMs = 0
+    const zeroMs = startMs - this.#spentMs
+    try {
+      await step(({ closeTimeoutMs = 10_000 }) =>
+        Math.max(Math.min(STEP_MS_MIN, closeTimeoutMs), Math.ceil(closeTimeoutMs - (performance.now() - zeroMs))),
+      )
+    } finally {
+      this.#lastStepEndMs = performance.now()
+      this.#spentMs = Math.max(this.#spentMs, this.#lastStepEndMs - zeroMs)
+    }
+  }
+}
