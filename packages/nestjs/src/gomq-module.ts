@@ -12,6 +12,7 @@ import { DiscoveryModule } from '@nestjs/core'
 import { GomqHealthIndicator } from './gomq-health.js'
 import type { GomqModuleExtras, GomqModuleOptions } from './module-options.js'
 import { getGomqToken, optionsToken, TEST_URL } from './tokens.js'
+import { CloseTime } from './workers/close-time.js'
 import { GomqWorkers } from './workers/gomq-workers.js'
 
 /** Injection tokens within one module. */
@@ -77,13 +78,13 @@ async function open(options: GomqModuleOptions, testUrl?: string): Promise<GomqC
 export class GomqModule extends Configurable implements OnApplicationShutdown {
   readonly #client: GomqClient
   readonly #options: GomqModuleOptions
-  readonly #workers: GomqWorkers
+  readonly #workers: GomqWorkers | undefined
 
   /** @internal */
   constructor(
     @Inject(CLIENT) client: GomqClient,
     @Inject(OPTIONS) options: GomqModuleOptions,
-    @Inject(GomqWorkers) workers: GomqWorkers,
+    @Inject(GomqWorkers) workers?: GomqWorkers,
   ) {
     super()
     this.#workers = workers
@@ -93,6 +94,8 @@ export class GomqModule extends Configurable implements OnApplicationShutdown {
 
   /** Closes the client. This is Nest's last shutdown hook, so providers can still publish in the earlier ones. */
   onApplicationShutdown(): Promise<void> {
-    return this.#workers.closeClient(this.#client, this.#options)
+    return (this.#workers?.closeTime ?? new CloseTime()).spend((leftMs) =>
+      this.#client.close({ timeoutMs: leftMs(this.#options) }),
+    )
   }
 }

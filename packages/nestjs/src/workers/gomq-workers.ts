@@ -32,6 +32,8 @@ export interface JobOwner {
  */
 @Injectable()
 export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
+  /** The clients close in the time that the workers have left. @internal */
+  readonly closeTime: CloseTime = new CloseTime()
   readonly #discovery: DiscoveryService
   readonly #scanner: MetadataScanner
   readonly #scopes: Scopes
@@ -43,7 +45,6 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   /** The jobs that have not started. */
   #waiting: Job[] = []
   #running: { readonly owner: JobOwner | undefined; readonly worker: Worker; readonly module: GomqModuleOptions }[] = []
-  readonly #closeTime = new CloseTime()
   #isInitialised = false
   #isStartedByHand = false
 
@@ -119,11 +120,6 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     return this.#end(() => true)
   }
 
-  /** Closes a client in the time that the workers have left. @internal */
-  closeClient(client: GomqClient, options: GomqModuleOptions): Promise<void> {
-    return this.#closeTime.spend((leftMs) => client.close({ timeoutMs: leftMs(options) }))
-  }
-
   async #find(): Promise<void> {
     this.#methods = findMethods(this.#discovery, this.#scanner, (text) => this.#logger.warn(text))
     for (const method of this.#methods) {
@@ -196,7 +192,7 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   async #end(isMeant: (job: { readonly owner?: JobOwner | undefined }) => boolean): Promise<void> {
     this.#waiting = this.#waiting.filter((job) => !isMeant(job))
     const ending = this.#running.filter(isMeant)
-    await this.#closeTime.spend(async (leftMs) => {
+    await this.closeTime.spend(async (leftMs) => {
       // A worker that had already ended rejects here, and has reported the reason before.
       await Promise.allSettled(ending.map(({ worker, module }) => worker.close({ timeoutMs: leftMs(module) })))
       const owners = new Map(ending.map(({ owner, module }) => [owner, module]))
