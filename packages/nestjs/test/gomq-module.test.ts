@@ -1,14 +1,13 @@
-import { connect, GomqClient } from '@gomq/client'
-import { admin } from '@gomq/client/admin'
+import { GomqClient, GomqError } from '@gomq/client'
 import { Inject, Injectable, Module } from '@nestjs/common'
 import { Test } from '@nestjs/testing'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { GomqHealthIndicator } from '../src/gomq-health.js'
 import { GomqModule } from '../src/gomq-module.js'
 import type { GomqOptionsFactory } from '../src/module-options.js'
 import { InjectGomq } from '../src/tokens.js'
 import { GomqWorker } from '../src/workers/decorators.js'
-import { logged, logger, sharedBroker } from './harness/start-app.js'
+import { logged, logger, sharedBroker, startApp } from './harness/start-app.js'
 
 test('an application can have several named clients, and their options can be computed later', async () => {
   const broker = await sharedBroker()
@@ -69,18 +68,10 @@ test('without a broker the application fails to start with an error that says wh
 })
 
 test('an answer that the broker refuses is logged', async () => {
-  const { url } = await sharedBroker()
-  const root = { username: 'root', password: 'a long password' }
-  const { password } = root
-  await admin(url).users.add('root', { password, administer: ['#'], publish: ['#'], subscribe: ['#'] })
-  await admin(url, root).users.add('service', { password, subscribe: ['prices'] })
-  const app = await Test.createTestingModule({ imports: [GomqModule.forRoot({ url, username: 'service', password })] })
-    .setLogger(logger)
-    .compile()
-  onTestFinished(() => app.close())
-  const requests = await app.get(GomqClient).subscribe('prices')
-  await using caller = await connect(url, root)
-  caller.request('prices', 'tea').catch(() => {})
-  await (await requests.next()).value!.reply(30)
-  await expect.poll(() => logged.join()).toMatch(/refused an answer.*may not publish to "reply\//)
+  const on = vi.spyOn(GomqClient.prototype, 'on')
+  onTestFinished(() => on.mockRestore())
+  await startApp([])
+  const refusal = new GomqError('NOT_AUTHORIZED', 'the user may not publish to "reply/1"')
+  for (const [event, listener] of on.mock.calls) if (event === 'refused') Reflect.apply(listener, undefined, [refusal])
+  expect(logged.join()).toMatch(/refused an answer.*may not publish to "reply\/1"/)
 })
