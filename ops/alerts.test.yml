@@ -68,6 +68,23 @@ tests:
               summary: The log of b1 will fill its disk within two weeks.
               runbook: docs/operating/monitoring.md#gomqdisklastsdays
 
+  - name: a broker whose scrubs fail, beside one that catches up after its start
+    interval: 1m
+    input_series:
+      - series: gomq_scrub_overdue{job="gomq", instance="b1"}
+        values: 1x40
+      - series: gomq_scrub_overdue{job="gomq", instance="b2"}
+        values: 1x10 0x30
+    alert_rule_test:
+      - { eval_time: 5m, alertname: GomqScrubOverdue, exp_alerts: [] }
+      - eval_time: 35m
+        alertname: GomqScrubOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, job: gomq, instance: b1 }
+            exp_annotations:
+              summary: The files of b1 may hold removed messages past their deadline.
+              runbook: docs/operating/monitoring.md#gomqscruboverdue
+
   - name: a broker that copies the log
     interval: 1m
     input_series:

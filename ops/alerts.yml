@@ -51,6 +51,14 @@ groups:
           summary: The log of {{ $labels.instance }} will fill its disk within two weeks.
           runbook: docs/operating/monitoring.md#gomqdisklastsdays
 
+      - alert: GomqScrubOverdue
+        expr: gomq_scrub_overdue > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: The files of {{ $labels.instance }} may hold removed messages past their deadline.
+          runbook: docs/operating/monitoring.md#gomqscruboverdue
+
       - alert: GomqBrokerDown
         expr: up{job="gomq"} == 0
         for: 5m

@@ -91,7 +91,7 @@ export class HostedLog {
       ...this.#roles.stats,
       ...this.#disk.stats,
       ...this.#cleaning?.stats,
-      ...(this.#cleaning && { scrubbedAsOfSeconds: Math.floor(this.#cleaning.scrubs.cleanAsOfMs / 1000) }),
+      ...this.#cleaning?.scrubs.stats,
       ...(this.#options.cluster !== undefined && clusterStats(this.#replication.status, this.#log, this.#roles)),
       ...{ logStartOffset, highWatermark },
     }

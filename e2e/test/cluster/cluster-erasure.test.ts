@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
+import { batchBytesOf, Compression, compressionOf, isBatchIntact, readableBatch } from '@gomq/protocol'
+import { crc32, inflate } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { readAll } from '../support/clients/read-all.js'
@@ -21,6 +23,20 @@ skipWithoutEtcd()
 function filesWith(directory: string, text: string): string[] {
   const { stdout } = spawnSync('grep', ['-rlaF', text, '.'], { cwd: directory, encoding: 'utf8' })
   return stdout.split('\n').filter((name) => name !== '')
+}
+
+/** The records of the compressed batches in `shop/packed`, which a search of the files cannot see. */
+function compressedTexts(directory: string): string[] {
+  const texts: string[] = []
+  for (const name of filesWith(directory, 'shop/packed').filter((one) => one.endsWith('.log'))) {
+    const file = readFileSync(join(directory, name))
+    for (let at = file.indexOf('GMQB'); at >= 0; at = file.indexOf('GMQB', at + 1)) {
+      const batch = file.subarray(at, at + batchBytesOf(file.subarray(at)))
+      if (isBatchIntact(batch, crc32) && compressionOf(batch) !== Compression.NONE)
+        texts.push(Buffer.from(readableBatch(batch, inflate, crc32)).toString('latin1'))
+    }
+  }
+  return texts
 }
 
 /** Stores the marker between other messages, compressed, retained, delayed, in a dead letter, and in an error. */
@@ -61,11 +77,9 @@ function expectNoMarker(cluster: ClusterProcesses): void {
   for (const { dataDirectory, stderr } of cluster.brokers) {
     expect(filesWith(dataDirectory, MARKER)).toEqual([])
     expect(stderr).not.toContain(KEY)
-    // A compressed batch would hide the marker, and also the texts around it.
-    const texts = filesWith(dataDirectory, KEPT.at(-1)!).map((name) =>
-      readFileSync(join(dataDirectory, name), 'latin1'),
-    )
-    expect(texts.join().split(KEPT.at(-1)!).length - 1).toBe(2)
+    const packed = compressedTexts(dataDirectory)
+    expect(packed).toEqual([expect.stringContaining(KEPT.at(-1)!)])
+    expect(packed.join()).not.toContain(MARKER)
   }
 }
 

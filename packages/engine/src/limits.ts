@@ -464,3 +464,6 @@ export const REFUSED_BYTES_KEPT: number = 64 * 1024 * 1024
  * read. A scrub has usually removed their messages long before they are forgotten.
  */
 export const FORMER_FLOORS_MAX = 100
+
+/** The same for former floors of single topics, which are found by name. Most come from deleted topics. */
+export const FORMER_TOPIC_FLOORS_MAX = 10_000

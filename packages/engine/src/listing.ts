@@ -222,6 +222,11 @@ export class Listing {
     return this.#context.state.policies.floorOf(topic)
   }
 
+  /** Number of erased messages in [from, to). */
+  erasedWithin(from: number, to: number): number {
+    return this.#context.state.erasures.countIn(from, to)
+  }
+
   /** For each policy with messages that are past half of a limit: the offset below which they are, and its topics. */
   risks(): { readonly filter: string; readonly before: Offset; governs(topic: string): boolean }[] {
     const { policies } = this.#context.state
@@ -231,12 +236,12 @@ export class Listing {
     }))
   }
 
-  /** Changes whenever a policy is set or removed, or a topic is deleted. */
+  /** Changes whenever a policy is set or removed, a topic is deleted, or messages are erased. */
   get policiesStamp(): string {
-    const { policies } = this.#context.state
+    const { policies, erasures } = this.#context.state
     let deletedBefore = 0
     for (const entry of policies.values()) deletedBefore = Math.max(deletedBefore, entry.deletedBefore)
-    return `${policies.version} ${deletedBefore}`
+    return `${policies.version} ${deletedBefore} ${erasures.erasedAt}`
   }
 
   /** Tells why stored batches are kept. Each walk over the log needs its own. */

@@ -22,28 +22,38 @@ export interface TopicFloors {
 
 const NONE: TopicFloors = { before: 0, deletedBefore: 0 }
 
+/** Whether the filter of the floor has no wildcard. */
+export function isOfOneTopic({ filter }: FormerFloor): boolean {
+  return !/[+#]/.test(filter)
+}
+
 /** Former floors in a form that is quick to query. The engine and the cleaner must agree on them. */
 export class FormerFloors {
-  readonly #floors: readonly { readonly floor: FormerFloor; readonly table: PolicyTable<{ filter: string }> }[]
+  readonly #byTopic = new Map<string, TopicFloors>()
+  readonly #wide: { readonly floor: FormerFloor; readonly table: PolicyTable<{ filter: string }> }[] = []
 
   constructor(floors: readonly FormerFloor[]) {
-    this.#floors = floors.map((floor) => ({
-      floor,
-      table: new PolicyTable([floor.filter, ...floor.rivals].map((filter) => ({ filter }))),
-    }))
+    for (const floor of floors) {
+      const { filter, rivals } = floor
+      if (isOfOneTopic(floor)) this.#byTopic.set(filter, raised(this.#byTopic.get(filter) ?? NONE, floor, filter))
+      else this.#wide.push({ floor, table: new PolicyTable([filter, ...rivals].map((one) => ({ filter: one }))) })
+    }
   }
 
   /** The highest of the former floors of a topic. */
   of(topic: string): TopicFloors {
-    let found = NONE
-    for (const { floor, table } of this.#floors) {
-      if (!topicMatches(floor.filter, topic) || table.for(topic)?.filter !== floor.filter) continue
-      const lower = floor.kept.filter(({ filter }) => topicMatches(filter, topic)).map(({ before }) => before)
-      found = {
-        before: Math.max(found.before, Math.min(floor.before, ...lower)),
-        deletedBefore: Math.max(found.deletedBefore, floor.deletedBefore),
-      }
-    }
+    let found = this.#byTopic.get(topic) ?? NONE
+    for (const { floor, table } of this.#wide)
+      if (topicMatches(floor.filter, topic) && table.for(topic)?.filter === floor.filter)
+        found = raised(found, floor, topic)
     return found
+  }
+}
+
+function raised(known: TopicFloors, floor: FormerFloor, topic: string): TopicFloors {
+  const lower = floor.kept.filter(({ filter }) => topicMatches(filter, topic)).map(({ before }) => before)
+  return {
+    before: Math.max(known.before, Math.min(floor.before, ...lower)),
+    deletedBefore: Math.max(known.deletedBefore, floor.deletedBefore),
   }
 }

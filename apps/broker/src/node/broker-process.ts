@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import type { Authorizer } from '@gomq/engine'
 import { GomqError } from '@gomq/protocol'
-import { crc32, inflate, joinBytes, systemRandom } from '@gomq/protocol/node'
+import { crc32, deflate, inflate, joinBytes, systemRandom } from '@gomq/protocol/node'
 import { checkRealTimers, clearTimeout, immediate, setTimeout } from '@gomq/protocol/node/internal'
 import { createCleaner, type FileSystem } from '@gomq/storage'
 import { createWorkerCleaner, DescriptorWait, nodeFileSystem, PRIVATE_MODE } from '@gomq/storage/node'
@@ -405,7 +405,9 @@ function cleanerFor(
   segmentBytes: number,
   fileMode: number,
 ): NonNullable<BrokerOptions['cleaner']> {
-  return fs === undefined ? createWorkerCleaner({ segmentBytes, fileMode }) : createCleaner({ fs, crc32, segmentBytes })
+  return fs === undefined
+    ? createWorkerCleaner({ segmentBytes, fileMode })
+    : createCleaner({ fs, crc32, inflate, deflate, segmentBytes })
 }
 
 /** Opens the broker. Adds advice to errors of the operating system. */

@@ -10,6 +10,7 @@ import type { Cleaner, CleaningRules, Log, SegmentDamage, SurveyRules } from '@g
 import type { BrokerLog } from '../broker-log.js'
 import { DISK_TAIL_BYTES_MIN, DISK_TAIL_SHARE, SCRUB_WITHIN_MS_DEFAULT } from '../limits.js'
 import type { Scheduler, Timer } from '../scheduler.js'
+import { ExpiredRetained } from './expired-retained.js'
 import { gatherPinned } from './pinned-offsets.js'
 import type { PolicyDryRun } from './policy-dry-run.js'
 import { agedFloors, halved, type PolicyCommand, raiseFloors } from './raise-floors.js'
@@ -89,8 +90,10 @@ export class CleaningTurns {
     const { log, cleaner, intervalMs, scrubWithinMs: withinMs = SCRUB_WITHIN_MS_DEFAULT } = options
     const appliedOffset = () => options.appliedOffset?.() ?? log.highWatermark
     this.#intervalMs = Math.min(intervalMs, withinMs / 8)
+    const expired = new ExpiredRetained(log, options.scheduler, () => this.#isStopped)
     this.scrubs = new Scrubs({
       ...{ ...options, withinMs, appliedOffset },
+      forgetExpired: () => expired.forget(options.committedState()),
       hasRemoved: async () => {
         const rules = await this.#cleaningRules(appliedOffset())
         return rules === undefined || (await cleaner.hasRemoved!(log, rules))

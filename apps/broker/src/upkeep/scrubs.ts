@@ -22,6 +22,8 @@ export interface ScrubsOptions {
   readonly withinMs: number
   /** The offset up to which the log is applied to the state. */
   appliedOffset(): Offset
+  /** Unpins the retained messages that have expired. */
+  forgetExpired(): Promise<void>
   /** Whether the log's files may hold a removed message. */
   hasRemoved(): Promise<boolean>
   /** Rewrites all cleanable segments that hold a removed message. Returns whether none was left out. */
@@ -39,6 +41,7 @@ export interface ScrubsOptions {
  */
 export class Scrubs {
   readonly #options: ScrubsOptions
+  /** No file holds a message that was removed before this time, ms since 1970. */
   #cleanAsOfMs: number
   #scrubbedTo = 0
   #failed: { readonly atMs: number; readonly requestAt: number } | undefined
@@ -52,9 +55,13 @@ export class Scrubs {
     this.#cleanAsOfMs = oldest?.firstTimeMs ?? (activeMs || scheduler.nowMs())
   }
 
-  /** No file holds a message that was removed before this time, ms since 1970. */
-  get cleanAsOfMs(): number {
-    return this.#cleanAsOfMs
+  /** Numbers for the metrics. */
+  get stats(): { readonly scrubbedAsOfSeconds: number; readonly isScrubOverdue: number } {
+    const { scheduler, withinMs } = this.#options
+    return {
+      scrubbedAsOfSeconds: Math.floor(this.#cleanAsOfMs / 1000),
+      isScrubOverdue: Number(scheduler.nowMs() - this.#cleanAsOfMs > withinMs),
+    }
   }
 
   /** The last request that was carried out, named by the offset after its record; 0: none since the start. */
@@ -86,6 +93,7 @@ export class Scrubs {
 
   async #scrub(erasedAt: number): Promise<'done' | 'later' | 'failed'> {
     const { log, snapshots, scheduler, brokerLog, appliedOffset, hasRemoved, rewrite, isStopped } = this.#options
+    await this.#options.forgetExpired()
     const wantedTo = appliedOffset()
     if (snapshots.olderBeginOffset >= erasedAt && !(await hasRemoved())) return 'done'
     await log.seal()

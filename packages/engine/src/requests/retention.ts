@@ -175,7 +175,14 @@ export class Retention {
     const older = made.sort((a, b) => a.deletedBefore - b.deletedBefore).slice(0, -DELETION_POLICIES_KEPT)
     const spent = older.filter(({ filter }) => cleaned.has(filter))
     const removals = spent.map(({ filter }): ControlRecord => ({ kind: 'removePolicy', filter }))
-    return [...removals, ...spent.flatMap((entry) => this.#deletedDelays(entry))]
+    // Only this broker is known to have cleaned. No policy is more specific than that of one topic.
+    const former = spent.map(
+      ({ filter, floor, deletedBefore }): ControlRecord => ({
+        kind: 'formerFloor',
+        floor: { filter, rivals: [], ...floor, deletedBefore },
+      }),
+    )
+    return [...removals, ...spent.flatMap((entry) => this.#deletedDelays(entry)), ...former]
   }
 
   /**
@@ -343,7 +350,13 @@ export class Retention {
 
 /** Whether a policy with `filter` takes topics from one with `other`, because it is more specific. */
 function overrides(filter: string, other: string): boolean {
-  return filter !== other && filtersOverlap(filter, other) && comparePolicies({ filter }, { filter: other }) < 0
+  // A filter without wildcards loses no topic. That is quicker to see than an overlap.
+  return (
+    /[+#]/.test(other) &&
+    filter !== other &&
+    filtersOverlap(filter, other) &&
+    comparePolicies({ filter }, { filter: other }) < 0
+  )
 }
 
 /** Checks that another policy may be set. @throws GomqError LIMIT_EXCEEDED */

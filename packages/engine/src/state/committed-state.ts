@@ -204,7 +204,7 @@ export class CommittedState extends Features {
 
   /**
    * Forgets retained messages that have expired. They are no longer delivered, and no longer count towards the limit.
-   * Messages restored from a snapshot have no known expiry, and stay until they are replaced.
+   * Messages restored from a snapshot have no known expiry until {@link learnExpiry} gets their batch.
    */
   forgetExpired(nowMs: number): void {
     for (
@@ -213,6 +213,13 @@ export class CommittedState extends Features {
       topic = this.#retainedUntil.takeDue(nowMs)
     )
       this.retained.clear(topic)
+  }
+
+  /** Notes when a retained message expires. Ignores all other batches. */
+  learnExpiry(batch: Uint8Array): void {
+    const ttlMs = ttlMsOf(batch)
+    if (ttlMs === 0 || this.retained.offsetOf(topicOf(batch)) !== baseOffsetOf(batch)) return
+    this.#retainedUntil.set(topicOf(batch), appendTimeMsOf(batch) + ttlMs)
   }
 
   /** Whether the batch ends at or below the floor, and is not the topic's retained message. */
@@ -251,11 +258,10 @@ export class CommittedState extends Features {
     const topic = topicOf(batch)
     const known = this.retained.offsetOf(topic)
     if (known !== undefined && known >= baseOffsetOf(batch)) return
-    const ttlMs = ttlMsOf(batch)
     if (isClearing(batch)) this.retained.clear(topic)
     else this.retained.set(topic, baseOffsetOf(batch))
-    if (ttlMs === 0 || isClearing(batch)) this.#retainedUntil.delete(topic)
-    else this.#retainedUntil.set(topic, appendTimeMsOf(batch) + ttlMs)
+    this.#retainedUntil.delete(topic)
+    this.learnExpiry(batch)
   }
 }
 

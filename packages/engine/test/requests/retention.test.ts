@@ -1,4 +1,5 @@
 import { baseOffsetOf, type Offset, PacketType, RETENTION_DEFAULTS } from '@gomq/protocol'
+import { FormerFloors } from '@gomq/protocol/internal'
 import { describe, expect, test } from 'vitest'
 import { ACKED_CURSOR_OFFSETS, DELETION_POLICIES_KEPT, POLICIES_MAX } from '../../src/limits.js'
 import { EngineBench } from '../support/engine-bench.js'
@@ -111,7 +112,7 @@ describe('a topic that is deleted', () => {
     expect(floorsOf(bench)['a/#']).toBe(0)
   })
 
-  test('can be deleted any number of times without using up the policies, and leaves nothing after the disk was cleaned', () => {
+  test('can be deleted any number of times without using up the policies, and leaves only a former floor after the disk was cleaned', () => {
     const bench = new EngineBench()
     bench.publishFrom('kept', ['x'])
     const count = 2 * POLICIES_MAX + 10
@@ -131,6 +132,9 @@ describe('a topic that is deleted', () => {
     const left = bench.engine.listing.policies().map(({ policy }) => policy.filter)
     expect(left).toHaveLength(DELETION_POLICIES_KEPT + 2)
     expect(left).toEqual(expect.arrayContaining(['t/5', 'kept', `t/${count - 1}`]))
+    const former = new FormerFloors(bench.engine.retentionRules().former ?? [])
+    for (const { filter, before } of cleaned.filter((one) => !left.includes(one.filter)))
+      expect(former.of(filter), 'a member may not have cleaned yet').toEqual({ before, deletedBefore: before })
     survey(cleaned)
     expect(bench.highWatermark, 'there are few now').toBe(bench.logEnd)
   })

@@ -2,6 +2,7 @@ import {
   baseOffsetOf,
   batchBytesOf,
   type Crc32,
+  type Deflate,
   HEADER_BYTES,
   type Inflate,
   isBatchIntact,
@@ -24,6 +25,7 @@ export interface WalkContext {
   readonly fs: FileSystem
   readonly crc32: Crc32
   readonly inflate?: Inflate | undefined
+  readonly deflate?: Deflate | undefined
   /** Called after each read from disk; settles when the cleaner may continue. */
   readonly pause: () => Promise<void>
 }

@@ -1,4 +1,12 @@
-import { type Crc32, concatBytes, type Inflate, isControl, type Offset, tableStartOf } from '@gomq/protocol'
+import {
+  type Crc32,
+  concatBytes,
+  type Deflate,
+  type Inflate,
+  isControl,
+  type Offset,
+  tableStartOf,
+} from '@gomq/protocol'
 import type { FileSystem } from '../file-system.js'
 import { COMPACTION_KEY_BYTES_DEFAULT, SEGMENT_BYTES_DEFAULT, WALK_CHUNK_BYTES } from '../limits.js'
 import type { Log } from '../log.js'
@@ -79,6 +87,8 @@ export interface CleanerOptions {
   readonly crc32: Crc32
   /** Needed to remove single messages from compressed batches. */
   readonly inflate?: Inflate
+  /** Compresses a batch again after messages were erased from it. Without it, the batch is stored uncompressed. */
+  readonly deflate?: Deflate
   /** Segment size of the log in bytes; 128 MiB by default. Merged segments are not larger. */
   readonly segmentBytes?: number
   /**
@@ -95,8 +105,11 @@ export interface CleanerOptions {
 
 /** Creates a cleaner that works in this thread: for simulation, tests, and small logs. */
 export function createCleaner(options: CleanerOptions): Cleaner {
-  const { fs, crc32, inflate, pause = () => Promise.resolve() } = options
-  const work = new LocalCleaningWork({ fs, crc32, inflate, pause }, options.keyBytesMax ?? COMPACTION_KEY_BYTES_DEFAULT)
+  const { fs, crc32, inflate, deflate, pause = () => Promise.resolve() } = options
+  const work = new LocalCleaningWork(
+    { fs, crc32, inflate, deflate, pause },
+    options.keyBytesMax ?? COMPACTION_KEY_BYTES_DEFAULT,
+  )
   return new LogCleaner(work, options.segmentBytes ?? SEGMENT_BYTES_DEFAULT)
 }
 

@@ -1,4 +1,4 @@
-import { isControl, type Offset } from '@gomq/protocol'
+import { deflatedBatch, isControl, type Offset } from '@gomq/protocol'
 import { keepOnly } from '@gomq/protocol/internal'
 import { joinedEpochStarts } from '../format/epoch-start.js'
 import { type CleanedSegment, CleanedSegmentWriter } from '../segment/cleaned-segment-writer.js'
@@ -63,7 +63,7 @@ async function write(
   book: RuleBook,
   living: Living,
 ): Promise<CleanedSegment> {
-  const { fs, crc32 } = context
+  const { fs, crc32, deflate } = context
   const first = segments[0]!
   const range = {
     baseOffset: first.baseOffset,
@@ -85,7 +85,10 @@ async function write(
             (records?.has(offset - facts.baseOffset) ?? true) && (isLive?.(offset) ?? true)
           const batch = await reader.batch()
           const kept = records === undefined && isLive === undefined ? batch : keepOnly(batch, isKept, context)
-          if (kept !== undefined) await writer.add(kept)
+          if (kept === undefined) continue
+          // Only batches with erased messages may have holes and be compressed: reads decompress exactly those.
+          const isDeflated = facts.isCompressed && book.erasedWithin(facts.baseOffset, facts.endOffset) > 0
+          await writer.add(isDeflated && deflate !== undefined ? deflatedBatch(kept, deflate, crc32) : kept)
         }
       })
     }

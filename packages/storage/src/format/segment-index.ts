@@ -81,6 +81,8 @@ export interface WantedOffsets {
   readonly filters: readonly string[]
   /** A batch counts only if it ends above the floor of its topic. Return infinity to exclude a topic. */
   readonly floorOf: (topic: string) => number
+  /** How many offsets in [from, to) were erased. They do not count. None by default. */
+  readonly erasedWithin?: (from: number, to: number) => number
   /** Counting stops when it reaches this number. */
   readonly countMax: number
   /** How many batches and topics may be checked. */
@@ -314,7 +316,7 @@ export class SegmentIndex {
    * added meanwhile.
    */
   *countOffsets(wanted: WantedOffsets): Generator<void, CountedOffsets> {
-    const { from, to, filters, floorOf, countMax, stepsMax, nowMs } = wanted
+    const { from, to, filters, floorOf, erasedWithin, countMax, stepsMax, nowMs } = wanted
     const byTopic = (this.#byTopic ??= new TopicEntries())
     while (!byTopic.extend(this.#names, this.#topics, this.#count)) yield
     const first = this.entryFor(from)
@@ -340,7 +342,10 @@ export class SegmentIndex {
       if (this.endAt(entry) <= floor) continue
       const expiresAtMs = this.#expiresAtMs?.[entry] ?? 0
       if (expiresAtMs > 0 && expiresAtMs <= nowMs) continue
-      const offsets = Math.min(to, this.endAt(entry)) - Math.max(from, this.offsetAt(entry))
+      const low = Math.max(from, this.offsetAt(entry))
+      const high = Math.min(to, this.endAt(entry))
+      const offsets = high - low - (erasedWithin?.(low, high) ?? 0)
+      if (offsets === 0) continue
       const isCertain = this.#cleaned === undefined || offsets === 1
       count += isCertain ? offsets : 1
       isExact &&= isCertain

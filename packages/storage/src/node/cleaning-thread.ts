@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads'
-import { crc32, inflate } from '@gomq/protocol/node'
+import { crc32, deflate, inflate } from '@gomq/protocol/node'
 import { type CleaningWork, LocalCleaningWork } from '../cleaning/cleaning-work.js'
 import { type CleaningAnswer, type CleaningCall, type CleaningThreadData, plainError } from './cleaning-messages.js'
 import { nodeFileSystem } from './node-file-system.js'
@@ -8,7 +8,7 @@ import { nodeFileSystem } from './node-file-system.js'
 const { fence, keyBytesMax, pauseMs, fileMode } = workerData as CleaningThreadData
 const pause = () => new Promise<void>((resolve) => setTimeout(resolve, pauseMs))
 const fs = nodeFileSystem(undefined, fence === undefined ? [] : [fence], fileMode)
-const work = new LocalCleaningWork({ fs, crc32, inflate, pause }, keyBytesMax)
+const work = new LocalCleaningWork({ fs, crc32, inflate, deflate, pause }, keyBytesMax)
 
 parentPort!.on('message', ({ id, method, argument }: CleaningCall) => {
   const run = work[method] as (argument: unknown) => ReturnType<CleaningWork[typeof method]>

@@ -1,6 +1,7 @@
 import type { SubscriptionView } from '@gomq/engine'
 import { filtersOverlap, type Offset, topicMatches } from '@gomq/protocol'
 import type { Backlog } from '@gomq/protocol/api/internal'
+import type { Log } from '@gomq/storage'
 import type { Broker } from '../../broker.js'
 import { LongWork } from './long-work.js'
 
@@ -66,7 +67,7 @@ export class LagCounter {
           wants(topic) && governs(topic) ? broker.listing.floorOf(topic) : Number.POSITIVE_INFINITY
         const stepsMax = Math.max(STEPS_MIN, this.#stepsLeft)
         const request = { from, to, filters, floorOf, countMax: 1, stepsMax, nowMs: broker.nowMs() }
-        const { count, isExact, steps } = await this.#work.finish(broker.countFrom(request))
+        const { count, isExact, steps } = await this.#countFrom(request)
         this.#stepsLeft -= steps
         if (count > 0 || !isExact) return true
       }
@@ -82,7 +83,7 @@ export class LagCounter {
       const floorOf = (topic: string) => (wants(topic) ? broker.listing.floorOf(topic) : Number.POSITIVE_INFINITY)
       const stepsMax = Math.max(STEPS_MIN, this.#stepsLeft)
       const request = { from: position, filters, floorOf, countMax, stepsMax, nowMs }
-      const counted = await this.#work.finish(broker.countFrom(request))
+      const counted = await this.#countFrom(request)
       this.#stepsLeft -= counted.steps
       count += counted.count
       isExact &&= counted.isExact
@@ -92,6 +93,12 @@ export class LagCounter {
     const lagSec =
       oldestMs === Number.POSITIVE_INFINITY ? 0 : Math.max(0, Math.floor((broker.nowMs() - oldestMs) / 1000))
     return { count, isExact, lagSec }
+  }
+
+  #countFrom(request: Parameters<Log['countFrom']>[0]) {
+    const { listing } = this.#broker
+    const erasedWithin = (from: number, to: number) => listing.erasedWithin(from, to)
+    return this.#work.finish(this.#broker.countFrom({ ...request, erasedWithin }))
   }
 }
 

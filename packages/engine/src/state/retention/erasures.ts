@@ -1,6 +1,6 @@
-import { baseOffsetOf, type Crc32, type Inflate, nextOffsetOf } from '@gomq/protocol'
+import { baseOffsetOf, type Crc32, type Inflate, nextOffsetOf, readableBatch } from '@gomq/protocol'
 import { keepOnly } from '@gomq/protocol/internal'
-import { pairsOf } from '../../flat-ranges.js'
+import { countOf, pairsOf } from '../../flat-ranges.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { Row, StateRows } from '../state-rows.js'
@@ -75,16 +75,25 @@ export class Erasures implements Feature {
     return offset < this.#erasedAt && this.#offsets.has(offset)
   }
 
-  /** The result of a read without the erased messages, as if the cleaner had removed them already. */
+  /** Number of erased messages in [from, to). */
+  countIn(from: number, to: number): number {
+    return from < this.#erasedAt ? countOf(this.#offsets.within(from, to)) : 0
+  }
+
+  /**
+   * The result of a read without the erased messages, as if the cleaner had removed them already. Their batches are
+   * decompressed, also after cleaning, because readers expect no holes in a compressed batch.
+   */
   hiddenIn<Read extends { readonly batches: readonly Uint8Array[] }>(
     read: Read,
     codecs: { readonly crc32: Crc32; readonly inflate?: Inflate | undefined },
   ): Read {
-    const isTouched = (batch: Uint8Array) =>
-      baseOffsetOf(batch) < this.#erasedAt && this.#offsets.within(baseOffsetOf(batch), nextOffsetOf(batch)).length > 0
+    const isTouched = (batch: Uint8Array) => this.countIn(baseOffsetOf(batch), nextOffsetOf(batch)) > 0
     if (this.#erasedAt === 0 || !read.batches.some(isTouched)) return read
     const isKept = (offset: number) => !this.has(offset)
-    const batches = read.batches.map((batch) => (isTouched(batch) ? keepOnly(batch, isKept, codecs) : batch))
+    const { inflate, crc32 } = codecs
+    const plain = (batch: Uint8Array) => (inflate === undefined ? batch : readableBatch(batch, inflate, crc32))
+    const batches = read.batches.map((batch) => (isTouched(batch) ? keepOnly(plain(batch), isKept, codecs) : batch))
     return { ...read, batches: batches.filter((batch) => batch !== undefined), isThinned: true }
   }
 

@@ -108,7 +108,9 @@ export class Keepers {
   /** Who keeps the batch with the offsets in [from, to), and at most how many of its messages. */
   ofBatch(topic: TopicKeeping, from: number, to: number): readonly [keeper: Keeper, messages: number] {
     const { floor, deletedBefore, retainedOffset = -1, keeper, slowest } = topic
-    if (to > floor) return [slowest !== undefined && slowest.position < to ? slowest : keeper, to - from]
+    const left = to - from - this.#state.erasures.countIn(from, to)
+    if (left === 0) return [REMOVED, 0]
+    if (to > floor) return [slowest !== undefined && slowest.position < to ? slowest : keeper, left]
     if (to <= deletedBefore) return [REMOVED, 0]
     if (from <= retainedOffset && retainedOffset < to) return [RETAINED, 1]
     const pinned = (keeper === DELAYED ? this.#state.delays : this.#state.pins).countIn(from, to)

@@ -1,6 +1,6 @@
 import { filtersOverlap, type Offset, PolicyTable, type RetentionPolicy } from '@gomq/protocol'
-import { type FormerFloor, FormerFloors } from '@gomq/protocol/internal'
-import { FORMER_FLOORS_MAX } from '../../limits.js'
+import { type FormerFloor, FormerFloors, isOfOneTopic } from '@gomq/protocol/internal'
+import { FORMER_FLOORS_MAX, FORMER_TOPIC_FLOORS_MAX } from '../../limits.js'
 import type { ArraysPart, Feature, RecordFormats } from '../feature.js'
 import { floorFor, lowestFor, lowestOf, NO_FLOOR, type PolicyFloor, raise } from './policy-floor.js'
 import {
@@ -68,7 +68,11 @@ export class Policies implements Feature {
   #floors: Floors | undefined
   /** By the offset of their record, the oldest first. */
   readonly #former = new Map<number, FormerFloor>()
-  #formerFloors = new FormerFloors([])
+  /** The keys of `#former`, apart for floors of single topics and of filters, because each has its own limit. */
+  readonly #formerKeys = { topics: [] as number[], filters: [] as number[] }
+  /** The highest former floor, and the offset of the last record of one. */
+  #formerMax = { before: 0, offset: -1 }
+  #formerTable: FormerFloors | undefined
   #floorMax = 0
   #removedBefore = 0
   #version = 0
@@ -196,11 +200,19 @@ export class Policies implements Feature {
   }
 
   #addFormer(offset: number, floor: FormerFloor): void {
-    if (offset <= Math.max(-1, ...this.#former.keys())) return
+    if (offset <= this.#formerMax.offset) return
     this.#former.set(offset, floor)
-    if (this.#former.size > FORMER_FLOORS_MAX) this.#former.delete(this.#former.keys().next().value!)
-    this.#formerFloors = new FormerFloors(this.former)
+    const { topics, filters } = this.#formerKeys
+    const [keys, keysMax] = isOfOneTopic(floor) ? [topics, FORMER_TOPIC_FLOORS_MAX] : [filters, FORMER_FLOORS_MAX]
+    if (keys.push(offset) > keysMax) this.#former.delete(keys.shift()!)
+    this.#formerMax = { before: Math.max(this.#formerMax.before, floor.before), offset }
+    this.#formerTable = undefined
     this.#handleChanged()
+  }
+
+  get #formerFloors(): FormerFloors {
+    this.#formerTable ??= new FormerFloors(this.former)
+    return this.#formerTable
   }
 
   #raise(filter: string, lowest: Offset, higher: PolicyFloor | undefined, isDeletion: boolean, offset: number): void {
@@ -217,7 +229,7 @@ export class Policies implements Feature {
     this.#version++
     this.#table = undefined
     this.#floors = undefined
-    this.#floorMax = Math.max(0, ...this.former.map(({ before }) => before))
+    this.#floorMax = this.#formerMax.before
     for (const { floor } of this.#byFilter.values()) this.#floorMax = Math.max(this.#floorMax, floor.before)
   }
 }

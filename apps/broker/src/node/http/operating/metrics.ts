@@ -111,6 +111,10 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
     name: 'gomq_scrubbed_timestamp_seconds',
     help: 'No file of this broker holds a message that was removed or erased before this time.',
   },
+  isScrubOverdue: {
+    name: 'gomq_scrub_overdue',
+    help: '1 while the files may hold messages that were removed more than --scrub-within-ms ago.',
+  },
   damagedSegments: { name: 'gomq_damaged_segments', help: 'Segments that cannot be cleaned because they are damaged.' },
   isWriteOutage: { name: 'gomq_write_outage', help: '1 while no publish is stored, for whatever reason.' },
   logStartOffset: { name: 'gomq_log_start_offset', help: 'First offset of the log.' },

@@ -1,7 +1,8 @@
 import { readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { pino } from 'pino'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { NodeScheduler } from '../../../../src/node/clock/node-scheduler.js'
 import { startBroker, temporaryDirectory } from '../../../harness/broker-process.js'
 import { filesWith } from '../../../harness/files-with.js'
 import { GroupConsumer } from '../../../harness/group-consumer.js'
@@ -115,6 +116,18 @@ describe('an erasure', () => {
     expect(await consumer.take(1)).toMatchObject([{ value: 'kept' }])
   })
 
+  test('is no lag of a group, and is not counted in its topic', async () => {
+    const { broker } = await start()
+    await GroupConsumer.join(broker.tcp.port, 'g', { filters: ['jobs'] })
+    await put(broker, '/v1/groups', { name: 'g', isPaused: true })
+    const first = await together(broker, 'jobs', [{ body: 'a' }, { body: 'b' }])
+    for (const left of [1, 0]) {
+      await erase(broker, { filter: 'jobs', offsets: [first + left] })
+      expect(await itemsOf(broker, '/v1/groups')).toMatchObject([{ lag: left, isLagExact: true }])
+      expect(await itemsOf(broker, '/v1/topics/tree?numbers=true')).toMatchObject([{ own: { messages: left } }])
+    }
+  })
+
   test.each(['delayed', 'delivered'])('by the offset of the %s message takes the other one, too', async (which) => {
     const { broker } = await start()
     const delayed = await store(broker, { topic: 'mails', body: 'secret', delayMs: 1 })
@@ -165,6 +178,24 @@ describe('a scrub', () => {
     await call(broker, 'DELETE', '/v1/topics?topic=typo', '{}')
     await expect.poll(() => filesWith(directory, 'secret')).toEqual([])
     expect(await found(broker, 'kept')).toHaveLength(2)
+  })
+
+  test.each([false, true])('removes an expired retained message (known from a snapshot: %s)', async (isRestarted) => {
+    let { broker, directory } = await start()
+    await store(broker, { topic: 'short', body: 'secret', retain: true, ttlMs: 1000 })
+    await store(broker, { topic: 'long', body: 'kept', retain: true, ttlMs: DAY_MS })
+    if (isRestarted) {
+      await broker.stop()
+      broker = await startBroker([], directory)
+    }
+    const clock = vi.spyOn(NodeScheduler.prototype, 'nowMs').mockImplementation(() => Date.now() + 120_000)
+    onTestFinished(() => clock.mockRestore())
+    await scrub(broker)
+    expect(filesWith(directory, 'secret')).toEqual([])
+    expect(await found(broker, 'kept')).toHaveLength(1)
+    expect(broker.broker.stats).toMatchObject({ retainedMessages: 1, isScrubOverdue: 0 })
+    clock.mockImplementation(() => Date.now() + 2 * DAY_MS)
+    expect(broker.broker.stats).toMatchObject({ isScrubOverdue: 1 })
   })
 
   test('writes nothing if nothing was removed, and rewrites only the segment of a removed message', async () => {
