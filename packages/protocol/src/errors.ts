@@ -149,6 +149,9 @@ export const ERROR_TABLE: Readonly<Record<ErrorCode, ErrorEntry>> = {
     'The message of a group is no longer with this consumer; another one has it, or it is done.',
   ),
   NO_SUCH_SCHEDULE: entry(66, false, 404, DATA, 'No schedule has this name.'),
+  NO_SUCH_JOB: entry(67, false, 404, DATA, 'No job has this id or name, or it is no longer kept.'),
+  JOB_DEAD: entry(68, false, 422, DATA, 'The job has failed for good, and is a dead letter.'),
+  JOB_CANCELLED: entry(69, false, 409, DATA, 'The job or message was cancelled, or removed before it was done.'),
 
   CORRUPT_BATCH: entry(80, false, 500, INTERNAL, 'A stored batch fails its checksum.'),
   CORRUPT_LOG: entry(81, false, 500, INTERNAL, 'The log is damaged; the broker refuses to serve it.'),

@@ -14,6 +14,31 @@ export {
   mapGroupSettings,
 } from './group-setting-table.js'
 export { storedGroupSettings, validateRetry } from './group-settings.js'
+export {
+  type BatchJobs,
+  isJobEnd,
+  JOB_AFTER_MAX,
+  JOB_HEADER,
+  JOB_ID_PATTERN,
+  JOB_KEEP_MS_DEFAULT,
+  JOB_KEEP_MS_MAX,
+  JOB_KEEP_MS_MIN,
+  JOB_NAME_BYTES_MAX,
+  JOB_PROGRESS_BYTES_MAX,
+  JOB_STATES,
+  JOB_WAIT_MS_MAX,
+  JOBS_FEATURE,
+  type JobResult,
+  type JobreqPacket,
+  type JobrespPacket,
+  type JobState,
+  LISTED_JOBS_MAX,
+  type ListedJob,
+  type ProgressPacket,
+  RESULTS_PREFIX,
+  SETTLE_RESULTS_MAX,
+  TRANSACTION_JOBS_MAX,
+} from './packets/job.js'
 export { ignoredChange } from './schedule-settings.js'
 export { SESSION_NEVER_EXPIRES } from './session-expiry.js'
 export { shown } from './shown-value.js'

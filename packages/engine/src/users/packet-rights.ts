@@ -20,6 +20,7 @@ type ClientPacket = Exclude<
   | 'TRANSACTED'
   | 'LISTRESP'
   | 'RETRYRESP'
+  | 'JOBRESP'
   | 'SCHEDRESP'
   | 'PUBIDACK'
 >
@@ -45,6 +46,8 @@ export const PACKET_RIGHTS: Readonly<Record<ClientPacket, 'publish' | 'subscribe
   TRANSACT: 'publish',
   LISTREQ: 'subscribe',
   RETRYREQ: 'administer',
+  PROGRESS: 'own',
+  JOBREQ: 'subscribe',
   SCHEDULE: 'publish',
   SCHEDREQ: 'publish',
   PUBID: 'publish',

@@ -29,6 +29,14 @@ import {
   text,
   u32,
 } from './field.js'
+import {
+  type BatchJobs,
+  batchJobsField,
+  type JobResult,
+  jobResultField,
+  knownJobsField,
+  SETTLE_RESULTS_MAX,
+} from './job.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 import { type Durability, durability } from './publish.js'
@@ -131,6 +139,11 @@ export interface JoinedPacket {
   readonly passedOver?: Offset | null | undefined
   /** Whether the broker expects BEGIN from this member. Missing or null: it does not, and may not know the packet. */
   readonly expectsBegin?: boolean | null | undefined
+  /**
+   * Half-open ranges of offsets that the member holds, and that are cancelled. It stops the work on them, and then
+   * settles them in any way: they are not tried again. It is told again after each JOIN. Missing or null: none.
+   */
+  readonly cancelled?: number[] | null | undefined
 }
 
 /** Messages for a member of a group, with their header, ranges and payload as in DELIVER. */
@@ -185,6 +198,8 @@ export interface SettlePacket {
   readonly reason: string | null
   /** For `retry` and `dead`: more about the error. Missing or null: nothing more is known. */
   readonly details?: FailureDetails | null | undefined
+  /** For `done`: the results of those messages that are jobs. They are stored with the outcome. */
+  readonly results?: JobResult[] | null | undefined
 }
 
 /** The outcome of the messages is safe. */
@@ -231,6 +246,10 @@ export interface TransactPacket {
   readonly call?: Call | null | undefined
   /** For each batch, the ids of its messages, or nil. Missing if no message has an id. */
   readonly ids?: (BatchIds | null)[] | null | undefined
+  /** For each batch, the jobs that its messages are, or nil. Missing if no message is a job. */
+  readonly jobs?: (BatchJobs | null)[] | null | undefined
+  /** The results of the jobs that the transaction acknowledges. */
+  readonly results?: JobResult[] | null | undefined
 }
 
 /** The transaction is safe. */
@@ -243,6 +262,11 @@ export interface TransactedPacket {
   readonly durability: Durability
   /** For each batch, the messages that were not stored, as in PUBACK. Missing if no message has an id. */
   readonly duplicates?: number[][] | null | undefined
+  /**
+   * For each job that was a duplicate, by its id, name or `dedupeId`: its id, and that of the job that it repeats. The
+   * second id is empty if the earlier message is no job that the broker still keeps. Missing: none was a duplicate.
+   */
+  readonly knownJobs?: string[] | null | undefined
 }
 
 /** A flat array of triples: a handout and a half-open range of offsets. */
@@ -347,6 +371,7 @@ export const JOINED: PacketTable<JoinedPacket> = {
     lost: addedLater(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)),
     passedOver: addedLater(offsetField<Offset>()),
     expectsBegin: addedLater(bool),
+    cancelled: addedLater(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)),
   },
 }
 
@@ -381,6 +406,7 @@ export const SETTLE: PacketTable<SettlePacket> = {
     delayMs: nullable(integer(0, GROUP_DELAY_MS_MAX)),
     reason: nullable(message(GROUP_REASON_LENGTH_MAX)),
     details: addedLater(details),
+    results: addedLater(list(jobResultField, SETTLE_RESULTS_MAX)),
   },
 }
 
@@ -406,6 +432,8 @@ export const TRANSACT: PacketTable<TransactPacket> = {
     isRepeated: addedLater(bool),
     call: addedLater(callField),
     ids: addedLater(list(nullable(batchIdsField), TRANSACTION_BATCHES_MAX)),
+    jobs: addedLater(list(nullable(batchJobsField), TRANSACTION_BATCHES_MAX)),
+    results: addedLater(list(jobResultField, SETTLE_RESULTS_MAX)),
   },
 }
 
@@ -418,5 +446,6 @@ export const TRANSACTED: PacketTable<TransactedPacket> = {
     epoch: integer<Epoch>(0, 0xffff_ffff),
     durability,
     duplicates: addedLater(list(duplicatesField, TRANSACTION_BATCHES_MAX)),
+    knownJobs: addedLater(knownJobsField),
   },
 }

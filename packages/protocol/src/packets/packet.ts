@@ -63,6 +63,7 @@ import {
   type RetryreqPacket,
   type RetryrespPacket,
 } from './group-messages.js'
+import { JOBREQ, JOBRESP, type JobreqPacket, type JobrespPacket, PROGRESS, type ProgressPacket } from './job.js'
 import type { PacketTable } from './packet-table.js'
 import { PacketType } from './packet-type.js'
 import { PUBACK, PUBLISH, type PubackPacket, type PublishPacket } from './publish.js'
@@ -120,6 +121,9 @@ export type Packet =
   | ListrespPacket
   | RetryreqPacket
   | RetryrespPacket
+  | ProgressPacket
+  | JobreqPacket
+  | JobrespPacket
   | SchedulePacket
   | SchedreqPacket
   | SchedrespPacket
@@ -162,6 +166,9 @@ export const PACKET_TABLES: { readonly [P in Packet as P['type']]: PacketTable<P
   [PacketType.RETRYREQ]: RETRYREQ,
   [PacketType.RETRYRESP]: RETRYRESP,
   [PacketType.BEGIN]: BEGIN,
+  [PacketType.PROGRESS]: PROGRESS,
+  [PacketType.JOBREQ]: JOBREQ,
+  [PacketType.JOBRESP]: JOBRESP,
   [PacketType.SCHEDULE]: SCHEDULE,
   [PacketType.SCHEDREQ]: SCHEDREQ,
   [PacketType.SCHEDRESP]: SCHEDRESP,

@@ -1,0 +1,249 @@
+import { GROUP_NAME_BYTES_MAX, GROUP_REASON_LENGTH_MAX, TOPIC_BYTES_MAX } from '../limits.js'
+import { type Call, callField } from './call.js'
+import {
+  addedLater,
+  bool,
+  bytes,
+  type Field,
+  integer,
+  list,
+  message,
+  nullable,
+  oneOf,
+  text,
+  tuple,
+  u32,
+} from './field.js'
+import type { PacketTable } from './packet-table.js'
+import type { PacketType } from './packet-type.js'
+
+/** The feature that a client asks for in CONNECT to add jobs, to send their results, and for the packets below. */
+export const JOBS_FEATURE = 'jobs'
+
+/** The header in which the message of a job carries its id. The broker does not read it; it is for the worker. */
+export const JOB_HEADER = 'gomq-job'
+
+/** Prefix of the topics in which results are kept. Clients cannot subscribe to them. */
+export const RESULTS_PREFIX = '$results/'
+
+/** The id of a job: 96 random bits in hexadecimal. The client chooses it, so that it is known before the commit. */
+export const JOB_ID_PATTERN: RegExp = /^[\da-f]{24}$/
+
+/** For how long a job is kept after its end by default, in ms. */
+export const JOB_KEEP_MS_DEFAULT = 3_600_000
+
+/** The shortest time for which an ended job is kept, in ms. A caller may begin to wait only after the end. */
+export const JOB_KEEP_MS_MIN = 1_000
+
+/** The longest time for which an ended job is kept, in ms: 30 days. */
+export const JOB_KEEP_MS_MAX = 2_592_000_000
+
+/** The longest `unique` name of a job, in bytes of UTF-8. The broker has it in memory. */
+export const JOB_NAME_BYTES_MAX = 256
+
+/** The most jobs for which one job waits. */
+export const JOB_AFTER_MAX = 10_000
+
+/** The most jobs that one transaction adds. The broker handles it in one turn of its event loop. */
+export const TRANSACTION_JOBS_MAX = 20_000
+
+/** The largest value of a job's progress, in bytes. The broker has it in memory. */
+export const JOB_PROGRESS_BYTES_MAX = 1_024
+
+/** The longest wait of one JOBREQ, in ms. So the broker soon forgets a caller that no longer waits. */
+export const JOB_WAIT_MS_MAX = 60_000
+
+/** The most children in one JOBRESP. */
+export const LISTED_JOBS_MAX = 500
+
+/** The most results in one SETTLE. */
+export const SETTLE_RESULTS_MAX = 1_024
+
+/**
+ * The states of a job. `blocked`: it waits for other jobs. The last three are its ends.
+ */
+export const JOB_STATES = ['delayed', 'blocked', 'queued', 'inWork', 'retrying', 'done', 'dead', 'cancelled'] as const
+
+/** One of {@link JOB_STATES}. */
+export type JobState = (typeof JOB_STATES)[number]
+
+/** Whether a job in this state has ended. */
+export function isJobEnd(state: JobState): state is 'done' | 'dead' | 'cancelled' {
+  return state === 'done' || state === 'dead' || state === 'cancelled'
+}
+
+/** Makes the messages of a batch in a transaction jobs of a group. */
+export interface BatchJobs {
+  readonly group: string
+  /** One id for each record. A job with an id that the broker knows is a duplicate. */
+  readonly ids: string[]
+  /** For how long each job is kept after its end, in ms. */
+  readonly keepMs: number
+  /**
+   * A name or nil for each record; nil: none has a name. A job is a duplicate while another job of the group with its
+   * name has not ended. Such a batch must not be compressed, and has no `dedupeId`.
+   */
+  readonly names: (string | null)[] | null
+  /**
+   * The ids of the jobs that must end first: earlier ones of this transaction, or those that the broker knows. The batch
+   * must have one record, and must be delayed; it is published when both waits are over. Nil: there are none.
+   */
+  readonly after: string[] | null
+}
+
+/** What the handler of a job has returned. */
+export interface JobResult {
+  /** The offset of the job's message. */
+  readonly offset: number
+  /** The result as msgpack; nil if it could not be sent. */
+  readonly value: Uint8Array | null
+  /** Why it could not: the name of an error code, and a text. */
+  readonly code: string | null
+  readonly error: string | null
+}
+
+/** A member tells how far it is with a job. The leader keeps the last value in memory. There is no answer. */
+export interface ProgressPacket {
+  readonly type: typeof PacketType.PROGRESS
+  readonly subscriptionId: number
+  readonly offset: number
+  /** msgpack, at most {@link JOB_PROGRESS_BYTES_MAX} bytes. */
+  readonly value: Uint8Array
+}
+
+/**
+ * Asks about a job. The answer is JOBRESP, or the error NO_SUCH_JOB.
+ *
+ * - `status`: answers with the job, without its result. With `seen` it first waits until the version is another one.
+ * - `result`: waits until the job has ended, and answers with the job and its result.
+ * - `cancel`: ends the job, unless it has ended. The answer has no job.
+ * - `children`: answers with the jobs of its `after` and their results, from index `from` on.
+ */
+export interface JobreqPacket {
+  readonly type: typeof PacketType.JOBREQ
+  readonly requestId: number
+  readonly action: 'status' | 'result' | 'cancel' | 'children'
+  /** Empty: any group; then `id` must be given. */
+  readonly group: string
+  /** Nil: the newest job of the group with the `name`. */
+  readonly id: string | null
+  readonly name: string | null
+  /** After this many ms the broker answers with the job as it is. */
+  readonly waitMs: number
+  readonly seen: string | null
+  readonly from: number
+  /** Makes `cancel` safe to send again. */
+  readonly call?: Call | null | undefined
+}
+
+/** A job as the broker reports it. */
+export interface ListedJob {
+  readonly id: string
+  readonly group: string
+  readonly topic: string
+  /** Of its message. It changes when a delayed or blocked job is published. */
+  readonly offset: number
+  readonly state: JobState
+  /** The number of the running or last attempt; 0 before the first. */
+  readonly attempt: number
+  /** In ms since 1970: when a delayed or retrying job is due, or when the job ended. Otherwise nil. */
+  readonly atMs: number | null
+  /** msgpack; nil unless the job is in work and has told its progress. */
+  readonly progress: Uint8Array | null
+  /** msgpack; nil if the job has none, or it was not asked for. */
+  readonly result: Uint8Array | null
+  /** The last error, why the job was cancelled, or why a job that is done has lost its result. */
+  readonly error: string | null
+  /** The `code` of that error. For a lost result it is the name of one of GoMQ's codes. */
+  readonly code: string | null
+  /** Number of the jobs in its `after`. */
+  readonly children: number
+  /** Changes with state, attempt and progress. */
+  readonly version: string
+}
+
+/** The answer to JOBREQ. */
+export interface JobrespPacket {
+  readonly type: typeof PacketType.JOBRESP
+  readonly requestId: number
+  /**
+   * The job. For `children` some of them in order, and none after the last; nil stands for one that is no longer kept,
+   * which happens only after the parent has ended.
+   */
+  readonly jobs: (ListedJob | null)[]
+  /** Whether this request has cancelled the job. */
+  readonly isCancelled: boolean
+}
+
+const counter = integer(0, Number.MAX_SAFE_INTEGER)
+const group = text(GROUP_NAME_BYTES_MAX)
+const word = text(JOB_NAME_BYTES_MAX)
+const code = nullable(message(JOB_NAME_BYTES_MAX))
+const error = nullable(message(GROUP_REASON_LENGTH_MAX))
+
+/** {@link BatchJobs} in a packet. */
+export const batchJobsField: Field<BatchJobs> = tuple<BatchJobs>({
+  group,
+  ids: list(word, TRANSACTION_JOBS_MAX),
+  keepMs: integer(JOB_KEEP_MS_MIN, JOB_KEEP_MS_MAX),
+  names: nullable(list(nullable(word), TRANSACTION_JOBS_MAX)),
+  after: nullable(list(word, JOB_AFTER_MAX)),
+})
+
+/** Pairs of ids in TRANSACTED. */
+export const knownJobsField: Field<string[]> = {
+  ...list(word, 2 * TRANSACTION_JOBS_MAX),
+  description: 'flat array of pairs: the id of a job that was a duplicate, and the id of the job that it repeats',
+}
+
+/** {@link JobResult} in a packet. */
+export const jobResultField: Field<JobResult> = tuple<JobResult>({
+  offset: counter,
+  value: nullable(bytes),
+  code,
+  error,
+})
+
+const listedJob = tuple<ListedJob>({
+  id: word,
+  group,
+  topic: text(TOPIC_BYTES_MAX),
+  offset: counter,
+  state: oneOf(...JOB_STATES),
+  attempt: u32,
+  atMs: nullable(counter),
+  progress: nullable(bytes),
+  result: nullable(bytes),
+  error,
+  code,
+  children: u32,
+  version: word,
+})
+
+/** Fields of PROGRESS, in their order on the wire. */
+export const PROGRESS: PacketTable<ProgressPacket> = {
+  name: 'PROGRESS',
+  fields: { subscriptionId: u32, offset: counter, value: bytes },
+}
+
+/** Fields of JOBREQ, in their order on the wire. */
+export const JOBREQ: PacketTable<JobreqPacket> = {
+  name: 'JOBREQ',
+  fields: {
+    requestId: u32,
+    action: oneOf('status', 'result', 'cancel', 'children'),
+    group,
+    id: nullable(word),
+    name: nullable(word),
+    waitMs: integer(0, JOB_WAIT_MS_MAX),
+    seen: nullable(word),
+    from: u32,
+    call: addedLater(callField),
+  },
+}
+
+/** Fields of JOBRESP, in their order on the wire. */
+export const JOBRESP: PacketTable<JobrespPacket> = {
+  name: 'JOBRESP',
+  fields: { requestId: u32, jobs: list(nullable(listedJob), LISTED_JOBS_MAX), isCancelled: bool },
+}
