@@ -302,6 +302,14 @@ export class Listing {
     return attempts.filter(({ isCancelled }) => !isCancelled)
   }
 
+  /** The filters of each group that has recorded errors for the message, or holds it as dead. */
+  failedIn(offset: number): (readonly string[])[] {
+    const groups = [...this.#context.state.groups.values()]
+    return groups
+      .filter(({ failed, dead }) => failed.of(offset).length > 0 || dead.has(offset))
+      .map(({ settings }) => settings.filters)
+  }
+
   /** Those of `offsets` that are failed messages of the group which no consumer holds. */
   waitingAmong(name: string, offsets: readonly Offset[]): Offset[] {
     const waiting = this.#context.state.groups.get(name)?.waiting

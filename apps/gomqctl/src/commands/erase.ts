@@ -36,7 +36,8 @@ once with 'gomqctl cluster scrub --wait'. Backups keep them.
       const answer = await call({ filter, offsets, key, dryRun })
       const { messages, copies, missing } = answer
       const what = `${messages} ${messages === 1 ? 'message' : 'messages'} and ${copies} ${copies === 1 ? 'copy' : 'copies'}`
-      const absent = missing.length === 0 ? '' : `; no message is stored at ${missing.join(', ')}`
+      const hint = 'A delayed message has another offset once it is due: erase that one, or its key'
+      const absent = missing.length === 0 ? '' : `; no message is stored at ${missing.join(', ')}. ${hint}`
       await report(`${dryRun ? `nothing is changed; ${what} would be erased` : `${what} are erased`}${absent}`, answer)
     },
   })

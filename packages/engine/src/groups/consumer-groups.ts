@@ -53,6 +53,8 @@ export class ConsumerGroups {
   readonly records: GroupRecords
   readonly missing: Missing
   readonly idling: Idling
+  /** Number of erasures that have not committed. */
+  pendingErasures = 0
   readonly #context: EngineContext
   readonly #port: GroupPort
   readonly #works = new Map<string, GroupWork>()
@@ -101,6 +103,7 @@ export class ConsumerGroups {
         this.#turns.add(work)
         context.turns.wake()
       },
+      isErasing: () => this.pendingErasures > 0,
       isChanging: (work) => this.records.changing.has(work.name) || !isThere(work),
       schedule: (work, nextMs) => {
         if (nextMs === Number.POSITIVE_INFINITY || !isThere(work)) this.#deadlines.delete(work)

@@ -49,6 +49,8 @@ export interface GroupPort {
    * becomes a dead letter.
    */
   isChanging(work: GroupWork): boolean
+  /** Whether an erasure is pending. Until it has committed, no message is handed out. */
+  isErasing(): boolean
   /**
    * Called when there is more to do than fits in this turn of the event loop. `handleTurn` must then be called in
    * another turn.
@@ -404,7 +406,7 @@ export class GroupWork {
     // A member that has just joined may have changed the group.
     if (nowMs < this.away.returnUntilMs || this.#port.isChanging(this)) return
     this.#deadLetterWriter.resume(messages)
-    if (this.#isPaused) return
+    if (this.#isPaused || this.#port.isErasing()) return
     // A member that is away keeps its messages past its deadline, until another member could take them.
     if (this.away.nextMs <= nowMs && this.#memberSet.next !== undefined)
       for (const member of this.away.takeDue(nowMs)) this.#takeBack(member, CAUSES.notBack, nowMs)

@@ -52,9 +52,15 @@ export class DoomedBatches {
       const [topic, base] = [topicOf(batch), baseOffsetOf(batch)]
       if (nextOffsetOf(batch) > this.range.floorOf(topic) || state.retained.offsetOf(topic) === base) continue
       if (isExpired(batch, nowMs) || isRemoved(topic, batch)) continue
-      for (const [from, to] of pairsOf(presentRanges(batch))) this.#add(topic, base + from, base + to)
+      for (const [from, to] of pairsOf(presentRanges(batch))) this.#addUnerased(topic, base + from, base + to)
     }
     this.#nextOffset = nextOffset
+  }
+
+  #addUnerased(topic: string, from: number, to: number): void {
+    const { erasures } = this.#context.state
+    if (erasures.countIn(from, to) === 0) return this.#add(topic, from, to)
+    for (let offset = from; offset < to; offset++) if (!erasures.has(offset)) this.#add(topic, offset, offset + 1)
   }
 
   #add(topic: string, from: number, to: number): void {

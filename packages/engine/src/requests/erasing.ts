@@ -9,7 +9,7 @@ import { ERASURES_LEVEL } from '../state/retention/erasures.js'
 /** A committed message that is to be erased. */
 export interface ErasedMessage {
   readonly offset: number
-  /** The topic of its batch. */
+  /** The topic of its batch; empty if only its recorded errors are left. */
   readonly topic: string
 }
 
@@ -46,6 +46,8 @@ export class Erasing {
     )
     if (delayed.length > 0) records.push(endOfWait(delayed), ...state.dedupeIds.freeing(delayed, nowMs))
     const releases = delayed.map((offset) => this.#delayed.takeOut(offset))
+    // A cancelled retry frees the later messages of its key, which may be among these.
+    this.#consumerGroups.pendingErasures++
     // Also before the record, so that a crash after it leaves no dead letter without a message.
     this.#takeFromGroups(offsets, nowMs)
     this.#consumerGroups.records.flush(nowMs)
@@ -56,6 +58,7 @@ export class Erasing {
       const works = [...state.groups.values()].flatMap(({ name }) => this.#consumerGroups.workOf(name) ?? [])
       for (const work of works) work.messages.ready.readAnew()
       this.#takeFromGroups(offsets, committedMs)
+      this.#consumerGroups.pendingErasures--
       for (const work of works) work.handOut(committedMs)
     })
   }

@@ -14,7 +14,7 @@ export function erasureHandlers(broker: Broker): Pick<Handlers, 'eraseMessages' 
       requester.manages(filter)
       if ((offsets === undefined) === (key === undefined))
         throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by a key')
-      const search = new ErasureSearch(broker, query)
+      const search = new ErasureSearch(broker, query, requester)
       await search.begin()
       if (dryRun) return { ...search.result, dryRun }
       await erase(broker, search)

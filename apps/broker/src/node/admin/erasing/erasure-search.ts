@@ -2,6 +2,7 @@ import { DEAD_LETTER_HEADERS } from '@gomq/engine/internal'
 import {
   type DecodedRecord,
   delayedTopicOf,
+  filtersOverlap,
   GomqError,
   isControl,
   isDelayed,
@@ -19,6 +20,7 @@ import { delayOutcomeOf } from '../messages/delay-outcome.js'
 import { textOrBase64 } from '../messages/message-json.js'
 import { StoredBatches } from '../messages/stored-batches.js'
 import { storedRecords } from '../messages/stored-records.js'
+import type { Requester } from '../requester.js'
 
 const READ_BYTES = 256 * 1024
 
@@ -41,6 +43,7 @@ interface StoredMessage {
 export class ErasureSearch {
   readonly #broker: Broker
   readonly #query: ErasureQuery
+  readonly #requester: Requester
   readonly #asked: ReadonlySet<number>
   readonly #work = new LongWork()
   readonly #seen = new Set<number>()
@@ -51,9 +54,12 @@ export class ErasureSearch {
   readonly #delayed = new Map<Offset, Uint8Array>()
   /** When the delayed messages with the key were published. They keep that time when they are due. */
   readonly #delayedAtMs = new Set<number>()
+  /** The offsets of the messages whose dead letters were found. */
+  readonly #died = new Set<number>()
   #searchedTo = 0
 
-  constructor(broker: Broker, query: ErasureQuery) {
+  constructor(broker: Broker, query: ErasureQuery, requester: Requester) {
+    this.#requester = requester
     this.#broker = broker
     this.#query = query
     this.#asked = new Set(query.offsets?.toSorted((a, b) => a - b))
@@ -72,6 +78,7 @@ export class ErasureSearch {
     await this.#findAsked()
     const [first = 0] = this.#asked
     await this.#search(first, false)
+    await this.#findErrors([...this.#missing, ...this.#died] as Offset[])
   }
 
   /** Searches what has committed since the last search. Messages that were published meanwhile are left alone. */
@@ -112,6 +119,21 @@ export class ErasureSearch {
       released.set(topic, [...(released.get(topic) ?? []), ...messagesOf(batch).filter((one) => one.offset === offset)])
     }
     if (released.size > 0) await this.#findDelayed(released)
+  }
+
+  /**
+   * Finds the messages that have left the log, but for which a group still has errors. Their topics are unknown, so the
+   * right to manage the group decides.
+   */
+  async #findErrors(offsets: readonly Offset[]): Promise<void> {
+    const stored = new StoredBatches(this.#broker)
+    const isMeant = (filters: readonly string[]) =>
+      filters.some((own) => filtersOverlap(own, this.#query.filter)) && this.#requester.mayManage(filters)
+    for (const offset of offsets) {
+      if (this.#work.isPauseDue) await this.#work.pause()
+      if (this.#seen.has(offset) || !this.#broker.listing.failedIn(offset).some(isMeant)) continue
+      if ((await stored.storedAt(offset)) === undefined) this.#add(undefined, offset, true)
+    }
   }
 
   async #findReleased(delayed: Uint8Array, offset: Offset): Promise<void> {
@@ -157,6 +179,8 @@ export class ErasureSearch {
             this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
           else if (isNamed && isOwn(batch) && this.#delayedAtMs.has(publishedAtMs)) this.#add(batch, offset, true)
           else if (mayHaveLetters && this.#isLetter(record, !isLate && hasKey(record))) this.#add(batch, offset, true)
+          const died = mayHaveLetters && this.#seen.has(offset) ? record.headers?.[DEAD_LETTER_HEADERS.offset] : null
+          if (typeof died === 'string') this.#died.add(Number(died))
         }
       },
     )
@@ -170,7 +194,7 @@ export class ErasureSearch {
     return (hasKey || this.#asked.has(Number(offset))) && topicMatches(this.#query.filter, topic)
   }
 
-  #add(batch: Uint8Array, offset: Offset, isCopy: boolean): void {
+  #add(batch: Uint8Array | undefined, offset: Offset, isCopy: boolean): void {
     if (this.#seen.has(offset)) return
     if (this.#seen.size === ERASED_AT_ONCE_MAX)
       throw new GomqError(
@@ -178,7 +202,7 @@ export class ErasureSearch {
         `more than ${ERASED_AT_ONCE_MAX} messages would be erased, the limit; use a narrower filter, or delete the topic`,
       )
     this.#seen.add(offset)
-    this.#found.push({ offset, topic: topicOf(batch) })
+    this.#found.push({ offset, topic: batch === undefined ? '' : topicOf(batch) })
     if (isCopy) this.#copies++
   }
 

@@ -106,6 +106,43 @@ describe('an erasure', () => {
     expect(filesWith(directory, 'secret')).toEqual([])
   })
 
+  test('starts none of its messages when it ends the retry that holds up their key', async () => {
+    const { broker } = await start()
+    const settings = { filters: ['jobs'], orderBy: 'key', retry: { delaysMs: [DAY_MS] } } as const
+    const consumer = await GroupConsumer.join(broker.tcp.port, 'g', settings)
+    for (let i = 0; i < 3; i++) await store(broker, { topic: 'jobs', key: 'ann', body: 'secret' })
+    await consumer.settle(await consumer.take(1), 'retry', 'error')
+    await expect.poll(() => itemsOf(broker, '/v1/groups/waiting?name=g')).toHaveLength(1)
+    await erase(broker, { filter: 'jobs', key: 'ann' })
+    await store(broker, { topic: 'jobs', key: 'ann', body: 'kept' })
+    expect(await consumer.take(1)).toMatchObject([{ value: 'kept' }])
+  })
+
+  test.each(['offset', 'key'])('by %s takes the errors of a message that has left the log', async (by) => {
+    const { broker, directory } = await start()
+    const consumer = await GroupConsumer.join(broker.tcp.port, 'g', { filters: ['jobs'] })
+    const offset = await store(broker, { topic: 'jobs', key: 'ann', body: 'text' })
+    await consumer.settle(await consumer.take(1), 'dead', 'secret error')
+    await expect.poll(() => itemsOf(broker, '/v1/groups/dead?name=g')).toHaveLength(1)
+    await call(broker, 'DELETE', '/v1/topics?topic=jobs', '{}')
+    await scrub(broker)
+    expect((await erase(broker, { filter: 'other', offsets: [offset] })).json).toMatchObject({ copies: 0 })
+    await erase(broker, { filter: 'jobs', ...(by === 'key' ? { key: 'ann' } : { offsets: [offset] }) })
+    await scrub(broker)
+    expect(filesWith(directory, 'secret')).toEqual([])
+    expect(await itemsOf(broker, '/v1/groups/dead?name=g')).toEqual([])
+  })
+
+  test('is not missed by a group when a limit passes it', async () => {
+    const { broker } = await start(['--clean-interval-ms', '20'])
+    await put(broker, '/v1/groups', { name: 'g', filters: ['jobs'] })
+    const first = await together(broker, 'jobs', [{ body: 'a' }, { body: 'b' }, { body: 'c' }])
+    await erase(broker, { filter: 'jobs', offsets: [first + 1] })
+    await store(broker, { topic: 'jobs', body: 'd' })
+    await put(broker, '/v1/policies', { filter: 'jobs', maxCount: 1 })
+    await expect.poll(() => itemsOf(broker, '/v1/groups')).toMatchObject([{ missed: 2 }])
+  })
+
   test('takes a message that a paused group has read ahead', async () => {
     const { broker } = await start()
     const consumer = await GroupConsumer.join(broker.tcp.port, 'g', { filters: ['jobs'] })
