@@ -118,7 +118,8 @@ function* aboutGroup(group: MessageInGroup, { offset, gone }: MessageHistory, no
       yield `group ${name}: dead letter${since == null ? '' : ` since ${momentText(since, nowMs)}`}${attempts == null ? '' : ` after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}`}${because}`
       yield* detailLines(failures.at(-1)?.details)
       yield* failureLines(earlier, nowMs)
-      yield `${command('redrive', `${offset}`)}   delivers it again`
+      if (gone === 'unknown' || gone === 'expired') yield `${command('discard', `${offset}`)}   discards it`
+      else yield `${command('redrive', `${offset}`)}   delivers it again`
       break
     default:
       yield `group ${name}: ${state === 'returned' ? 'came back from a consumer, the next free one gets it' : gone === null ? 'not delivered yet' : 'not delivered'}`
