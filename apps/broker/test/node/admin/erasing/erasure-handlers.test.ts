@@ -222,6 +222,9 @@ describe('a scrub', () => {
     await store(broker, { topic: 'short', body: 'secret', retain: true, ttlMs: 1000 })
     await store(broker, { topic: 'long', body: 'kept', retain: true, ttlMs: DAY_MS })
     if (isRestarted) {
+      // A scrub that has something to remove writes snapshots.
+      await erase(broker, { filter: 'a', offsets: [await store(broker, { topic: 'a', body: 'text' })] })
+      await scrub(broker)
       await broker.stop()
       broker = await startBroker([], directory)
     }
