@@ -142,6 +142,11 @@ function checkLetters(group: GroupHistory, fates: ReadonlyMap<number, Fate>, his
     if (topic !== `dead/${name}`) continue
     const [, offset = '', attempts = ''] = /^work:(\d+) dead in .* after (\d+)$/.exec(value) ?? []
     if (value !== letterValue(name, offset, attempts)) report('dead letters tell their story', `${value} in ${topic}`)
+    // The eraser names no copies. So the letter stays, while the group forgets the message.
+    if (history.erasures.has(Number(offset))) {
+      dead.delete(Number(offset))
+      continue
+    }
     const fate = fates.get(Number(offset))
     if (dead.get(Number(offset)) !== letterOffset)
       report('one dead letter for each dead message', `${value} is at ${letterOffset}, and the group does not know it`)
