@@ -85,8 +85,8 @@ export interface BatchJobs {
    */
   readonly names: (string | null)[] | null
   /**
-   * The ids of the jobs that must end first: earlier ones of this transaction, or those that the broker knows. The batch
-   * must have one record, and must be delayed; it is published when both waits are over. Nil: there are none.
+   * The ids of the jobs that must end first: earlier ones of this transaction, or those that the broker knows. The
+   * batch must have one record, and must be delayed; it is published when both waits are over. Nil: there are none.
    */
   readonly after: string[] | null
 }
