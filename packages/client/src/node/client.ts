@@ -8,6 +8,7 @@ import {
   MESSAGE_BYTES_LIMIT,
   NO_OFFSET,
   type TransactedPacket,
+  topicOf,
 } from '@gomq/protocol'
 import { crc32, deflate, inflate, systemRandom } from '@gomq/protocol/node'
 import { clearInterval, clearTimeout, queueMicrotask, setInterval, setTimeout } from '@gomq/protocol/node/internal'
@@ -23,7 +24,6 @@ import {
 import type { PublishAck } from '../session/publishing/publish-batch.js'
 import type { PublishRequest } from '../session/publishing/publish-request.js'
 import type { TransactedMessage } from '../session/publishing/transacted-message.js'
-import type { TransactionIds } from '../session/publishing/transactions.js'
 import { ClientSession } from '../session/session.js'
 import type { SubscriptionRequest, SubscriptionState } from '../session/subscribing/subscription-state.js'
 import type { Waiter } from '../session/waiter.js'
@@ -34,11 +34,14 @@ import { CLOSE_RULES, type CloseOptions } from './close-options.js'
 import type { Address, BrokerAccess } from './connecting/address.js'
 import type { ResolvedConnectOptions } from './connecting/connect-options.js'
 import { Link } from './connecting/link.js'
-import { Group } from './groups/group.js'
+import { Group, type GroupPort } from './groups/group.js'
 import { type GroupOptions, groupRequest } from './groups/group-options.js'
 import { GroupSubscription } from './groups/group-subscription.js'
 import { Worker, type WorkerOptions, type WorkHandler } from './groups/worker.js'
 import { type Delivery, HookedDeliveries, HookedPublish, hookedRequest, type ServerAddress } from './hooks.js'
+import type { Job } from './jobs/job.js'
+import { JobAdder } from './jobs/job-adder.js'
+import { type JobOptions, type JobRequest, jobRequest } from './jobs/job-options.js'
 import { checkOptions, flag, optionRules, refuse, warnOfIgnored, warnOnce } from './option-rules.js'
 import {
   MESSAGE_RULES,
@@ -60,6 +63,7 @@ import { PublishEncoder } from './publishing/publish-encoder.js'
 import { Requester, type RequestOptions } from './publishing/requester.js'
 import { type Schedule, type ScheduledMessageOptions, type ScheduleOptions, Schedules } from './publishing/schedules.js'
 import { Transaction } from './publishing/transaction.js'
+import type { TransactionContent } from './publishing/transaction-batches.js'
 import { RunClock } from './run-clock.js'
 import { AckFlusher } from './subscribing/ack-flusher.js'
 import { Message } from './subscribing/message.js'
@@ -71,7 +75,7 @@ import { after } from './timer.js'
 import { PublishOrder } from './typed/publish-order.js'
 import type { StandardSchema } from './typed/standard-schema.js'
 import { TypedMessage } from './typed/typed-message.js'
-import { TypedTopic, type TypedTopicPort } from './typed/typed-topic.js'
+import { checkTyped, TypedTopic, type TypedTopicPort } from './typed/typed-topic.js'
 
 /** Milliseconds between two checks of deadlines, and so the precision of timeouts. */
 const TICK_MS = 100
@@ -103,6 +107,12 @@ export class GomqClient {
   readonly #encoder: PublishEncoder
   readonly #requester: Requester
   readonly #typedOrder: PublishOrder
+  readonly #groupPort: GroupPort = {
+    nowMs: () => this.#clock.nowMs(),
+    ask: (inquiry, timeoutMs) => this.#inquire(inquiry, timeoutMs),
+    add: (group, topic, value, options) => this.#addJob(group, topic, value, options),
+  }
+  readonly #adder: JobAdder
   readonly #listeners = new ClientListeners()
   /** Lists and controls the broker's schedules. {@link schedule} creates a schedule. */
   readonly schedules: Schedules
@@ -125,6 +135,13 @@ export class GomqClient {
     })
     this.#typedOrder = new PublishOrder(options.keepsOrder)
     this.#encoder = new PublishEncoder(options.publishTimeoutMs)
+    this.#adder = new JobAdder({
+      ...this.#groupPort,
+      crc32,
+      random: systemRandom,
+      keepsOrder: options.keepsOrder,
+      commit: (content, timeoutMs) => this.#transact(content, [], timeoutMs),
+    })
     this.schedules = new Schedules({
       crc32,
       encode: (topic, value, how) => this.#encode(topic, value, how),
@@ -279,6 +296,7 @@ export class GomqClient {
       if (signal?.aborted === true) throw abortError(signal, 'publish')
       const nowMs = this.#clock.nowMs()
       const request = this.#encode(topic, value, options, options === NO_OPTIONS, nowMs, added)
+      this.#adder.sendBefore(request.topic)
       if (signal === undefined || signal === null) {
         const tail = this.#session.publishToTail(request, newBatchPromises, nowMs)
         if (tail !== undefined) {
@@ -444,7 +462,8 @@ export class GomqClient {
   }
 
   /**
-   * Returns an object to list and control the messages of a consumer group. This client need not be in the group.
+   * Returns an object to add jobs to a consumer group, and to list and control its messages. This client need not be
+   * in the group.
    *
    *     for (const { offset, error } of await mq.group('mailer').waiting()) console.log(offset, error)
    *
@@ -452,7 +471,7 @@ export class GomqClient {
    *   method of the result
    */
   group(name: string): Group {
-    return new Group(name, (inquiry) => this.#inquire(inquiry))
+    return new Group(name, this.#groupPort)
   }
 
   /**
@@ -485,7 +504,7 @@ export class GomqClient {
    * @throws GomqError INVALID_TOPIC
    */
   delayed(topic: string): Delayed {
-    return new Delayed(topic, (inquiry) => this.#inquire(inquiry))
+    return new Delayed(topic, this.#groupPort)
   }
 
   /**
@@ -499,27 +518,21 @@ export class GomqClient {
     return new Transaction({
       crc32,
       random: systemRandom,
-      encode: (topic, value, options) => {
-        if (this.#options.hooks.length === 0) return this.#encode(topic, value, options)
-        const call = this.#hookedPublish(topic, options)
-        try {
-          const request = this.#encode(topic, value, options, false, undefined, call.headers)
-          calls.push(call)
-          return request
-        } catch (error) {
-          call.fail(error)
-          throw error
-        }
+      jobs: this.#groupPort,
+      encode: (topic, value, options, job) => {
+        const { request, call } = this.#encodeHooked(topic, value, options, job)
+        if (call !== undefined) calls.push(call)
+        return request
       },
-      transactedOf: (message) => {
+      transactedOf: (message, result) => {
         const source = message instanceof TypedMessage ? message.source : message
-        const transacted = source instanceof Message ? source.transacted() : undefined
+        const transacted = source instanceof Message ? source.transacted(result) : undefined
         return (
           transacted ?? refuse('the message', message, 'one of a group, or of a durable subscription of QoS 1 or 2')
         )
       },
-      commit: (batches, done, ids, checking) => {
-        const commit = () => this.#commit(batches, done, ids)
+      commit: (content, done, checking) => {
+        const commit = () => this.#commit(content, done)
         const committing = checking?.then(commit) ?? commit()
         // The broker reports one offset per batch, and messages may share a batch, so the hooks get no offset.
         for (const call of calls) void silent(call.settle(committing, () => ({ count: 1, lastOffset: NO_OFFSET })))
@@ -596,6 +609,7 @@ export class GomqClient {
   async #drain(timeoutMs: number): Promise<void> {
     let stopTimer!: () => void
     const timeUp = new Promise<void>((resolve) => (stopTimer = after(timeoutMs, resolve)))
+    this.#adder.sendAll()
     // A job that began now could not finish, and its attempt would count.
     this.#session.stopGroups()
     this.#flush(true)
@@ -664,7 +678,8 @@ export class GomqClient {
       new Promise<void>((resolve, reject) => this.#session.leave(membership, { resolve, reject }, this.#clock.nowMs()))
     const subscription = new GroupSubscription<T>(
       {
-        nowMs: () => this.#clock.nowMs(),
+        ...this.#groupPort,
+        messageBytesMax: () => this.#encoder.messageBytesMax,
         flushSoon: () => this.#acks.flushSoon(),
         flushAfterTurn: () => this.#acks.flushAfterTurn(),
         flushNow: () => {
@@ -702,15 +717,55 @@ export class GomqClient {
     return subscription
   }
 
-  async #commit(
-    batches: readonly Uint8Array[],
+  async #addJob(
+    group: string,
+    topic: string | TypedTopic<StandardSchema>,
+    value: unknown,
+    given: JobOptions,
+  ): Promise<Job> {
+    const { job, options } = jobRequest(group, given)
+    const { name, checking } = checkTyped(topic, value)
+    const add = () => {
+      const { signal } = options
+      if (signal?.aborted) throw abortError(signal, 'add')
+      const { request, call } = this.#encodeHooked(name, value, options, job)
+      const adding = withSignal(this.#adder.add(request, job), signal, 'add', () => {})
+      return call?.settle(adding, () => ({ count: 1, lastOffset: NO_OFFSET })) ?? adding
+    }
+    return name === topic ? add() : this.#typedOrder.run(name, checking, add)
+  }
+
+  /** Commits a transaction of the program, after the jobs that it added before. */
+  async #commit(content: TransactionContent, done: readonly TransactedMessage[]): Promise<TransactedPacket> {
+    for (const batch of content.batches) this.#adder.sendBefore(topicOf(batch))
+    return this.#transact(content, done)
+  }
+
+  #transact(
+    { batches, ids, jobs }: TransactionContent,
     done: readonly TransactedMessage[],
-    ids: TransactionIds,
+    timeoutMs?: number,
   ): Promise<TransactedPacket> {
-    this.#assertOpen()
-    return new Promise((resolve, reject) =>
-      this.#session.transact(batches, done, { resolve, reject }, this.#clock.nowMs(), ids),
-    )
+    return new Promise((resolve, reject) => {
+      this.#assertOpen()
+      this.#session.transact(batches, done, { resolve, reject }, this.#clock.nowMs(), ids, jobs, timeoutMs)
+    })
+  }
+
+  /** Encodes a message of a transaction, or a job, whose options are then checked. The caller settles `call`. */
+  #encodeHooked(
+    topic: string,
+    value: unknown,
+    options: PublishOptions,
+    job: JobRequest | undefined,
+  ): { readonly request: PublishRequest; readonly call: HookedPublish | undefined } {
+    const call = this.#options.hooks.length === 0 ? undefined : this.#hookedPublish(topic, options)
+    try {
+      return { request: this.#encode(topic, value, options, job !== undefined, undefined, call?.headers, job), call }
+    } catch (error) {
+      call?.fail(error)
+      throw error
+    }
   }
 
   /** What every hook is told about the client. */
@@ -748,14 +803,17 @@ export class GomqClient {
     isChecked: boolean = false,
     nowMs: number = this.#clock.nowMs(),
     added: Headers | null = null,
+    job?: JobRequest,
   ): PublishRequest {
     this.#assertOpen()
-    return this.#encoder.encode(topic, value, options, this.#clock.wallMs(nowMs), isChecked, added)
+    return this.#encoder.encode(topic, value, options, this.#clock.wallMs(nowMs), isChecked, added, job)
   }
 
-  async #inquire(inquiry: Inquiry): Promise<InquiryAnswer> {
+  async #inquire(inquiry: Inquiry, timeoutMs?: number): Promise<InquiryAnswer> {
     this.#assertOpen()
-    return new Promise((resolve, reject) => this.#session.inquire(inquiry, { resolve, reject }, this.#clock.nowMs()))
+    return new Promise((resolve, reject) =>
+      this.#session.inquire(inquiry, { resolve, reject }, this.#clock.nowMs(), timeoutMs),
+    )
   }
 
   #bufferSpace(share: number): Promise<void> | undefined {
@@ -772,7 +830,9 @@ export class GomqClient {
     nowMs: number,
     added: Headers | null,
   ): void {
-    this.#send(this.#encode(topic, value, options, true, nowMs, added), waiter, nowMs)
+    const request = this.#encode(topic, value, options, true, nowMs, added)
+    this.#adder.sendBefore(request.topic)
+    this.#send(request, waiter, nowMs)
   }
 
   #send(request: PublishRequest, waiter: Waiter<PublishAck>, nowMs: number): void {

@@ -22,8 +22,8 @@ import type { Message } from './subscribing/message.js'
  */
 export interface ClientHook {
   /**
-   * Called once for each call of `publish`, `publishAll`, `request`, `reply` and `transaction().publish`, before
-   * anything is encoded or sent. If it throws, the call fails with that error and publishes nothing.
+   * Called once for each call of `publish`, `publishAll`, `request`, `reply`, `add` and `transaction().publish`,
+   * before anything is encoded or sent. If it throws, the call fails with that error and publishes nothing.
    *
    * @returns a function that the client calls once with the outcome, or nothing. For a message of a transaction, it is
    *   called after `commit`, and never if the program does not commit

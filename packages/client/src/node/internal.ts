@@ -2,3 +2,4 @@
 export { type AdminAddress, parseAdminAddress } from './admin/admin-address.js'
 export type { AddressAdvice } from './admin/admin-failures.js'
 export { AdminTransport, type AdminTransportOptions, type CallOptions } from './admin/admin-transport.js'
+export { newJobId, withJobId } from './jobs/job-ids.js'

@@ -8,7 +8,7 @@ import {
   type StartPosition,
   SUBSCRIPTION_NAME_BYTES_MAX,
 } from '@gomq/protocol'
-import { shown } from '@gomq/protocol/internal'
+import { JOB_HEADER, shown } from '@gomq/protocol/internal'
 import {
   abortSignal,
   checkOptions,
@@ -237,7 +237,8 @@ export function headersOption(given: PublishOptions['headers']): Headers | null 
   const copy: Record<string, string | Uint8Array> = Object.create(null) as Record<string, string | Uint8Array>
   for (const name of Object.keys(given)) {
     const value = given[name] as unknown
-    if (value === undefined) continue
+    // A program may pass on the headers of a job. The new message is not that job.
+    if (value === undefined || name === JOB_HEADER) continue
     if (!textOrBytes.accepts(value) || !isUnicode(name)) refuse(`headers[${shown(name)}]`, value, textOrBytes.expected)
     copy[name] = value as string | Uint8Array
   }

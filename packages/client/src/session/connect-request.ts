@@ -16,6 +16,7 @@ import {
   randomIdentity,
   SCHEDULES_FEATURE,
 } from '@gomq/protocol'
+import { JOBS_FEATURE } from '@gomq/protocol/internal'
 import type { PublishRequest } from './publishing/publish-request.js'
 
 /** A message that the broker publishes when the client is lost. */
@@ -87,6 +88,7 @@ export class ConnectRequest {
         DELAY_FEATURE,
         BATCH_IDS_FEATURE,
         CALLS_FEATURE,
+        JOBS_FEATURE,
       ],
       clientId,
       authMethod,

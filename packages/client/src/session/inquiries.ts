@@ -5,6 +5,7 @@ import {
   GROUP_MESSAGES_FEATURE,
   type ListreqPacket,
   type ListrespPacket,
+  PASSING_REFUSALS,
   type Packet,
   PacketType,
   type PubidackPacket,
@@ -17,6 +18,7 @@ import {
   type SchedulePacket,
   topicOf,
 } from '@gomq/protocol'
+import { JOBS_FEATURE, type JobreqPacket, type JobrespPacket } from '@gomq/protocol/internal'
 import type { OpenCall } from './open-calls.js'
 import type { Waiter } from './waiter.js'
 
@@ -28,6 +30,9 @@ const LOST_COUNT =
 
 const NO_IDS = 'the broker does not recognise messages by a dedupeId; that came with @gomq/broker 0.3.0'
 
+/** The refusal of a broker without jobs. */
+export const NO_JOBS = 'the broker has no jobs; they came with @gomq/broker 0.4.0; upgrade it, or use publish'
+
 /** The feature that each request needs, and the error if the broker does not have it. */
 const NEEDS: { readonly [type in Inquiry['type']]: readonly [feature: string, refusal: string] } = {
   [PacketType.LISTREQ]: [GROUP_MESSAGES_FEATURE, NO_LISTS],
@@ -35,6 +40,7 @@ const NEEDS: { readonly [type in Inquiry['type']]: readonly [feature: string, re
   [PacketType.SCHEDULE]: [SCHEDULES_FEATURE, NO_SCHEDULES],
   [PacketType.SCHEDREQ]: [SCHEDULES_FEATURE, NO_SCHEDULES],
   [PacketType.PUBID]: [DEDUPE_FEATURE, NO_IDS],
+  [PacketType.JOBREQ]: [JOBS_FEATURE, NO_JOBS],
 }
 
 /** A request that can be repeated, without its request id. */
@@ -44,9 +50,10 @@ export type Inquiry =
   | Omit<SchedulePacket, 'requestId'>
   | Omit<SchedreqPacket, 'requestId'>
   | Omit<PubidPacket, 'requestId'>
+  | Omit<JobreqPacket, 'requestId'>
 
 /** The broker's answer to an {@link Inquiry}. */
-export type InquiryAnswer = ListrespPacket | RetryrespPacket | SchedrespPacket | PubidackPacket
+export type InquiryAnswer = ListrespPacket | RetryrespPacket | SchedrespPacket | PubidackPacket | JobrespPacket
 
 /** What inquiries need from their session. */
 export interface InquiriesPort {
@@ -75,7 +82,7 @@ interface Asked {
 }
 
 /**
- * Requests about a group's messages or about schedules, and messages with a `dedupeId` for a broker without PUBIDS.
+ * Requests about a group's messages, jobs or schedules, and messages with a `dedupeId` for a broker without PUBIDS.
  * After a lost connection they are sent again, and the broker repeats its first answer. A broker before 0.4.0 does the
  * request again instead, so it never gets a second request to run a schedule.
  */
@@ -87,7 +94,15 @@ export class Inquiries {
     this.#port = port
   }
 
+  /** Whether no request has to be waited for. A wait for a job does not count, because it may last for days. */
   get isIdle(): boolean {
+    for (const { inquiry } of this.#asked.values())
+      if (inquiry.type !== PacketType.JOBREQ || inquiry.waitMs === 0) return false
+    return true
+  }
+
+  /** Whether no request is open, not even a wait for a job. */
+  get isEmpty(): boolean {
     return this.#asked.size === 0
   }
 
@@ -136,6 +151,8 @@ export class Inquiries {
    * @returns whether this class sent the request
    */
   handleRefused(requestId: number, error: GomqError): boolean {
+    // The broker will close the connection, and the request is sent again on the next one.
+    if (PASSING_REFUSALS.has(error.code) && this.#asked.get(requestId)?.inquiry.type === PacketType.JOBREQ) return true
     const asked = this.#take(requestId)
     if (asked !== undefined) fail(asked, error)
     return asked !== undefined
@@ -188,6 +205,7 @@ export class Inquiries {
 /** Whether the request changes something and takes a `call`. */
 function isCall(inquiry: Inquiry): boolean {
   if (inquiry.type === PacketType.SCHEDREQ) return inquiry.action !== 'list'
+  if (inquiry.type === PacketType.JOBREQ) return inquiry.action === 'cancel'
   return inquiry.type === PacketType.RETRYREQ || inquiry.type === PacketType.SCHEDULE
 }
 

@@ -212,3 +212,18 @@ export const GROUP_PING_MS_MIN = 500
  * The consumer gets nothing meanwhile, so one long job must not hold it up.
  */
 export const GROUP_DRAIN_MS_MAX = 10_000
+
+/**
+ * Milliseconds for which the broker may hold one request for the end or the progress of a job. Then the client asks
+ * again. So a wait that the program has aborted soon leaves no trace.
+ */
+export const JOB_POLL_MS = 20_000
+
+/** The least milliseconds between two reports of a job's progress. */
+export const JOB_PROGRESS_MS = 100
+
+/**
+ * Bytes of results that share a SETTLE; a larger result has one of its own. With the ranges of offsets they fit into
+ * the smallest frame.
+ */
+export const SETTLE_RESULTS_BYTES_MAX: number = 64 * 1024

@@ -28,7 +28,12 @@ import type { BatchTail, PublishAck } from './publishing/publish-batch.js'
 import type { PublishRequest } from './publishing/publish-request.js'
 import { SingleMessages } from './publishing/single-messages.js'
 import type { TransactedMessage } from './publishing/transacted-message.js'
-import { type TransactionIds, Transactions, type TransactionsPort } from './publishing/transactions.js'
+import {
+  type TransactionIds,
+  type TransactionJobs,
+  Transactions,
+  type TransactionsPort,
+} from './publishing/transactions.js'
 import type { SessionOutbox } from './session-outbox.js'
 import type { SubscriptionListener, SubscriptionRequest, SubscriptionState } from './subscribing/subscription-state.js'
 import { Subscriptions } from './subscribing/subscriptions.js'
@@ -123,6 +128,9 @@ export class ClientSession {
       },
       get frameBytesMax() {
         return frameBytesMaxFor(connackOf()?.messageBytesMax ?? MESSAGE_BYTES_LIMIT)
+      },
+      get messageBytesMax() {
+        return connackOf()?.messageBytesMax ?? MESSAGE_BYTES_LIMIT
       },
       hasFeature,
       get hasGroups() {
@@ -270,9 +278,11 @@ export class ClientSession {
     waiter: Waiter<TransactedPacket>,
     nowMs: number,
     ids?: TransactionIds,
+    jobs?: TransactionJobs,
+    timeoutMs?: number,
   ): void {
     this.#nowMs = nowMs
-    this.#transactions.transact(batches, done, waiter, nowMs, ids)
+    this.#transactions.transact(batches, done, waiter, nowMs, ids, jobs, timeoutMs)
   }
 
   /** See {@link Inquiries.ask}. */
@@ -351,7 +361,8 @@ export class ClientSession {
       this.#lagDueMs = nowMs + LAG_INTERVAL_MS
       this.#subscriptions.askLag()
     }
-    const due = this.#keepAlive.handleTick(nowMs, this.isIdle && this.#lastWord === undefined)
+    const isIdle = this.#inquiries.isEmpty && this.isIdle && this.#lastWord === undefined
+    const due = this.#keepAlive.handleTick(nowMs, isIdle)
     if (due === 'ping') this.#send({ type: PacketType.PINGREQ, requestId: this.#nextRequestId() })
     if (due === 'dead') {
       const message = `the broker sent nothing for ${Math.round(this.#keepAlive.silenceMs(nowMs))} ms`
@@ -443,6 +454,7 @@ export class ClientSession {
       case PacketType.RETRYRESP:
       case PacketType.SCHEDRESP:
       case PacketType.PUBIDACK:
+      case PacketType.JOBRESP:
         return this.#inquiries.handleAnswer(packet)
       case PacketType.TRANSACTED:
         return this.#transactions.handleTransacted(packet)

@@ -24,6 +24,8 @@ export function memberWith(
   let isFlushDue = false
   const owner = {
     nowMs: () => 0,
+    messageBytesMax: () => 1000,
+    ask: () => Promise.reject(new Error('nobody asks here')),
     // As the client does: one microtask makes the packets, and another one writes them.
     flushSoon: () => {
       isFlushDue = true

@@ -1,8 +1,10 @@
 import { performance } from 'node:perf_hooks'
 import { GomqError, type SettleOutcome, validateRetryDelay } from '@gomq/protocol'
+import { JOB_HEADER, JOB_ID_PATTERN, type ListedJob } from '@gomq/protocol/internal'
 import { type HeldMessage, reassigned } from '../../session/groups/membership.js'
-import type { SettleDetails } from '../../session/groups/settlements.js'
+import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
+import { endsOf, type JobEnd, packProgress, packResult } from '../jobs/job-results.js'
 import { checkOptions, numberOf, optionRules, refuse, unchecked } from '../option-rules.js'
 import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
@@ -10,6 +12,12 @@ import { silent } from '../subscribing/silent.js'
 import { detailsOf, messageOf, reasonOf } from '../thrown-value.js'
 import { nextTurn } from '../timer.js'
 import { WatchedCall } from './watched-call.js'
+
+/** Options of `message.ack` and `transaction.ack`. */
+export interface AckOptions {
+  /** The result of a job, for `job.result()`: any value that can be published. Ignored if the message is no job. */
+  readonly result?: unknown
+}
 
 /** Options of `message.nack`. */
 export interface NackOptions {
@@ -25,16 +33,22 @@ export interface NackOptions {
 const NACK_RULES = optionRules<NackOptions>({ delayMs: unchecked, reason: unchecked })
 
 /** The part of {@link HeldMessage} that a message needs. A handler's thread has only this part. */
-export interface HeldPlace extends Pick<HeldMessage, 'isSettled' | 'lostBy' | 'onLost'> {
+export interface HeldPlace extends Pick<HeldMessage, 'isSettled' | 'lostBy' | 'cancelledBy' | 'onLost'> {
   readonly handout: { readonly attempt: number }
 }
 
 /** What a message of a group needs from its subscription. */
 export interface GroupMessageOwner<Held extends HeldPlace = HeldMessage> {
   /** Acknowledges the message without waiting for the broker's answer. */
-  acknowledge(held: Held): void
+  acknowledge(held: Held, result?: PackedResult): void
   /** Reports the outcome of the message. Resolves when the broker has stored it. An unhandled rejection is ignored. */
-  settle(held: Held, outcome: SettleOutcome, details?: SettleDetails): Promise<void>
+  settle(held: Held, outcome: SettleOutcome, details?: SettleDetails, result?: PackedResult): Promise<void>
+  /** Largest result of a job, in bytes. */
+  resultBytesMax(): number
+  /** Reports the encoded progress of a job. */
+  progress(held: Held, value: Uint8Array): void
+  /** Asks for the jobs that a job has waited for, from an index on. */
+  children(jobId: string, from: number): Promise<readonly (ListedJob | null)[]>
   /** Extends the deadline to at least `ms` milliseconds from now; undefined means the group's `ackTimeoutMs`. */
   extend(held: Held, ms: number | undefined): void
   /** Whether the broker can deliver the message later without counting the attempt. */
@@ -44,7 +58,7 @@ export interface GroupMessageOwner<Held extends HeldPlace = HeldMessage> {
    *
    * @throws GomqError INVALID_ARGUMENT  the message cannot be part of a transaction
    */
-  transacted(held: Held): TransactedMessage
+  transacted(held: Held, result?: PackedResult): TransactedMessage
 }
 
 /**
@@ -69,6 +83,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
   #extension: { readonly atMs: number; readonly ms: number | undefined } | undefined
   /** The last call that was meant to settle the message, and may have failed to. */
   #call: WatchedCall<unknown> | undefined
+  /** What a handler in a thread has returned. It is encoded there, because a copy of it could differ. */
+  #returned: PackedResult | undefined
 
   /** @internal */
   constructor(
@@ -89,6 +105,17 @@ export class GroupMessage<T = unknown> extends Message<T> {
    */
   get attempt(): number {
     return this.#held.handout.attempt
+  }
+
+  /** The id of the job; undefined if the message was not added as a job. */
+  get jobId(): string | undefined {
+    try {
+      const id = this.headers?.[JOB_HEADER]
+      return typeof id === 'string' && JOB_ID_PATTERN.test(id) ? id : undefined
+    } catch {
+      // The message cannot be decoded. It must still be possible to settle it.
+      return undefined
+    }
   }
 
   /** Whether the program has settled the message (with `ack`, `nack` and so on), or its `ackTimeoutMs` has passed. */
@@ -136,16 +163,28 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return this.#held.lostBy
   }
 
+  /** Set if the message was cancelled while the program worked on it. @internal */
+  get cancelledBy(): GomqError | undefined {
+    return this.#held.cancelledBy
+  }
+
+  /** @internal */
+  get resultBytesMax(): number {
+    return this.#groupOwner.resultBytesMax()
+  }
+
   /**
-   * Aborts when the program should stop working on the message: another consumer may get it, the worker's `timeoutMs`
-   * has passed, or the worker ends. Pass it to `fetch` and other calls that may take long.
+   * Aborts when the program should stop working on the message: its job was cancelled (the reason's code is then
+   * JOB_CANCELLED), another consumer may get it, the worker's `timeoutMs` has passed, or the worker ends. Pass it to
+   * `fetch` and other calls that may take long.
    */
   get signal(): AbortSignal {
     if (this.#abort === undefined) {
       const abort = new AbortController()
       this.#abort = abort
       this.#held.onLost = (error) => abort.abort(error)
-      if (this.#held.lostBy !== undefined) abort.abort(this.#held.lostBy)
+      const reason = this.#held.cancelledBy ?? this.#held.lostBy
+      if (reason !== undefined) abort.abort(reason)
     }
     return this.#abort.signal
   }
@@ -156,9 +195,59 @@ export class GroupMessage<T = unknown> extends Message<T> {
    *
    * @throws GomqError MESSAGE_REASSIGNED  `ackTimeoutMs` has passed, or the connection was lost for too long. Another
    *   consumer has the message, or may get it
+   * @throws GomqError JOB_CANCELLED       the job was cancelled first. The message is settled, and does not come again
    */
-  override ack(): Promise<void> {
-    return this.#settle('done')
+  override ack(options?: AckOptions): Promise<void> {
+    return this.ackWith(this.pack(options?.result))
+  }
+
+  /**
+   * Reports how far the job has come, to `job.status()` and `job.watch()`. Call it as often as you like: the client
+   * sends the last value, at most ten times a second, and the broker keeps it only in memory. Does nothing if the
+   * message is no job, or is no longer with this consumer.
+   *
+   * @param value  any value that can be published, of at most 1 KiB
+   * @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE  the value cannot be encoded, or is too large
+   */
+  progress<Progress>(value: Progress): void {
+    if (this.jobId !== undefined) this.progressWith(packProgress(value))
+  }
+
+  /**
+   * Yields the end of each job in this job's `after`, in that order. It reads them from the broker page by page. Yields
+   * nothing if the message is no job, or waited for none.
+   *
+   *     for await (const { state, result } of message.results<Page>()) if (state === 'done') pages.push(result)
+   */
+  results<Result = unknown>(): AsyncGenerator<JobEnd<Result>, void, undefined> {
+    return endsOf((from) => this.childrenFrom(from))
+  }
+
+  /** Encodes the result of a job; undefined if there is none, or the message is no job. @internal */
+  pack(result: unknown): PackedResult | undefined {
+    if (this.#returned !== undefined) return this.#returned
+    return result === undefined || this.jobId === undefined ? undefined : packResult(result, this.resultBytesMax)
+  }
+
+  /** Called when a handler in a thread has returned a result. @internal */
+  handleReturned(result: PackedResult | undefined): void {
+    this.#returned = result
+  }
+
+  /** @internal */
+  ackWith(result: PackedResult | undefined): Promise<void> {
+    return this.#settle('done', undefined, undefined, result)
+  }
+
+  /** @internal */
+  progressWith(value: Uint8Array): void {
+    this.#groupOwner.progress(this.#held, value)
+  }
+
+  /** @internal */
+  async childrenFrom(from: number): Promise<readonly (ListedJob | null)[]> {
+    const { jobId } = this
+    return jobId === undefined ? [] : this.#groupOwner.children(jobId, from)
   }
 
   /**
@@ -277,17 +366,17 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /** @internal */
-  override transacted(): TransactedMessage {
-    return this.#groupOwner.transacted(this.#held)
+  override transacted(result?: unknown): TransactedMessage {
+    return this.#groupOwner.transacted(this.#held, this.pack(result))
   }
 
   /** @internal */
-  override acknowledge(): void {
+  override acknowledge(result?: unknown): void {
     if (this.#outcome !== undefined) return
     const call = this.unheededCall
     if (call !== undefined) return void call.catch((error) => this.giveUp('retry', error))
     this.#outcome = 'done'
-    this.#groupOwner.acknowledge(this.#held)
+    this.#groupOwner.acknowledge(this.#held, this.pack(result))
   }
 
   async #extend(ms: number | undefined): Promise<void> {
@@ -313,13 +402,13 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return this.#settle(outcome, { delayMs, reason: messageOf(reason), details: detailsOf(reason) }, reason)
   }
 
-  #settle(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown): Promise<void> {
+  #settle(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
     if (this.#settled === undefined) {
       // `acknowledge` has already settled the message, and keeps no promise for the broker's answer.
       if (this.#outcome !== undefined) return Promise.resolve()
       this.#outcome = outcome
       this.#failure = reason
-      this.#settled = this.#groupOwner.settle(this.#held, outcome, details)
+      this.#settled = this.#groupOwner.settle(this.#held, outcome, details, result)
     }
     return this.#settled
   }

@@ -8,6 +8,7 @@ import {
 } from '../../session/groups/membership.js'
 import type { SettleAnswer, Settlement } from '../../session/groups/settlements.js'
 import type { HookedDeliveries } from '../hooks.js'
+import { askAboutJob, type JobPort } from '../jobs/job.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { BATCH_MESSAGES_MAX, MessageBatches } from '../subscribing/message-batches.js'
 import { MessageIterator, type MessageSource } from '../subscribing/message-iterator.js'
@@ -16,8 +17,9 @@ import { silent } from '../subscribing/silent.js'
 import { GroupMessage, type GroupMessageOwner } from './group-message.js'
 
 /** What a subscription to a group needs from its client. */
-export interface GroupSubscriptionOwner {
-  nowMs(): number
+export interface GroupSubscriptionOwner extends JobPort {
+  /** Largest value of a message, in bytes. */
+  messageBytesMax(): number
   /** Sends acknowledgements and credit soon. */
   flushSoon(): void
   /** Sends what is due when all runnable handlers have run. */
@@ -81,17 +83,19 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       settled: () => Promise.resolve(),
     }
     this.#groupOwner = {
-      acknowledge: (held) => {
-        held.handout.membership.settle(held, 'done')
+      acknowledge: (held, result) => {
+        held.handout.membership.settle(held, 'done', undefined, result)
         owner.flushSoon()
       },
-      settle: (held, outcome, details) => {
-        const settlement = held.handout.membership.settle(held, outcome, details)
+      settle: (held, outcome, details, result) => {
+        const settlement = held.handout.membership.settle(held, outcome, details, result)
         owner.flushSoon()
         if (settlement === undefined)
-          return silent(Promise.reject(reassigned('its time limit passed, or the connection was lost')))
+          return silent(
+            Promise.reject(held.cancelledBy ?? reassigned('its time limit passed, or the connection was lost')),
+          )
         const settled: Promise<void> = this.#answerTo(settlement).then((answer) => {
-          const error = answer(held.offset)
+          const error = held.cancelledBy ?? answer(held.offset)
           if (error === null) return
           void silent(settled)
           throw error
@@ -103,7 +107,14 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         else held.deadlineMs = Math.max(held.deadlineMs, owner.nowMs() + (ms ?? this.settings!.ackTimeoutMs))
       },
       canPostpone: (held) => held.handout.membership.canPostpone,
-      transacted: (held) => held.handout.membership.transacted(held),
+      transacted: (held, result) => held.handout.membership.transacted(held, result),
+      resultBytesMax: () => owner.messageBytesMax(),
+      progress: (held, value) => {
+        if (held.handout.membership.progress(held, value, owner.nowMs())) owner.flushNow()
+        else owner.flushAfterTurn()
+      },
+      children: async (id, from) =>
+        (await askAboutJob(owner, { action: 'children', group: this.#membership.request.group, id, from })).jobs,
     }
     this.#source = {
       isAutoAck,

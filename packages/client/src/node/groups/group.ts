@@ -6,8 +6,11 @@ import {
   type RetryrespPacket,
   validateGroupName,
 } from '@gomq/protocol'
-import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
+import { askAboutJob, type FoundJob, foundJob, Job, type JobPort } from '../jobs/job.js'
+import { type JobOptions, NAME_RULE } from '../jobs/job-options.js'
 import { checkOptions, integer, listOf, optionRules, refuse } from '../option-rules.js'
+import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
+import type { TypedTopic } from '../typed/typed-topic.js'
 
 /** Default length of a list. */
 const LIST_DEFAULT = 100
@@ -57,9 +60,14 @@ export interface WaitingMessage {
   readonly error: string | null
 }
 
+/** What a group needs from its client. */
+export interface GroupPort extends JobPort {
+  add(group: string, topic: string | TypedTopic<StandardSchema>, value: unknown, options: JobOptions): Promise<Job>
+}
+
 /**
- * Lists and controls the messages of a consumer group. Created by `client.group`. The client need not be a consumer of
- * the group.
+ * Adds jobs to a consumer group, and lists and controls its messages. Created by `client.group`. The client need not be
+ * a consumer of the group.
  *
  *     const mailer = mq.group('mailer')
  *     const failed = await mailer.waiting()
@@ -68,13 +76,68 @@ export interface WaitingMessage {
 export class Group {
   /** The name of the group. */
   readonly name: string
-  readonly #ask: (inquiry: Inquiry) => Promise<InquiryAnswer>
+  readonly #port: GroupPort
 
   /** @internal */
-  constructor(name: string, ask: (inquiry: Inquiry) => Promise<InquiryAnswer>) {
+  constructor(name: string, port: GroupPort) {
     if (typeof name !== 'string' || !name.startsWith(DELAYED_PREFIX)) validateGroupName(name)
     this.name = name
-    this.#ask = ask
+    this.#port = port
+  }
+
+  /**
+   * Publishes a message as a job of this group, and resolves with the job when the broker has stored it. If the group
+   * does not exist yet, the job waits for it. Calls keep their order, also with `client.publish`, and calls that are
+   * not awaited one by one are stored together.
+   *
+   *     const job = await reports.add<Report>('reports/sales', { month: 1 }, { unique: 'sales-1' })
+   *
+   * @param topic  one that the group reads
+   * @throws GomqError NO_SUCH_JOB          `after` names a job that the broker does not have
+   * @throws GomqError LIMIT_EXCEEDED       `after` is too long, or the broker has too many open jobs
+   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.4.0
+   * @throws GomqError  as `client.publish`
+   */
+  add<Result = unknown, Progress = unknown>(
+    topic: string,
+    value: unknown,
+    options?: JobOptions,
+  ): Promise<Job<Result, Progress>>
+  /**
+   * Adds a job on a typed topic, if its value matches the schema.
+   *
+   * @throws InvalidValueError  the value does not match the schema; nothing was sent
+   */
+  add<Result = unknown, Progress = unknown, S extends StandardSchema = StandardSchema>(
+    topic: TypedTopic<S>,
+    value: SchemaInput<S>,
+    options?: JobOptions,
+  ): Promise<Job<Result, Progress>>
+  add(topic: string | TypedTopic<StandardSchema>, value: unknown, options: JobOptions = {}): Promise<Job> {
+    return this.#port.add(this.name, topic, value, options)
+  }
+
+  /** Returns the job with this id. Whether it exists is checked only when you call one of its methods. */
+  job<Result = unknown, Progress = unknown>(id: string): Job<Result, Progress> {
+    if (typeof id !== 'string') refuse('the id', id, 'the text of job.id')
+    return new Job(this.#port, this.name, id)
+  }
+
+  /**
+   * Finds the newest job of the group with this `unique` name, also after its end. Await the result for the job, or
+   * call a method of the job on it directly.
+   *
+   *     const { state } = await reports.find('sales-1').status()
+   *
+   * @throws GomqError NO_SUCH_JOB  the group has no job with this name, or no longer keeps it
+   */
+  find<Result = unknown, Progress = unknown>(name: string): FoundJob<Result, Progress> {
+    const find = async () => {
+      if (!NAME_RULE.accepts(name)) refuse('the name', name, NAME_RULE.expected)
+      const { jobs } = await askAboutJob(this.#port, { action: 'status', group: this.name, name })
+      return this.job<Result, Progress>(jobs[0]!.id)
+    }
+    return foundJob(find())
   }
 
   /**
@@ -114,10 +177,11 @@ export class Group {
   }
 
   /**
-   * Cancels waiting messages: they are not delivered again, and do not become dead letters. Ignores offsets of
-   * messages that are not waiting. Resolves with the number of affected messages when the broker has stored the change.
+   * Cancels messages that the group has not begun, or that wait for a retry: they are not delivered, and do not become
+   * dead letters. Ignores other offsets. Resolves with the number of affected messages when the broker has stored the
+   * change. To stop running work, add it as a job and call `job.cancel()`.
    *
-   * @param offsets  from {@link waiting}
+   * @param offsets  from `client.publish`, or from {@link waiting}
    * @throws GomqError  as {@link retry}
    */
   cancel(offsets: number | readonly number[]): Promise<number> {
@@ -128,7 +192,7 @@ export class Group {
     const options = checkOptions(given, LIST_RULES)
     const from = options.after == null ? 0 : options.after + 1
     const countMax = options.limit ?? LIST_DEFAULT
-    const answer = await this.#ask({ type: PacketType.LISTREQ, group: this.name, state, from, countMax })
+    const answer = await this.#port.ask({ type: PacketType.LISTREQ, group: this.name, state, from, countMax })
     return (answer as ListrespPacket).messages
   }
 
@@ -139,7 +203,7 @@ export class Group {
     let count = 0
     for (let at = 0; at < all.length; at += OFFSETS_MAX) {
       const part = all.slice(at, at + OFFSETS_MAX)
-      const answer = await this.#ask({ type: PacketType.RETRYREQ, group: this.name, isCancelled, offsets: part })
+      const answer = await this.#port.ask({ type: PacketType.RETRYREQ, group: this.name, isCancelled, offsets: part })
       count += (answer as RetryrespPacket).count
     }
     return count

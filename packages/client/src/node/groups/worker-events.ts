@@ -36,6 +36,11 @@ interface LaterWorkerEvents<T> {
    * done twice.
    */
   lost: (info: { readonly message: GroupMessage<T>; readonly error: GomqError }) => void
+  /**
+   * The job was cancelled while its handler ran, and the handler has ended. This comes instead of `completed`, `failed`
+   * or `dead`.
+   */
+  cancelled: (info: { readonly message: GroupMessage<T> }) => void
   /** The worker has ended, and not because the program closed it. `worker.done` rejects with the same error. */
   error: (error: GomqError) => void
 }
@@ -43,6 +48,6 @@ interface LaterWorkerEvents<T> {
 /** The listeners of a worker. */
 export class WorkerListeners<T> extends Listeners<WorkerEvents<T>> {
   constructor() {
-    super(['completed', 'failed', 'dead', 'lost', 'drained', 'error'])
+    super(['completed', 'failed', 'dead', 'lost', 'cancelled', 'drained', 'error'])
   }
 }

@@ -35,8 +35,8 @@ export interface WorkerOptions extends Omit<GroupOptions, 'ack'> {
 }
 
 /**
- * Does the work for one message, and may be async. When it returns, the message is done. When it throws, the message is
- * tried again.
+ * Does the work for one message, and may be async. When it returns, the message is done, and a job has the returned
+ * value as its result. When it throws, the message is tried again.
  */
 export type WorkHandler<T = unknown> = (message: GroupMessage<T>) => unknown
 
@@ -380,24 +380,34 @@ export class Worker<T = unknown> {
 
   /** Called when the handler has returned. A message that the handler settled itself stays as it is. */
   #handleSuccess(message: GroupMessage<T>, result: unknown, maxAttempts: number): void {
+    if (message.cancelledBy !== undefined) return this.#handleCancelled(message)
     if (message.isGivenUp) return
-    const hasListener = this.#listeners.has('completed') || this.#listeners.has('lost')
+    const listeners = this.#listeners
+    const hasListener = listeners.has('completed') || listeners.has('lost') || listeners.has('cancelled')
     if (message.isSettled && message.outcome !== 'done') {
       // If the message is settled but has no outcome, a transaction has acknowledged it.
       if (message.outcome === undefined && message.lostBy === undefined)
         this.#listeners.tell('completed', { message, result })
       else this.#tell(message, maxAttempts)
-    } else if (!hasListener) message.acknowledge()
+    } else if (!hasListener) message.acknowledge(result)
     else
-      message.ack().then(
+      message.ack({ result }).then(
         () => this.#listeners.tell('completed', { message, result }),
         (error: GomqError) => {
-          if (message.lostBy === undefined) this.#listeners.tell('lost', { message, error })
+          if (error.code === 'JOB_CANCELLED') this.#listeners.tell('cancelled', { message })
+          else if (message.lostBy === undefined) this.#listeners.tell('lost', { message, error })
         },
       )
   }
 
+  /** Called when the handler of a cancelled message has ended, in whatever way. Until now the message kept its key. */
+  #handleCancelled(message: GroupMessage<T>): void {
+    void message.ack()
+    this.#listeners.tell('cancelled', { message })
+  }
+
   #handleFailure(message: GroupMessage<T>, error: unknown, maxAttempts: number): void {
+    if (message.cancelledBy !== undefined) return this.#handleCancelled(message)
     if (message.lostBy !== undefined) return
     // If the handler was told to stop, or could not start, the message has not failed.
     if (this.#isCancelled || this.#isUnusable(error)) {
@@ -415,6 +425,7 @@ export class Worker<T = unknown> {
    * throws after it has acknowledged the message changes nothing for the message, but the listeners get it.
    */
   #tell(message: GroupMessage<T>, maxAttempts: number, thrown?: { readonly error: unknown }): void {
+    if (message.cancelledBy !== undefined) return
     const { outcome, attempt } = message
     const error = thrown === undefined ? (message.failure ?? 'the handler gave no reason') : thrown.error
     const info = { message, error: asError(error) }
@@ -424,7 +435,8 @@ export class Worker<T = unknown> {
 
   #watch(message: GroupMessage<T>): void {
     const tell = () => {
-      if (message.lostBy !== undefined) this.#listeners.tell('lost', { message, error: message.lostBy })
+      if (message.lostBy !== undefined && message.cancelledBy === undefined)
+        this.#listeners.tell('lost', { message, error: message.lostBy })
     }
     message.signal.addEventListener('abort', tell, { once: true })
   }

@@ -1,6 +1,5 @@
 import { delayedTopicOf, type Offset, validateTopicName } from '@gomq/protocol'
-import type { Inquiry } from '../../session/inquiries.js'
-import { Group, type GroupListOptions } from '../groups/group.js'
+import { Group, type GroupListOptions, type GroupPort } from '../groups/group.js'
 
 /** A message that waits to be delivered. */
 export interface DelayedMessage {
@@ -23,10 +22,10 @@ export class Delayed {
   readonly #waiting: Group
 
   /** @internal */
-  constructor(topic: string, ask: (inquiry: Inquiry) => ReturnType<ConstructorParameters<typeof Group>[1]>) {
+  constructor(topic: string, port: GroupPort) {
     validateTopicName(topic)
     this.topic = topic
-    this.#waiting = new Group(delayedTopicOf(topic), ask)
+    this.#waiting = new Group(delayedTopicOf(topic), port)
   }
 
   /**

@@ -13,9 +13,10 @@ import {
   utf8Bytes,
   validateTopicName,
 } from '@gomq/protocol'
-import { checkHeaderCount } from '@gomq/protocol/internal'
+import { checkHeaderCount, JOB_HEADER } from '@gomq/protocol/internal'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { encodeValue } from '../../session/value-codec.js'
+import type { JobRequest } from '../jobs/job-options.js'
 import { checkOptions, refuse } from '../option-rules.js'
 import { headersOption, PUBLISH_RULES, type PublishOptions } from '../options.js'
 
@@ -43,6 +44,7 @@ export class PublishEncoder {
    * @param nowMs      time of the message if the program gives none
    * @param isChecked  whether the options were checked before
    * @param added      headers that the message gets unless its options have the same names
+   * @param job        set if the message is a job
    * @throws GomqError INVALID_TOPIC, NOT_AUTHORIZED, INVALID_ARGUMENT, MESSAGE_TOO_LARGE, LIMIT_EXCEEDED  the broker
    *   would refuse the message
    */
@@ -53,6 +55,7 @@ export class PublishEncoder {
     nowMs: number,
     isChecked = false,
     added: Headers | null = null,
+    job?: JobRequest,
   ): PublishRequest {
     // Most messages have the same topic as the one before.
     if (topic !== this.#lastTopic) {
@@ -64,14 +67,17 @@ export class PublishEncoder {
     }
     const options = isChecked ? given : checkOptions(given, PUBLISH_RULES)
     const key = options.key ?? null
-    const headers = added === null ? options.headers : { ...added, ...options.headers }
+    const own = headersOption(added === null ? options.headers : { ...added, ...options.headers })
+    const headers = job === undefined ? own : { ...own, [JOB_HEADER]: job.id }
     const ttlMs = options.ttlMs ?? 0
-    const delay =
+    let delay =
       options.delayMs === undefined && options.deliverAt === undefined ? undefined : this.#delayOf(options, nowMs)
+    // A job waits for other jobs among the delayed messages.
+    if (job?.after) delay ??= 1
     const dedupe = dedupeFrom(options)
     if (dedupe !== undefined && options.qos === 0)
       throw new GomqError('INVALID_ARGUMENT', 'a message with a dedupeId must be stored; give it QoS 1 or 2')
-    const encoded = encodeValue(value, headersOption(headers), this.messageBytesMax)
+    const encoded = encodeValue(value, headers, this.messageBytesMax)
     this.#checkSize(encoded.value, key, encoded.headers)
     const request = {
       topic,

@@ -1,28 +1,28 @@
 import {
   Attribute,
-  BATCH_RECORDS_MAX,
-  BatchBuilder,
-  type BatchIds,
   type Crc32,
   type Epoch,
   GomqError,
   type Offset,
   type Random,
   type TransactedPacket,
+  validateGroupName,
 } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
-import { fitsIds, newBatchIds, outcomesOf } from '../../session/publishing/batch-ids.js'
+import { outcomesOf } from '../../session/publishing/batch-ids.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { TransactionIds } from '../../session/publishing/transactions.js'
-import { GroupMessage } from '../groups/group-message.js'
+import type { Group } from '../groups/group.js'
+import { type AckOptions, GroupMessage } from '../groups/group-message.js'
 import { WatchedCall } from '../groups/watched-call.js'
+import { Job, type JobCommit, type JobPort } from '../jobs/job.js'
+import { type JobOptions, type JobRequest, jobRequest } from '../jobs/job-options.js'
 import type { PublishOptions } from '../options.js'
 import type { Message } from '../subscribing/message.js'
-import { silent } from '../subscribing/silent.js'
 import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 import { TypedMessage } from '../typed/typed-message.js'
-import type { TypedTopic } from '../typed/typed-topic.js'
+import { checkTyped, type TypedTopic } from '../typed/typed-topic.js'
+import { TransactionBatches, type TransactionContent } from './transaction-batches.js'
 
 /** What `transaction.commit()` resolves with. */
 export interface TransactionAck {
@@ -42,13 +42,14 @@ export interface TransactionAck {
 export interface TransactionOwner {
   readonly crc32: Crc32
   readonly random: Random
-  encode(topic: string, value: unknown, options: PublishOptions): PublishRequest
-  transactedOf(message: Message | TypedMessage<unknown>): TransactedMessage
+  readonly jobs: JobPort
+  /** @param job  set if the message is a job; then the options are checked already */
+  encode(topic: string, value: unknown, options: PublishOptions, job?: JobRequest): PublishRequest
+  transactedOf(message: Message | TypedMessage<unknown>, result: unknown): TransactedMessage
   /** @param checking  if it is given, the commit waits for it, and fails with it */
   commit(
-    batches: readonly Uint8Array[],
+    content: TransactionContent,
     done: readonly TransactedMessage[],
-    ids: TransactionIds,
     checking: Promise<unknown> | undefined,
   ): Promise<TransactedPacket>
 }
@@ -61,12 +62,9 @@ export interface TransactionOwner {
  */
 export class Transaction {
   readonly #owner: TransactionOwner
-  readonly #batches: Uint8Array[] = []
-  /** The ids of each batch, the open one included. */
-  readonly #ids: (BatchIds | null)[] = []
-  /** The batch that still takes messages. */
-  #builder: BatchBuilder | undefined
-  #baseTimestampMs = 0
+  readonly #batches: TransactionBatches
+  readonly #jobs: Job[] = []
+  readonly #jobCommit: JobCommit = { answer: undefined }
   readonly #done: TransactedMessage[] = []
   readonly #ofGroups: GroupMessage[] = []
   /** The answers that async schemas still owe. */
@@ -76,6 +74,7 @@ export class Transaction {
   /** @internal */
   constructor(owner: TransactionOwner) {
     this.#owner = owner
+    this.#batches = new TransactionBatches(owner)
   }
 
   /**
@@ -96,26 +95,64 @@ export class Transaction {
   publish<S extends StandardSchema>(topic: TypedTopic<S>, value: SchemaInput<S>, options?: PublishOptions): this
   publish(topic: string | TypedTopic<StandardSchema>, value: unknown, options: PublishOptions = {}): this {
     this.#checkOpen()
-    const typed = typeof topic === 'object' && typeof topic?.checkValue === 'function' ? topic : undefined
-    const checking = typed?.checkValue(value)
-    if (checking !== undefined) silent(checking)
-    const request = this.#owner.encode(typed?.name ?? (topic as string), value, options)
+    const { name, checking } = checkTyped(topic, value)
+    const request = this.#owner.encode(name, value, options)
     if ((request.attributes & Attribute.QOS_MASK) === 0)
       throw new GomqError('INVALID_ARGUMENT', 'a message of a transaction must be stored; publish it with QoS 1 or 2')
-    this.#add(request)
+    this.#batches.add(request)
     if (checking !== undefined) this.#checks.push(checking)
     return this
   }
 
   /**
+   * Adds a job for a group, as `group.add` does, and returns the job at once. So a later job of the transaction can
+   * name it in `after`. Its methods wait for a commit that is under way, and reject before `commit` is called.
+   *
+   *     const parts = pages.map((page) => tx.add('renderer', 'pages', page))
+   *     const book = tx.add('binder', 'books', { title }, { after: parts })
+   *
+   * @param group  a group, or its name
+   * @throws GomqError  the job is invalid, see `group.add`; the transaction stays as it was
+   */
+  add<Result = unknown, Progress = unknown>(
+    group: Group | string,
+    topic: string,
+    value: unknown,
+    options?: JobOptions,
+  ): Job<Result, Progress>
+  /**
+   * Adds a job on a typed topic, if its value matches the schema. See {@link publish} for async schemas.
+   *
+   * @throws InvalidValueError  the value does not match the schema; the transaction stays as it was
+   */
+  add<Result = unknown, Progress = unknown, S extends StandardSchema = StandardSchema>(
+    group: Group | string,
+    topic: TypedTopic<S>,
+    value: SchemaInput<S>,
+    options?: JobOptions,
+  ): Job<Result, Progress>
+  add(group: Group | string, topic: string | TypedTopic<StandardSchema>, value: unknown, given: JobOptions = {}): Job {
+    this.#checkOpen()
+    const groupName = typeof group === 'string' ? group : group?.name
+    validateGroupName(groupName)
+    const { job, options } = jobRequest(groupName, given, this.#jobCommit)
+    const { name, checking } = checkTyped(topic, value)
+    this.#batches.add(this.#owner.encode(name, value, options, job), job)
+    if (checking !== undefined) this.#checks.push(checking)
+    const added = new Job(this.#owner.jobs, groupName, job.id, this.#jobCommit)
+    this.#jobs.push(added)
+    return added
+  }
+
+  /**
    * Adds the acknowledgement of a message from a group or from a durable subscription. The message is done only if the
-   * transaction is stored. Returns the transaction.
+   * transaction is stored. A job gets its `result` with it. Returns the transaction.
    *
    * @throws GomqError INVALID_ARGUMENT  the broker keeps no acknowledgement for this message
    */
-  ack(message: Message | TypedMessage<unknown>): this {
+  ack(message: Message | TypedMessage<unknown>, options?: AckOptions): this {
     this.#checkOpen()
-    this.#done.push(this.#owner.transactedOf(message))
+    this.#done.push(this.#owner.transactedOf(message, options?.result))
     const source = message instanceof TypedMessage ? message.source : message
     if (source instanceof GroupMessage) this.#ofGroups.push(source)
     return this
@@ -126,6 +163,8 @@ export class Transaction {
    * consumer, or are delivered again. If a handler does not await it, its worker does, and a failure fails the attempt.
    *
    * @throws GomqError MESSAGE_REASSIGNED  another consumer has one of the messages now; nothing was stored
+   * @throws GomqError JOB_CANCELLED       one of the messages was cancelled; nothing was stored
+   * @throws GomqError NO_SUCH_JOB         an `after` names a job that the broker does not have; nothing was stored
    * @throws GomqError CONNECTION_LOST     the client did not reconnect in time; nothing was stored
    * @throws GomqError OUTCOME_UNKNOWN     the connection was lost, and the broker cannot tell whether the transaction
    *   is stored. If it is not, the acknowledged messages are delivered again
@@ -141,43 +180,19 @@ export class Transaction {
 
   async #commit(): Promise<TransactionAck> {
     this.#checkOpen()
-    this.#finishBatch()
-    if (this.#batches.length + this.#done.length === 0)
+    const content = this.#batches.finish()
+    if (content.batches.length + this.#done.length === 0)
       throw new GomqError('INVALID_ARGUMENT', 'the transaction is empty; publish or acknowledge something first')
     this.#isCommitted = true
-    const ids = this.#ids.some((each) => each !== null) ? this.#ids : undefined
     const checking = this.#checks.length === 0 ? undefined : Promise.all(this.#checks)
-    return ackOf(await this.#owner.commit(this.#batches, this.#done, ids, checking), ids)
+    const committing = this.#owner.commit(content, this.#done, checking)
+    if (this.#jobs.length > 0)
+      await (this.#jobCommit.answer = committing.then((packet) => Job.handleStored(this.#jobs, packet)))
+    return ackOf(await committing, content.ids)
   }
 
   #checkOpen(): void {
     if (this.#isCommitted) throw new GomqError('INVALID_ARGUMENT', 'the transaction was committed; begin another one')
-  }
-
-  /** Messages in a row with the same topic and options share a batch. */
-  #add(request: PublishRequest): void {
-    const { topic, attributes, ttlMs, delay, dedupe, timestampMs } = request
-    if (
-      this.#builder === undefined ||
-      !takes(this.#builder, request) ||
-      !fitsIds(this.#ids.at(-1) ?? undefined, dedupe)
-    ) {
-      this.#finishBatch()
-      this.#builder = new BatchBuilder(topic, attributes, ttlMs, delay)
-      this.#baseTimestampMs = timestampMs
-      this.#ids.push(dedupe === undefined ? null : newBatchIds(dedupe, this.#owner.random))
-    }
-    request.timestampDeltaMs = timestampMs - this.#baseTimestampMs
-    this.#builder.append(request)
-    if (dedupe !== undefined) this.#ids.at(-1)!.ids.push(dedupe.dedupeId)
-  }
-
-  /** Closes the open batch. It names no producer, because the transaction as a whole is stored once or not at all. */
-  #finishBatch(): void {
-    if (this.#builder === undefined) return
-    const baseTimestampMs = this.#baseTimestampMs
-    this.#batches.push(this.#builder.finish({ baseTimestampMs, ...NO_PRODUCER }, this.#owner.crc32))
-    this.#builder = undefined
   }
 }
 
@@ -191,19 +206,4 @@ function ackOf({ baseOffsets, epoch, duplicates }: TransactedPacket, ids: Transa
     return outcomes[0]?.offset ?? baseOffset
   })
   return { baseOffsets: firstOffsets, epoch, duplicateIds }
-}
-
-/**
- * Whether the message fits into the batch. A retained message needs a batch of its own, because the broker finds it by
- * the offset of its batch.
- */
-function takes(builder: BatchBuilder, { topic, attributes, ttlMs, delay = 0 }: PublishRequest): boolean {
-  return (
-    builder.topic === topic &&
-    builder.attributes === attributes &&
-    builder.ttlMs === ttlMs &&
-    builder.delay === delay &&
-    (attributes & Attribute.RETAIN) === 0 &&
-    builder.recordCount < BATCH_RECORDS_MAX
-  )
 }

@@ -196,8 +196,8 @@ export class Message<T = unknown> {
       this.#group = this.#owner.ack(this.offset, this.#records) ?? this.#group
   }
 
-  /** @internal */
-  transacted(): TransactedMessage | undefined {
+  /** @param _result  only a message of a group can have one @internal */
+  transacted(_result?: unknown): TransactedMessage | undefined {
     return this.#owner.transacted(this.offset, this.#records)
   }
 

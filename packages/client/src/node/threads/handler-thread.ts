@@ -8,6 +8,7 @@ import type { GroupMessage } from '../groups/group-message.js'
 import type { ReplyOptions } from '../subscribing/message.js'
 import { asError, reasonOf } from '../thrown-value.js'
 import { after } from '../timer.js'
+import { SharedProgress } from './shared-progress.js'
 import {
   errorFrom,
   type FromThread,
@@ -22,6 +23,9 @@ import {
 
 /** Milliseconds that a handler has to end after its signal has fired. Then the thread is terminated. */
 const STOPPING_MS = 1_000
+
+/** Milliseconds between two readings of a handler's progress. */
+const PROGRESS_READ_MS = 10
 
 /** The message that the thread is working on. */
 interface Work {
@@ -56,6 +60,7 @@ export class HandlerThread {
   #work: Work | undefined
   #lastId = 0
   readonly #begunId = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
+  readonly #progress = new SharedProgress()
   /** True from loading the file until {@link end}. If the thread then exits between messages, a warning is emitted. */
   #isIdle = false
   #hasEnded = false
@@ -66,7 +71,11 @@ export class HandlerThread {
     this.#ready.catch(() => {})
     // A thread inherits the flags of Node.js. Flags that say how to load the program's own source must not apply to it.
     const isWithoutFlags = process.execArgv.some((flag) => flag.startsWith('--input-type'))
-    const workerData: ThreadData = { file: pathToFileURL(path).href, begunId: this.#begunId }
+    const workerData: ThreadData = {
+      file: pathToFileURL(path).href,
+      begunId: this.#begunId,
+      progress: this.#progress.buffer,
+    }
     this.#thread = startThread({ workerData, ...(isWithoutFlags && { execArgv: [] }) })
     this.#thread.unref()
     this.#thread.on('message', (message: FromThread) => this.#handleMessage(message))
@@ -115,8 +124,10 @@ export class HandlerThread {
     try {
       return await new Promise((resolve, reject) => {
         this.#work = { id, message, resolve, reject }
-        const { attempt, canPostpone } = message
-        this.#send({ kind: 'work', id, attempt, canPostpone, batch, ...extras }, [batch.buffer as ArrayBuffer])
+        const { attempt, canPostpone, resultBytesMax } = message
+        this.#send({ kind: 'work', id, attempt, canPostpone, resultBytesMax, batch, ...extras }, [
+          batch.buffer as ArrayBuffer,
+        ])
       })
     } finally {
       this.#work = undefined
@@ -144,9 +155,22 @@ export class HandlerThread {
       this.#becomeReady.reject(new UnusableHandler(this.#path, errorFrom(message.error)))
       void this.end()
     } else if (message.kind === 'call') void this.#answer(message)
-    else if (work?.id === message.id)
-      if (message.kind === 'returned') work.resolve(message.result)
-      else work.reject(errorFrom(message.error))
+    else if (message.kind === 'progress') this.#readProgressSoon()
+    else if (work?.id !== message.id) return
+    else if (message.kind === 'threw') work.reject(errorFrom(message.error))
+    else {
+      work.message.handleReturned(message.packed)
+      work.resolve(message.result)
+    }
+  }
+
+  #readProgressSoon(): void {
+    after(PROGRESS_READ_MS, () => {
+      const progress = this.#progress.read()
+      if (progress === undefined && !this.#hasEnded) this.#readProgressSoon()
+      else if (this.#work !== undefined && progress?.id === (this.#work.id | 0))
+        this.#work.message.progressWith(progress.value)
+    })
   }
 
   async #answer({ id, call, method, argument }: ThreadCall): Promise<void> {

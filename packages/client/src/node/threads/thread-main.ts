@@ -1,10 +1,12 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { DeliveredRecords, GomqError } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
+import type { PackedResult } from '../../session/groups/settlements.js'
 import { GroupMessage, type GroupMessageOwner, type HeldPlace } from '../groups/group-message.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { silent } from '../subscribing/silent.js'
 import { TypedGroupMessage } from '../typed/typed-message.js'
+import { SharedProgress } from './shared-progress.js'
 import {
   errorFrom,
   type FromThread,
@@ -28,7 +30,8 @@ interface Work {
 type Handler = (message: GroupMessage | TypedGroupMessage<unknown>) => unknown
 
 const port = parentPort!
-const { file, begunId } = workerData as ThreadData
+const { file, begunId, progress } = workerData as ThreadData
+const sharedProgress = new SharedProgress(progress)
 const calls = new Map<number, { resolve(result: unknown): void; reject(error: unknown): void }>()
 let lastCall = 0
 let current: Work | undefined
@@ -43,8 +46,19 @@ function call<Result = void>(id: number, method: MessageMethod, argument?: unkno
   })
 }
 
-function workOn({ id, attempt, canPostpone, batch }: Extract<ToThread, { kind: 'work' }>): Work {
-  const held: HeldPlace = { handout: { attempt }, isSettled: false, lostBy: undefined, onLost: undefined }
+/** A small value is a view of a large buffer, which would be copied to the other thread as a whole. */
+function withOwnBuffer(result: PackedResult | undefined): PackedResult | undefined {
+  return result && { ...result, value: result.value?.slice() ?? null }
+}
+
+function workOn({ id, attempt, canPostpone, resultBytesMax, batch }: Extract<ToThread, { kind: 'work' }>): Work {
+  const held: HeldPlace = {
+    handout: { attempt },
+    isSettled: false,
+    lostBy: undefined,
+    cancelledBy: undefined,
+    onLost: undefined,
+  }
   const owner: MessageOwner = {
     qos: 1,
     isRetained: () => false,
@@ -57,11 +71,11 @@ function workOn({ id, attempt, canPostpone, batch }: Extract<ToThread, { kind: '
   }
   const groupOwner: GroupMessageOwner<HeldPlace> = {
     acknowledge: (place) => void groupOwner.settle(place, 'done'),
-    settle: (place, outcome, details) => {
+    settle: (place, outcome, details, result) => {
       place.isSettled = true
       const { delayMs } = details ?? {}
       const error = message.failure === undefined ? undefined : plainError(message.failure)
-      if (outcome === 'done') return silent(call(id, 'ack'))
+      if (outcome === 'done') return silent(call(id, 'ackWith', withOwnBuffer(result)))
       if (outcome === 'retry') return silent(call(id, 'nack', { delayMs, error }))
       if (outcome === 'dead') return silent(call(id, 'fail', { error }))
       return silent(delayMs == null ? call(id, 'release') : call(id, 'postpone', delayMs))
@@ -69,6 +83,11 @@ function workOn({ id, attempt, canPostpone, batch }: Extract<ToThread, { kind: '
     // The worker keeps the message while the handler runs.
     extend: () => undefined,
     canPostpone: () => canPostpone,
+    resultBytesMax: () => resultBytesMax,
+    progress: (_place, value) => {
+      if (current?.id === id && sharedProgress.write(id, value)) send({ kind: 'progress' })
+    },
+    children: (_jobId, from) => call(id, 'childrenFrom', from),
     transacted: () => {
       const why = 'a message in a thread belongs to the connection of the program: it cannot be in a transaction here'
       throw new GomqError('INVALID_ARGUMENT', why)
@@ -94,12 +113,13 @@ async function run(handler: Handler, work: Work, { traceHeaders, checked }: Work
   try {
     const result = await inTrace(traceHeaders, () => handler(given))
     await message.unheededCall
+    const packed = withOwnBuffer(message.pack(result))
     try {
-      send({ kind: 'returned', id, result })
+      send({ kind: 'returned', id, result, packed })
     } catch {
       // The result cannot be copied to another thread, for example because it is a function. The message counts as
       // handled nevertheless.
-      send({ kind: 'returned', id, result: undefined })
+      send({ kind: 'returned', id, result: undefined, packed })
     }
   } catch (error) {
     send({ kind: 'threw', id, error: plainError(error) })

@@ -1,3 +1,4 @@
+import type { PackedResult } from '../../session/groups/settlements.js'
 import { causesOf, fieldOf, messageOf } from '../thrown-value.js'
 
 /** What a thread gets when it starts. */
@@ -6,6 +7,8 @@ export interface ThreadData {
   readonly file: string
   /** One shared number: the id of the last message for which the thread has called the handler. */
   readonly begunId: Int32Array
+  /** The memory of a `SharedProgress`. */
+  readonly progress: SharedArrayBuffer
 }
 
 /** What the main thread has found out about a message. */
@@ -24,6 +27,7 @@ export type ToThread =
       readonly id: number
       readonly attempt: number
       readonly canPostpone: boolean
+      readonly resultBytesMax: number
       readonly batch: Uint8Array
     })
   /** Asks the handler to stop. */
@@ -32,7 +36,7 @@ export type ToThread =
   | { readonly kind: 'answer'; readonly call: number; readonly result?: unknown; readonly error?: PlainError }
 
 /** Methods of a message that a handler in a thread may call. */
-export type MessageMethod = 'ack' | 'nack' | 'fail' | 'release' | 'postpone' | 'reply'
+export type MessageMethod = 'ackWith' | 'childrenFrom' | 'nack' | 'fail' | 'release' | 'postpone' | 'reply'
 
 /** Messages from the thread. */
 export type FromThread =
@@ -40,7 +44,15 @@ export type FromThread =
   /** The file cannot be loaded. */
   | { readonly kind: 'unusable'; readonly error: PlainError }
   | ThreadCall
-  | { readonly kind: 'returned'; readonly id: number; readonly result: unknown }
+  /** The shared memory has new progress. */
+  | { readonly kind: 'progress' }
+  /** `packed` is set if the message is a job with a result. */
+  | {
+      readonly kind: 'returned'
+      readonly id: number
+      readonly result: unknown
+      readonly packed: PackedResult | undefined
+    }
   | { readonly kind: 'threw'; readonly id: number; readonly error: PlainError }
 
 /** The handler calls a method of its message. */

@@ -1,6 +1,7 @@
 import { GomqError, type Headers, type Offset } from '@gomq/protocol'
 import type { PublishAck } from '../../session/publishing/publish-batch.js'
-import type { GroupMessage, NackOptions } from '../groups/group-message.js'
+import type { AckOptions, GroupMessage, NackOptions } from '../groups/group-message.js'
+import type { JobEnd } from '../jobs/job-results.js'
 import type { Message, ReplyOptions } from '../subscribing/message.js'
 import { issuesText, type SchemaIssue } from './standard-schema.js'
 
@@ -78,6 +79,26 @@ export class TypedGroupMessage<T> extends TypedMessage<T, GroupMessage> {
   /** See {@link GroupMessage.isSettled}. */
   get isSettled(): boolean {
     return this.source.isSettled
+  }
+
+  /** See {@link GroupMessage.jobId}. */
+  get jobId(): string | undefined {
+    return this.source.jobId
+  }
+
+  /** See {@link GroupMessage.progress}. */
+  progress<Progress>(value: Progress): void {
+    this.source.progress(value)
+  }
+
+  /** See {@link GroupMessage.results}. */
+  results<Result = unknown>(): AsyncGenerator<JobEnd<Result>, void, undefined> {
+    return this.source.results()
+  }
+
+  /** See {@link GroupMessage.ack}. */
+  override ack(options?: AckOptions): Promise<void> {
+    return this.source.ack(options)
   }
 
   /** See {@link GroupMessage.nack}. */

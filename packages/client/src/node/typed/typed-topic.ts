@@ -8,6 +8,7 @@ import { callback, optionsObject, refuse } from '../option-rules.js'
 import type { PublishOptions, SubscribeOptions } from '../options.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions } from '../publishing/schedules.js'
 import type { Message } from '../subscribing/message.js'
+import { silent } from '../subscribing/silent.js'
 import type { Subscription } from '../subscribing/subscription.js'
 import { CheckedFile, HANDLER_EXPECTED, type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { MessageChecker, type OnInvalid } from './message-checker.js'
@@ -187,6 +188,20 @@ export class TypedTopic<S extends StandardSchema> {
     if (onInvalid !== undefined && !callback.accepts(onInvalid)) refuse('onInvalid', onInvalid, callback.expected)
     return new MessageChecker(this.schema as StandardSchema<unknown, SchemaOutput<S>>, onInvalid, typed)
   }
+}
+
+/**
+ * The name of a topic that may be typed. Checks the value if it is; `checking` is set only if the schema is async.
+ *
+ * @throws InvalidValueError
+ */
+export function checkTyped(
+  topic: string | TypedTopic<StandardSchema>,
+  value: unknown,
+): { readonly name: string; readonly checking?: Promise<void> | undefined } {
+  if (typeof topic !== 'object' || typeof topic?.checkValue !== 'function') return { name: topic as string }
+  const checking = topic.checkValue(value)
+  return { name: topic.name, checking: checking && silent(checking) }
 }
 
 /**

@@ -18,7 +18,15 @@ import { GROUP_AHEAD_MS, GROUP_QUEUED_MS_MAX, GROUP_SIGN_MS, GROUP_WAIT_MS_MAX }
 import type { TransactedMessage } from '../publishing/transacted-message.js'
 import { DeliveryQueue } from '../subscribing/delivery-queue.js'
 import { HeldMessages } from './held-messages.js'
-import { type NumberedHandout, type SettleDetails, type Settlement, Settlements } from './settlements.js'
+import { ProgressReports } from './progress-reports.js'
+import {
+  cancelledError,
+  type NumberedHandout,
+  type PackedResult,
+  type SettleDetails,
+  type Settlement,
+  Settlements,
+} from './settlements.js'
 import { type Startable, type StartReport, Starts } from './starts.js'
 import { WorkSpeed } from './work-speed.js'
 
@@ -64,7 +72,9 @@ export interface HeldMessage extends Startable {
   isInDoubt: boolean
   /** Why another consumer may have the message, although the program has not settled it. */
   lostBy: GomqError | undefined
-  /** Called when `lostBy` is set. */
+  /** Set if the message was cancelled after the program had started on it. It must still be settled. */
+  cancelledBy: GomqError | undefined
+  /** Called when `lostBy` or `cancelledBy` is set. */
   onLost: ((error: GomqError) => void) | undefined
   /** Called when the wait for the broker's permission to start has ended, in whatever way. */
   onAnswer: (() => void) | undefined
@@ -103,6 +113,9 @@ export class Membership {
   readonly #settlements = new Settlements()
   readonly #starts = new Starts<HeldMessage>()
   readonly #held = new HeldMessages<HeldMessage>()
+  /** Messages that a transaction without an answer acknowledges. */
+  readonly #reserved = new Set<HeldMessage>()
+  readonly #progress = new ProgressReports()
   #queue = new DeliveryQueue()
   #handouts = new Map<DeliveredRecords, Handout>()
   /** The handout of the last message that the program took. */
@@ -233,6 +246,7 @@ export class Membership {
     this.#settings = settings as GroupSettings
     if (passedOver != null) this.#listener.handlePassedOver?.(passedOver)
     if (isNew) {
+      this.#progress.handleJoined()
       this.#isKept = isKept ?? false
       this.#reportsStarts = expectsBegin ?? false
       // Brokers of earlier releases give all of a member's messages to other consumers when its connection ends.
@@ -245,6 +259,28 @@ export class Membership {
       this.#loseAmong(this.#held.toArray(), lost, reassigned(why))
     }
     this.#markDirty()
+  }
+
+  /**
+   * Called when messages that this member holds are cancelled. The program never gets those that it has not begun.
+   *
+   * @param cancelled  half-open ranges of offsets
+   * @param asked      outcomes that were sent and not answered
+   */
+  handleCancelled(cancelled: readonly number[], asked: readonly Settlement[]): void {
+    const offsets = rangesOf(cancelled)
+    for (const settlement of [...asked, ...this.#settlements.waiting]) settlement.handleCancelled(offsets)
+    this.#giveBack(offsets)
+    for (const message of [...this.#held.toArray(), ...this.#reserved]) {
+      if (message.cancelledBy !== undefined || !offsets.has(message.offset)) continue
+      if (message.start === 'begun') {
+        message.cancelledBy = cancelledError()
+        message.onLost?.(message.cancelledBy)
+      } else {
+        this.settle(message, 'done')
+        message.onAnswer?.()
+      }
+    }
   }
 
   /**
@@ -359,6 +395,7 @@ export class Membership {
       isSettled: false,
       isInDoubt: false,
       lostBy: undefined,
+      cancelledBy: undefined,
       onLost: undefined,
       start: 'taken',
       isStartStored: false,
@@ -405,11 +442,32 @@ export class Membership {
   }
 
   /**
+   * Records the progress of a job. Does nothing if the program no longer works on it.
+   *
+   * @returns whether to write to the socket now, because the program keeps the event loop from running
+   */
+  progress(message: HeldMessage, value: Uint8Array, nowMs: number): boolean {
+    if (message.isSettled || message.cancelledBy !== undefined || !this.#isHere(message)) return false
+    this.#markDirty()
+    return this.#progress.set(message, value, nowMs)
+  }
+
+  /** Returns the progress to send now. */
+  takeProgress(nowMs: number): ReturnType<ProgressReports['take']> {
+    return this.#progress.isEmpty ? [] : this.#progress.take(nowMs)
+  }
+
+  /**
    * Records the outcome of a message. Only the first outcome counts.
    *
    * @returns the settlement that will report it; undefined if the message is already settled or lost
    */
-  settle(message: HeldMessage, outcome: SettleOutcome, details?: SettleDetails): Settlement | undefined {
+  settle(
+    message: HeldMessage,
+    outcome: SettleOutcome,
+    details?: SettleDetails,
+    result?: PackedResult,
+  ): Settlement | undefined {
     if (message.isSettled) return undefined
     if (!this.#isHere(message)) {
       message.isSettled = true
@@ -418,12 +476,13 @@ export class Membership {
     this.#held.settle(message)
     this.#speed.handleFinished()
     this.#markDirty()
-    return this.#settlements.add(message.handout, message.offset, outcome, details)
+    return this.#settlements.add(message.handout, message.offset, outcome, details, result)
   }
 
   /** Wraps the message so that a transaction can acknowledge it. */
-  transacted(message: HeldMessage): TransactedMessage {
+  transacted(message: HeldMessage, result?: PackedResult): TransactedMessage {
     return {
+      result,
       receiver: this,
       subscriptionId: this.id,
       handout: message.handout.number,
@@ -432,14 +491,19 @@ export class Membership {
       reserve: () => {
         if (message.isSettled || !this.#isHere(message)) return false
         this.#held.settle(message)
+        this.#reserved.add(message)
         return true
       },
-      finish: () => undefined,
+      finish: () => void this.#reserved.delete(message),
       restore: () => {
+        this.#reserved.delete(message)
         if (this.#isHere(message)) this.#held.restore(message)
+        // The program has finished its work, and has no reason to settle a cancelled message again.
+        if (message.cancelledBy !== undefined) this.settle(message, 'done')
       },
       // If the transaction is stored, the broker ignores what the client says later about the message.
       lose: () => {
+        this.#reserved.delete(message)
         message.isInDoubt = true
         if (this.#isHere(message)) this.#held.restore(message)
       },
@@ -476,7 +540,7 @@ export class Membership {
     }
     const hasWaited = this.#waitingSinceMs !== undefined && nowMs - this.#waitingSinceMs >= GROUP_WAIT_MS_MAX
     if (hasWaited || hasStoodStill || this.#mayHoldUpUrgent(nowMs)) this.#giveBack()
-    if (this.#wantsCredit || !this.#starts.isEmpty) this.#markDirty()
+    if (this.#wantsCredit || !this.#starts.isEmpty || !this.#progress.isEmpty) this.#markDirty()
   }
 
   /**
@@ -543,12 +607,14 @@ export class Membership {
     return here > 0 && 4 * wanted < target ? 0 : wanted
   }
 
-  #giveBack(): void {
+  /** @param cancelled  these messages are done instead */
+  #giveBack(cancelled?: OffsetRanges): void {
     this.#waitingSinceMs = undefined
     while (this.#queue.advance()) {
       const { records, index } = this.#queue
       if (index === 0) this.#handout = this.#handouts.get(records)!
-      this.#settlements.add(this.#handout!, records.offsetAt(index), 'returned')
+      const offset = records.offsetAt(index)
+      this.#settlements.add(this.#handout!, offset, cancelled?.has(offset) ? 'done' : 'returned')
     }
     this.#handouts.clear()
     this.#markDirty()
@@ -561,8 +627,7 @@ export class Membership {
 
   /** Marks those of the messages as lost whose offsets are in the half-open ranges. */
   #loseAmong(messages: readonly HeldMessage[], lost: readonly number[], error: GomqError): void {
-    const ranges = new OffsetRanges()
-    for (let i = 0; i < lost.length; i += 2) ranges.add(lost[i]!, lost[i + 1]!)
+    const ranges = rangesOf(lost)
     for (const message of messages) {
       if (message.isSettled || !ranges.has(message.offset)) continue
       this.#held.settle(message)
@@ -610,6 +675,13 @@ export class Membership {
   #markDirty(): void {
     this.#onDirty(this)
   }
+}
+
+/** @param flat  two numbers for each half-open range */
+function rangesOf(flat: readonly number[]): OffsetRanges {
+  const ranges = new OffsetRanges()
+  for (let i = 0; i < flat.length; i += 2) ranges.add(flat[i]!, flat[i + 1]!)
+  return ranges
 }
 
 function lose(message: HeldMessage, error: GomqError): void {

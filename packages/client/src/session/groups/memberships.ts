@@ -11,6 +11,7 @@ import {
   type SettledPacket,
   type WindowPacket,
 } from '@gomq/protocol'
+import { JOBS_FEATURE } from '@gomq/protocol/internal'
 import { GROUP_LEAVING_MS_MAX, GROUP_PING_MS_MIN, GROUP_SIGN_MS } from '../limits.js'
 import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
 import type { Waiter } from '../waiter.js'
@@ -32,6 +33,10 @@ const NO_GROUPS = 'the broker has no consumer groups; they came with @gomq/broke
 /** What the memberships need from their session. */
 export interface MembershipsPort extends SubscriptionsPort {
   readonly hasGroups: boolean
+  /** Largest value of a message, and so of a result, in bytes. */
+  readonly messageBytesMax: number
+  hasFeature(feature: string): boolean
+  nowMs(): number
   /** A random number that cannot be guessed. */
   nextMemberKey(): number
   /** Ends the connection if the broker sends nothing within this time. */
@@ -143,7 +148,7 @@ export class Memberships {
     for (const { membership } of [...this.#entries.values()]) membership.leave()
   }
 
-  /** Sends outcomes, starts and credit. */
+  /** Sends outcomes, starts, progress and credit. */
   flush(): void {
     if (this.#dirty.size === 0) return
     const dirty = [...this.#dirty]
@@ -153,6 +158,9 @@ export class Memberships {
       if (entry === undefined || !entry.isStanding) continue
       this.#sendSettlements(entry)
       this.#sendStarts(entry)
+      for (const report of membership.takeProgress(this.#port.nowMs()))
+        if (this.#port.hasFeature(JOBS_FEATURE))
+          this.#port.send({ type: PacketType.PROGRESS, subscriptionId: membership.id, ...report })
       const credit = membership.takeCredit()
       if (credit !== undefined) this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, ...credit })
     }
@@ -188,6 +196,7 @@ export class Memberships {
     entry.isStanding = true
     entry.nextSignMs = 0
     entry.membership.handleJoined(packet, isNew)
+    if (packet.cancelled != null) entry.membership.handleCancelled(packet.cancelled, this.#sentBy(entry))
     if (asked?.what === 'join') entry.membership.handleAnswer(asked.sentMs)
     if (entry.leaving !== null) this.#sendSettlements(entry)
     this.#sendLeave(entry)
@@ -313,7 +322,7 @@ export class Memberships {
     for (const settlement of membership.takeSettlements()) {
       const requestId = this.#port.nextRequestId()
       this.#asked.set(requestId, { what: 'settle', entry, settlement, sentMs: membership.knownMs })
-      this.#port.send(settlePacket(settlement, membership.id, requestId))
+      this.#port.send(settlePacket(settlement, membership.id, requestId, this.#port.messageBytesMax))
     }
   }
 

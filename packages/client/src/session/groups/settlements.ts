@@ -1,12 +1,15 @@
 import {
   ACK_RANGES_MAX,
   type FailureDetails,
-  type GomqError,
+  GomqError,
   type Offset,
+  type OffsetRanges,
   PacketType,
   type SettleOutcome,
   type SettlePacket,
 } from '@gomq/protocol'
+import { type JobResult, SETTLE_RESULTS_MAX } from '@gomq/protocol/internal'
+import { SETTLE_RESULTS_BYTES_MAX } from '../limits.js'
 
 /** Details of an outcome. */
 export interface SettleDetails {
@@ -17,6 +20,22 @@ export interface SettleDetails {
 }
 
 const NO_DETAILS: SettleDetails = { delayMs: null, reason: null }
+
+/** The encoded result of a job, or why it could not be encoded. */
+export type PackedResult = Omit<JobResult, 'offset'>
+
+/** The most bytes that a result takes in a packet. */
+export function resultBytes({ value, error }: PackedResult): number {
+  return 48 + (value?.byteLength ?? 0) + 3 * (error?.length ?? 0)
+}
+
+/** The error for a message that was cancelled while this consumer had it. */
+export function cancelledError(): GomqError {
+  return new GomqError(
+    'JOB_CANCELLED',
+    'the message was cancelled; its outcome does not count, and it does not come again',
+  )
+}
 
 /** Identifies a handout to the broker. */
 export interface NumberedHandout {
@@ -37,6 +56,11 @@ export class Settlement {
   readonly attempts: number[] = []
   /** Whether the broker may count some of the messages as begun, although the program never got them. */
   takesBackStart = false
+  /** The results of those messages that are jobs. */
+  readonly results: JobResult[] = []
+  #resultsBytes = 0
+  /** Messages that were cancelled before the broker had stored their outcome. */
+  readonly #cancelled: OffsetRanges[] = []
   readonly #listeners: ((answer: SettleAnswer) => void)[] = []
 
   constructor(outcome: SettleOutcome, details: SettleDetails) {
@@ -64,7 +88,17 @@ export class Settlement {
     return details === other.details || JSON.stringify(details) === JSON.stringify(other.details)
   }
 
-  add({ number, attempt }: NumberedHandout, offset: Offset): void {
+  hasRoomFor(result: PackedResult): boolean {
+    return (
+      this.results.length < SETTLE_RESULTS_MAX && this.#resultsBytes + resultBytes(result) <= SETTLE_RESULTS_BYTES_MAX
+    )
+  }
+
+  add({ number, attempt }: NumberedHandout, offset: Offset, result?: PackedResult): void {
+    if (result !== undefined) {
+      this.results.push({ offset, value: result.value, code: result.code, error: result.error })
+      this.#resultsBytes += resultBytes(result)
+    }
     const { messages } = this
     const at = messages.length - 3
     if (at >= 0 && messages[at] === number && messages[at + 2] === offset) messages[at + 2] = offset + 1
@@ -74,6 +108,11 @@ export class Settlement {
     }
   }
 
+  /** Called when the broker reports cancelled messages before it has answered this settlement. */
+  handleCancelled(offsets: OffsetRanges): void {
+    this.#cancelled.push(offsets)
+  }
+
   /** Calls `listener` once for all messages, when the broker has answered or can no longer answer. */
   onFinished(listener: (answer: SettleAnswer) => void): void {
     this.#listeners.push(listener)
@@ -81,7 +120,10 @@ export class Settlement {
 
   /** Calls the listeners when the broker has answered, or can no longer answer. */
   finish(answer: SettleAnswer): void {
-    for (const listener of this.#listeners) listener(answer)
+    const cancelled = this.#cancelled
+    const orCancelled: SettleAnswer = (offset) =>
+      cancelled.some((offsets) => offsets.has(offset)) ? cancelledError() : answer(offset)
+    for (const listener of this.#listeners) listener(cancelled.length === 0 ? answer : orCancelled)
   }
 }
 
@@ -99,13 +141,14 @@ export class Settlements {
     offset: Offset,
     outcome: SettleOutcome,
     details: SettleDetails = NO_DETAILS,
+    result?: PackedResult,
   ): Settlement {
     let last = this.#waiting.at(-1)
-    if (last === undefined || last.isFull || !last.says(outcome, details)) {
+    if (last === undefined || last.isFull || !last.says(outcome, details) || (result && !last.hasRoomFor(result))) {
       last = new Settlement(outcome, details)
       this.#waiting.push(last)
     }
-    last.add(handout, offset)
+    last.add(handout, offset, result)
     return last
   }
 
@@ -128,11 +171,21 @@ export class Settlements {
   }
 }
 
-/** The packet for a settlement. */
+/**
+ * The packet for a settlement.
+ *
+ * @param bytesMax  largest result that the broker accepts. It may have restarted with a lower limit since the job ended
+ */
 export function settlePacket(
-  { outcome, details, messages }: Settlement,
+  { outcome, details, messages, results }: Settlement,
   subscriptionId: number,
   requestId: number,
+  bytesMax: number,
 ): SettlePacket {
-  return { type: PacketType.SETTLE, requestId, subscriptionId, outcome, messages, ...details }
+  const packet = { type: PacketType.SETTLE, requestId, subscriptionId, outcome, messages, ...details }
+  if (results.length === 0) return packet
+  const tooLarge = { value: null, code: 'MESSAGE_TOO_LARGE', error: `result has more than ${bytesMax} bytes` }
+  const fitted = (result: JobResult) =>
+    (result.value?.byteLength ?? 0) > bytesMax ? { ...result, ...tooLarge } : result
+  return { ...packet, results: results.map(fitted) }
 }

@@ -1,3 +1,5 @@
+import type { PackedResult } from '../groups/settlements.js'
+
 /** A message that a transaction acknowledges. */
 export interface TransactedMessage {
   /** The membership or subscription that received the message. Only its client can acknowledge the message. */
@@ -7,6 +9,8 @@ export interface TransactedMessage {
   /** Number of the handout of a group's message; undefined for a durable subscription. */
   readonly handout: number | undefined
   readonly offset: number
+  /** The result that is stored with the acknowledgement of a job. */
+  readonly result?: PackedResult | undefined
   /**
    * Milliseconds for which the broker keeps the message for this client if the connection is lost; 0: it delivers the
    * message again.

@@ -13,7 +13,10 @@ import {
   topicOf,
   utf8Bytes,
 } from '@gomq/protocol'
+import { type BatchJobs, JOBS_FEATURE, SETTLE_RESULTS_MAX, TRANSACTION_JOBS_MAX } from '@gomq/protocol/internal'
 import { reassigned } from '../groups/membership.js'
+import { resultBytes } from '../groups/settlements.js'
+import { NO_JOBS } from '../inquiries.js'
 import type { OpenCall } from '../open-calls.js'
 import type { Waiter } from '../waiter.js'
 import type { TransactedMessage } from './transacted-message.js'
@@ -23,6 +26,9 @@ const NAME_BYTES_MAX = 27
 
 /** The most bytes that an id takes in the packet besides its text. */
 const ID_BYTES_MAX = 24
+
+/** The most bytes that the id of a job takes in the packet. */
+const JOB_ID_BYTES_MAX = 26
 
 const NO_IDS =
   'the broker takes no dedupeId in a transaction; that came with @gomq/broker 0.4.0; upgrade it, or publish the message by itself'
@@ -60,10 +66,14 @@ export interface TransactionsPort {
 /** For each batch, the ids of its messages or null. Undefined if no message has an id. */
 export type TransactionIds = (BatchIds | null)[] | undefined
 
+/** For each batch, the jobs that its messages are, or null. Undefined if no message is a job. */
+export type TransactionJobs = (BatchJobs | null)[] | undefined
+
 /** A transaction without an answer. */
 interface Pending {
   readonly batches: readonly Uint8Array[]
   readonly ids: TransactionIds
+  readonly jobs: TransactionJobs
   readonly done: readonly TransactedMessage[]
   readonly waiter: Waiter<TransactedPacket>
   readonly topics: ReadonlySet<string>
@@ -85,6 +95,8 @@ interface Pending {
   call: OpenCall | undefined
   /** When the transaction stops waiting for a connection. */
   deadlineMs: number
+  /** Whether it fails at `deadlineMs` as a publish does: with or without a connection. */
+  readonly isTimed: boolean
 }
 
 /**
@@ -105,28 +117,35 @@ export class Transactions {
     return this.#pending.size === 0
   }
 
-  /** Sends a transaction. If it fails, the program can settle the messages as before. */
+  /**
+   * Sends a transaction. If it fails, the program can settle the messages as before.
+   *
+   * @param timeoutMs  only without `done`: how long to wait for the answer, reconnecting included
+   */
   transact(
     batches: readonly Uint8Array[],
     done: readonly TransactedMessage[],
     waiter: Waiter<TransactedPacket>,
     nowMs: number,
     ids?: TransactionIds,
+    jobs?: TransactionJobs,
+    timeoutMs?: number,
   ): void {
     const { isEstablished } = this.#port
     // Subscription ids are per client, so here the ids of another client's message would name a different message.
     if (!done.every(({ receiver }) => this.#port.isReceiver(receiver)))
       return waiter.reject(new GomqError('INVALID_ARGUMENT', OTHER_CLIENT))
-    const waitMs = this.#waitMsOf(done)
-    if (!isEstablished && waitMs === 0) {
+    const isTimed = timeoutMs !== undefined
+    const waitMs = timeoutMs ?? this.#waitMsOf(done)
+    if (!isEstablished && !isTimed && waitMs === 0) {
       for (const message of done) if (message.reserve()) message.lose()
       return waiter.reject(new GomqError('CONNECTION_LOST', NO_CONNECTION))
     }
-    const refusal = isEstablished ? this.#whyNotSent({ batches, ids, done }) : undefined
+    const refusal = isEstablished ? this.#whyNotSent({ batches, ids, jobs, done }) : undefined
     if (refusal !== undefined) return waiter.reject(refusal)
     if (!reserveAll(done)) return waiter.reject(reassigned(NOT_HERE))
     const transaction: Pending = {
-      ...{ batches, ids, done, waiter, topics: new Set(batches.map(topicOf)), isReserved: true },
+      ...{ batches, ids, jobs, done, waiter, isTimed, topics: new Set(batches.map(topicOf)), isReserved: true },
       ...{ endHold: undefined, call: undefined, requestId: undefined, isDoubted: false, deadlineMs: nowMs + waitMs },
     }
     this.#pending.add(transaction)
@@ -183,22 +202,24 @@ export class Transactions {
       const waitMs = this.#waitMsOf(done)
       transaction.isDoubted ||= requestId !== undefined
       transaction.requestId = undefined
-      transaction.deadlineMs = nowMs + waitMs
+      if (!transaction.isTimed) transaction.deadlineMs = nowMs + waitMs
       if (waitMs === 0 || isUnrecognisable(transaction)) this.#giveUp(transaction)
     }
   }
 
-  /** Gives up transactions that have waited too long for a connection. */
+  /** Gives up transactions that have waited too long. */
   handleTick(nowMs: number): void {
-    for (const transaction of [...this.#pending])
-      if (transaction.requestId === undefined && !this.#port.isEstablished && nowMs >= transaction.deadlineMs)
-        this.#giveUp(transaction)
+    for (const transaction of [...this.#pending]) {
+      if (nowMs < transaction.deadlineMs) continue
+      if (transaction.isTimed) this.#timeOut(transaction)
+      else if (transaction.requestId === undefined && !this.#port.isEstablished) this.#giveUp(transaction)
+    }
   }
 
   /** When {@link handleTick} has something to do; undefined if nothing waits. */
   nextDeadlineMs(): number | undefined {
-    if (this.#port.isEstablished || this.#pending.size === 0) return undefined
-    return Math.min(...[...this.#pending].map(({ deadlineMs }) => deadlineMs))
+    const waiting = [...this.#pending].filter(({ isTimed }) => isTimed || !this.#port.isEstablished)
+    return waiting.length === 0 ? undefined : Math.min(...waiting.map(({ deadlineMs }) => deadlineMs))
   }
 
   /** Rejects all transactions. Called when the session ends. */
@@ -216,7 +237,7 @@ export class Transactions {
   }
 
   #trySend(transaction: Pending): void {
-    const { batches, ids, done, endHold, isDoubted } = transaction
+    const { batches, ids, jobs, done, endHold, isDoubted } = transaction
     if (!this.#port.isEstablished || endHold === undefined) return
     if (done.some(({ receiver }) => this.#port.isJoining(receiver))) return
     if (!this.#port.hasFeature(CALLS_FEATURE)) {
@@ -233,33 +254,34 @@ export class Transactions {
     this.#unsent.delete(transaction)
     const isRepeated = isDoubted || null
     const call = transaction.call?.send(this.#port.nowMs())
-    const content = { acks: acksOf(done), batches: [...batches], ids }
+    const results = done.flatMap(({ offset, result }) => (result === undefined ? [] : { offset, ...result }))
+    const ofJobs = { ...(jobs && { jobs }), ...(results.length > 0 && { results }) }
+    const content = { acks: acksOf(done), batches: [...batches], ids, ...ofJobs }
     this.#port.send({ type: PacketType.TRANSACT, requestId, ...content, isRepeated, call })
   }
 
-  #whyNotSent({ batches, ids, done }: Pick<Pending, 'batches' | 'ids' | 'done'>): GomqError | undefined {
+  #whyNotSent({ batches, ids, jobs, done }: Pick<Pending, 'batches' | 'ids' | 'jobs' | 'done'>): GomqError | undefined {
     const { hasGroups, frameBytesMax } = this.#port
+    if (jobs !== undefined && !this.#port.hasFeature(JOBS_FEATURE)) return new GomqError('UNSUPPORTED_FEATURE', NO_JOBS)
     if (!hasGroups) return new GomqError('UNSUPPORTED_FEATURE', NO_TRANSACTIONS)
     if (ids !== undefined && !this.#port.hasFeature(BATCH_IDS_FEATURE))
       return new GomqError('UNSUPPORTED_FEATURE', NO_IDS)
     const allIds = ids?.flatMap((each) => each?.ids ?? []) ?? []
-    if (allIds.length > REQUEST_IDS_MAX)
-      return new GomqError(
-        'LIMIT_EXCEEDED',
-        `the transaction has ${allIds.length} messages with a dedupeId; the broker takes at most ${REQUEST_IDS_MAX}`,
-      )
+    const results = done.flatMap(({ result }) => result ?? [])
+    const jobCount = jobs?.reduce((sum, each) => sum + (each?.ids.length ?? 0), 0) ?? 0
+    if (allIds.length > REQUEST_IDS_MAX) return tooMany(allIds.length, 'messages with a dedupeId', REQUEST_IDS_MAX)
+    if (jobCount > TRANSACTION_JOBS_MAX) return tooMany(jobCount, 'jobs', TRANSACTION_JOBS_MAX)
+    if (results.length > SETTLE_RESULTS_MAX) return tooMany(results.length, 'results', SETTLE_RESULTS_MAX)
     if (batches.length > TRANSACTION_BATCHES_MAX)
       return new GomqError(
         'LIMIT_EXCEEDED',
         `the transaction has ${batches.length} batches; the broker takes at most ${TRANSACTION_BATCHES_MAX}; messages in a row to one topic share one`,
       )
     const idsBytes = allIds.reduce((sum, id) => sum + utf8Bytes(id) + ID_BYTES_MAX, 0)
-    const bytes = batches.reduce((sum, batch) => sum + batch.byteLength, done.length * NAME_BYTES_MAX + idsBytes)
-    if (bytes <= frameBytesMax) return undefined
-    return new GomqError(
-      'LIMIT_EXCEEDED',
-      `the transaction has ${bytes} bytes; the broker takes at most ${frameBytesMax}`,
-    )
+    const jobsBytes = jobs?.reduce((sum, each) => sum + (each === null ? 0 : bytesOfJobs(each)), 0) ?? 0
+    const acksBytes = results.reduce((sum, result) => sum + resultBytes(result), done.length * NAME_BYTES_MAX)
+    const bytes = batches.reduce((sum, batch) => sum + batch.byteLength, acksBytes + idsBytes + jobsBytes)
+    return bytes <= frameBytesMax ? undefined : tooMany(bytes, 'bytes', frameBytesMax)
   }
 
   #find(requestId: number): Pending | undefined {
@@ -274,6 +296,15 @@ export class Transactions {
     transaction.endHold?.()
   }
 
+  #timeOut(transaction: Pending): void {
+    const isUnknown = transaction.isDoubted || transaction.requestId !== undefined
+    this.#remove(transaction)
+    const message = isUnknown
+      ? 'the broker did not answer in time; the job may still be stored, so give it a unique name before you add it again'
+      : 'no broker accepted the job in time; it is not stored'
+    transaction.waiter.reject(new GomqError('TIMEOUT', message))
+  }
+
   #giveUp(transaction: Pending): void {
     this.#reject(transaction, new GomqError('CONNECTION_LOST', NO_CONNECTION))
   }
@@ -285,6 +316,16 @@ export class Transactions {
     const isUnknown = transaction.isDoubted && error.code !== 'OUTCOME_UNKNOWN'
     transaction.waiter.reject(isUnknown ? new GomqError('OUTCOME_UNKNOWN', UNKNOWN, { cause: error }) : error)
   }
+}
+
+function tooMany(count: number, what: string, countMax: number): GomqError {
+  return new GomqError('LIMIT_EXCEEDED', `the transaction has ${count} ${what}; the broker takes at most ${countMax}`)
+}
+
+/** The most bytes that the jobs of a batch take in the packet. */
+function bytesOfJobs({ group, ids, names, after }: BatchJobs): number {
+  const namesBytes = names?.reduce((sum, name) => sum + utf8Bytes(name ?? '') + 3, 0) ?? 0
+  return utf8Bytes(group) + ID_BYTES_MAX + namesBytes + (ids.length + (after?.length ?? 0)) * JOB_ID_BYTES_MAX
 }
 
 /**

@@ -14,8 +14,9 @@ function begun(): { transaction: Transaction; committed: () => Promise<string[][
     crc32,
     random: new SeededRandom(1),
     encode: (topic, value, options) => encoder.encode(topic, value, options, nowMs++),
+    jobs: { nowMs: () => 0, ask: () => expect.fail('nothing is asked') },
     transactedOf: () => expect.fail('nothing is acknowledged'),
-    commit: async (batches) => {
+    commit: async ({ batches }) => {
       sent = batches
       return { type: PacketType.TRANSACTED, requestId: 1, baseOffsets: [], epoch: 1 as never, durability: 'synced' }
     },

@@ -1,0 +1,133 @@
+import type { TransactedPacket } from '@gomq/protocol'
+import { type Crc32, GomqError, type Random, recordBytesBound, TRANSACTION_BATCHES_MAX } from '@gomq/protocol'
+import { queueMicrotask } from '@gomq/protocol/node/internal'
+import { BATCH_BYTES_MAX, BATCH_OPEN_SHARE, PARKED_BYTES_MAX, PARKED_PUBLISHES_MAX } from '../../session/limits.js'
+import type { PublishRequest } from '../../session/publishing/publish-request.js'
+import { TransactionBatches, type TransactionContent } from '../publishing/transaction-batches.js'
+import { Job, type JobPort } from './job.js'
+import type { JobRequest } from './job-options.js'
+
+/** What adding jobs needs from the client. */
+export interface JobAdderPort extends JobPort {
+  readonly crc32: Crc32
+  readonly random: Random
+  /** Whether messages of different topics keep their order. */
+  readonly keepsOrder: boolean
+  /** Hands a transaction to the session before it returns. */
+  commit(content: TransactionContent, timeoutMs: number): Promise<TransactedPacket>
+}
+
+/** Jobs of one group and topic that share a transaction. */
+interface Gathering {
+  readonly topic: string
+  readonly group: string
+  readonly timeoutMs: number
+  readonly openedMs: number
+  readonly batches: TransactionBatches
+  readonly jobs: Job[]
+  bytes: number
+  readonly stored: Promise<void>
+  readonly settle: (outcome: Promise<void>) => void
+}
+
+/**
+ * Gathers calls of `group.add` into transactions, because the broker stores the transactions of a topic one after the
+ * other. Calls share a transaction if they come in the same turn, or while the one before is under way. They share only
+ * what the broker accepts or refuses for all of them alike: the group and the topic.
+ */
+export class JobAdder {
+  readonly #port: JobAdderPort
+  /** By topic: the jobs that are not handed to the session yet. */
+  readonly #open = new Map<string, Gathering>()
+  /** By topic: the last transaction, until it has its outcome. */
+  readonly #sent = new Map<string, Gathering>()
+  /** Number and bytes of the jobs without an outcome. */
+  #count = 0
+  #bytes = 0
+
+  constructor(port: JobAdderPort) {
+    this.#port = port
+  }
+
+  /** Adds a job. The bytes of its message are copied now. Resolves when it is stored. */
+  async add(request: PublishRequest, asked: JobRequest): Promise<Job> {
+    if (this.#count >= PARKED_PUBLISHES_MAX || this.#bytes >= PARKED_BYTES_MAX)
+      throw new GomqError('BUFFER_FULL', `${this.#count} jobs of ${this.#bytes} bytes wait for the broker; await add`)
+    const bytes = recordBytesBound(request)
+    const gathering = this.#gatheringFor(request, asked, bytes)
+    const job = new Job(this.#port, asked.group, asked.id)
+    gathering.batches.add(request, asked)
+    gathering.jobs.push(job)
+    gathering.bytes += bytes
+    this.#count++
+    this.#bytes += bytes
+    // A job with `after` is alone, because the broker may refuse it for its own reason.
+    if (asked.after !== null) this.#send(gathering)
+    await gathering.stored
+    return job
+  }
+
+  /** Sends the jobs that must be stored before a later message to this topic. */
+  sendBefore(topic: string): void {
+    if (this.#open.size === 0) return
+    if (this.#port.keepsOrder) return this.sendAll()
+    const gathering = this.#open.get(topic)
+    if (gathering !== undefined) this.#send(gathering)
+  }
+
+  /** Sends all jobs that are gathered. */
+  sendAll(): void {
+    for (const gathering of this.#open.values()) this.#send(gathering)
+  }
+
+  #gatheringFor({ topic, timeoutMs }: PublishRequest, { group, after }: JobRequest, bytes: number): Gathering {
+    const nowMs = this.#port.nowMs()
+    const isAlike = (other: Gathering | undefined): other is Gathering =>
+      other?.group === group && other.timeoutMs === timeoutMs
+    const open = this.#open.get(topic)
+    if (isAlike(open) && after === null && hasRoom(open, bytes, nowMs)) return open
+    this.sendBefore(topic)
+    let settle!: Gathering['settle']
+    const stored = new Promise<void>((resolve) => (settle = resolve))
+    const batches = new TransactionBatches(this.#port)
+    const gathering = { topic, group, timeoutMs, openedMs: nowMs, batches, jobs: [], bytes: 0, stored, settle }
+    this.#open.set(topic, gathering)
+    // Behind a transaction with a longer timeout, these jobs could miss their own.
+    if (!isAlike(this.#sent.get(topic))) queueMicrotask(() => this.#send(gathering))
+    return gathering
+  }
+
+  /** Does nothing if the jobs are sent already. */
+  #send(gathering: Gathering): void {
+    const { topic } = gathering
+    if (this.#open.get(topic) !== gathering) return
+    this.#open.delete(topic)
+    this.#sent.set(topic, gathering)
+    gathering.settle(this.#commit(gathering))
+  }
+
+  async #commit(gathering: Gathering): Promise<void> {
+    const { topic, batches, jobs, timeoutMs, openedMs } = gathering
+    try {
+      const leftMs = timeoutMs - (this.#port.nowMs() - openedMs)
+      Job.handleStored(jobs, await this.#port.commit(batches.finish(), leftMs))
+    } finally {
+      this.#count -= jobs.length
+      this.#bytes -= gathering.bytes
+      if (this.#sent.get(topic) === gathering) {
+        this.#sent.delete(topic)
+        const next = this.#open.get(topic)
+        if (next !== undefined) this.#send(next)
+      }
+    }
+  }
+}
+
+/** Each job may need a batch of its own. All jobs share the deadline of the first. */
+function hasRoom(gathering: Gathering, bytes: number, nowMs: number): boolean {
+  return (
+    gathering.jobs.length < TRANSACTION_BATCHES_MAX &&
+    gathering.bytes + bytes <= BATCH_BYTES_MAX &&
+    nowMs - gathering.openedMs <= gathering.timeoutMs * BATCH_OPEN_SHARE
+  )
+}

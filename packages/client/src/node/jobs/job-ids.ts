@@ -1,0 +1,34 @@
+const ID_BYTES = 12
+
+/**
+ * The key of an id that was chosen before the call, among the options of a job. Every copy of this package has the same
+ * symbol.
+ */
+const CHOSEN_ID = Symbol.for('gomq.jobId')
+
+/** Random bytes for many ids, because asking the system costs more than the rest of adding a job. */
+const pool = Buffer.alloc(256 * ID_BYTES)
+let at = pool.length
+
+/** A new id for a job, which cannot be guessed. */
+export function newJobId(): string {
+  if (at === pool.length) {
+    crypto.getRandomValues(pool)
+    at = 0
+  }
+  at += ID_BYTES
+  return pool.toString('hex', at - ID_BYTES, at)
+}
+
+/**
+ * Returns options for `add` that give the job an id from {@link newJobId}. If the broker has a job with this id, the
+ * new one is a duplicate.
+ */
+export function withJobId<Options extends object>(options: Options, id: string): Options {
+  return { ...options, [CHOSEN_ID]: id }
+}
+
+/** The id that {@link withJobId} has put into the options; undefined if there is none. */
+export function chosenJobId(options: unknown): string | undefined {
+  return (options as { [CHOSEN_ID]?: string } | undefined)?.[CHOSEN_ID]
+}

@@ -1,0 +1,116 @@
+import { GomqError } from '@gomq/protocol'
+import {
+  JOB_AFTER_MAX,
+  JOB_ID_PATTERN,
+  JOB_KEEP_MS_DEFAULT,
+  JOB_KEEP_MS_MAX,
+  JOB_KEEP_MS_MIN,
+  JOB_NAME_BYTES_MAX,
+} from '@gomq/protocol/internal'
+import {
+  checkOptions,
+  integer,
+  listOf,
+  type OptionRule,
+  oneOf,
+  optionRules,
+  refuse,
+  text,
+  unchecked,
+} from '../option-rules.js'
+import { PUBLISH_RULES, type PublishOptions } from '../options.js'
+import { Job, type JobCommit, noSuchJob } from './job.js'
+import { chosenJobId, newJobId } from './job-ids.js'
+
+/** Options of `group.add` and `transaction.add`: those of `publish`, except `retain` and QoS 0, and three more. */
+export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
+  /** As for `publish`. A job is always stored, so there is no QoS 0. */
+  readonly qos?: 1 | 2 | undefined
+  /**
+   * A name of 1 to 256 bytes in UTF-8. While a job of the group with this name has not ended, `add` stores nothing and
+   * gives that job, with `isDuplicate`. `group.find` looks a job up by it. Not together with `dedupeId`.
+   */
+  readonly unique?: string | undefined
+  /**
+   * Milliseconds for which the broker keeps the job and its result after its end: a second to 30 days; an hour by
+   * default.
+   */
+  readonly keepMs?: number | undefined
+  /**
+   * Up to 10,000 jobs, or their ids, of any groups. The job is `blocked` until all of them have ended, in whichever
+   * way. Its handler reads their ends with `message.results()`.
+   */
+  readonly after?: Iterable<Job | string> | undefined
+}
+
+/** What makes a message a job. */
+export interface JobRequest {
+  readonly group: string
+  readonly id: string
+  readonly name: string | null
+  readonly keepMs: number
+  /** Null: the job waits for none. */
+  readonly after: string[] | null
+}
+
+const nameText = text(JOB_NAME_BYTES_MAX)
+
+/** The rule for the `unique` name of a job. */
+export const NAME_RULE: OptionRule = {
+  expected: `text of 1 to ${JOB_NAME_BYTES_MAX} bytes that is valid Unicode`,
+  accepts: (value) => value !== '' && nameText.accepts(value),
+}
+
+const JOB_RULES = optionRules<JobOptions & Pick<PublishOptions, 'retain'>>({
+  ...PUBLISH_RULES,
+  qos: { ...oneOf(1, 2), expected: '1 or 2, because a job is always stored' },
+  retain: { expected: 'none: a job cannot be retained', accepts: (value) => !value },
+  unique: NAME_RULE,
+  keepMs: integer(JOB_KEEP_MS_MIN, JOB_KEEP_MS_MAX),
+  after: unchecked,
+})
+
+/**
+ * Checks the options of a job, and gives the job its id.
+ *
+ * @param commit  of the transaction that adds the job
+ * @returns the job, and the checked options for its message
+ * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED, NO_SUCH_JOB
+ */
+export function jobRequest(
+  group: string,
+  given: JobOptions,
+  commit?: JobCommit,
+): { readonly job: JobRequest; readonly options: PublishOptions } {
+  const options = checkOptions(given, JOB_RULES)
+  const name = options.unique ?? null
+  if (name !== null && options.dedupeId != null)
+    throw new GomqError(
+      'INVALID_ARGUMENT',
+      'a job has unique or dedupeId, not both: unique holds until the job has ended, and dedupeId for dedupeMs',
+    )
+  const id = chosenJobId(given) ?? newJobId()
+  const after = options.after == null ? null : idsOf(options.after, commit)
+  return { job: { group, id, name, keepMs: options.keepMs ?? JOB_KEEP_MS_DEFAULT, after }, options }
+}
+
+function idsOf(after: Iterable<Job | string>, commit: JobCommit | undefined): string[] | null {
+  const jobs = listOf('after', after, 'an array of jobs or of their ids')
+  if (jobs.length > JOB_AFTER_MAX)
+    throw new GomqError(
+      'LIMIT_EXCEEDED',
+      `after has ${jobs.length} jobs, and at most ${JOB_AFTER_MAX} are allowed; use two levels: a job for each part of them, and one after those`,
+    )
+  const ids = jobs.map((job, i) => {
+    const id: unknown = typeof job === 'string' ? job : job?.id
+    if (typeof id !== 'string') refuse(`after[${i}]`, job, 'a job or its id; await group.add first')
+    if (!JOB_ID_PATTERN.test(id)) throw noSuchJob(id)
+    if (job instanceof Job && job.awaitsOtherThan(commit))
+      throw new GomqError(
+        'INVALID_ARGUMENT',
+        `after[${i}] is a job of another transaction, which is not stored; await its commit first`,
+      )
+    return id
+  })
+  return ids.length === 0 ? null : ids
+}

@@ -1,0 +1,78 @@
+import { ERROR_TABLE, type ErrorCode, GomqError, packValue, unpackValue } from '@gomq/protocol'
+import { JOB_PROGRESS_BYTES_MAX, type ListedJob } from '@gomq/protocol/internal'
+import type { PackedResult } from '../../session/groups/settlements.js'
+
+/** How one of the jobs in `after` has ended. `message.results()` yields it. */
+export interface JobEnd<Result = unknown> {
+  /** The id of the job. */
+  readonly id: string
+  /** Its end. A dead job that was redriven since then still counts as `dead` until it ends again. */
+  readonly state: 'done' | 'dead' | 'cancelled'
+  /** What its handler returned; undefined unless the job is done and has a result. */
+  readonly result: Result | undefined
+  /** The last error, why the job was cancelled, or why a job that is done has no result; null if there is none. */
+  readonly error: string | null
+  /** The `code` of that error; null if it has none. */
+  readonly code: string | null
+}
+
+/** Encodes what a handler has returned. Never throws: the job is done even if its result cannot be stored. */
+export function packResult(result: unknown, bytesMax: number): PackedResult {
+  try {
+    return { value: packValue(result, { bytesMax, name: 'result' }), code: null, error: null }
+  } catch (error) {
+    const { code, message } = GomqError.from(error)
+    return { value: null, code, error: message }
+  }
+}
+
+/** Encodes the progress of a job. @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE */
+export function packProgress(progress: unknown): Uint8Array {
+  try {
+    return packValue(progress, { bytesMax: JOB_PROGRESS_BYTES_MAX, name: 'progress' })
+  } catch (error) {
+    if (GomqError.from(error).code !== 'MESSAGE_TOO_LARGE') throw error
+    const message = `progress has more than ${JOB_PROGRESS_BYTES_MAX} bytes; report a number or a few fields, and return the rest as the result`
+    throw new GomqError('MESSAGE_TOO_LARGE', message)
+  }
+}
+
+/** Decodes a result or progress; undefined if there is none. */
+export function unpacked(bytes: Uint8Array | null): unknown {
+  return bytes === null ? undefined : unpackValue(bytes)
+}
+
+/** The result of a job that has ended. @throws GomqError  why there is none */
+export function resultOf({ id, state, result, error, code }: ListedJob): unknown {
+  if (state === 'dead') {
+    const cause = Object.assign(new Error(error ?? 'the handler gave no reason'), code === null ? {} : { code })
+    throw new GomqError('JOB_DEAD', `job ${id} has failed for good: ${cause.message}`, { cause })
+  }
+  if (state === 'cancelled')
+    throw new GomqError('JOB_CANCELLED', `job ${id} was cancelled${error === null ? '' : `: ${error}`}`)
+  if (result !== null || code === null) return unpacked(result)
+  const known = Object.hasOwn(ERROR_TABLE, code) ? (code as ErrorCode) : 'INVALID_ARGUMENT'
+  throw new GomqError(known, `job ${id} is done, but has no result: ${error}`)
+}
+
+/**
+ * Yields the ends of a job's children, page by page.
+ *
+ * @param pageFrom  the children from an index on; none after the last
+ */
+export async function* endsOf<Result>(
+  pageFrom: (index: number) => Promise<readonly (ListedJob | null)[]>,
+): AsyncGenerator<JobEnd<Result>, void, undefined> {
+  for (let index = 0; ; ) {
+    const page = await pageFrom(index)
+    if (page.length === 0) return
+    index += page.length
+    for (const child of page) {
+      if (child === null)
+        throw new GomqError('NO_SUCH_JOB', 'the job has ended before, and the results of its after are no longer kept')
+      const { id, state, result, error, code } = child
+      const end = state === 'done' || state === 'cancelled' ? state : 'dead'
+      yield { id, state: end, result: unpacked(result) as Result | undefined, error, code }
+    }
+  }
+}

@@ -1,0 +1,279 @@
+import { GomqError, type Offset, PacketType, type TransactedPacket } from '@gomq/protocol'
+import {
+  isJobEnd,
+  JOB_ID_PATTERN,
+  type JobreqPacket,
+  type JobrespPacket,
+  type JobState,
+  type ListedJob,
+  shown,
+} from '@gomq/protocol/internal'
+import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
+import { JOB_POLL_MS } from '../../session/limits.js'
+import { abortError, withSignal } from '../abort.js'
+import { abortSignal, checkOptions, duration, optionRules } from '../option-rules.js'
+import { resultOf, unpacked } from './job-results.js'
+
+/** A job as the broker knows it now. */
+export interface JobStatus<Progress = unknown> {
+  /** The id of the job. */
+  readonly id: string
+  /** `delayed`, `blocked` (by `after`), `queued`, `inWork` or `retrying`; or its end: `done`, `dead` or `cancelled`. */
+  readonly state: JobState
+  /** The number of the running or last attempt; 0 before the first. */
+  readonly attempt: number
+  /** What the handler has last passed to `message.progress`; undefined unless the job is in work. */
+  readonly progress: Progress | undefined
+  /** The last error, why the job was cancelled, or why a job that is done has no result; null if there is none. */
+  readonly error: string | null
+  /** The `code` of that error; null if it has none. */
+  readonly code: string | null
+  /** When a delayed or retrying job is due, or when the job has ended; null in the other states. */
+  readonly at: Date | null
+  /** The topic of the job's message. */
+  readonly topic: string
+  /** The offset of the job's message. It changes when a delayed or blocked job is published. */
+  readonly offset: Offset
+}
+
+/** Options of `job.result` and `job.watch`. They end the wait, not the job. */
+export interface JobWaitOptions {
+  /** Milliseconds after which the wait fails with TIMEOUT; no limit by default. */
+  readonly timeoutMs?: number | undefined
+  /** Ends the wait with ABORTED. */
+  readonly signal?: AbortSignal | undefined
+}
+
+const WAIT_RULES = optionRules<JobWaitOptions>({
+  timeoutMs: { expected: duration.expected, accepts: duration.accepts },
+  signal: abortSignal,
+})
+
+/** What a job needs from its client. */
+export interface JobPort {
+  nowMs(): number
+  /** @param timeoutMs  `requestTimeoutMs` by default */
+  ask(inquiry: Inquiry, timeoutMs?: number): Promise<InquiryAnswer>
+}
+
+/** A JOBREQ without its request id. Fields that are left out have no effect. */
+export type JobQuestion = Pick<JobreqPacket, 'action' | 'group'> &
+  Partial<Pick<JobreqPacket, 'id' | 'name' | 'waitMs' | 'seen' | 'from'>>
+
+/** The commit of a transaction, as its jobs see it. */
+export interface JobCommit {
+  /** Undefined until the program commits. Settles after the jobs have got the answer. */
+  answer: Promise<unknown> | undefined
+}
+
+/** The wait of one call of `result` or `watch`. */
+interface Wait {
+  readonly call: string
+  readonly timeoutMs: number
+  readonly deadlineMs: number
+  readonly signal: AbortSignal | undefined
+}
+
+/**
+ * A job of a consumer group: a message with a state, progress and a result. Created by `group.add`, `transaction.add`,
+ * `group.job` and `group.find`. It holds no state of its own: each call asks the broker.
+ *
+ *     const job = await mq.group('reports').add<Report>('reports/sales', { month: 1 })
+ *     const report = await job.result({ timeoutMs: 30_000 })
+ *
+ * @typeParam Result    type of what the handler returns. The client does not check it
+ * @typeParam Progress  type of what the handler passes to `message.progress`
+ */
+export class Job<Result = unknown, Progress = unknown> {
+  /** The name of the job's group. */
+  readonly group: string
+  readonly #port: JobPort
+  #id: string
+  #isDuplicate = false
+  /** Set until the job is known to be stored. */
+  #commit: JobCommit | undefined
+
+  /** @internal */
+  constructor(port: JobPort, group: string, id: string, commit?: JobCommit) {
+    this.#port = port
+    this.group = group
+    this.#id = id
+    this.#commit = commit
+  }
+
+  /**
+   * Identifies the job over delays, retries and a redrive; pass it to `group.job`. A job of a transaction has it at
+   * once, but if that job turns out to be a duplicate, the commit replaces it with the id of the earlier job.
+   */
+  get id(): string {
+    return this.#id
+  }
+
+  /**
+   * Whether `add` stored nothing because of `unique` or `dedupeId`, so that this is the earlier job. In a transaction
+   * it is known after the commit.
+   */
+  get isDuplicate(): boolean {
+    return this.#isDuplicate
+  }
+
+  /**
+   * Waits until the job has ended, and resolves with what its handler returned. The wait goes on over reconnects and
+   * changes of the leader. Any number of callers may wait, also after the end, until `keepMs` has passed.
+   *
+   * @throws GomqError JOB_DEAD       the last attempt has failed. `cause` has the handler's message and `code`
+   * @throws GomqError JOB_CANCELLED  the job was cancelled or removed; the message says why
+   * @throws GomqError MESSAGE_TOO_LARGE, INVALID_ARGUMENT  the job is done, but its result could not be stored
+   * @throws GomqError NO_SUCH_JOB    the group has no such job, or no longer keeps it
+   * @throws GomqError TIMEOUT, ABORTED, CLOSED  the wait has ended; the job goes on
+   */
+  async result(options: JobWaitOptions = {}): Promise<Result> {
+    const wait = this.#waitOf('job.result', options)
+    for (;;) {
+      const job = await this.#poll(wait, 'result', null)
+      if (isJobEnd(job.state)) return resultOf(job) as Result
+    }
+  }
+
+  /**
+   * Asks the broker for the job's state, attempt, progress and last error.
+   *
+   * @throws GomqError NO_SUCH_JOB  the group has no such job, or no longer keeps it
+   */
+  async status(): Promise<JobStatus<Progress>> {
+    return statusOf((await this.#ask({ action: 'status' })).jobs[0]!)
+  }
+
+  /**
+   * Yields the present status, and then each new one. The job's end is the last. A slow loop misses steps in between,
+   * but never the end.
+   *
+   *     for await (const { state, progress } of job.watch()) show(state, progress)
+   *
+   * @throws GomqError NO_SUCH_JOB, TIMEOUT, ABORTED, CLOSED  as {@link result}
+   */
+  async *watch(options: JobWaitOptions = {}): AsyncGenerator<JobStatus<Progress>, void, undefined> {
+    const wait = this.#waitOf('job.watch', options)
+    for (let seen: string | null = null; ; ) {
+      const job = await this.#poll(wait, 'status', seen)
+      if (job.version !== seen) yield statusOf(job)
+      if (isJobEnd(job.state)) return
+      seen = job.version
+    }
+  }
+
+  /**
+   * Cancels the job. If it has not begun, it never runs. If it is running, `message.signal` aborts, and the job is not
+   * tried again. Resolves when the broker has stored that: with true, or with false if the job had already ended.
+   *
+   * @throws GomqError NO_SUCH_JOB     the group has no such job, or no longer keeps it
+   * @throws GomqError NOT_AUTHORIZED  your user did not add the job, and may not administer its topic
+   */
+  async cancel(): Promise<boolean> {
+    return (await this.#ask({ action: 'cancel' })).isCancelled
+  }
+
+  /** Whether the job belongs to another transaction, which is not stored. @internal */
+  awaitsOtherThan(commit: JobCommit | undefined): boolean {
+    return this.#commit !== undefined && this.#commit !== commit
+  }
+
+  /** Called when the transaction that adds these jobs is stored. @internal */
+  static handleStored(jobs: readonly Job[], { knownJobs }: TransactedPacket): void {
+    const earlier = new Map<string, string>()
+    for (let i = 0; i < (knownJobs?.length ?? 0); i += 2) earlier.set(knownJobs![i]!, knownJobs![i + 1]!)
+    for (const job of jobs) {
+      job.#commit = undefined
+      job.#isDuplicate = earlier.has(job.#id)
+      // If the earlier message is no job, the broker knows neither id.
+      job.#id = earlier.get(job.#id) || job.#id
+    }
+  }
+
+  #waitOf(call: string, options: JobWaitOptions): Wait {
+    const { timeoutMs: given, signal } = checkOptions(options, WAIT_RULES)
+    const timeoutMs = given ?? Number.POSITIVE_INFINITY
+    return { call, timeoutMs, deadlineMs: this.#port.nowMs() + timeoutMs, signal }
+  }
+
+  /** Asks once. The broker answers when it has news, or after {@link JOB_POLL_MS}. */
+  async #poll(wait: Wait, action: 'result' | 'status', seen: string | null): Promise<ListedJob> {
+    const { call, timeoutMs, deadlineMs, signal } = wait
+    if (signal?.aborted) throw abortError(signal, call)
+    const leftMs = deadlineMs - this.#port.nowMs()
+    const timeUp = () =>
+      new GomqError('TIMEOUT', `${call} saw no end of job ${this.#id} within ${timeoutMs} ms; the job goes on`)
+    if (leftMs <= 0) throw timeUp()
+    const asking = this.#ask({ action, seen, waitMs: Math.ceil(Math.min(leftMs, JOB_POLL_MS)) }, leftMs)
+    try {
+      return (await withSignal(asking, signal, call, () => {})).jobs[0]!
+    } catch (error) {
+      throw GomqError.from(error).code === 'TIMEOUT' ? timeUp() : error
+    }
+  }
+
+  async #ask(question: Omit<JobQuestion, 'group'>, timeoutMs?: number): Promise<JobrespPacket> {
+    if (this.#commit !== undefined) await whenCommitted(this.#commit)
+    if (!JOB_ID_PATTERN.test(this.#id)) throw noSuchJob(this.#id)
+    return askAboutJob(this.#port, { ...question, group: this.group, id: this.#id }, timeoutMs)
+  }
+}
+
+/**
+ * What `group.find` returns: a promise of the job, which also has the job's methods. So `await group.find(name)` and
+ * `await group.find(name).status()` both work.
+ */
+export interface FoundJob<Result = unknown, Progress = unknown>
+  extends Promise<Job<Result, Progress>>,
+    Pick<Job<Result, Progress>, 'result' | 'status' | 'watch' | 'cancel'> {}
+
+/** Adds the methods of a job to its promise. */
+export function foundJob<Result, Progress>(finding: Promise<Job<Result, Progress>>): FoundJob<Result, Progress> {
+  // The program may handle the rejection later, with one of the methods.
+  finding.catch(() => {})
+  return Object.assign(finding, {
+    result: async (options?: JobWaitOptions) => (await finding).result(options),
+    status: async () => (await finding).status(),
+    cancel: async () => (await finding).cancel(),
+    async *watch(options?: JobWaitOptions) {
+      yield* (await finding).watch(options)
+    },
+  })
+}
+
+/** Sends a JOBREQ. */
+export function askAboutJob(
+  port: Pick<JobPort, 'ask'>,
+  { action, group, id = null, name = null, waitMs = 0, seen = null, from = 0 }: JobQuestion,
+  timeoutMs?: number,
+): Promise<JobrespPacket> {
+  const inquiry = { type: PacketType.JOBREQ, action, group, id, name, waitMs, seen, from } as const
+  return port.ask(inquiry, timeoutMs) as Promise<JobrespPacket>
+}
+
+/** The error for text that cannot be the id of a job. */
+export function noSuchJob(id: string): GomqError {
+  return new GomqError('NO_SUCH_JOB', `no job has the id ${shown(id)}; an id is the 24 hexadecimal digits of job.id`)
+}
+
+/** @throws GomqError  the program has not committed, or the transaction is certainly not stored */
+async function whenCommitted(commit: JobCommit): Promise<void> {
+  // The program may commit directly after its call.
+  await undefined
+  if (commit.answer === undefined)
+    throw new GomqError('INVALID_ARGUMENT', 'the transaction of this job is not committed; call commit() first')
+  try {
+    await commit.answer
+  } catch (cause) {
+    const { code, message } = GomqError.from(cause)
+    if (code !== 'OUTCOME_UNKNOWN')
+      throw new GomqError('NO_SUCH_JOB', `the job was not added, because its transaction failed: ${message}`, { cause })
+  }
+}
+
+function statusOf<Progress>(job: ListedJob): JobStatus<Progress> {
+  const { id, state, attempt, error, code, atMs, topic } = job
+  const progress = unpacked(job.progress) as Progress | undefined
+  const at = atMs === null ? null : new Date(atMs)
+  return { id, state, attempt, progress, error, code, at, topic, offset: job.offset as Offset }
+}

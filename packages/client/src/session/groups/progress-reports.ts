@@ -1,0 +1,60 @@
+import { JOB_PROGRESS_MS } from '../limits.js'
+
+/** The part of a held message that concerns its progress. */
+interface Reported {
+  readonly offset: number
+  readonly isSettled: boolean
+  readonly lostBy: unknown
+}
+
+interface Report {
+  value: Uint8Array
+  isSent: boolean
+  /** The earliest time at which the next value may be sent. */
+  dueMs: number
+}
+
+/** The last progress of each job that a member works on. It is sent at most once in {@link JOB_PROGRESS_MS}. */
+export class ProgressReports {
+  readonly #reports = new Map<Reported, Report>()
+
+  get isEmpty(): boolean {
+    return this.#reports.size === 0
+  }
+
+  /**
+   * Replaces the progress of a job.
+   *
+   * @returns whether an earlier value should have been sent long ago, so that the handler blocks the event loop
+   */
+  set(message: Reported, value: Uint8Array, nowMs: number): boolean {
+    const report = this.#reports.get(message)
+    if (report === undefined) {
+      this.#reports.set(message, { value, isSent: false, dueMs: nowMs })
+      return false
+    }
+    const isOverdue = !report.isSent && nowMs >= report.dueMs + JOB_PROGRESS_MS
+    report.value = value
+    report.isSent = false
+    return isOverdue
+  }
+
+  /** Called when the member has joined on a new connection. The broker may be another one, which knows no progress. */
+  handleJoined(): void {
+    for (const report of this.#reports.values()) report.isSent = false
+  }
+
+  /** Returns the values to send now, and forgets the jobs that the member no longer works on. */
+  take(nowMs: number): { readonly offset: number; readonly value: Uint8Array }[] {
+    const due = []
+    for (const [message, report] of this.#reports) {
+      if (message.isSettled || message.lostBy !== undefined) this.#reports.delete(message)
+      else if (!report.isSent && nowMs >= report.dueMs) {
+        due.push({ offset: message.offset, value: report.value })
+        report.isSent = true
+        report.dueMs = nowMs + JOB_PROGRESS_MS
+      }
+    }
+    return due
+  }
+}
