@@ -2,12 +2,14 @@ import type { KeyedAnswers } from './calls/keyed-answers.js'
 import type { Deduplicating } from './dedupe/deduplicating.js'
 import type { DelayedMessages } from './delays/delayed-messages.js'
 import type { GroupCommands } from './groups/operating/group-commands.js'
+import type { JobRequests } from './jobs/job-requests.js'
 import type { Erasing } from './requests/erasing.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
 import type { Publishing } from './requests/publishing.js'
 import type { Retention } from './requests/retention.js'
 import type { SessionKeeper } from './requests/session-keeper.js'
 import type { Subscribing } from './requests/subscribing.js'
+import type { Transacting } from './requests/transacting.js'
 import type { Scheduling } from './schedules/scheduling.js'
 import type { UserKeeper } from './users/user-keeper.js'
 
@@ -38,6 +40,8 @@ export interface Commands {
   /** Answers to requests that name themselves by a key. */
   readonly answers: KeyedAnswers
   readonly schedules: Pick<Scheduling, 'afterPassedRuns' | 'put' | 'pause' | 'resume' | 'run' | 'remove'>
+  /** Jobs. Each method checks the rights of its caller, but `add` not the right to publish. */
+  readonly jobs: Pick<JobRequests, 'ask' | 'cancel' | 'idAt'> & { readonly add: Transacting['addJobs'] }
   /** Delayed messages that are not due yet. */
   readonly delayed: Pick<DelayedMessages, 'settle'>
   /**

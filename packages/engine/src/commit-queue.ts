@@ -339,7 +339,7 @@ function dueTimesOf(batches: readonly { readonly batch: Uint8Array }[], offset: 
 }
 
 /** @throws GomqError LIMIT_EXCEEDED  the data batches are too large for one atomic unit */
-export function checkUnitBytes(batches: readonly Uint8Array[]): void {
+export function checkUnitBytes(batches: readonly { readonly byteLength: number }[]): void {
   const bytes = batches.reduce((sum, { byteLength }) => sum + byteLength, 0)
   if (bytes > ATOMIC_UNIT_BYTES_MAX)
     throw new GomqError(

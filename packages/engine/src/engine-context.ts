@@ -6,6 +6,7 @@ import type { Connection } from './connection.js'
 import type { Connections } from './connections.js'
 import type { Delivery } from './delivery/delivery.js'
 import type { EngineOptions } from './engine-options.js'
+import type { JobChanges } from './jobs/job-changes.js'
 import type { CommittedState } from './state/committed-state.js'
 import type { Turns } from './turns.js'
 
@@ -21,6 +22,8 @@ export interface EngineContext {
   readonly connections: Connections
   readonly delivery: Delivery
   readonly turns: Turns
+  /** The jobs with their pending changes. */
+  readonly jobs: JobChanges
   /** Runs requests that change something once, however often they are sent. */
   readonly calls: Calls
   /**

@@ -31,6 +31,8 @@ export interface EngineOptions {
     readonly subscriptionsPerClientMax?: number | undefined
     /** Number of message ids that are remembered to find duplicates; 10,000,000 by default. */
     readonly dedupeIdsMax?: number | undefined
+    /** The most jobs that are open or kept; a million by default. */
+    readonly jobsMax?: number | undefined
     /** Number of messages of a group that are handled in one turn of the event loop; 5,000 by default. */
     readonly groupMessagesPerTurn?: number | undefined
     /** Milliseconds after a start in which group members may reconnect and claim their messages; 2,000 by default. */

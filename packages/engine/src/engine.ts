@@ -10,6 +10,7 @@ import {
   PacketType,
   SessionPacketType,
 } from '@gomq/protocol'
+import { RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { Calls } from './calls/calls.js'
 import { KeyedAnswers } from './calls/keyed-answers.js'
 import type { Commands } from './commands.js'
@@ -29,6 +30,8 @@ import { ConsumerGroups } from './groups/consumer-groups.js'
 import { Joining } from './groups/members/joining.js'
 import { GroupCommands } from './groups/operating/group-commands.js'
 import { GroupQueries } from './groups/operating/group-queries.js'
+import { JobChanges } from './jobs/job-changes.js'
+import { JobService } from './jobs/job-service.js'
 import { ENDED_PER_TURN } from './limits.js'
 import { Listing } from './listing.js'
 import { LogReads } from './log-reads.js'
@@ -90,6 +93,7 @@ export class Engine extends DeprecatedEngineMethods {
   readonly #consumerGroups: ConsumerGroups
   readonly #joining: Joining
   readonly #transacting: Transacting
+  readonly #jobs: JobService
   readonly #reads: LogReads
   readonly #groupQueries: GroupQueries
   readonly #commands: Commands
@@ -129,6 +133,7 @@ export class Engine extends DeprecatedEngineMethods {
         readable: inflate && new ReadableBatches(inflate, crc32),
       }),
       turns,
+      jobs: new JobChanges(state.jobs, crc32, () => this.#context.delivery.nowMs),
       calls: new Calls({
         answers: state.answers,
         nowMs: () => this.#context.delivery.nowMs,
@@ -155,6 +160,7 @@ export class Engine extends DeprecatedEngineMethods {
     this.#retention = new Retention(this.#context, this.#acknowledging, this.#consumerGroups, this.#delayed)
     this.#idLimit = new IdLimit(this.#context)
     this.#idFilter = new IdFilter(this.#context, this.#delayed, this.#idLimit)
+    this.#jobs = new JobService(this.#context, this.#consumerGroups, this.#delayed, this.#idFilter, this.#reads)
     this.#transacting = new Transacting(
       this.#context,
       this.#publishing,
@@ -162,9 +168,10 @@ export class Engine extends DeprecatedEngineMethods {
       this.#consumerGroups,
       this.#naming,
       this.#idFilter,
+      this.#jobs.adding,
     )
     this.listing = new Listing(this.#context, this.#naming, this.#consumerGroups)
-    const groups = new GroupCommands(this.#context, this.#consumerGroups)
+    const groups = new GroupCommands(this.#context, this.#consumerGroups, this.#reads)
     this.#groupQueries = new GroupQueries(this.#context, this.listing, groups, this.#reads)
     this.#users = new UserKeeper(this.#context, this.#consumerGroups)
     this.#producerSweep = new ProducerSweep(this.#context)
@@ -185,7 +192,9 @@ export class Engine extends DeprecatedEngineMethods {
       this.#naming,
       this.#idLimit,
       this.#uptime,
+      ...this.#jobs.timed,
     ]
+    const { requests } = this.#jobs
     this.#commands = {
       policies: this.#retention,
       erasing: new Erasing(this.#context, this.#consumerGroups, this.#delayed),
@@ -199,6 +208,12 @@ export class Engine extends DeprecatedEngineMethods {
       answers: new KeyedAnswers(this.#context),
       deduplicating: this.#deduplicating,
       delayed: this.#delayed,
+      jobs: {
+        add: (...given) => this.#transacting.addJobs(...given),
+        ask: (...given) => requests.ask(...given),
+        cancel: (...given) => requests.cancel(...given),
+        idAt: (offset) => requests.idAt(offset),
+      },
       needFeatureLevel: this.#context.needFeatureLevel,
     }
   }
@@ -261,6 +276,7 @@ export class Engine extends DeprecatedEngineMethods {
       this.#consumerGroups.start(this.#context.delivery.nowMs)
       this.#scheduling.start(this.#context.delivery.nowMs)
       this.#delayed.deletedTopics.remove()
+      this.#jobs.start()
     })
     this.#sessions.start(nowMs)
     this.#producerSweep.start(nowMs)
@@ -353,7 +369,7 @@ export class Engine extends DeprecatedEngineMethods {
       if (pending === undefined) break
       const { batch, topic } = pending
       if (!pending.isApplied) state.apply(batch)
-      if (isControl(batch)) delivery.handleSkipped(nextOffsetOf(batch))
+      if (isControl(batch) || topic.startsWith(RESULTS_PREFIX)) delivery.handleSkipped(nextOffsetOf(batch))
       else {
         delivery.handleCommitted(batch, topic)
         this.#consumerGroups.handleCommitted(batch, topic, nowMs)
@@ -365,6 +381,7 @@ export class Engine extends DeprecatedEngineMethods {
     queue.runWaiters(highWatermark)
     this.#users.handleCommitted(nowMs)
     this.#acknowledging.flush(nowMs)
+    this.#jobs.work(nowMs)
     this.#consumerGroups.records.flush(nowMs)
     this.#consumerGroups.handOut(nowMs)
   }
@@ -386,8 +403,10 @@ export class Engine extends DeprecatedEngineMethods {
     this.#reads.clear()
     this.#delayed.clear()
     this.#naming.clear()
+    this.#jobs.clear()
     for (const connection of [...connections.values()])
       this.#disconnect(connection, 'NOT_LEADER', NOT_LEADER, 'stopped', nowMs)
+    this.#jobs.stop(new GomqError('NOT_LEADER', NOT_LEADER))
   }
 
   /** Handles the result of `Outbox.read`. Ignores a result that is no longer needed. */
@@ -419,6 +438,7 @@ export class Engine extends DeprecatedEngineMethods {
     turns.handleWake()
     delivery.handleWake(nowMs)
     this.#consumerGroups.handleWake(nowMs)
+    this.#jobs.work(nowMs)
     if (this.#role === 'leading') this.#scheduling.handleWake(nowMs)
   }
 
@@ -490,6 +510,7 @@ export class Engine extends DeprecatedEngineMethods {
     for (const connection of [...this.#context.connections.values()])
       this.#disconnect(connection, 'SHUTTING_DOWN', message, 'stopped', nowMs)
     this.#acknowledging.flush(nowMs)
+    this.#jobs.stop(new GomqError('SHUTTING_DOWN', message))
     this.#consumerGroups.shutdown(nowMs)
     if (this.#role === 'leading') this.#uptime.shutdown(nowMs)
   }
@@ -540,6 +561,10 @@ export class Engine extends DeprecatedEngineMethods {
         return this.#scheduleRequests.put(connection, packet, nowMs)
       case PacketType.SCHEDREQ:
         return this.#scheduleRequests.handle(connection, packet, nowMs)
+      case PacketType.JOBREQ:
+        return this.#jobs.requests.handle(connection, packet, nowMs)
+      case PacketType.PROGRESS:
+        return this.#jobs.requests.handleProgress(connection, packet)
       case PacketType.BEGIN:
       case PacketType.SETTLE:
         return this.#consumerGroups.report(connection, packet, nowMs)

@@ -467,3 +467,18 @@ export const FORMER_FLOORS_MAX = 100
 
 /** The same for former floors of single topics, which are found by name. Most come from deleted topics. */
 export const FORMER_TOPIC_FLOORS_MAX = 10_000
+
+/** The most jobs that are open or kept. Every broker has them in memory. Beyond it, ended jobs are forgotten early. */
+export const JOBS_MAX = 1_000_000
+
+/** The most callers that wait for jobs at one time. The leader has each in memory. */
+export const JOB_WAITERS_MAX = 200_000
+
+/** Milliseconds between two looks at a job that a caller watches, or whose next step had to wait. */
+export const JOB_LOOK_MS = 100
+
+/** Bytes of results from which they are appended at once. So they fit into one atomic unit with other batches. */
+export const NOTED_RESULTS_BYTES_MAX: number = 1024 * 1024
+
+/** The due time of a job that waits for other jobs: the end of the year 9999. */
+export const BLOCKED_DUE_MS = 253_402_300_799_000

@@ -30,6 +30,8 @@ export function validateTopicFilter(filter: string): void {
       'INVALID_FILTER',
       `messages in ${shown(filter)} wait until they are due; name the topic that they are published to, without '$delayed/'`,
     )
+  if (filter.startsWith('$results/'))
+    refuse('INVALID_FILTER', `${shown(filter)} holds the results of jobs; ask for a job by its id instead`)
   if (!filter.includes('+') && !filter.includes('#')) return
   const levels = filter.split('/')
   for (let i = 0; i < levels.length; i++) {

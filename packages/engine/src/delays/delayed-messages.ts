@@ -295,7 +295,7 @@ export class DelayedMessages implements Timed {
 
   /** Publishes as many of these messages, in order, as fit into one atomic unit. All of them are already read. */
   #release(due: readonly number[]): void {
-    const { queue, options, delivery } = this.#context
+    const { queue, options, delivery, jobs } = this.#context
     const { nowMs } = delivery
     const offsets: number[] = []
     const messages: DueMessage[] = []
@@ -308,6 +308,7 @@ export class DelayedMessages implements Timed {
       offsets.push(offset)
       this.#leaving.add(offset)
       if (batch === undefined || this.deletedTopics.has(topicOfDelayed(topicOf(batch)), offset)) continue
+      if (jobs.at(offset)?.stage === 'cancelled') continue
       counted.add(batch)
       messages.push({ offset, batch: this.#readable?.of(batch) ?? batch })
     }
@@ -323,7 +324,9 @@ export class DelayedMessages implements Timed {
     // The published messages come last, in the order of their copies, so that `endOfWaitIn` can find each copy.
     const published = new Set(messages.map(({ offset }) => offset))
     const record = endOfWait([...offsets.filter((offset) => !published.has(offset)), ...published])
-    queue.appendAtomic(batches, [record], nowMs, () => {
+    const moved = jobs.release([...published], queue.logEndOffset)
+    queue.appendAtomic(batches, [record, ...moved.records], nowMs, () => {
+      moved.handleCommitted()
       this.#free(offsets)
       this.#isReleasing = false
       // More messages may be due, and the next tick may come only a tenth of a second later.

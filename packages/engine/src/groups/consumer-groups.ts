@@ -14,10 +14,12 @@ import { Deadlines } from '../deadlines.js'
 import { ReadableBatches } from '../delivery/readable-batches.js'
 import { TopicTrie } from '../delivery/topic-trie.js'
 import type { EngineContext } from '../engine-context.js'
+import { bytesOfResult } from '../jobs/job-changes.js'
 import {
   ACKED_CURSOR_OFFSETS,
   GROUP_RETURN_MS,
   GROUPS_BUFFER_BYTES_MAX,
+  NOTED_RESULTS_BYTES_MAX,
   READ_BYTES_MAX,
   SPARSE_READ_BYTES_MAX,
 } from '../limits.js'
@@ -103,6 +105,7 @@ export class ConsumerGroups {
         this.#turns.add(work)
         context.turns.wake()
       },
+      handOutLater: (work) => this.handOutLater(work),
       isErasing: () => this.pendingErasures > 0,
       isChanging: (work) => this.records.changing.has(work.name) || !isThere(work),
       schedule: (work, nextMs) => {
@@ -138,6 +141,30 @@ export class ConsumerGroups {
     for (const filter of group.settings.filters) this.#trie.add(filter, work)
     this.#matches.clear()
     return work
+  }
+
+  /**
+   * The group's {@link GroupWork}, if its messages can be changed now; `work` is undefined if there is no such group.
+   * Undefined: a change of the group is pending, or it is loading.
+   */
+  ifReady(name: string, nowMs: number): { readonly work: GroupWork | undefined } | undefined {
+    if (this.records.changing.has(name)) return undefined
+    const group = this.#context.state.groups.get(name)
+    const work = group && (this.#works.get(name) ?? this.begin(group, nowMs))
+    return work?.messages.isLoading ? undefined : { work }
+  }
+
+  /** Calls `run` as soon as the group is {@link ifReady ready}, perhaps at once. */
+  whenReady(name: string, run: (work: GroupWork | undefined) => void): void {
+    const again = () => this.whenReady(name, run)
+    const ready = this.ifReady(name, this.#context.delivery.nowMs)
+    if (ready !== undefined) run(ready.work)
+    else if (!this.records.defers(name, again)) this.#nextTurn.push(again)
+  }
+
+  /** Lets the next call of {@link handOut} include the group. */
+  handOutLater(work: GroupWork): void {
+    this.#filled.add(work)
   }
 
   /** The member with this subscription id on the connection, and its group; undefined: there is none. */
@@ -183,10 +210,15 @@ export class ConsumerGroups {
     if (this.#waits(membership.work, connection, packet.requestId, again)) return
     const { member, work } = membership
     if (packet.type === PacketType.BEGIN) work.settling.begin(member, packet, nowMs)
-    else work.settling.settle(member, packet, nowMs)
+    else {
+      const bytes = packet.results?.reduce((sum, result) => sum + bytesOfResult(result), 0) ?? 0
+      if (bytes > 0 && bytes + this.#context.jobs.resultBytes > NOTED_RESULTS_BYTES_MAX) this.records.flush(nowMs)
+      work.settling.settle(member, packet, nowMs)
+    }
     if (packet.type === PacketType.SETTLE || packet.isStored) this.records.dirty.add(work)
     work.handOut(nowMs)
-    this.records.flushIfIdle(nowMs)
+    if (this.#context.jobs.resultBytes > NOTED_RESULTS_BYTES_MAX) this.records.flush(nowMs)
+    else this.records.flushIfIdle(nowMs)
   }
 
   /** Handles CREDIT. @returns whether the packet was for a membership */
@@ -397,16 +429,22 @@ export class ConsumerGroups {
     nowMs: number,
     onCommitted?: Reply<number>,
   ): void {
-    const again = () => {
+    this.whenReady(group.name, (work) => {
       const changed = this.#context.state.groups.get(group.name)
       const messages = change === 'revive' || change === 'discard' ? changed?.dead : changed?.waiting
       const left = offsets.filter((offset) => messages?.has(offset))
-      if (changed !== undefined) this.changeMessages(changed, change, left, this.#context.delivery.nowMs, onCommitted)
-      else onCommitted?.(0)
-    }
-    if (this.records.defers(group.name, again)) return
-    const work = this.#works.get(group.name) ?? this.begin(group, nowMs)
-    if (work.messages.isLoading) return void this.#nextTurn.push(again)
+      if (work === undefined) onCommitted?.(0)
+      else this.#changeMessages(work, change, left, Math.max(nowMs, this.#context.delivery.nowMs), onCommitted)
+    })
+  }
+
+  #changeMessages(
+    work: GroupWork,
+    change: 'revive' | 'discard' | 'retryNow' | 'cancel',
+    offsets: readonly number[],
+    nowMs: number,
+    onCommitted: Reply<number> | undefined,
+  ): void {
     work.messages[change](offsets, nowMs)
     if (change !== 'discard') work.handOut(nowMs)
     const remembered = offsets.length === 0 ? [] : recordsOf(onCommitted, offsets.length)

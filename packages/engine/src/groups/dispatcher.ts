@@ -50,7 +50,8 @@ export class Dispatcher {
     const isSeparate = slice.afterCrash === 'begun' && member.separatesSuspects(isLastAttempt)
     const countMax = isSeparate ? 1 : Math.min(member.creditMessages, messagesMax)
     const isReadable = compressionOf(slice.batch) === Compression.NONE || member.connection.readsDeflate
-    const isWhole = isReadable && !messages.isOrdered && slice.isWholeWithin(countMax, member.creditBytes)
+    const isThinned = messages.isOrdered || messages.hasCancelled(slice.batch)
+    const isWhole = isReadable && !isThinned && slice.isWholeWithin(countMax, member.creditBytes)
     if (!isWhole && this.#readable !== undefined) slice.open(this.#readable)
     const { batch, attempt } = slice
     const base = baseOffsetOf(batch)

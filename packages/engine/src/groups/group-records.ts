@@ -1,4 +1,4 @@
-import { differingSetting, type Offset, PacketType } from '@gomq/protocol'
+import { differingSetting, type Offset, PacketType, recordCountOf } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { KnownGroup } from '../state/groups/group-history.js'
@@ -59,12 +59,13 @@ export class GroupRecords {
 
   /** Appends the unrecorded progress of all groups as one control batch. Members get their answers when it commits. */
   flush(nowMs: number): void {
+    if (this.#context.jobs.hasNotes) return void this.write([], nowMs)
     for (const { name } of this.dirty) if (!this.changing.has(name)) return void this.write([], nowMs)
   }
 
   /**
-   * Appends the unrecorded progress in one atomic unit with `batches` and the records in `more`.
-   * @returns the base offset of each batch
+   * Appends the unrecorded progress and the changes of jobs in one atomic unit with `batches` and the records in
+   * `more`. @returns the base offset of each batch
    */
   write(
     batches: readonly { readonly batch: Uint8Array; readonly topic: string }[],
@@ -81,7 +82,10 @@ export class GroupRecords {
       answers.push(...work.settling.takeAnswers())
       written.push({ work, record: { kind: 'groupProgress', name: work.name, ...work.messages.takeNotes() } })
     }
+    const end = batches.reduce((offset: number, { batch }) => offset + recordCountOf(batch), queue.logEndOffset)
+    const jobs = this.#context.jobs.hasNotes ? this.#context.jobs.take(end) : undefined
     const answer = () => {
+      jobs?.handleCommitted()
       for (const { work, record } of written) {
         work.messages.handleWritten(record)
         this.#port.handleWritten(work)
@@ -90,7 +94,8 @@ export class GroupRecords {
         send(connectionId, { type: PacketType.SETTLED, requestId, late })
       onCommitted?.()
     }
-    return queue.appendAtomic(batches, [...more, ...written.map(({ record }) => record)], nowMs, answer)
+    const records = [...more, ...written.map(({ record }) => record), ...(jobs?.records ?? [])]
+    return queue.appendAtomic(jobs === undefined ? batches : [...batches, ...jobs.batches], records, nowMs, answer)
   }
 
   /**
@@ -99,7 +104,7 @@ export class GroupRecords {
    */
   change(name: string, records: readonly ControlRecord[], nowMs: number, onCommitted?: () => void): void {
     const waiting = this.#hold(name, nowMs)
-    this.#context.queue.appendControl(records, nowMs, () => {
+    this.#context.queue.appendControl([...this.#droppedJobs(name, records), ...records], nowMs, () => {
       // Another change may be pending by now.
       if (this.changing.get(name) === waiting) this.changing.delete(name)
       for (const record of records)
@@ -153,6 +158,16 @@ export class GroupRecords {
       this.#context.needFeatureLevel(TOPIC_FLOORS_LEVEL, "a change of the group's topics that moves it back", nowMs)
     const progress = { kind: 'groupProgress', name, positions, ...NO_MESSAGES } as const
     this.change(name, [{ ...record, periods }, progress], nowMs, onCommitted)
+  }
+
+  /** The record that ends the jobs which a deletion or a seek drops. The seek that creates a group drops none. */
+  #droppedJobs(group: string, [first]: readonly ControlRecord[]): ControlRecord[] {
+    const { jobs, queue } = this.#context
+    if (!jobs.mayName(group)) return []
+    if (first?.kind === 'seekGroup') return [{ kind: 'jobsDropped', group, before: first.position, isDeleted: false }]
+    return first?.kind === 'forgetGroup'
+      ? [{ kind: 'jobsDropped', group, before: queue.logEndOffset, isDeleted: true }]
+      : []
   }
 
   /**

@@ -10,7 +10,7 @@ import { mayRead } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
-import { countOf, pairsOf } from '../flat-ranges.js'
+import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
 import {
   GROUP_AWAY_MS,
   GROUP_MESSAGES_PER_TURN,
@@ -19,6 +19,7 @@ import {
   SPARSE_READ_BYTES_MAX,
 } from '../limits.js'
 import { type Group, unfinished } from '../state/groups/groups.js'
+import { OffsetNumbers } from '../state/offset-numbers.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import { Dispatcher } from './dispatcher.js'
 import { CAUSES, silenceCause } from './failures/causes.js'
@@ -56,6 +57,8 @@ export interface GroupPort {
    * another turn.
    */
   wake(work: GroupWork): void
+  /** Asks for a call of `handOut` when the current change is appended. */
+  handOutLater(work: GroupWork): void
   /** Sets the time at which `handleTick` must be called; infinity: never. */
   schedule(work: GroupWork, nextMs: number): void
   /** Records all changes so far. */
@@ -123,6 +126,8 @@ export class GroupWork {
   readonly #deadLetterWriter: DeadLetterWriter
   readonly #window = new Window()
   readonly #reads: GroupReads
+  /** Cancelled messages whose record has not committed. */
+  readonly #comingCancelled = new OffsetNumbers()
 
   /** @param returnUntilMs  until when members of an earlier leader may return; 0: there were none */
   constructor(port: GroupPort, group: Group, nowMs: number, returnUntilMs: number) {
@@ -170,6 +175,9 @@ export class GroupWork {
       mayRead: (topic) =>
         this.wants(topic) ||
         [...this.members].every(({ connection }) => mayRead(context.authorizer, connection.identity, [topic])),
+      hasCancelled: (from, to) =>
+        (this.#comingCancelled.size > 0 && this.#comingCancelled.countIn(from, to) > 0) ||
+        (context.state.cancelled.of(this.name)?.countIn(from, to) ?? 0) > 0,
       isWindowFull: () => this.#checkWindow(),
       bufferBytes: () => this.#bufferBytes,
       handleProgress: () => port.handleProgress(this),
@@ -244,6 +252,50 @@ export class GroupWork {
     return this.#messages.ready.positions
   }
 
+  /** The messages that wait in the clients of members, as far as these report their starts. */
+  get unbegun(): OffsetRanges {
+    const unbegun = new OffsetRanges()
+    for (const member of this.holders)
+      for (const [from, to] of pairsOf(member.heldByStart.unbegun)) unbegun.add(from, to)
+    return unbegun
+  }
+
+  /** Whether the program of a member works on the message. */
+  isBegun(offset: number): boolean {
+    return this.inWork > 0 && this.holders.some((member) => member.hasBegun(offset))
+  }
+
+  /** Whether a message of the topic at this offset is for the group, and the group has not reached it. */
+  isAhead(topic: string, offset: number): boolean {
+    const level = this.#topics.levelOf(topic)
+    return level >= 0 && offset >= this.#topics.firstNewFrom(topic, this.positions[level]!)
+  }
+
+  /**
+   * Cancels messages. Those that wait in the group are done at once. The caller must append a record `cancelled` with
+   * the `marked` ones, together with the progress.
+   * @param marks  which of the other messages are cancelled; all by default
+   */
+  cancel(
+    offsets: readonly number[],
+    nowMs: number,
+    marks: (offset: number) => boolean = () => true,
+  ): { readonly count: number; readonly marked: readonly number[]; handleCommitted(): void } {
+    const { done, marked } = this.#messages.cancel(offsets, nowMs, marks)
+    for (const offset of marked) this.#comingCancelled.set(offset, 0)
+    const holdersOf = () =>
+      this.holders.map((member) => [member, marked.filter((offset) => member.has(offset))] as const)
+    // A member that finishes such a message before the commit must also learn that the cancellation came first.
+    const told = new Map(holdersOf())
+    const handleCommitted = () => {
+      for (const offset of marked) this.#comingCancelled.delete(offset)
+      for (const [member, held] of holdersOf()) told.set(member, [...(told.get(member) ?? []), ...held])
+      for (const [member, held] of told) if (this.members.has(member)) this.#tellCancelled(member, held)
+    }
+    this.#port.handOutLater(this)
+    return { count: done.length + marked.length, marked, handleCommitted }
+  }
+
   wants(topic: string): boolean {
     return this.#topics.levelOf(topic) >= 0
   }
@@ -287,6 +339,12 @@ export class GroupWork {
    */
   join(member: Member, lost: readonly number[], nowMs: number): void {
     if (lost.length > 0) this.#tell(member, lost)
+    const cancelled = this.#port.context.state.cancelled.of(this.name)
+    if (cancelled)
+      this.#tellCancelled(
+        member,
+        [...offsetsOf(member.held)].filter((offset) => cancelled.has(offset)),
+      )
     this.#memberSet.add(member)
     if (this.#isPartial(member)) this.#partial.add(member)
     if (this.#window.isFull) this.#tellWindow(member)
@@ -524,6 +582,18 @@ export class GroupWork {
         settings: this.#settings,
         isKept,
         lost: lost.length === 0 ? null : lost.slice(at, at + 2 * ACK_RANGES_MAX),
+      })
+  }
+
+  /** Members that report no starts are of a release that cannot be told. */
+  #tellCancelled({ connection, id, reportsStarts, key }: Member, offsets: readonly number[]): void {
+    const ranges = new OffsetRanges()
+    if (reportsStarts) for (const offset of offsets) ranges.add(offset, offset + 1)
+    const all = ranges.toArray()
+    for (let at = 0; at < all.length; at += 2 * ACK_RANGES_MAX)
+      this.#port.context.send(connection.id, {
+        ...{ type: PacketType.JOINED, requestId: 0, subscriptionId: id, settings: this.#settings },
+        ...{ isKept: key !== undefined, cancelled: all.slice(at, at + 2 * ACK_RANGES_MAX) },
       })
   }
 

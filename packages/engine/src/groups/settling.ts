@@ -87,6 +87,8 @@ export class Settling {
     member.settledMs = nowMs
     const late = new OffsetRanges()
     const failed: number[] = []
+    const results = packet.results?.length ? new Map(packet.results.map((each) => [each.offset, each])) : undefined
+    const attemptOf = (offset: number) => groupMessages.failures.attemptOf(offset)
     const isPostponed = outcome === 'returned' && delayMs !== null
     for (let i = 0; i < messages.length; i += 3) {
       const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
@@ -101,6 +103,7 @@ export class Settling {
         counts.done += count
         if (count > 0) counts.failedBeforeDone = counts.failed
         counts.workMs += count * (nowMs - handedMs)
+        this.#port.context.jobs.handleDone(this.#port.name, ranges, attemptOf, results)
         groupMessages.finish(ranges)
       } else if (outcome === 'returned' && !isPostponed) groupMessages.giveBack(ranges, nowMs)
       else for (const bound of ranges) failed.push(bound)

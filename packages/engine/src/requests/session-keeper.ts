@@ -25,7 +25,7 @@ import {
   topicOf,
   utf8Bytes,
 } from '@gomq/protocol'
-import { SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
+import { JOBS_FEATURE, SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
 import type { Connection } from '../connection.js'
 import { Deadlines } from '../deadlines.js'
 import type { EngineContext } from '../engine-context.js'
@@ -57,6 +57,7 @@ const OWN_FEATURES: readonly string[] = [
   DELAY_FEATURE,
   BATCH_IDS_FEATURE,
   CALLS_FEATURE,
+  JOBS_FEATURE,
 ]
 
 /** Milliseconds after which a session is checked again, if its records are pending or its client is reconnecting. */

@@ -7,20 +7,25 @@ import {
   type TransactionAck,
   type TransactPacket,
 } from '@gomq/protocol'
+import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
+import { checkUnitBytes } from '../commit-queue.js'
 import type { Connection } from '../connection.js'
 import type { IdFilter } from '../dedupe/id-filter.js'
 import type { Subscription } from '../delivery/subscription.js'
 import type { EngineContext } from '../engine-context.js'
 import { countOf } from '../flat-ranges.js'
 import type { ConsumerGroups, Membership } from '../groups/consumer-groups.js'
+import type { GroupWork } from '../groups/group-work.js'
+import type { JobAdding, JobBatch } from '../jobs/job-adding.js'
+import { bytesOfResult } from '../jobs/job-changes.js'
 import type { Acknowledging } from './acknowledging.js'
 import { answerErrors } from './late-errors.js'
 import type { NamingPublishers } from './naming-publishers.js'
 import type { Publishing } from './publishing.js'
 
 /** Where the messages of a transaction are stored. */
-type Stored = Pick<TransactedPacket, 'baseOffsets' | 'duplicates'>
+export type Stored = Pick<TransactedPacket, 'baseOffsets' | 'duplicates' | 'knownJobs'>
 
 /**
  * Handles TRANSACT. Stores batches atomically with their publisher's acknowledgements, which may be for groups or for
@@ -33,6 +38,7 @@ export class Transacting {
   readonly #consumerGroups: ConsumerGroups
   readonly #naming: NamingPublishers
   readonly #filter: IdFilter
+  readonly #adding: JobAdding
 
   constructor(
     context: EngineContext,
@@ -41,7 +47,9 @@ export class Transacting {
     consumerGroups: ConsumerGroups,
     naming: NamingPublishers,
     filter: IdFilter,
+    adding: JobAdding,
   ) {
+    this.#adding = adding
     this.#context = context
     this.#publishing = publishing
     this.#acknowledging = acknowledging
@@ -63,17 +71,57 @@ export class Transacting {
     this.#context.calls.once(connection, packet, answerOf, (reply) => this.#store(connection, packet, nowMs, reply))
   }
 
-  #store(connection: Connection, packet: TransactPacket, nowMs: number, reply: Reply<Stored>): void {
-    const { ids, call, isRepeated } = packet
-    if (ids != null && ids.length !== packet.batches.length)
-      throw new GomqError(
-        'INVALID_ARGUMENT',
-        `the transaction has ${packet.batches.length} batches and ids for ${ids.length}`,
-      )
+  /**
+   * Adds the jobs of one batch, for a caller without a connection. The caller has checked the right to publish.
+   * @param reply  called when they have committed
+   * @throws GomqError  nothing is stored
+   */
+  addJobs(
+    principal: Principal,
+    { batch, ids, jobs }: Omit<JobBatch, 'topic'>,
+    nowMs: number,
+    reply: Reply<Stored>,
+  ): void {
+    const given = this.#check(principal, undefined, { batches: [batch], ids: [ids], jobs: [jobs] }, nowMs)
+    const { records } = this.#consumerGroups
+    records.flush(nowMs)
+    const { batches, baseOffsets, knownJobs, ...filtered } = this.#adding.filter(principal, given, 0, nowMs)
+    const stored = { baseOffsets, knownJobs }
+    if (batches.length === 0) return this.#context.queue.whenCommitted(() => reply(stored))
+    const answer = () => {
+      filtered.handleCommitted()
+      reply(stored)
+    }
+    records.write(batches, nowMs, answer, [...filtered.records, ...recordsOf(reply, stored)])
+  }
+
+  /** Checks the batches with their ids and jobs, and the size of the unit. */
+  #check(
+    principal: Principal,
+    connection: Connection | undefined,
+    { batches, ids, jobs, results }: Pick<TransactPacket, 'batches' | 'ids' | 'jobs' | 'results'>,
+    nowMs: number,
+  ): JobBatch[] {
+    for (const [what, list] of [['ids', ids] as const, ['jobs', jobs] as const])
+      if (list != null && list.length !== batches.length)
+        throw new GomqError(
+          'INVALID_ARGUMENT',
+          `the transaction has ${batches.length} batches and ${what} for ${list.length}`,
+        )
     const given = this.#publishing
-      .checkTogether(connection, packet.batches, nowMs)
-      .map((each, i) => ({ ...each, ids: ids?.[i] ?? null }))
+      .checkTogether(connection, batches, nowMs)
+      .map((each, i) => ({ ...each, ids: ids?.[i] ?? null, jobs: jobs?.[i] ?? null }))
+    if (results != null && batches.length + results.length > 1)
+      checkUnitBytes([...batches, ...results.map((result) => ({ byteLength: bytesOfResult(result) }))])
     this.#filter.check(given, nowMs)
+    this.#adding.check(principal, given, nowMs)
+    return given
+  }
+
+  #store(connection: Connection, packet: TransactPacket, nowMs: number, reply: Reply<Stored>): void {
+    const { ids, call, isRepeated, results } = packet
+    const principal = new Principal(this.#context.authorizer, connection.identity)
+    const given = this.#check(principal, connection, packet, nowMs)
     const own = new Map<Subscription, readonly number[]>()
     const ofGroups: TransactionAck[] = []
     for (const ack of packet.acks) {
@@ -92,13 +140,18 @@ export class Transacting {
       .filter(({ work }) => work.messages.isOrdered)
       .map(({ work, messages }) => ({ work, release: work.messages.holdKeys(messages.filter((_, i) => i % 3 > 0)) }))
     for (const { work, member, messages } of done) {
-      const settled = { outcome: 'done', messages, delayMs: null, reason: null, requestId: 0 } as const
+      const settled = { outcome: 'done', messages, delayMs: null, reason: null, requestId: 0, results } as const
       work.settling.settle(member, settled, nowMs)
       work.handOut(nowMs)
     }
     const cursors = [...own].map(([subscription, ranges]) => this.#acknowledging.takeTransacted(subscription, ranges))
-    const filtered = this.#filter.filter(given, call?.heldMs ?? 0, nowMs)
-    const stored = { baseOffsets: filtered.baseOffsets, duplicates: ids == null ? null : filtered.duplicates }
+    const filtered = this.#adding.filter(principal, given, call?.heldMs ?? 0, nowMs)
+    const { baseOffsets, duplicates, knownJobs } = filtered
+    const stored = {
+      baseOffsets,
+      duplicates: ids == null ? null : duplicates,
+      knownJobs: knownJobs.length === 0 ? null : knownJobs,
+    }
     const more = [...cursors, ...filtered.records, ...recordsOf(reply, stored)]
     // Only duplicates, of a client that wants no answer remembered.
     if (filtered.batches.length + more.length + done.length === 0)
@@ -114,18 +167,25 @@ export class Transacting {
     records.write(filtered.batches, nowMs, answer, more)
   }
 
-  /** Whether the transaction must wait for a pending change of a group. If so, `again` is called afterwards. */
+  /** Whether the transaction must wait for a pending change or cancellation. If so, `again` is called afterwards. */
   #defers(connection: Connection, { requestId, acks }: TransactPacket, again: () => void): boolean {
     const later = () => answerErrors(this.#context, connection.id, requestId, again)
-    return acks.some(({ subscriptionId }) => {
+    const { state, queue } = this.#context
+    return acks.some(({ subscriptionId, messages }) => {
       const work = this.#consumerGroups.membershipOf(connection, subscriptionId)?.work
-      return work !== undefined && this.#consumerGroups.records.defers(work.name, later)
+      if (work === undefined) return false
+      // A refusal lets the client give the message up, so the cancellation must be safe first.
+      const cancelled = cancelledAmong(work, messages)
+      if (cancelled === undefined || state.cancelled.of(work.name)?.has(cancelled))
+        return this.#consumerGroups.records.defers(work.name, later)
+      queue.whenCommitted(later)
+      return true
     })
   }
 
   /**
    * Checks that the connection still holds the messages.
-   * @throws GomqError NO_SUCH_SUBSCRIPTION, MESSAGE_REASSIGNED
+   * @throws GomqError NO_SUCH_SUBSCRIPTION, MESSAGE_REASSIGNED, JOB_CANCELLED
    */
   #checkHeld(connection: Connection, { subscriptionId, messages }: TransactionAck): TransactionAck & Membership {
     const membership = this.#consumerGroups.membershipOf(connection, subscriptionId)
@@ -140,6 +200,12 @@ export class Transacting {
           'MESSAGE_REASSIGNED',
           `the message at offset ${messages[i + 1]} is not with this consumer any more; nothing of the transaction is stored`,
         )
+    const cancelled = cancelledAmong(membership.work, messages)
+    if (cancelled !== undefined)
+      throw new GomqError(
+        'JOB_CANCELLED',
+        `the message at offset ${cancelled} is cancelled; nothing of the transaction is stored`,
+      )
     return { ...membership, subscriptionId, messages }
   }
 
@@ -168,4 +234,13 @@ export class Transacting {
     this.#context.queue.whenCommitted(() => reply({ baseOffsets: Array<Offset>(batchCount).fill(NO_OFFSET) }))
     return true
   }
+}
+
+/** The first cancelled message among these triples of handout, first offset and end. */
+function cancelledAmong(work: GroupWork, triples: readonly number[]): number | undefined {
+  for (let i = 0; i < triples.length; i += 3)
+    // A member holds no longer range, so the rest is refused for that reason.
+    for (let offset = triples[i + 1]!; offset < Math.min(triples[i + 2]!, triples[i + 1]! + work.inWork); offset++)
+      if (work.messages.isCancelled(offset)) return offset
+  return undefined
 }

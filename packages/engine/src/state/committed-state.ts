@@ -79,7 +79,10 @@ export class CommittedState extends Features {
     super()
     this.#options = options
     const { groupMessagesPerTurn: perTurn = GROUP_MESSAGES_PER_TURN, wake } = options
-    if (options.dedupeKey !== undefined) this.dedupeIds.useKey(options.dedupeKey)
+    if (options.dedupeKey !== undefined) {
+      this.dedupeIds.useKey(options.dedupeKey)
+      this.jobs.rows.useSecret(options.dedupeKey)
+    }
     if (wake !== undefined) this.pins.useTurns({ perTurn, wake: () => wake.call(options) })
   }
 
@@ -106,6 +109,8 @@ export class CommittedState extends Features {
       dedupeIds: this.dedupeIds.count,
       users: this.users.count,
       delayedMessages: this.delays.count,
+      jobs: this.jobs.count,
+      openJobs: this.jobs.openCount,
       featureLevel: this.#featureLevel,
     }
   }

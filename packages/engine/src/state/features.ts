@@ -2,9 +2,11 @@ import { CallAnswers } from './calls/call-answers.js'
 import { Delays } from './delays/delays.js'
 import { Schedules } from './delays/schedules.js'
 import type { Feature, RecordFormat } from './feature.js'
+import { CancelledMessages } from './groups/cancelled-messages.js'
 import { Groups } from './groups/groups.js'
 import { IdleGroups } from './groups/idle-groups.js'
 import { MissedMessages } from './groups/missed-messages.js'
+import { Jobs } from './jobs/jobs.js'
 import { DedupeIds } from './producers/dedupe-ids.js'
 import { ProducerOwners } from './producers/producer-owners.js'
 import { Producers } from './producers/producers.js'
@@ -45,6 +47,8 @@ export class Features {
   readonly idleGroups: IdleGroups = new IdleGroups()
   readonly expired: ExpiredSubscriptions = new ExpiredSubscriptions()
   readonly erasures: Erasures = new Erasures()
+  readonly cancelled: CancelledMessages = new CancelledMessages(this.groups)
+  readonly jobs: Jobs = new Jobs()
 
   /** Messages that a feature still needs, regardless of retention policies. */
   get pins(): Pins {

@@ -10,6 +10,7 @@ import {
   topicOf,
   ttlMsOf,
 } from '@gomq/protocol'
+import { RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { EXPIRY_MARGIN_MS } from '../limits.js'
 import { NO_RULE, type RuleBook } from './rules.js'
 
@@ -46,17 +47,17 @@ export function factsOf(head: Uint8Array, book: RuleBook): BatchFacts {
     isCompressed: (attributesOf(head) & Attribute.COMPRESSION_MASK) !== 0,
     rule,
     kept: book.keptFor(topic, rule),
-    expiresAtMs: control ? 0 : expiresAtMsOf(head, book.former.of(topic)),
+    expiresAtMs: control ? 0 : expiresAtMsOf(head, topic, book.former.of(topic)),
   }
 }
 
 /**
  * When a batch expires, ms since 1970; 0: never. A delayed batch counts as expired. It stays only while its messages
- * are pinned, which is until they are published or cancelled.
+ * are pinned, which is until they are published or cancelled. So does a batch with results of jobs.
  */
-function expiresAtMsOf(head: Uint8Array, former: { before: number; deletedBefore: number }): number {
+function expiresAtMsOf(head: Uint8Array, topic: string, former: { before: number; deletedBefore: number }): number {
   if (nextOffsetOf(head) <= former.deletedBefore) return DELETED
-  if (isDelayed(head) || nextOffsetOf(head) <= former.before) return LONG_AGO
+  if (isDelayed(head) || topic.startsWith(RESULTS_PREFIX) || nextOffsetOf(head) <= former.before) return LONG_AGO
   return (attributesOf(head) & Attribute.EXPIRING) === 0 ? 0 : appendTimeMsOf(head) + ttlMsOf(head)
 }
 

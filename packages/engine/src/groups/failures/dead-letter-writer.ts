@@ -41,7 +41,13 @@ export class DeadLetterWriter {
       const kept = batches.filter(({ batch, topic }) => !state.isDeleted(topic, batch))
       const { dead, gone } = dying.take(kept, from, nextOffset, (offset) => messages.failures.of(offset))
       if (gone.length > 0) messages.finish(gone)
-      if (dead.length > 0) this.#post(messages, dead)
+      const wanted = dead.filter(({ batch, index }) => {
+        const offset = baseOffsetOf(batch) + index
+        if (!messages.isCancelled(offset)) return true
+        messages.finish([offset, offset + 1])
+        return false
+      })
+      if (wanted.length > 0) this.#post(messages, wanted)
     })
   }
 

@@ -14,6 +14,10 @@ export class BegunMessages {
     return this.#all.toArray()
   }
 
+  has(offset: number): boolean {
+    return this.#all.has(offset)
+  }
+
   /** @param ranges  half-open ranges of messages that the member holds */
   add(ranges: readonly number[], nowMs: number): void {
     if (this.#unleased.isEmpty) this.#unleasedSinceMs = nowMs

@@ -106,7 +106,7 @@ export class Joining {
       const topics = new GroupTopics({ settings, periods: [] })
       const wants = (topic: string) => topics.levelOf(topic) >= 0
       const exact: SessionJoinPacket = { ...packet, from: { kind: 'offset', offset: position as Offset } }
-      this.#findStored(wants, delivery.logStartOffset as Offset, position as Offset, (passedOver) =>
+      this.#findStored(name, wants, delivery.logStartOffset as Offset, position as Offset, (passedOver) =>
         this.#later(connection, exact, { passedOver })(),
       )
       return
@@ -203,6 +203,7 @@ export class Joining {
    * @param then  gets its offset; null: there is none, or the search would take too long
    */
   #findStored(
+    group: string,
     wants: (topic: string) => boolean,
     from: Offset,
     end: Offset,
@@ -215,9 +216,13 @@ export class Joining {
       // The start of the log may have moved. In that case the messages are gone.
       if ('error' in result) return then(null)
       const found = result.batches.find(
-        (batch) => !isExpired(batch, delivery.nowMs) && !state.isDead(topicOf(batch), batch),
+        (batch) =>
+          !isExpired(batch, delivery.nowMs) &&
+          !state.isDead(topicOf(batch), batch) &&
+          // A new group gets its jobs, wherever it begins.
+          !state.jobs.ofGroup(group)?.open.has(baseOffsetOf(batch)),
       )
-      if (found === undefined) this.#findStored(wants, result.nextOffset, end, then, readsLeft - 1)
+      if (found === undefined) this.#findStored(group, wants, result.nextOffset, end, then, readsLeft - 1)
       else then(baseOffsetOf(found) < end ? baseOffsetOf(found) : null)
     })
   }

@@ -171,6 +171,18 @@ export class Member {
     return { begun: this.#begun?.ranges ?? held, unbegun: this.#begun?.missingIn(held) ?? [] }
   }
 
+  /** Whether the member holds the message. */
+  has(offset: number): boolean {
+    if (this.#begun?.has(offset)) return true
+    for (const { offsets } of this.#held) if (offsets.has(offset)) return true
+    return false
+  }
+
+  /** Whether the program has started on the message, as in {@link heldByStart}. */
+  hasBegun(offset: number): boolean {
+    return this.#begun?.has(offset) ?? this.has(offset)
+  }
+
   /** Number of separate ranges of held messages. */
   get heldRanges(): number {
     return this.#held.rangeCount

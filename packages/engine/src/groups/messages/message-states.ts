@@ -1,4 +1,4 @@
-import { baseOffsetOf, type GroupSettings, isExpired } from '@gomq/protocol'
+import { baseOffsetOf, type GroupSettings, isExpired, nextOffsetOf, OffsetRanges } from '@gomq/protocol'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import type { EngineContext } from '../../engine-context.js'
 import { countOf, offsetsOf, pairsOf } from '../../flat-ranges.js'
@@ -46,6 +46,8 @@ export interface MessageStatesPort {
   topics(): GroupTopics
   /** Whether every member may read the topic, which is one of the group's current or former topics. */
   mayRead(topic: string): boolean
+  /** Whether a record, committed or pending, cancels a message in [from, to) that the group has not finished. */
+  hasCancelled(from: number, to: number): boolean
   /** Whether new messages have to wait. */
   isWindowFull(): boolean
   /** Bytes of new messages that are worth reading ahead. */
@@ -80,6 +82,8 @@ export interface MessageStatesPort {
  * - _in work_: a member holds it. After a moment it gets a lease ({@link Leases}).
  * - _waiting_: it has failed or was postponed, and has a due time ({@link DueTimes}).
  * - _dying_: its dead letter is not written yet ({@link dying}).
+ *
+ * A cancelled message that is new, in work or dying is only marked. It is done instead of its next step.
  *
  * A change of settings at most makes parked and set aside messages ready. Only a seek replaces this object.
  */
@@ -235,7 +239,27 @@ export class MessageStates {
       deleteOffsets(this.#givenBack, base + from, base + to)
       if (source instanceof PriorityLevel) this.#notes.open(base + from, base + to)
     }
-    return this.#keys?.order.admit(batch, taken) ?? taken
+    const left = this.hasCancelled(batch) ? this.#finishCancelled(base, taken) : taken
+    return this.#keys?.order.admit(batch, left) ?? left
+  }
+
+  isCancelled(offset: number): boolean {
+    return this.#port.hasCancelled(offset, offset + 1)
+  }
+
+  /** Whether a message of the batch is cancelled. Then the batch is not handed out as a whole. */
+  hasCancelled(batch: Uint8Array): boolean {
+    return this.#port.hasCancelled(baseOffsetOf(batch), nextOffsetOf(batch))
+  }
+
+  /** Whether the log has a lease for the message, or will have. Its due time is then no time of a retry. */
+  isLeased(offset: number): boolean {
+    return this.#leases.has(offset)
+  }
+
+  /** Whether the message was handed out or redriven, and no record says so yet. */
+  isUnrecorded(offset: number): boolean {
+    return this.#notes.isOpened(offset) || this.failures.has(offset)
   }
 
   /** Ready -> set aside, or parked. Takes the first messages of `source`, because no member is fit for them now. */
@@ -368,12 +392,27 @@ export class MessageStates {
     this.#port.handleProgress()
   }
 
-  /** Waiting, ready, parked or set aside -> done. Ignores other messages. */
-  cancel(offsets: readonly number[], nowMs: number): void {
+  /**
+   * Waiting, ready, parked or set aside -> done.
+   * @param marks  whether the caller marks another message as cancelled; by default all others are ignored
+   * @returns the messages that are done, and those to mark
+   */
+  cancel(
+    offsets: readonly number[],
+    nowMs: number,
+    marks: (offset: number) => boolean = () => false,
+  ): { readonly done: number[]; readonly marked: number[] } {
+    const [done, marked]: [number[], number[]] = [[], []]
     // All are taken out first, because a finished message makes the next one of its key ready.
-    const cancelled = offsets.filter((offset) => this.#takeOut(offset))
-    for (const offset of cancelled) this.finish([offset, offset + 1])
-    this.#noteCancelled(cancelled, nowMs)
+    for (const offset of offsets)
+      if (this.#takeOut(offset)) done.push(offset)
+      else if (marks(offset)) marked.push(offset)
+    for (const offset of [...done, ...marked])
+      this.#port.context.jobs.handleCancelled(this.#group.name, offset, this.failures.of(offset))
+    for (const offset of done) this.finish([offset, offset + 1])
+    this.#noteCancelled([...done, ...marked], nowMs)
+    if (marked.length > 0) this.#port.handleProgress()
+    return { done, marked }
   }
 
   /**
@@ -439,6 +478,7 @@ export class MessageStates {
 
   /** Dying -> dead. The dead letter is at `letterOffset`. */
   markDead(offset: number, letterOffset: number): void {
+    this.#port.context.jobs.handleDead(this.#group.name, offset, this.failures.of(offset), letterOffset)
     this.#notes.markDead(offset, letterOffset)
     this.#forget(offset, offset + 1)
     this.#port.handleProgress()
@@ -449,6 +489,7 @@ export class MessageStates {
     for (const offset of offsets) {
       // An earlier request has redriven this message, and its record has not committed yet.
       if (this.failures.isRecent(offset)) continue
+      this.#port.context.jobs.handleRevived(this.#group.name, offset)
       this.#noteRetry(offset, 0, SENT_BACK_DUE)
       this.#givenBack.set(offset, 0)
       this.#makeReady(offset, offset + 1)
@@ -535,6 +576,15 @@ export class MessageStates {
     else this.#giveUp(offset, this.#whyNoAttemptIsLeft(offset))
   }
 
+  /** @returns the positions in `taken` of the messages that are not cancelled, as half-open ranges */
+  #finishCancelled(base: number, taken: readonly number[]): number[] {
+    const left = new OffsetRanges()
+    for (const position of offsetsOf(taken))
+      if (this.isCancelled(base + position)) this.finish([base + position, base + position + 1])
+      else left.add(position, position + 1)
+    return left.toArray()
+  }
+
   #makeReady(from: number, to: number): void {
     this.ready.addAgain(from, to)
     this.#keys?.order.stop(from, to)
@@ -589,6 +639,7 @@ export class MessageStates {
   #fail(offset: number, failure: Failure): void {
     // The error may quote the message, so it is not recorded.
     if (this.#port.context.state.erasures.has(offset)) return this.finish([offset, offset + 1])
+    if (this.isCancelled(offset)) return this.finish([offset, offset + 1])
     const { cause, details, letterCause, clientId, isPostponed = false, isFinal, delayMs, atMs } = failure
     const { maxAttempts, retry } = this.#port.settings()
     const count = this.failures.of(offset) + (isPostponed ? 0 : 1)

@@ -40,6 +40,11 @@ export class ProgressNotes {
     return this.#retries.size
   }
 
+  /** Whether the message was handed out for the first time since the last record, and is not done. */
+  isOpened(offset: number): boolean {
+    return this.#opened.has(offset)
+  }
+
   /** Notes that the messages in [from, to) are handed out for the first time. */
   open(from: number, to: number): void {
     this.#opened.add(from, to)

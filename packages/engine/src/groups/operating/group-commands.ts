@@ -8,11 +8,13 @@ import {
 import type { Reply } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
 import { GROUPS_MAX } from '../../limits.js'
+import type { LogReads } from '../../log-reads.js'
 import { historyOf } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { newGroupRecords } from '../group-records.js'
+import { UnbegunCancelling } from './unbegun-cancelling.js'
 
 /** Changes to a group. Missing fields stay as they are. */
 export interface GroupChange extends GroupSettingsPart {
@@ -28,8 +30,10 @@ export interface GroupChange extends GroupSettingsPart {
 export class GroupCommands {
   readonly #context: EngineContext
   readonly #consumerGroups: ConsumerGroups
+  readonly #unbegun: UnbegunCancelling
 
-  constructor(context: EngineContext, consumerGroups: ConsumerGroups) {
+  constructor(context: EngineContext, consumerGroups: ConsumerGroups, reads: LogReads) {
+    this.#unbegun = new UnbegunCancelling(context, consumerGroups, reads)
     this.#context = context
     this.#consumerGroups = consumerGroups
   }
@@ -122,6 +126,16 @@ export class GroupCommands {
    */
   cancel(name: string, offsets: Iterable<number>, nowMs: number, onCommitted?: Reply<number>): number {
     return this.#changeMessages(name, 'cancel', offsets, nowMs, onCommitted)
+  }
+
+  /**
+   * Like {@link cancel}, for any message that the group has not begun. It may have to read the log first.
+   * @param onCommitted  gets the number of cancelled messages
+   * @throws GomqError NO_SUCH_GROUP
+   */
+  cancelUnbegun(name: string, offsets: readonly number[], onCommitted: Reply<number>): void {
+    this.#of(name)
+    this.#unbegun.cancel(name, offsets, onCommitted)
   }
 
   #changeMessages(

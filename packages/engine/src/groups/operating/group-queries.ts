@@ -102,8 +102,9 @@ export class GroupQueries {
     reply: Reply<number>,
   ): void {
     checkManagesGroup(new Principal(this.#context.authorizer, connection.identity), this.#groupOf(name))
+    if (isCancelled) return this.#commands.cancelUnbegun(name, offsets, reply)
     const waiting = this.#listing.waitingAmong(name, [...new Set(offsets)] as Offset[])
-    this.#commands[isCancelled ? 'cancel' : 'retryNow'](name, waiting, nowMs, reply)
+    this.#commands.retryNow(name, waiting, nowMs, reply)
   }
 
   #groupOf(name: string): Group {

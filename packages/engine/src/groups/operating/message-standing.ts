@@ -29,13 +29,18 @@ export type MessageStanding =
  * @param work  undefined: this leader has not created it yet
  */
 export function messageStanding(
-  { missed, policies }: Pick<CommittedState, 'missed' | 'policies'>,
+  { missed, policies, cancelled }: Pick<CommittedState, 'missed' | 'policies' | 'cancelled'>,
   group: Group,
   work: GroupWork | undefined,
   topic: string,
   offset: Offset,
 ): MessageStanding | undefined {
   if (group.dead.has(offset)) return { state: 'dead' }
+  if (cancelled.of(group.name)?.has(offset))
+    return {
+      state: 'cancelled',
+      atMs: group.failed.of(offset).findLast(({ isCancelled }) => isCancelled)?.atMs ?? null,
+    }
   const [inWork] = messagesInWork(work, offset, 1)
   if (inWork?.offset === offset) return { state: 'inWork', ...inWork }
   const [waiting] = messagesWaiting(group, work, offset, 1)

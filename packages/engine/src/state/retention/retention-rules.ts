@@ -35,8 +35,9 @@ export interface PinnedOffsets {
 }
 
 /**
- * Offsets of retained messages, delayed messages, and messages that groups will read again. They may be iterated in
- * several parts while the state changes. Every offset that is pinned during the whole iteration is returned.
+ * Offsets of retained messages, delayed messages, messages that groups will read again, and jobs with their results.
+ * They may be iterated in several parts while the state changes. Every offset that is pinned during the whole iteration
+ * is returned.
  *
  * An offset that becomes pinned only after the iteration has started may be missing. That is safe:
  *
@@ -46,15 +47,19 @@ export interface PinnedOffsets {
  *   rely on that message anyway.
  */
 export function pinnedOffsetsOf(state: CommittedState): PinnedOffsets {
-  return { count: state.retained.count + state.pins.count + state.delays.count, offsets: offsetsOf(state) }
+  return {
+    count: state.retained.count + state.pins.count + state.delays.count + state.jobs.pinnedCount,
+    offsets: offsetsOf(state),
+  }
 }
 
 /**
  * Yields the open messages of groups before the pins. If an open message fails meanwhile, it moves to the pins and is
  * found there.
  */
-function* offsetsOf({ retained, groups, pins, delays }: CommittedState): Generator<Offset> {
+function* offsetsOf({ retained, groups, pins, delays, jobs }: CommittedState): Generator<Offset> {
   yield* retained.offsets()
+  yield* jobs.pinnedOffsets()
   yield* groups.openOffsets()
   yield* pins.offsets()
   yield* delays.offsets()

@@ -1,0 +1,88 @@
+import { baseOffsetOf, GomqError, isExpired, isHole, nextOffsetOf, topicOf } from '@gomq/protocol'
+import { type Reply, recordsOf } from '../../calls/reply.js'
+import type { EngineContext } from '../../engine-context.js'
+import type { LogReads } from '../../log-reads.js'
+import type { ControlRecord } from '../../state/control-record.js'
+import { JOBS_LEVEL } from '../../state/jobs/job-records.js'
+import type { ConsumerGroups } from '../consumer-groups.js'
+import type { GroupWork } from '../group-work.js'
+
+/** What the log says about a stored batch. */
+interface Stored {
+  readonly topic: string
+  /** Whether its group would get the message at this offset. */
+  has(offset: number): boolean
+}
+
+/** Cancels single messages that a group has not begun: new ones, retries, and those that wait in a client. */
+export class UnbegunCancelling {
+  readonly #context: EngineContext
+  readonly #groups: ConsumerGroups
+  readonly #reads: LogReads
+
+  constructor(context: EngineContext, groups: ConsumerGroups, reads: LogReads) {
+    this.#context = context
+    this.#groups = groups
+    this.#reads = reads
+  }
+
+  /** @param reply  gets the number of cancelled messages when that has committed. Other offsets are ignored */
+  cancel(name: string, given: readonly number[], reply: Reply<number>): void {
+    const { state, delivery, queue } = this.#context
+    const offsets = [...new Set(given)].filter((offset) => offset < delivery.highWatermark)
+    // Only the log knows whether an offset that the group has not reached is one of its messages.
+    const position = Math.min(...(state.groups.get(name)?.positions ?? []))
+    const keep = (batch: Uint8Array) => this.#storedOf(batch, offsets)
+    const unreached = offsets.filter((offset) => offset >= position)
+    this.#reads.readEach(
+      unreached,
+      (topic) => topic !== '',
+      Number.POSITIVE_INFINITY,
+      keep,
+      ({ kept }) =>
+        this.#groups.whenReady(name, (work) => {
+          if (work === undefined) return reply(0)
+          const { nowMs } = delivery
+          const isNew = (offset: number) =>
+            kept.get(offset)?.has(offset) && work.isAhead(kept.get(offset)!.topic, offset)
+          const { count, marked, handleCommitted } = this.#cancel(work, offsets, isNew, nowMs)
+          if (count === 0) return queue.whenCommitted(() => reply(0))
+          const records: ControlRecord[] = marked.length === 0 ? [] : [{ kind: 'cancelled', name, offsets: marked }]
+          const answer = () => {
+            handleCommitted()
+            reply(count)
+          }
+          this.#groups.records.write([], nowMs, answer, [...records, ...recordsOf(reply, count)])
+          work.handOut(nowMs)
+        }),
+    )
+  }
+
+  #cancel(work: GroupWork, offsets: readonly number[], isNew: (offset: number) => unknown, nowMs: number) {
+    const { unbegun } = work
+    const isMarked = (offset: number) =>
+      !work.messages.isCancelled(offset) && (unbegun.has(offset) || isNew(offset)) && this.#mayMark(nowMs)
+    return work.cancel(offsets, nowMs, (offset) => Boolean(isMarked(offset)))
+  }
+
+  /** While a broker of the cluster is too old, only those messages are cancelled that were before. */
+  #mayMark(nowMs: number): boolean {
+    try {
+      this.#context.needFeatureLevel(JOBS_LEVEL, 'cancelling a new message', nowMs)
+      return true
+    } catch (error) {
+      if (error instanceof GomqError) return false
+      throw error
+    }
+  }
+
+  /** Keeps no reference to the batch, because there may be thousands. */
+  #storedOf(batch: Uint8Array, offsets: readonly number[]): Stored {
+    const { delivery, isRemoved } = this.#context
+    const topic = topicOf(batch)
+    const isGone = isExpired(batch, delivery.nowMs) || isRemoved(topic, batch)
+    const [base, end] = [baseOffsetOf(batch), nextOffsetOf(batch)]
+    const present = new Set(isGone ? [] : offsets.filter((at) => at >= base && at < end && !isHole(batch, at - base)))
+    return { topic, has: (offset) => present.has(offset) }
+  }
+}

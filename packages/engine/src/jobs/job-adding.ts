@@ -1,0 +1,258 @@
+import {
+  Attribute,
+  attributesOf,
+  Compression,
+  compressionOf,
+  dueMsOf,
+  GomqError,
+  isDelayed,
+  NO_OFFSET,
+  type Offset,
+  OffsetRanges,
+  recordCountOf,
+  ttlMsOf,
+  utf8Bytes,
+  validateGroupName,
+} from '@gomq/protocol'
+import {
+  type BatchJobs,
+  batchOfRanges,
+  isJobEnd,
+  JOB_ID_PATTERN,
+  JOB_NAME_BYTES_MAX,
+  publishedTopicOf,
+  shown,
+  TRANSACTION_JOBS_MAX,
+} from '@gomq/protocol/internal'
+import type { Principal } from '../access/principal.js'
+import type { Filtered, IdentifiedBatch, IdFilter } from '../dedupe/id-filter.js'
+import type { EngineContext } from '../engine-context.js'
+import type { GroupRecords } from '../groups/group-records.js'
+import { GroupTopics } from '../groups/group-topics.js'
+import { BLOCKED_DUE_MS, JOBS_MAX } from '../limits.js'
+import type { ControlRecord } from '../state/control-record.js'
+import { JOBS_LEVEL, type JobsAddedRecord } from '../state/jobs/job-records.js'
+import { checkSeesJob } from './job-access.js'
+import { nameIn } from './job-changes.js'
+import type { JobParents } from './job-parents.js'
+
+/** A batch of a transaction, with the jobs that its messages are. */
+export interface JobBatch extends IdentifiedBatch {
+  readonly jobs: BatchJobs | null
+}
+
+/** {@link Filtered} with the jobs that were duplicates, as in TRANSACTED. */
+export interface FilteredJobs extends Filtered {
+  readonly knownJobs: string[]
+}
+
+/** The jobs of one transaction so far. */
+interface Adding {
+  readonly user: string | null
+  /** By the id that the client gave: the key of the job, or of the one that it repeats; -1 if that is no job. */
+  readonly keys: Map<string, number>
+  readonly knownJobs: string[]
+  readonly records: ControlRecord[]
+  readonly onCommitted: (() => void)[]
+}
+
+/** Turns messages of a transaction into jobs, and takes out those that are duplicates by their id or name. */
+export class JobAdding {
+  readonly #context: EngineContext
+  readonly #groups: GroupRecords
+  readonly #filter: IdFilter
+  readonly #parents: JobParents
+
+  constructor(context: EngineContext, groups: GroupRecords, filter: IdFilter, parents: JobParents) {
+    this.#context = context
+    this.#groups = groups
+    this.#filter = filter
+    this.#parents = parents
+  }
+
+  /**
+   * Checks the jobs of one request, and raises the feature level for them.
+   * @throws GomqError INVALID_ARGUMENT, NO_SUCH_JOB, NOT_AUTHORIZED, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   */
+  check(principal: Principal, given: readonly JobBatch[], nowMs: number): void {
+    const earlier = new Set<string>()
+    for (const each of given) {
+      if (each.jobs === null) continue
+      checkForm(each, each.jobs)
+      this.#checkGroup(each.jobs.group, publishedTopicOf(each.batch, each.topic))
+      for (const id of each.jobs.after ?? []) if (!earlier.has(id)) this.#checkChild(principal, id)
+      for (const id of each.jobs.ids) {
+        if (earlier.has(id)) refuse(`the id ${id} is that of two jobs of the transaction`)
+        earlier.add(id)
+      }
+    }
+    if (earlier.size === 0) return
+    this.#checkRoom(given, earlier.size)
+    this.#context.needFeatureLevel(JOBS_LEVEL, 'a job', nowMs)
+  }
+
+  /** Like {@link IdFilter.filter}, for batches that have also passed {@link check}. */
+  filter(principal: Principal, given: readonly JobBatch[], heldMs: number, nowMs: number): FilteredJobs {
+    if (given.every(({ jobs }) => jobs === null)) return { ...this.#filter.filter(given, heldMs, nowMs), knownJobs: [] }
+    const repeats = this.#repeatsIn(given)
+    const left = given.map((each) => this.#without(each, repeats))
+    const filtered = this.#filter.filter(
+      left.flatMap((each) => each ?? []),
+      heldMs,
+      nowMs,
+    )
+    const adding: Adding = {
+      user: principal.user ?? null,
+      keys: new Map(),
+      knownJobs: [],
+      records: [],
+      onCommitted: [],
+    }
+    const [baseOffsets, duplicates]: [Offset[], number[][]] = [[], []]
+    let at = 0
+    for (const [i, each] of given.entries()) {
+      const [baseOffset, own] = left[i] ? [filtered.baseOffsets[at]!, filtered.duplicates[at++]!] : [NO_OFFSET, []]
+      baseOffsets.push(baseOffset)
+      duplicates.push(
+        each.jobs === null ? own : this.#add(each, each.jobs, { baseOffset, own, repeats }, adding, nowMs),
+      )
+    }
+    return {
+      ...{ batches: filtered.batches, baseOffsets, duplicates, knownJobs: adding.knownJobs },
+      records: [...filtered.records, ...adding.records],
+      handleCommitted: () => {
+        filtered.handleCommitted()
+        for (const run of adding.onCommitted) run()
+      },
+    }
+  }
+
+  /** For each job that is a duplicate by its id or name: the id of the job that it repeats. */
+  #repeatsIn(given: readonly JobBatch[]): Map<string, string> {
+    const changes = this.#context.jobs
+    const repeats = new Map<string, string>()
+    const named = new Map<string, string>()
+    for (const { group, ids, names } of given.flatMap(({ jobs }) => jobs ?? []))
+      for (const [i, id] of ids.entries()) {
+        const name = names?.[i] ?? undefined
+        if (changes.withId(id) !== undefined) repeats.set(id, id)
+        else if (name !== undefined) {
+          const known = changes.withName(group, name)
+          const first =
+            known === undefined || isJobEnd(known.stage) ? named.get(nameIn(group, name)) : changes.idOf(known.key)
+          if (first === undefined) named.set(nameIn(group, name), id)
+          else repeats.set(id, first)
+        }
+      }
+    return repeats
+  }
+
+  /** The batch without these jobs; undefined if nothing is left. */
+  #without(given: JobBatch, repeats: ReadonlyMap<string, string>): IdentifiedBatch | undefined {
+    const { batch, topic, ids, jobs } = given
+    if (!jobs?.ids.some((id) => repeats.has(id))) return given
+    const kept = new OffsetRanges()
+    for (const [i, id] of jobs.ids.entries()) if (!repeats.has(id)) kept.add(i, i + 1)
+    if (kept.isEmpty) return undefined
+    const shorter = batchOfRanges(batch, kept.toArray(), this.#context.options.crc32)
+    return { topic, batch: shorter, ids: ids && { ...ids, ids: ids.ids.filter((_, i) => kept.has(i)) } }
+  }
+
+  /**
+   * Makes the record for the stored messages of a batch.
+   * @param own  the duplicates by `dedupeId` among the messages that are not in `repeats`
+   * @returns all duplicates of the batch, as in PUBACK
+   */
+  #add(
+    { batch, topic }: JobBatch,
+    { group, ids, keepMs, names, after }: BatchJobs,
+    { baseOffset, own, repeats }: { baseOffset: number; own: number[]; repeats: ReadonlyMap<string, string> },
+    adding: Adding,
+    nowMs: number,
+  ): number[] {
+    const changes = this.#context.jobs
+    const keyOf = (id: string) => adding.keys.get(id) ?? changes.withId(id)?.key ?? -1
+    const earlierOffsets = new Map<number, number>()
+    for (let i = 0; i < own.length; i += 3)
+      for (let n = 0; n < own[i + 1]!; n++) earlierOffsets.set(own[i]! + n, own[i + 2]! + n)
+    const stored: number[] = []
+    const repeated: (readonly [index: number, offset: number])[] = []
+    let passed = 0
+    for (const [i, id] of ids.entries()) {
+      const earlier = repeats.has(id) ? keyOf(repeats.get(id)!) : earlierOffsets.get(passed++)
+      adding.keys.set(id, earlier ?? baseOffset + stored.length)
+      if (earlier === undefined) stored.push(i)
+      else repeated.push([i, earlier])
+    }
+    if (stored.length > 0) {
+      const wait = after?.length ? { after: after.map(keyOf), dueMs: dueMsOf(batch, nowMs) } : undefined
+      const record: JobsAddedRecord = {
+        kind: 'jobsAdded',
+        jobKind: { group, topic: publishedTopicOf(batch, topic), user: adding.user, keepMs, ttlMs: ttlMsOf(batch) },
+        ...{ offset: baseOffset, atMs: nowMs, wait },
+        stage: wait !== undefined ? 'blocked' : isDelayed(batch) ? 'delayed' : 'queued',
+        ids: stored.map((i) => ids[i]!),
+        names: names && stored.map((i) => names[i] ?? null),
+      }
+      adding.records.push(record)
+      adding.onCommitted.push(changes.expect(record))
+      if (wait !== undefined) {
+        adding.records.push({ kind: 'delays', due: [baseOffset, baseOffset + 1, BLOCKED_DUE_MS] })
+        this.#parents.hold(baseOffset, wait.after)
+      }
+    }
+    for (const [i, key] of repeated) adding.knownJobs.push(ids[i]!, changes.get(key) ? changes.idOf(key)! : '')
+    return repeated.flatMap(([i, offset]) => [i, 1, offset])
+  }
+
+  #checkGroup(name: string, topic: string): void {
+    const group = this.#groups.changing.has(name) ? this.#groups.coming(name) : this.#context.state.groups.get(name)
+    if (group !== undefined && new GroupTopics(group).levelOf(topic) < 0)
+      refuse(`the group ${shown(name)} does not read the topic ${shown(topic)}; add the job to one of its topics`)
+  }
+
+  #checkChild(principal: Principal, id: string): void {
+    const child = this.#context.jobs.withId(id)
+    if (child !== undefined) return checkSeesJob(principal, child.kind)
+    throw new GomqError(
+      'NO_SUCH_JOB',
+      `after names the job ${shown(id)}, which is unknown or no longer kept; nothing of the transaction is stored`,
+    )
+  }
+
+  /** Ended jobs make room when they must. Only the children of open parents cannot, so the table has some slack. */
+  #checkRoom(given: readonly JobBatch[], count: number): void {
+    const { state, options, jobs } = this.#context
+    const { jobsMax = JOBS_MAX } = options.limits
+    if (count > TRANSACTION_JOBS_MAX)
+      throw new GomqError('LIMIT_EXCEEDED', `the transaction has ${count} jobs; the limit is ${TRANSACTION_JOBS_MAX}`)
+    const needed = jobs.addedCount + Math.max(state.jobs.openCount, this.#parents.heldCount)
+    if (needed + count > jobsMax && needed + count - this.#repeatsIn(given).size > jobsMax)
+      throw new GomqError(
+        'LIMIT_EXCEEDED',
+        `${needed} jobs are open or kept for a parent, and the limit is ${jobsMax}; let workers finish some, or publish plain messages`,
+      )
+  }
+}
+
+function checkForm({ batch, ids: dedupeIds }: JobBatch, { group, ids, names, after }: BatchJobs): void {
+  validateGroupName(group)
+  if (ids.length !== recordCountOf(batch) || (names ?? ids).length !== ids.length || !ids.every(isId))
+    refuse('each job of a batch needs an id of 24 hexadecimal digits, and a name or nil if any has a name')
+  if (names?.some((name) => name !== null && (name === '' || utf8Bytes(name) > JOB_NAME_BYTES_MAX)))
+    refuse(`the unique name of a job is text of 1 to ${JOB_NAME_BYTES_MAX} bytes`)
+  if (names !== null && dedupeIds !== null) refuse('a job has a unique name or a dedupeId, not both')
+  if (attributesOf(batch) & Attribute.RETAIN) refuse('a job cannot be retained')
+  if (ids.length > 1 && compressionOf(batch) !== Compression.NONE)
+    refuse('the broker takes duplicates out of a batch of jobs; send it uncompressed')
+  if (after?.length && (ids.length > 1 || !isDelayed(batch)))
+    refuse('a job with after needs a delayed batch of its own')
+}
+
+function isId(text: string): boolean {
+  return JOB_ID_PATTERN.test(text)
+}
+
+function refuse(message: string): never {
+  throw new GomqError('INVALID_ARGUMENT', message)
+}

@@ -1,0 +1,269 @@
+import { BatchBuilder, type Crc32 } from '@gomq/protocol'
+import { isJobEnd, type JobResult, NO_PRODUCER, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { offsetsOf } from '../flat-ranges.js'
+import type { ControlRecord } from '../state/control-record.js'
+import { CANCEL_REASONS, type CancelReason, type Job, type JobStep, NO_DETAIL } from '../state/jobs/job.js'
+import type { JobChange, JobsAddedRecord } from '../state/jobs/job-records.js'
+import type { Jobs } from '../state/jobs/jobs.js'
+
+/** Bytes that a result needs in its batch besides its value and its error. */
+const RESULT_OVERHEAD_BYTES = 1_024
+
+/** Results expire at once, so that no reader gets them and the cleaner keeps only those that are pinned. */
+const RESULT_TTL_MS = 1
+
+const REASONS = Object.keys(CANCEL_REASONS) as readonly CancelReason[]
+
+/** What is to be appended for the noted changes, in the atomic unit of the groups' progress. */
+export interface TakenChanges {
+  readonly batches: readonly { readonly batch: Uint8Array; readonly topic: string }[]
+  readonly records: readonly ControlRecord[]
+  handleCommitted(): void
+}
+
+/** A job as it will be when its pending records have committed; undefined: it will be forgotten. */
+interface Coming {
+  readonly job: Job | undefined
+  /** Only for a job whose adding has not committed. */
+  readonly id?: string | undefined
+}
+
+/**
+ * The jobs as the leader sees them: with the changes that are noted or pending. Every end of a job passes through here,
+ * and is refused if the job has ended. So a job has one end, and the first in the log counts.
+ */
+export class JobChanges {
+  readonly #jobs: Jobs
+  readonly #crc32: Crc32
+  readonly #nowMs: () => number
+  readonly #coming = new Map<number, Coming>()
+  /** The keys of pending new jobs, by id and by group and name. */
+  readonly #comingIds = new Map<string, number>()
+  readonly #comingNames = new Map<string, number>()
+  /** The last change of each job that is in no record yet. */
+  #noted = new Map<number, Coming>()
+  #results: { readonly job: Job; readonly result: JobResult }[] = []
+  #resultBytes = 0
+
+  constructor(jobs: Jobs, crc32: Crc32, nowMs: () => number) {
+    this.#jobs = jobs
+    this.#crc32 = crc32
+    this.#nowMs = nowMs
+  }
+
+  /** Whether {@link take} has something. */
+  get hasNotes(): boolean {
+    return this.#noted.size > 0
+  }
+
+  /** Upper bound for the size of the noted results. */
+  get resultBytes(): number {
+    return this.#resultBytes
+  }
+
+  /** Number of pending new jobs. */
+  get addedCount(): number {
+    return this.#comingIds.size
+  }
+
+  get(key: number): Job | undefined {
+    const coming = this.#coming.get(key)
+    return coming === undefined ? this.#jobs.get(key) : coming.job
+  }
+
+  idOf(key: number): string | undefined {
+    return this.#coming.get(key)?.id ?? this.#jobs.idOf(key)
+  }
+
+  /** Whether a change of the job has not committed. */
+  isPending(key: number): boolean {
+    return this.#coming.has(key)
+  }
+
+  withId(id: string): Job | undefined {
+    return this.get(this.#comingIds.get(id) ?? this.#jobs.keyOfId(id) ?? -1)
+  }
+
+  /** The open job of the group with this name, or else the newest. */
+  withName(group: string, name: string): Job | undefined {
+    return this.get(this.#comingNames.get(nameIn(group, name)) ?? this.#jobs.ofGroup(group)?.byName.get(name) ?? -1)
+  }
+
+  /** The job whose message is, or was, at this committed offset. */
+  at(offset: number): Job | undefined {
+    return this.#jobs.count === 0 ? undefined : this.get(this.#jobs.keyAt(offset))
+  }
+
+  /** Whether a job, committed or pending, may name the group. */
+  mayName(group: string): boolean {
+    return this.#comingIds.size > 0 || this.#jobs.ofGroup(group) !== undefined
+  }
+
+  /** Must be called with a record that is about to be appended. @returns a function to call at its commit */
+  expect({ jobKind: kind, offset: first, stage, atMs, ids, names, wait }: JobsAddedRecord): () => void {
+    const added = ids.map((id, i) => {
+      const [key, name] = [first + i, names?.[i] ?? undefined]
+      const coming = { id, job: { key, kind, stage, offset: key, atMs, attempt: 0, detail: NO_DETAIL, name, wait } }
+      this.#coming.set(key, coming)
+      this.#comingIds.set(id, key)
+      if (name !== undefined) this.#comingNames.set(nameIn(kind.group, name), key)
+      return coming
+    })
+    return () => {
+      for (const coming of added) {
+        const { key, name } = coming.job
+        this.#settle(key, coming)
+        this.#comingIds.delete(coming.id)
+        if (name !== undefined && this.#comingNames.get(nameIn(kind.group, name)) === key)
+          this.#comingNames.delete(nameIn(kind.group, name))
+      }
+    }
+  }
+
+  /** Called when a member has finished the messages in these half-open ranges. */
+  handleDone(
+    group: string,
+    ranges: readonly number[],
+    attemptOf: (offset: number) => number,
+    results: ReadonlyMap<number, JobResult> | undefined,
+  ): void {
+    if (this.#jobs.ofGroup(group) === undefined) return
+    for (const offset of offsetsOf(ranges)) {
+      const job = this.#openAt(group, offset)
+      if (job === undefined) continue
+      const done = this.#note(job, { stage: 'done', attempt: attemptOf(offset) })
+      const result = results?.get(offset)
+      if (result === undefined) continue
+      this.#results.push({ job: done, result })
+      this.#resultBytes += bytesOfResult(result)
+    }
+  }
+
+  handleDead(group: string, offset: number, attempt: number, letterOffset: number): void {
+    const job = this.#openAt(group, offset)
+    if (job !== undefined) this.#note(job, { stage: 'dead', attempt, detail: letterOffset })
+  }
+
+  /** Called when a dead message is redriven. Its job runs again under the same id. */
+  handleRevived(group: string, offset: number): void {
+    const job = this.at(offset)
+    if (job?.kind.group === group && job.stage === 'dead') this.#note(job, { stage: 'queued' })
+  }
+
+  /** Called when a message of the group is cancelled. */
+  handleCancelled(group: string, offset: number, attempt: number): void {
+    const job = this.#openAt(group, offset)
+    if (job !== undefined) this.cancel(job, 'asked', attempt)
+  }
+
+  /** Ends an open job. The caller must see to it that its message does not run. */
+  cancel(job: Job, reason: CancelReason, attempt = 0): void {
+    this.#note(job, { stage: 'cancelled', attempt, detail: REASONS.indexOf(reason) })
+  }
+
+  /** Called when the children of a blocked job have ended. */
+  unblock(job: Job): void {
+    this.#note(job, { stage: 'delayed' })
+  }
+
+  /**
+   * Called when delayed messages are about to be published, in this order, from `offset` on.
+   * @returns what their atomic unit needs, so that the jobs among them keep their ids
+   */
+  release(delayedOffsets: readonly number[], offset: number): Omit<TakenChanges, 'batches'> {
+    const changes = delayedOffsets.flatMap((key, i) => {
+      const job = this.at(key)
+      return job === undefined ? [] : [{ ...job, stage: 'queued', offset: offset + i, atMs: this.#nowMs() } as const]
+    })
+    const coming = changes.map((job) => ({ job }))
+    for (const each of coming) this.#coming.set(each.job.key, each)
+    const handleCommitted = () => {
+      for (const each of coming) this.#settle(each.job.key, each)
+    }
+    return { records: changes.length === 0 ? [] : [{ kind: 'jobsChanged', changes }], handleCommitted }
+  }
+
+  forget(key: number): void {
+    this.#put(key, { job: undefined })
+  }
+
+  /** Takes the noted changes. @param offset  where the first of the returned batches will be */
+  take(offset: number): TakenChanges {
+    const noted = this.#noted
+    const resultOffsets = new Map<Job, number>()
+    const batches = this.#resultBatches((job) => resultOffsets.set(job, offset + resultOffsets.size))
+    this.#noted = new Map()
+    this.#results = []
+    this.#resultBytes = 0
+    const changes: JobChange[] = []
+    const keys: number[] = []
+    for (const [key, { job }] of noted)
+      if (job === undefined) keys.push(key)
+      else changes.push(resultOffsets.has(job) ? { ...job, detail: resultOffsets.get(job)! } : job)
+    const records: ControlRecord[] = []
+    if (changes.length > 0) records.push({ kind: 'jobsChanged', changes })
+    if (keys.length > 0) records.push({ kind: 'jobsForgotten', keys })
+    const handleCommitted = () => {
+      for (const [key, coming] of noted) this.#settle(key, coming)
+    }
+    return { batches, records, handleCommitted }
+  }
+
+  /** Called when this broker is no longer the leader. */
+  clear(): void {
+    for (const map of [this.#coming, this.#comingIds, this.#comingNames, this.#noted]) map.clear()
+    this.#results = []
+  }
+
+  #openAt(group: string, offset: number): Job | undefined {
+    const job = this.at(offset)
+    return job?.kind.group === group && job.offset === offset && !isJobEnd(job.stage) ? job : undefined
+  }
+
+  #note(job: Job, step: Partial<JobStep>): Job {
+    const changed = { ...job, atMs: this.#nowMs(), attempt: 0, detail: NO_DETAIL, ...step }
+    this.#put(job.key, { job: changed, id: this.#coming.get(job.key)?.id })
+    return changed
+  }
+
+  #put(key: number, coming: Coming): void {
+    this.#coming.set(key, coming)
+    this.#noted.set(key, coming)
+  }
+
+  #settle(key: number, coming: Coming): void {
+    if (this.#coming.get(key) === coming) this.#coming.delete(key)
+  }
+
+  /** One batch for each group. @param onAdded  called for each result, in the order of the records */
+  #resultBatches(onAdded: (job: Job) => void): TakenChanges['batches'] {
+    const groups = new Set(this.#results.map(({ job }) => job.kind.group))
+    return [...groups].map((group) => {
+      const topic = RESULTS_PREFIX + group
+      const builder = new BatchBuilder(topic, 1, RESULT_TTL_MS)
+      for (const { job, result } of this.#results) {
+        if (job.kind.group !== group) continue
+        const { value, code, error } = result
+        const headers = value === null ? { code: code ?? '', error: error ?? '' } : null
+        builder.append({ timestampDeltaMs: 0, key: null, value: value ?? '', headers })
+        onAdded(job)
+      }
+      return { topic, batch: builder.finish({ baseTimestampMs: this.#nowMs(), ...NO_PRODUCER }, this.#crc32) }
+    })
+  }
+}
+
+/** Upper bound for the bytes that a result needs in the log. */
+export function bytesOfResult({ value, code, error }: JobResult): number {
+  return RESULT_OVERHEAD_BYTES + (value?.byteLength ?? 3 * ((code?.length ?? 0) + (error?.length ?? 0)))
+}
+
+/** Why the job was cancelled, as text for people. */
+export function reasonOf({ detail }: Job): string {
+  return CANCEL_REASONS[REASONS[detail] ?? 'asked']
+}
+
+/** Unique, since names of groups do not contain NUL. */
+export function nameIn(group: string, name: string): string {
+  return `${group}\0${name}`
+}

@@ -1,0 +1,148 @@
+import { baseOffsetOf, type DecodedRecord, type GomqError, isHole } from '@gomq/protocol'
+import { isJobEnd, type ListedJob } from '@gomq/protocol/internal'
+import { ReadableBatches } from '../delivery/readable-batches.js'
+import type { EngineContext } from '../engine-context.js'
+import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import { DEAD_LETTER_HEADERS } from '../groups/failures/dead-letter.js'
+import { READ_BYTES_MAX } from '../limits.js'
+import type { LogReads } from '../log-reads.js'
+import { GIVEN_BACK_DUE, waitingOf } from '../state/groups/groups.js'
+import { type Job, NO_DETAIL } from '../state/jobs/job.js'
+import { storedRecord } from '../stored-record.js'
+import { reasonOf } from './job-changes.js'
+
+/** The fields of a {@link ListedJob} that depend on its state. */
+type Standing = Pick<ListedJob, 'state' | 'attempt' | 'atMs' | 'progress' | 'error' | 'code'>
+
+/** A job whose report needs a record from the log. */
+export interface Report {
+  readonly listed: ListedJob
+  /** The offset of its result or its dead letter; {@link NO_DETAIL}: nothing must be read. */
+  readonly detail: number
+}
+
+/** The last progress of a job. */
+interface Progress {
+  readonly attempt: number
+  readonly value: Uint8Array
+  readonly number: number
+}
+
+const NOTHING = { atMs: null, progress: null, error: null, code: null }
+
+/** Describes committed jobs for their callers, and keeps their progress. */
+export class JobReports {
+  readonly #context: EngineContext
+  readonly #groups: ConsumerGroups
+  readonly #reads: LogReads
+  readonly #readable: ReadableBatches | undefined
+  readonly #progress = new Map<number, Progress>()
+  #progressCount = 0
+
+  constructor(context: EngineContext, groups: ConsumerGroups, reads: LogReads) {
+    const { inflate, crc32 } = context.options
+    this.#context = context
+    this.#groups = groups
+    this.#reads = reads
+    this.#readable = inflate && new ReadableBatches(inflate, crc32)
+  }
+
+  /** @param value  is copied, because it is a view of a frame */
+  setProgress(key: number, attempt: number, value: Uint8Array): void {
+    this.#progress.set(key, { attempt, value: new Uint8Array(value), number: ++this.#progressCount })
+  }
+
+  forgetProgress(key: number): void {
+    this.#progress.delete(key)
+  }
+
+  /** The job as it is now. {@link complete} adds what is in the log. */
+  report(job: Job, wantsResult: boolean): Report {
+    const { key, offset, stage, detail, kind } = job
+    const standing = this.#standingOf(job)
+    const progress =
+      standing.progress === null ? '' : `${this.#context.options.epoch}.${this.#progress.get(key)!.number}`
+    const listed = {
+      ...{ id: this.#context.state.jobs.idOf(key)!, group: kind.group, topic: kind.topic, offset, ...standing },
+      ...{ result: null, children: job.wait?.after.length ?? 0 },
+      version: `${standing.state} ${standing.attempt} ${progress}`,
+    }
+    return { listed, detail: stage === 'dead' || (stage === 'done' && wantsResult) ? detail : NO_DETAIL }
+  }
+
+  /**
+   * Reads results and causes, a limited number of bytes but at least one.
+   * @param then  gets for each report the job, the error of its read, or undefined if it was not read
+   */
+  complete(reports: readonly Report[], then: (jobs: (ListedJob | GomqError | undefined)[]) => void): void {
+    const offsets = new Set(reports.map(({ detail }) => detail))
+    offsets.delete(NO_DETAIL)
+    const keep = (batch: Uint8Array) => this.#readable?.of(batch) ?? batch
+    this.#reads.readEach(
+      [...offsets],
+      () => true,
+      READ_BYTES_MAX,
+      keep,
+      ({ kept, gone, damaged, error }) => {
+        const missing = new Set(gone)
+        then(
+          reports.map(({ listed, detail }) => {
+            if (detail === NO_DETAIL) return listed
+            const batch = kept.get(detail)
+            if (batch === undefined && !missing.has(detail)) return damaged.get(detail) ?? error
+            const index = batch && detail - baseOffsetOf(batch)
+            return withRecord(
+              listed,
+              batch === undefined || isHole(batch, index!) ? undefined : storedRecord(batch, index!),
+            )
+          }),
+        )
+      },
+    )
+  }
+
+  #standingOf(job: Job): Standing {
+    const { key, stage, offset, attempt, atMs, kind } = job
+    const { groups, delays } = this.#context.state
+    const group = groups.get(kind.group)
+    const last = group?.failed.of(offset).findLast(({ isCancelled }) => !isCancelled)
+    const failure = last === undefined ? {} : { error: last.error, code: last.details?.code ?? null }
+    if (stage === 'cancelled') return { ...NOTHING, state: stage, attempt, atMs, error: reasonOf(job) }
+    if (isJobEnd(stage)) return { ...NOTHING, state: stage, attempt, atMs, ...(stage === 'dead' && failure) }
+    if (stage === 'blocked') return { ...NOTHING, state: stage, attempt }
+    if (stage === 'delayed') return { ...NOTHING, state: stage, attempt, atMs: delays.dueMsOf(key) ?? null }
+    const work = this.#groups.workOf(kind.group)
+    const stored = waitingOf(group?.waiting.get(offset) ?? 0)
+    const failures = work?.messages.failures.of(offset) ?? stored.failures
+    const known = { ...NOTHING, ...(failures > 0 && failure) }
+    // A job that has just ended stays in work until its end has committed.
+    const coming = this.#context.jobs.get(key)
+    const running = coming?.stage === 'done' || coming?.stage === 'dead' ? coming.attempt : undefined
+    if (running !== undefined || work?.isBegun(offset)) {
+      const attempt = running ?? work!.messages.failures.attemptOf(offset)
+      const progress = this.#progress.get(key)
+      return { ...known, state: 'inWork', attempt, progress: progress?.attempt === attempt ? progress.value : null }
+    }
+    const dueMs = work?.messages.isLeased(offset) ? 0 : (work?.messages.failures.dueMsOf(offset) ?? stored.dueMs)
+    const isWaiting = dueMs > Math.max(GIVEN_BACK_DUE, this.#context.delivery.nowMs)
+    const state = failures > 0 ? 'retrying' : isWaiting ? 'delayed' : 'queued'
+    return { ...known, state, attempt: failures, atMs: isWaiting ? dueMs : null }
+  }
+}
+
+/** @param record  its result or its dead letter; undefined: it is no longer in the log */
+function withRecord(job: ListedJob, record: DecodedRecord | undefined): ListedJob {
+  const header = (name: string) => {
+    const value = record?.headers?.[name]
+    return typeof value === 'string' ? value : null
+  }
+  if (job.state === 'dead') {
+    // A message that is a dead letter itself gets no new one, and its headers tell of another group.
+    if (header(DEAD_LETTER_HEADERS.group) !== job.group) return job
+    return { ...job, error: header(DEAD_LETTER_HEADERS.cause), code: header(DEAD_LETTER_HEADERS.code) }
+  }
+  if (record === undefined) return { ...job, code: 'OFFSET_OUT_OF_RANGE', error: 'its result is no longer in the log' }
+  return record.headers === null
+    ? { ...job, result: record.value }
+    : { ...job, code: header('code'), error: header('error') }
+}

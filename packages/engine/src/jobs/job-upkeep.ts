@@ -1,0 +1,200 @@
+import { isJobEnd } from '@gomq/protocol/internal'
+import type { DelayedMessages } from '../delays/delayed-messages.js'
+import type { EngineContext } from '../engine-context.js'
+import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS, JOBS_MAX } from '../limits.js'
+import type { ControlRecord } from '../state/control-record.js'
+import { DueOffsets } from '../state/delays/due-offsets.js'
+import type { Job } from '../state/jobs/job.js'
+import type { Timed } from '../timed.js'
+import type { JobCancelling } from './job-cancelling.js'
+import { fateOf } from './job-fate.js'
+import type { JobParents } from './job-parents.js'
+import { JobSuspects } from './job-suspects.js'
+
+/** The parts with which {@link JobUpkeep} works. */
+export interface JobUpkeepParts {
+  readonly groups: ConsumerGroups
+  readonly delayed: DelayedMessages
+  readonly cancelling: JobCancelling
+  readonly parents: JobParents
+  /** Called when a change of the job has committed. */
+  handleChanged(key: number): void
+}
+
+/**
+ * Looks at each job that a committed record or the time may have affected, in portions, and takes the one step that it
+ * needs: ends it, hands it to its group, unblocks it, or forgets it. It stores nothing of its own, so a new leader
+ * simply looks at all jobs.
+ */
+export class JobUpkeep implements Timed {
+  readonly #context: EngineContext
+  readonly #parts: JobUpkeepParts
+  readonly #suspects: JobSuspects
+  /** By row: when each ended job may be forgotten, and when to look at an open job again. */
+  readonly #kept = new DueOffsets()
+  readonly #looks = new DueOffsets()
+  /** Overlooked jobs that this leader has handed to their group. If the group passes one again, its message is gone. */
+  readonly #handed = new Set<number>()
+  /** Number of jobs whose forgetting has not committed. */
+  #leaving = 0
+  #isLeading = false
+
+  constructor(context: EngineContext, parts: JobUpkeepParts) {
+    this.#context = context
+    this.#parts = parts
+    this.#suspects = new JobSuspects(context.state.jobs)
+  }
+
+  get nextDeadlineMs(): number | undefined {
+    const nextMs = Math.min(...[this.#kept, this.#looks].map(({ firstMs }) => firstMs ?? Number.POSITIVE_INFINITY))
+    return Number.isFinite(nextMs) ? nextMs : undefined
+  }
+
+  /** Called when this broker becomes the leader. */
+  start(): void {
+    const { jobs } = this.#context.state
+    this.#isLeading = true
+    jobs.watcher = (record) => this.#handleRecord(record as ControlRecord)
+    // First, so that no child is forgotten before its parent is looked at.
+    for (const key of jobs.parents)
+      if (needsChildren(jobs.get(key)!)) this.#parts.parents.hold(key, jobs.get(key)!.wait!.after)
+    if (jobs.count > 0) this.#suspects.addAll()
+  }
+
+  /** Called when this broker is no longer the leader. */
+  clear(): void {
+    this.#isLeading = false
+    this.#context.state.jobs.watcher = undefined
+  }
+
+  handleTick(nowMs: number): void {
+    const { jobs } = this.#context.state
+    for (const row of this.#take(this.#looks, (dueMs) => dueMs <= nowMs)) this.#suspects.add(jobs.rows.keyAt(row))
+    this.work(nowMs)
+  }
+
+  /** Takes the next portion. Must be called after each commit, and in each turn that the engine has asked for. */
+  work(nowMs: number): void {
+    const { state, turns, options } = this.#context
+    if (!this.#isLeading || (this.#suspects.isEmpty && this.#kept.count === 0)) return
+    const records: ControlRecord[] = []
+    for (const key of this.#suspects.take(this.#perTurn)) this.#look(key, records, nowMs)
+    const { jobsMax = JOBS_MAX } = options.limits
+    const isOver = (dueMs: number) => dueMs <= nowMs || state.jobs.count - this.#leaving > jobsMax
+    for (const row of this.#take(this.#kept, isOver)) this.#expire(state.jobs.rows.keyAt(row))
+    this.#parts.cancelling.flush(records, nowMs)
+    if (!this.#suspects.isEmpty) turns.wake()
+  }
+
+  get #perTurn(): number {
+    return this.#context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
+  }
+
+  /** Takes rows from the front of a heap, as long as `isDue` says so, and as many as fit into a turn. */
+  *#take(heap: DueOffsets, isDue: (dueMs: number) => boolean): Generator<number> {
+    for (let left = this.#perTurn; left > 0 && heap.count > 0 && isDue(heap.firstMs!); left--) {
+      const row = heap.earliest().next().value as number
+      heap.delete(row)
+      yield row
+    }
+  }
+
+  #handleRecord(record: ControlRecord): void {
+    this.#suspects.handleRecord(record)
+    if (record.kind === 'jobsChanged') for (const { key } of record.changes) this.#parts.handleChanged(key)
+    if (record.kind === 'jobsForgotten') this.#leaving -= record.keys.length
+  }
+
+  #look(key: number, records: ControlRecord[], nowMs: number): void {
+    const { state, jobs } = this.#context
+    // A job with a pending change is looked at when that has committed.
+    const job = jobs.isPending(key) ? undefined : state.jobs.get(key)
+    if (job === undefined) return
+    const row = state.jobs.rows.rowOfKey(key)
+    this.#kept.delete(row)
+    this.#looks.delete(row)
+    if (isJobEnd(job.stage)) return this.#lookAtEnded(job, row)
+    const fate = fateOf(state, job, nowMs)
+    if (fate === 'open' && job.stage === 'queued') return this.#awaitExpiry(job, row, nowMs)
+    if (fate === 'open' && job.stage === 'delayed') return
+    const isDone = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate, records, nowMs)
+    if (!isDone) this.#looks.set(row, nowMs + JOB_LOOK_MS)
+  }
+
+  #lookAtEnded(job: Job, row: number): void {
+    const { key, offset, atMs, kind } = job
+    const { erasures } = this.#context.state
+    const { parents } = this.#parts
+    this.#handed.delete(key)
+    for (const parent of parents.takeWatchers(key)) this.#suspects.add(parent)
+    if (!needsChildren(job)) this.#release(key)
+    // The name and the result may quote the message.
+    if (erasures.has(offset) || erasures.has(key)) this.#forget(key)
+    // The time is rounded up, so that many jobs share a record.
+    else if (!parents.isHeld(key)) this.#kept.set(row, JOB_LOOK_MS * Math.ceil((atMs + kind.keepMs) / JOB_LOOK_MS))
+  }
+
+  #awaitExpiry({ atMs, kind: { ttlMs } }: Job, row: number, nowMs: number): void {
+    if (ttlMs > 0 && nowMs < atMs + ttlMs) this.#looks.set(row, atMs + ttlMs)
+  }
+
+  /** Lets a blocked job be published if all its children have ended. @returns false if that must be tried again */
+  #unblock(job: Job, records: ControlRecord[], nowMs: number): boolean {
+    const { state, jobs } = this.#context
+    const { key, wait } = job
+    if (this.#parts.parents.watch(key, (child) => !isJobEnd(state.jobs.get(child)?.stage ?? 'done'))) return true
+    if (this.#parts.delayed.isLeaving(key)) return false
+    jobs.unblock(job)
+    records.push({ kind: 'delays', due: [key, key + 1, Math.max(nowMs, wait!.dueMs)] })
+    return true
+  }
+
+  /** Ends a job that cannot run any more, or hands it to its group. @returns false if that must be tried again */
+  #settle(
+    job: Job,
+    fate: Exclude<ReturnType<typeof fateOf>, 'open'>,
+    records: ControlRecord[],
+    nowMs: number,
+  ): boolean {
+    const { groups, cancelling } = this.#parts
+    const { key, offset, kind } = job
+    if (job.stage !== 'queued') {
+      cancelling.cancelUnpublished(job, fate === 'overlooked' ? 'gone' : fate, records, nowMs)
+      return true
+    }
+    const ready = groups.ifReady(kind.group, nowMs)
+    if (ready === undefined) return false
+    const { work } = ready
+    // The group has handed the message out since its last record.
+    if (work?.messages.isUnrecorded(offset) && (fate === 'expired' || fate === 'overlooked')) return false
+    if (fate === 'overlooked' && !this.#handed.has(key)) {
+      this.#handed.add(key)
+      work!.messages.revive([offset])
+      groups.handOutLater(work!)
+    } else if (fate === 'erased' || fate === 'topicDeleted') cancelling.cancelQueued(job, work, fate)
+    else this.#context.jobs.cancel(job, fate === 'overlooked' ? 'gone' : fate)
+    return true
+  }
+
+  /** Forgets an ended job whose time is over, unless it was redriven or has got a parent meanwhile. */
+  #expire(key: number): void {
+    const { jobs } = this.#context
+    if (!jobs.isPending(key) && isJobEnd(jobs.get(key)!.stage) && !this.#parts.parents.isHeld(key)) this.#forget(key)
+  }
+
+  #forget(key: number): void {
+    this.#context.jobs.forget(key)
+    this.#leaving++
+    this.#release(key)
+  }
+
+  #release(parent: number): void {
+    for (const child of this.#parts.parents.release(parent)) this.#suspects.add(child)
+  }
+}
+
+/** A dead parent keeps its children, because it may be redriven. */
+function needsChildren({ stage }: Job): boolean {
+  return stage !== 'done' && stage !== 'cancelled'
+}

@@ -1,0 +1,91 @@
+import type { RecordFormats } from '../feature.js'
+import { type JobKind, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'
+
+/** Feature level of a log that may hold jobs, and cancellations of messages that their group has not reached. */
+export const JOBS_LEVEL = 4
+
+/** The messages from `offset` on are jobs, one for each id. */
+export interface JobsAddedRecord {
+  readonly kind: 'jobsAdded'
+  readonly jobKind: JobKind
+  readonly offset: number
+  readonly stage: JobStage
+  readonly atMs: number
+  readonly ids: readonly string[]
+  /** A name or null for each job; null: none has a name. */
+  readonly names: readonly (string | null)[] | null
+  readonly wait: JobWait | undefined
+}
+
+/** The next step of the job with this key. */
+export interface JobChange extends JobStep {
+  readonly key: number
+}
+
+/** Records of jobs. Each assigns and counts nothing, so a part of the log may be applied twice. */
+export type JobRecord =
+  | JobsAddedRecord
+  | { readonly kind: 'jobsChanged'; readonly changes: readonly JobChange[] }
+  | { readonly kind: 'jobsForgotten'; readonly keys: readonly number[] }
+  /**
+   * An operator has moved the group to `before`, or has deleted it when the log ended there. The leader then cancels
+   * the jobs below it in portions. The record lets the next leader continue.
+   */
+  | { readonly kind: 'jobsDropped'; readonly group: string; readonly before: number; readonly isDeleted: boolean }
+
+/** Numbers of one {@link JobChange} on disk. */
+const CHANGE_NUMBERS = 6
+
+/** The on-disk format of each {@link JobRecord}. */
+export const JOB_RECORDS: RecordFormats<JobRecord> = {
+  jobsAdded: {
+    type: 62,
+    level: JOBS_LEVEL,
+    toBody: ({ jobKind: { group, topic, user, keepMs, ttlMs }, offset, stage, atMs, ids, names, wait }) => [
+      [group, topic, user, keepMs, ttlMs],
+      ...[offset, STAGES.indexOf(stage), atMs, ids, names, wait?.after ?? null, wait?.dueMs ?? 0],
+    ],
+    fromBody: ([kind, offset, stage, atMs, ids, names, after, dueMs]) => {
+      const [group, topic, user, keepMs, ttlMs] = kind as [string, string, string | null, number, number]
+      const wait = after === null ? undefined : { after, dueMs }
+      const jobKind = { group, topic, user, keepMs, ttlMs }
+      return { kind: 'jobsAdded', jobKind, offset, stage: STAGES[stage]!, atMs, ids, names, wait }
+    },
+  },
+  jobsChanged: {
+    type: 63,
+    level: JOBS_LEVEL,
+    toBody: ({ changes }) => {
+      const numbers: number[] = []
+      for (const { key, stage, offset, atMs, attempt, detail } of changes)
+        numbers.push(key, STAGES.indexOf(stage), offset, atMs, attempt, detail)
+      return [numbers]
+    },
+    fromBody: ([body]) => {
+      const numbers: readonly number[] = body
+      const changes: JobChange[] = []
+      for (let i = 0; i < numbers.length; i += CHANGE_NUMBERS)
+        changes.push({
+          key: numbers[i]!,
+          stage: STAGES[numbers[i + 1]!]!,
+          offset: numbers[i + 2]!,
+          atMs: numbers[i + 3]!,
+          attempt: numbers[i + 4]!,
+          detail: numbers[i + 5]!,
+        })
+      return { kind: 'jobsChanged', changes }
+    },
+  },
+  jobsForgotten: {
+    type: 64,
+    level: JOBS_LEVEL,
+    toBody: ({ keys }) => [keys],
+    fromBody: ([keys]) => ({ kind: 'jobsForgotten', keys }),
+  },
+  jobsDropped: {
+    type: 65,
+    level: JOBS_LEVEL,
+    toBody: ({ group, before, isDeleted }) => [group, before, isDeleted],
+    fromBody: ([group, before, isDeleted]) => ({ kind: 'jobsDropped', group, before, isDeleted }),
+  },
+}

@@ -1,0 +1,157 @@
+import { readU32 } from '@gomq/protocol'
+import { CHUNK_BITS, CHUNK_MASK, NO_ROW, RowIndex } from '../producers/row-index.js'
+import { sipHash } from '../producers/sip-hash.js'
+import { type JobKind, type JobStep, STAGES } from './job.js'
+
+/** Places in a row, counted in numbers of 8 bytes. The id is stored as two halves of 48 bits. */
+const [ID_HIGH, ID_LOW, KEY, OFFSET, AT_MS, DETAIL] = [0, 1, 2, 3, 4, 5]
+/** Places in the same row, counted in integers of 4 bytes. */
+const [ID_HASH, NEXT_BY_ID, NEXT_BY_KEY, ATTEMPT_AND_STAGE] = [12, 13, 14, 15]
+const NUMBERS_PER_ROW = 8
+const HALF_DIGITS = 12
+
+/**
+ * The fields that every job has, in rows of 64 bytes outside the heap, with indexes by id and by key. A job keeps its
+ * row until it is removed. Clients choose the ids, so their hashes have a secret key.
+ */
+export class JobRows {
+  readonly #numbers: Float64Array[] = []
+  readonly #integers: Int32Array[] = []
+  /** Undefined for a free row. */
+  readonly #kinds: (JobKind | undefined)[] = []
+  readonly #free: number[] = []
+  readonly #secret = new Int32Array(4)
+  readonly #digest = new Int32Array(4)
+  readonly #byId = new RowIndex({
+    hashOf: (row) => this.#integer(row, ID_HASH),
+    nextOf: (row) => this.#integer(row, NEXT_BY_ID),
+    setNext: (row, next) => this.#setInteger(row, NEXT_BY_ID, next),
+  })
+  readonly #byKey = new RowIndex({
+    hashOf: (row) => hashOfKey(this.keyAt(row)),
+    nextOf: (row) => this.#integer(row, NEXT_BY_KEY),
+    setNext: (row, next) => this.#setInteger(row, NEXT_BY_KEY, next),
+  })
+
+  get count(): number {
+    return this.#kinds.length - this.#free.length
+  }
+
+  /** Must be called before the first row is added. @param bytes  16 secret random bytes */
+  useSecret(bytes: Uint8Array): void {
+    for (let i = 0; i < 4; i++) this.#secret[i] = readU32(bytes, 4 * i)
+  }
+
+  /** The rows in use. They may change while they are iterated. */
+  *rows(): Generator<number> {
+    for (let row = 0; row < this.#kinds.length; row++) if (this.#kinds[row] !== undefined) yield row
+  }
+
+  /** {@link NO_ROW} if there is none. */
+  rowOfKey(key: number): number {
+    let row = this.#byKey.first(hashOfKey(key))
+    while (row !== NO_ROW && this.keyAt(row) !== key) row = this.#integer(row, NEXT_BY_KEY)
+    return row
+  }
+
+  /** {@link NO_ROW} if there is none. @param id  a valid id */
+  rowOfId(id: string): number {
+    const [high, low] = halvesOf(id)
+    let row = this.#byId.first(this.#hashOfId(id))
+    while (row !== NO_ROW && (this.#number(row, ID_HIGH) !== high || this.#number(row, ID_LOW) !== low))
+      row = this.#integer(row, NEXT_BY_ID)
+    return row
+  }
+
+  keyAt(row: number): number {
+    return this.#number(row, KEY)
+  }
+
+  idAt(row: number): string {
+    const half = (place: number) => this.#number(row, place).toString(16).padStart(HALF_DIGITS, '0')
+    return half(ID_HIGH) + half(ID_LOW)
+  }
+
+  kindAt(row: number): JobKind {
+    return this.#kinds[row]!
+  }
+
+  stepAt(row: number): JobStep {
+    const packed = this.#integer(row, ATTEMPT_AND_STAGE)
+    return {
+      stage: STAGES[packed & 7]!,
+      offset: this.#number(row, OFFSET),
+      atMs: this.#number(row, AT_MS),
+      attempt: packed >> 3,
+      detail: this.#number(row, DETAIL),
+    }
+  }
+
+  setStep(row: number, { stage, offset, atMs, attempt, detail }: JobStep): void {
+    this.#setNumber(row, OFFSET, offset)
+    this.#setNumber(row, AT_MS, atMs)
+    this.#setNumber(row, DETAIL, detail)
+    this.#setInteger(row, ATTEMPT_AND_STAGE, (attempt << 3) | STAGES.indexOf(stage))
+  }
+
+  /** @returns the new row, whose step the caller must set */
+  add(id: string, key: number, kind: JobKind): number {
+    const row = this.#free.pop() ?? this.#kinds.length
+    if (row >> CHUNK_BITS === this.#numbers.length) {
+      const chunk = new Float64Array(NUMBERS_PER_ROW << CHUNK_BITS)
+      this.#numbers.push(chunk)
+      this.#integers.push(new Int32Array(chunk.buffer))
+    }
+    this.#kinds[row] = kind
+    const [high, low] = halvesOf(id)
+    this.#setNumber(row, ID_HIGH, high)
+    this.#setNumber(row, ID_LOW, low)
+    this.#setNumber(row, KEY, key)
+    this.#setInteger(row, ID_HASH, this.#hashOfId(id))
+    for (const index of [this.#byId, this.#byKey]) {
+      index.resize(this.count)
+      index.link(row)
+    }
+    return row
+  }
+
+  remove(row: number): void {
+    this.#kinds[row] = undefined
+    this.#free.push(row)
+    for (const index of [this.#byId, this.#byKey]) {
+      index.unlink(row)
+      index.resize(this.count)
+    }
+  }
+
+  #hashOfId(id: string): number {
+    sipHash(this.#secret, id, this.#digest)
+    return this.#digest[0]!
+  }
+
+  #number(row: number, place: number): number {
+    return this.#numbers[row >> CHUNK_BITS]![NUMBERS_PER_ROW * (row & CHUNK_MASK) + place]!
+  }
+
+  #setNumber(row: number, place: number, value: number): void {
+    this.#numbers[row >> CHUNK_BITS]![NUMBERS_PER_ROW * (row & CHUNK_MASK) + place] = value
+  }
+
+  #integer(row: number, place: number): number {
+    return this.#integers[row >> CHUNK_BITS]![2 * NUMBERS_PER_ROW * (row & CHUNK_MASK) + place]!
+  }
+
+  #setInteger(row: number, place: number, value: number): void {
+    this.#integers[row >> CHUNK_BITS]![2 * NUMBERS_PER_ROW * (row & CHUNK_MASK) + place] = value
+  }
+}
+
+function halvesOf(id: string): readonly [number, number] {
+  return [Number.parseInt(id.slice(0, HALF_DIGITS), 16), Number.parseInt(id.slice(HALF_DIGITS), 16)]
+}
+
+/** Keys often have a fixed distance, so their low bits alone would fill only some buckets. */
+function hashOfKey(key: number): number {
+  const mixed = Math.imul(key | 0, 0x9e37_79b1)
+  return mixed ^ (mixed >>> 15)
+}

@@ -1,0 +1,68 @@
+import type { JobState } from '@gomq/protocol/internal'
+
+/** The states that the log records. The others are states of the message in its group. */
+export type JobStage = Exclude<JobState, 'inWork' | 'retrying'>
+
+/** The stages by their number on disk. */
+export const STAGES: readonly JobStage[] = ['delayed', 'blocked', 'queued', 'done', 'dead', 'cancelled']
+
+/** Why a job is cancelled, as text for people. The order gives their numbers on disk. */
+export const CANCEL_REASONS = {
+  asked: 'it was cancelled',
+  expired: 'its time to live ended',
+  topicDeleted: 'its topic was deleted',
+  groupDeleted: 'its group was deleted',
+  skipped: 'its group was purged, or moved past it',
+  missed: 'a retention policy removed it',
+  erased: 'it was erased',
+  notPublished: 'its delayed message was cancelled or replaced',
+  gone: 'its message is no longer in the log',
+} as const
+
+/** A key of {@link CANCEL_REASONS}. */
+export type CancelReason = keyof typeof CANCEL_REASONS
+
+/** The {@link Job.detail} of a job that has none. */
+export const NO_DETAIL = -1
+
+/** What the jobs of one batch have in common. Jobs share this object, so that each needs little memory. */
+export interface JobKind {
+  readonly group: string
+  readonly topic: string
+  /** Who added the job; null: no particular user. */
+  readonly user: string | null
+  readonly keepMs: number
+  /** 0: its message does not expire. */
+  readonly ttlMs: number
+}
+
+/** What a job waits for. */
+export interface JobWait {
+  /** The keys of its children; -1 for one that the broker did not know. */
+  readonly after: readonly number[]
+  /** When its own delay ends, ms since 1970. */
+  readonly dueMs: number
+}
+
+/** What changes in the life of a job. */
+export interface JobStep {
+  readonly stage: JobStage
+  /** Of its message. */
+  readonly offset: number
+  /** When it reached this stage, ms since 1970. */
+  readonly atMs: number
+  /** For an end: the number of the last attempt. */
+  readonly attempt: number
+  /** For `done` the offset of the result, for `dead` that of the dead letter, for `cancelled` a reason's number. */
+  readonly detail: number
+}
+
+/** A copy of a job as it was at one moment. */
+export interface Job extends JobStep {
+  /** The offset at which it was added. Records name a job by it, because it is short and is never used again. */
+  readonly key: number
+  readonly kind: JobKind
+  /** Its `unique` name. */
+  readonly name: string | undefined
+  readonly wait: JobWait | undefined
+}

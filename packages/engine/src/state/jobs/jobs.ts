@@ -1,0 +1,228 @@
+import type { Offset } from '@gomq/protocol'
+import { isJobEnd, JOB_ID_PATTERN } from '@gomq/protocol/internal'
+import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import { OffsetNumbers } from '../offset-numbers.js'
+import { NO_ROW } from '../producers/row-index.js'
+import type { Row, StateRows } from '../state-rows.js'
+import { type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL, STAGES } from './job.js'
+import { JOB_RECORDS, JOBS_LEVEL, type JobRecord, type JobsAddedRecord } from './job-records.js'
+import { JobRows } from './job-rows.js'
+
+/** Number of recent kinds that later jobs can share. */
+const KINDS_MAX = 1_024
+
+/** The jobs that name one group, which need not exist. */
+export interface GroupJobs {
+  /** Open and kept. */
+  count: number
+  /** The key of each open job, by the offset of its message. */
+  readonly open: OffsetNumbers
+  /** The key of the open job with each name, or else of the newest. */
+  readonly byName: Map<string, number>
+  /** A seek has dropped the unfinished messages below this offset. */
+  skippedBefore: number
+  /** The jobs with a lower key belong to a group that was deleted. */
+  deletedBefore: number
+}
+
+/** The jobs that are open, or have ended and are still kept. Committed state. */
+export class Jobs implements Feature {
+  readonly records: RecordFormats<JobRecord> = JOB_RECORDS
+  readonly snapshot: readonly SnapshotPart[] = [
+    { kind: 62, level: JOBS_LEVEL, entries: () => this.#jobRows(), restore: (rows) => this.#restoreJob(rows) },
+    { kind: 63, level: JOBS_LEVEL, entries: () => this.#groupRows(), restore: (rows) => this.#restoreGroup(rows) },
+  ]
+  readonly rows: JobRows = new JobRows()
+  /** Gets every control record after it is applied, while there are jobs. Only a leader sets it. */
+  watcher: ((record: object) => void) | undefined
+  readonly #groups = new Map<string, GroupJobs>()
+  readonly #names = new Map<number, string>()
+  readonly #waits = new Map<number, JobWait>()
+  /** The keys of jobs that were delayed or blocked, by the offset at which they were published. */
+  readonly #moved = new OffsetNumbers()
+  /** The offsets of the results. The values are not used. */
+  readonly #results = new OffsetNumbers()
+  readonly #kinds = new Map<string, JobKind>()
+  #openCount = 0
+
+  get count(): number {
+    return this.rows.count
+  }
+
+  get openCount(): number {
+    return this.#openCount
+  }
+
+  get groupNames(): Iterable<string> {
+    return this.#groups.keys()
+  }
+
+  /** The keys of the jobs that were added with `after`. */
+  get parents(): Iterable<number> {
+    return this.#waits.keys()
+  }
+
+  /** Undefined: no job names the group. */
+  ofGroup(name: string): GroupJobs | undefined {
+    return this.#groups.get(name)
+  }
+
+  get(key: number): Job | undefined {
+    const row = this.rows.rowOfKey(key)
+    if (row === NO_ROW) return undefined
+    const { stage, offset, atMs, attempt, detail } = this.rows.stepAt(row)
+    const [name, wait] = [this.#names.get(key), this.#waits.get(key)]
+    return { key, kind: this.rows.kindAt(row), stage, offset, atMs, attempt, detail, name, wait }
+  }
+
+  /** @param id  any text */
+  keyOfId(id: string): number | undefined {
+    const row = JOB_ID_PATTERN.test(id) ? this.rows.rowOfId(id) : NO_ROW
+    return row === NO_ROW ? undefined : this.rows.keyAt(row)
+  }
+
+  /** The key that the message at `offset` has if it is a job. */
+  keyAt(offset: number): number {
+    return this.#moved.get(offset) ?? offset
+  }
+
+  idOf(key: number): string | undefined {
+    const row = this.rows.rowOfKey(key)
+    return row === NO_ROW ? undefined : this.rows.idAt(row)
+  }
+
+  /** Number of kept results with an offset in [from, to). */
+  resultsIn(from: number, to: number): number {
+    return this.#results.countIn(from, to)
+  }
+
+  get pinnedCount(): number {
+    return this.#openCount + this.#results.size
+  }
+
+  /** The messages of open jobs, and the kept results. Reads the state while it is iterated. */
+  *pinnedOffsets(): Generator<Offset> {
+    for (const { open } of this.#groups.values()) yield* open.keys() as Iterable<Offset>
+    yield* this.#results.keys() as Iterable<Offset>
+  }
+
+  apply(record: JobRecord): void {
+    if (record.kind === 'jobsAdded') this.#addAll(record)
+    if (this.count === 0) return
+    if (record.kind === 'jobsChanged') for (const change of record.changes) this.#change(change.key, change)
+    else if (record.kind === 'jobsForgotten') for (const key of record.keys) this.#forget(key)
+    else if (record.kind === 'jobsDropped') {
+      const group = this.#groups.get(record.group)
+      const field = record.isDeleted ? 'deletedBefore' : 'skippedBefore'
+      if (group !== undefined) group[field] = Math.max(group[field], record.before)
+    }
+    this.watcher?.(record)
+  }
+
+  #addAll({ jobKind, offset: first, stage, atMs, ids, names, wait }: JobsAddedRecord): void {
+    const kind = this.#shared(jobKind)
+    for (const [i, id] of ids.entries()) {
+      const step = { stage, offset: first + i, atMs, attempt: 0, detail: NO_DETAIL }
+      this.#add(id, first + i, kind, step, names?.[i] ?? null, wait)
+    }
+  }
+
+  #add(id: string, key: number, kind: JobKind, step: JobStep, name: string | null, wait: JobWait | undefined): void {
+    this.#forget(key)
+    let group = this.#groups.get(kind.group)
+    if (group === undefined) {
+      group = { count: 0, open: new OffsetNumbers(), byName: new Map(), skippedBefore: 0, deletedBefore: 0 }
+      this.#groups.set(kind.group, group)
+    }
+    group.count++
+    if (name !== null) this.#names.set(key, name)
+    if (wait !== undefined) this.#waits.set(key, wait)
+    this.#enter(this.rows.add(id, key, kind), key, step)
+  }
+
+  #change(key: number, step: JobStep): void {
+    const row = this.rows.rowOfKey(key)
+    if (row === NO_ROW) return
+    this.#leave(row, key)
+    this.#enter(row, key, step)
+  }
+
+  #forget(key: number): void {
+    const row = this.rows.rowOfKey(key)
+    if (row === NO_ROW) return
+    const { group: groupName } = this.rows.kindAt(row)
+    const group = this.#groups.get(groupName)!
+    const name = this.#names.get(key)
+    if (name !== undefined && group.byName.get(name) === key) group.byName.delete(name)
+    this.#leave(row, key)
+    this.#names.delete(key)
+    this.#waits.delete(key)
+    this.rows.remove(row)
+    if (--group.count === 0) this.#groups.delete(groupName)
+  }
+
+  /** Gives the job a step, and puts it into the indexes that depend on the step. */
+  #enter(row: number, key: number, step: JobStep): void {
+    const { stage, offset, detail } = step
+    const group = this.#groups.get(this.rows.kindAt(row).group)!
+    this.rows.setStep(row, step)
+    if (offset !== key) this.#moved.set(offset, key)
+    if (stage === 'done' && detail !== NO_DETAIL) this.#results.set(detail, 0)
+    if (!isJobEnd(stage)) {
+      group.open.set(offset, key)
+      this.#openCount++
+    }
+    const name = this.#names.get(key)
+    if (name === undefined) return
+    const other = this.get(group.byName.get(name) ?? -1)
+    const isPreferred =
+      other === undefined || (isJobEnd(stage) === isJobEnd(other.stage) ? key > other.key : !isJobEnd(stage))
+    if (isPreferred) group.byName.set(name, key)
+  }
+
+  /** The reverse of {@link #enter}, except for the name. */
+  #leave(row: number, key: number): void {
+    const { stage, offset, detail } = this.rows.stepAt(row)
+    if (offset !== key) this.#moved.delete(offset)
+    if (stage === 'done') this.#results.delete(detail)
+    if (this.#groups.get(this.rows.kindAt(row).group)!.open.delete(offset)) this.#openCount--
+  }
+
+  #shared(kind: JobKind): JobKind {
+    const text = `${kind.keepMs} ${kind.ttlMs} ${kind.group}\0${kind.topic}\0${kind.user}`
+    const known = this.#kinds.get(text)
+    if (known?.user === kind.user) return known
+    if (this.#kinds.size === KINDS_MAX) this.#kinds.clear()
+    this.#kinds.set(text, kind)
+    return kind
+  }
+
+  *#jobRows(): Generator<Row> {
+    for (const row of this.rows.rows()) {
+      const { key, kind, stage, offset, atMs, attempt, detail, name, wait } = this.get(this.rows.keyAt(row))!
+      yield [
+        ...[this.rows.idAt(row), key, kind.group, kind.topic, kind.user === null ? [] : [kind.user]],
+        ...[kind.keepMs, kind.ttlMs, STAGES.indexOf(stage), offset, atMs, attempt, detail],
+        ...[name === undefined ? [] : [name], wait?.after ?? [], wait?.dueMs ?? 0],
+      ]
+    }
+  }
+
+  #restoreJob(rows: StateRows): void {
+    const [id, key, group, topic, [user = null]] = [rows.text(), rows.number(), rows.text(), rows.text(), rows.texts()]
+    const kind = this.#shared({ group, topic, user, keepMs: rows.number(), ttlMs: rows.number() })
+    const stage = STAGES[rows.number()]!
+    const step = { stage, offset: rows.number(), atMs: rows.number(), attempt: rows.number(), detail: rows.number() }
+    const [[name = null], after, dueMs] = [rows.texts(), rows.numbers(), rows.number()]
+    this.#add(id, key, kind, step, name, after.length === 0 ? undefined : { after, dueMs })
+  }
+
+  *#groupRows(): Generator<Row> {
+    for (const [name, { skippedBefore, deletedBefore }] of this.#groups) yield [name, skippedBefore, deletedBefore]
+  }
+
+  #restoreGroup(rows: StateRows): void {
+    const [group, skippedBefore, deletedBefore] = [this.#groups.get(rows.text()), rows.number(), rows.number()]
+    if (group !== undefined) Object.assign(group, { skippedBefore, deletedBefore })
+  }
+}
