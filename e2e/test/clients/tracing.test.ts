@@ -40,6 +40,14 @@ async function spans(count: number): Promise<Map<string, ReadableSpan>> {
   return new Map(exporter.getFinishedSpans().map((span) => [span.name, span]))
 }
 
+test('adding a job has a publish span, and its worker continues the trace', async () => {
+  const mq = await start()
+  mq.worker('reports', { group: 'reports' }, () => 7)
+  expect(await (await mq.group('reports').add('reports', 'sales')).result()).toBe(7)
+  const all = await spans(2)
+  expect(all.get('process reports')!.parentSpanContext?.spanId).toBe(all.get('publish reports')!.spanContext().spanId)
+})
+
 test("one trace covers a publish, the worker that handles it, the worker's transaction and a second worker", async () => {
   const mq = await start()
   const billing = mq.worker('orders/+', { ...group, group: 'billing' }, async (order) => {

@@ -56,3 +56,20 @@ test('a finished message is reported before the next handler begins, which may e
   await worker.done
   expect(happened.join(' ')).toMatch(/^a sent b sent c/)
 })
+
+test('a cancelled message that was fetched ahead is done without a call of the handler', async () => {
+  const { subscription, membership } = memberWith(['a', 'b'], 'worker')
+  const begun: string[] = []
+  const worker = new Worker(
+    async () => subscription,
+    { group: 'g' },
+    async ({ text }) => {
+      begun.push(text)
+      membership.handleCancelled([1, 2], [])
+      setImmediate(() => void worker.close())
+    },
+  )
+  await worker.done
+  expect(begun).toEqual(['a'])
+  expect(membership.takeSettlements()).toMatchObject([{ outcome: 'done', messages: [1, 1, 2, 1, 0, 1] }])
+})

@@ -1,0 +1,128 @@
+import type { Job } from '@gomq/client'
+import { newJobId, withJobId } from '@gomq/client/internal'
+import { expect, expectTypeOf, test } from 'vitest'
+import { z } from 'zod'
+import { startJobWorld } from '../support/clients/job-world.js'
+
+const codeOf = (call: Promise<unknown>) =>
+  call.then(
+    () => 'stored',
+    ({ code }) => code,
+  )
+
+test('a second add with the same name gives the open job, and the name is free when the job has ended', async () => {
+  const { other, group, work } = await startJobWorld()
+  const add = (value: string) => group.add('t', value, { unique: 'n' })
+  const [, first, second] = await Promise.all([group.add('t', 'unnamed'), add('a'), add('b')])
+  const tx = other.transaction()
+  const third = tx.add('g', 't', 'c', { unique: 'n' })
+  await tx.commit()
+  const jobs = [first, second, third]
+  expect(jobs.map(({ id, isDuplicate }) => [id, isDuplicate])).toEqual([false, true, true].map((is) => [first.id, is]))
+  work(({ text }) => text)
+  expect(await Promise.all(jobs.map((job) => job.result()))).toEqual(['a', 'a', 'a'])
+  const next = await add('d')
+  expect([next.isDuplicate, await next.result(), await group.find('n').result()]).toEqual([false, 'd', 'd'])
+})
+
+test('a known dedupeId or a known id makes a job a duplicate, also after the end of the first', async () => {
+  const { mq, group, work } = await startJobWorld()
+  work(({ text }) => text)
+  const id = newJobId()
+  const addBoth = async (value: string) => {
+    const tx = mq.transaction()
+    const jobs = [tx.add(group, 't', value, withJobId({}, id)), tx.add(group, 't', value, { dedupeId: 'd' })]
+    await tx.commit()
+    return Promise.all(jobs.map(async (job) => [job.isDuplicate, await job.result()].join()))
+  }
+  expect(await addBoth('a')).toEqual(['false,a', 'false,a'])
+  expect(await addBoth('b')).toEqual(['true,a', 'true,a'])
+  expect(await group.job(id).result()).toBe('a')
+})
+
+test('an invalid add fails alone, among others of the same turn', async () => {
+  const { group } = await startJobWorld()
+  const wrong = [
+    { keepMs: 0 },
+    { qos: 0 },
+    { retain: true },
+    { unique: '' },
+    { unique: 'n', dedupeId: 'n' },
+    { after: [7] },
+  ]
+  const options = [{}, ...wrong, {}, { after: ['0'.repeat(24)] }, {}]
+  expect(await Promise.all(options.map((each) => codeOf(group.add('t', 'a', each as never))))).toEqual([
+    'stored',
+    ...wrong.map(() => 'INVALID_ARGUMENT'),
+    'stored',
+    'NO_SUCH_JOB',
+    'stored',
+  ])
+})
+
+test('adds keep the order of the calls with publishes and transactions, and close() waits for them', async () => {
+  const { mq, other, group } = await startJobWorld()
+  const values = Array.from({ length: 3000 }, (_, i) => i)
+  const calls: Promise<unknown>[] = []
+  for (const i of values) {
+    if (i === 7) calls.push(mq.transaction().publish('t', i).commit())
+    else if (i === 11 || i === 1500) calls.push(mq.publish('t', i))
+    else calls.push(group.add('t', i, { ttlMs: 3_600_000 + (i % 2) }))
+    if (i % 5 === 0) await undefined
+  }
+  await Promise.all([mq.close(), ...calls])
+  const got = []
+  for await (const { value } of await other.subscribe('t', { from: 'earliest', untilEnd: true })) got.push(value)
+  expect(got).toEqual(values)
+})
+
+test('an add waits for a connection as a publish does, and is stored once if its answer is lost', async () => {
+  const { broker, mq, group } = await startJobWorld({}, { requestTimeoutMs: 1000 })
+  const cut = group.add('t', 'a')
+  await undefined
+  broker.dropConnections()
+  expect((await cut).isDuplicate).toBe(false)
+  await broker.stop()
+  await expect.poll(() => mq.isConnected).toBe(false)
+  const patient = group.add('t', 'b')
+  await expect(group.add('t', 'late', { timeoutMs: 1200 })).rejects.toMatchObject({ code: 'TIMEOUT' })
+  await broker.start()
+  await patient
+  const got = []
+  for await (const { text } of await mq.subscribe('t', { from: 'earliest', untilEnd: true })) got.push(text)
+  expect(got).toEqual(['a', 'b'])
+})
+
+test('the calls of a job wait for a commit that is under way, and fail without one or with it', async () => {
+  const { broker, mq, group } = await startJobWorld()
+  const tx = mq.transaction()
+  const job = tx.add('g', 't', 'a')
+  await expect(job.result()).rejects.toThrow('call commit() first')
+  await expect(group.add('t', 'b', { after: [job] })).rejects.toThrow('await its commit first')
+  expect((await Promise.all([job.status(), tx.commit()]))[0].state).toBe('queued')
+  broker.refusePublishes('NOT_AUTHORIZED')
+  const refused = mq.transaction()
+  const never = refused.add('g', 't', 'c')
+  expect(await Promise.all([refused.commit(), never.result()].map(codeOf))).toEqual(['NOT_AUTHORIZED', 'NO_SUCH_JOB'])
+})
+
+test('a typed topic checks the value of a job, and its messages have the methods of jobs', async () => {
+  const { mq, group } = await startJobWorld()
+  const topic = mq.topic(
+    't',
+    z.number().refine(async (n) => n > 0),
+  )
+  await expect(group.add(topic, -1)).rejects.toMatchObject({ issues: [expect.anything()] })
+  const child = await group.add<number>(topic, 1)
+  expectTypeOf(child).toEqualTypeOf<Job<number>>()
+  const tx = mq.transaction()
+  const parent = tx.add(group, topic, 10, { after: [child] })
+  await tx.commit()
+  topic.worker({ group: 'g' }, async (message) => {
+    let sum = message.value
+    message.progress(message.jobId)
+    for await (const { result } of message.results<number>()) sum += result!
+    await message.ack({ result: sum })
+  })
+  expect(await parent.result()).toBe(11)
+})
