@@ -49,13 +49,21 @@ const VALID: Readonly<Record<string, readonly (readonly unknown[])[]>> = {
   'GomqClient.topic': [['t', SCHEMA]],
   'GomqClient.on': [['lag', nothing]],
   'Transaction.publish': [['t', 1, {}]],
+  'Transaction.add': [['g', 't', 1, {}]],
+  'Transaction.ack': [['t', {}]],
+  'Group.add': [['t', 1, {}]],
   'TypedTopic.publish': [[1, {}]],
   'TypedTopic.schedule': [['s', { everyMs: 1e9 }, 1, {}]],
   'TypedTopic.subscribe': [[{}], [{ group: 'typed' }]],
   'TypedTopic.worker': [[{ group: 'typed' }, nothing]],
   'Worker.on': [['failed', nothing]],
   reply: [[1, {}]],
-  ...Object.fromEntries(['nack', 'list', 'inWork', 'waiting', 'unsubscribe', 'close'].map((name) => [name, [[{}]]])),
+  ...Object.fromEntries(
+    ['ack', 'result', 'watch', 'nack', 'list', 'inWork', 'waiting', 'unsubscribe', 'close'].map((name) => [
+      name,
+      [[{}]],
+    ]),
+  ),
 }
 
 /** An object of each class that has methods. */
@@ -72,7 +80,8 @@ async function objectsOf(mq: client.GomqClient): Promise<object[]> {
   const messages = await Promise.all(loops.map(async (loop) => (await loop.next()).value!))
   const worker = mq.worker(name, { group: `${name}-c` }, nothing)
   const others = [mq.group(`${name}-a`), mq.delayed('t'), mq.schedules, mq.transaction(), mq.topic('s', SCHEMA)]
-  return [mq, ...others, worker, ...messages, ...loops]
+  const job = await mq.group('jobs').add('jobs', 1)
+  return [mq, ...others, job, worker, ...messages, ...loops]
 }
 
 /** A call with one odd part. */

@@ -471,7 +471,7 @@ export class GomqClient {
    *   method of the result
    */
   group(name: string): Group {
-    return new Group(name, this.#groupPort)
+    return new Group(name, this.#groupPort.ask, this.#groupPort)
   }
 
   /**
@@ -504,7 +504,7 @@ export class GomqClient {
    * @throws GomqError INVALID_TOPIC
    */
   delayed(topic: string): Delayed {
-    return new Delayed(topic, this.#groupPort)
+    return new Delayed(topic, this.#groupPort.ask)
   }
 
   /**

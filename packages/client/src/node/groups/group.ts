@@ -6,6 +6,7 @@ import {
   type RetryrespPacket,
   validateGroupName,
 } from '@gomq/protocol'
+import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import { askAboutJob, type FoundJob, foundJob, Job, type JobPort } from '../jobs/job.js'
 import { type JobOptions, NAME_RULE } from '../jobs/job-options.js'
 import { checkOptions, integer, listOf, optionRules, refuse } from '../option-rules.js'
@@ -60,7 +61,7 @@ export interface WaitingMessage {
   readonly error: string | null
 }
 
-/** What a group needs from its client. */
+/** What a group needs from its client for jobs. */
 export interface GroupPort extends JobPort {
   add(group: string, topic: string | TypedTopic<StandardSchema>, value: unknown, options: JobOptions): Promise<Job>
 }
@@ -76,13 +77,15 @@ export interface GroupPort extends JobPort {
 export class Group {
   /** The name of the group. */
   readonly name: string
-  readonly #port: GroupPort
+  readonly #ask: (inquiry: Inquiry) => Promise<InquiryAnswer>
+  readonly #jobs: GroupPort | undefined
 
-  /** @internal */
-  constructor(name: string, port: GroupPort) {
+  /** @param jobs  left out for the delayed messages of a topic @internal */
+  constructor(name: string, ask: (inquiry: Inquiry) => Promise<InquiryAnswer>, jobs?: GroupPort) {
     if (typeof name !== 'string' || !name.startsWith(DELAYED_PREFIX)) validateGroupName(name)
     this.name = name
-    this.#port = port
+    this.#ask = ask
+    this.#jobs = jobs
   }
 
   /**
@@ -188,11 +191,15 @@ export class Group {
     return this.#change(offsets, true)
   }
 
+  get #port(): GroupPort {
+    return this.#jobs ?? refuse('the group', this.name, 'one from client.group')
+  }
+
   async #list(state: 'in work' | 'waiting', given: GroupListOptions): Promise<ListrespPacket['messages']> {
     const options = checkOptions(given, LIST_RULES)
     const from = options.after == null ? 0 : options.after + 1
     const countMax = options.limit ?? LIST_DEFAULT
-    const answer = await this.#port.ask({ type: PacketType.LISTREQ, group: this.name, state, from, countMax })
+    const answer = await this.#ask({ type: PacketType.LISTREQ, group: this.name, state, from, countMax })
     return (answer as ListrespPacket).messages
   }
 
@@ -203,7 +210,7 @@ export class Group {
     let count = 0
     for (let at = 0; at < all.length; at += OFFSETS_MAX) {
       const part = all.slice(at, at + OFFSETS_MAX)
-      const answer = await this.#port.ask({ type: PacketType.RETRYREQ, group: this.name, isCancelled, offsets: part })
+      const answer = await this.#ask({ type: PacketType.RETRYREQ, group: this.name, isCancelled, offsets: part })
       count += (answer as RetryrespPacket).count
     }
     return count

@@ -22,7 +22,7 @@ export interface JobStatus<Progress = unknown> {
   readonly state: JobState
   /** The number of the running or last attempt; 0 before the first. */
   readonly attempt: number
-  /** What the handler has last passed to `message.progress`; undefined unless the job is in work. */
+  /** What the handler has last passed to `message.progress`; undefined unless the job is running. */
   readonly progress: Progress | undefined
   /** The last error, why the job was cancelled, or why a job that is done has no result; null if there is none. */
   readonly error: string | null

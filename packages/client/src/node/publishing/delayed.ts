@@ -1,5 +1,6 @@
 import { delayedTopicOf, type Offset, validateTopicName } from '@gomq/protocol'
-import { Group, type GroupListOptions, type GroupPort } from '../groups/group.js'
+import type { Inquiry } from '../../session/inquiries.js'
+import { Group, type GroupListOptions } from '../groups/group.js'
 
 /** A message that waits to be delivered. */
 export interface DelayedMessage {
@@ -22,10 +23,10 @@ export class Delayed {
   readonly #waiting: Group
 
   /** @internal */
-  constructor(topic: string, port: GroupPort) {
+  constructor(topic: string, ask: (inquiry: Inquiry) => ReturnType<ConstructorParameters<typeof Group>[1]>) {
     validateTopicName(topic)
     this.topic = topic
-    this.#waiting = new Group(delayedTopicOf(topic), port)
+    this.#waiting = new Group(delayedTopicOf(topic), ask)
   }
 
   /**

@@ -444,7 +444,7 @@ export class Membership {
   /**
    * Records the progress of a job. Does nothing if the program no longer works on it.
    *
-   * @returns whether to write to the socket now, because the program keeps the event loop from running
+   * @returns whether to write to the socket now, because the program may keep the event loop from running
    */
   progress(message: HeldMessage, value: Uint8Array, nowMs: number): boolean {
     if (message.isSettled || message.cancelledBy !== undefined || !this.#isHere(message)) return false

@@ -25,7 +25,7 @@ export class ProgressReports {
   /**
    * Replaces the progress of a job.
    *
-   * @returns whether an earlier value should have been sent long ago, so that the handler blocks the event loop
+   * @returns whether nothing was sent for so long that the handler may be blocking the event loop
    */
   set(message: Reported, value: Uint8Array, nowMs: number): boolean {
     const report = this.#reports.get(message)
@@ -33,10 +33,9 @@ export class ProgressReports {
       this.#reports.set(message, { value, isSent: false, dueMs: nowMs })
       return false
     }
-    const isOverdue = !report.isSent && nowMs >= report.dueMs + JOB_PROGRESS_MS
     report.value = value
     report.isSent = false
-    return isOverdue
+    return nowMs >= report.dueMs + JOB_PROGRESS_MS
   }
 
   /** Called when the member has joined on a new connection. The broker may be another one, which knows no progress. */
