@@ -80,6 +80,22 @@ describe.each(RELEASED)('release %s', (version) => {
       await mq.close()
     })
 
+  test('the current client says that its broker has no jobs', async () => {
+    await using mq = await today.connect(brokers[1]!.url)
+    const refused = { code: 'UNSUPPORTED_FEATURE', message: expect.stringContaining('no jobs') }
+    await expect(mq.group('g').add('jobs', 'x')).rejects.toMatchObject(refused)
+    await expect(mq.group('g').job('0'.repeat(24)).result()).rejects.toMatchObject(refused)
+  })
+
+  if (levelOf(version) >= 2)
+    test('its client finishes a job, which then has no result', async () => {
+      await using mq = await today.connect(brokers[2]!.url)
+      await using old = await released.connect(brokers[2]!.url)
+      const job = await mq.group('old-hands').add('old-hands', 'x')
+      old.worker('old-hands', { group: 'old-hands' }, () => 7)
+      expect(await job.result()).toBeUndefined()
+    })
+
   test('careless calls have the same results as before', async () => {
     const [itsOwn, , ours] = brokers as [BrokerProcess, BrokerProcess, BrokerProcess]
     const [expected, actual] = await Promise.all([outcomes(released, itsOwn), outcomes(today, ours)])

@@ -125,22 +125,6 @@ export function list<T>(field: Field<T>, lengthMax: number): Field<T[]> {
   }
 }
 
-/** An object as an array of its fields, in this order. Later versions may add fields at the end. */
-export function tuple<T extends object>(fields: { readonly [Name in keyof T]: Field<T[Name]> }): Field<T> {
-  const entries = Object.entries(fields) as [keyof T & string, Field<unknown>][]
-  const description = `[${entries.map(([name]) => name).join(', ')}]`
-  return {
-    description,
-    encode: (value) => entries.map(([name, field]) => field.encode(value[name])),
-    decode: (values, where) => {
-      if (!Array.isArray(values)) refuseField(where, description, values)
-      const value: Record<string, unknown> = {}
-      for (const [i, [name, field]] of entries.entries()) value[name] = field.decode(values[i], `${where}.${name}`)
-      return value as T
-    },
-  }
-}
-
 /** Half-open ranges as a flat array: from, to, from, to, ...; ascending, and at least one. */
 export function ranges(pairsMax: number, valueMax: number): Field<number[]> {
   const description = `flat array of at most ${pairsMax} ascending half-open ranges`

@@ -1,21 +1,9 @@
 import { GROUP_NAME_BYTES_MAX, GROUP_REASON_LENGTH_MAX, TOPIC_BYTES_MAX } from '../limits.js'
 import { type Call, callField } from './call.js'
-import {
-  addedLater,
-  bool,
-  bytes,
-  type Field,
-  integer,
-  list,
-  message,
-  nullable,
-  oneOf,
-  text,
-  tuple,
-  u32,
-} from './field.js'
+import { addedLater, bool, bytes, type Field, integer, list, message, nullable, oneOf, text, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
+import { tuple } from './tuple.js'
 
 /** The feature that a client asks for in CONNECT to add jobs, to send their results, and for the packets below. */
 export const JOBS_FEATURE = 'jobs'

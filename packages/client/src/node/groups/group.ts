@@ -10,7 +10,7 @@ import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import { askAboutJob, type FoundJob, foundJob, Job, type JobPort } from '../jobs/job.js'
 import { type JobOptions, NAME_RULE } from '../jobs/job-options.js'
 import { checkOptions, integer, listOf, optionRules, refuse } from '../option-rules.js'
-import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
+import type { AnySchema, SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 import type { TypedTopic } from '../typed/typed-topic.js'
 
 /** Default length of a list. */
@@ -111,7 +111,7 @@ export class Group {
    *
    * @throws InvalidValueError  the value does not match the schema; nothing was sent
    */
-  add<Result = unknown, Progress = unknown, S extends StandardSchema = StandardSchema>(
+  add<Result = unknown, Progress = unknown, S extends StandardSchema = AnySchema>(
     topic: TypedTopic<S>,
     value: SchemaInput<S>,
     options?: JobOptions,

@@ -19,7 +19,7 @@ import { Job, type JobCommit, type JobPort } from '../jobs/job.js'
 import { type JobOptions, type JobRequest, jobRequest } from '../jobs/job-options.js'
 import type { PublishOptions } from '../options.js'
 import type { Message } from '../subscribing/message.js'
-import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
+import type { AnySchema, SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 import { TypedMessage } from '../typed/typed-message.js'
 import { checkTyped, type TypedTopic } from '../typed/typed-topic.js'
 import { TransactionBatches, type TransactionContent } from './transaction-batches.js'
@@ -125,7 +125,7 @@ export class Transaction {
    *
    * @throws InvalidValueError  the value does not match the schema; the transaction stays as it was
    */
-  add<Result = unknown, Progress = unknown, S extends StandardSchema = StandardSchema>(
+  add<Result = unknown, Progress = unknown, S extends StandardSchema = AnySchema>(
     group: Group | string,
     topic: TypedTopic<S>,
     value: SchemaInput<S>,
