@@ -99,6 +99,16 @@ test('a cancelled job whose transaction is refused is settled, and nothing of th
   await expect(other.group('parts').job(part!.id).status()).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
 })
 
+test('a worker reports a job as cancelled if the cancellation passes its acknowledgement', async () => {
+  const { other, group, work, events } = await startJobWorld()
+  work((message) => {
+    void other.group('g').job(message.jobId!).cancel()
+    return message.text === 'acks' ? message.ack() : 7
+  })
+  await Promise.all([group.add('t', 'acks'), group.add('t', 'returns')])
+  await expect.poll(() => events).toEqual(['cancelled acks', 'cancelled returns'])
+})
+
 test('a worker that comes back after a crash of the broker is told of a cancellation that it has missed', async () => {
   const { broker, group, work, events } = await startJobWorld()
   work(({ signal }) => once(signal, 'abort'))

@@ -18,7 +18,7 @@ export interface JobWorld {
   readonly mq: GomqClient
   readonly other: GomqClient
   readonly group: Group
-  /** The events of all workers, as the event's name and the message's text. */
+  /** The events of all workers, as the event's name and the message's value. */
   readonly events: string[]
   work(handler: WorkHandler | HandlerFile, options?: Partial<WorkerOptions>): Worker
 }
@@ -33,7 +33,7 @@ export async function startJobWorld(options?: TestBrokerOptions, connecting?: Co
   const work: JobWorld['work'] = (handler, more) => {
     const worker = other.worker('t', { group: 'g', retry: { delaysMs: [0] }, ...more }, handler)
     for (const name of ['completed', 'failed', 'dead', 'lost', 'cancelled'] as const)
-      worker.on(name, ({ message }: { message: { text: string } }) => events.push(`${name} ${message.text}`))
+      worker.on(name, ({ message }: { message: { value: unknown } }) => events.push(`${name} ${message.value}`))
     return worker
   }
   return { broker, mq, other, group: mq.group('g'), events, work }

@@ -97,6 +97,8 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         const settled: Promise<void> = this.#answerTo(settlement).then((answer) => {
           const error = held.cancelledBy ?? answer(held.offset)
           if (error === null) return
+          // The cancellation came while the outcome was on its way.
+          if (error.code === 'JOB_CANCELLED') held.cancelledBy = error
           void silent(settled)
           throw error
         })
