@@ -49,8 +49,9 @@ test('an invalid add fails alone, among others of the same turn', async () => {
     { unique: '' },
     { unique: 'n', dedupeId: 'n' },
     { after: [7] },
+    { deliverAt: new Date('2999-01-01') },
   ]
-  const options = [{}, ...wrong, {}, { after: ['0'.repeat(24)] }, {}]
+  const options = [{ delayMs: 1 }, ...wrong, {}, { after: ['0'.repeat(24)] }, {}]
   expect(await Promise.all(options.map((each) => codeOf(group.add('t', 'a', each as never))))).toEqual([
     'stored',
     ...wrong.map(() => 'INVALID_ARGUMENT'),

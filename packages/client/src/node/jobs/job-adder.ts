@@ -1,5 +1,13 @@
 import type { TransactedPacket } from '@gomq/protocol'
-import { type Crc32, GomqError, type Random, recordBytesBound, TRANSACTION_BATCHES_MAX } from '@gomq/protocol'
+import {
+  type Crc32,
+  DELAY_MS_MAX,
+  GomqError,
+  type Random,
+  REPLY_TO_HEADER,
+  recordBytesBound,
+  TRANSACTION_BATCHES_MAX,
+} from '@gomq/protocol'
 import { queueMicrotask } from '@gomq/protocol/node/internal'
 import { BATCH_BYTES_MAX, BATCH_OPEN_SHARE, PARKED_BYTES_MAX, PARKED_PUBLISHES_MAX } from '../../session/limits.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
@@ -54,15 +62,16 @@ export class JobAdder {
     if (this.#count >= PARKED_PUBLISHES_MAX || this.#bytes >= PARKED_BYTES_MAX)
       throw new GomqError('BUFFER_FULL', `${this.#count} jobs of ${this.#bytes} bytes wait for the broker; await add`)
     const bytes = recordBytesBound(request)
-    const gathering = this.#gatheringFor(request, asked, bytes)
+    const isAlone = mayBeRefusedAlone(request, asked)
+    if (isAlone) this.sendBefore(request.topic)
+    const gathering = this.#gatheringFor(request, asked.group, bytes)
     const job = new Job(this.#port, asked.group, asked.id)
     gathering.batches.add(request, asked)
     gathering.jobs.push(job)
     gathering.bytes += bytes
     this.#count++
     this.#bytes += bytes
-    // A job with `after` is alone, because the broker may refuse it for its own reason.
-    if (asked.after !== null) this.#send(gathering)
+    if (isAlone) this.#send(gathering)
     await gathering.stored
     return job
   }
@@ -80,12 +89,12 @@ export class JobAdder {
     for (const gathering of this.#open.values()) this.#send(gathering)
   }
 
-  #gatheringFor({ topic, timeoutMs }: PublishRequest, { group, after }: JobRequest, bytes: number): Gathering {
+  #gatheringFor({ topic, timeoutMs }: PublishRequest, group: string, bytes: number): Gathering {
     const nowMs = this.#port.nowMs()
     const isAlike = (other: Gathering | undefined): other is Gathering =>
       other?.group === group && other.timeoutMs === timeoutMs
     const open = this.#open.get(topic)
-    if (isAlike(open) && after === null && hasRoom(open, bytes, nowMs)) return open
+    if (isAlike(open) && hasRoom(open, bytes, nowMs)) return open
     this.sendBefore(topic)
     let settle!: Gathering['settle']
     const stored = new Promise<void>((resolve) => (settle = resolve))
@@ -121,6 +130,12 @@ export class JobAdder {
       }
     }
   }
+}
+
+/** Whether the broker checks something that other jobs lack: `after`, the right to a reply topic, or a far time. */
+function mayBeRefusedAlone({ headers, delay }: PublishRequest, { after }: JobRequest): boolean {
+  const isFar = delay !== undefined && delay - Date.now() > DELAY_MS_MAX / 2
+  return after !== null || headers?.[REPLY_TO_HEADER] !== undefined || isFar
 }
 
 /** Each job may need a batch of its own. All jobs share the deadline of the first. */
