@@ -110,7 +110,11 @@ export class JobReports {
     if (stage === 'cancelled') return { ...NOTHING, state: stage, attempt, atMs, error: reasonOf(job) }
     if (isJobEnd(stage)) return { ...NOTHING, state: stage, attempt, atMs, ...(stage === 'dead' && failure) }
     if (stage === 'blocked') return { ...NOTHING, state: stage, attempt }
-    if (stage === 'delayed') return { ...NOTHING, state: stage, attempt, atMs: delays.dueMsOf(key) ?? null }
+    const { nowMs } = this.#context.delivery
+    if (stage === 'delayed') {
+      const dueMs = delays.dueMsOf(key) ?? nowMs
+      return { ...NOTHING, attempt, ...(dueMs > nowMs ? { state: stage, atMs: dueMs } : { state: 'queued' }) }
+    }
     const work = this.#groups.workOf(kind.group)
     const stored = waitingOf(group?.waiting.get(offset) ?? 0)
     const failures = work?.messages.failures.of(offset) ?? stored.failures
@@ -124,7 +128,7 @@ export class JobReports {
       return { ...known, state: 'inWork', attempt, progress: progress?.attempt === attempt ? progress.value : null }
     }
     const dueMs = work?.messages.isLeased(offset) ? 0 : (work?.messages.failures.dueMsOf(offset) ?? stored.dueMs)
-    const isWaiting = dueMs > Math.max(GIVEN_BACK_DUE, this.#context.delivery.nowMs)
+    const isWaiting = dueMs > Math.max(GIVEN_BACK_DUE, nowMs)
     const state = failures > 0 ? 'retrying' : isWaiting ? 'delayed' : 'queued'
     return { ...known, state, attempt: failures, atMs: isWaiting ? dueMs : null }
   }

@@ -39,6 +39,7 @@ export class JobUpkeep implements Timed {
   /** Number of jobs whose forgetting has not committed. */
   #leaving = 0
   #isLeading = false
+  #hasUnblocked = false
 
   constructor(context: EngineContext, parts: JobUpkeepParts) {
     this.#context = context
@@ -84,6 +85,8 @@ export class JobUpkeep implements Timed {
     const isOver = (dueMs: number) => dueMs <= nowMs || state.jobs.count - this.#leaving > jobsMax
     for (const row of this.#take(this.#kept, isOver)) this.#expire(state.jobs.rows.keyAt(row))
     this.#parts.cancelling.flush(records, nowMs)
+    if (this.#hasUnblocked) this.#parts.delayed.handleTick(nowMs)
+    this.#hasUnblocked = false
     if (!this.#suspects.isEmpty) turns.wake()
   }
 
@@ -117,7 +120,8 @@ export class JobUpkeep implements Timed {
     if (isJobEnd(job.stage)) return this.#lookAtEnded(job, row)
     const fate = fateOf(state, job, nowMs)
     if (fate === 'open' && job.stage === 'queued') return this.#awaitExpiry(job, row, nowMs)
-    if (fate === 'open' && job.stage === 'delayed') return
+    // A parent whose children have ended is due now, and the next tick may come only a tenth of a second later.
+    if (fate === 'open' && job.stage === 'delayed') return void (this.#hasUnblocked ||= job.wait !== undefined)
     const isDone = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate, records, nowMs)
     if (!isDone) this.#looks.set(row, nowMs + JOB_LOOK_MS)
   }

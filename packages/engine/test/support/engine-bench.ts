@@ -111,6 +111,7 @@ export class EngineBench {
   readonly #messageBytesMax: number
   readonly #retainedTopicsMax: number
   readonly #dedupeIdsMax: number | undefined
+  readonly #jobsMax: number | undefined
   /** The number of ids in each warning that they are near their limit. */
   readonly idWarnings: number[] = []
 
@@ -127,6 +128,7 @@ export class EngineBench {
       messageBytesMax?: number
       retainedTopicsMax?: number
       dedupeIdsMax?: number
+      jobsMax?: number
       /** Further options of the engine. */
       options?: Partial<EngineOptions>
     } = {},
@@ -140,6 +142,7 @@ export class EngineBench {
     this.#messageBytesMax = init.messageBytesMax ?? 100_000
     this.#retainedTopicsMax = init.retainedTopicsMax ?? 1_000_000
     this.#dedupeIdsMax = init.dedupeIdsMax
+    this.#jobsMax = init.jobsMax
     this.log.push(...(init.log ?? []))
     this.highWatermark = this.logEnd
     this.engine = this.#boot()
@@ -543,6 +546,7 @@ export class EngineBench {
         messageBytesMax: this.#messageBytesMax,
         retainedTopicsMax: this.#retainedTopicsMax,
         dedupeIdsMax: this.#dedupeIdsMax,
+        jobsMax: this.#jobsMax,
         groupMessagesPerTurn: this.#groupMessagesPerTurn,
         groupReturnMs: this.#groupReturnMs,
       },

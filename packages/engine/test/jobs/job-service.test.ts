@@ -1,0 +1,235 @@
+import { baseOffsetOf, type Offset, PacketType } from '@gomq/protocol'
+import { isJobEnd } from '@gomq/protocol/internal'
+import { SeededRandom } from '@gomq/protocol/testing'
+import { expect, test } from 'vitest'
+import type { CommittedState } from '../../src/state/committed-state.js'
+import { eachSeed } from '../support/each-seed.js'
+import { restoredFrom } from '../support/engine-bench.js'
+import type { Handed } from '../support/group-bench.js'
+import { CALLER, idOf, JobBench, numberOf, textOf } from '../support/job-bench.js'
+
+const TOPICS = ['jobs/a', 'jobs/b']
+const DAY_MS = 86_400_000
+
+test('whatever happens, each job has one end for each run, each waiter settles, and each parent is published once', () => {
+  eachSeed(process.env['GOMQ_LONG'] ? 5_000 : 60, (seed) => new Play(seed).run())
+})
+
+/** A random program, with commits in parts, crashes, and a snapshot that is written meanwhile. */
+class Play {
+  readonly #random: SeededRandom
+  readonly #bench: JobBench
+  readonly #settings
+  /** Whether operators also remove messages, so that jobs may end without a worker or a caller. */
+  readonly #isRough: boolean
+  #held = new Map<number, Handed[]>()
+  #waiters = new Map<number, number>()
+  #joined = 10
+  #count = 0
+  readonly #stored = new Set<number>()
+  readonly #asked = new Set<number>()
+  readonly #results = new Map<number, Set<string>>()
+  #snapshot: { readonly from: number; readonly entries: Uint8Array[]; readonly rest: Generator<Uint8Array> } | undefined
+
+  constructor(seed: number) {
+    const random = new SeededRandom(seed)
+    this.#random = random
+    this.#bench = new JobBench({ groupMessagesPerTurn: random.pick([2, 1_000]) })
+    this.#isRough = random.chance(0.5)
+    this.#settings = {
+      ...{ filters: TOPICS, priorities: [0, random.pick([0, 5])], orderBy: random.pick(['key', 'none'] as const) },
+      ...{ maxAttempts: 2, retry: { delaysMs: [random.pick([0, 300])] } },
+    }
+  }
+
+  run(): void {
+    const [random, bench] = [this.#random, this.#bench]
+    const steps = [this.#add, this.#add, this.#add, this.#settle, this.#settle, this.#settle, this.#cancel, this.#wait]
+    const rare = [this.#join, this.#join, this.#lose, this.#crash, this.#operate, this.#operate, this.#tick, this.#tick]
+    for (let step = 0; step < 120; step++) {
+      random.pick(random.chance(0.75) ? steps : rare).call(this)
+      if (random.chance(0.5)) bench.commit(bench.log.length - random.below(3))
+      if (random.chance(0.5)) bench.answerRead()
+      if (random.chance(0.5)) bench.wake()
+      this.#hear()
+      this.#writeSnapshot()
+    }
+    this.#finish()
+    this.#check()
+  }
+
+  #add(): void {
+    const random = this.#random
+    const jobs = Array.from({ length: 1 + random.below(3) }, () => {
+      const number = ++this.#count
+      const after = [...this.#stored].filter(() => random.chance(0.2))
+      return {
+        ...{ number, keepMs: DAY_MS, topic: random.pick(TOPICS), keys: [`k${random.below(3)}`] },
+        ...(random.chance(0.2) && { name: `n${random.below(2)}` }),
+        ...(random.chance(0.2) && { delay: 200 }),
+        ...(this.#isRough && random.chance(0.15) && { ttlMs: 400 }),
+        ...(random.chance(0.2) && after.length > 0 && { after }),
+      }
+    })
+    this.#bench.sendAdd(jobs)
+  }
+
+  #settle(): void {
+    for (const [connectionId, held] of this.#held) {
+      const [message] = held.splice(this.#random.below(held.length + 1), 1)
+      if (message === undefined) continue
+      const outcome = this.#random.pick(['done', 'done', 'retry', 'dead', 'returned'] as const)
+      this.#bench.sendBegin(connectionId, [message])
+      if (outcome === 'done') this.#finishJob(connectionId, message)
+      else this.#bench.sendSettle(connectionId, [message], outcome, { reason: 'no' })
+    }
+  }
+
+  #finishJob(connectionId: number, message: Handed): void {
+    const result = `${numberOf(message)} by ${connectionId}.${message.handout}`
+    this.#results.set(numberOf(message), (this.#results.get(numberOf(message)) ?? new Set<string>()).add(result))
+    this.#bench.sendDone(connectionId, message, result)
+  }
+
+  #cancel(): void {
+    const number = 1 + this.#random.below(this.#count + 1)
+    this.#asked.add(number)
+    this.#bench.sendAsk(number, 'cancel')
+  }
+
+  #wait(): void {
+    if (this.#stored.size === 0) return
+    const number = this.#random.pick([...this.#stored])
+    this.#waiters.set(this.#bench.sendAsk(number, 'result', { waitMs: 60_000 }), number)
+  }
+
+  #join(claims?: readonly Handed[]): void {
+    const connectionId = ++this.#joined
+    this.#held.set(connectionId, [])
+    this.#bench.connect(connectionId, `c${connectionId}`, { features: ['deflate'] })
+    const how = { settings: this.#settings, from: { kind: 'new' }, member: connectionId, consumer: 'worker' } as const
+    this.#bench.sendJoin(connectionId, 'g', { ...how, ...(claims && { claims }) })
+    this.#held.get(connectionId)!.push(...(claims ?? []))
+  }
+
+  #lose(): void {
+    for (const connectionId of [...this.#held.keys()].slice(0, 1)) {
+      this.#held.delete(connectionId)
+      this.#bench.cut(connectionId)
+    }
+  }
+
+  #crash(): void {
+    const [held] = this.#held.values()
+    this.#held = new Map()
+    this.#waiters = new Map()
+    this.#snapshot = undefined
+    this.#bench.crash()
+    if (held === undefined || this.#random.chance(0.3)) return
+    this.#join(held)
+    this.#bench.commitAll()
+  }
+
+  #operate(): void {
+    const { engine, state, nowMs, highWatermark } = this.#bench
+    const { groups, policies } = engine.commands
+    const group = state.groups.get('g')
+    if (group === undefined) return
+    const choice = this.#random.below(this.#isRough ? 4 : 2)
+    if (choice < 2) groups.redrive('g', [...group.dead.keys()].slice(0, 1), nowMs)
+    else if (choice === 2) groups.seek('g', highWatermark as Offset, nowMs)
+    else policies.deleteTopic('jobs/b', nowMs)
+  }
+
+  #tick(): void {
+    this.#bench.nowMs += 150
+    this.#bench.engine.handleTick(this.#bench.nowMs)
+  }
+
+  /** Takes what the engine has sent, and checks it against the committed state. */
+  #hear(): void {
+    const bench = this.#bench
+    const jobOf = (number: number) => bench.state.jobs.get(bench.state.jobs.keyOfId(idOf(number)) ?? -1)
+    for (let number = 1; number <= this.#count; number++) if (jobOf(number) !== undefined) this.#stored.add(number)
+    for (const [connectionId, held] of this.#held) held.push(...bench.takeHanded(connectionId))
+    for (const packet of bench.take(CALLER)) {
+      const number = 'requestId' in packet ? this.#waiters.get(packet.requestId) : undefined
+      if (number === undefined || !this.#waiters.delete((packet as { requestId: number }).requestId)) continue
+      expect(textOf(packet)).toMatch(new RegExp(`^(done: ${number} by |dead|cancelled)`))
+    }
+  }
+
+  /** Writes one more entry of a snapshot. When it is complete, it must give the state of today with the log. */
+  #writeSnapshot(): void {
+    const bench = this.#bench
+    this.#snapshot ??= { from: bench.highWatermark, entries: [], rest: bench.state.entries(bench.highWatermark, 8) }
+    const { from, entries, rest } = this.#snapshot
+    const { done, value } = rest.next()
+    if (!done) return void entries.push(value)
+    const restored = restoredFrom(entries)
+    for (const batch of bench.log)
+      if (baseOffsetOf(batch) >= from && baseOffsetOf(batch) < bench.highWatermark) restored.replay(batch)
+    expect(jobsOf(restored)).toEqual(jobsOf(bench.state))
+    this.#snapshot = undefined
+  }
+
+  #finish(): void {
+    const bench = this.#bench
+    bench.commitAll()
+    this.#hear()
+    this.#join()
+    for (let round = 0; round < 500 && (round < 3 || bench.state.jobs.openCount > 0); round++) {
+      for (const [connectionId, held] of this.#held)
+        for (const each of held.splice(0)) this.#finishJob(connectionId, each)
+      bench.commitAll()
+      this.#hear()
+      if ([...this.#held.values()].every((held) => held.length === 0)) bench.pass(round < 40 ? 100 : 1_000)
+      if (bench.closed.has(this.#joined)) this.#join()
+      this.#hear()
+    }
+  }
+
+  #check(): void {
+    const { state } = this.#bench
+    expect([state.jobs.openCount, [...this.#waiters.values()]]).toEqual([0, []])
+    const stages = new Map<number, string[]>()
+    for (const record of this.#bench.controlRecords()) {
+      if (record.kind === 'jobsAdded') stages.set(record.offset, [record.stage])
+      if (record.kind !== 'jobsChanged') continue
+      for (const { key, stage } of record.changes) {
+        const before = stages.get(key)!
+        if (before.at(-1) === 'blocked' && stage === 'delayed')
+          for (const child of state.jobs.get(key)!.wait!.after)
+            expect(stages.get(child)!.join()).toMatch(/done|dead|canc/)
+        before.push(stage)
+      }
+    }
+    const published = TOPICS.flatMap((topic) => this.#bench.stored(topic)).map(({ text }) => text)
+    for (const number of this.#stored) {
+      const { key, stage, wait } = state.jobs.get(state.jobs.keyOfId(idOf(number))!)!
+      // A redrive and the next end may share a record.
+      expect(stages.get(key)!.join(' ')).toMatch(
+        /^(blocked )?(delayed )?(queued )?(dead (queued )?)*(done|dead|cancelled)$/,
+      )
+      const copies = published.filter((text) => text === `job ${number}`).length
+      expect(copies, `job ${number} ${wait ? 'with' : 'without'} children`).toBeLessThanOrEqual(1)
+      const status = this.#bench.status(number)!
+      if (stage === 'done') expect(this.#results.get(number)).toContain(status.slice('done: '.length))
+      if (stage === 'cancelled' && !this.#asked.has(number))
+        expect(this.#isRough && status).toMatch(/time to live|topic was deleted|purged/)
+      expect(isJobEnd(stage)).toBe(true)
+    }
+    expect(this.#bench.take(CALLER).filter(({ type }) => type === PacketType.DISCONNECT)).toEqual([])
+  }
+}
+
+function jobsOf({ jobs, cancelled }: CommittedState): unknown {
+  const keys = [...jobs.rows.rows()].map((row) => jobs.rows.keyAt(row)).sort((a, b) => a - b)
+  const open = keys.map((key) => jobs.get(key)!).filter(({ stage }) => !isJobEnd(stage))
+  return {
+    jobs: keys.map((key) => [jobs.idOf(key), jobs.get(key), cancelled.of('g')?.has(jobs.get(key)!.offset) ?? false]),
+    names: open.flatMap(({ name }) => (name === undefined ? [] : jobs.ofGroup('g')!.byName.get(name))),
+    pinned: [...jobs.pinnedOffsets()].sort((a, b) => a - b),
+    openCount: jobs.openCount,
+  }
+}

@@ -1,0 +1,113 @@
+import { decodeUtf8, type Packet, PacketType } from '@gomq/protocol'
+import type { BatchJobs, JobreqPacket, ListedJob } from '@gomq/protocol/internal'
+import { type BatchShape, batchOf } from './client-batch.js'
+import { GroupBench, type Handed, type JoinOptions } from './group-bench.js'
+
+/** The connection of the program that adds jobs and asks about them. */
+export const CALLER = 9
+
+/** A job to add. Its message has the text `job <number>`. */
+export interface NewJob extends Partial<Pick<BatchJobs, 'group' | 'keepMs'>>, BatchShape {
+  readonly number: number
+  readonly topic?: string
+  readonly name?: string
+  readonly after?: readonly number[]
+  readonly dedupeId?: string
+}
+
+/** The id of the job with this number. */
+export const idOf = (number: number): string => number.toString(16).padStart(24, '0')
+
+/** The number of the job whose message this is. */
+export const numberOf = ({ text }: Handed): number => Number(text.slice('job '.length))
+
+/** A {@link GroupBench} with a program that adds jobs, by default for the group `g`. */
+export class JobBench extends GroupBench {
+  constructor(init: ConstructorParameters<typeof GroupBench>[0] = {}) {
+    super(init)
+    this.connect(CALLER, 'caller')
+  }
+
+  override crash(): void {
+    super.crash()
+    this.closed.clear()
+    this.connect(CALLER, 'caller')
+  }
+
+  /** Joins as a worker of today's client. */
+  work(connectionId: number, options: JoinOptions = {}, group = 'g'): void {
+    this.join(connectionId, group, { member: connectionId, consumer: 'worker', ...options })
+  }
+
+  /** Sends one transaction. Nothing commits. */
+  sendAdd(jobs: readonly NewJob[], connectionId = CALLER): number {
+    const requestId = this.requestId()
+    this.packet(connectionId, {
+      ...{ type: PacketType.TRANSACT, requestId, acks: [] },
+      batches: jobs.map(({ number, topic = 'jobs/a', after, ...shape }) =>
+        batchOf(topic, [`job ${number}`], { ...(after && { delay: 1 }), ...shape }),
+      ),
+      ids: jobs.map(({ dedupeId }) =>
+        dedupeId === undefined ? null : { ids: [dedupeId], dedupeMs: 60_000, isReplacing: false, callId: 1 },
+      ),
+      jobs: jobs.map(({ number, group = 'g', keepMs = 60_000, name, after }) => ({
+        ...{ group, keepMs, ids: [idOf(number)] },
+        ...{ names: name === undefined ? null : [name], after: after?.map(idOf) ?? null },
+      })),
+    })
+    return requestId
+  }
+
+  /** Adds jobs in one transaction. Everything commits. */
+  add(...jobs: readonly NewJob[]): Packet | undefined {
+    return this.answerTo(this.sendAdd(jobs))
+  }
+
+  /** Sends JOBREQ. Nothing commits. */
+  sendAsk(number: number, action: JobreqPacket['action'], fields: Partial<JobreqPacket> = {}, from = CALLER): number {
+    const requestId = this.requestId()
+    const usual = { group: '', id: idOf(number), name: null, waitMs: 0, seen: null, from: 0 }
+    this.packet(from, { type: PacketType.JOBREQ, requestId, action, ...usual, ...fields })
+    return requestId
+  }
+
+  /** Commits everything, and takes the answer to a request; undefined: it has none yet. */
+  answerTo(requestId: number, connectionId = CALLER): Packet | undefined {
+    this.commitAll()
+    const packets = this.sent.get(connectionId) ?? []
+    const at = packets.findIndex((packet) => 'requestId' in packet && packet.requestId === requestId)
+    return at < 0 ? undefined : packets.splice(at, 1)[0]
+  }
+
+  /** The job as text, see {@link textOf}. */
+  status(number: number): string | undefined {
+    return textOf(this.answerTo(this.sendAsk(number, 'result')))
+  }
+
+  /** @returns whether this request has cancelled the job */
+  cancel(number: number): boolean {
+    const answer = this.answerTo(this.sendAsk(number, 'cancel'))
+    return answer?.type === PacketType.JOBRESP && answer.isCancelled
+  }
+
+  /** Reports a message as done, with a result. Nothing commits. */
+  sendDone(connectionId: number, { handout, offset }: Handed, result: string): void {
+    this.packet(connectionId, {
+      ...{ type: PacketType.SETTLE, requestId: this.requestId(), subscriptionId: 1, outcome: 'done' },
+      ...{ messages: [handout, offset, offset + 1], delayMs: null, reason: null },
+      results: [{ offset, value: new TextEncoder().encode(result), code: null, error: null }],
+    })
+  }
+}
+
+/** An error's code, or each job as `done: its result`, `dead: its error`, `queued`. */
+export function textOf(answer: Packet | undefined): string | undefined {
+  if (answer?.type === PacketType.ERROR) return answer.code
+  return answer?.type === PacketType.JOBRESP ? answer.jobs.map(textOfJob).join(', ') : undefined
+}
+
+function textOfJob(job: ListedJob | null): string {
+  const bytes = job?.result ?? job?.progress
+  const detail = bytes ? decodeUtf8(bytes) : job?.error
+  return `${job?.state ?? 'unknown'}${detail ? `: ${detail}` : ''}`
+}
