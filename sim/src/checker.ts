@@ -2,6 +2,7 @@ import { topicMatches } from '@gomq/protocol'
 import { isReminder } from './delays/reminder-value.js'
 import { isOfGroup } from './groups/group-plan.js'
 import type { Delivered, History, Report, SubscriptionLife } from './history.js'
+import { jobIdIn } from './jobs/job-value.js'
 import { Losses } from './losses.js'
 import { checkRetention } from './retention-checker.js'
 import { isRun } from './schedules/run-name.js'
@@ -223,7 +224,9 @@ function maxOf(offsets: ReadonlySet<number>): number {
 
 /** Whether the message comes from a publisher. The other kinds of messages have their own checks. */
 function isFromPublisher({ value }: Delivered): boolean {
-  return !value.startsWith(WILL) && !isOfGroup(value) && !isRun(value) && !isReminder(value)
+  return (
+    !value.startsWith(WILL) && !isOfGroup(value) && !isRun(value) && !isReminder(value) && jobIdIn(value) === undefined
+  )
 }
 
 /** Prefix of the values of wills. */

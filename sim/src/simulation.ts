@@ -19,6 +19,7 @@ import { Crew } from './groups/crew.js'
 import { checkGroups } from './groups/group-checker.js'
 import { HurriedWork } from './groups/hurried-work.js'
 import { History } from './history.js'
+import { JobOffice } from './jobs/job-office.js'
 import type { Plant } from './plant.js'
 import { checkRestored } from './restore-checker.js'
 import { Restorer } from './restorer.js'
@@ -43,6 +44,8 @@ const SCHEDULE_EVERY = 6
 const SCHEDULE_FIRST = 4
 /** Every sixth seed, starting with 6, has delayed messages. None of them has groups or a schedule. */
 const REMINDERS_EVERY = 6
+/** Every sixth seed, starting with 1, has jobs. None of them has other groups. */
+const JOBS_EVERY = 6
 /** Of every six seeds, these have erasures and scrubs: one without groups, and one with them. */
 const ERASER_SEEDS: readonly number[] = [3, 5]
 
@@ -137,6 +140,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   }
 
   let crew: Crew | undefined
+  let office: JobOffice | undefined
   const result = (): SimulationResult => {
     const { events } = clock
     const { reigns = 0, compared = 0, inspections = 0 } = witness ?? {}
@@ -145,7 +149,15 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
       work.worked += words.filter(({ said, outcome }) => said === 'done' && outcome === 'ok').length
       work.dead += dead.length
     }
-    const counts = { ...countsOf(history), ...work, events, inspections, reigns, compared }
+    const counts = {
+      ...countsOf(history),
+      ...work,
+      jobs: office?.endedCount ?? 0,
+      events,
+      inspections,
+      reigns,
+      compared,
+    }
     return { seed, violations, caught, faults: faults.counts, traceHash: trace.hash, trace: trace.lines, counts }
   }
   await run(site.startMs, () => site.serving !== undefined)
@@ -167,6 +179,8 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     isGoverned && !isUpgraded && ERASER_SEEDS.includes(seed % 6) && (plant === null || plant === 'wide-erasure')
       ? new Eraser(world, site, new SeededRandom(seed + 10_000_019))
       : undefined
+  if (isGoverned && !isUpgraded && plant === null && seed % JOBS_EVERY === 1)
+    office = new JobOffice(world, new SeededRandom(seed + 11_000_027))
   crew = hasGroups ? new Crew(world, site) : undefined
   const hurriedWork = hasGroups ? new HurriedWork(world, site, new SeededRandom(seed + 7_000_003)) : undefined
   const upgrade =
@@ -194,6 +208,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   deployment?.stop()
   reminders?.stop()
   hurriedWork?.stop()
+  office?.stop()
   const isCalm = await run(
     HEAL_MS,
     () =>
@@ -202,6 +217,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
       unitWriter?.isIdle !== false &&
       deployment?.isIdle !== false &&
       reminders?.isIdle !== false &&
+      office?.isIdle !== false &&
       publishers.every((each) => each.isIdle),
   )
   if (!isCalm) report('service resumes', 'not all is answered and well a minute after the last fault')
@@ -211,6 +227,9 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   await run(WILLS_MS, () => site.serving !== undefined)
   if (upgrade !== undefined && !(await run(HEAL_MS, () => upgrade.isDone)))
     report('the feature level rises', 'every broker reads the new one, and a minute later it is the old one still')
+  office?.askAgain()
+  await run(HEAL_MS, () => office?.isIdle ?? true)
+  office?.end()
   crew?.finish()
   if (!(await run(HEAL_MS, () => crew?.isDone ?? true)))
     report('every message is done or dead', 'a minute after all is calm groups have work to do')
@@ -233,6 +252,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   deployment?.check(history.readBack, report)
   reminders?.check(history.readBack, report)
   eraser?.check(report)
+  office?.check(history.readBack)
   return result()
 }
 

@@ -5,7 +5,7 @@ import { settle } from '../src/node/settle.js'
 import { simulate } from '../src/simulation.js'
 
 const LONG = process.env['GOMQ_LONG'] === '1'
-/** Seed 2 has groups, 4 a schedule, 6 delayed messages, and 1 none of them. */
+/** Seed 2 has groups, 4 a schedule, 6 delayed messages, and 1 jobs. */
 const SEEDS = LONG ? Array.from({ length: 3_000 }, (_, i) => i + 1) : [1, 2, 4, 6]
 
 /** Seeds that once failed: a number, and then what failed. They were found without an operator. */
