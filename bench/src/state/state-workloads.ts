@@ -1,5 +1,6 @@
 import { delayed } from './delayed.js'
 import { ids } from './ids.js'
+import { jobs } from './jobs.js'
 import { memory } from './memory.js'
 import { pauses } from './pauses.js'
 import { restart } from './restart.js'
@@ -17,5 +18,6 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   'write-amplification': writeAmplification,
   delayed,
   ids,
+  jobs,
   sessions,
 }

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { type Job, Queue, Worker } from 'bullmq'
+import { type Job, Queue, QueueEvents, Worker } from 'bullmq'
 import { Redis } from 'ioredis'
 import { redisServer } from './redis.js'
-import { type Client, type ConsumeJob, GROUP, type PublishJob, type System } from './system.js'
+import { type Client, type ConsumeJob, GROUP, type JobCalls, type PublishJob, type System } from './system.js'
 
 /** Jobs per bulk call, concurrent bulk calls, and concurrent jobs per worker. These values were the fastest. */
 const BULK = 1000
@@ -20,7 +20,7 @@ function bullmq(name: string, appendfsync: string, durability: string): System {
     name,
     role: 'peer',
     durability,
-    only: ['group', 'worker', 'awaited', 'promises', 'tasks', 'objects'],
+    only: ['group', 'worker', 'awaited', 'promises', 'tasks', 'objects', 'results'],
     backlogMax: 60_000,
     setup: `append-only file, appendfsync ${appendfsync}; ioredis; addBulk of ${BULK.toLocaleString('en-US')} jobs, ${BULKS} calls under way; workers with concurrency ${CONCURRENCY} in \`group\`, done jobs removed; values as base64, since jobs are JSON`,
     ...redisServer(appendfsync),
@@ -38,6 +38,23 @@ class BullClient implements Client {
   readonly #redis: Redis
   #queue: Queue | undefined
   #worker: Worker | undefined
+  #events: QueueEvents | undefined
+  /** Finished jobs are kept, as in GoMQ: `waitUntilFinished` may have to read them. */
+  readonly jobs: JobCalls = {
+    work: async (handler, concurrency) => {
+      this.#worker = new Worker(GROUP, async ({ data }: Job<number>) => handler(data), {
+        connection: this.#redis,
+        concurrency,
+      })
+      await this.#worker.waitUntilReady()
+    },
+    call: async (value) => {
+      const queue = this.#openQueue().setMaxListeners(0)
+      this.#events ??= new QueueEvents(GROUP, { connection: this.#redis }).setMaxListeners(0)
+      await this.#events.waitUntilReady()
+      return (await queue.add('bench', value)).waitUntilFinished(this.#events)
+    },
+  }
 
   constructor(address: string) {
     this.#redis = new Redis(`redis://${address}`, { maxRetriesPerRequest: null })
@@ -75,6 +92,7 @@ class BullClient implements Client {
 
   async close(): Promise<void> {
     await this.#worker?.close()
+    await this.#events?.close()
     await this.#queue?.close()
     this.#redis.disconnect()
   }

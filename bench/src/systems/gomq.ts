@@ -109,6 +109,11 @@ export async function connectGomq(address: string, { clientId, compression }: Co
     publishEach: (job) => publishEach(mq, job),
     publish: (value) => mq.publish(TOPIC, value),
     consume: (job) => consume(mq, job),
+    jobs: {
+      work: (handler, concurrency) =>
+        mq.worker<number>(TOPIC, { group: GROUP, concurrency }, ({ value }) => handler(value)).ready,
+      call: async (value) => (await mq.group(GROUP).add(TOPIC, value)).result(),
+    },
     close: () => mq.close(),
   }
 }

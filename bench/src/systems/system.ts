@@ -101,8 +101,18 @@ export interface Client {
   publish(value: Uint8Array): Promise<unknown>
   /** Starts to consume and acknowledge. Settles when the subscription is active. */
   consume(job: ConsumeJob): Promise<void>
+  /** Only for systems whose jobs have results. */
+  readonly jobs?: JobCalls
   /** Closes the connection after pending acknowledgements were sent. */
   close(): Promise<void>
+}
+
+/** Jobs of {@link GROUP} with a number as their value and as their result. */
+export interface JobCalls {
+  /** Starts a worker. Settles when it is ready. */
+  work(handler: (value: number) => number, concurrency: number): Promise<void>
+  /** Adds a job, and settles with its result. */
+  call(value: number): Promise<unknown>
 }
 
 /** Messages to publish. */

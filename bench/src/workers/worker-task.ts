@@ -13,7 +13,7 @@ export type WorkerTask = {
 } & Role
 
 /** What a worker does. */
-export type Role = ProduceTask | ConsumeTask | ShareTask | CrowdTask | AwaitedTask | PacedTask
+export type Role = ProduceTask | ConsumeTask | ShareTask | CrowdTask | AwaitedTask | PacedTask | CallTask
 
 /** Publishes as fast as it can. */
 export interface ProduceTask {
@@ -68,6 +68,13 @@ export interface CrowdTask {
 /** Publishes one message at a time and awaits each, as many as the time allows. */
 export interface AwaitedTask {
   readonly kind: 'awaited'
+  readonly sec: number
+}
+
+/** Adds jobs and awaits their results for `sec` seconds, and also works on them. */
+export interface CallTask {
+  readonly kind: 'call'
+  readonly callers: number
   readonly sec: number
 }
 

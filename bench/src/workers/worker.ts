@@ -1,4 +1,5 @@
 import { LoopProfiler } from '../profile/profiler.js'
+import { call } from './call.js'
 import { consume } from './consume.js'
 import { crowd } from './crowd.js'
 import { publishPaced } from './paced.js'
@@ -37,6 +38,7 @@ function work(): Promise<Measured> {
   if (task.kind === 'produce') return produce(task, orders)
   if (task.kind === 'awaited') return publishAwaited(task, orders)
   if (task.kind === 'paced') return publishPaced(task, orders)
+  if (task.kind === 'call') return call(task, orders)
   if (task.kind === 'share') return share(task, orders)
   if (task.kind === 'crowd') return crowd(task, orders)
   return consume(task, orders)

@@ -1,5 +1,5 @@
 import { connections } from './connections.js'
-import { group, worker } from './group.js'
+import { group, results, worker } from './group.js'
 import { http } from './http.js'
 import { idle } from './idle.js'
 import { awaited, latency, mixed } from './latency.js'
@@ -28,6 +28,7 @@ export const WORKLOADS: readonly Workload[] = [
   endToEnd,
   group,
   worker,
+  results,
   catchUp,
   loop,
   qos0,

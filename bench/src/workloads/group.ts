@@ -35,6 +35,29 @@ export const worker: Workload = {
   },
 }
 
+/** Callers that wait for the results of their jobs. */
+export const results: Workload = {
+  name: 'results',
+  about: '1 or 100 callers each add a job and await its result, one after the other. Counted are jobs a second',
+  by: 'rate',
+  systems: ['gomq', 'bullmq-always'],
+  run: async (system, context) => {
+    const figures: Figure[] = []
+    for (const callers of [1, 100])
+      figures.push(
+        await measure(system, context, caseOf(`results ${callers}`, context), async (stage) => {
+          const caller = await stage.worker({ kind: 'call', callers, sec: context.seconds })
+          await caller.warmUp(0, context.seconds)
+          stage.begin()
+          caller.start(0)
+          const figure = await caller.done
+          return { figure, all: [figure], messages: figure.messages }
+        }),
+      )
+    return figures
+  },
+}
+
 function sharing(
   system: System,
   context: WorkloadContext,
