@@ -114,8 +114,20 @@ export class Inquiries {
     timeoutMs: number = this.#port.requestTimeoutMs,
   ): void {
     const call = isCall(inquiry) ? this.#port.openCall() : undefined
-    const unsent = { sentMs: undefined, isUnremembered: false, isResent: false }
-    this.#send({ inquiry, waiters: [waiter], timeoutMs, deadlineMs: nowMs + timeoutMs, call, ...unsent }, nowMs)
+    const deadlineMs = nowMs + timeoutMs
+    this.#send(
+      {
+        inquiry,
+        waiters: [waiter],
+        timeoutMs,
+        deadlineMs,
+        call,
+        sentMs: undefined,
+        isUnremembered: false,
+        isResent: false,
+      },
+      nowMs,
+    )
   }
 
   /**
@@ -191,7 +203,7 @@ export class Inquiries {
     send(
       inquiry.type === PacketType.PUBID
         ? { ...inquiry, requestId, heldMs: inquiry.heldMs + Math.round(nowMs - asked.sentMs) }
-        : { ...inquiry, requestId, ...(asked.call && { call: asked.call.send(nowMs) }) },
+        : Object.assign({ requestId }, inquiry, asked.call && { call: asked.call.send(nowMs) }),
     )
   }
 

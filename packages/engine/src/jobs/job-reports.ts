@@ -1,5 +1,5 @@
 import { baseOffsetOf, type DecodedRecord, type GomqError, isHole } from '@gomq/protocol'
-import { isJobEnd, type ListedJob } from '@gomq/protocol/internal'
+import type { ListedJob } from '@gomq/protocol/internal'
 import { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
@@ -59,13 +59,22 @@ export class JobReports {
   /** The job as it is now. {@link complete} adds what is in the log. */
   report(job: Job, wantsResult: boolean): Report {
     const { key, offset, stage, detail, kind } = job
-    const standing = this.#standingOf(job)
-    const progress =
-      standing.progress === null ? '' : `${this.#context.options.epoch}.${this.#progress.get(key)!.number}`
+    const { state, attempt, atMs, progress, error, code } = this.#standingOf(job)
+    const step = progress === null ? '' : `${this.#context.options.epoch}.${this.#progress.get(key)!.number}`
     const listed = {
-      ...{ id: this.#context.state.jobs.idOf(key)!, group: kind.group, topic: kind.topic, offset, ...standing },
-      ...{ result: null, children: job.wait?.after.length ?? 0 },
-      version: `${standing.state} ${standing.attempt} ${progress}`,
+      id: this.#context.state.jobs.idOf(key)!,
+      group: kind.group,
+      topic: kind.topic,
+      offset,
+      state,
+      attempt,
+      atMs,
+      progress,
+      result: null,
+      error,
+      code,
+      children: job.wait?.after.length ?? 0,
+      version: `${state} ${attempt} ${step}`,
     }
     return { listed, detail: stage === 'dead' || (stage === 'done' && wantsResult) ? detail : NO_DETAIL }
   }
@@ -103,12 +112,13 @@ export class JobReports {
 
   #standingOf(job: Job): Standing {
     const { key, stage, offset, attempt, atMs, kind } = job
+    if (stage === 'done') return { state: stage, attempt, atMs, progress: null, error: null, code: null }
     const { groups, delays } = this.#context.state
     const group = groups.get(kind.group)
     const last = group?.failed.of(offset).findLast(({ isCancelled }) => !isCancelled)
     const failure = last === undefined ? {} : { error: last.error, code: last.details?.code ?? null }
     if (stage === 'cancelled') return { ...NOTHING, state: stage, attempt, atMs, error: reasonOf(job) }
-    if (isJobEnd(stage)) return { ...NOTHING, state: stage, attempt, atMs, ...(stage === 'dead' && failure) }
+    if (stage === 'dead') return { ...NOTHING, state: stage, attempt, atMs, ...failure }
     if (stage === 'blocked') return { ...NOTHING, state: stage, attempt }
     const { nowMs } = this.#context.delivery
     if (stage === 'delayed') {

@@ -116,7 +116,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         else owner.flushAfterTurn()
       },
       children: async (id, from) =>
-        (await askAboutJob(owner, { action: 'children', group: this.#membership.request.group, id, from })).jobs,
+        (await askAboutJob(owner, this.#membership.request.group, id, { action: 'children', from })).jobs,
     }
     this.#source = {
       isAutoAck,

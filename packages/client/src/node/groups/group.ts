@@ -137,7 +137,7 @@ export class Group {
   find<Result = unknown, Progress = unknown>(name: string): FoundJob<Result, Progress> {
     const find = async () => {
       if (!NAME_RULE.accepts(name)) refuse('the name', name, NAME_RULE.expected)
-      const { jobs } = await askAboutJob(this.#port, { action: 'status', group: this.name, name })
+      const { jobs } = await askAboutJob(this.#port, this.name, null, { action: 'status', name })
       return this.job<Result, Progress>(jobs[0]!.id)
     }
     return foundJob(find())

@@ -56,9 +56,8 @@ export interface JobPort {
   ask(inquiry: Inquiry, timeoutMs?: number): Promise<InquiryAnswer>
 }
 
-/** A JOBREQ without its request id. Fields that are left out have no effect. */
-export type JobQuestion = Pick<JobreqPacket, 'action' | 'group'> &
-  Partial<Pick<JobreqPacket, 'id' | 'name' | 'waitMs' | 'seen' | 'from'>>
+/** A JOBREQ without its request id, group and id. Fields that are left out have no effect. */
+type JobQuestion = Pick<JobreqPacket, 'action'> & Partial<Pick<JobreqPacket, 'name' | 'waitMs' | 'seen' | 'from'>>
 
 /** The commit of a transaction, as its jobs see it. */
 export interface JobCommit {
@@ -212,10 +211,10 @@ export class Job<Result = unknown, Progress = unknown> {
     }
   }
 
-  async #ask(question: Omit<JobQuestion, 'group'>, timeoutMs?: number): Promise<JobrespPacket> {
+  async #ask(question: JobQuestion, timeoutMs?: number): Promise<JobrespPacket> {
     if (this.#commit !== undefined) await whenCommitted(this.#commit)
     if (!JOB_ID_PATTERN.test(this.#id)) throw noSuchJob(this.#id)
-    return askAboutJob(this.#port, { ...question, group: this.group, id: this.#id }, timeoutMs)
+    return askAboutJob(this.#port, this.group, this.#id, question, timeoutMs)
   }
 }
 
@@ -244,7 +243,9 @@ export function foundJob<Result, Progress>(finding: Promise<Job<Result, Progress
 /** Sends a JOBREQ. */
 export function askAboutJob(
   port: Pick<JobPort, 'ask'>,
-  { action, group, id = null, name = null, waitMs = 0, seen = null, from = 0 }: JobQuestion,
+  group: string,
+  id: string | null,
+  { action, name = null, waitMs = 0, seen = null, from = 0 }: JobQuestion,
   timeoutMs?: number,
 ): Promise<JobrespPacket> {
   const inquiry = { type: PacketType.JOBREQ, action, group, id, name, waitMs, seen, from } as const

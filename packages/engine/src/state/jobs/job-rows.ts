@@ -68,8 +68,7 @@ export class JobRows {
   }
 
   idAt(row: number): string {
-    const half = (place: number) => this.#number(row, place).toString(16).padStart(HALF_DIGITS, '0')
-    return half(ID_HIGH) + half(ID_LOW)
+    return hexOf(this.#number(row, ID_HIGH)) + hexOf(this.#number(row, ID_LOW))
   }
 
   kindAt(row: number): JobKind {
@@ -144,6 +143,12 @@ export class JobRows {
   #setInteger(row: number, place: number, value: number): void {
     this.#integers[row >> CHUNK_BITS]![2 * NUMBERS_PER_ROW * (row & CHUNK_MASK) + place] = value
   }
+}
+
+/** The digits of half an id. `toString(16)` is many times slower for a number beyond 31 bits, so it gets two parts. */
+function hexOf(half: number): string {
+  const part = (value: number) => (value | 0).toString(16).padStart(HALF_DIGITS / 2, '0')
+  return part(half / 2 ** 24) + part(half % 2 ** 24)
 }
 
 function halvesOf(id: string): readonly [number, number] {
