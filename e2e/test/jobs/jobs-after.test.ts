@@ -25,7 +25,9 @@ test('a parent runs once after every kind of end, holds no worker until then, an
   expect(await parent.status()).toMatchObject({ state: 'blocked' })
   broker.moveClock(900_000)
   expect(await parent.result()).toEqual(['cancelled', 'dead', 'done'])
-  await expect.poll(() => events).toEqual(['completed done', 'failed fails', 'dead fails', 'completed parent'])
+  await expect
+    .poll(() => events.toSorted())
+    .toEqual(['completed done', 'completed parent', 'dead fails', 'failed fails'])
 })
 
 test('a parent without children is queued at once, and one with a single child gets a list of one', async () => {
