@@ -30,6 +30,14 @@ const OTHER_WORDS = 'Texts for people may have other words: what `gomqctl` write
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
     ground: 'wrong',
+    reason:
+      'A message ran after its cancellation if it had not failed before. No client could publish below `$results/`.',
+    line: '`group.cancel()` cancels any message that the group has not begun',
+    releases: ['0.3.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'wrong',
     reason: 'A broker that had been off dropped subscriptions with their backlog.',
     line: 'The broker grants native clients a `sessionExpirySec` above 7 days',
     releases: ['0.1.0', '0.2.0', '0.3.0'],
