@@ -35,9 +35,11 @@ import type { Address, BrokerAccess } from './connecting/address.js'
 import type { ResolvedConnectOptions } from './connecting/connect-options.js'
 import { Link } from './connecting/link.js'
 import { Group, type GroupPort } from './groups/group.js'
+import type { GroupMessage } from './groups/group-message.js'
 import { type GroupOptions, groupRequest } from './groups/group-options.js'
 import { GroupSubscription } from './groups/group-subscription.js'
-import { Worker, type WorkerOptions, type WorkHandler } from './groups/worker.js'
+import { type BatchHandler, Worker, type WorkerOptions, type WorkHandler } from './groups/worker.js'
+import type { BatchOptions } from './groups/worker-batch.js'
 import { type Delivery, HookedDeliveries, HookedPublish, hookedRequest, type ServerAddress } from './hooks.js'
 import type { Job } from './jobs/job.js'
 import { JobAdder } from './jobs/job-adder.js'
@@ -431,6 +433,17 @@ export class GomqClient {
   }
 
   /**
+   * Calls a function with arrays of up to `batch.size` messages of a consumer group. When the function returns, the
+   * messages that it has not settled are done. When it throws, they are tried again.
+   *
+   *     mq.worker('clicks', { group: 'store', batch: { size: 500 } }, (messages) => insertAll(messages))
+   */
+  worker<T = unknown>(
+    filters: string | readonly string[],
+    options: WorkerOptions & { readonly batch: BatchOptions },
+    handler: (messages: GroupMessage<T>[]) => unknown,
+  ): Worker<T>
+  /**
    * Calls a function with each message of a consumer group. When the function returns, the message is done. When it
    * throws, the message is tried again later, and after `maxAttempts` it becomes a dead letter.
    *
@@ -455,6 +468,11 @@ export class GomqClient {
     filters: string | readonly string[],
     options: WorkerOptions,
     handler: WorkHandler<T> | HandlerFile,
+  ): Worker<T>
+  worker<T>(
+    filters: string | readonly string[],
+    options: WorkerOptions,
+    handler: WorkHandler<T> | BatchHandler<T> | HandlerFile,
   ): Worker<T> {
     this.#assertOpen()
     const hooks = this.#hookedDeliveries(filters, { group: options?.group, isWorker: true })

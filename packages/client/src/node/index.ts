@@ -20,6 +20,7 @@ export { type AckOptions, GroupMessage, type NackOptions } from './groups/group-
 export type { GroupOptions } from './groups/group-options.js'
 export { GroupSubscription } from './groups/group-subscription.js'
 export { Worker, type WorkerOptions, type WorkHandler } from './groups/worker.js'
+export type { BatchOptions } from './groups/worker-batch.js'
 export type { WorkerEvents } from './groups/worker-events.js'
 export type { ClientHook, Delivery, PublishCall, PublishOutcome, RequestCall, ServerAddress } from './hooks.js'
 export { type FoundJob, Job, type JobStatus, type JobWaitOptions } from './jobs/job.js'

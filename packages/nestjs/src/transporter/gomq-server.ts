@@ -13,7 +13,7 @@ import { asContext, type GomqContext } from './gomq-context.js'
 /**
  * Options of {@link GomqServer}, for all handlers. Options for a single handler are the last argument of its decorator.
  */
-export interface GomqServerOptions extends Omit<GomqWorkerOptions, 'group'> {
+export interface GomqServerOptions extends Omit<GomqWorkerOptions, 'group' | 'batch'> {
   /** Name of the service: its handlers belong to the groups `SERVICE.PATTERN`. */
   readonly service: string
   /**

@@ -1,10 +1,12 @@
-import type { ScheduleOptions, WorkerEvents, WorkerOptions } from '@gomq/client'
+import type { BatchOptions, ScheduleOptions, WorkerEvents, WorkerOptions } from '@gomq/client'
 import { type ArgumentsHost, Body, createParamDecorator, type ExecutionContext } from '@nestjs/common'
 
 /** Options of {@link GomqWorker}: the options of `client.worker`, plus the client to use. */
 export interface GomqWorkerOptions extends Omit<WorkerOptions, 'signal'> {
   /** The name that the client's module was given; by default the client without a name. */
   readonly client?: string
+  /** The method then gets two arrays: the values and their messages. */
+  readonly batch?: BatchOptions
 }
 
 /** What a decorated method handles: a group or a schedule. */

@@ -33,7 +33,7 @@ export interface Handling {
 export function methodCall(
   creator: ExternalContextCreator,
   { instance, method, contextId, inquirerId, moduleKey }: Handling,
-): (message: GroupMessage) => Promise<unknown> {
+): (work: GroupMessage | GroupMessage[]) => Promise<unknown> {
   const contexts: ExternalContextCreator = Object.assign(Object.create(creator), {
     // Nest 11 searches by class, and so finds no module for a controller or a provider with another token.
     getContextModuleKey: () => moduleKey,
@@ -59,17 +59,20 @@ export function methodCall(
   const outside = { guards: false, interceptors: false, filters: true }
   const filter = contexts.create(instance, fail, `${method} failed`, undefined, undefined, ...scope, outside, 'gomq')
 
-  return async (message) => {
-    const { value } = message
+  return async (work) => {
+    const messages = [work].flat()
+    const message = messages[0]!
+    const value = Array.isArray(work) ? work.map((each) => each.value) : work.value
     try {
-      const result: unknown = await call(value, message)
+      const result: unknown = await call(value, work)
       return isObservable(result) ? await completion(result, message) : result
     } catch (error) {
-      const thrown: unknown = await filter(value, message, error).then(
+      const thrown: unknown = await filter(value, work, error).then(
         () => error,
         (other) => (other === error || isChosen(other, message) ? other : error),
       )
-      if (!(thrown instanceof BadRequestException)) throw thrown
+      // The error does not say which message of a batch is invalid, so none of them is given up at once.
+      if (!(thrown instanceof BadRequestException) || messages.length > 1) throw thrown
       return message.fail(reasonOf(thrown))
     }
   }

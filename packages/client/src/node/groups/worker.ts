@@ -12,6 +12,7 @@ import { after, atMost, nextTurn } from '../timer.js'
 import type { GroupMessage } from './group-message.js'
 import { GROUP_RULES, type GroupOptions } from './group-options.js'
 import type { GroupSubscription } from './group-subscription.js'
+import { type BatchOptions, gather, prefetchFor } from './worker-batch.js'
 import { type WorkerEvents, WorkerListeners } from './worker-events.js'
 
 /** Options of `client.worker`: the group's name and settings, and how the handler runs. */
@@ -40,6 +41,12 @@ export interface WorkerOptions extends Omit<GroupOptions, 'ack'> {
  */
 export type WorkHandler<T = unknown> = (message: GroupMessage<T>) => unknown
 
+/** The handler of a worker with the option `batch`. */
+export type BatchHandler<T = unknown> = (messages: GroupMessage<T>[]) => unknown
+
+/** What one call of a handler gets. */
+type Work<T> = GroupMessage<T> | GroupMessage<T>[]
+
 /** Milliseconds without a message before `drained` is emitted. */
 const DRAINED_MS = 1_000
 
@@ -52,8 +59,9 @@ const COMPUTED_MS = 100
 /** Milliseconds allowed for notifying the broker about messages whose handlers did not end in time. */
 const LAST_WORD_MS = 250
 
-const workerRules: RulesOf<WorkerOptions> = optionRules<WorkerOptions>({
+const workerRules: RulesOf<WorkerOptions> = optionRules<WorkerOptions & { batch?: BatchOptions }>({
   ...GROUP_RULES,
+  batch: { expected: 'an object such as { size: 100, waitMs: 50 }', accepts: (value) => typeof value === 'object' },
   concurrency: integer(1, 10_000),
   timeoutMs: duration,
 })
@@ -68,7 +76,8 @@ export class Worker<T = unknown> {
   readonly done: Promise<void>
   readonly #group: string
   readonly #timeoutMs: number
-  readonly #handler: WorkHandler<T>
+  readonly #handler: (work: Work<T>) => unknown
+  readonly #batch: BatchOptions | undefined
   readonly #hooks: HookedDeliveries | undefined
   /** The threads that run the handler, if it is in a file. */
   readonly #threads: HandlerThreads | undefined
@@ -76,7 +85,7 @@ export class Worker<T = unknown> {
   readonly #listeners = new WorkerListeners<T>()
   /**
    * For each of the `concurrency` loops, the message that its handler is working on. An array, because with a `Set` a
-   * quick message would take 25 % longer.
+   * quick message would take 25 % longer. With batches, each loop has `batch.size` places.
    */
   readonly #running: (GroupMessage<T> | undefined)[] = []
   #runningCount = 0
@@ -100,24 +109,27 @@ export class Worker<T = unknown> {
   /** @internal */
   constructor(
     subscribe: (options: GroupOptions) => Promise<GroupSubscription<T>>,
-    options: WorkerOptions,
-    handler: WorkHandler<T> | HandlerFile | CheckedFile,
+    given: WorkerOptions & { readonly batch?: BatchOptions },
+    handler: WorkHandler<T> | BatchHandler<T> | HandlerFile | CheckedFile,
     hooks?: HookedDeliveries,
   ) {
-    const { concurrency, timeoutMs, signal, ...rest } = checkOptions(options, workerRules)
-    this.#group = options?.group
+    const { concurrency, timeoutMs, signal, batch, ...rest } = checkOptions(given, workerRules)
+    const options = batch == null ? rest : { ...rest, prefetch: prefetchFor(batch, concurrency ?? 1, rest.prefetch) }
+    this.#batch = batch ?? undefined
+    this.#group = given?.group
     this.#timeoutMs = timeoutMs ?? Number.POSITIVE_INFINITY
     if (handler instanceof CheckedFile || isHandlerFile(handler)) {
+      if (batch != null) refuse('the handler', handler, 'a function, because a handler in a file cannot get a batch')
       const { file, check } = handler instanceof CheckedFile ? handler : { file: handler, check: undefined }
       const threads = new HandlerThreads(file, check)
       this.#threads = threads
-      this.#handler = (message) => threads.run(message, hooks?.threadHeaders(message))
-    } else if (callback.accepts(handler)) this.#handler = handler as WorkHandler<T>
+      this.#handler = (work) => threads.run(work as GroupMessage<T>, hooks?.threadHeaders(work as GroupMessage<T>))
+    } else if (callback.accepts(handler)) this.#handler = handler as (work: Work<T>) => unknown
     else refuse('the handler', handler, HANDLER_EXPECTED)
     this.#hooks = hooks
     this.#left = new Promise((resolve) => (this.#leave = resolve))
     this.#isClosing = signal?.aborted === true
-    this.#subscribing = this.#isClosing ? Promise.resolve(undefined) : this.#join(() => subscribe(rest))
+    this.#subscribing = this.#isClosing ? Promise.resolve(undefined) : this.#join(() => subscribe(options))
     this.done = this.#run(concurrency ?? 1)
     if (signal) this.#forgetSignal = onAbort(signal, () => this.#cancel(signal.reason))
   }
@@ -256,6 +268,7 @@ export class Worker<T = unknown> {
 
   /** @param loop  number of this loop, from 0 */
   async #work(subscription: GroupSubscription<T>, loop: number): Promise<void> {
+    if (this.#batch !== undefined) return this.#workOnBatches(subscription, this.#batch, loop)
     for (;;) {
       const waiting = subscription.takeNext()
       const message = waiting ?? (await this.#waitForNext(subscription))
@@ -300,9 +313,63 @@ export class Worker<T = unknown> {
         await undefined
         await undefined
       }
-      if (this.#runningCount === 0 && this.#listeners.has('drained'))
-        this.#stopTimer = after(DRAINED_MS, () => this.#listeners.tell('drained', undefined))
+      this.#expectDrained()
     }
+  }
+
+  async #workOnBatches(subscription: GroupSubscription<T>, batch: BatchOptions, loop: number): Promise<void> {
+    for (;;) {
+      const gathered = await gather(subscription, batch, () => this.#stopTimer?.())
+      if (gathered.length === 0) return
+      this.#stopTimer?.()
+      this.#runningCount++
+      const first = loop * batch.size
+      const begun = new Set<GroupMessage<T>>()
+      for (let open = gathered; open.length > 0; ) {
+        while (this.#turn !== undefined) await this.#turn
+        open = open.filter((message) => {
+          if (this.#isClosing && !message.isSettled) message.giveUp('returned', 'its worker ends')
+          const answer = subscription.begin(message, false)
+          if (answer === 'later' || answer === 'never') return answer === 'later'
+          this.#running[first + begun.size] = message
+          begun.add(message)
+          message.keep()
+          if (this.#listeners.has('lost')) this.#watch(message)
+          return false
+        })
+        if (open.length > 0) await Promise.all(open.map((message) => subscription.answerFor(message)))
+      }
+      const messages = gathered.filter((message) => begun.has(message))
+      if (messages.length > 0) await this.#handleBatch(messages, subscription.settings!.maxAttempts)
+      this.#running.fill(undefined, first, first + begun.size)
+      this.#runningCount--
+      this.#expectDrained()
+    }
+  }
+
+  async #handleBatch(messages: readonly GroupMessage<T>[], maxAttempts: number): Promise<void> {
+    let thrown: { readonly error: unknown } | undefined
+    // The handler may change its array.
+    const handle = async () => this.#handle([...messages])
+    try {
+      await (this.#hooks?.handle(messages as [GroupMessage<T>], handle) ?? handle())
+    } catch (error) {
+      thrown = { error }
+    }
+    for (const message of messages)
+      try {
+        // An error does not concern the messages that the handler has settled before.
+        if (thrown !== undefined && !message.isSettled) throw thrown.error
+        if (message.unheededCall !== undefined) await message.unheededCall
+        this.#handleSuccess(message, undefined, maxAttempts)
+      } catch (error) {
+        this.#handleFailure(message, error, maxAttempts)
+      }
+  }
+
+  #expectDrained(): void {
+    if (this.#runningCount === 0 && this.#listeners.has('drained'))
+      this.#stopTimer = after(DRAINED_MS, () => this.#listeners.tell('drained', undefined))
   }
 
   async #waitForNext(subscription: GroupSubscription<T>): Promise<GroupMessage<T> | undefined> {
@@ -342,9 +409,9 @@ export class Worker<T = unknown> {
     this.#tell(message, 1, { error })
   }
 
-  #handle(message: GroupMessage<T>): unknown {
+  #handle(work: Work<T>): unknown {
     try {
-      return this.#timeoutMs === Number.POSITIVE_INFINITY ? this.#handler(message) : this.#handleInTime(message)
+      return this.#timeoutMs === Number.POSITIVE_INFINITY ? this.#handler(work) : this.#handleInTime(work)
     } finally {
       // If a handler has awaited something, the event loop was not blocked, and the worker yields without need. That
       // happens once per `COMPUTED_MS`, and costs less than timing each handler with two readings of the clock.
@@ -361,18 +428,19 @@ export class Worker<T = unknown> {
    *
    * @throws GomqError TIMEOUT  the handler took too long
    */
-  async #handleInTime(message: GroupMessage<T>): Promise<unknown> {
+  async #handleInTime(work: Work<T>): Promise<unknown> {
+    const messages = [work].flat()
     const timeoutMs = this.#timeoutMs
     let stopTimer!: () => void
     const timeUp = new Promise<never>((_, reject) => {
       stopTimer = after(timeoutMs, () => {
         const error = new GomqError('TIMEOUT', `the handler did not end within ${timeoutMs} ms`)
-        message.cancel(error)
+        for (const message of messages) message.cancel(error)
         reject(error)
       })
     })
     try {
-      return await Promise.race([this.#handler(message), timeUp])
+      return await Promise.race([this.#handler(work), timeUp])
     } finally {
       stopTimer()
     }

@@ -4,6 +4,7 @@ import type { GroupMessage } from '../groups/group-message.js'
 import type { GroupOptions } from '../groups/group-options.js'
 import type { GroupSubscription } from '../groups/group-subscription.js'
 import type { Worker, WorkerOptions, WorkHandler } from '../groups/worker.js'
+import type { BatchOptions } from '../groups/worker-batch.js'
 import { callback, optionsObject, refuse } from '../option-rules.js'
 import type { PublishOptions, SubscribeOptions } from '../options.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions } from '../publishing/schedules.js'
@@ -142,6 +143,11 @@ export class TypedTopic<S extends StandardSchema> {
     return new TypedSubscription(await this.#port.subscribe(this.name, rest), checker)
   }
 
+  /** Calls a function with arrays of the messages that match the schema. See `client.worker`. */
+  worker(
+    options: TypedWorkerOptions & { readonly batch: BatchOptions },
+    handler: (messages: TypedGroupMessage<SchemaOutput<S>>[]) => unknown,
+  ): Worker
   /**
    * Calls a function with each message of a group, as `client.worker` does. A message that does not match the schema
    * becomes a dead letter at once, with the path of the invalid field in its reason, unless you pass `onInvalid`.
@@ -152,15 +158,24 @@ export class TypedTopic<S extends StandardSchema> {
   worker(
     options: TypedWorkerOptions,
     handler: ((message: TypedGroupMessage<SchemaOutput<S>>) => unknown) | HandlerFile,
+  ): Worker
+  worker(
+    options: TypedWorkerOptions & { readonly batch?: BatchOptions },
+    handler: ((work: never) => unknown) | HandlerFile,
   ): Worker {
     if (!callback.accepts(handler) && !isHandlerFile(handler)) refuse('the handler', handler, HANDLER_EXPECTED)
     const { onInvalid, ...rest } = optionsObject(options)
     const checker = this.#groupChecker(onInvalid)
     if (isHandlerFile(handler))
       return this.#port.worker(this.name, rest, new CheckedFile(handler, (source) => checker.check(source)))
-    return this.#port.worker(this.name, rest, async (source) => {
-      const message = await checker.check(source)
-      return message && handler(message)
+    return this.#port.worker(this.name, rest, async (source: GroupMessage | GroupMessage[]) => {
+      if (!Array.isArray(source)) {
+        const message = await checker.check(source)
+        return message && handler(message as never)
+      }
+      const checked = await Promise.all(source.map((each) => checker.check(each)))
+      const messages = checked.filter((message) => message !== undefined)
+      return messages.length > 0 ? handler(messages as never) : undefined
     })
   }
 

@@ -1,0 +1,73 @@
+import { GROUP_HELD_MAX_DEFAULT } from '../../session/limits.js'
+import { checkOptions, integer, optionRules, refuse } from '../option-rules.js'
+import { after } from '../timer.js'
+import type { GroupMessage } from './group-message.js'
+import type { GroupOptions } from './group-options.js'
+import type { GroupSubscription } from './group-subscription.js'
+
+/** The option `batch` of a worker, whose handler then gets an array of messages. */
+export interface BatchOptions {
+  /** The most messages in one call of the handler, 1 to 10,000. */
+  readonly size: number
+  /** Milliseconds from the first message until the handler gets a batch that is not full; 100 by default. */
+  readonly waitMs?: number
+}
+
+const WAIT_MS_DEFAULT = 100
+
+/** The most messages in all batches of a worker. The worker waits for each of them with a promise. */
+const GATHERED_MAX = 100_000
+
+const BATCH_RULES = optionRules<BatchOptions>({ size: integer(1, 10_000), waitMs: integer(0, 3_600_000) })
+
+/**
+ * Checks the option `batch`, and returns a prefetch with which all batches can fill.
+ *
+ * @throws GomqError INVALID_ARGUMENT
+ */
+export function prefetchFor(
+  batch: BatchOptions,
+  concurrency: number,
+  prefetch: GroupOptions['prefetch'],
+): NonNullable<GroupOptions['prefetch']> {
+  const { size } = checkOptions(batch, BATCH_RULES, 'batch.')
+  if (typeof size !== 'number') refuse('batch.size', size, BATCH_RULES.size.expected)
+  if (size * concurrency > GATHERED_MAX)
+    refuse('batch.size', size, `at most ${GATHERED_MAX} when multiplied by concurrency`)
+  const messages = prefetch?.messages ?? Math.max(GROUP_HELD_MAX_DEFAULT, size * concurrency)
+  if (messages < size) refuse('prefetch.messages', messages, `at least batch.size, ${size}, or no batch can fill`)
+  return { ...prefetch, messages }
+}
+
+/**
+ * Takes the messages of one batch, and begins none of them. Waiting readers are served in order, so one batch fills
+ * before the next one gets a message.
+ *
+ * @returns no message only if the subscription has ended
+ * @throws GomqError  the error that ended the subscription
+ */
+export async function gather<T>(
+  subscription: GroupSubscription<T>,
+  { size, waitMs }: BatchOptions,
+  onFirst: () => void,
+): Promise<GroupMessage<T>[]> {
+  const loops = Array.from({ length: size }, () => subscription[Symbol.asyncIterator]())
+  const messages: GroupMessage<T>[] = []
+  let stopTimer: (() => void) | undefined
+  const endLoops = () => {
+    for (const loop of loops) void loop.return?.()
+  }
+  const read = async (loop: (typeof loops)[number]) => {
+    const { value } = await loop.next()
+    if (value === undefined) return
+    if (messages.push(value) > 1) return
+    onFirst()
+    stopTimer = after(waitMs ?? WAIT_MS_DEFAULT, endLoops)
+  }
+  try {
+    await Promise.all(loops.map(read))
+  } finally {
+    stopTimer?.()
+  }
+  return messages
+}
