@@ -479,6 +479,3 @@ export const JOB_LOOK_MS = 100
 
 /** Bytes of results from which they are appended at once. So they fit into one atomic unit with other batches. */
 export const NOTED_RESULTS_BYTES_MAX: number = 1024 * 1024
-
-/** The due time of a job that waits for other jobs: the end of the year 9999. */
-export const BLOCKED_DUE_MS = 253_402_300_799_000

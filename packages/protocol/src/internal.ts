@@ -14,6 +14,7 @@ export {
   mapGroupSettings,
 } from './group-setting-table.js'
 export { storedGroupSettings, validateRetry } from './group-settings.js'
+export { BLOCKED_DUE_MS } from './limits.js'
 export {
   type BatchJobs,
   isJobEnd,

@@ -213,3 +213,6 @@ export const SCHEDULE_EVERY_MS_MAX: number = 366 * 24 * 60 * 60 * 1000
  * Batches in one transaction. The same limit applies to the subscriptions whose messages a transaction acknowledges.
  */
 export const TRANSACTION_BATCHES_MAX = 1000
+
+/** The due time of a job that waits for other jobs: the end of the year 9999. */
+export const BLOCKED_DUE_MS = 253_402_300_799_000

@@ -22,6 +22,7 @@ interface Sample {
 
 const published = ['-t a -q 1 pub m']
 const group = ['groups set g a']
+const job = ['jobs add j j 1 --unique n', '-t j sub --group j -n 1']
 const role = ['roles set r --publish a']
 const schedule = ['schedules set s a m --every 1h']
 const user = ['users add new --generate']
@@ -42,6 +43,10 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   'delayed list': { line: 'delayed list a' },
   'delayed cancel': { line: 'delayed cancel a 0' },
   'delayed deliver': { line: 'delayed deliver a 0' },
+  'jobs add': { line: 'jobs add other j 1' },
+  'jobs show': { line: 'jobs show n --group j', before: job },
+  'jobs wait': { line: 'jobs wait n --group j', before: job },
+  'jobs cancel': { line: 'jobs cancel n --group j', before: job },
   list: { line: '-t a list', before: published },
   search: { line: 'search', before: published, shown: '' },
   why: { line: 'why a 0' },

@@ -14,6 +14,7 @@ const KEEPERS: Readonly<Record<DiskShare['keeper'], readonly [string, string, st
   retries: ['Retries of', 'Retry or purge', 'groups'],
   deadLetters: ['Dead letters of', 'Redrive or discard', 'groups'],
   delayed: ['Delayed messages', 'Deliver or cancel', 'schedules'],
+  results: ['Results of jobs', 'Lower keepMs'],
   retained: ['Retained messages', 'Delete the topic', 'topics'],
   removed: ['Removed, not cleaned yet', 'Wait for the cleaner'],
 }

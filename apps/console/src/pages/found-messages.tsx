@@ -1,4 +1,5 @@
 import type { FoundMessage, InputOf } from '@gomq/protocol/api/internal'
+import { BLOCKED_DUE_MS } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
@@ -74,7 +75,12 @@ function Place({ message, hasTopic }: { readonly message: FoundMessage; readonly
         {hasTopic && `${topic} `}
         {countText(offset)}
       </a>
-      {deliverAt !== null && <span class="dim"> delayed until {momentText(deliverAt, Date.now())}</span>}
+      {deliverAt !== null && (
+        <span class="dim">
+          {' '}
+          {deliverAt === BLOCKED_DUE_MS ? 'waits for jobs' : `delayed until ${momentText(deliverAt, Date.now())}`}
+        </span>
+      )}
     </>
   )
 }

@@ -117,6 +117,18 @@ export function GroupStep(props: {
             </>
           )}
           <Attempts failures={failures} />
+          {mayChange && !isGone && (
+            <div class="buttons">
+              <Change
+                label="Cancel"
+                question={`Never deliver it to ${group}?`}
+                operation="cancelRetries"
+                input={input}
+                done={({ cancelled }) => (cancelled > 0 ? `${group} does not get it.` : `${group} has begun it.`)}
+                onDone={onDone}
+              />
+            </div>
+          )}
         </li>
       )
   }

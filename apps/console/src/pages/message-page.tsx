@@ -6,6 +6,7 @@ import { usePolled } from '../poll.js'
 import { countText, momentText, pageUrl } from '../words.js'
 import { Preview } from './found-messages.js'
 import { GroupStep } from './group-step.js'
+import { JobSection } from './job-section.js'
 import { historyText, seriousFirst } from './message-history.js'
 import { MessageValue } from './message-value.js'
 
@@ -74,6 +75,7 @@ export function MessagePage({ topic, offset }: { readonly topic: string; readonl
                   <li class="w">No consumer group and no durable subscription that you may see reads this topic.</li>
                 )}
               </ol>
+              {known.job !== undefined && <JobSection job={known.job} onDone={history.refresh} />}
             </section>
             <section>
               <h2>Message</h2>
@@ -131,7 +133,7 @@ function Published(props: {
       ) : (
         gone !== null && <p class="dim">{goneText(props.history)}</p>
       )}
-      {deliverAt !== null && (
+      {deliverAt !== null && props.history.job?.state !== 'blocked' && (
         <>
           <p>It is delayed: consumers get it at {momentText(deliverAt, Date.now())}.</p>
           {mayChange && (

@@ -79,10 +79,21 @@ function Places({ text }: { readonly text: string }): JSX.Element {
   return (
     <p class="buttons">
       {message !== undefined && <MessageAt {...message} />}
+      {/^[\da-f]{24}$/.test(text) && <JobLink id={text} />}
       {links('Topic', topicNames, (name) => pageUrl('topics', name))}
       {links('Group', groups.answer?.items.map(nameOf), (name) => pageUrl('groups', name))}
       {links('Schedule', schedules.answer?.items.map(nameOf), () => pageUrl('schedules'))}
     </p>
+  )
+}
+
+function JobLink({ id }: { readonly id: string }): JSX.Element | null {
+  const job = usePolled(call('getJob', { id }), 0).answer
+  if (job === undefined) return null
+  return (
+    <a class="button" href={pageUrl('messages', job.topic, job.offset)}>
+      Job {id}
+    </a>
   )
 }
 

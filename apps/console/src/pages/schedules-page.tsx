@@ -1,4 +1,5 @@
 import type { ScheduleDetails } from '@gomq/protocol/api/internal'
+import { BLOCKED_DUE_MS } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
@@ -87,7 +88,10 @@ function Delayed(): JSX.Element {
         keyOf={({ offset }) => offset}
         columns={[
           { head: 'Message', cell: (message) => <MessageLink message={message} /> },
-          { head: 'Due', cell: ({ deliverAt }) => <Moment at={deliverAt} /> },
+          {
+            head: 'Due',
+            cell: ({ deliverAt }) => (deliverAt === BLOCKED_DUE_MS ? 'waits for jobs' : <Moment at={deliverAt} />),
+          },
         ]}
       />
       <h2>Delayed messages</h2>

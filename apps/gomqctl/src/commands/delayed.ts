@@ -1,5 +1,5 @@
 import type { GomqClient } from '@gomq/client'
-import type { DelayedInfo } from '@gomq/protocol/api/internal'
+import { BLOCKED_DUE_MS, type DelayedInfo } from '@gomq/protocol/api/internal'
 import type { Command } from 'commander'
 import { withBroker } from '../connecting/connection.js'
 import { globalsOf } from '../connecting/globals.js'
@@ -14,7 +14,7 @@ const PAGE_MESSAGES = 1000
 
 const COLUMNS: Columns<DelayedInfo> = [
   ['OFFSET', ({ offset }) => offset],
-  ['DELIVERED', ({ deliverAt }) => timeText(deliverAt)],
+  ['DELIVERED', ({ deliverAt }) => (deliverAt === BLOCKED_DUE_MS ? 'waits for jobs' : timeText(deliverAt))],
 ]
 
 /** Adds `delayed`. Its commands use the client, because the native port of 0.3.0 serves them, too. */

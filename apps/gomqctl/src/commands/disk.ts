@@ -15,6 +15,7 @@ const KEEPERS: Readonly<Record<DiskShare['keeper'], string>> = {
   retries: 'retries',
   deadLetters: 'dead letters',
   delayed: 'delayed',
+  results: 'results of jobs',
   retained: 'retained',
   removed: 'not cleaned yet',
 }

@@ -224,7 +224,7 @@ The attempt counts as any other.
   })
   addMessageVerb(groups, 'cancel', {
     operation: 'cancelRetries',
-    description: 'cancel messages that wait for a retry: they never come again; all of them without offsets',
+    description: 'cancel messages that the group has not begun; without offsets, all that wait for a retry',
     help: `
 Examples:
   gomqctl groups cancel billing --dry-run                 how many wait for a retry
@@ -232,6 +232,7 @@ Examples:
   gomqctl groups cancel billing 812 815                   these two
 
 For the group they are done: they are not delivered again, and do not become dead letters.
+--dry-run counts only those that wait for a retry.
 `,
     action: async ({ call, report }, selection: MessageSelection) => {
       const answer = await call(selection)

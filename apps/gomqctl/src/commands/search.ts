@@ -1,4 +1,5 @@
 import type { FoundMessage, MessageQuery, SearchPage } from '@gomq/protocol/api/internal'
+import { BLOCKED_DUE_MS } from '@gomq/protocol/api/internal'
 import type { Command } from 'commander'
 import { usageError } from '../output/exit.js'
 import { timeText } from '../output/format.js'
@@ -23,7 +24,11 @@ interface SearchOptions extends Pick<MessageQuery, 'key' | 'header' | 'offset' |
 const COLUMNS: Columns<FoundMessage> = [
   ['OFFSET', ({ offset }) => offset],
   ['STORED', ({ storedAt }) => timeText(storedAt)],
-  ['DELAYED UNTIL', ({ deliverAt }) => timeCell(deliverAt), ({ deliverAt }, isTable) => isTable && deliverAt != null],
+  [
+    'DELAYED UNTIL',
+    ({ deliverAt }) => (deliverAt === BLOCKED_DUE_MS ? 'waits for jobs' : timeCell(deliverAt)),
+    ({ deliverAt }, isTable) => isTable && deliverAt != null,
+  ],
   ['TOPIC', ({ topic }) => topic],
   ['KEY', ({ key }) => key],
   ['VALUE', ({ preview, bytes }) => preview ?? `${bytes} bytes`],

@@ -1,11 +1,14 @@
-import type { FailureDetails } from '@gomq/protocol'
+import { type FailureDetails, GomqError } from '@gomq/protocol'
 import type { FailedAttempt, MessageHistory, MessageInGroup } from '@gomq/protocol/api/internal'
+import { JOB_ID_PATTERN } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
+import { ask } from '../connecting/admin.js'
 import { printable, shellWord, timeText } from '../output/format.js'
 import { print } from '../output/output.js'
 import { roundDurationText } from '../output/units.js'
 import { addAdminCommand } from '../program/command.js'
 import { parseOffset, parseTopicName } from '../program/options.js'
+import { jobLines } from './jobs.js'
 
 /** Adds `why`. */
 export function addWhy(program: Command): void {
@@ -20,17 +23,27 @@ Examples:
 `,
     advice: (words) => {
       const word = words.at(-1)
-      if (word === undefined || words.length > 2) return undefined
-      const search = /^\d+$/.test(word) ? `--offset ${word}` : shellWord(printable(word))
-      return `To find the topic and the offset of a message: gomqctl search ${search}`
+      return word === undefined || words.length > 2 ? undefined : searchAdvice(word)
     },
-    action: async ({ call, globals }, topic: string, offset: number) => {
+    action: async ({ call, globals }, given: string, at: number | undefined) => {
+      if (at === undefined && !JOB_ID_PATTERN.test(given))
+        throw new GomqError(
+          'INVALID_ARGUMENT',
+          `give a topic and an offset, or the id of a job. ${searchAdvice(given)}`,
+        )
+      const { topic, offset } =
+        at === undefined ? await ask(globals, 'getJob', { id: given }) : { topic: given, offset: at }
       const history = await call({ topic, offset })
       await print(`${globals.json ? JSON.stringify(history) : historyText(history, Date.now())}\n`)
     },
   })
-    .argument('<topic>', 'the topic, no wildcards', parseTopicName)
-    .argument('<offset>', 'its offset, as publishing, list and groups dead print it', parseOffset)
+    .argument('<topic>', 'the topic, no wildcards; or the id of a job', parseTopicName)
+    .argument('[offset]', 'its offset, as publishing, list and groups dead print it', parseOffset)
+}
+
+function searchAdvice(word: string): string {
+  const search = /^\d+$/.test(word) ? `--offset ${word}` : shellWord(printable(word))
+  return `To find the topic and the offset of a message: gomqctl search ${search}`
 }
 
 /** Why a delayed message no longer waits, if no offset of its delivery is known. Brokers before 0.4.0 do not say. */
@@ -45,6 +58,7 @@ const DELAY_OUTCOMES: Readonly<Record<NonNullable<MessageHistory['delayOutcome']
 export function historyText(history: MessageHistory, nowMs: number): string {
   const lines = [...aboutMessage(history, nowMs)]
   const { groups, subscriptions, hasMoreSubscriptions, deliverAt, gone } = history
+  if (history.job !== undefined) lines.push('', ...jobLines(history.job))
   for (const group of groups) lines.push('', ...aboutGroup(group, history, nowMs))
   if (subscriptions.length > 0) lines.push('')
   for (const { clientId, name, state, attached } of subscriptions)
@@ -71,6 +85,7 @@ function* aboutMessage(history: MessageHistory, nowMs: number): Generator<string
   } else if (gone === 'delivered') yield `it was delayed, and ${DELAY_OUTCOMES[history.delayOutcome ?? 'unknown']}`
   else if (gone === 'erased') yield 'erased by an operator: nobody gets it, and its history is gone'
   else if (gone === 'unknown') yield 'not in the log any more, if there ever was such a message'
+  else if (history.job?.state === 'blocked') yield 'consumers get it when the jobs before it have ended'
   else if (deliverAt !== null) {
     const command = (verb: string) => `  gomqctl delayed ${verb} ${shellWord(topic)} ${offset}`
     yield `delayed: consumers get it ${momentText(deliverAt, nowMs)}`

@@ -8,6 +8,7 @@ import { addContext } from '../commands/context.js'
 import { addDelayed } from '../commands/delayed.js'
 import { addDisk } from '../commands/disk.js'
 import { addGroups } from '../commands/groups.js'
+import { addJobs } from '../commands/jobs.js'
 import { addList } from '../commands/list.js'
 import { addLog } from '../commands/log.js'
 import { addPolicy } from '../commands/policy.js'
@@ -37,6 +38,7 @@ const COMMANDS: readonly ((program: Command) => void)[] = [
   addPub,
   addSub,
   addDelayed,
+  addJobs,
   addList,
   addSearch,
   addWhy,

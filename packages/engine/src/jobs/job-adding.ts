@@ -16,6 +16,7 @@ import {
 } from '@gomq/protocol'
 import {
   type BatchJobs,
+  BLOCKED_DUE_MS,
   batchOfRanges,
   isJobEnd,
   JOB_ID_PATTERN,
@@ -29,7 +30,7 @@ import type { Filtered, IdentifiedBatch, IdFilter } from '../dedupe/id-filter.js
 import type { EngineContext } from '../engine-context.js'
 import type { GroupRecords } from '../groups/group-records.js'
 import { GroupTopics } from '../groups/group-topics.js'
-import { BLOCKED_DUE_MS, JOBS_MAX } from '../limits.js'
+import { JOBS_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { JOBS_LEVEL, type JobsAddedRecord } from '../state/jobs/job-records.js'
 import { checkSeesJob } from './job-access.js'

@@ -6,6 +6,7 @@ import * as erasure from './operations/erasure.js'
 import * as groupMessages from './operations/group-messages.js'
 import * as groups from './operations/groups.js'
 import * as history from './operations/history.js'
+import * as jobs from './operations/jobs.js'
 import * as messages from './operations/messages.js'
 import * as policies from './operations/policies.js'
 import * as roles from './operations/roles.js'
@@ -22,6 +23,7 @@ export type Operations = typeof messages &
   typeof erasure &
   typeof schedules &
   typeof delayed &
+  typeof jobs &
   typeof groups &
   typeof groupMessages &
   typeof clients &
@@ -39,6 +41,7 @@ export const OPERATIONS: Operations = {
   ...erasure,
   ...schedules,
   ...delayed,
+  ...jobs,
   ...groups,
   ...groupMessages,
   ...clients,

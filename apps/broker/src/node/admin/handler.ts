@@ -1,5 +1,6 @@
 import { type ErrorCode, GomqError } from '@gomq/protocol'
 import type { AnswerOf, CheckedInputOf, OperationName } from '@gomq/protocol/api/internal'
+import type { PublishRequest } from './messages/publish-request.js'
 import type { Requester } from './requester.js'
 
 /** Who calls an operation, and from where. */
@@ -14,6 +15,10 @@ export interface Caller {
    * @throws GomqError LIMIT_EXCEEDED
    */
   hold(bytes: number): void
+  /** Adds the trace of the request to messages. */
+  readonly traced?: (publish: PublishRequest) => PublishRequest
+  /** Rejects when the caller has hung up. */
+  readonly whenGone?: () => Promise<never>
 }
 
 /**

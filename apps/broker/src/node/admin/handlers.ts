@@ -11,6 +11,7 @@ import { messageChangeHandlers } from './groups/message-changes.js'
 import { messageListHandlers } from './groups/message-lists.js'
 import type { Handlers } from './handler.js'
 import { delayedHandlers } from './messages/delayed-handlers.js'
+import { jobHandlers } from './messages/job-handlers.js'
 import { messageHistory } from './messages/message-history.js'
 import { messagePage } from './messages/message-page.js'
 import { messageSearch } from './messages/message-search.js'
@@ -52,6 +53,7 @@ export function adminHandlers({ broker, messageBytesMax, authentication, dryRun,
     ...erasureHandlers(broker),
     ...scheduleHandlers(broker, messageBytesMax),
     ...delayedHandlers(broker),
+    ...jobHandlers(broker, messageBytesMax),
     ...groupHandlers(broker, history?.groups),
     ...messageListHandlers(broker),
     ...messageChangeHandlers(broker),

@@ -1,3 +1,4 @@
+import { GomqError } from '@gomq/protocol'
 import { type FieldTable, isInQuery, OPERATIONS, type OperationName } from '@gomq/protocol/api/internal'
 import type { Caller, Handlers } from '../admin/handler.js'
 import { parseBody } from '../admin/request-body.js'
@@ -6,6 +7,7 @@ import { isOnThisMachine } from './access/access.js'
 import { requesterOf } from './access/requester.js'
 import type { HeldBytes } from './fields/held-bytes.js'
 import { parseQuery } from './fields/query.js'
+import { withTrace } from './messages/trace-context.js'
 import type { Route } from './route.js'
 
 /** A body may be too large, or not JSON. */
@@ -30,7 +32,7 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes): Route[] {
       ...(hasBody && { body }),
       answers: { 200: { description: answer.description, schema: answer.shape.schema } },
       problems: hasBody ? [...problems, ...BODY_PROBLEMS] : problems,
-      handle: (request) =>
+      handle: (request, reply) =>
         handler(
           {
             // Released brokers ignore the query of a route without parameters.
@@ -42,6 +44,11 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes): Route[] {
             remote: remoteOf(request.raw.socket),
             isOnThisMachine: isOnThisMachine(request),
             hold: (bytes) => held.hold(request.raw, bytes),
+            traced: (publish) => withTrace(publish, request.headers),
+            whenGone: () =>
+              new Promise((_, reject) =>
+                reply.raw.once('close', () => reject(new GomqError('ABORTED', 'the caller has hung up'))),
+              ),
           },
         ),
     }

@@ -24,7 +24,7 @@ const SECRETS: Record<User, RegExp | null> = {
   outsider: /salary|parcel|payroll|orders|jobs|worker-7|nightly|reports/,
 }
 
-const [OK, NO, GROUP] = ['ok', 'NOT_AUTHORIZED', 'NO_SUCH_GROUP'] as const
+const [OK, NO, GROUP, JOB] = ['ok', 'NOT_AUTHORIZED', 'NO_SUCH_GROUP', 'NO_SUCH_JOB'] as const
 type Outcomes = readonly [monitor: string, reader: string, outsider: string]
 const ALL: Outcomes = [OK, OK, OK]
 const NONE: Outcomes = [NO, NO, NO]
@@ -57,6 +57,7 @@ function rowsOf({ order, delayed }: Scene): Record<OperationName, Row> {
     outcomes: NONE,
     packet: { type: PacketType.SCHEDREQ, action, name: 'nightly' },
   })
+  const unknownJob = { input: { id: 'a' }, outcomes: [JOB, JOB, JOB], allowed: JOB } as const
   const later = { input: { topic: 'orders/1', offset: delayed }, outcomes: NONE }
   const session = { clientId: 'absent', user: 'administrator' }
   const token = { input: { name: 't', user: 'administrator' }, outcomes: NONE }
@@ -87,6 +88,10 @@ function rowsOf({ order, delayed }: Scene): Record<OperationName, Row> {
     getDeadCauses: readsGroup,
     listSchedules: { outcomes: ALL, packet: { type: PacketType.SCHEDREQ, action: 'list', name: '' } },
     listDelayed: { input: { topic: 'orders/1' }, outcomes: NONE, packet: list('waiting', '$delayed/orders/1') },
+    addJob: { input: { group: 'other', topic: 'orders/1', body: 'a' }, outcomes: NONE },
+    getJob: unknownJob,
+    getJobChildren: unknownJob,
+    cancelJob: unknownJob,
     getNextDelayed: { outcomes: ALL },
     deliverDelayed: { ...later, packet: retry(false, '$delayed/orders/1') },
     cancelDelayed: { ...later, packet: retry(true, '$delayed/orders/1') },

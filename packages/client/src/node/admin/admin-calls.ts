@@ -118,7 +118,8 @@ function inputOf<Name extends OperationName>(
   }
   const { signal, ...fields } = optionsOf(options)
   checkOptions({ signal }, { signal: abortSignal })
-  const known = Object.keys(operation.input).filter((field) => !(field in given || PAGING_FIELDS.includes(field)))
+  const isPaging = (field: string) => PAGING_FIELDS.includes(field) && isInQuery(operation, field)
+  const known = Object.keys(operation.input).filter((field) => !(field in given || isPaging(field)))
   refuseOthers(Object.keys(fields), [...known, 'signal'])
   return { ...fields, ...given } as InputOf<Name>
 }

@@ -10,6 +10,7 @@ import { AdminTransport, type AdminTransportOptions } from './admin-transport.js
 import { ClientsAdmin, SessionsAdmin, SubscriptionsAdmin } from './resources/clients.js'
 import { ClusterAdmin } from './resources/cluster.js'
 import { GroupsAdmin } from './resources/groups.js'
+import { JobsAdmin } from './resources/jobs.js'
 import { MessagesAdmin } from './resources/messages.js'
 import { DelayedAdmin, SchedulesAdmin } from './resources/schedules.js'
 import { PoliciesAdmin, TopicsAdmin } from './resources/topics.js'
@@ -44,6 +45,8 @@ export interface Admin {
   readonly topics: TopicsAdmin
   /** Stored messages, and what has happened to them. */
   readonly messages: MessagesAdmin
+  /** Jobs. */
+  readonly jobs: JobsAdmin
   /** Schedules. */
   readonly schedules: SchedulesAdmin
   /** Delayed messages. */
@@ -99,6 +102,7 @@ export function admin(broker: GomqClient | string | readonly string[], options?:
     policies: new PoliciesAdmin(calls),
     topics: new TopicsAdmin(calls),
     messages: new MessagesAdmin(calls),
+    jobs: new JobsAdmin(calls),
     schedules: new SchedulesAdmin(calls),
     delayed: new DelayedAdmin(calls),
     users: new UsersAdmin(calls),

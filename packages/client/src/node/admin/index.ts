@@ -1,4 +1,5 @@
 export type {
+  AddedJob,
   BrokerInfo,
   ClientInfo,
   ClusterInfo,
@@ -11,11 +12,14 @@ export type {
   ErasureResult,
   FoundMessage,
   GroupInfo,
+  JobChoice,
+  JobInfo,
   MessageHistory,
   MessageInGroup,
   MessageInProgress,
   MessageJson,
   MessageQuery,
+  NewJob,
   PolicyInfo,
   PolicyPreview,
   PolicySettings,
@@ -40,6 +44,7 @@ export type { CallOptions } from './admin-transport.js'
 export type { ClientIdOptions, ClientsAdmin, SessionsAdmin, SubscriptionsAdmin } from './resources/clients.js'
 export type { ClusterAdmin } from './resources/cluster.js'
 export type { GroupsAdmin, MessageSelectionOptions, Position, SetGroupOptions } from './resources/groups.js'
+export type { JobsAdmin } from './resources/jobs.js'
 export type { MessagesAdmin, ReadOptions } from './resources/messages.js'
 export type { DelayedAdmin, SchedulesAdmin } from './resources/schedules.js'
 export type { DiskOptions, PoliciesAdmin, TopicsAdmin } from './resources/topics.js'

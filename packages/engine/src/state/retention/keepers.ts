@@ -1,4 +1,5 @@
 import { DELAYED_PREFIX, type RetentionPolicy } from '@gomq/protocol'
+import { RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { TopicTrie } from '../../delivery/topic-trie.js'
 import type { CommittedState } from '../committed-state.js'
 import { partsOfSessionKey } from '../sessions/session-key.js'
@@ -21,7 +22,7 @@ export type Keeper =
   | { readonly kind: 'noPolicy' | 'policy'; readonly name: string }
   /** `name` and `filters` are those of the group. */
   | { readonly kind: 'deadLetters' | 'retries'; readonly name: string; readonly filters: readonly string[] }
-  | { readonly kind: 'retained' | 'delayed' | 'removed' }
+  | { readonly kind: 'retained' | 'delayed' | 'results' | 'removed' }
 
 /** What decides about the batches of one topic. */
 export interface TopicKeeping {
@@ -47,6 +48,7 @@ const OF_DELAYED: TopicKeeping = {
   keeper: DELAYED,
   slowest: undefined,
 }
+const OF_RESULTS: TopicKeeping = { ...OF_DELAYED, floor: 0, keeper: { kind: 'results' } }
 
 /** All groups and durable subscriptions. Reads the state while it is iterated. */
 export function* readersOf({ groups, durables }: CommittedState): Generator<Reader> {
@@ -92,6 +94,7 @@ export class Keepers {
   /** @param topic  as it is stored, so that of a delayed message begins with `$delayed/` */
   ofTopic(topic: string): TopicKeeping {
     if (topic.startsWith(DELAYED_PREFIX)) return OF_DELAYED
+    if (topic.startsWith(RESULTS_PREFIX)) return OF_RESULTS
     const { policies, retained } = this.#state
     const entry = policies.for(topic)
     const slash = topic.indexOf('/')

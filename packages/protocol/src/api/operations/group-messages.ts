@@ -273,7 +273,7 @@ export const cancelRetries: Operation<MessageSelection, MessageCount<'cancelled'
   MessageCount<'cancelled'>
 >(
   '/v1/groups/cancel',
-  'Cancels messages of a consumer group that wait for a retry: they are not delivered again, and do not become dead letters.',
+  'Cancels the given messages that a consumer group has not begun, or else all that wait for a retry. They are not delivered again, and do not become dead letters. A dry run counts only retries.',
   { name: string(), cancelled: count('Messages that are cancelled, or would be.'), dryRun: DRY_RUN },
 )
 

@@ -3,6 +3,7 @@ import { digits, required, topicName } from '../field.js'
 import type { Operation } from '../operation.js'
 import { CLIENT_OWNER, type ClientOwner } from '../parts/client-owner.js'
 import { FAILURE_DETAILS } from '../parts/failure-details.js'
+import { JOB_SHAPE, type JobInfo } from '../parts/job-info.js'
 import { boolean, count, integer, list, literal, nullable, object, optional, string } from '../shape.js'
 
 /** What has happened to a message. Times are in milliseconds since 1970. */
@@ -11,6 +12,8 @@ export interface MessageHistory {
   readonly offset: number
   /** Null: the message is stored. `delivered`: it was delayed and no longer waits; `delayOutcome` says why. */
   readonly gone: 'expired' | 'removed' | 'erased' | 'delivered' | 'unknown' | null
+  /** Missing unless the message is a job that the broker still keeps. */
+  readonly job?: JobInfo | undefined
   /** When it is delivered, while it is delayed. */
   readonly deliverAt: number | null
   /**
@@ -139,6 +142,7 @@ export const getMessageHistory: Operation<{ readonly topic: string; readonly off
         ['expired', 'removed', 'erased', 'delivered', 'unknown', null],
         'Null: the message is stored. `removed`: a policy or an operator removed it. `erased`: an operator erased it, and nothing else is known of it. `delivered`: it was delayed, and no longer waits; `delayOutcome` says why. `unknown`: the log has no message at this offset, and it is not known whether there was one.',
       ),
+      job: optional(JOB_SHAPE),
       deliverAt: time('When the message is delivered, if it is delayed, ms since 1970; null: it is not.'),
       delayOutcome: optional(
         literal(

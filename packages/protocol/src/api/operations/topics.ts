@@ -121,6 +121,7 @@ export interface DiskShare {
     | 'retries'
     | 'deadLetters'
     | 'delayed'
+    | 'results'
     | 'retained'
     | 'removed'
   /** The policy's filter, the group or the subscription; for `noPolicy`, the filter that needs a limit. */
@@ -161,7 +162,18 @@ export interface DiskUsage {
 
 const SHARE = object<DiskShare>({
   keeper: literal(
-    ['noPolicy', 'policy', 'group', 'subscription', 'retries', 'deadLetters', 'delayed', 'retained', 'removed'],
+    [
+      'noPolicy',
+      'policy',
+      'group',
+      'subscription',
+      'retries',
+      'deadLetters',
+      'delayed',
+      'results',
+      'retained',
+      'removed',
+    ],
     'Why the bytes are kept: no policy removes them; they are within the limits of a policy; a group or a durable subscription is behind; a group has them as failed messages or as dead letters; they are delayed; they are retained; they are removed, and not cleaned yet.',
   ),
   name: nullable(

@@ -62,7 +62,15 @@ export function messageChangeHandlers(
       return answer(input, { discarded: await change('discard', input, caller, choose) })
     },
     retryNow: async (input, caller) => answer(input, { retried: await change('retryNow', input, caller) }),
-    cancelRetries: async (input, caller) => answer(input, { cancelled: await change('cancel', input, caller) }),
+    cancelRetries: async (input, caller) => {
+      const { name, offsets, dryRun } = input
+      if (offsets === undefined || dryRun) return answer(input, { cancelled: await change('cancel', input, caller) })
+      managedGroupOf(broker, name, caller.requester)
+      const cancelled = await new Promise<number>((resolve, reject) => {
+        broker.command(({ groups }) => groups.cancelUnbegun(name, offsets, resolve)).catch(reject)
+      })
+      return answer(input, { cancelled })
+    },
     purgeGroup: async (input, caller) => {
       const view = managedGroupOf(broker, input.name, caller.requester)
       const { lag, isLagExact } = await groupBacklog(view, new LagCounter(broker))

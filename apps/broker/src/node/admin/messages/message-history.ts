@@ -20,6 +20,7 @@ import { smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
 import type { Requester } from '../requester.js'
 import { delayOutcomeOf } from './delay-outcome.js'
+import { jobAt } from './job-handlers.js'
 import { textOrBase64 } from './message-json.js'
 import { StoredBatches } from './stored-batches.js'
 import { recordAt, storedRecords } from './stored-records.js'
@@ -38,7 +39,8 @@ export function messageHistory(broker: Broker): Handlers['getMessageHistory'] {
         `no message has offset ${offset} yet: the log ends at ${broker.highWatermark}`,
       )
     const part = await storedPart(broker, requester, topic, offset)
-    const stored = { ...part, mayChange: requester.mayPublish(topic) }
+    const job = await jobAt(broker, requester, offset)
+    const stored = { ...part, mayChange: requester.mayPublish(topic), ...(job?.topic === topic && { job }) }
     // Consumers get a delayed message only at its new offset, after it is delivered.
     if (stored.deliverAt !== null || stored.gone === 'delivered' || stored.gone === 'erased')
       return { topic, offset, ...stored, groups: [], subscriptions: [], hasMoreSubscriptions: false }

@@ -18,6 +18,7 @@ import {
   unpackValue,
 } from '@gomq/protocol'
 import type { FoundMessage } from '@gomq/protocol/api/internal'
+import { RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'
@@ -192,7 +193,8 @@ class LogPart {
       const { isDelayed: isOnlyDelayed = false, topic: filter, mayRead } = this.#request
       const isOfDelayed = stored.startsWith(DELAYED_PREFIX)
       const topic = isOfDelayed ? topicOfDelayed(stored) : stored
-      isWanted = (isOfDelayed || !isOnlyDelayed) && topicMatches(filter, topic) && mayRead(topic)
+      const isOfKind = isOfDelayed || !(isOnlyDelayed || stored.startsWith(RESULTS_PREFIX))
+      isWanted = isOfKind && topicMatches(filter, topic) && mayRead(topic)
       this.#wanted.set(stored, isWanted)
     }
     return isWanted

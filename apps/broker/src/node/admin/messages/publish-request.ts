@@ -1,100 +1,44 @@
-import type { Users } from '@gomq/engine'
+import { sessionKeyOf, type Users } from '@gomq/engine'
 import { refusalToAsk } from '@gomq/engine/internal'
 import {
   Attribute,
   BATCH_RECORDS_MAX,
   BatchBuilder,
   CONTENT_TYPE_HEADER,
-  DEDUPE_ID_LENGTH_MAX,
-  DEDUPE_MS_DEFAULT,
-  DEDUPE_MS_MAX,
-  DELAY_MS_MAX,
   type DelayOptions,
   dedupeFrom,
   delayedTopicOf,
   delayFrom,
+  encodeUtf8,
   GomqError,
   type Headers,
   MSGPACK_CONTENT_TYPE,
   type ProducerId,
   packValue,
   REPLY_TO_HEADER,
+  stampProducer,
   utf8Bytes,
 } from '@gomq/protocol'
 import {
   bodySchema,
   CONTENT_FIELDS,
-  DURATION_PATTERN,
+  DEDUPE_FIELDS,
   type Field,
   isUnicode,
-  milliseconds,
   oneOf,
   type Parsed,
-  parseDuration,
   parseFields,
   type RequiredField,
   refuse,
-  TARGET_FIELDS,
-  text,
+  TOPIC_FIELDS,
 } from '@gomq/protocol/api/internal'
+import { NO_PRODUCER } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
+import type { Broker } from '../../../broker.js'
 import { parseBody } from '../request-body.js'
 import type { Requester } from '../requester.js'
 
 const MSGPACK_HEADERS: Headers = { [CONTENT_TYPE_HEADER]: MSGPACK_CONTENT_TYPE }
-
-/** Accepts any value, because `delayFrom` checks `delayMs` and `deliverAt` together. */
-function unchecked(value: unknown): unknown {
-  return value
-}
-
-const TOPIC_FIELDS: typeof TARGET_FIELDS & {
-  readonly delayMs: Field<unknown>
-  readonly deliverAt: Field<unknown>
-} = {
-  ...TARGET_FIELDS,
-  delayMs: {
-    schema: {
-      type: ['number', 'string'],
-      pattern: DURATION_PATTERN,
-      minimum: 0,
-      maximum: DELAY_MS_MAX,
-      description: 'Milliseconds until it is delivered. Or a duration such as `12h`.',
-    },
-    parse: (value) => (typeof value === 'string' ? (parseDuration(value) ?? value) : value),
-  },
-  deliverAt: {
-    schema: {
-      type: ['string', 'integer'],
-      description:
-        'When it is delivered, in place of `delayMs`: a time with its zone such as 2027-03-01T09:00:00Z, or ms since 1970.',
-    },
-    parse: unchecked,
-  },
-}
-
-const DEDUPE_FIELDS: {
-  readonly dedupeId: Field<string>
-  readonly dedupeMs: Field<number>
-  readonly replace: Field<boolean>
-  readonly maxWaitMs: Field<number>
-} = {
-  dedupeId: text(
-    DEDUPE_ID_LENGTH_MAX,
-    'Names the message: of those with the same id and topic, only the first within `dedupeMs` is stored.',
-  ),
-  dedupeMs: milliseconds(1, DEDUPE_MS_MAX, `Milliseconds that the id counts; ${DEDUPE_MS_DEFAULT} by default.`),
-  replace: oneOf(
-    [true, false],
-    'Whether this delayed message takes the place of one with the same id that still waits.',
-    false,
-  ),
-  maxWaitMs: milliseconds(
-    1,
-    DEDUPE_MS_MAX,
-    'With `replace`: milliseconds after the first message within which the last one is delivered.',
-  ),
-}
 
 /** The fields in the JSON body of `POST /pub`. */
 export const PUBLISH_FIELDS: typeof CONTENT_FIELDS &
@@ -159,7 +103,11 @@ export interface PublishRequest {
 
 /** @throws GomqError INVALID_ARGUMENT, INVALID_TOPIC or MESSAGE_TOO_LARGE */
 export function parsePublish(given: unknown, messageBytesMax: number): PublishRequest {
-  const fields = parseBody(PUBLISH_FIELDS, given, '{"topic": ..., "body": ...}')
+  return publishRequestOf(parseBody(PUBLISH_FIELDS, given, '{"topic": ..., "body": ...}'), messageBytesMax)
+}
+
+/** Like {@link parsePublish}, for fields that are parsed. */
+export function publishRequestOf(fields: Parsed<typeof PUBLISH_FIELDS>, messageBytesMax: number): PublishRequest {
   const content = contentOf(fields)
   const bytes = typeof content.value === 'string' ? utf8Bytes(content.value) : content.value.byteLength
   if (bytes > messageBytesMax) {
@@ -227,6 +175,20 @@ export function toBatch(
     )
   }
   return builder.finish({ baseTimestampMs: nowMs, ...producer, firstSequence: 0 }, crc32)
+}
+
+/**
+ * Writes a hash of the user's name into a batch that has no producer id, so that the history of its messages can name
+ * the publisher. Batches of MQTT clients identify their client in the same way.
+ */
+export function markPublisher(broker: Broker, batch: Uint8Array, user: string | undefined): void {
+  if (user === undefined) return
+  const firstSequence = crc32(encodeUtf8(user))
+  stampProducer(batch, { ...NO_PRODUCER, firstSequence }, crc32)
+  if (broker.listing.publisherOf(batch).user !== null) return
+  const name = broker.command(({ naming }, nowMs) => naming.name(batch, sessionKeyOf(user, ''), nowMs))
+  // The error can be ignored: if this command fails, storing the batch fails too.
+  name.catch(() => undefined)
 }
 
 /** Text stays text, base64 becomes bytes, and other JSON values are encoded as native clients encode them. */

@@ -1,5 +1,4 @@
-import { sessionKeyOf } from '@gomq/engine'
-import { encodeUtf8, GomqError, randomIdentity, stampProducer } from '@gomq/protocol'
+import { GomqError, randomIdentity } from '@gomq/protocol'
 import {
   countSchema,
   type JsonSchema,
@@ -8,7 +7,7 @@ import {
   PUBLISH_ENDPOINT,
 } from '@gomq/protocol/api/internal'
 import { NO_PRODUCER } from '@gomq/protocol/internal'
-import { crc32, systemRandom } from '@gomq/protocol/node'
+import { systemRandom } from '@gomq/protocol/node'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Broker } from '../../../broker.js'
 import { HTTP } from '../../../measuring/client-measures.js'
@@ -16,6 +15,7 @@ import { COPY_FIELDS, parseCopy } from '../../admin/messages/copy-request.js'
 import {
   BATCH_FIELDS,
   checkPublisher,
+  markPublisher,
   PUBLISH_FIELDS,
   type PublishRequest,
   parseBatch,
@@ -184,20 +184,6 @@ async function store(
   }
   const stored = storedAt(await publishOnce(broker, batchOf(producer)))
   return publish.qos > 0 ? stored : undefined
-}
-
-/**
- * Writes a hash of the user's name into a batch that has no producer id, so that the history of its messages can name
- * the publisher. Batches of MQTT clients identify their client in the same way.
- */
-function markPublisher(broker: Broker, batch: Uint8Array, user: string | undefined): void {
-  if (user === undefined) return
-  const firstSequence = crc32(encodeUtf8(user))
-  stampProducer(batch, { ...NO_PRODUCER, firstSequence }, crc32)
-  if (broker.listing.publisherOf(batch).user !== null) return
-  const name = broker.command(({ naming }, nowMs) => naming.name(batch, sessionKeyOf(user, ''), nowMs))
-  // The error can be ignored: if this command fails, storing the batch fails too.
-  name.catch(() => undefined)
 }
 
 function storedAt({ baseOffset, epoch, durability }: Awaited<ReturnType<Broker['localPublisher']['publish']>>) {

@@ -29,6 +29,8 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   producers: { name: 'gomq_producers', help: 'Producers whose repeated messages are recognised.' },
   groups: { name: 'gomq_groups', help: 'Consumer groups.' },
   delayedMessages: { name: 'gomq_delayed_messages', help: 'Messages that wait until they are due.' },
+  jobs: { name: 'gomq_jobs', help: 'Jobs that are open, or kept after their end.' },
+  openJobs: { name: 'gomq_open_jobs', help: 'Jobs that have not ended.' },
   policies: { name: 'gomq_policies', help: 'Retention policies.' },
   users: { name: 'gomq_users', help: 'Users.' },
   featureLevel: {

@@ -25,6 +25,7 @@ const copy = { topic: 'a', fromTopic: 'a', fromOffset: 0 }
 const schedule = { name: 's', everyMs: '1h', topic: 'a', body: 'm' }
 const published = () => ['POST', '/pub', message] as const
 const scheduleMade = () => ['PUT', '/v1/schedules', schedule] as const
+const jobAdded = () => ['POST', '/v1/jobs', { group: 'other', topic: 'a', body: 'm', unique: 'n' }] as const
 const groupMade = () => ['PUT', '/v1/groups', { name: 'g', filters: ['a'] }] as const
 
 /** A sample request for each route. */
@@ -42,6 +43,10 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'DELETE /v1/delayed': { query: '?topic=a&offset=0' },
   'PUT /v1/delayed/deliver': { query: '?topic=a&offset=0' },
   'GET /v1/delayed/next': {},
+  'POST /v1/jobs': { body: { group: 'other', topic: 'a', body: 'a' } },
+  'GET /v1/jobs': { query: '?group=other&name=n', before: jobAdded },
+  'GET /v1/jobs/children': { query: '?group=other&name=n', before: jobAdded },
+  'DELETE /v1/jobs': { query: '?group=other&name=n', before: jobAdded },
   'GET /v1/topics': {},
   'GET /v1/topics/tree': {},
   'GET /v1/disk': {},
@@ -103,7 +108,8 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'DELETE /v1/tokens': { query: '?name=t&user=root' },
 }
 /** Routes that users may call for their own data. Here they are refused, because the samples name another user. */
-const OF_ANOTHER = /^(DELETE \/v1\/(sessions|subscriptions|tokens)|(PUT \/v1\/users)|(POST \/v1\/tokens))$/
+const OF_ANOTHER =
+  /^(DELETE \/v1\/(sessions|subscriptions|tokens)|(PUT \/v1\/users)|(POST \/v1\/tokens)|(\w+ \/v1\/jobs.*))$/
 /** A group looks missing to users who may not see its topics. */
 const HIDDEN = /^(DELETE \/v1\/groups|\w+ \/v1\/groups\/[\w/-]+)$/
 const NOTHING_THERE = /^DELETE \/v1\/(sessions|subscriptions)$/

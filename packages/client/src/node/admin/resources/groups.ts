@@ -118,7 +118,10 @@ export class GroupsAdmin {
     return this.#calls.call('retryNow', { name }, options)
   }
 
-  /** Cancels messages that wait for a retry. They are not delivered again, and do not become dead letters. */
+  /**
+   * Cancels the messages at `offsets` that the group has not begun, or else all that wait for a retry. They are not
+   * delivered again, and do not become dead letters. A dry run counts only those that wait for a retry.
+   */
   cancel(name: string, options?: MessageSelectionOptions): Promise<MessageCount<'cancelled'>> {
     return this.#calls.call('cancelRetries', { name }, options)
   }

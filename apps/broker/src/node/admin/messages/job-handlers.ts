@@ -1,0 +1,115 @@
+import { randomBytes, randomInt } from 'node:crypto'
+import type { Commands } from '@gomq/engine'
+import { GomqError, jsonOf, RECORD_HEADERS_MAX, unpackValue } from '@gomq/protocol'
+import { type JobChoice, type JobInfo, refuse } from '@gomq/protocol/api/internal'
+import { JOB_HEADER, JOB_KEEP_MS_DEFAULT, type ListedJob, NO_PRODUCER } from '@gomq/protocol/internal'
+import type { Broker } from '../../../broker.js'
+import { HTTP } from '../../../measuring/client-measures.js'
+import type { Handlers } from '../handler.js'
+import type { Requester } from '../requester.js'
+import { checkPublisher, markPublisher, publishRequestOf, toBatch } from './publish-request.js'
+
+type Question = Parameters<Commands['jobs']['ask']>[1]
+type PublishFields = Parameters<typeof publishRequestOf>[0]
+
+/** The operations on jobs. The engine checks who may see and cancel a job. */
+export function jobHandlers(
+  broker: Broker,
+  messageBytesMax: number,
+): Pick<Handlers, 'addJob' | 'getJob' | 'cancelJob' | 'getJobChildren'> {
+  return {
+    addJob: async ({ group, unique, keepMs = JOB_KEEP_MS_DEFAULT, after, ...fields }, { requester, traced }) => {
+      const id = randomBytes(12).toString('hex')
+      const headers = { ...fields.headers, [JOB_HEADER]: id }
+      if (Object.keys(headers).length > RECORD_HEADERS_MAX)
+        refuse(`a job has at most ${RECORD_HEADERS_MAX - 1} headers, because its id is one more`)
+      const given = publishRequestOf({ ...fields, headers, qos: 1, retain: false } as PublishFields, messageBytesMax)
+      checkPublisher(requester, given, broker.users)
+      const children = after?.length ? [...after] : null
+      // A job that waits for others is stored as a delayed message.
+      const publish = { ...(traced?.(given) ?? given), delay: given.delay ?? (children === null ? undefined : 1) }
+      const batch = toBatch(publish, NO_PRODUCER, broker.nowMs(), messageBytesMax)
+      markPublisher(broker, batch, requester.user)
+      const { dedupe } = publish
+      const ids = dedupe === undefined ? null : { ...dedupe, ids: [dedupe.dedupeId], callId: randomInt(1, 2 ** 48) }
+      const jobs = { group, ids: [id], keepMs, names: unique === undefined ? null : [unique], after: children }
+      const known = await answerOf<string | undefined>(broker, (commands, nowMs, then) =>
+        commands.add(requester, { batch, ids, jobs }, nowMs, ({ knownJobs }) => then(knownJobs?.[1])),
+      )
+      broker.clientMeasures?.trafficOf(HTTP).handlePublished(batch)
+      return { id: known ?? id, isDuplicate: known !== undefined }
+    },
+    getJob: async ({ waitMs = 0, ...choice }, { requester, hold, whenGone }) => {
+      const asking = ask(broker, requester, choice, { action: 'result', waitMs })
+      const [job] = await (whenGone === undefined ? asking : Promise.race([asking, whenGone()]))
+      // The user may have been removed during the wait.
+      requester.askAgain()
+      hold(job!.result?.byteLength ?? 0)
+      return jobJson(job!)
+    },
+    cancelJob: async (choice, { requester }) => ({
+      isCancelled: await answerOf<boolean>(broker, (jobs, _, then) => jobs.cancel(requester, addressOf(choice), then)),
+    }),
+    getJobChildren: async ({ from = 0, ...choice }, { requester, hold }) => {
+      const [parent] = await ask(broker, requester, choice, { action: 'status' })
+      const children = await ask(broker, requester, { id: parent!.id }, { action: 'children', from })
+      hold(children.reduce((bytes, child) => bytes + (child?.result?.byteLength ?? 0), 0))
+      const end = from + children.length
+      return { children: children.map((child) => child && jobJson(child)), next: end < parent!.children ? end : null }
+    },
+  }
+}
+
+/** The job whose message is or was at this offset; undefined if there is none that the requester may see. */
+export async function jobAt(broker: Broker, requester: Requester, offset: number): Promise<JobInfo | undefined> {
+  if (!broker.stats['jobs']) return undefined
+  const id = await broker.command(({ jobs }) => jobs.idAt(offset))
+  if (id === undefined) return undefined
+  try {
+    const [job] = await ask(broker, requester, { id }, { action: 'result' })
+    return jobJson(job!)
+  } catch (error) {
+    if (['NO_SUCH_JOB', 'NOT_AUTHORIZED'].includes(GomqError.from(error).code)) return undefined
+    throw error
+  }
+}
+
+function ask(
+  broker: Broker,
+  requester: Requester,
+  choice: JobChoice,
+  asked: Pick<Question, 'action'> & Partial<Question>,
+): Promise<(ListedJob | null)[]> {
+  const question = { ...addressOf(choice), waitMs: 0, seen: null, from: 0, ...asked }
+  return answerOf(broker, (jobs, nowMs, then) => jobs.ask(requester, question, nowMs, then))
+}
+
+function answerOf<T>(
+  broker: Broker,
+  run: (jobs: Commands['jobs'], nowMs: number, then: (answer: T | GomqError) => void) => void,
+): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const then = (answer: T | GomqError) => (answer instanceof GomqError ? reject(answer) : resolve(answer))
+    broker.command(({ jobs }, nowMs) => run(jobs, nowMs, then)).catch(reject)
+  })
+}
+
+function addressOf({ id, group, name }: JobChoice): Pick<Question, 'group' | 'id' | 'name'> {
+  if (id === undefined ? group === undefined || name === undefined : name !== undefined)
+    refuse('name the job either by id, or by group and name')
+  return { group: group ?? '', id: id ?? null, name: name ?? null }
+}
+
+function jobJson({ atMs, version: _, progress, result, ...rest }: ListedJob): JobInfo {
+  return { ...rest, at: atMs, progress: valueJson(progress), result: valueJson(result) }
+}
+
+/** The broker does not check what a worker sends, so bytes that are no msgpack are shown in base64. */
+function valueJson(bytes: Uint8Array | null): unknown {
+  if (bytes === null) return null
+  try {
+    return jsonOf(unpackValue(bytes)) ?? null
+  } catch {
+    return Buffer.from(bytes).toString('base64')
+  }
+}

@@ -1,0 +1,27 @@
+import { admin } from '@gomq/client/admin'
+import { expect, test } from 'vitest'
+import { startJobWorld } from '../support/clients/job-world.js'
+
+test('an operator sees a parent, its children and their results, but no topic of results', async () => {
+  const { mq, work } = await startJobWorld()
+  const { jobs, topics, messages } = admin(mq)
+  const child = await jobs.add({ group: 'g', topic: 't', body: 'child' })
+  const parent = await jobs.add({ group: 'g', topic: 't', body: 'parent', after: [child.id] })
+  expect(await jobs.get({ id: parent.id })).toMatchObject({ state: 'blocked', children: 1, at: null })
+  work(({ text }) => ({ text }))
+  const done = await jobs.get(parent.id, { waitMs: 20_000 })
+  expect(done).toMatchObject({ state: 'done', result: { text: 'parent' } })
+  expect(await Array.fromAsync(jobs.children(parent.id))).toMatchObject([{ id: child.id, result: { text: 'child' } }])
+  expect((await messages.history('t', done.offset)).job).toEqual(done)
+  expect(await Array.fromAsync(topics.list())).toMatchObject([{ topic: 't' }])
+})
+
+test('an operator cancels a plain message that the group has not begun', async () => {
+  const { mq } = await startJobWorld()
+  const { groups } = admin(mq)
+  await groups.set('plain', { filters: ['p'] })
+  const { offset } = await mq.publish('p', 'first')
+  await mq.publish('p', 'second')
+  expect(await groups.cancel('plain', { offsets: [offset] })).toMatchObject({ cancelled: 1 })
+  expect(await new Promise((resolve) => mq.worker('p', { group: 'plain' }, ({ text }) => resolve(text)))).toBe('second')
+})
