@@ -2,6 +2,12 @@ import { admin } from '@gomq/client/admin'
 import { expect, test } from 'vitest'
 import { startJobWorld } from '../support/clients/job-world.js'
 
+async function listOf<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const list: T[] = []
+  for await (const item of items) list.push(item)
+  return list
+}
+
 test('an operator sees a parent, its children and their results, but no topic of results', async () => {
   const { mq, work } = await startJobWorld()
   const { jobs, topics, messages } = admin(mq)
@@ -11,9 +17,9 @@ test('an operator sees a parent, its children and their results, but no topic of
   work(({ text }) => ({ text }))
   const done = await jobs.get(parent.id, { waitMs: 20_000 })
   expect(done).toMatchObject({ state: 'done', result: { text: 'parent' } })
-  expect(await Array.fromAsync(jobs.children(parent.id))).toMatchObject([{ id: child.id, result: { text: 'child' } }])
+  expect(await listOf(jobs.children(parent.id))).toMatchObject([{ id: child.id, result: { text: 'child' } }])
   expect((await messages.history('t', done.offset)).job).toEqual(done)
-  expect(await Array.fromAsync(topics.list())).toMatchObject([{ topic: 't' }])
+  expect(await listOf(topics.list())).toMatchObject([{ topic: 't' }])
 })
 
 test('an operator cancels a plain message that the group has not begun', async () => {

@@ -1,4 +1,4 @@
-import { type FailureDetails, GomqError } from '@gomq/protocol'
+import type { FailureDetails } from '@gomq/protocol'
 import type { FailedAttempt, MessageHistory, MessageInGroup } from '@gomq/protocol/api/internal'
 import { JOB_ID_PATTERN } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
@@ -23,14 +23,11 @@ Examples:
 `,
     advice: (words) => {
       const word = words.at(-1)
-      return word === undefined || words.length > 2 ? undefined : searchAdvice(word)
+      if (word === undefined || words.length > 2) return undefined
+      const search = /^\d+$/.test(word) ? `--offset ${word}` : shellWord(printable(word))
+      return `To find the topic and the offset of a message: gomqctl search ${search}`
     },
     action: async ({ call, globals }, given: string, at: number | undefined) => {
-      if (at === undefined && !JOB_ID_PATTERN.test(given))
-        throw new GomqError(
-          'INVALID_ARGUMENT',
-          `give a topic and an offset, or the id of a job. ${searchAdvice(given)}`,
-        )
       const { topic, offset } =
         at === undefined ? await ask(globals, 'getJob', { id: given }) : { topic: given, offset: at }
       const history = await call({ topic, offset })
@@ -39,11 +36,10 @@ Examples:
   })
     .argument('<topic>', 'the topic, no wildcards; or the id of a job', parseTopicName)
     .argument('[offset]', 'its offset, as publishing, list and groups dead print it', parseOffset)
-}
-
-function searchAdvice(word: string): string {
-  const search = /^\d+$/.test(word) ? `--offset ${word}` : shellWord(printable(word))
-  return `To find the topic and the offset of a message: gomqctl search ${search}`
+    .hook('preAction', (why) => {
+      if (why.args.length === 1 && !JOB_ID_PATTERN.test(why.args[0]!))
+        why.error("error: missing required argument 'offset'")
+    })
 }
 
 /** Why a delayed message no longer waits, if no offset of its delivery is known. Brokers before 0.4.0 do not say. */
