@@ -16,6 +16,7 @@ const FULL_UNIT = [
   'apps/*/test/**/*-twin.test.ts',
   'packages/*/test/fuzz/**/*.test.ts',
   'apps/*/test/fuzz/**/*.test.ts',
+  'packages/postgres/test/**/*.test.ts',
   'apps/broker/test/hostile/native-input.test.ts',
   'tools/docs/test/container/container.test.ts',
   'tools/docs/test/pages/monitoring.test.ts',

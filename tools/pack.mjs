@@ -6,7 +6,7 @@ import { copyFileSync, mkdirSync, rmSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { packages, root, withDependencies } from './packages.mjs'
 
-const FOR_USERS = ['@gomq/client', '@gomq/broker', '@gomq/nestjs', 'gomqctl']
+const FOR_USERS = ['@gomq/client', '@gomq/broker', '@gomq/nestjs', '@gomq/postgres', 'gomqctl']
 
 const target = join(root, 'tarballs')
 const fileOf = ({ name, version }) => `${name.replace('@', '').replace('/', '-')}-${version}.tgz`

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -26,6 +26,8 @@ export type ProgramName =
   | 'prometheus'
   | 'promtool'
   | 'nginx'
+  | 'postgres'
+  | 'pgbouncer'
   | 'bun'
   | 'deno'
 
@@ -40,12 +42,18 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   prometheus: { debian: 'prometheus' },
   promtool: { debian: 'prometheus' },
   nginx: { debian: 'nginx', conda: 'nginx' },
+  postgres: { debian: 'postgresql', conda: 'postgresql' },
+  pgbouncer: { debian: 'pgbouncer' },
   bun: { conda: 'bun' },
   deno: { conda: 'deno' },
 }
 
 /** The folder in the checkout for packages of conda-forge. */
 export const CONDA_FOLDER: string = fileURLToPath(new URL('../../../node_modules/.cache/gomq-conda', import.meta.url))
+
+/** Debian has a folder for each version of PostgreSQL. */
+const POSTGRES = '/usr/lib/postgresql'
+const postgresFolders = () => existsSync(POSTGRES) ? readdirSync(POSTGRES).map((each) => join(POSTGRES, each, 'bin')) : []
 
 /** The `PATH` of tests. Debian puts servers into /usr/sbin, which only root has in its `PATH`. */
 export const PROGRAMS_PATH: string = [process.env['PATH'], '/usr/sbin', join(CONDA_FOLDER, 'env/bin')].join(delimiter)
@@ -54,7 +62,7 @@ export const PROGRAMS_PATH: string = [process.env['PATH'], '/usr/sbin', join(CON
 export function pathOf(name: ProgramName): string | undefined {
   const { files = [name], probe } = PROGRAMS[name]
   return files
-    .flatMap((file) => PROGRAMS_PATH.split(delimiter).map((folder) => join(folder, file)))
+    .flatMap((file) => [...PROGRAMS_PATH.split(delimiter), ...postgresFolders()].map((folder) => join(folder, file)))
     .find((path) => existsSync(path) && (probe === undefined || spawnSync(path, probe).status === 0))
 }
 

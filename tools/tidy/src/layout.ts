@@ -36,6 +36,7 @@ export const ALLOWED_IMPORTS: { readonly [home: string]: readonly string[] } = {
   'apps/broker': ['@gomq/protocol', '@gomq/storage', '@gomq/engine', '@gomq/cluster', '@gomq/mqtt', '@gomq/console'],
   // Applications use this package together with the client. Its testing module starts a broker.
   'packages/nestjs': ['@gomq/client', '@gomq/broker'],
+  'packages/postgres': ['@gomq/protocol', '@gomq/client'],
   // The console runs in browsers, and calls the broker over HTTP.
   'apps/console': ['@gomq/protocol'],
   // The log commands work on a data directory without a broker, with the library in `storage/src/inspection`. The

@@ -22,6 +22,7 @@ const INSTALLED = {
   '@opentelemetry/sdk-trace-node': 'e2e/node_modules/@opentelemetry/sdk-trace-node',
   '@types/node': 'node_modules/@types/node',
   '@gomq/nestjs': 'packages/nestjs',
+  '@gomq/postgres': 'packages/postgres',
   '@nestjs/common': 'packages/nestjs/node_modules/@nestjs/common',
   '@nestjs/core': 'packages/nestjs/node_modules/@nestjs/core',
   '@nestjs/microservices': 'packages/nestjs/node_modules/@nestjs/microservices',

@@ -30,6 +30,7 @@ const FOLDERS = {
   '@gomq/cluster': 'packages/cluster',
   '@gomq/client': 'packages/client',
   '@gomq/nestjs': 'packages/nestjs',
+  '@gomq/postgres': 'packages/postgres',
   '@gomq/console': 'apps/console',
   '@gomq/broker': 'apps/broker',
   gomqctl: 'apps/gomqctl',

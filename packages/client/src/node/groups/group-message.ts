@@ -39,6 +39,8 @@ export interface HeldPlace extends Pick<HeldMessage, 'isSettled' | 'lostBy' | 'c
 
 /** What a message of a group needs from its subscription. */
 export interface GroupMessageOwner<Held extends HeldPlace = HeldMessage> {
+  /** Name of the group. A handler in a thread does not know it. */
+  group?(): string
   /** Acknowledges the message without waiting for the broker's answer. */
   acknowledge(held: Held, result?: PackedResult): void
   /** Reports the outcome of the message. Resolves when the broker has stored it. An unhandled rejection is ignored. */
@@ -105,6 +107,11 @@ export class GroupMessage<T = unknown> extends Message<T> {
    */
   get attempt(): number {
     return this.#held.handout.attempt
+  }
+
+  /** Name of the group, for `@gomq/postgres`; undefined in a thread. @internal */
+  get group(): string | undefined {
+    return this.#groupOwner.group?.()
   }
 
   /** The id of the job; undefined if the message was not added as a job. */

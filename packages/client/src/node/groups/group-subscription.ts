@@ -83,6 +83,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       settled: () => Promise.resolve(),
     }
     this.#groupOwner = {
+      group: () => this.#membership.request.group,
       acknowledge: (held, result) => {
         held.handout.membership.settle(held, 'done', undefined, result)
         owner.flushSoon()

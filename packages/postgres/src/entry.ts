@@ -1,0 +1,79 @@
+import { randomUUID } from 'node:crypto'
+import type { JobOptions, Message, PublishOptions } from '@gomq/client'
+import { jobRequest, type PublishEncoder } from '@gomq/client/internal'
+import { GomqError, type Headers, packValue, unpackValue, validateGroupName } from '@gomq/protocol'
+
+/** The header with the identity of a message, which stays the same if the broker stores the message again. */
+const ID_HEADER = 'gomq-outbox'
+
+/** A message or a job to store. Rows outlive a deployment, so later versions must read this form. */
+export interface Sending {
+  readonly kind: 'send'
+  readonly id: string
+  readonly topic: string
+  /** Encoded. The headers say how. */
+  readonly value: string | Uint8Array
+  readonly options: PublishOptions & JobOptions
+  readonly job: { readonly group: string; readonly id: string } | null
+}
+
+/** What a row asks of the broker. */
+export type Entry =
+  | Sending
+  | { readonly kind: 'cancelJob'; readonly group: string; readonly id: string }
+  | { readonly kind: 'cancelDelayed'; readonly topic: string; readonly dedupeId: string }
+
+const KEPT = ['qos', 'retain', 'ttlMs', 'dedupeId', 'dedupeMs', 'replace', 'maxWaitMs', 'delayMs', 'deliverAt'] as const
+
+/**
+ * Checks and encodes a message as the client does.
+ *
+ * @param added  the headers of hooks
+ * @param group  set for a job
+ */
+export function sendingOf(
+  encoder: PublishEncoder,
+  { topic, value, options }: { topic: string; value: unknown; options: PublishOptions | JobOptions },
+  added: Headers,
+  group?: string,
+): Sending {
+  if (group !== undefined) validateGroupName(group)
+  const job = group === undefined ? undefined : jobRequest(group, options as JobOptions).job
+  const { unique: _, keepMs: __, after: ___, ...ofMessage } = options as JobOptions
+  const given: PublishOptions = job === undefined ? options : ofMessage
+  if (given.qos === 0)
+    throw new GomqError('INVALID_ARGUMENT', 'a message of the outbox must be stored; publish it with QoS 1 or 2')
+  const id = randomUUID()
+  const request = encoder.encode(topic, value, given, Date.now(), false, { ...added, [ID_HEADER]: id }, job)
+  const timestamp = request.timestampMs
+  const all = {
+    ...Object.fromEntries(KEPT.map((name) => [name, given[name]])),
+    ...(job && { unique: job.name, keepMs: job.keepMs, after: job.after }),
+    key: request.key,
+    headers: { ...request.headers, [ID_HEADER]: `${id}@${timestamp}` },
+    timestamp,
+  }
+  const kept = Object.fromEntries(Object.entries(all).filter(([, each]) => each !== undefined && each !== null))
+  const ofJob = job === undefined ? null : { group: job.group, id: job.id }
+  return { kind: 'send', id, topic, value: request.value, options: kept, job: ofJob }
+}
+
+/** An entry as Base64. */
+export function packEntry(entry: Entry): string {
+  return Buffer.from(packValue(entry, { bytesMax: 2 ** 30 })).toString('base64')
+}
+
+/** Reverses {@link packEntry}. */
+export function unpackEntry(base64: string): Entry {
+  return unpackValue(Buffer.from(base64, 'base64')) as Entry
+}
+
+/**
+ * What tells a message from all others. A handler may pass the headers on to new messages, so the header counts only
+ * with its own timestamp. Without it, the timestamp tells apart the equal offsets of two logs.
+ */
+export function identityOf({ headers, offset, timestamp }: Pick<Message, 'headers' | 'offset' | 'timestamp'>): string {
+  const id = headers?.[ID_HEADER]
+  const isOwn = typeof id === 'string' && /^[\da-f-]{36}@\d+$/.test(id) && id.endsWith(`@${timestamp}`)
+  return isOwn ? id : `${offset}@${timestamp}`
+}

@@ -1,0 +1,145 @@
+import { GomqError } from '@gomq/protocol'
+import { type Run, type Statement, sql, textOf } from './statement.js'
+
+/**
+ * A pool or a transaction of `pg`, postgres.js, Prisma, Drizzle, Kysely, Knex or TypeORM. For a transaction of another
+ * library: a function that runs SQL with the parameters `$1`, `$2` and so on, and resolves with the rows.
+ */
+export type Database = object | ((text: string, values: string[]) => Promise<unknown>)
+
+// biome-ignore lint/suspicious/noExplicitAny: objects of libraries on which this package does not depend.
+export type Foreign = any
+
+type Work = (transaction: Foreign) => Promise<unknown>
+
+/** How to use the objects of one library. */
+interface Library {
+  owns(db: Foreign): unknown
+  /** Whether it can be seen that statements would run outside of a transaction. */
+  isOutside(db: Foreign): unknown
+  run(db: Foreign, text: string, statement: Statement): Promise<Foreign>
+  transact?(db: Foreign, work: Work): Promise<unknown>
+}
+
+/** The longest time for which a transaction of this package may wait, in ms. */
+export const TRANSACTION_MS_MAX = 60_000
+
+const LIBRARIES: Record<string, Library> = {
+  prisma: {
+    owns: (db) => db.$queryRawUnsafe,
+    isOutside: (db) => db.$connect,
+    run: (db, text, { values }) => db.$queryRawUnsafe(text, ...values),
+    transact: (db, work) => db.$transaction(work, { timeout: TRANSACTION_MS_MAX }),
+  },
+  postgresJs: {
+    owns: (db) => db.unsafe,
+    isOutside: (db) => db.begin && !db.savepoint && !db.release,
+    run: (db, text, { values }) => db.unsafe(text, values),
+    transact: (db, work) => db.begin(work),
+  },
+  kysely: {
+    owns: (db) => db.selectFrom,
+    isOutside: (db) => !db.isTransaction,
+    run: (db, text, { values }) =>
+      db.executeQuery({
+        sql: text,
+        parameters: values,
+        query: { kind: 'RawNode', sqlFragments: [text], parameters: [] },
+        queryId: { queryId: 'gomq' },
+      }),
+    transact: (db, work) => db.transaction().execute(work),
+  },
+  knex: {
+    owns: (db) => db.raw && db.queryBuilder,
+    isOutside: (db) => !db.isTransaction,
+    run: (db, _, { parts, values }) => db.raw(parts.map((part) => part.replaceAll('?', '\\?')).join('?'), values),
+    transact: (db, work) => db.transaction(work),
+  },
+  drizzle: {
+    owns: (db) => db._?.session,
+    isOutside: (db) => !db.rollback,
+    run: (db, text, { values }) => db._.session.prepareQuery({ sql: text, params: values }).execute(),
+    transact: (db, work) => db.transaction(work),
+  },
+  typeOrm: {
+    owns: (db) => db.createQueryBuilder || db.startTransaction,
+    isOutside: (db) => !(db.queryRunner ?? db).isTransactionActive,
+    run: (db, text, { values }) => db.query(text, values),
+    transact: (db, work) => db.transaction(work),
+  },
+  pg: {
+    owns: (db) => typeof db.query === 'function',
+    isOutside: (db) => isPgPool(db) || db.getTransactionStatus?.() === 'I',
+    run: (db, text, { values }) => db.query(text, values),
+    transact: transactWithPg,
+  },
+  other: {
+    owns: (db) => typeof db === 'function',
+    isOutside: () => false,
+    run: (db, text, { values }) => db(text, values),
+  },
+}
+
+/** Whether this is a `Pool` of `pg`. */
+export function isPgPool(db: Foreign): boolean {
+  return 'totalCount' in db
+}
+
+/** Runs statements in a pool or in a transaction. */
+export function runnerOf(db: Database): Run {
+  const library = libraryOf(db)
+  return async (statement) => {
+    const result = await library.run(db, textOf(statement), statement)
+    return result?.rows ?? result
+  }
+}
+
+/** Runs statements in the caller's transaction. @throws GomqError INVALID_ARGUMENT  it is none */
+export function runnerInside(transaction: Database): Run {
+  if (libraryOf(transaction).isOutside(transaction))
+    throw new GomqError(
+      'INVALID_ARGUMENT',
+      'this is a pool, or a connection outside of a transaction, so a rollback would not undo the call; pass the client or object of your transaction',
+    )
+  return runnerOf(transaction)
+}
+
+/** Returns a function that does work in a new transaction, in which each statement sees all earlier commits. */
+export function transactorOf(pool: Database): <T>(work: (run: Run) => Promise<T>) => Promise<T> {
+  const { transact, isOutside } = libraryOf(pool)
+  if (transact === undefined || (transact === transactWithPg ? !isPgPool(pool) : !isOutside(pool)))
+    throw new GomqError('INVALID_ARGUMENT', 'this call begins transactions of its own; pass the pool, not a connection')
+  return (work) =>
+    transact(pool, async (transaction) => {
+      const run = runnerOf(transaction)
+      await run(sql`set transaction isolation level read committed`)
+      return work(run)
+    }) as Promise<never>
+}
+
+function libraryOf(db: Database): Library {
+  const library = Object.values(LIBRARIES).find(({ owns }) => owns(db ?? {}))
+  if (library !== undefined) return library
+  throw new GomqError(
+    'INVALID_ARGUMENT',
+    'the first argument must be a pool or transaction of pg, postgres.js, Prisma, Drizzle, Kysely, Knex or TypeORM, or a function (text, values) that resolves with rows',
+  )
+}
+
+async function transactWithPg(pool: Foreign, work: Work): Promise<unknown> {
+  const client = await pool.connect()
+  // Without a listener, a lost connection ends the process. The next statement reports it.
+  const ignore = () => {}
+  client.on('error', ignore)
+  try {
+    await client.query('begin')
+    const result = await work(client)
+    await client.query('commit')
+    client.off('error', ignore).release()
+    return result
+  } catch (error) {
+    // Closes the connection, which rolls back.
+    client.release(true)
+    throw error
+  }
+}

@@ -1,0 +1,7 @@
+import { GomqError } from '@gomq/protocol'
+
+/** Returns the value of an option. @throws GomqError INVALID_ARGUMENT  it is no whole number from 1 to `max` */
+export function positive(name: string, value: number, max = 1e13): number {
+  if (Number.isInteger(value) && value >= 1 && value <= max) return value
+  throw new GomqError('INVALID_ARGUMENT', `${name} is ${String(value)}; it must be a whole number from 1 to ${max}`)
+}

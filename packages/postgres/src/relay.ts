@@ -1,0 +1,155 @@
+import type { GomqClient } from '@gomq/client'
+import { DEDUPE_MS_MAX, GomqError } from '@gomq/protocol'
+import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
+import { unpackEntry } from './entry.js'
+import { type Database, type Foreign, isPgPool, TRANSACTION_MS_MAX, transactorOf } from './libraries.js'
+import { Listener } from './listener.js'
+import { positive } from './positive.js'
+import { isCancelling, type Row, sendRows } from './sender.js'
+import { type Run, sql } from './statement.js'
+import type { Tables } from './tables.js'
+
+/** Options of `outbox.relay`. */
+export interface RelayOptions {
+  /** Milliseconds between two looks at the table when no notification comes; 250 by default. */
+  readonly pollMs?: number | undefined
+  /** Milliseconds for which the broker recognises a row that is sent again after a crash; an hour by default. */
+  readonly dedupeMs?: number | undefined
+  /** Called for each row that is set aside. By default the process emits a warning. */
+  readonly onRefused?: ((refused: RefusedMessage) => void) | undefined
+  /** Called when the database or the broker fails; the relay tries again. By default the process emits a warning. */
+  readonly onError?: ((error: Error) => void) | undefined
+}
+
+/** A row that the broker has refused. It stays in the table, with its error. */
+export interface RefusedMessage {
+  /** The row's column `seq`. */
+  readonly seq: string
+  /** The topic, or for the cancellation of a job its group. */
+  readonly target: string
+  readonly error: Error & { readonly code: string }
+}
+
+/** Moves rows to the broker until it is closed. */
+export interface Relay {
+  /** Finishes the rows that are being sent, and stops. Call it before you close the pool and the client. */
+  close(): Promise<void>
+}
+
+/** The most rows of one round, and the bytes after which no further row is taken. */
+const ROWS_MAX = 1000
+const BYTES_MAX = 512 * 1024
+
+const RETRY_MS = 1000
+
+/** Starts a relay. */
+export function startRelay(tables: Tables, pool: Database, mq: GomqClient, options: RelayOptions): Relay {
+  const transact = transactorOf(pool)
+  if (typeof mq?.transaction !== 'function')
+    throw new GomqError('INVALID_ARGUMENT', 'the second argument of relay must be a client; await connect() first')
+  const pollMs = positive('pollMs', options.pollMs ?? 250, 2 ** 31 - 1)
+  const dedupeMs = positive('dedupeMs', options.dedupeMs ?? 3_600_000, DEDUPE_MS_MAX)
+  const { onRefused = warnOfRefusal, onError = warnOfErrors() } = options
+  let isClosed = false
+  let isWoken = false
+  let endPause = () => {}
+  const listener = new Listener(pool, tables.channel, () => {
+    isWoken = true
+    endPause()
+  })
+  const pause = (ms: number, isOver: () => boolean) =>
+    new Promise<void>((resolve) => {
+      const timer = setTimeout(resolve, ms)
+      endPause = () => {
+        if (!isClosed && !isOver()) return
+        clearTimeout(timer)
+        resolve()
+      }
+      endPause()
+    })
+  const run = async () => {
+    while (!isClosed) {
+      isWoken = false
+      try {
+        // Without a broker, a round would only keep a transaction open.
+        const round = mq.isConnected ? await transact((inside) => relayRound(inside, tables, mq, dedupeMs)) : IDLE
+        listener.ensure()
+        for (const refused of round.refused) onRefused(refused)
+        if (!round.hasMore) await pause(pollMs, () => isWoken)
+      } catch (error) {
+        onError(error as Error)
+        await pause(RETRY_MS, () => false)
+      }
+    }
+  }
+  // Without a listener, the pool ends the process when the database closes an idle connection.
+  const events: Foreign = isPgPool(pool) ? pool : undefined
+  events?.on('error', onError)
+  const running = run()
+  return {
+    async close() {
+      isClosed = true
+      endPause()
+      await running
+      await listener.close()
+      events?.off('error', onError)
+    },
+  }
+}
+
+const IDLE = { hasMore: false, refused: [] as RefusedMessage[] }
+
+/** Sends the oldest rows and deletes them. There is no cursor, so a transaction that commits late is not missed. */
+async function relayRound(run: Run, tables: Tables, mq: GomqClient, dedupeMs: number): Promise<typeof IDLE> {
+  const { outbox, relayLock } = tables
+  // The timeout frees the lock of a relay that hangs.
+  const [lock] = await run<{ held: string }>(sql`select pg_try_advisory_xact_lock(${relayLock}::bigint)::text as held,
+    set_config('idle_in_transaction_session_timeout', ${TRANSACTION_MS_MAX}, true) as timeout`)
+  if (lock!.held !== 'true') return IDLE
+  const found = await run<Record<'id' | 'target' | 'age' | 'entry' | 'total', string>>(sql`
+    select seq::text as id, target, encode(entry, 'base64') as entry, total::text,
+      extract(epoch from clock_timestamp() - created_at)::text as age
+    from (select *, sum(length(entry)) over (order by seq) as total
+      from (select * from ${outbox} where error is null order by seq limit ${ROWS_MAX}::int) oldest) summed
+    where total - length(entry) < ${BYTES_MAX}::int order by seq`)
+  if (found.length === 0) return IDLE
+  const all = found.map(({ id, target, age, entry }): Row => {
+    return { seq: id, target, ageMs: Math.max(0, Math.floor(Number(age) * 1000)), entry: tryUnpack(entry) }
+  })
+  // A cancellation that is sent again must not hit a later message, so the two kinds never share a round.
+  const end = all.findIndex((row) => isCancelling(row) !== isCancelling(all[0]!))
+  const rows = end === -1 ? all : all.slice(0, end)
+  const errors = await sendRows(mq, rows, dedupeMs)
+  const refused = [...errors].map(([{ seq, target }, error]) => ({ seq, target, error }))
+  for (const { seq, error } of refused) {
+    const text = `${error.code}: ${error.message}`.replaceAll('\0', '')
+    await run(sql`update ${outbox} set error = ${text} where seq = ${seq}::bigint`)
+  }
+  const sent = rows.filter((row) => !errors.has(row)).map(({ seq }) => seq)
+  await run(sql`delete from ${outbox} where seq = any(${`{${sent}}`}::bigint[])`)
+  return { hasMore: end !== -1 || found.length === ROWS_MAX || Number(found.at(-1)!.total) >= BYTES_MAX, refused }
+}
+
+function tryUnpack(base64: string): Row['entry'] {
+  try {
+    const entry = unpackEntry(base64)
+    if (['send', 'cancelJob', 'cancelDelayed'].includes(entry.kind)) return entry
+  } catch {
+    // Reported below.
+  }
+  return new GomqError('BAD_RECORD', 'the row was not written by this version of the outbox')
+}
+
+function warnOfRefusal({ seq, target, error }: RefusedMessage): void {
+  process.emitWarning(`the outbox has set row ${seq} for '${target}' aside: ${error.message}`, 'GomqWarning')
+}
+
+/** Warns of an error at most once a minute. */
+function warnOfErrors(): (error: Error) => void {
+  let lastMs = Number.NEGATIVE_INFINITY
+  return (error) => {
+    if (Date.now() - lastMs < 60_000) return
+    lastMs = Date.now()
+    process.emitWarning(`the relay of the outbox failed, and tries again: ${error.message}`, 'GomqWarning')
+  }
+}

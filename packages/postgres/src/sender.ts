@@ -1,0 +1,78 @@
+import type { GomqClient, GomqError } from '@gomq/client'
+import { withJobId } from '@gomq/client/internal'
+import type { Entry, Sending } from './entry.js'
+
+/** A row of the outbox. */
+export interface Row {
+  readonly seq: string
+  readonly target: string
+  readonly ageMs: number
+  /** An error if the row cannot be decoded. */
+  readonly entry: Entry | GomqError
+}
+
+/** The errors that are about one message. All others are about the broker, and the row is sent again. */
+const REFUSALS = /^(NOT_AUTHORIZED|INVALID_\w+|\w+_TOO_LARGE|LIMIT_EXCEEDED|NO_SUCH_\w+|BAD_RECORD|SCHEMA_\w+)$/
+
+const YEAR_MS = 365 * 86_400_000
+
+/** Whether the row cancels something. */
+export function isCancelling({ entry }: Row): boolean {
+  return !(entry instanceof Error) && entry.kind !== 'send'
+}
+
+/**
+ * Sends rows in their order: all of them cancellations, or none. It may be repeated, because each message has an id.
+ *
+ * @returns the rows that the broker has refused
+ */
+export async function sendRows(mq: GomqClient, rows: Row[], dedupeMs: number): Promise<Map<Row, GomqError>> {
+  const refused = new Map<Row, GomqError>()
+  const send = async (some: Row[]): Promise<void> => {
+    try {
+      await (isCancelling(some[0]!) ? cancel(mq, some[0]!.entry as Entry) : publish(mq, some, dedupeMs))
+    } catch (thrown) {
+      const error = thrown as GomqError
+      // A full table of ids would refuse every row, and empties by itself.
+      const isFull = error.code === 'LIMIT_EXCEEDED' && error.message.includes('dedupe-ids-max')
+      if (!REFUSALS.test(error.code) || !mq.isConnected || (isFull && some.length === 1)) throw error
+      if (some.length === 1) return void refused.set(some[0]!, error)
+      await send(some.slice(0, some.length >> 1))
+      await send(some.slice(some.length >> 1))
+    }
+  }
+  if (isCancelling(rows[0]!)) await Promise.all(rows.map((row) => send([row])))
+  else await send(rows)
+  return refused
+}
+
+async function publish(mq: GomqClient, rows: Row[], dedupeMs: number): Promise<void> {
+  const transaction = mq.transaction()
+  for (const { entry, ageMs } of rows) {
+    if (entry instanceof Error) throw entry
+    const { id, topic, value, options: given, job } = entry as Sending
+    const options = {
+      ...given,
+      ...(given.dedupeId === undefined && given.unique === undefined && { dedupeId: id, dedupeMs }),
+      ...(given.delayMs ? { delayMs: Math.max(1, given.delayMs - ageMs) } : {}),
+    }
+    if (job === null) transaction.publish(topic, value, options)
+    else transaction.add(job.group, topic, value, withJobId(options, job.id))
+  }
+  await transaction.commit()
+}
+
+async function cancel(mq: GomqClient, entry: Entry): Promise<void> {
+  if (entry.kind === 'cancelJob') {
+    try {
+      await mq.group(entry.group).job(entry.id).cancel()
+    } catch (error) {
+      if ((error as GomqError).code !== 'NO_SUCH_JOB') throw error
+    }
+  } else if (entry.kind === 'cancelDelayed') {
+    // A duplicate tells the offset of the message with this id. If there is none, the probe itself is cancelled.
+    const probe = { dedupeId: entry.dedupeId, dedupeMs: 1, delayMs: YEAR_MS, ttlMs: 1 }
+    const { offset } = await mq.publish(entry.topic, '', probe)
+    await mq.delayed(entry.topic).cancel(offset)
+  }
+}

@@ -1,0 +1,37 @@
+/** A piece of SQL that is no parameter. */
+export interface Name {
+  readonly quoted: string
+}
+
+/** SQL, cut at its parameters. All values are text, which no library converts. */
+export interface Statement {
+  readonly parts: readonly string[]
+  readonly values: string[]
+}
+
+/** Runs a statement. Ours select only text, for the same reason. */
+export type Run = <Row = Record<string, string>>(statement: Statement) => Promise<Row[]>
+
+/** Makes a statement, in which names are SQL and all other values are parameters. */
+export function sql(strings: TemplateStringsArray, ...given: (Name | string | number)[]): Statement {
+  const parts = [strings[0]!]
+  const values: string[] = []
+  for (const [i, each] of given.entries()) {
+    if (typeof each === 'object') parts.push(parts.pop()! + each.quoted + strings[i + 1])
+    else {
+      values.push(String(each))
+      parts.push(`::text${strings[i + 1]}`)
+    }
+  }
+  return { parts, values }
+}
+
+/** The SQL of a statement, with `$1`, `$2` and so on. */
+export function textOf({ parts }: Statement): string {
+  return parts.reduce((text, part, i) => `${text}$${i}${part}`)
+}
+
+/** The quoted name of a schema, or of something in it. */
+export function nameOf(...path: string[]): Name {
+  return { quoted: path.map((each) => `"${each.replaceAll('"', '""')}"`).join('.') }
+}

@@ -1,0 +1,60 @@
+import type { Message } from '@gomq/client'
+import { drizzle } from 'drizzle-orm/node-postgres'
+import knex from 'knex'
+import { Kysely, PostgresDialect } from 'kysely'
+import pg from 'pg'
+import postgres from 'postgres'
+import { DataSource } from 'typeorm'
+import { expect, test } from 'vitest'
+import { usePostgres } from './harness/setting.js'
+
+const setUp = usePostgres()
+
+type Work = (transaction: object) => Promise<void>
+type Opened = [pool: object, transact: (work: Work) => Promise<unknown>, close: () => Promise<unknown>]
+
+const LIBRARIES: Record<string, (url: string) => Promise<Opened>> = {
+  async 'postgres.js'(url) {
+    const db = postgres(url)
+    return [db, (work) => db.begin(work), () => db.end()]
+  },
+  async Drizzle(url) {
+    const db = drizzle(url)
+    return [db, (work) => db.transaction(work), () => db.$client.end()]
+  },
+  async Kysely(connectionString) {
+    const db = new Kysely({ dialect: new PostgresDialect({ pool: new pg.Pool({ connectionString }) }) })
+    return [db, (work) => db.transaction().execute(work), () => db.destroy()]
+  },
+  async Knex(connection) {
+    const db = knex({ client: 'pg', connection })
+    return [db, (work) => db.transaction(work), () => db.destroy()]
+  },
+  async TypeORM(url) {
+    const db = await new DataSource({ type: 'postgres', url, driver: pg }).initialize()
+    return [db, (work) => db.transaction(work), () => db.destroy()]
+  },
+}
+
+test.each(Object.keys(LIBRARIES))('%s migrates, publishes, notes and relays', async (name) => {
+  const { server, outbox, mq, schema, pool, values } = await setUp()
+  await pool.query(`drop schema ${pg.escapeIdentifier(schema)} cascade`)
+  const [db, transact, close] = await LIBRARIES[name]!(server.url)
+  await outbox.migrate(db)
+  await expect(outbox.publish(db, 't/a', 0)).rejects.toThrow('this is a pool')
+  const message = { offset: 1, timestamp: 2, headers: null } as Message
+  const handle = async (transaction: object, value: unknown) => {
+    if (await outbox.once(transaction, message, { group: 'g' })) await outbox.publish(transaction, 't/a', value)
+  }
+  const failing = transact(async (transaction) => {
+    await handle(transaction, 'rolled back')
+    throw new Error('undo')
+  })
+  await expect(failing).rejects.toThrow('undo')
+  for (const value of ['first\0', 'second']) await transact((transaction) => handle(transaction, value))
+  expect((await outbox.status(db)).waiting).toBe(1)
+  const relay = outbox.relay(db, mq)
+  expect(await values()).toEqual(['first\0'])
+  await relay.close()
+  await close()
+})

@@ -1,0 +1,228 @@
+import { connect, type GroupMessage } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
+import pg from 'pg'
+import { expect, test } from 'vitest'
+import { createOutbox, provideOutbox, type RefusedMessage } from '../src/index.js'
+import { usePostgres } from './harness/setting.js'
+
+const setUp = usePostgres()
+const range = (length: number) => Array.from({ length }, (_, i) => i)
+
+test('a transaction that began earlier and commits later is not missed, and no slot is used', async () => {
+  const { outbox, begin, commit, relay, drained, values, pool } = await setUp()
+  relay()
+  const early = await begin()
+  await outbox.publish(early, 't/a', 'early')
+  await commit((client) => outbox.publish(client, 't/a', 'late'))
+  await drained()
+  await early.query('commit')
+  expect(await values()).toEqual(['late', 'early'])
+  expect((await pool.query('select from pg_replication_slots')).rowCount).toBe(0)
+})
+
+test('a commit wakes the relay', async () => {
+  const { outbox, commit, relay, values, pool } = await setUp()
+  relay({ pollMs: 1e9 })
+  await expect.poll(async () => (await pool.query(`select from pg_stat_activity where query like 'listen%'`)).rowCount).toBe(1)
+  for (const i of range(3)) await commit((client) => outbox.publish(client, 't/a', i))
+  expect(await values()).toEqual(range(3))
+})
+
+test('several relays behind PgBouncer keep the order', async () => {
+  const { server, poolOf, outbox, commit, relay, values } = await setUp()
+  const url = await server.startBouncer()
+  for (const _ of range(3)) relay({}, poolOf(url))
+  for (const i of range(20))
+    await commit(async (client) => {
+      for (const j of range(10)) await outbox.publish(client, `t/${j % 3}`, i * 10 + j)
+    })
+  expect(await values()).toEqual(range(200))
+})
+
+test('values, keys and headers arrive as with publish, and with the headers of hooks', async () => {
+  const hooks = [{ publish: ({ headers }: { headers: Record<string, unknown> }) => void (headers['trace'] = 'x') }]
+  const { outbox, mq, commit, relay, messages } = await setUp({ hooks })
+  const given = ['a\0b', '', Uint8Array.of(0, 255), null, { at: new Date(5), big: 2n ** 60n, nul: '\0' }]
+  const options = { key: Uint8Array.of(0), headers: { h: '\0' }, timestamp: 1_700_000_000_000 }
+  for (const value of given) await mq.publish('t/a', value, options)
+  for (const value of given) await commit((client) => outbox.publish(client, 't/a', value, options))
+  relay()
+  const all = await messages()
+  const seen = all.map(({ value, key, headers, timestamp }) => [value, key, headers?.['h'], timestamp])
+  expect(seen.slice(given.length)).toEqual(seen.slice(0, given.length))
+  expect(all.at(-1)!.headers?.['trace']).toBe('x')
+})
+
+test('a message of a wrong form is refused in the transaction, and so is a pool', async () => {
+  const { outbox, begin, pool } = await setUp()
+  const client = await begin()
+  await expect(outbox.publish(client, 't/#', 1)).rejects.toMatchObject({ code: 'INVALID_TOPIC' })
+  await expect(outbox.publish(client, 't/a', 1, { qos: 0 })).rejects.toThrow('must be stored')
+  await expect(outbox.publish(client, 't/a', 1, { delayMs: -1 })).rejects.toThrow('delayMs')
+  await expect(outbox.publish(pool, 't/a', 1)).rejects.toThrow('this is a pool')
+  await expect(outbox.migrate(client)).rejects.toThrow('pass the pool')
+})
+
+test('a row that the broker refuses is set aside, and blocks no other', async () => {
+  const { outbox, pool, commit, relay, values } = await setUp({}, { 'message-bytes-max': '1KiB' })
+  await commit(async (client) => {
+    await outbox.publish(client, 't/a', 1)
+    await outbox.publish(client, 't/big', 'x'.repeat(2000))
+    await outbox.add(client, 'g', 't/orphan', 0, { after: ['0'.repeat(24)] })
+    await outbox.publish(client, 't/a', 2)
+  })
+  const refused: RefusedMessage[] = []
+  relay({ onRefused: (each) => refused.push(each) })
+  expect(await values()).toEqual([1, 2])
+  await expect.poll(() => refused.map(({ error }) => error.code)).toEqual(['MESSAGE_TOO_LARGE', 'NO_SUCH_JOB'])
+  expect(await outbox.status(pool)).toEqual({ waiting: 0, oldestMs: 0, refused: 2 })
+})
+
+test('a row without the right to publish is set aside', async () => {
+  const { outbox, pool, commit, broker, mq } = await setUp()
+  const { users } = admin(mq)
+  const password = 'a long password of a test'
+  await users.add('ann', { password, isAdmin: true, keepAnonymous: true })
+  const ann = await connect(broker.url, { username: 'ann', password })
+  await admin(ann).users.add('shop', { password, publish: ['t/a'] })
+  const shop = await connect(broker.url, { username: 'shop', password })
+  for (const topic of ['t/b', 't/a']) await commit((client) => outbox.publish(client, topic, 1))
+  const refused: string[] = []
+  const relay = outbox.relay(pool, shop, { onRefused: ({ target, error }) => refused.push(target, error.code) })
+  await expect.poll(() => refused).toEqual(['t/b', 'NOT_AUTHORIZED'])
+  expect(await outbox.status(pool)).toMatchObject({ waiting: 0, refused: 1 })
+  await relay.close()
+  await Promise.all([ann.close(), shop.close()])
+})
+
+test('a rollback publishes nothing, also to a savepoint', async () => {
+  const { outbox, begin, commit, relay, values } = await setUp()
+  relay()
+  const undone = await begin()
+  await outbox.publish(undone, 't/a', 1)
+  await undone.query('rollback')
+  await commit(async (client) => {
+    await client.query('savepoint s')
+    await outbox.publish(client, 't/a', 2)
+    await client.query('rollback to s')
+    await outbox.publish(client, 't/a', 3)
+  })
+  expect(await values()).toEqual([3])
+})
+
+test('ten migrate at once, and a user without the right to create works with the tables', async () => {
+  const { pool, server, poolOf, mq } = await setUp()
+  const outbox = createOutbox()
+  await Promise.all(range(10).map(() => outbox.migrate(pool)))
+  await pool.query(outbox.sql)
+  await pool.query(`create user shop; grant usage on schema gomq to shop;
+    grant select, insert, update, delete on all tables in schema gomq to shop`)
+  const limited = poolOf(server.url.replace('postgres@', 'shop@'))
+  const provided = await provideOutbox({ pool: 'pool', client: 'client' }).useFactory(limited, mq)
+  const client = await limited.connect()
+  await client.query('begin')
+  await provided.publish(client, 't/a', 1)
+  await client.query('commit')
+  client.release()
+  Object(provided).onApplicationBootstrap()
+  await expect.poll(async () => (await outbox.status(limited)).waiting).toBe(0)
+  await Object(provided).onModuleDestroy()
+})
+
+test('the application goes on without the broker, and the relay catches up, also after a crash of the database', async () => {
+  const { outbox, pool, broker, server, commit, relay, values } = await setUp()
+  relay()
+  await broker.crash()
+  await commit(async (client) => {
+    for (const i of range(1200)) await outbox.publish(client, 't/a', [i, 'x'.repeat(i < 5 ? 400_000 : 0)])
+  })
+  const status = await outbox.status(pool)
+  expect(status.waiting).toBe(1200)
+  expect(status.oldestMs).toBeGreaterThan(0)
+  await server.restart()
+  await broker.start()
+  expect((await values()).map((value) => (value as number[])[0])).toEqual(range(1200))
+})
+
+test('rows that are sent again are stored once', async () => {
+  const { outbox, pool, schema, commit, relay, values, drained } = await setUp()
+  const table = `${pg.escapeIdentifier(schema)}.gomq_outbox`
+  await commit(async (client) => {
+    await outbox.publish(client, 't/a', 1)
+    await outbox.add(client, 'g', 't/a', 2)
+    await outbox.add(client, 'g', 't/a', 3, { unique: 'u' })
+  })
+  await pool.query(`create table copied as select * from ${table}`)
+  relay()
+  await drained()
+  await pool.query(`insert into ${table} (target, entry) select target, entry from copied`)
+  expect(await values()).toEqual([1, 2, 3])
+})
+
+test('delayMs counts from the insert', async () => {
+  const { outbox, pool, schema, mq, commit, relay, drained } = await setUp()
+  await commit((client) => outbox.publish(client, 't/a', 1, { delayMs: 5 * 3_600_000 }))
+  await pool.query(`update ${pg.escapeIdentifier(schema)}.gomq_outbox set created_at = created_at - interval '3 hours'`)
+  relay()
+  await drained()
+  const [delayed] = await mq.delayed('t/a').list()
+  expect(Math.round((Number(delayed!.deliverAt) - Date.now()) / 3_600_000)).toBe(2)
+})
+
+test('a job has its id before the commit, and jobs and delayed messages can be cancelled', async () => {
+  const { outbox, pool, mq, commit, relay, drained } = await setUp()
+  const later = { delayMs: 3_600_000 }
+  const [job, message] = await commit(async (client) => {
+    await outbox.publish(client, 't/a', 'stays', later)
+    return [await outbox.add(client, 'g', 'j', 1), await outbox.publish(client, 't/a', 2, later)] as const
+  })
+  await commit(async (client) => {
+    for (const each of [job, message, { topic: 't/a', dedupeId: 'unknown' }]) await outbox.cancel(client, each)
+  })
+  relay()
+  await drained()
+  expect(await mq.group('g').job(job.id).status()).toMatchObject({ state: 'cancelled' })
+  expect(await mq.delayed('t/a').list()).toHaveLength(1)
+  expect((await outbox.status(pool)).refused).toBe(0)
+})
+
+test.each(['commit', 'rollback'])('of two overlapping attempts, one has the effect: %s', async (end) => {
+  const { outbox, mq, begin, commit, pool } = await setUp()
+  await mq.publish('t/a', 1)
+  const message = (await (await mq.subscribe('t/a', { group: 'g', from: 'earliest' })).next()).value!
+  const [first, second] = [await begin(), await begin()]
+  expect(await outbox.once(first, message)).toBe(true)
+  const waiting = outbox.once(second, message)
+  await expect.poll(async () => (await pool.query('select from pg_locks where not granted')).rowCount).toBe(1)
+  await first.query(end)
+  expect(await waiting).toBe(end === 'rollback')
+  expect(await commit((client) => outbox.once(client, message, { group: 'other' }))).toBe(true)
+  await message.ack()
+})
+
+test('a redriven message keeps its identity, and one with passed-on headers has its own', async () => {
+  const { outbox, mq, commit, relay } = await setUp()
+  const once = (message: GroupMessage) => commit((client) => outbox.once(client, message))
+  const group = await mq.subscribe('t/a', { group: 'g', from: 'earliest' })
+  const next = async () => (await group.next()).value as GroupMessage
+  await commit((client) => outbox.publish(client, 't/a', 1, { timestamp: 1_700_000_000_000 }))
+  relay()
+  for (const _ of range(2)) {
+    const first = await next()
+    expect(await once(first)).toBe(true)
+    await first.fail('no')
+    await admin(mq).groups.redrive('g')
+    const again = await next()
+    expect(await once(again)).toBe(false)
+    await again.ack()
+    await mq.publish('t/a', 2, { headers: first.headers })
+  }
+})
+
+test('once forgets old messages', async () => {
+  const { outbox, pool, schema, commit } = await setUp()
+  const table = `${pg.escapeIdentifier(schema)}.gomq_handled`
+  await pool.query(`insert into ${table} values ('g', 'old', now() - interval '31 days'), ('g', 'new', now() - interval '29 days')`)
+  await commit((client) => outbox.once(client, { offset: 1, timestamp: 2, headers: null } as GroupMessage, { group: 'g' }))
+  expect((await pool.query(`select message from ${table} order by 1`)).rows.map((row) => row.message)).toEqual(['1@2', 'new'])
+})

@@ -1,0 +1,83 @@
+import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { chownSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { promisify } from 'node:util'
+import { freePort } from './free-port.js'
+import { pathOf } from './programs.js'
+
+/** PostgreSQL and PgBouncer refuse root, so root runs them as `nobody`. */
+const USER = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : undefined
+
+/** A PostgreSQL of its own in a temporary folder, whose user `postgres` needs no password. */
+export class PostgresServer {
+  readonly #folder = mkdtempSync(join(tmpdir(), 'gomq-postgres-'))
+  readonly #port: number
+  #server: ChildProcess | undefined
+  #bouncer: ChildProcess | undefined
+
+  private constructor(port: number) {
+    this.#port = port
+  }
+
+  static async start(): Promise<PostgresServer> {
+    const server = new PostgresServer(await freePort())
+    const cwd = server.#folder
+    if (USER) chownSync(cwd, USER.uid, USER.gid)
+    const initdb = join(dirname(realpathSync(pathOf('postgres')!)), 'initdb')
+    const args = ['-D', 'data', '-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--no-locale', '--no-sync']
+    await promisify(execFile)(initdb, args, { cwd, ...USER })
+    await server.restart()
+    return server
+  }
+
+  get url(): string {
+    return urlOf(this.#port)
+  }
+
+  /** Ends the server without a checkpoint, as a crash does, and starts it. */
+  async restart(): Promise<void> {
+    await end(this.#server, 'SIGQUIT')
+    const args = ['-D', 'data', '-p', `${this.#port}`, '-h', '127.0.0.1', '-k', '']
+    this.#server = await this.#run('postgres', args, 'ready to accept connections')
+  }
+
+  /** Starts PgBouncer in transaction mode. @returns its address */
+  async startBouncer(): Promise<string> {
+    const port = await freePort()
+    const lines = [
+      ...['[databases]', `postgres = host=127.0.0.1 port=${this.#port} user=postgres`, '[pgbouncer]'],
+      ...['listen_addr = 127.0.0.1', `listen_port = ${port}`, 'unix_socket_dir =', 'auth_type = any'],
+      'pool_mode = transaction',
+    ]
+    writeFileSync(join(this.#folder, 'bouncer.ini'), lines.join('\n'), { mode: 0o644 })
+    this.#bouncer = await this.#run('pgbouncer', ['bouncer.ini'], 'process up')
+    return urlOf(port)
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([end(this.#bouncer, 'SIGKILL'), end(this.#server, 'SIGQUIT')])
+    rmSync(this.#folder, { recursive: true, force: true })
+  }
+
+  #run(program: 'postgres' | 'pgbouncer', args: string[], ready: string): Promise<ChildProcess> {
+    const child = spawn(pathOf(program)!, args, { cwd: this.#folder, stdio: ['ignore', 'ignore', 'pipe'], ...USER })
+    let log = ''
+    return new Promise((resolve, reject) => {
+      child.on('error', reject).on('exit', () => reject(new Error(`${program} has ended: ${log}`)))
+      child.stderr.on('data', (chunk) => {
+        log = log.slice(-2000) + chunk
+        if (log.includes(ready)) resolve(child)
+      })
+    })
+  }
+}
+
+function urlOf(port: number): string {
+  return `postgres://postgres@127.0.0.1:${port}/postgres`
+}
+
+async function end(child: ChildProcess | undefined, signal: NodeJS.Signals): Promise<void> {
+  if (child?.kill(signal)) await once(child, 'exit')
+}
