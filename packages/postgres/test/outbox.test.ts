@@ -82,7 +82,7 @@ test('a row without the right to publish is set aside', async () => {
   const { outbox, pool, commit, broker, mq } = await setUp()
   const { users } = admin(mq)
   const password = 'a long password of a test'
-  await users.add('ann', { password, isAdmin: true, keepAnonymous: true })
+  await users.add('ann', { password, roles: ['admin'], keepAnonymous: true })
   const ann = await connect(broker.url, { username: 'ann', password })
   await admin(ann).users.add('shop', { password, publish: ['t/a'] })
   const shop = await connect(broker.url, { username: 'shop', password })
