@@ -59,7 +59,8 @@ const commands = {
   // npm and pnpm run this after an install. npm also runs it before it packs the repository for an install from a git
   // address.
   prepare: () => {
-    if (env.GOMQ_INSTALLING === undefined) build(['--filter=@gomq/client', '--filter=@gomq/postgres', '--filter=@gomq/broker', '--filter=gomqctl'])
+    if (env.GOMQ_INSTALLING === undefined)
+      build(['--filter=@gomq/client', '--filter=@gomq/postgres', '--filter=@gomq/broker', '--filter=gomqctl'])
   },
   check: () => {
     build([])

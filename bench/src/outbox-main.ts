@@ -65,7 +65,8 @@ const QUEUES: Record<string, Start> = {
       for (const { data } of jobs) handle(data.id)
     })
     return {
-      add: (client, id) => boss.send('jobs', { id }, { db: { executeSql: (text, values) => client.query(text, values) } }),
+      add: (client, id) =>
+        boss.send('jobs', { id }, { db: { executeSql: (text, values) => client.query(text, values) } }),
       close: () => boss.stop(),
     }
   },

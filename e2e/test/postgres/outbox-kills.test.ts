@@ -85,13 +85,15 @@ test('each committed row has one message and one effect, whatever is killed', as
       // Each kill comes while the writers are at work, and after the workers have made progress again.
       const before = await count('effects').catch(() => 0)
       allowed = ((i + 1) * TRANSACTIONS) / KILLS
-      while (next < allowed - TRANSACTIONS / KILLS / 2 || (await count('effects').catch(() => 0)) <= before) await sleep(50)
+      while (next < allowed - TRANSACTIONS / KILLS / 2 || (await count('effects').catch(() => 0)) <= before)
+        await sleep(50)
       await faults[i % faults.length]!()
     }
   }
   await Promise.all([kill(), ...Array.from({ length: 20 }, write)])
 
-  const ids = async (table: string) => (await pool.query(`select id from ${table} order by id`)).rows.map(({ id }) => id)
+  const ids = async (table: string) =>
+    (await pool.query(`select id from ${table} order by id`)).rows.map(({ id }) => id)
   const orders = await ids('orders')
   expect(orders.length).toBeGreaterThan(TRANSACTIONS * 0.8)
   await expect.poll(() => outbox.status(pool)).toMatchObject({ waiting: 0, refused: 0 })

@@ -3,7 +3,9 @@ import { connect } from '@gomq/client'
 import { createOutbox } from '@gomq/postgres'
 import pg from 'pg'
 
-const pool = new pg.Pool({ connectionString: process.env['DATABASE_URL'] ?? 'postgres://postgres:shop@127.0.0.1/postgres' })
+const pool = new pg.Pool({
+  connectionString: process.env['DATABASE_URL'] ?? 'postgres://postgres:shop@127.0.0.1/postgres',
+})
 const mq = await connect(process.env['GOMQ_URL'] ?? 'gomq://127.0.0.1:9000')
 const outbox = createOutbox()
 await outbox.migrate(pool)

@@ -64,7 +64,10 @@ export class Outbox {
     this.#hooks = options.hooks ?? []
     this.#notifies = options.notify ?? true
     this.#onceKeepMs = positive('onceKeepMs', options.onceKeepMs ?? 30 * 86_400_000)
-    this.#encoder.messageBytesMax = positive('messageBytesMax', options.messageBytesMax ?? this.#encoder.messageBytesMax)
+    this.#encoder.messageBytesMax = positive(
+      'messageBytesMax',
+      options.messageBytesMax ?? this.#encoder.messageBytesMax,
+    )
   }
 
   /** The SQL that creates the tables, for your own migration tool. */

@@ -23,7 +23,9 @@ test('a transaction that began earlier and commits later is not missed, and no s
 test('a commit wakes the relay', async () => {
   const { outbox, commit, relay, values, pool } = await setUp()
   relay({ pollMs: 1e9 })
-  await expect.poll(async () => (await pool.query(`select from pg_stat_activity where query like 'listen%'`)).rowCount).toBe(1)
+  await expect
+    .poll(async () => (await pool.query(`select from pg_stat_activity where query like 'listen%'`)).rowCount)
+    .toBe(1)
   for (const i of range(3)) await commit((client) => outbox.publish(client, 't/a', i))
   expect(await values()).toEqual(range(3))
 })
@@ -222,7 +224,14 @@ test('a redriven message keeps its identity, and one with passed-on headers has 
 test('once forgets old messages', async () => {
   const { outbox, pool, schema, commit } = await setUp()
   const table = `${pg.escapeIdentifier(schema)}.gomq_handled`
-  await pool.query(`insert into ${table} values ('g', 'old', now() - interval '31 days'), ('g', 'new', now() - interval '29 days')`)
-  await commit((client) => outbox.once(client, { offset: 1, timestamp: 2, headers: null } as GroupMessage, { group: 'g' }))
-  expect((await pool.query(`select message from ${table} order by 1`)).rows.map((row) => row.message)).toEqual(['1@2', 'new'])
+  await pool.query(
+    `insert into ${table} values ('g', 'old', now() - interval '31 days'), ('g', 'new', now() - interval '29 days')`,
+  )
+  await commit((client) =>
+    outbox.once(client, { offset: 1, timestamp: 2, headers: null } as GroupMessage, { group: 'g' }),
+  )
+  expect((await pool.query(`select message from ${table} order by 1`)).rows.map((row) => row.message)).toEqual([
+    '1@2',
+    'new',
+  ])
 })

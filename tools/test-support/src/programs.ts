@@ -53,7 +53,8 @@ export const CONDA_FOLDER: string = fileURLToPath(new URL('../../../node_modules
 
 /** Debian has a folder for each version of PostgreSQL. */
 const POSTGRES = '/usr/lib/postgresql'
-const postgresFolders = () => existsSync(POSTGRES) ? readdirSync(POSTGRES).map((each) => join(POSTGRES, each, 'bin')) : []
+const postgresFolders = () =>
+  existsSync(POSTGRES) ? readdirSync(POSTGRES).map((each) => join(POSTGRES, each, 'bin')) : []
 
 /** The `PATH` of tests. Debian puts servers into /usr/sbin, which only root has in its `PATH`. */
 export const PROGRAMS_PATH: string = [process.env['PATH'], '/usr/sbin', join(CONDA_FOLDER, 'env/bin')].join(delimiter)

@@ -47,7 +47,10 @@ export function usePostgres(): (options?: OutboxOptions, flags?: Record<string, 
     }
     const broker = await startTestBroker({ options: flags })
     const mq = await connect(broker.url)
-    ends.push(() => broker.stop(), () => mq.close())
+    ends.push(
+      () => broker.stop(),
+      () => mq.close(),
+    )
     const pool = poolOf(server.url)
     const schema = `it's "odd"? $1 ${count++}`
     const outbox = createOutbox({ schema, ...options })
