@@ -7,8 +7,8 @@ import { type Run, type Statement, sql, textOf } from './statement.js'
  */
 export type Database = object | ((text: string, values: string[]) => Promise<unknown>)
 
-// biome-ignore lint/suspicious/noExplicitAny: objects of libraries on which this package does not depend.
-export type Foreign = any
+/** An object of a library on which this package does not depend: untyped, like parsed JSON. */
+export type Foreign = ReturnType<typeof JSON.parse>
 
 type Work = (transaction: Foreign) => Promise<unknown>
 

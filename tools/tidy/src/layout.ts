@@ -15,6 +15,7 @@ export const PURE_FOLDERS: readonly RegExp[] = [
 
 /** Folders that may import `node:*` and use the globals of Node.js. */
 export const NODE_FOLDERS: readonly RegExp[] = [
+  /^packages\/postgres\/src\//,
   /^(packages|apps)\/[^/]+\/src\/node\//,
   /^(packages|apps)\/[^/]+\/test\//,
   /^apps\/gomqctl\/src\//,

@@ -28,6 +28,7 @@ export const directions: Rule = (tree) => {
             '/admin',
             '/otel',
             '/microservices',
+            '/postgres',
             '/testing',
             '/internal',
             '/node/internal',
@@ -35,7 +36,7 @@ export const directions: Rule = (tree) => {
           ].includes(entryPoint)
         )
           refuse(
-            `'${specifier}' reaches into a package; its entry points are '.', './node', './admin', './otel', './microservices', './testing', './internal', './node/internal' and './api/internal'`,
+            `'${specifier}' reaches into a package; its entry points are '.', './node', './admin', './otel', './microservices', './postgres', './testing', './internal', './node/internal' and './api/internal'`,
           )
         if (allowed !== undefined && !allowed.includes(ours))
           refuse(`'${specifier}': ${file.home} knows only ${allowed.join(', ') || 'itself'}`)
