@@ -84,9 +84,10 @@ test('a row without the right to publish is set aside', async () => {
   const { outbox, pool, commit, broker, mq } = await setUp()
   const { users } = admin(mq)
   const password = 'a long password of a test'
-  await users.add('ann', { password, roles: ['admin'], keepAnonymous: true })
+  await users.add('ann', { password, administer: ['#'], keepAnonymous: true })
   const ann = await connect(broker.url, { username: 'ann', password })
   await admin(ann).users.add('shop', { password, publish: ['t/a'] })
+  await admin(ann).users.remove('anonymous')
   const shop = await connect(broker.url, { username: 'shop', password })
   for (const topic of ['t/b', 't/a']) await commit((client) => outbox.publish(client, topic, 1))
   const refused: string[] = []
