@@ -87,7 +87,7 @@ test('a row without the right to publish is set aside', async () => {
   await users.add('ann', { password, administer: ['#'], keepAnonymous: true })
   const ann = await connect(broker.url, { username: 'ann', password })
   await admin(ann).users.add('shop', { password, publish: ['t/a'] })
-  await admin(ann).users.remove('anonymous')
+  await admin(ann).users.delete('anonymous')
   const shop = await connect(broker.url, { username: 'shop', password })
   for (const topic of ['t/b', 't/a']) await commit((client) => outbox.publish(client, topic, 1))
   const refused: string[] = []
