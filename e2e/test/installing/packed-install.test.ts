@@ -204,7 +204,14 @@ describe('the packed tarballs', () => {
         name,
       ).toBe(true)
       // A bundle contains other libraries, which require that their licences are included.
-      const isBundled = ['@gomq/protocol', '@gomq/client', '@gomq/console', '@gomq/broker', 'gomqctl'].includes(name)
+      const isBundled = [
+        '@gomq/protocol',
+        '@gomq/client',
+        '@gomq/postgres',
+        '@gomq/console',
+        '@gomq/broker',
+        'gomqctl',
+      ].includes(name)
       expect(
         paths.some((path) => path.endsWith('/LICENCES.txt')),
         name,
