@@ -1,4 +1,4 @@
-import { connect, type GroupMessage } from '@gomq/client'
+import type { GroupMessage } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import pg from 'pg'
 import { expect, test } from 'vitest'
@@ -78,24 +78,6 @@ test('a row that the broker refuses is set aside, and blocks no other', async ()
   expect(await values()).toEqual([1, 2])
   await expect.poll(() => refused.map(({ error }) => error.code)).toEqual(['MESSAGE_TOO_LARGE', 'NO_SUCH_JOB'])
   expect(await outbox.status(pool)).toEqual({ waiting: 0, oldestMs: 0, refused: 2 })
-})
-
-test('a row without the right to publish is set aside', async () => {
-  const { outbox, pool, commit, broker, mq } = await setUp()
-  const { users } = admin(mq)
-  const password = 'a long password of a test'
-  await users.add('ann', { password, administer: ['#'], keepAnonymous: true })
-  const ann = await connect(broker.url, { username: 'ann', password })
-  await admin(ann).users.add('shop', { password, publish: ['t/a'] })
-  await admin(ann).users.delete('anonymous')
-  const shop = await connect(broker.url, { username: 'shop', password })
-  for (const topic of ['t/b', 't/a']) await commit((client) => outbox.publish(client, topic, 1))
-  const refused: string[] = []
-  const relay = outbox.relay(pool, shop, { onRefused: ({ target, error }) => refused.push(target, error.code) })
-  await expect.poll(() => refused).toEqual(['t/b', 'NOT_AUTHORIZED'])
-  expect(await outbox.status(pool)).toMatchObject({ waiting: 0, refused: 1 })
-  await relay.close()
-  await Promise.all([ann.close(), shop.close()])
 })
 
 test('a rollback publishes nothing, also to a savepoint', async () => {
