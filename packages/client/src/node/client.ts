@@ -476,7 +476,8 @@ export class GomqClient {
   ): Worker<T> {
     this.#assertOpen()
     const hooks = this.#hookedDeliveries(filters, { group: options?.group, isWorker: true })
-    return new Worker((how) => this.#join<T>(filters, how, undefined, 'worker'), options, handler, hooks)
+    const join = (how: GroupOptions) => this.#join<T>(filters, how, undefined, 'worker')
+    return new Worker(join, options, handler as WorkHandler<T> | HandlerFile, hooks)
   }
 
   /**

@@ -110,7 +110,7 @@ export class Worker<T = unknown> {
   constructor(
     subscribe: (options: GroupOptions) => Promise<GroupSubscription<T>>,
     given: WorkerOptions & { readonly batch?: BatchOptions },
-    handler: WorkHandler<T> | BatchHandler<T> | HandlerFile | CheckedFile,
+    handler: WorkHandler<T> | HandlerFile | CheckedFile,
     hooks?: HookedDeliveries,
   ) {
     const { concurrency, timeoutMs, signal, batch, ...rest } = checkOptions(given, workerRules)
