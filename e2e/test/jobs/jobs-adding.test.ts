@@ -40,6 +40,16 @@ test('a known dedupeId or a known id makes a job a duplicate, also after the end
   expect(await group.job(id).result()).toBe('a')
 })
 
+test('the duplicate of a message that is no job of the group says so', async () => {
+  const { mq, group } = await startJobWorld()
+  await mq.publish('t', 'a', { dedupeId: 'plain' })
+  await mq.group('other').add('t', 'a', { dedupeId: 'foreign' })
+  for (const dedupeId of ['plain', 'foreign']) {
+    const job = await group.add('t', 'a', { dedupeId })
+    await expect(job.result()).rejects.toThrow('is no job of this group')
+  }
+})
+
 test('an invalid add fails alone, among others of the same turn', async () => {
   const { group } = await startJobWorld()
   const wrong = [

@@ -9,7 +9,7 @@ export const FOREIGN_OPTIONS: ReadonlyMap<string, string> = new Map([
   ['backoff', RETRY],
   ['retryDelay', RETRY],
   ['retryBackoff', RETRY],
-  ['jobId', ID],
+  ['jobId', `${ID}, or give unique to group.add`],
   ['deduplication', ID],
   ['singletonKey', ID],
   ['limiter', 'give ratePerSec to the worker'],

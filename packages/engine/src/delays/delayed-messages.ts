@@ -233,7 +233,8 @@ export class DelayedMessages implements Timed {
   }
 
   /**
-   * Cancels messages that wait to be published to `topic`, or publishes them at once.
+   * Cancels messages that wait to be published to `topic`, or publishes them at once. A blocked job is published only
+   * when its children have ended.
    * @param then  called when the change has committed, with the number of messages that were cancelled or published.
    *   Other messages in `offsets` do not {@link isWaiting wait} any more, or never existed.
    */
@@ -249,8 +250,9 @@ export class DelayedMessages implements Timed {
     }
     this.#asked.add(answer)
     const { delays } = this.#context.state
+    const isBlocked = (offset: number) => this.#context.jobs.at(offset)?.stage === 'blocked'
     const waiting = [...new Set(offsets)].filter(
-      (offset) => this.isWaiting(offset, nowMs) && !this.#leaving.has(offset),
+      (offset) => this.isWaiting(offset, nowMs) && !this.#leaving.has(offset) && (isCancelled || !isBlocked(offset)),
     )
     for (const offset of waiting) this.#leaving.add(offset)
     const release = () => this.#free(waiting)

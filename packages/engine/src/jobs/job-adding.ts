@@ -82,6 +82,7 @@ export class JobAdding {
       checkForm(each, each.jobs)
       this.#checkGroup(each.jobs.group, publishedTopicOf(each.batch, each.topic))
       for (const id of each.jobs.after ?? []) if (!earlier.has(id)) this.#checkChild(principal, id)
+      for (const name of each.jobs.names ?? []) if (name !== null) this.#checkName(principal, each.jobs.group, name)
       for (const id of each.jobs.ids) {
         if (earlier.has(id)) refuse(`the id ${id} is that of two jobs of the transaction`)
         earlier.add(id)
@@ -202,7 +203,8 @@ export class JobAdding {
         this.#parents.hold(baseOffset, wait.after)
       }
     }
-    for (const [i, key] of repeated) adding.knownJobs.push(ids[i]!, changes.get(key) ? changes.idOf(key)! : '')
+    for (const [i, key] of repeated)
+      adding.knownJobs.push(ids[i]!, changes.get(key)?.kind.group === group ? changes.idOf(key)! : '')
     return repeated.flatMap(([i, offset]) => [i, 1, offset])
   }
 
@@ -210,6 +212,17 @@ export class JobAdding {
     const group = this.#groups.changing.has(name) ? this.#groups.coming(name) : this.#context.state.groups.get(name)
     if (group !== undefined && new GroupTopics(group).levelOf(topic) < 0)
       refuse(`the group ${shown(name)} does not read the topic ${shown(topic)}; add the job to one of its topics`)
+  }
+
+  /** A job must not count as the duplicate of one with which its user has nothing to do. */
+  #checkName(principal: Principal, group: string, name: string): void {
+    const known = this.#context.jobs.withName(group, name)
+    if (known === undefined || isJobEnd(known.stage)) return
+    if (principal.mayPublish(known.kind.topic) || principal.maySee(known.kind.topic)) return
+    throw new GomqError(
+      'NOT_AUTHORIZED',
+      `the name ${shown(name)} belongs to an open job on a topic for which you have no right; choose another name`,
+    )
   }
 
   #checkChild(principal: Principal, id: string): void {

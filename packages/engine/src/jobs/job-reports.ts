@@ -30,6 +30,13 @@ interface Progress {
 
 const NOTHING = { atMs: null, progress: null, error: null, code: null }
 
+/** Stands for a child that is unknown although its parent still holds its children. Its id is empty. */
+export const MISSING_CHILD: ListedJob = {
+  ...{ ...NOTHING, id: '', group: '', topic: '', offset: 0, state: 'cancelled', attempt: 0, result: null, children: 0 },
+  error: 'it was erased, or its dedupeId was that of a message that is no job',
+  version: '',
+}
+
 /** Describes committed jobs for their callers, and keeps their progress. */
 export class JobReports {
   readonly #context: EngineContext

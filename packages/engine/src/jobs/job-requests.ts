@@ -15,10 +15,10 @@ import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { READ_BYTES_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
-import type { Job } from '../state/jobs/job.js'
+import { type Job, needsChildren } from '../state/jobs/job.js'
 import { checkCancelsJob, checkSeesJob } from './job-access.js'
 import type { JobCancelling } from './job-cancelling.js'
-import type { JobReports, Report } from './job-reports.js'
+import { type JobReports, MISSING_CHILD, type Report } from './job-reports.js'
 import type { JobWaiters } from './job-waiters.js'
 
 /** Names a job, as in JOBREQ. */
@@ -97,12 +97,13 @@ export class JobRequests {
     then: (jobs: (ListedJob | null)[] | GomqError) => void,
   ): void {
     const { action, waitMs, seen, from } = question
-    const { key, kind, wait } = this.#find(question)
+    const found = this.#find(question)
+    const { key, kind, wait } = found
     checkSeesJob(principal, kind)
     const answer = (job: ListedJob | GomqError) => then(job instanceof GomqError ? job : [job])
     const go = (atMs: number) =>
       action === 'children'
-        ? this.#listChildren(wait?.after.slice(from, from + LISTED_JOBS_MAX) ?? [], then)
+        ? this.#listChildren(found, wait?.after.slice(from, from + LISTED_JOBS_MAX) ?? [], then)
         : this.#parts.waiters.add({ key, wantsResult: action === 'result', seen, answer }, waitMs, atMs)
     if (this.#context.state.jobs.get(key) !== undefined) return go(nowMs)
     // Another caller is adding the job right now.
@@ -146,22 +147,23 @@ export class JobRequests {
     const what = id === null ? `the name ${shown(name)}` : `the id ${shown(id)}`
     throw new GomqError(
       'NO_SUCH_JOB',
-      `no job${group === '' ? '' : ` of the group ${shown(group)}`} has ${what}; a job is forgotten when keepMs has passed after its end`,
+      `no job${group === '' ? '' : ` of the group ${shown(group)}`} has ${what}; a job is forgotten when keepMs has passed after its end, or when it is erased`,
     )
   }
 
   /** Answers with the first of these jobs, and as many more as were read and fit into one packet. */
-  #listChildren(keys: readonly number[], then: (jobs: (ListedJob | null)[] | GomqError) => void): void {
+  #listChildren(parent: Job, keys: readonly number[], then: (jobs: (ListedJob | null)[] | GomqError) => void): void {
     const { reports } = this.#parts
+    const missing = needsChildren(parent) ? MISSING_CHILD : null
     const children = keys.map((key) => this.#context.state.jobs.get(key))
     const known = children.flatMap((job): Report[] => (job === undefined ? [] : [reports.report(job, true)]))
     reports.complete(known, (read) => {
       const page: (ListedJob | null)[] = []
       let [bytes, at] = [0, 0]
       for (const child of children) {
-        const job = child === undefined ? null : read[at++]
+        const job = child === undefined ? missing : read[at++]
         if (job instanceof GomqError && page.length === 0) return then(job)
-        if (job === undefined && page.length === 0) return this.#listChildren(keys.slice(0, 1), then)
+        if (job === undefined && page.length === 0) return this.#listChildren(parent, keys.slice(0, 1), then)
         if (job === undefined || job instanceof GomqError || bytes >= READ_BYTES_MAX) break
         bytes += (job?.result?.byteLength ?? 0) + (job?.topic.length ?? 0)
         page.push(job)

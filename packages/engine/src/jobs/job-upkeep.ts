@@ -5,7 +5,7 @@ import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS, JOBS_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { DueOffsets } from '../state/delays/due-offsets.js'
-import type { Job } from '../state/jobs/job.js'
+import { type Job, needsChildren } from '../state/jobs/job.js'
 import type { Timed } from '../timed.js'
 import type { JobCancelling } from './job-cancelling.js'
 import { fateOf } from './job-fate.js'
@@ -196,9 +196,4 @@ export class JobUpkeep implements Timed {
   #release(parent: number): void {
     for (const child of this.#parts.parents.release(parent)) this.#suspects.add(child)
   }
-}
-
-/** A dead parent keeps its children, because it may be redriven. */
-function needsChildren({ stage }: Job): boolean {
-  return stage !== 'done' && stage !== 'cancelled'
 }

@@ -176,3 +176,19 @@ test('the user who added a job may see and cancel it; others need the rights to 
   expect(allowed((from) => bench.sendAsk(1, 'cancel', {}, from))).toEqual(['owner', 'admin'])
   expect(allowed((from) => bench.sendAdd([{ number: 10 + from, after: [1] }], from))).toEqual(['owner'])
 })
+
+test('a job is no duplicate of one on a topic for which its user has no right', () => {
+  const refused = () => new GomqError('NOT_AUTHORIZED', 'no')
+  const authorizer: Authorizer = {
+    connect: ({ clientId, user }) => ({ clientId, user: user ?? null }),
+    mayPublish: ({ user }, topic) => (topic === `jobs/${user}` ? undefined : refused()),
+    ...{ maySubscribe: refused, mayAdminister: refused },
+  }
+  const bench = new JobBench({ authorizer })
+  for (const [i, user] of ['ann', 'bob'].entries()) bench.connectAs(user, i + 1, user)
+  const add = (number: number, user: string, from: number) =>
+    bench.answerTo(bench.sendAdd([{ number, name: 'n', topic: `jobs/${user}` }], from), from)
+  add(1, 'ann', 1)
+  expect(textOf(add(2, 'bob', 2))).toBe('NOT_AUTHORIZED')
+  expect(add(3, 'ann', 1)).toMatchObject({ knownJobs: [idOf(3), idOf(1)] })
+})

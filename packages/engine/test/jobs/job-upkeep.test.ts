@@ -1,7 +1,7 @@
 import { type Offset, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { Commands } from '../../src/commands.js'
-import { JobBench, numberOf, textOf } from '../support/job-bench.js'
+import { idOf, JobBench, numberOf, textOf } from '../support/job-bench.js'
 
 const LONG_WAIT = { waitMs: 60_000 }
 
@@ -157,6 +157,25 @@ describe('a parent', () => {
     expect([bench.status(1), bench.takeHanded(1)]).toEqual(['done: at last', []])
   })
 
+  test('gets an erased child as cancelled, beside the results of the others', () => {
+    const { bench, children } = family()
+    for (const child of children) bench.sendDone(1, child, 'made')
+    bench.pass(100)
+    bench.command(({ erasing }, nowMs) => erasing.erase([{ offset: children[0]!.offset, topic: 'jobs/a' }], nowMs))
+    bench.pass(100)
+    const ends = textOf(bench.answerTo(bench.sendAsk(4, 'children')))
+    expect(ends).toMatch(/^done: made, cancelled: it was erased.*, done: made$/)
+  })
+
+  test('is not published by hand while a child is open', () => {
+    const { bench } = family()
+    const counts: unknown[] = []
+    const key = bench.state.jobs.keyOfId(idOf(4))!
+    bench.command(({ delayed }) => delayed.settle('jobs/a', [key], false, (count) => counts.push(count)))
+    bench.pass(200)
+    expect([counts, bench.status(4), bench.takeHanded(1)]).toEqual([[0], 'blocked', []])
+  })
+
   test('that is cancelled leaves its children alone', () => {
     const { bench, children } = family()
     bench.cancel(4)
@@ -178,4 +197,23 @@ describe('a parent', () => {
     expect([Math.max(...portions), bench.status(20_000)]).toEqual([500, 'queued'])
     expect(bench.answerTo(bench.sendAsk(20_000, 'children', { from: 9_400 }))).toHaveProperty('jobs.length', 500)
   })
+})
+
+test.each([0, 1])('a name stays taken while a redriven job or its successor is open (%i ends first)', (first) => {
+  const bench = idle()
+  bench.work(1)
+  bench.add({ number: 1, name: 'n' })
+  const dead = bench.takeHanded(1)
+  bench.settle(1, dead, 'dead')
+  bench.pass(100)
+  bench.add({ number: 2, name: 'n' })
+  bench.command(({ groups }, nowMs) => groups.redrive('g', [dead[0]!.offset], nowMs))
+  bench.pass(100)
+  const both = bench.takeHanded(1)
+  bench.settle(1, [both[first]!])
+  bench.pass(100)
+  expect(bench.add({ number: 3, name: 'n' })).toMatchObject({ knownJobs: [idOf(3), idOf(numberOf(both[1 - first]!))] })
+  bench.settle(1, [both[1 - first]!])
+  bench.pass(100)
+  expect(bench.add({ number: 4, name: 'n' })).toMatchObject({ knownJobs: null })
 })

@@ -4,7 +4,7 @@ import type { PackedResult } from '../../session/groups/settlements.js'
 
 /** How one of the jobs in `after` has ended. `message.results()` yields it. */
 export interface JobEnd<Result = unknown> {
-  /** The id of the job. */
+  /** The id of the job; empty if it was erased, which counts as `cancelled`. */
   readonly id: string
   /** Its end. A dead job that was redriven since then still counts as `dead` until it ends again. */
   readonly state: 'done' | 'dead' | 'cancelled'

@@ -89,6 +89,7 @@ export class Job<Result = unknown, Progress = unknown> {
   readonly #port: JobPort
   #id: string
   #isDuplicate = false
+  #repeatsNoJob = false
   /** Set until the job is known to be stored. */
   #commit: JobCommit | undefined
 
@@ -184,7 +185,7 @@ export class Job<Result = unknown, Progress = unknown> {
     for (const job of jobs) {
       job.#commit = undefined
       job.#isDuplicate = earlier.has(job.#id)
-      // If the earlier message is no job, the broker knows neither id.
+      job.#repeatsNoJob = earlier.get(job.#id) === ''
       job.#id = earlier.get(job.#id) || job.#id
     }
   }
@@ -213,6 +214,11 @@ export class Job<Result = unknown, Progress = unknown> {
 
   async #ask(question: JobQuestion, timeoutMs?: number): Promise<JobrespPacket> {
     if (this.#commit !== undefined) await whenCommitted(this.#commit)
+    if (this.#repeatsNoJob)
+      throw new GomqError(
+        'NO_SUCH_JOB',
+        'add stored nothing, because an earlier message has its dedupeId; that message is no job of this group, or its keepMs has passed',
+      )
     if (!JOB_ID_PATTERN.test(this.#id)) throw noSuchJob(this.#id)
     return askAboutJob(this.#port, this.group, this.#id, question, timeoutMs)
   }

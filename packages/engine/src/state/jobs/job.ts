@@ -66,3 +66,8 @@ export interface Job extends JobStep {
   readonly name: string | undefined
   readonly wait: JobWait | undefined
 }
+
+/** A dead parent keeps its children, because it may be redriven. */
+export function needsChildren({ stage }: Job): boolean {
+  return stage !== 'done' && stage !== 'cancelled'
+}

@@ -19,6 +19,8 @@ export interface GroupJobs {
   readonly open: OffsetNumbers
   /** The key of the open job with each name, or else of the newest. */
   readonly byName: Map<string, number>
+  /** All open jobs of each name that has several. Only a redrive leads to that. */
+  readonly namesakes: Map<string, Set<number>>
   /** A seek has dropped the unfinished messages below this offset. */
   skippedBefore: number
   /** The jobs with a lower key belong to a group that was deleted. */
@@ -131,7 +133,8 @@ export class Jobs implements Feature {
     this.#forget(key)
     let group = this.#groups.get(kind.group)
     if (group === undefined) {
-      group = { count: 0, open: new OffsetNumbers(), byName: new Map(), skippedBefore: 0, deletedBefore: 0 }
+      const names = { byName: new Map(), namesakes: new Map() }
+      group = { count: 0, open: new OffsetNumbers(), ...names, skippedBefore: 0, deletedBefore: 0 }
       this.#groups.set(kind.group, group)
     }
     group.count++
@@ -173,11 +176,18 @@ export class Jobs implements Feature {
       this.#openCount++
     }
     const name = this.#names.get(key)
-    if (name === undefined) return
-    const other = this.get(group.byName.get(name) ?? -1)
-    const isPreferred =
-      other === undefined || (isJobEnd(stage) === isJobEnd(other.stage) ? key > other.key : !isJobEnd(stage))
-    if (isPreferred) group.byName.set(name, key)
+    if (name !== undefined) this.#enterName(group, name, key, isJobEnd(stage))
+  }
+
+  #enterName({ byName, namesakes }: GroupJobs, name: string, key: number, hasEnded: boolean): void {
+    const other = this.get(byName.get(name) ?? -1)
+    if (other === undefined || (hasEnded === isJobEnd(other.stage) ? key > other.key : !hasEnded)) byName.set(name, key)
+    const open = namesakes.get(name)
+    if (hasEnded && open?.delete(key)) {
+      if (byName.get(name) === key) byName.set(name, open.values().next().value!)
+      if (open.size === 1) namesakes.delete(name)
+    } else if (!hasEnded && other !== undefined && other.key !== key && !isJobEnd(other.stage))
+      namesakes.set(name, (open ?? new Set([other.key])).add(key))
   }
 
   /** The reverse of {@link #enter}, except for the name. */

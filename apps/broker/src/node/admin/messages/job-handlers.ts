@@ -55,7 +55,10 @@ export function jobHandlers(
       const children = await ask(broker, requester, { id: parent!.id }, { action: 'children', from })
       hold(children.reduce((bytes, child) => bytes + (child?.result?.byteLength ?? 0), 0))
       const end = from + children.length
-      return { children: children.map((child) => child && jobJson(child)), next: end < parent!.children ? end : null }
+      return {
+        children: children.map((child) => (child?.id ? jobJson(child) : null)),
+        next: end < parent!.children ? end : null,
+      }
     },
   }
 }
