@@ -1,7 +1,14 @@
-import { randomUUID } from 'node:crypto'
+import { createHash, randomUUID } from 'node:crypto'
 import type { JobOptions, Message, PublishOptions } from '@gomq/client'
 import { jobRequest, type PublishEncoder } from '@gomq/client/internal'
-import { GomqError, type Headers, packValue, unpackValue, validateGroupName } from '@gomq/protocol'
+import {
+  DEDUPE_ID_LENGTH_MAX,
+  GomqError,
+  type Headers,
+  packValue,
+  unpackValue,
+  validateGroupName,
+} from '@gomq/protocol'
 
 /** The header with the identity of a message, which stays the same if the broker stores the message again. */
 const ID_HEADER = 'gomq-outbox'
@@ -43,6 +50,9 @@ export function sendingOf(
   const given: PublishOptions = job === undefined ? options : ofMessage
   if (given.qos === 0)
     throw new GomqError('INVALID_ARGUMENT', 'a message of the outbox must be stored; publish it with QoS 1 or 2')
+  const { dedupeId } = given
+  if (dedupeId != null && (typeof dedupeId !== 'string' || dedupeId === '' || dedupeId.length > DEDUPE_ID_LENGTH_MAX))
+    throw new GomqError('INVALID_ARGUMENT', `a dedupeId is text of 1 to ${DEDUPE_ID_LENGTH_MAX} characters`)
   const id = randomUUID()
   const request = encoder.encode(topic, value, given, Date.now(), false, { ...added, [ID_HEADER]: id }, job)
   const timestamp = request.timestampMs
@@ -56,6 +66,16 @@ export function sendingOf(
   const kept = Object.fromEntries(Object.entries(all).filter(([, each]) => each !== undefined && each !== null))
   const ofJob = job === undefined ? null : { group: job.group, id: job.id }
   return { kind: 'send', id, topic, value: request.value, options: kept, job: ofJob }
+}
+
+/** The same hexadecimal text for a cancellation and for the entries that it cancels. */
+export function handlesOf(entry: Entry): string[] {
+  const ofMessage = (topic: string, id: string) => createHash('sha256').update(`${topic}\0${id}`).digest('hex')
+  if (entry.kind === 'cancelJob') return [entry.id]
+  if (entry.kind === 'cancelDelayed') return [ofMessage(entry.topic, entry.dedupeId)]
+  const { id, topic, job, options } = entry
+  const isDelayed = options.delayMs !== undefined || options.deliverAt !== undefined
+  return [...(job === null ? [] : [job.id]), ...(isDelayed ? [ofMessage(topic, options.dedupeId ?? id)] : [])]
 }
 
 /** An entry as Base64. */

@@ -2,7 +2,7 @@ import type { ClientHook, GomqClient, JobOptions, Message, PublishOptions } from
 import { HookedPublish, PublishEncoder } from '@gomq/client/internal'
 import { dedupeFrom, GomqError, NO_OFFSET, validateGroupName, validateTopicName } from '@gomq/protocol'
 import { JOB_ID_PATTERN } from '@gomq/protocol/internal'
-import { type Entry, identityOf, packEntry, type Sending, sendingOf } from './entry.js'
+import { type Entry, handlesOf, identityOf, packEntry, type Sending, sendingOf } from './entry.js'
 import { type Database, runnerInside, runnerOf, transactorOf } from './libraries.js'
 import { positive } from './positive.js'
 import { type Relay, type RelayOptions, startRelay } from './relay.js'
@@ -180,11 +180,13 @@ export class Outbox {
   async #insert(run: Run, target: string, entry: Entry): Promise<void> {
     const { outbox, channel } = this.#tables
     const packed = packEntry(entry)
+    const cancels = entry.kind === 'send' ? '' : handlesOf(entry)[0]!
     await run(
       this.#notifies
-        ? sql`insert into ${outbox} (target, entry) select ${target}, decode(${packed}, 'base64')
-          from pg_notify(${channel}, '')`
-        : sql`insert into ${outbox} (target, entry) values (${target}, decode(${packed}, 'base64'))`,
+        ? sql`insert into ${outbox} (target, entry, cancels)
+          select ${target}, decode(${packed}, 'base64'), nullif(${cancels}::text, '') from pg_notify(${channel}, '')`
+        : sql`insert into ${outbox} (target, entry, cancels)
+          values (${target}, decode(${packed}, 'base64'), nullif(${cancels}::text, ''))`,
     )
   }
 }

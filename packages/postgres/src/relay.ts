@@ -1,6 +1,7 @@
 import type { GomqClient } from '@gomq/client'
 import { DEDUPE_MS_MAX, GomqError } from '@gomq/protocol'
 import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
+import { markCancelled } from './cancelled-rows.js'
 import { unpackEntry } from './entry.js'
 import { type Database, type Foreign, isPgPool, TRANSACTION_MS_MAX, transactorOf } from './libraries.js'
 import { Listener } from './listener.js'
@@ -8,6 +9,7 @@ import { positive } from './positive.js'
 import { isCancelling, type Row, sendRows } from './sender.js'
 import { type Run, sql } from './statement.js'
 import type { Tables } from './tables.js'
+import { watched } from './watchdog.js'
 
 /** Options of `outbox.relay`. */
 export interface RelayOptions {
@@ -67,14 +69,21 @@ export function startRelay(tables: Tables, pool: Database, mq: GomqClient, optio
       }
       endPause()
     })
+  const oneRound = () =>
+    watched(async (excused) => {
+      const send = (rows: Row[]) => excused(() => sendRows(mq, rows, dedupeMs))
+      // A round that was given up may get its connection after the relay has closed.
+      const round = await transact(async (inside) => (isClosed ? IDLE : relayRound(inside, tables, send)))
+      for (const refused of round.refused) onRefused(refused)
+      return round
+    })
   const run = async () => {
     while (!isClosed) {
       isWoken = false
       try {
         // Without a broker, a round would only keep a transaction open.
-        const round = mq.isConnected ? await transact((inside) => relayRound(inside, tables, mq, dedupeMs)) : IDLE
+        const round = mq.isConnected ? await oneRound() : IDLE
         listener.ensure()
-        for (const refused of round.refused) onRefused(refused)
         if (!round.hasMore) await pause(pollMs, () => isWoken)
       } catch (error) {
         onError(error as Error)
@@ -91,7 +100,7 @@ export function startRelay(tables: Tables, pool: Database, mq: GomqClient, optio
       isClosed = true
       endPause()
       await running
-      await listener.close()
+      await watched(() => listener.close()).catch(onError)
       events?.off('error', onError)
     },
   }
@@ -100,7 +109,11 @@ export function startRelay(tables: Tables, pool: Database, mq: GomqClient, optio
 const IDLE = { hasMore: false, refused: [] as RefusedMessage[] }
 
 /** Sends the oldest rows and deletes them. There is no cursor, so a transaction that commits late is not missed. */
-async function relayRound(run: Run, tables: Tables, mq: GomqClient, dedupeMs: number): Promise<typeof IDLE> {
+async function relayRound(
+  run: Run,
+  tables: Tables,
+  send: (rows: Row[]) => ReturnType<typeof sendRows>,
+): Promise<typeof IDLE> {
   const { outbox, relayLock } = tables
   // The timeout frees the lock of a relay that hangs.
   const [lock] = await run<{ held: string }>(sql`select pg_try_advisory_xact_lock(${relayLock}::bigint)::text as held,
@@ -118,8 +131,8 @@ async function relayRound(run: Run, tables: Tables, mq: GomqClient, dedupeMs: nu
   })
   // A cancellation that is sent again must not hit a later message, so the two kinds never share a round.
   const end = all.findIndex((row) => isCancelling(row) !== isCancelling(all[0]!))
-  const rows = end === -1 ? all : all.slice(0, end)
-  const errors = await sendRows(mq, rows, dedupeMs)
+  const rows = await markCancelled(run, tables, end === -1 ? all : all.slice(0, end))
+  const errors = await send(rows)
   const refused = [...errors].map(([{ seq, target }, error]) => ({ seq, target, error }))
   for (const { seq, error } of refused) {
     const text = `${error.code}: ${error.message}`.replaceAll('\0', '')

@@ -9,6 +9,8 @@ export interface Row {
   readonly ageMs: number
   /** An error if the row cannot be decoded. */
   readonly entry: Entry | GomqError
+  /** Whether a later row cancels it. */
+  readonly isCancelled?: boolean
 }
 
 /** The errors that are about one message. All others are about the broker, and the row is sent again. */
@@ -48,13 +50,15 @@ export async function sendRows(mq: GomqClient, rows: Row[], dedupeMs: number): P
 
 async function publish(mq: GomqClient, rows: Row[], dedupeMs: number): Promise<void> {
   const transaction = mq.transaction()
-  for (const { entry, ageMs } of rows) {
+  for (const { entry, ageMs, isCancelled } of rows) {
     if (entry instanceof Error) throw entry
     const { id, topic, value, options: given, job } = entry as Sending
     const options = {
       ...given,
       ...(given.dedupeId === undefined && given.unique === undefined && { dedupeId: id, dedupeMs }),
       ...(given.delayMs ? { delayMs: Math.max(1, given.delayMs - ageMs) } : {}),
+      // It waits for its cancellation. To leave it out would fail those who await the job, or name it in `after`.
+      ...(isCancelled && { delayMs: YEAR_MS, deliverAt: undefined, maxWaitMs: undefined }),
     }
     if (job === null) transaction.publish(topic, value, options)
     else transaction.add(job.group, topic, value, withJobId(options, job.id))

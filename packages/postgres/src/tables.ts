@@ -33,8 +33,10 @@ export class Tables {
   created_at timestamptz not null default clock_timestamp(),
   target text not null,
   entry bytea not null,
+  cancels text,
   error text
 ) with (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 10000, vacuum_truncate = false)`,
+      sql`create index if not exists gomq_outbox_cancels on ${this.outbox} (cancels) where cancels is not null`,
       sql`create table if not exists ${this.handled} (
   consumer text not null,
   message text not null,

@@ -1,7 +1,7 @@
 import type { GroupMessage } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import pg from 'pg'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { createOutbox, provideOutbox, type RefusedMessage } from '../src/index.js'
 import { usePostgres } from './harness/setting.js'
 
@@ -170,6 +170,45 @@ test('a job has its id before the commit, and jobs and delayed messages can be c
   expect(await mq.delayed('t/a').list()).toHaveLength(1)
   expect((await outbox.status(pool)).refused).toBe(0)
 })
+
+test('what is cancelled in time never runs, however late the relay is', async () => {
+  const { outbox, schema, pool, mq, commit, relay, drained } = await setUp()
+  const soon = { delayMs: 60_000, dedupeId: 'd' }
+  const job = await commit(async (client) => {
+    const job = await outbox.add(client, 'g', 't/job', 'cancelled job')
+    const old = await outbox.publish(client, 't/a', 'old', soon)
+    const dated = await outbox.publish(client, 't/a', 'dated', { deliverAt: new Date(Date.now() + 60_000) })
+    const due = await outbox.publish(client, 't/b', 'due before its cancellation', { delayMs: 1 })
+    await client.query('select pg_sleep(0.01)')
+    await outbox.add(client, 'g', 't/job', 'parent', { after: [job.id] })
+    // More than a round, so that the cancellations are not read with their targets.
+    for (let i = 0; i < 1000; i++) await outbox.publish(client, 'other', i)
+    for (const each of [job, old, dated, due]) await outbox.cancel(client, each)
+    await outbox.publish(client, 't/a', 'new', soon)
+    return job
+  })
+  const table = `"${schema.replaceAll('"', '""')}".gomq_outbox`
+  await pool.query(`update ${table} set created_at = created_at - interval '1 hour'`)
+  const texts: string[] = []
+  mq.worker('t/#', { group: 'g', from: 'earliest' }, ({ text }) => void texts.push(text))
+  relay()
+  await drained()
+  await expect.poll(() => texts.toSorted()).toEqual(['due before its cancellation', 'new', 'parent'])
+  expect(await mq.group('g').job(job.id).status()).toMatchObject({ state: 'cancelled', attempt: 0 })
+  expect(await mq.delayed('t/a').list()).toEqual([])
+})
+
+test('a relay gives up on a connection that never answers, and goes on with another', async () => {
+  const { outbox, pool, mq, commit, drained } = await setUp()
+  await expect(commit((client) => outbox.publish(client, 't/a', 1, { dedupeId: '' }))).rejects.toThrow('dedupeId')
+  await commit((client) => outbox.publish(client, 't/a', 1))
+  vi.spyOn(pool, 'connect').mockReturnValueOnce(new Promise(() => {}) as never)
+  const errors: string[] = []
+  const relay = outbox.relay(pool, mq, { onError: ({ message }) => errors.push(message) })
+  await vi.waitFor(() => expect(errors).toEqual([expect.stringContaining('gave no answer')]), 40_000)
+  await drained()
+  await relay.close()
+}, 90_000)
 
 test.each(['commit', 'rollback'])('of two overlapping attempts, one has the effect: %s', async (end) => {
   const { outbox, mq, begin, commit, pool } = await setUp()
