@@ -80,6 +80,7 @@ const rejoin: JoinPacket = {
 }
 const part = partOfBatch(plainBatch(6), [0, 1, 3, 5])
 
+const JOB_ID = '0123456789abcdef01234567'
 const CALL = { caller: 4_000_000_000, number: 7, floor: 5, heldMs: 250 }
 const IDS = { ids: ['order-7', 'order-8'], dedupeMs: 3_600_000, isReplacing: false, callId: 4_000_000_000 }
 
@@ -253,6 +254,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       lost: [815, 817],
       passedOver: null,
       expectsBegin: null,
+      cancelled: null,
     },
   ],
   [
@@ -266,6 +268,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       lost: null,
       passedOver: offset(812),
       expectsBegin: null,
+      cancelled: null,
     },
   ],
   [
@@ -279,6 +282,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       lost: null,
       passedOver: null,
       expectsBegin: null,
+      cancelled: null,
     },
   ],
   ['handout', { type: PacketType.HANDOUT, subscriptionId: 4, handout: 17, attempt: 2, ...part, afterCrash: null }],
@@ -299,6 +303,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       delayMs: null,
       reason: 'Error: declined',
       details: { code: 'CARD', causes: null, stack: 'Error: declined' },
+      results: null,
     },
   ],
   [
@@ -312,6 +317,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       delayMs: 5000,
       reason: 'the bank does not answer',
       details: null,
+      results: null,
     },
   ],
   ['settled', { type: PacketType.SETTLED, requestId: 32, late: [100, 101] }],
@@ -326,6 +332,8 @@ export const samplePackets: [name: string, packet: Packet][] = [
       isRepeated: null,
       call: null,
       ids: null,
+      jobs: null,
+      results: null,
     },
   ],
   [
@@ -335,6 +343,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       requestId: 33,
       baseOffsets: [offset(104), offset(105)],
       duplicates: null,
+      knownJobs: null,
       epoch: epoch(3),
       durability: 'synced',
     },
@@ -401,7 +410,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
     'transact-ids',
     {
       ...{ type: PacketType.TRANSACT, requestId: 40, acks: [], batches: [plainBatch(1), plainBatch(2)] },
-      ...{ isRepeated: null, call: CALL, ids: [null, IDS] },
+      ...{ isRepeated: null, call: CALL, ids: [null, IDS], jobs: null, results: null },
     },
   ],
   [
@@ -422,6 +431,37 @@ export const samplePackets: [name: string, packet: Packet][] = [
           publishedMs: 1_767_225_600_000,
           offset: offset(812),
         },
+      ],
+    },
+  ],
+  [
+    'transact-jobs',
+    {
+      ...{ type: PacketType.TRANSACT, requestId: 41, acks: [], batches: [plainBatch(1)], isRepeated: null, call: CALL },
+      ids: null,
+      jobs: [{ group: 'reports', ids: [JOB_ID], keepMs: 60_000, names: ['sales'], after: null }],
+      results: [{ offset: 100, value: Uint8Array.of(7), code: null, error: null }],
+    },
+  ],
+  ['progress', { type: PacketType.PROGRESS, subscriptionId: 4, offset: 100, value: Uint8Array.of(50) }],
+  [
+    'jobreq',
+    {
+      ...{ type: PacketType.JOBREQ, requestId: 42, action: 'result', group: 'reports', id: JOB_ID, name: null },
+      ...{ waitMs: 20_000, seen: null, from: 0, call: null },
+    },
+  ],
+  [
+    'jobresp',
+    {
+      ...{ type: PacketType.JOBRESP, requestId: 42, isCancelled: false },
+      jobs: [
+        {
+          ...{ id: JOB_ID, group: 'reports', topic: 'reports/sales', offset: 100, state: 'done', attempt: 1 },
+          ...{ atMs: 1_767_225_600_000, progress: null, result: Uint8Array.of(7), error: null, code: null },
+          ...{ children: 0, version: 'done 1 ' },
+        },
+        null,
       ],
     },
   ],

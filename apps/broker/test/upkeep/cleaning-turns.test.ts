@@ -62,6 +62,7 @@ function makeTurns(cleaner: Partial<Cleaner> = {}, options: Partial<CleaningTurn
         groups: { count: 0, openOffsets: () => [] },
         erasures: { ranges: new Float64Array(0), erasedAt: 0, scrubAt: 0 },
         delays: { count: 0, offsets: () => [] },
+        jobs: { pinnedCount: 0, pinnedOffsets: () => [] },
       }) as never,
     policies: async (run) => run(policies as never, 5),
     handleLogStart: (offset) => said.push(['log start', offset]),

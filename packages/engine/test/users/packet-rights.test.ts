@@ -63,9 +63,10 @@ const SAMPLES: { readonly [name: string]: Packet } = {
 }
 
 const needy = Object.entries(PACKET_RIGHTS).filter(
-  // Packets that ask about a group are tested in groups/operating/inquiring.test.ts, and those that ask about schedules
-  // in schedules/schedule-requests.test.ts.
-  ([name, right]) => (right === 'publish' || right === 'subscribe') && name !== 'LISTREQ' && name !== 'SCHEDREQ',
+  // Packets that ask about a group are tested in groups/operating/inquiring.test.ts, those that ask about schedules
+  // in schedules/schedule-requests.test.ts, and those that ask about jobs in jobs/job-requests.test.ts.
+  ([name, right]) =>
+    (right === 'publish' || right === 'subscribe') && !['LISTREQ', 'SCHEDREQ', 'JOBREQ'].includes(name),
 )
 
 test.each(needy)('%s without the right to %s is refused and changes nothing, and succeeds with it', (name) => {
@@ -105,6 +106,7 @@ const OWN_SAMPLES: { readonly [name: string]: (offset: number, handed: Handed) =
     ...{ type: PacketType.BEGIN, requestId: 7, subscriptionId: 2, isStored: true },
     messages: [handout, offset, offset + 1],
   }),
+  PROGRESS: (_, { offset }) => ({ type: PacketType.PROGRESS, subscriptionId: 2, offset, value: Uint8Array.of(1) }),
   SETTLE: (_, { handout, offset }) => ({
     ...{ type: PacketType.SETTLE, requestId: 7, subscriptionId: 2, outcome: 'done', delayMs: null, reason: null },
     messages: [handout, offset, offset + 1],
