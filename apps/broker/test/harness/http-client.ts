@@ -26,13 +26,16 @@ export function call(
 ): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const { port } = broker.http!
+    const data = typeof body === 'string' || body instanceof Uint8Array ? body : JSON.stringify(body)
+    // Node.js sends the body of a DELETE without its length.
+    const length = method === 'DELETE' && data !== undefined && { 'content-length': Buffer.byteLength(data) }
     const outgoing = request({
       host: '127.0.0.1',
       port,
       method,
       path,
       agent: false,
-      headers: { 'content-type': 'application/json', ...headers },
+      headers: { 'content-type': 'application/json', ...length, ...headers },
     })
     outgoing.on('error', reject)
     outgoing.on('response', (incoming) => {
@@ -44,7 +47,7 @@ export function call(
         resolve({ status: incoming.statusCode ?? 0, type: incoming.headers['content-type'] ?? '', json })
       })
     })
-    outgoing.end(typeof body === 'string' || body instanceof Uint8Array ? body : JSON.stringify(body))
+    outgoing.end(data)
   })
 }
 

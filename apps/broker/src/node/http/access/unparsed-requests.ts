@@ -13,14 +13,26 @@ interface Refusal {
   readonly code?: ErrorCode
 }
 
-/** Answers requests that Node.js cannot parse with a problem document, then ends the connection. */
-export function clientErrorHandler(headerBytesMax: number) {
-  return (error: Error, socket: Duplex): void => {
-    if ((error as ParserError).code === 'ECONNRESET' || !socket.writable) {
-      socket.destroy()
-      return
-    }
-    refuseOn(socket, refusalOf(error, headerBytesMax))
+/** Node.js keeps the response that is next on a connection in this field. */
+type HttpSocket = Duplex & { readonly _httpMessage?: ServerResponse | null }
+
+/**
+ * Answers requests that Node.js cannot parse with a problem document, then ends the connection. Complete requests before
+ * the error are carried out, so they get their own answers first.
+ */
+export function clientErrorHandler(headerBytesMax: number): (error: Error, socket: Duplex) => void {
+  /** The parser repeats its error for all data that follows. */
+  const waiting = new WeakSet<Duplex>()
+  const refuse = (error: ParserError, socket: HttpSocket): void => {
+    const earlier = socket._httpMessage
+    if (error.code === 'ECONNRESET' || !socket.writable) socket.destroy()
+    else if (earlier?.req.complete && !earlier.writableFinished) {
+      waiting.add(socket)
+      earlier.once('close', () => refuse(error, socket))
+    } else refuseOn(socket, refusalOf(error, headerBytesMax))
+  }
+  return (error, socket) => {
+    if (!waiting.has(socket)) refuse(error, socket)
   }
 }
 

@@ -67,7 +67,7 @@ test('the copy is found behind megabytes of its topic, and after the topic was d
   const [offset, deleted] = [await delay(broker), await delay(broker)]
   for (let i = 0; i < 20; i++) await publish(broker, { topic: 'mails', body: 'x'.repeat(300_000) })
   const copy = await deliver(broker, offset)
-  await call(broker, 'DELETE', '/v1/topics?topic=mails', '{}')
+  expect(await call(broker, 'DELETE', '/v1/topics?topic=mails')).toMatchObject({ status: 200 })
   expect(await copyOf(broker, offset)).toBe(copy)
   expect(await history(broker, copy)).toMatchObject({ gone: 'removed' })
   await expect.poll(() => history(broker, deleted)).toMatchObject({ delayOutcome: 'cancelled' })

@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { expect, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
+import { publish } from '../../../harness/http-client.js'
 
 /** Sends bytes unchanged and reads until the broker closes the connection. */
 async function exchange(port: number, text: string): Promise<{ status: number; head: string; problem: object }> {
@@ -45,4 +46,18 @@ test.each([
     problem: { status, code: 'INVALID_ARGUMENT', detail: expect.stringContaining(detail) },
   })
   expect(answer.head.toLowerCase()).toContain('content-type: application/problem+json')
+})
+
+test.each([
+  ['close', ['200']],
+  ['keep-alive', ['200', '400']],
+])('a request that is carried out gets its own answer, also if other bytes follow it: %s', async (how, statuses) => {
+  const broker = await startBroker()
+  await publish(broker, { topic: 'mails', body: 'hello' })
+  const socket = connect(broker.http!.port, '127.0.0.1')
+  let answers = ''
+  socket.on('data', (chunk: Buffer) => (answers += chunk.toString()))
+  socket.write(`DELETE /v1/topics?topic=mails HTTP/1.1\r\nHost: localhost\r\nConnection: ${how}\r\n\r\n{}`)
+  await once(socket, 'close')
+  expect([...answers.matchAll(/HTTP\/1.1 (\d+)/g)].map(([, status]) => status)).toEqual(statuses)
 })
