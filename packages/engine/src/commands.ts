@@ -2,6 +2,7 @@ import type { KeyedAnswers } from './calls/keyed-answers.js'
 import type { Deduplicating } from './dedupe/deduplicating.js'
 import type { DelayedMessages } from './delays/delayed-messages.js'
 import type { GroupCommands } from './groups/operating/group-commands.js'
+import type { Taking } from './groups/taking/taking.js'
 import type { JobRequests } from './jobs/job-requests.js'
 import type { Erasing } from './requests/erasing.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
@@ -28,6 +29,8 @@ export interface Commands {
   readonly erasing: Pick<Erasing, 'erase' | 'scrub'>
   readonly users: Pick<UserKeeper, 'change'>
   readonly groups: GroupCommands
+  /** Workers without a connection. Each method checks the rights of its caller. */
+  readonly taking: Pick<Taking, 'take' | 'extend' | 'settle'>
   /** Sessions of disconnected clients. */
   readonly sessions: Pick<SessionKeeper, 'forget'>
   /** Durable subscriptions without a connection. */

@@ -30,6 +30,7 @@ import { ConsumerGroups } from './groups/consumer-groups.js'
 import { Joining } from './groups/members/joining.js'
 import { GroupCommands } from './groups/operating/group-commands.js'
 import { GroupQueries } from './groups/operating/group-queries.js'
+import { Taking } from './groups/taking/taking.js'
 import { JobChanges } from './jobs/job-changes.js'
 import { JobService } from './jobs/job-service.js'
 import { ENDED_PER_TURN } from './limits.js'
@@ -94,6 +95,7 @@ export class Engine extends DeprecatedEngineMethods {
   readonly #joining: Joining
   readonly #transacting: Transacting
   readonly #jobs: JobService
+  readonly #taking: Taking
   readonly #reads: LogReads
   readonly #groupQueries: GroupQueries
   readonly #commands: Commands
@@ -195,11 +197,13 @@ export class Engine extends DeprecatedEngineMethods {
       ...this.#jobs.timed,
     ]
     const { requests } = this.#jobs
+    this.#taking = new Taking(this.#context, this.#consumerGroups, (...given) => requests.setProgress(...given))
     this.#commands = {
       policies: this.#retention,
       erasing: new Erasing(this.#context, this.#consumerGroups, this.#delayed),
       users: this.#users,
       groups,
+      taking: this.#taking,
       sessions: this.#sessions,
       subscriptions: this.#subscribing,
       publishing: this.#publishing,
@@ -397,6 +401,7 @@ export class Engine extends DeprecatedEngineMethods {
     state.producers.truncate(toOffset)
     state.dedupeIds.truncate(toOffset)
     this.#acknowledging.clear()
+    this.#taking.stop(new GomqError('NOT_LEADER', NOT_LEADER))
     this.#consumerGroups.clear()
     this.#scheduling.clear()
     this.#idFilter.clear()
@@ -511,6 +516,7 @@ export class Engine extends DeprecatedEngineMethods {
       this.#disconnect(connection, 'SHUTTING_DOWN', message, 'stopped', nowMs)
     this.#acknowledging.flush(nowMs)
     this.#jobs.stop(new GomqError('SHUTTING_DOWN', message))
+    this.#taking.stop(new GomqError('SHUTTING_DOWN', message))
     this.#consumerGroups.shutdown(nowMs)
     if (this.#role === 'leading') this.#uptime.shutdown(nowMs)
   }

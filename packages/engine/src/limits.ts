@@ -479,3 +479,21 @@ export const JOB_LOOK_MS = 100
 
 /** Bytes of results from which they are appended at once. So they fit into one atomic unit with other batches. */
 export const NOTED_RESULTS_BYTES_MAX: number = 1024 * 1024
+
+/**
+ * Number of leases of HTTP workers for which a group remembers how they ended, unless they ended as `done`. A repeated
+ * request or a late receipt is recognised by them.
+ */
+export const RECEIPT_ENDS_MAX = 10_000
+
+/** Milliseconds for which a request to take messages waits while its group searches, however short its `waitMs` is. */
+export const TAKE_SEARCH_MS = 5_000
+
+/** Milliseconds for which such a request waits for pending reads once it has a first message. */
+export const TAKE_GATHER_MS = 50
+
+/** Milliseconds after which a request or a lease that could not be handled yet is looked at again. */
+export const TAKE_POLL_MS = 10
+
+/** Milliseconds after the last such request for which a group without members keeps the messages that it has read. */
+export const TAKE_BUFFER_KEPT_MS = 5_000

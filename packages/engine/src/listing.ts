@@ -210,7 +210,7 @@ export class Listing {
     const idle: (IdleGroup & { readonly place: number })[] = []
     for (const { name, settings, open } of this.#context.state.groups.values()) {
       const work = this.#workOf(name)
-      if (work === undefined || work.members.size > 0) continue
+      if (work === undefined || !work.isIdle) continue
       const place = Math.min(...work.positions, open.min ?? Number.POSITIVE_INFINITY)
       if (place < this.#context.delivery.highWatermark) idle.push({ name, filters: settings.filters, place })
     }

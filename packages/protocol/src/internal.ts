@@ -43,3 +43,4 @@ export {
 export { ignoredChange } from './schedule-settings.js'
 export { SESSION_NEVER_EXPIRES } from './session-expiry.js'
 export { shown } from './shown-value.js'
+export * from './take-limits.js'

@@ -17,6 +17,11 @@ export class Principal {
     this.#identity = identity
   }
 
+  /** For checks that are made later, when the request is over. */
+  get identity(): Identity {
+    return this.#identity
+  }
+
   /** Undefined: no particular user. */
   get user(): string | undefined {
     return this.#identity.user ?? undefined

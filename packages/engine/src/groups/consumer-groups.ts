@@ -372,7 +372,7 @@ export class ConsumerGroups {
       // again.
       if (this.records.changing.has(work.name)) continue
       const { idleExpirySec } = work.settings
-      if (work.members.size === 0 && idleExpirySec > 0 && nowMs >= work.emptySinceMs + 1000 * idleExpirySec)
+      if (work.isIdle && idleExpirySec > 0 && nowMs >= work.emptySinceMs + 1000 * idleExpirySec)
         this.records.change(work.name, [{ kind: 'forgetGroup', name: work.name }], nowMs)
       else work.handleTick(nowMs)
     }
@@ -473,10 +473,11 @@ export class ConsumerGroups {
   }
 
   /** Disconnects members that may not read the new topics of the group. */
-  #dismiss({ name, settings, members }: GroupWork, nowMs: number): void {
+  #dismiss({ name, settings, members, takes }: GroupWork, nowMs: number): void {
     const { authorizer, disconnect } = this.#context
-    for (const { connection } of [...members]) {
-      if (mayRead(authorizer, connection.identity, settings.filters)) continue
+    takes.dismiss(nowMs)
+    for (const { connection, isRequest } of [...members]) {
+      if (isRequest || mayRead(authorizer, connection.identity, settings.filters)) continue
       // A retriable error: the client reconnects, and then learns that it may not join.
       const message = `the group ${JSON.stringify(name)} has other topics now, which the client may not read; connect again`
       disconnect(connection, 'CONNECTION_LOST', message, nowMs)
@@ -488,9 +489,10 @@ export class ConsumerGroups {
     this.#returnUntilMs = nowMs + (this.#context.options.limits.groupReturnMs ?? GROUP_RETURN_MS)
   }
 
-  /** Creates the {@link GroupWork} of a group that can expire, so that it expires even if no member ever joins. */
+  /** Creates the {@link GroupWork} of a group that can expire or has leases, which end even if no member joins. */
   #watch(group: Group, nowMs: number): void {
-    if (group.settings.idleExpirySec > 0) this.begin(group, nowMs).handOut(nowMs)
+    const hasLeases = Boolean(this.#context.state.taken.of(group.name)?.leases.size)
+    if (group.settings.idleExpirySec > 0 || hasLeases) this.begin(group, nowMs).handOut(nowMs)
   }
 
   #matching(topic: string): readonly GroupWork[] {

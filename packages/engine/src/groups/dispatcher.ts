@@ -16,6 +16,7 @@ import type { MemberSet } from './members/member-set.js'
 import type { MessageStates } from './messages/message-states.js'
 import type { PriorityLevel } from './messages/priority-level.js'
 import type { Redeliveries } from './messages/redeliveries.js'
+import { Taker } from './taking/taker.js'
 
 /**
  * Sends messages to members. If possible, a batch is sent as a whole. Otherwise its records are cut out without
@@ -79,7 +80,8 @@ export class Dispatcher {
     this.#send(member, { handout: 0, attempt: 1, header: null, ranges: null, payload: batch })
   }
 
-  #send({ connection, id }: Member, handout: Omit<HandoutPacket, 'type' | 'subscriptionId'>): void {
-    this.#outbox.send(connection.id, { type: PacketType.HANDOUT, subscriptionId: id, ...handout })
+  #send(member: Member, handout: Omit<HandoutPacket, 'type' | 'subscriptionId'>): void {
+    if (member instanceof Taker) member.receive(handout)
+    else this.#outbox.send(member.connection.id, { type: PacketType.HANDOUT, subscriptionId: member.id, ...handout })
   }
 }

@@ -41,6 +41,10 @@ export class GroupReads {
     this.#port = port
   }
 
+  get isAnyPending(): boolean {
+    return this.#reading.size > 0
+  }
+
   isPending(purpose: object): boolean {
     return this.#reading.has(purpose)
   }

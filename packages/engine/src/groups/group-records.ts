@@ -76,11 +76,14 @@ export class GroupRecords {
     const { queue, send } = this.#context
     const answers: SettleAnswer[] = []
     const written: { readonly work: GroupWork; readonly record: ControlRecord & GroupProgress }[] = []
+    const leases: NonNullable<ReturnType<GroupWork['taken']['takeNotes']>>[] = []
     for (const work of this.dirty) {
       if (this.changing.has(work.name)) continue
       this.dirty.delete(work)
       answers.push(...work.settling.takeAnswers())
       written.push({ work, record: { kind: 'groupProgress', name: work.name, ...work.messages.takeNotes() } })
+      const noted = work.taken.takeNotes()
+      if (noted !== undefined) leases.push(noted)
     }
     const end = batches.reduce((offset: number, { batch }) => offset + recordCountOf(batch), queue.logEndOffset)
     const jobs = this.#context.jobs.hasNotes ? this.#context.jobs.take(end) : undefined
@@ -92,9 +95,11 @@ export class GroupRecords {
       }
       for (const { connectionId, requestId, late } of answers)
         send(connectionId, { type: PacketType.SETTLED, requestId, late })
+      for (const noted of leases) noted.handleCommitted()
       onCommitted?.()
     }
-    const records = [...more, ...written.map(({ record }) => record), ...(jobs?.records ?? [])]
+    const progress = [...written, ...leases].flatMap(({ record }) => record ?? [])
+    const records = [...more, ...progress, ...(jobs?.records ?? [])]
     return queue.appendAtomic(jobs === undefined ? batches : [...batches, ...jobs.batches], records, nowMs, answer)
   }
 

@@ -34,6 +34,9 @@ import { MemberWatch } from './members/member-watch.js'
 import { MessageStates, type MessageStatesPort } from './messages/message-states.js'
 import { RateLimiter } from './rate-limiter.js'
 import { Settling } from './settling.js'
+import { TakenLeases } from './taking/taken-leases.js'
+import type { TakingPort } from './taking/taking-port.js'
+import { WaitingTakes } from './taking/waiting-takes.js'
 import { Window } from './window.js'
 
 /** The functions and values that a group needs from its surroundings. */
@@ -106,6 +109,10 @@ export class GroupWork {
   emptySinceMs: number
   readonly away: AwayMembers
   readonly settling: Settling
+  /** The messages that workers have taken over HTTP. */
+  readonly taken: TakenLeases
+  /** The HTTP requests that wait for messages. */
+  readonly takes: WaitingTakes
   readonly #port: GroupPort
   #group: Group
   #settings: GroupSettings
@@ -148,7 +155,9 @@ export class GroupWork {
     this.#reads = new GroupReads({
       read: port.read,
       handleTaken: () => this.handOut(context.delivery.nowMs),
-      handleFailed: ({ code, message }) => {
+      handleFailed: (error) => {
+        const { code, message } = error
+        this.takes.fail(error, context.delivery.nowMs)
         // If this broker no longer leads, the connections are already closed.
         for (const { connection } of [...this.members])
           if (context.connections.get(connection.id) !== undefined)
@@ -195,6 +204,27 @@ export class GroupWork {
       counts: this.counts,
       flush: port.flush,
     })
+    const taking: TakingPort = {
+      ...{ context, name: group.name, memberSet: this.#memberSet, settling: this.settling, counts: this.counts },
+      settings: shared.settings,
+      messages,
+      wants: (topic) => this.wants(topic),
+      isChanging: () => port.isChanging(this),
+      isSearching: (atMs) =>
+        this.#reads.isAnyPending || this.#messages.isLoading || port.isChanging(this) || atMs < this.away.returnUntilMs,
+      handleProgress: () => port.handleProgress(this),
+      handleLeft: (atMs) => {
+        this.emptySinceMs = atMs
+      },
+      wake: () => port.wake(this),
+    }
+    this.taken = new TakenLeases(taking)
+    this.takes = new WaitingTakes(taking, this.taken)
+  }
+
+  /** Whether the group has no member, and no worker holds a message that it has taken over HTTP. */
+  get isIdle(): boolean {
+    return this.members.size === 0 && this.taken.isEmpty
   }
 
   get settings(): GroupSettings {
@@ -222,9 +252,9 @@ export class GroupWork {
     return Math.max(0, this.#messages.openMessages + unfinished(this.#group) - this.inWork)
   }
 
-  /** All members, including those that are away and still hold their messages. */
+  /** All members, including those that are away or answered and still hold their messages. */
   get holders(): Member[] {
-    return [...this.members, ...this.away.members]
+    return [...this.members, ...this.away.members, ...this.taken.takers]
   }
 
   /** The messages of all {@link holders}. */
@@ -305,6 +335,7 @@ export class GroupWork {
     const { ackTimeoutMs } = this.#settings
     // Until this time, members may still claim messages that are due, even after their last attempt.
     if (nowMs >= this.away.returnUntilMs) this.#messages.takeDue(nowMs)
+    if (nowMs >= this.away.returnUntilMs) this.taken.lapse(nowMs)
     if (nowMs >= this.#keysFreeMs) {
       this.#keysFreeMs = this.#topics.keysFreeMsAfter(nowMs)
       if (this.#messages.isOrdered) this.#messages.resumeAll()
@@ -432,6 +463,8 @@ export class GroupWork {
       this.#tell(member, hasMoved ? this.#memberSet.takeBack(member) : [])
     }
     if (hasMoved) {
+      this.taken.handleMoved()
+      this.takes.handleMoved()
       this.#reads.forget()
       this.#messages.close()
       this.#messages = new MessageStates(this.#messagesPort, group)
@@ -454,6 +487,7 @@ export class GroupWork {
     // to members.
     if (this.#window.isFull) this.#checkWindow()
     this.#handOut(nowMs)
+    this.takes.look(nowMs)
     this.#port.schedule(this, this.#nextDeadlineMs(nowMs))
   }
 
@@ -549,14 +583,15 @@ export class GroupWork {
       Math.max(this.#messages.nextDueMs ?? Number.POSITIVE_INFINITY, this.away.returnUntilMs),
       this.#watch.nextMs,
       this.#leases.nextMs,
+      this.takes.nextMs,
+      Math.max(this.taken.nextMs, this.away.returnUntilMs),
       this.#keysFreeMs,
       awayMs,
       nowMs < this.away.returnUntilMs ? this.away.returnUntilMs : Number.POSITIVE_INFINITY,
     )
     if (this.members.size > 0 && this.#rate.leftAt(nowMs) < 1) nextMs = Math.min(nextMs, this.#rate.nextMsFrom(nowMs))
     const { idleExpirySec } = this.#settings
-    if (this.members.size === 0 && idleExpirySec > 0)
-      nextMs = Math.min(nextMs, this.emptySinceMs + 1000 * idleExpirySec)
+    if (this.isIdle && idleExpirySec > 0) nextMs = Math.min(nextMs, this.emptySinceMs + 1000 * idleExpirySec)
     return nextMs
   }
 
@@ -570,8 +605,8 @@ export class GroupWork {
   }
 
   /** Sends a member the current settings, and the messages that it has lost. */
-  #tell({ connection, id, isSubscriber, key }: Member, lost: readonly number[]): void {
-    if (isSubscriber) return
+  #tell({ connection, id, isSubscriber, isRequest, key }: Member, lost: readonly number[]): void {
+    if (isSubscriber || isRequest) return
     const { outbox } = this.#port.context.options
     const isKept = key !== undefined
     for (let at = 0; at === 0 || at < lost.length; at += 2 * ACK_RANGES_MAX)
@@ -634,7 +669,8 @@ export class GroupWork {
     return this.#window.isFull
   }
 
-  #tellWindow({ connection, id }: Member): void {
+  #tellWindow({ connection, id, isRequest }: Member): void {
+    if (isRequest) return
     const open = Math.min(this.inWork + this.#group.waiting.size, 0xffff_ffff)
     const { outbox } = this.#port.context.options
     outbox.send(connection.id, { type: PacketType.WINDOW, subscriptionId: id, isFull: this.#window.isFull, open })

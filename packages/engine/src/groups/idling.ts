@@ -51,7 +51,7 @@ export class Idling {
     for (const group of this.#context.state.groups.values()) {
       const { name, settings } = group
       const work = settings.idleExpirySec > 0 ? this.#port.workOf(name) : undefined
-      if (work === undefined || work.members.size > 0 || this.#port.records.changing.has(name)) continue
+      if (work === undefined || !work.isIdle || this.#port.records.changing.has(name)) continue
       const idleMs = Math.floor(nowMs - work.emptySinceMs)
       if (!isWorth(idleMs, 1000 * settings.idleExpirySec - idleMs)) continue
       this.#isRecorded.set(group, true)

@@ -87,7 +87,9 @@ export class Missing {
     const { state, queue, delivery, send } = this.#context
     const missed = state.missed.get(name)
     if (missed?.untold == null || this.#coming.has(name) || this.#port.records.changing.has(name)) return
-    const members = [...(this.#port.workOf(name)?.members ?? [])].filter(({ isSubscriber }) => !isSubscriber)
+    const members = [...(this.#port.workOf(name)?.members ?? [])].filter(
+      (each) => !each.isSubscriber && !each.isRequest,
+    )
     if (members.length === 0) return
     const [from, to] = missed.untold as [Offset, Offset]
     for (const { connection, id } of members)

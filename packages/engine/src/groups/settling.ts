@@ -79,8 +79,16 @@ export class Settling {
     else context.send(connectionId, { type: PacketType.SETTLED, requestId, late })
   }
 
-  /** Handles SETTLE. The answer is sent when all changes have committed. */
-  settle(member: Member, packet: Omit<SettlePacket, 'type' | 'subscriptionId'>, nowMs: number): void {
+  /**
+   * Handles SETTLE. The answer is sent when all changes have committed.
+   * @param onNoted  called when the next record has all changes
+   */
+  settle(
+    member: Member,
+    packet: Omit<SettlePacket, 'type' | 'subscriptionId'>,
+    nowMs: number,
+    onNoted?: () => void,
+  ): void {
     const { outcome, messages, delayMs, reason, requestId } = packet
     const { memberSet, counts } = this.#port
     const groupMessages = this.#port.messages()
@@ -111,6 +119,7 @@ export class Settling {
     const answer = { connectionId: member.connection.id, requestId, late: late.isEmpty ? null : late.toArray() }
     const answerLater = () => {
       if (requestId !== 0) this.#answers.push(answer)
+      onNoted?.()
     }
     if (outcome === 'done' || (outcome === 'returned' && !isPostponed)) return answerLater()
     if (!isPostponed) counts.failed += countOf(failed)

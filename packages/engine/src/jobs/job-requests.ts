@@ -13,6 +13,7 @@ import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import type { GroupWork } from '../groups/group-work.js'
 import { READ_BYTES_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { type Job, needsChildren } from '../state/jobs/job.js'
@@ -68,12 +69,17 @@ export class JobRequests {
 
   /** Handles PROGRESS. It is ignored unless the member works on the job. @throws GomqError PROTOCOL_ERROR */
   handleProgress(connection: Connection, { subscriptionId, offset, value }: ProgressPacket): void {
-    const { groups, reports, waiters } = this.#parts
     if (value.byteLength > JOB_PROGRESS_BYTES_MAX)
       throw new GomqError('PROTOCOL_ERROR', `the progress of a job has at most ${JOB_PROGRESS_BYTES_MAX} bytes`)
-    const { member, work } = groups.membershipOf(connection, subscriptionId) ?? {}
+    const { member, work } = this.#parts.groups.membershipOf(connection, subscriptionId) ?? {}
+    if (work !== undefined && member!.has(offset)) this.setProgress(work, offset, value)
+  }
+
+  /** Keeps the progress of a message that is in work, if it is a job of the group. */
+  setProgress(work: GroupWork, offset: number, value: Uint8Array): void {
+    const { reports, waiters } = this.#parts
     const job = this.#context.jobs.at(offset)
-    if (job?.stage !== 'queued' || job.kind.group !== work?.name || !member!.has(offset)) return
+    if (job?.stage !== 'queued' || job.kind.group !== work.name) return
     reports.setProgress(job.key, work.messages.failures.attemptOf(offset), value)
     waiters.handleChanged(job.key)
     waiters.answerDue()

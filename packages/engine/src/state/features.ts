@@ -6,6 +6,7 @@ import { CancelledMessages } from './groups/cancelled-messages.js'
 import { Groups } from './groups/groups.js'
 import { IdleGroups } from './groups/idle-groups.js'
 import { MissedMessages } from './groups/missed-messages.js'
+import { TakenMessages } from './groups/taken-messages.js'
 import { Jobs } from './jobs/jobs.js'
 import { DedupeIds } from './producers/dedupe-ids.js'
 import { ProducerOwners } from './producers/producer-owners.js'
@@ -49,6 +50,7 @@ export class Features {
   readonly erasures: Erasures = new Erasures()
   readonly cancelled: CancelledMessages = new CancelledMessages(this.groups)
   readonly jobs: Jobs = new Jobs()
+  readonly taken: TakenMessages = new TakenMessages()
 
   /** Messages that a feature still needs, regardless of retention policies. */
   get pins(): Pins {

@@ -14,6 +14,7 @@ import * as schedules from './operations/schedules.js'
 import * as tokens from './operations/tokens.js'
 import * as topics from './operations/topics.js'
 import * as users from './operations/users.js'
+import * as workers from './operations/workers.js'
 
 /** All admin operations by name. A file in `operations/` exports nothing but operations and types. */
 export type Operations = typeof messages &
@@ -26,6 +27,7 @@ export type Operations = typeof messages &
   typeof jobs &
   typeof groups &
   typeof groupMessages &
+  typeof workers &
   typeof clients &
   typeof users &
   typeof roles &
@@ -44,6 +46,7 @@ export const OPERATIONS: Operations = {
   ...jobs,
   ...groups,
   ...groupMessages,
+  ...workers,
   ...clients,
   ...users,
   ...roles,

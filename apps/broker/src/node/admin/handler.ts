@@ -8,6 +8,8 @@ export interface Caller {
   readonly requester: Requester
   /** The address of the other end. */
   readonly remote: string
+  /** The address of the client without its port, also if another broker has forwarded the request. */
+  readonly address: string
   /** Whether the client is on the machine of this broker. */
   readonly isOnThisMachine: boolean
   /**
@@ -19,6 +21,8 @@ export interface Caller {
   readonly traced?: (publish: PublishRequest) => PublishRequest
   /** Rejects when the caller has hung up. */
   readonly whenGone?: () => Promise<never>
+  /** Calls `run` if the caller hangs up, or has hung up, before the whole answer is written. */
+  readonly ifUnanswered?: (run: () => void) => void
 }
 
 /**

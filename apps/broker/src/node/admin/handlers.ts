@@ -9,6 +9,7 @@ import { deadCauses } from './groups/dead-causes.js'
 import { groupHandlers } from './groups/group-handlers.js'
 import { messageChangeHandlers } from './groups/message-changes.js'
 import { messageListHandlers } from './groups/message-lists.js'
+import { workerHandlers } from './groups/worker-handlers.js'
 import type { Handlers } from './handler.js'
 import { delayedHandlers } from './messages/delayed-handlers.js'
 import { jobHandlers } from './messages/job-handlers.js'
@@ -57,6 +58,7 @@ export function adminHandlers({ broker, messageBytesMax, authentication, dryRun,
     ...groupHandlers(broker, history?.groups),
     ...messageListHandlers(broker),
     ...messageChangeHandlers(broker),
+    ...workerHandlers(broker, messageBytesMax),
     ...clientHandlers(broker),
     ...userHandlers(broker, authentication),
     ...brokerHandlers(broker, history),

@@ -67,6 +67,11 @@ export class Requester extends Principal {
     this.demand(() => (isOwn ? this.#refusalToStay() : this.refusalOf('manage', '#')))
   }
 
+  /** For a request whose rights are checked for each of its items. @throws GomqError AUTH_FAILED, NOT_AUTHORIZED */
+  staysKnown(): void {
+    this.demand(() => this.#refusalToStay())
+  }
+
   /**
    * Repeats the last check. Receiving a slow body or hashing a password takes time, in which the permissions or the
    * password may have changed.

@@ -154,7 +154,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
       const handler = (request: FastifyRequest, reply: FastifyReply) => {
         const checked = (answer: unknown) => {
           if (right !== 'open') requesterOf(request).checkAsked(right)
-          if (route.method !== 'GET' && right !== 'publish' && !isDryRun(answer))
+          if (route.method !== 'GET' && right !== 'publish' && right !== 'subscribe' && !isDryRun(answer))
             log.info(
               { audit: 'changed', ...auditOf(request), name: nameIn(request.body) },
               'an operator changed something',

@@ -6,6 +6,7 @@ import {
   type IncomingMessage,
 } from 'node:http'
 import { GomqError } from '@gomq/protocol'
+import type { RequiredRight } from '@gomq/protocol/api/internal'
 import { CertificateError, TlsAgent } from '@gomq/protocol/node'
 import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
 import type { FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify'
@@ -102,9 +103,10 @@ export function leaderProxy(
   }
 }
 
-/** Whether it is safe to repeat a request: all are, except a POST without an idempotency key. */
-function mayRepeat({ method, headers }: FastifyRequest): boolean {
-  return method !== 'POST' || headers['idempotency-key'] !== undefined
+/** Whether it is safe to repeat a request: all are, except a POST without an idempotency key that is no worker's. */
+function mayRepeat({ method, headers, routeOptions }: FastifyRequest): boolean {
+  const { right } = routeOptions.config as { readonly right?: RequiredRight }
+  return method !== 'POST' || right === 'subscribe' || headers['idempotency-key'] !== undefined
 }
 
 /** A request that is being forwarded to the leader. */

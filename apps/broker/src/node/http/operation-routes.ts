@@ -1,9 +1,11 @@
+import type { ServerResponse } from 'node:http'
+import type { Socket } from 'node:net'
 import { GomqError } from '@gomq/protocol'
 import { type FieldTable, isInQuery, OPERATIONS, type OperationName } from '@gomq/protocol/api/internal'
 import type { Caller, Handlers } from '../admin/handler.js'
 import { parseBody } from '../admin/request-body.js'
 import { remoteOf } from '../origin/client-origin.js'
-import { isOnThisMachine } from './access/access.js'
+import { clientAddressOf, isOnThisMachine } from './access/access.js'
 import { requesterOf } from './access/requester.js'
 import type { HeldBytes } from './fields/held-bytes.js'
 import { parseQuery } from './fields/query.js'
@@ -42,9 +44,11 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes): Route[] {
           {
             requester: requesterOf(request),
             remote: remoteOf(request.raw.socket),
+            address: clientAddressOf(request),
             isOnThisMachine: isOnThisMachine(request),
             hold: (bytes) => held.hold(request.raw, bytes),
             traced: (publish) => withTrace(publish, request.headers),
+            ifUnanswered: (run) => ifUnanswered(reply.raw, request.raw.socket, run),
             whenGone: () =>
               new Promise((_, reject) =>
                 reply.raw.once('close', () => reject(new GomqError('ABORTED', 'the caller has hung up'))),
@@ -52,5 +56,15 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes): Route[] {
           },
         ),
     }
+  })
+}
+
+function ifUnanswered(response: ServerResponse, socket: Socket, run: () => void): void {
+  if (socket.destroyed) return run()
+  // The socket tells of a hang-up, because a response that waits behind another one on its connection has no events.
+  socket.once('close', run)
+  // Node.js also emits `finish` after a write that has failed.
+  response.prependOnceListener('finish', () => {
+    if (!socket.destroyed && !socket.errored) socket.off('close', run)
   })
 }

@@ -13,6 +13,7 @@ export const CAUSES = {
   notBack: 'the connection to the consumer was lost, and it did not come back in time',
   left: 'the consumer left the group while it worked on the message',
   leaseEnded: 'the consumer was lost, and did not come back in time',
+  notSettled: 'its lease ended before the consumer settled or extended it',
   expired: 'its time to live ended before the next attempt',
   notReadable: 'the group has other topics now, and its consumers may not read this one',
   forgotten: 'the broker restarted before the cause was kept',

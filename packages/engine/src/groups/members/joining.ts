@@ -177,7 +177,8 @@ export class Joining {
     const work = this.#consumerGroups.workOf(group.name)
     const said = settings.filters == null ? { ...settings, ...returnedSettings(group, filters ?? []) } : settings
     const level = Math.max(queue.featureLevel, options.readableLevel?.().level ?? TOPIC_FLOORS_LEVEL)
-    if (level >= TOPIC_FLOORS_LEVEL) return joinedSettings(group.name, group, said, [...(work?.members ?? [])])
+    const members = [...(work?.members ?? [])].filter(({ isRequest }) => !isRequest)
+    if (level >= TOPIC_FLOORS_LEVEL) return joinedSettings(group.name, group, said, members)
     // A broker of the cluster is too old or away, so the group cannot go back in the log. It drops no topic, because
     // the topic could not return.
     const wanted = joinedSettings(group.name, group, said, [{ filters: undefined }])

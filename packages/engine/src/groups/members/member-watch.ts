@@ -30,7 +30,7 @@ export class MemberWatch {
     this.#nextLookMs = nowMs + silenceMsMax / 4
     this.#hasSilentMember = false
     for (const member of this.#memberSet.members) {
-      if (member.isSubscriber) continue
+      if (member.isSubscriber || member.isRequest) continue
       const silentMs = this.silentMsOf(member, nowMs)
       if (silentMs < silenceMsMax) {
         member.isSilent = false

@@ -28,6 +28,8 @@ export class Member {
   readonly filters: readonly string[] | undefined
   /** Whether the member is an MQTT subscriber. It sends nothing while it works, and also gets unlogged messages. */
   readonly isSubscriber: boolean
+  /** Whether the member is an HTTP request, to which no packet can be sent. */
+  readonly isRequest: boolean = false
   /**
    * Messages that the member got from an earlier leader and gave up. That leader may not have learned of this, so the
    * member reports them again.

@@ -189,6 +189,12 @@ export class MessageStates {
     this.#leases.endSome(nowMs)
   }
 
+  /** Adds work that must end before anything is handed out. Each step takes one message. */
+  load(steps: Generator<void>): void {
+    this.#loading.push(steps)
+    this.#resumeLater()
+  }
+
   /**
    * Begins or ends the order of keys, as the settings say. Also called after a change of topics, because the messages
    * of a topic that returns must get their places back. The log must list all unfinished messages.

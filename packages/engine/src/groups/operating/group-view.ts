@@ -86,11 +86,7 @@ export function groupView(
     dead: group.dead.size,
     missed: state.missed.get(group.name),
     isWindowFull: work?.isWindowFull ?? false,
-    members: [...(work?.members ?? [])].map(({ connection, heldCount }) => ({
-      ...partsOfSessionKey(connection.clientId),
-      remote: connections.get(connection.id)?.remote ?? '',
-      inWork: heldCount,
-    })),
+    members: work === undefined ? [] : membersOf(work, connections),
     counts: { ...(work?.counts ?? NO_COUNTS) },
   }
 }
@@ -106,6 +102,19 @@ export function placesOf(group: Group, work: GroupWork | undefined): GroupPlace[
       wants: (topic: string) => topics.levelOf(topic) === level && topics.firstNewFrom(topic, lowest) === position,
     })),
   )
+}
+
+/** All HTTP requests of one user and machine count as one consumer, while they wait or hold messages. */
+function membersOf(work: GroupWork, connections: EngineContext['connections']): MemberView[] {
+  const views = new Map<object | string, MemberView>()
+  for (const member of [...work.members, ...work.taken.takers]) {
+    const { connection, heldCount, isRequest } = member
+    const remote = isRequest ? connection.remote : (connections.get(connection.id)?.remote ?? '')
+    const key = isRequest ? `${connection.clientId} ${remote}` : member
+    const inWork = heldCount + (views.get(key)?.inWork ?? 0)
+    views.set(key, { ...partsOfSessionKey(connection.clientId), remote, inWork })
+  }
+  return [...views.values()]
 }
 
 function earliest(times: readonly (number | undefined)[]): number | undefined {

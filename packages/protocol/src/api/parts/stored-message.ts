@@ -1,4 +1,4 @@
-import { boolean, count, integer, literal, object, optional, type Shape, string } from '../shape.js'
+import { boolean, count, integer, literal, object, optional, type Shape, type Shapes, string } from '../shape.js'
 
 /** A message as HTTP returns it. */
 export interface MessageJson {
@@ -19,8 +19,8 @@ export interface MessageJson {
   readonly ttlMs?: number
 }
 
-/** Shape of {@link MessageJson}. */
-export const MESSAGE: Shape<MessageJson> = object<MessageJson>({
+/** The fields of {@link MessageJson}. */
+export const MESSAGE_SHAPES: Shapes<MessageJson> = {
   offset: {
     schema: {
       type: 'integer',
@@ -52,4 +52,7 @@ export const MESSAGE: Shape<MessageJson> = object<MessageJson>({
       description: 'Text, or bytes in base64; missing: none.',
     },
   }),
-})
+}
+
+/** Shape of {@link MessageJson}. */
+export const MESSAGE: Shape<MessageJson> = object<MessageJson>(MESSAGE_SHAPES)

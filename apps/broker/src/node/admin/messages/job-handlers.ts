@@ -5,6 +5,7 @@ import { type JobChoice, type JobInfo, refuse } from '@gomq/protocol/api/interna
 import { JOB_HEADER, JOB_KEEP_MS_DEFAULT, type ListedJob, NO_PRODUCER } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { HTTP } from '../../../measuring/client-measures.js'
+import { commandAnswer } from '../command-answer.js'
 import type { Handlers } from '../handler.js'
 import type { Requester } from '../requester.js'
 import { checkPublisher, markPublisher, publishRequestOf, toBatch } from './publish-request.js'
@@ -33,8 +34,8 @@ export function jobHandlers(
       const { dedupe } = publish
       const ids = dedupe === undefined ? null : { ...dedupe, ids: [dedupe.dedupeId], callId: randomInt(1, 2 ** 48) }
       const jobs = { group, ids: [id], keepMs, names: unique === undefined ? null : [unique], after: children }
-      const known = await answerOf<string | undefined>(broker, (commands, nowMs, then) =>
-        commands.add(requester, { batch, ids, jobs }, nowMs, ({ knownJobs }) => then(knownJobs?.[1])),
+      const known = await commandAnswer<string | undefined>(broker, (commands, nowMs, then) =>
+        commands.jobs.add(requester, { batch, ids, jobs }, nowMs, ({ knownJobs }) => then(knownJobs?.[1])),
       )
       broker.clientMeasures?.trafficOf(HTTP).handlePublished(batch)
       return { id: known ?? id, isDuplicate: known !== undefined }
@@ -48,7 +49,9 @@ export function jobHandlers(
       return jobJson(job!)
     },
     cancelJob: async (choice, { requester }) => ({
-      isCancelled: await answerOf<boolean>(broker, (jobs, _, then) => jobs.cancel(requester, addressOf(choice), then)),
+      isCancelled: await commandAnswer<boolean>(broker, ({ jobs }, _, then) =>
+        jobs.cancel(requester, addressOf(choice), then),
+      ),
     }),
     getJobChildren: async ({ from = 0, ...choice }, { requester, hold }) => {
       const [parent] = await ask(broker, requester, choice, { action: 'status' })
@@ -84,17 +87,7 @@ function ask(
   asked: Pick<Question, 'action'> & Partial<Question>,
 ): Promise<(ListedJob | null)[]> {
   const question = { ...addressOf(choice), waitMs: 0, seen: null, from: 0, ...asked }
-  return answerOf(broker, (jobs, nowMs, then) => jobs.ask(requester, question, nowMs, then))
-}
-
-function answerOf<T>(
-  broker: Broker,
-  run: (jobs: Commands['jobs'], nowMs: number, then: (answer: T | GomqError) => void) => void,
-): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const then = (answer: T | GomqError) => (answer instanceof GomqError ? reject(answer) : resolve(answer))
-    broker.command(({ jobs }, nowMs) => run(jobs, nowMs, then)).catch(reject)
-  })
+  return commandAnswer(broker, ({ jobs }, nowMs, then) => jobs.ask(requester, question, nowMs, then))
 }
 
 function addressOf({ id, group, name }: JobChoice): Pick<Question, 'group' | 'id' | 'name'> {

@@ -81,6 +81,9 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'PUT /v1/groups/discard': { body: { name: 'g' }, before: groupMade },
   'PUT /v1/groups/retry': { body: { name: 'g' }, before: groupMade },
   'PUT /v1/groups/cancel': { body: { name: 'g' }, before: groupMade },
+  'POST /v1/groups/take': { body: { name: 'g' }, before: groupMade },
+  'POST /v1/groups/extend': { body: { receipts: ['a'] } },
+  'POST /v1/groups/settle': { body: { items: [{ receipt: 'a', outcome: 'done' }] } },
   'GET /version': {},
   'POST /v1/messages/erase': { body: { filter: 'a', key: 'k' } },
   'PUT /v1/scrub': { body: {} },
@@ -112,6 +115,8 @@ const OF_ANOTHER =
   /^(DELETE \/v1\/(sessions|subscriptions|tokens)|(PUT \/v1\/users)|(POST \/v1\/tokens)|(\w+ \/v1\/jobs.*))$/
 /** A group looks missing to users who may not see its topics. */
 const HIDDEN = /^(DELETE \/v1\/groups|\w+ \/v1\/groups\/[\w/-]+)$/
+/** These check the right for each item, and answer for each; see `worker-handlers.test.ts`. */
+const BY_ITEM = /^POST \/v1\/groups\/(extend|settle)$/
 const NOTHING_THERE = /^DELETE \/v1\/(sessions|subscriptions)$/
 
 const ALL = { publish: ['#'], subscribe: ['#'], administer: ['#'] }
@@ -157,7 +162,7 @@ test('every route refuses unknown users and users without its right and changes 
     expect(await ask(method, path + query, body, {}), `${name} of a stranger`).toBe(right === 'open' ? 200 : 401)
     const isRefused = !(right === 'open' || right === 'user') || OF_ANOTHER.test(name) || HIDDEN.test(name)
     expect(await ask(method, path + query, body, weak), `${name} without ${right}`).toBe(
-      !isRefused ? 200 : HIDDEN.test(name) ? 404 : 403,
+      !isRefused || BY_ITEM.test(name) ? 200 : HIDDEN.test(name) ? 404 : 403,
     )
     expect(broker.broker.highWatermark, `${name} changes nothing`).toBe(end)
     const expected = NOTHING_THERE.test(name) ? 404 : 200

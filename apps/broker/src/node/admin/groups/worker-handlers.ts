@@ -1,0 +1,120 @@
+import type { Commands } from '@gomq/engine'
+import type { ReceiptErrors, Settlement, Taken } from '@gomq/engine/internal'
+import { DeliveredRecords, GomqError, packValue } from '@gomq/protocol'
+import type { InvalidItem, ReceiptAnswers, SettleItem, TakenItem } from '@gomq/protocol/api/internal'
+import { JOB_PROGRESS_BYTES_MAX, TAKE_BYTES_MAX } from '@gomq/protocol/internal'
+import type { Broker } from '../../../broker.js'
+import { commandAnswer } from '../command-answer.js'
+import type { Caller, Handlers } from '../handler.js'
+import { messageJson } from '../messages/message-json.js'
+import { storedRecords } from '../messages/stored-records.js'
+
+type Worker = Parameters<Commands['taking']['settle']>[0]
+
+/** The operations of workers in other languages. The engine checks their rights to each group. */
+export function workerHandlers(
+  broker: Broker,
+  messageBytesMax: number,
+): Pick<Handlers, 'takeMessages' | 'extendLeases' | 'settleMessages'> {
+  // The engine adds one more message as long as any bytes are left.
+  const bytesMax = Math.max(1, TAKE_BYTES_MAX - messageBytesMax)
+  return {
+    takeMessages: async ({ name, max, waitMs, leaseMs }, caller) => {
+      const request = { ...workerOf(caller), messagesMax: max, bytesMax, waitMs, leaseMs }
+      let undo: ((nowMs: number) => void) | undefined
+      // If this broker no longer leads, the leases end by their time.
+      const giveUp = () => void broker.command((_, nowMs) => undo?.(nowMs)).catch(() => undefined)
+      let refusal: GomqError | undefined
+      const stopChecks = caller.requester.whileKnown((error) => {
+        refusal = error
+        giveUp()
+      })
+      try {
+        const taking = commandAnswer<Taken>(broker, ({ taking }, nowMs, then) => {
+          undo = taking.take(name, request, nowMs, then)
+        })
+        caller.ifUnanswered?.(giveUp)
+        return { items: itemsOf(await taking, caller) }
+      } catch (error) {
+        giveUp()
+        throw refusal ?? error
+      } finally {
+        stopChecks()
+      }
+    },
+    extendLeases: ({ receipts, leaseMs, progress: told }, caller) => {
+      const progress = told == null ? undefined : packed(told, 'progress', JOB_PROGRESS_BYTES_MAX)
+      return answersFor(broker, receipts, (valid, { taking }, nowMs, then) => {
+        const texts = valid.map(({ receipt }) => receipt)
+        taking.extend(workerOf(caller), texts, { leaseMs, progress }, nowMs, then)
+      })
+    },
+    settleMessages: ({ items }, caller) => {
+      const settlements = items.map((item) => ('error' in item ? item : settlementOf(item, messageBytesMax)))
+      return answersFor<Settlement>(broker, settlements, (valid, { taking }, nowMs, then) =>
+        taking.settle(workerOf(caller), valid, nowMs, then),
+      )
+    },
+  }
+}
+
+function workerOf({ requester, address }: Caller): Worker {
+  requester.staysKnown()
+  return { principal: requester, remote: address }
+}
+
+function itemsOf({ parts, messages, leaseMs }: Taken, { hold }: Caller): TakenItem[] {
+  const items: TakenItem[] = []
+  for (const { header, ranges, payload } of parts) {
+    hold(payload.byteLength)
+    const records = header === null ? storedRecords(payload) : DeliveredRecords.ofPart(header, ranges!, payload)
+    for (let index = 0; index < records.count; index++) {
+      const taken = messages.get(records.offsetAt(index))
+      if (taken === undefined) continue
+      const { receipt, attempt } = taken
+      items.push({ receipt, attempt, leaseMs, topic: records.topic, ...messageJson(header ?? payload, records, index) })
+    }
+  }
+  return items
+}
+
+function settlementOf(item: SettleItem, resultBytesMax: number): Settlement | InvalidItem {
+  const { receipt, outcome, delayMs = null, reason = null, result } = item
+  try {
+    const isKept = outcome === 'done' && result !== undefined
+    return { receipt, outcome, delayMs, reason, result: isKept ? packed(result, 'result', resultBytesMax) : null }
+  } catch (error) {
+    if (!(error instanceof GomqError)) throw error
+    return { receipt, error }
+  }
+}
+
+/** @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE */
+function packed(value: unknown, name: string, bytesMax: number): Uint8Array {
+  const bytes = packValue(value, { name })
+  if (bytes.byteLength <= bytesMax) return bytes
+  throw new GomqError(
+    'MESSAGE_TOO_LARGE',
+    `${name} has ${bytes.byteLength} bytes, and ${bytesMax} is the limit; store large data elsewhere, and send where it is`,
+  )
+}
+
+/** Runs a command for the valid items, and answers for all. */
+async function answersFor<Item extends { readonly receipt: string }>(
+  broker: Broker,
+  items: readonly (Item | InvalidItem)[],
+  run: (valid: Item[], commands: Commands, nowMs: number, then: (answer: ReceiptErrors | GomqError) => void) => void,
+): Promise<ReceiptAnswers> {
+  const valid = items.filter((item): item is Item => !('error' in item))
+  const errors = await commandAnswer<ReceiptErrors>(broker, (...given) => run(valid, ...given))
+  let next = 0
+  return {
+    items: items.map((item) => {
+      const { receipt } = item
+      const error = 'error' in item ? item.error : errors[next++]
+      return error === undefined
+        ? { receipt, ok: true }
+        : { receipt, ok: false, code: error.code, detail: error.message }
+    }),
+  }
+}

@@ -1,0 +1,64 @@
+import { keyOfLease, type LeaseEnd, type LeasesRecord, type TakenDelivery } from '../../state/groups/taken-messages.js'
+
+/** What is to be appended for the noted leases, after the group's progress record. */
+export interface NotedLeases {
+  readonly content: Pick<LeasesRecord, 'begun' | 'ended'> | undefined
+  handleCommitted(): void
+}
+
+/** The leases that have begun or ended and whose record has not committed, and the callers that wait for it. */
+export class LeaseNotes {
+  #begun = new Map<TakenDelivery, Set<number>>()
+  #ended = new Map<string, LeaseEnd>()
+  /** The ends in records that have not committed, the oldest first. */
+  readonly #pending: ReadonlyMap<string, LeaseEnd>[] = []
+  #waiting: (() => void)[] = []
+
+  /** The last end of a lease that has not committed. */
+  endOf(key: string): LeaseEnd | undefined {
+    return this.#ended.get(key) ?? this.#pending.findLast((ends) => ends.has(key))?.get(key)
+  }
+
+  begin(delivery: TakenDelivery, offset: number): void {
+    const offsets = this.#begun.get(delivery)
+    if (offsets === undefined) this.#begun.set(delivery, new Set([offset]))
+    else offsets.add(offset)
+  }
+
+  /** A record's ends are applied before its beginnings. */
+  end(delivery: TakenDelivery, end: LeaseEnd): void {
+    this.#begun.get(delivery)?.delete(end.offset)
+    this.#ended.set(keyOfLease(end.delivery, end.offset), end)
+  }
+
+  /** Calls `run` when the next record has committed. */
+  afterNext(run: () => void): void {
+    this.#waiting.push(run)
+  }
+
+  /** Forgets what is in no record yet, because the group was moved. */
+  clear(): void {
+    this.#begun.clear()
+    this.#ended.clear()
+  }
+
+  /** Undefined: nothing is noted, and nobody waits. */
+  take(): NotedLeases | undefined {
+    const [begun, ended, waiting] = [this.#begun, this.#ended, this.#waiting]
+    const isEmpty = begun.size === 0 && ended.size === 0
+    if (isEmpty && waiting.length === 0) return undefined
+    this.#begun = new Map()
+    this.#ended = new Map()
+    this.#waiting = []
+    this.#pending.push(ended)
+    const content = {
+      begun: [...begun].map(([delivery, offsets]) => [delivery, [...offsets]] as const),
+      ended: [...ended.values()],
+    }
+    const handleCommitted = () => {
+      this.#pending.shift()
+      for (const run of waiting) run()
+    }
+    return { content: isEmpty ? undefined : content, handleCommitted }
+  }
+}

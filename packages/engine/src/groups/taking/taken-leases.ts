@@ -1,0 +1,310 @@
+import { GomqError, randomIdentity, type SettlePacket } from '@gomq/protocol'
+import type { Identity } from '../../authorizer.js'
+import { Deadlines } from '../../deadlines.js'
+import { offsetsOf } from '../../flat-ranges.js'
+import { TAKE_POLL_MS } from '../../limits.js'
+import { keyOfLease, type LeaseEnd, type LeasesRecord, type TakenDelivery } from '../../state/groups/taken-messages.js'
+import { partsOfSessionKey } from '../../state/sessions/session-key.js'
+import { CAUSES } from '../failures/causes.js'
+import { LeaseNotes } from './lease-notes.js'
+import { type Receipt, receiptText } from './receipt.js'
+import { Taker } from './taker.js'
+import type { TakingPort } from './taking-port.js'
+
+/** A message that a worker has taken. */
+export interface TakenMessage {
+  readonly receipt: string
+  readonly attempt: number
+}
+
+/** How a worker settles a message. */
+export type Verdict = Pick<SettlePacket, 'outcome' | 'delayMs' | 'reason' | 'results'>
+
+/** The worker that sends a receipt. */
+export interface Holder extends Pick<TakenDelivery, 'user' | 'remote'> {
+  readonly identity: Identity
+}
+
+interface Lease {
+  readonly offset: number
+  readonly delivery: TakenDelivery
+  readonly taker: Taker
+  readonly handout: number
+  /** Its end in ms since 1970; infinity while its record has not committed. */
+  untilMs: number
+  /** Counts its records, so that only the last one starts its time. */
+  version: number
+}
+
+/** The handout of a message that was taken under an earlier leader, or whose lease had lapsed. */
+const RESTORED_HANDOUT = 1
+
+/**
+ * The messages of a group that workers have taken over HTTP. For the group they are in work at a {@link Taker}. The log
+ * lists each as it lists any message with a lease, and has the number of its delivery. So the next leader holds it for
+ * the same receipt.
+ */
+export class TakenLeases {
+  readonly #port: TakingPort
+  readonly #leases = new Map<number, Lease>()
+  /** By the number of the delivery. Each holds at least one message. */
+  readonly #takers = new Map<number, { readonly taker: Taker; readonly delivery: TakenDelivery }>()
+  #deadlines = new Deadlines<Lease>()
+  readonly #notes = new LeaseNotes()
+  #salt: number | undefined
+  #lastDelivery: number
+  /** Until then no lease lapses, because the next record is full. */
+  #pausedUntilMs = 0
+
+  constructor(port: TakingPort) {
+    const stored = port.context.state.taken.of(port.name)
+    this.#port = port
+    this.#salt = stored?.salt
+    this.#lastDelivery = stored?.lastDelivery ?? 0
+    if (stored?.leases.size) port.messages().load(this.#recover(stored.leases))
+  }
+
+  get isEmpty(): boolean {
+    return this.#leases.size === 0
+  }
+
+  /** The answered requests that still hold messages. */
+  get takers(): Taker[] {
+    return [...this.#takers.values()].map(({ taker }) => taker)
+  }
+
+  /** When {@link lapse} must be called; infinity: never. */
+  get nextMs(): number {
+    return Math.max(this.#deadlines.nextMs ?? Number.POSITIVE_INFINITY, this.#pausedUntilMs)
+  }
+
+  /**
+   * Starts a lease for each message that the taker has got.
+   * @param then  called when the leases have committed, with the messages by offset
+   */
+  grant(
+    taker: Taker,
+    handouts: readonly number[],
+    leaseMs: number,
+    nowMs: number,
+    then: (messages: Map<number, TakenMessage>) => void,
+  ): void {
+    const { context, name: group } = this.#port
+    const { user = '', remote } = taker.connection
+    const salt = (this.#salt ??= randomIdentity(context.options.random))
+    const delivery = { number: ++this.#lastDelivery, user, remote, sinceMs: Math.floor(nowMs) }
+    const leases: Lease[] = []
+    this.#takers.set(delivery.number, { taker, delivery })
+    for (const handout of handouts)
+      for (const offset of offsetsOf(taker.heldWithin(handout, 0, Number.POSITIVE_INFINITY))) {
+        leases.push(this.#add(offset, delivery, taker, handout))
+        this.#notes.begin(delivery, offset)
+      }
+    this.renew(leases, leaseMs, nowMs)
+    this.afterCommit(() => {
+      const messages = this.#port.messages()
+      const taken = new Map<number, TakenMessage>()
+      for (const lease of leases) {
+        const { offset } = lease
+        if (this.#leases.get(offset) !== lease) continue
+        if (messages.isCancelled(offset) || context.state.erasures.has(offset)) this.#drop(lease)
+        else {
+          const receipt = receiptText({ group, offset, delivery: delivery.number }, salt)
+          taken.set(offset, { receipt, attempt: messages.failures.attemptOf(offset) })
+        }
+      }
+      then(taken)
+    })
+  }
+
+  /** The lease of a receipt. One that has lapsed begins again, if no consumer has had the message since. */
+  find({ offset, delivery }: Receipt, { user, remote }: Holder): Lease | undefined {
+    const lease = this.#leases.get(offset)
+    if (lease !== undefined) return lease.delivery.number === delivery ? lease : undefined
+    const end = this.#endOf(delivery, offset)
+    if (end?.outcome !== 'lapsed' || this.#port.messages().failures.dueMsOf(offset) !== end.dueMs) return undefined
+    return this.#claim(offset, { number: delivery, user, remote, sinceMs: end.dueMs })
+  }
+
+  /** Records that the leases end `leaseMs` from now. This leader counts from the commit, when their worker is told. */
+  renew(leases: readonly Lease[], leaseMs: number, nowMs: number): void {
+    const ranges: number[] = []
+    for (const lease of leases) {
+      ranges.push(lease.offset, lease.offset + 1)
+      lease.untilMs = Number.POSITIVE_INFINITY
+      this.#deadlines.delete(lease)
+    }
+    const versions = leases.map((lease) => ++lease.version)
+    this.#port.messages().lease(ranges, Math.ceil(nowMs) + leaseMs, 'awaited')
+    this.afterCommit(() => {
+      const untilMs = Math.ceil(this.#port.context.delivery.nowMs) + leaseMs
+      for (const [i, lease] of leases.entries())
+        if (lease.version === versions[i] && this.#leases.get(lease.offset) === lease) this.#schedule(lease, untilMs)
+      this.#port.wake()
+    })
+  }
+
+  /** Like {@link renew}, for a lease that {@link find} has returned. */
+  extend(lease: Lease, leaseMs: number, nowMs: number): GomqError | undefined {
+    this.#notes.begin(lease.delivery, lease.offset)
+    this.renew([lease], leaseMs, nowMs)
+    return this.#port.messages().isCancelled(lease.offset) ? cancelled() : undefined
+  }
+
+  /**
+   * Settles the message of a receipt. A repeated call changes nothing and has the same result.
+   * @param onNoted  called when the next record has the outcome
+   * @returns why the outcome does not count; undefined: it counts
+   */
+  settle(
+    receipt: Receipt,
+    verdict: Verdict,
+    holder: Holder,
+    nowMs: number,
+    onNoted: () => void,
+  ): GomqError | undefined {
+    const { offset, delivery } = receipt
+    const lease = this.find(receipt, holder)
+    if (lease !== undefined && !this.#port.messages().isCancelled(offset)) {
+      const { taker, handout } = lease
+      // Its rights decide whether a dead letter may have the reason.
+      taker.connection.identity = holder.identity
+      const packet = { ...verdict, requestId: 0, messages: [handout, offset, offset + 1] }
+      this.#port.settling.settle(taker, packet, nowMs, onNoted)
+      this.#end(lease, verdict.outcome, nowMs)
+      return undefined
+    }
+    if (lease !== undefined) this.#drop(lease)
+    onNoted()
+    const outcome = this.#endOf(delivery, offset)?.outcome ?? (this.#isFinished(offset) ? 'done' : 'lost')
+    return outcome === verdict.outcome ? undefined : this.refusalOf(receipt)
+  }
+
+  /** Why a receipt has no lease. */
+  refusalOf({ delivery, offset }: Receipt): GomqError {
+    const outcome = this.#endOf(delivery, offset)?.outcome
+    if (outcome === 'cancelled') return cancelled()
+    const why =
+      outcome === 'lapsed'
+        ? 'its lease has ended, and the message has gone to another consumer or has ended; extend leases in time'
+        : outcome === 'lost'
+          ? 'the group was moved or purged'
+          : `it was settled${outcome === undefined ? ', or its lease has ended' : ` as "${outcome}"`}`
+    return new GomqError('MESSAGE_REASSIGNED', `this receipt no longer holds the message at offset ${offset}: ${why}`)
+  }
+
+  /** Ends the leases whose time is over. Their attempts count as failed, and the messages are free at once. */
+  lapse(nowMs: number): void {
+    const { memberSet, counts } = this.#port
+    const messages = this.#port.messages()
+    while (this.nextMs <= nowMs) {
+      if (messages.areNotesFull) {
+        this.#pausedUntilMs = nowMs + TAKE_POLL_MS
+        return
+      }
+      const lease = this.#deadlines.takeDue(nowMs)!
+      const { taker, handout, offset, untilMs: atMs } = lease
+      const { clientId } = partsOfSessionKey(taker.connection.clientId)
+      const failure = { cause: CAUSES.notSettled, clientId, isPresumed: true, isFinal: false, delayMs: 0, atMs }
+      counts.failed++
+      messages.fail(memberSet.release(taker, handout, offset, offset + 1), failure)
+      this.#end(lease, 'lapsed', nowMs)
+    }
+  }
+
+  /** Calls `run` when all changes so far have committed. */
+  afterCommit(run: () => void): void {
+    this.#notes.afterNext(run)
+    this.#port.handleProgress()
+  }
+
+  /** The record that must follow the group's next progress record, if any. */
+  takeNotes(): { readonly record: LeasesRecord | undefined; handleCommitted(): void } | undefined {
+    const noted = this.#notes.take()
+    if (noted === undefined) return undefined
+    const { content, handleCommitted } = noted
+    const record = content && ({ kind: 'leases', name: this.#port.name, salt: this.#salt!, ...content } as const)
+    return { record, handleCommitted }
+  }
+
+  /** Called when the group has another position. The record of that change has ended all leases. */
+  handleMoved(): void {
+    for (const taker of this.takers) this.#port.memberSet.releaseAll(taker)
+    this.#leases.clear()
+    this.#takers.clear()
+    this.#notes.clear()
+    this.#deadlines = new Deadlines()
+  }
+
+  /** Holds the messages for which the log has a lease. Yields after each. */
+  *#recover(stored: ReadonlyMap<number, TakenDelivery>): Generator<void> {
+    const { failures } = this.#port.messages()
+    for (const [offset, delivery] of stored) {
+      const untilMs = failures.dueMsOf(offset) ?? 0
+      const lease = this.#claim(offset, delivery)
+      if (lease !== undefined) this.#schedule(lease, untilMs)
+      else {
+        this.#notes.end(delivery, { delivery: delivery.number, offset, outcome: 'lapsed', dueMs: untilMs })
+        this.#port.handleProgress()
+      }
+      yield
+    }
+  }
+
+  /** Puts a message in work again, whose attempt the log counts as failed. */
+  #claim(offset: number, known: TakenDelivery): Lease | undefined {
+    const { memberSet } = this.#port
+    const messages = this.#port.messages()
+    if (messages.claim(offset, messages.failures.of(offset)) !== 'held') return undefined
+    const { number, user, remote, sinceMs } = known
+    const { taker, delivery } = this.#takers.get(number) ?? { taker: new Taker(user, remote, sinceMs), delivery: known }
+    this.#takers.set(number, { taker, delivery })
+    memberSet.restore(taker, RESTORED_HANDOUT, [offset, offset + 1])
+    memberSet.update(taker)
+    return this.#add(offset, delivery, taker, RESTORED_HANDOUT)
+  }
+
+  #add(offset: number, delivery: TakenDelivery, taker: Taker, handout: number): Lease {
+    const lease = { offset, delivery, taker, handout, untilMs: Number.POSITIVE_INFINITY, version: 0 }
+    this.#leases.set(offset, lease)
+    return lease
+  }
+
+  /** A lease lapses after its last millisecond. So any later due time of its message is another one. */
+  #schedule(lease: Lease, untilMs: number): void {
+    lease.untilMs = untilMs
+    this.#deadlines.set(lease, untilMs + 1)
+  }
+
+  /** Ends a message that was cancelled or erased. */
+  #drop(lease: Lease): void {
+    const { taker, handout, offset } = lease
+    this.#port.messages().finish(this.#port.memberSet.release(taker, handout, offset, offset + 1))
+    this.#end(lease, 'cancelled', this.#port.context.delivery.nowMs)
+  }
+
+  #end(lease: Lease, outcome: LeaseEnd['outcome'], nowMs: number): void {
+    const { offset, delivery, taker, untilMs } = lease
+    this.#leases.delete(offset)
+    this.#deadlines.delete(lease)
+    if (taker.heldCount === 0) this.#takers.delete(delivery.number)
+    const dueMs = outcome === 'lapsed' ? untilMs : 0
+    this.#notes.end(delivery, { delivery: delivery.number, offset, outcome, dueMs })
+    this.#port.handleProgress()
+    this.#port.handleLeft(nowMs)
+  }
+
+  #endOf(delivery: number, offset: number): LeaseEnd | undefined {
+    const key = keyOfLease(delivery, offset)
+    return this.#notes.endOf(key) ?? this.#port.context.state.taken.of(this.#port.name)?.ends.get(key)
+  }
+
+  #isFinished(offset: number): boolean {
+    const { context, name } = this.#port
+    return !this.#port.messages().isNoted(offset) && !context.state.groups.get(name)?.dead.has(offset)
+  }
+}
+
+function cancelled(): GomqError {
+  return new GomqError('JOB_CANCELLED', 'the message was cancelled; stop working on it, no outcome counts')
+}

@@ -1,0 +1,56 @@
+import type { HandoutPacket } from '@gomq/protocol'
+import { Connection } from '../../connection.js'
+import { sessionKeyOf } from '../../state/sessions/session-key.js'
+import { Member } from '../members/member.js'
+
+/** The client id under which people see the workers that take messages over HTTP. */
+const CLIENT_ID = 'http'
+
+/** No connection has this id, so nothing is ever sent to it. */
+const NO_CONNECTION = -1
+
+/** Messages of one batch that a taker has got. They are never compressed. */
+export type TakenPart = Pick<HandoutPacket, 'handout' | 'header' | 'ranges' | 'payload'>
+
+/** What a taker may get. */
+export interface TakerCredit {
+  readonly messages: number
+  readonly bytes: number
+  takes(topic: string): boolean
+  /** Called with each handout. */
+  receive(part: TakenPart): void
+}
+
+/**
+ * One request that takes messages. While it waits, it is a member with credit like any other. Once it is answered it
+ * has left the group, and holds its messages until their leases end.
+ */
+export class Taker extends Member {
+  override readonly isRequest: boolean = true
+  #credit: TakerCredit | undefined
+
+  /** @param credit  undefined: the request was answered earlier, perhaps by another leader */
+  constructor(user: string, remote: string, nowMs: number, credit?: TakerCredit) {
+    const connection = new Connection(NO_CONNECTION, { remote, user: user || undefined }, nowMs)
+    connection.clientId = sessionKeyOf(user || null, CLIENT_ID)
+    super(connection, {
+      ...{ subscriptionId: 0, settings: {} },
+      ...{ creditMessages: credit?.messages ?? 0, creditBytes: credit?.bytes ?? 0 },
+    })
+    this.servedMs = nowMs
+    this.#credit = credit
+  }
+
+  override takes(topic: string): boolean {
+    return this.#credit?.takes(topic) ?? false
+  }
+
+  receive(part: TakenPart): void {
+    this.#credit?.receive(part)
+  }
+
+  /** Frees the request and the bytes of its messages, because a lease may last for a day. */
+  close(): void {
+    this.#credit = undefined
+  }
+}

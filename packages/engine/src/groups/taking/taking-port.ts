@@ -1,0 +1,27 @@
+import type { GroupSettings } from '@gomq/protocol'
+import type { EngineContext } from '../../engine-context.js'
+import type { MemberSet } from '../members/member-set.js'
+import type { MessageStates } from '../messages/message-states.js'
+import type { Settling } from '../settling.js'
+
+/** What the requests and leases of HTTP workers need from their group. */
+export interface TakingPort {
+  readonly context: EngineContext
+  readonly name: string
+  readonly memberSet: MemberSet
+  readonly settling: Settling
+  readonly counts: { failed: number }
+  settings(): GroupSettings
+  messages(): MessageStates
+  wants(topic: string): boolean
+  /** Whether a change of the group is pending. Nothing is recorded meanwhile. */
+  isChanging(): boolean
+  /** Whether the group cannot tell yet which messages are free: it loads, reads, or waits for earlier members. */
+  isSearching(nowMs: number): boolean
+  /** Must be called when there is something to record, or someone waits for the next record. */
+  handleProgress(): void
+  /** Must be called when a request or a lease has ended. */
+  handleLeft(nowMs: number): void
+  /** Asks for another turn, in which the group hands out messages, sets its deadline and records its progress. */
+  wake(): void
+}

@@ -1,0 +1,231 @@
+import { GomqError } from '@gomq/protocol'
+import { TAKES_WAITING_MAX } from '@gomq/protocol/internal'
+import { checkReadsGroup, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
+import type { Principal } from '../../access/principal.js'
+import type { EngineContext } from '../../engine-context.js'
+import { bytesOfResult } from '../../jobs/job-changes.js'
+import { NOTED_RESULTS_BYTES_MAX } from '../../limits.js'
+import { TAKING_LEVEL } from '../../state/groups/taken-messages.js'
+import type { ConsumerGroups } from '../consumer-groups.js'
+import type { GroupWork } from '../group-work.js'
+import { parseReceipt, type Receipt, receiptText } from './receipt.js'
+import type { Holder, Verdict } from './taken-leases.js'
+import type { Taken, TakeRequest, Worker } from './waiting-takes.js'
+
+/** The outcome of one message, as a worker reports it. */
+export interface Settlement extends Omit<Verdict, 'results'> {
+  readonly receipt: string
+  /** The result of a job, as msgpack. Ignored for other messages, and for other outcomes than `done`. */
+  readonly result: Uint8Array | null
+}
+
+/** For each receipt of a request, why it has changed nothing; undefined: it counts. */
+export type ReceiptErrors = readonly (GomqError | undefined)[]
+
+/** Keeps the progress of the job at this offset, if the message is a job of the group. */
+type ProgressSink = (work: GroupWork, offset: number, value: Uint8Array) => void
+
+/** Handles one receipt. Must call `onNoted` when the group's next record has the change. */
+type ReceiptStep = (work: GroupWork, receipt: Receipt, index: number, onNoted: () => void) => GomqError | undefined
+
+const RETURNED = { outcome: 'returned', delayMs: null, reason: null } as const
+
+/**
+ * The commands of workers that have no connection: they take messages for a time, and extend or settle them by receipt.
+ * Each command checks the rights of its caller, and answers once: when its changes have committed, or with an error if
+ * this broker stops leading first.
+ */
+export class Taking {
+  readonly #context: EngineContext
+  readonly #groups: ConsumerGroups
+  readonly #setProgress: ProgressSink
+  /** For each request without an answer, the function that ends it with an error. */
+  readonly #open = new Set<(error: GomqError) => void>()
+  #waitingCount = 0
+
+  constructor(context: EngineContext, groups: ConsumerGroups, setProgress: ProgressSink) {
+    this.#context = context
+    this.#groups = groups
+    this.#setProgress = setProgress
+  }
+
+  /**
+   * Takes messages of a group.
+   * @returns a function to call, in a step of the engine, if the answer has not reached the worker or will not. The
+   *   messages are then free, and their attempts do not count
+   * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   */
+  take(
+    name: string,
+    request: TakeRequest,
+    nowMs: number,
+    then: (answer: Taken | GomqError) => void,
+  ): (nowMs: number) => void {
+    const { state, delivery, needFeatureLevel } = this.#context
+    const { principal } = request
+    const group = state.groups.get(name)
+    if (group === undefined || !maySeeGroup(principal, group.settings.filters)) throw missingGroup(name)
+    checkReadsGroup(principal, group)
+    if (this.#waitingCount >= TAKES_WAITING_MAX)
+      throw new GomqError(
+        'LIMIT_EXCEEDED',
+        `${TAKES_WAITING_MAX} requests wait for messages, the limit; take more messages with each request, or try again later`,
+      )
+    needFeatureLevel(TAKING_LEVEL, 'taking messages over HTTP', nowMs)
+    delivery.nowMs = nowMs
+    let [taken, withdraw]: [Taken?, (() => void)?] = []
+    const giveBack = () => {
+      const receipts = [...(taken?.messages.values() ?? [])].map(({ receipt }) => receipt)
+      taken = undefined
+      const step: ReceiptStep = (work, receipt, _, onNoted) =>
+        work.taken.settle(receipt, RETURNED, holderOf(request), delivery.nowMs, onNoted)
+      if (receipts.length > 0) this.#forEach(undefined, receipts, step, () => undefined)
+    }
+    const end = (answer: Taken | GomqError) => {
+      if (!(answer instanceof GomqError)) taken = answer
+      if (!this.#open.delete(end)) return giveBack()
+      this.#waitingCount--
+      if (answer instanceof GomqError) withdraw?.()
+      then(answer)
+    }
+    this.#open.add(end)
+    this.#waitingCount++
+    this.#groups.whenReady(name, (work) => {
+      if (!this.#open.has(end)) return
+      if (work === undefined) return end(missingGroup(name))
+      this.#groups.idling.handleJoin(name, delivery.nowMs)
+      const waitMs = Math.max(0, nowMs + request.waitMs - delivery.nowMs)
+      withdraw = work.takes.add({ ...request, waitMs }, delivery.nowMs, end)
+      work.handOut(delivery.nowMs)
+      this.#groups.records.flushIfIdle(delivery.nowMs)
+    })
+    return (atMs) => {
+      delivery.nowMs = atMs
+      end(new GomqError('ABORTED', 'the caller has hung up'))
+    }
+  }
+
+  /**
+   * Lets the leases of these receipts end `leaseMs` from now; by default the group's `ackTimeoutMs`.
+   * @param progress  for those messages that are jobs, as msgpack
+   */
+  extend(
+    worker: Worker,
+    receipts: readonly string[],
+    { leaseMs, progress }: { readonly leaseMs: number | undefined; readonly progress: Uint8Array | undefined },
+    nowMs: number,
+    then: (errors: ReceiptErrors | GomqError) => void,
+  ): void {
+    const { delivery } = this.#context
+    delivery.nowMs = nowMs
+    const step: ReceiptStep = (work, receipt, _, onNoted) => {
+      const lease = work.taken.find(receipt, holderOf(worker))
+      const error = lease && work.taken.extend(lease, leaseMs ?? work.settings.ackTimeoutMs, delivery.nowMs)
+      if (lease !== undefined && progress !== undefined) this.#setProgress(work, receipt.offset, progress)
+      onNoted()
+      return lease === undefined ? work.taken.refusalOf(receipt) : error
+    }
+    this.#forEach(worker.principal, receipts, step, then)
+  }
+
+  /** Settles messages. The same request may be sent again, and has the same answer. */
+  settle(
+    worker: Worker,
+    items: readonly Settlement[],
+    nowMs: number,
+    then: (errors: ReceiptErrors | GomqError) => void,
+  ): void {
+    const { delivery, jobs } = this.#context
+    delivery.nowMs = nowMs
+    const step: ReceiptStep = (work, receipt, index, onNoted) => {
+      const { outcome, delayMs, reason, result: value } = items[index]!
+      const result = value && { offset: receipt.offset, value, code: null, error: null }
+      if (result && jobs.resultBytes + bytesOfResult(result) > NOTED_RESULTS_BYTES_MAX)
+        this.#groups.records.flush(delivery.nowMs)
+      const verdict = { outcome, delayMs, reason, results: result && [result] }
+      return work.taken.settle(receipt, verdict, holderOf(worker), delivery.nowMs, onNoted)
+    }
+    const receipts = items.map(({ receipt }) => receipt)
+    this.#forEach(worker.principal, receipts, step, then)
+  }
+
+  /** Called when this broker stops or no longer leads. @param error  for the callers that wait */
+  stop(error: GomqError): void {
+    for (const end of this.#open) end(error)
+  }
+
+  /**
+   * Runs `step` for each valid receipt, as soon as its group is ready.
+   * @param principal  undefined: the broker itself
+   */
+  #forEach(
+    principal: Principal | undefined,
+    texts: readonly string[],
+    step: ReceiptStep,
+    then: (errors: ReceiptErrors | GomqError) => void,
+  ): void {
+    const { delivery, state } = this.#context
+    const { records } = this.#groups
+    const receipts = texts.map(parseReceipt)
+    const errors: (GomqError | undefined)[] = receipts.map((receipt) => (receipt ? undefined : unknownReceipt()))
+    const end = (answer: ReceiptErrors | GomqError) => void (this.#open.delete(end) && then(answer))
+    this.#open.add(end)
+    const names = new Set(receipts.flatMap((receipt) => receipt?.group ?? []))
+    const handleGroupEnded = countdown(names.size + 1, () => end(errors))
+    for (const name of names)
+      this.#groups.whenReady(name, (work) => {
+        const salt = state.taken.of(name)?.salt
+        const refusal = work && principal && refusalOf(principal, work)
+        const valid: number[] = []
+        for (const [index, receipt] of receipts.entries()) {
+          if (receipt?.group !== name) continue
+          if (salt === undefined || receiptText(receipt, salt) !== texts[index]) errors[index] = unknownReceipt()
+          else if (refusal !== undefined) errors[index] = refusal
+          else valid.push(index)
+        }
+        if (work === undefined || valid.length === 0) return handleGroupEnded()
+        if (work.messages.areNotesFull) records.flush(delivery.nowMs)
+        const onNoted = countdown(valid.length + 1, () => work.taken.afterCommit(handleGroupEnded))
+        for (const index of valid) errors[index] = step(work, receipts[index]!, index, onNoted)
+        onNoted()
+        work.handOut(delivery.nowMs)
+        if (this.#context.jobs.resultBytes > NOTED_RESULTS_BYTES_MAX) records.flush(delivery.nowMs)
+        else records.flushIfIdle(delivery.nowMs)
+      })
+    handleGroupEnded()
+  }
+}
+
+/** Returns a function that calls `run` when it has been called `count` times. */
+function countdown(count: number, run: () => void): () => void {
+  let left = count
+  return () => {
+    if (--left === 0) run()
+  }
+}
+
+function holderOf({ principal: { user = '', identity }, remote }: Worker): Holder {
+  return { user, remote, identity }
+}
+
+function refusalOf(principal: Principal, work: GroupWork): GomqError | undefined {
+  try {
+    checkReadsGroup(principal, work)
+    return undefined
+  } catch (error) {
+    if (error instanceof GomqError) return error
+    throw error
+  }
+}
+
+function missingGroup(name: string): GomqError {
+  const { code, message } = noSuchGroup(name)
+  return new GomqError(code, `${message}; create it with PUT /v1/groups, or with gomqctl groups set`)
+}
+
+function unknownReceipt(): GomqError {
+  return new GomqError(
+    'INVALID_ARGUMENT',
+    'this is no receipt of an existing group; send it unchanged, as POST /v1/groups/take has given it',
+  )
+}

@@ -1,0 +1,181 @@
+import { GomqError } from '@gomq/protocol'
+import { checkReadsGroup } from '../../access/group-access.js'
+import type { Principal } from '../../access/principal.js'
+import { Deadlines } from '../../deadlines.js'
+import { TAKE_BUFFER_KEPT_MS, TAKE_GATHER_MS, TAKE_POLL_MS, TAKE_SEARCH_MS } from '../../limits.js'
+import type { TakenLeases, TakenMessage } from './taken-leases.js'
+import { type TakenPart, Taker } from './taker.js'
+import type { TakingPort } from './taking-port.js'
+
+/** The sender of a request. */
+export interface Worker {
+  readonly principal: Principal
+  /** Its address without a port, for people. */
+  readonly remote: string
+}
+
+/** A request for messages of a group. */
+export interface TakeRequest extends Worker {
+  readonly messagesMax: number
+  /** No further message is added once the messages have this many bytes. */
+  readonly bytesMax: number
+  readonly waitMs: number
+  /** Undefined: the group's `ackTimeoutMs`. */
+  readonly leaseMs: number | undefined
+}
+
+/** The answer to a {@link TakeRequest}. Its leases have committed. */
+export interface Taken {
+  /** In the order in which the group has handed them out. */
+  readonly parts: readonly TakenPart[]
+  /** By offset. A message of the parts that is missing here was cancelled, and must not reach the worker. */
+  readonly messages: ReadonlyMap<number, TakenMessage>
+  readonly leaseMs: number
+}
+
+interface Waiting {
+  readonly request: TakeRequest
+  readonly taker: Taker
+  readonly parts: TakenPart[]
+  /** Until then it waits for a first message. */
+  readonly untilMs: number
+  /** Until then it also waits while the group searches for messages. */
+  searchUntilMs: number
+  then(answer: Taken | GomqError): void
+}
+
+/** The requests that wait for messages of a group. Each is a member until it is answered. */
+export class WaitingTakes {
+  readonly #port: TakingPort
+  readonly #leases: TakenLeases
+  readonly #waiting = new Set<Waiting>()
+  readonly #deadlines = new Deadlines<Waiting>()
+  /** Requests that have messages, or whose time is over. */
+  readonly #due = new Set<Waiting>()
+  /** When the group's buffer is freed, unless another request comes. */
+  #forgetMs = Number.POSITIVE_INFINITY
+
+  constructor(port: TakingPort, leases: TakenLeases) {
+    this.#port = port
+    this.#leases = leases
+  }
+
+  /** When {@link look} must be called; infinity: never. */
+  get nextMs(): number {
+    return Math.min(this.#deadlines.nextMs ?? Number.POSITIVE_INFINITY, this.#forgetMs)
+  }
+
+  /**
+   * Makes the request a member. The group must hand out messages afterwards.
+   * @param then  called once, unless the request is withdrawn
+   * @returns a function that withdraws the request. It does nothing once the leases are being recorded
+   */
+  add(request: TakeRequest, nowMs: number, then: Waiting['then']): () => void {
+    const { principal, remote, messagesMax: messages, bytesMax: bytes, waitMs } = request
+    const { context, memberSet, wants } = this.#port
+    const receive = (part: TakenPart) => {
+      if (waiting.parts.push(part) === 1) waiting.searchUntilMs = context.delivery.nowMs + TAKE_GATHER_MS
+      this.#due.add(waiting)
+    }
+    const taker = new Taker(principal.user ?? '', remote, nowMs, { messages, bytes, takes: wants, receive })
+    taker.connection.identity = principal.identity
+    const [untilMs, searchUntilMs] = [nowMs + waitMs, nowMs + TAKE_SEARCH_MS]
+    const waiting: Waiting = { request, taker, parts: [], untilMs, searchUntilMs, then }
+    this.#waiting.add(waiting)
+    this.#deadlines.set(waiting, untilMs)
+    memberSet.add(taker)
+    return () => this.#withdraw(waiting, context.delivery.nowMs)
+  }
+
+  /** Answers the requests that have messages or have waited long enough. Called after each round of handouts. */
+  look(nowMs: number): void {
+    const port = this.#port
+    if (nowMs >= this.#forgetMs) this.#forgetRead()
+    for (let due = this.#deadlines.takeDue(nowMs); due !== undefined; due = this.#deadlines.takeDue(nowMs))
+      this.#due.add(due)
+    for (const waiting of this.#due) {
+      const { taker, untilMs, searchUntilMs } = waiting
+      const mayGetMore = taker.isReady && nowMs < searchUntilMs && port.isSearching(nowMs)
+      if (taker.heldCount === 0 && nowMs < untilMs) {
+        // The group was moved, and has taken the messages back.
+        this.#due.delete(waiting)
+        this.#deadlines.set(waiting, untilMs)
+      } else if (mayGetMore || (taker.heldCount > 0 && (port.isChanging() || port.messages().areNotesFull)))
+        this.#deadlines.set(waiting, nowMs + TAKE_POLL_MS)
+      else this.#answer(waiting, nowMs)
+    }
+  }
+
+  /** Called when the group has another position. It has taken back the messages of its members. */
+  handleMoved(): void {
+    for (const { taker, request, parts } of this.#waiting) {
+      parts.length = 0
+      taker.creditMessages = request.messagesMax
+      taker.creditBytes = request.bytesMax
+      this.#port.memberSet.update(taker)
+    }
+  }
+
+  /** Ends the requests whose users may not read the topics that the group has now. */
+  dismiss(nowMs: number): void {
+    for (const waiting of this.#waiting) this.#isRefused(waiting, nowMs)
+  }
+
+  /** Ends all requests with an error. */
+  fail(error: GomqError, nowMs: number): void {
+    for (const waiting of this.#waiting) {
+      this.#withdraw(waiting, nowMs)
+      waiting.then(error)
+    }
+  }
+
+  #answer(waiting: Waiting, nowMs: number): void {
+    if (this.#isRefused(waiting, nowMs)) return
+    const { request, taker, parts, then } = waiting
+    const leaseMs = request.leaseMs ?? this.#port.settings().ackTimeoutMs
+    this.#remove(waiting, nowMs)
+    if (taker.heldCount === 0) return then({ parts: [], messages: new Map(), leaseMs })
+    const handouts = parts.map(({ handout }) => handout)
+    this.#leases.grant(taker, handouts, leaseMs, nowMs, (messages) => then({ parts, messages, leaseMs }))
+    this.#port.wake()
+  }
+
+  /** Ends the request if its user has lost the right to the group while it waited. */
+  #isRefused(waiting: Waiting, nowMs: number): boolean {
+    try {
+      checkReadsGroup(waiting.request.principal, { name: this.#port.name, settings: this.#port.settings() })
+      return false
+    } catch (error) {
+      if (!(error instanceof GomqError)) throw error
+      this.#withdraw(waiting, nowMs)
+      waiting.then(error)
+      return true
+    }
+  }
+
+  #withdraw(waiting: Waiting, nowMs: number): void {
+    if (!this.#waiting.has(waiting)) return
+    this.#remove(waiting, nowMs)
+    this.#port.messages().giveBack(this.#port.memberSet.releaseAll(waiting.taker), nowMs)
+    this.#port.wake()
+  }
+
+  #remove(waiting: Waiting, nowMs: number): void {
+    this.#waiting.delete(waiting)
+    this.#due.delete(waiting)
+    this.#deadlines.delete(waiting)
+    this.#port.memberSet.delete(waiting.taker)
+    waiting.taker.close()
+    // The worker will ask again soon, and the same messages should not be read for each request.
+    this.#forgetMs = nowMs + TAKE_BUFFER_KEPT_MS
+    this.#port.handleLeft(nowMs)
+  }
+
+  #forgetRead(): void {
+    this.#forgetMs = Number.POSITIVE_INFINITY
+    if (this.#port.memberSet.members.size > 0) return
+    this.#port.messages().ready.readAnew()
+    // This has also dropped a pending read for dead letters.
+    this.#port.wake()
+  }
+}

@@ -1,0 +1,208 @@
+import { RECEIPT_ENDS_MAX } from '../../limits.js'
+import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import type { Row, StateRows } from '../state-rows.js'
+import type { GroupRecord } from './group-records.js'
+
+/** Lowest feature level at which messages can be taken over HTTP. */
+export const TAKING_LEVEL = 4
+
+/** Number of list elements in one row of a snapshot, so that writing a row takes only a small part of a turn. */
+const NUMBERS_PER_ROW = 1024
+
+/**
+ * How a lease can end. `lapsed`: its time was over. `lost`: the group was moved. The log has the index, so new ones go
+ * to the end.
+ */
+const OUTCOMES = ['done', 'retry', 'dead', 'returned', 'lapsed', 'cancelled', 'lost'] as const
+
+/** The end of the lease that a delivery had on a message. */
+export interface LeaseEnd {
+  readonly delivery: number
+  readonly offset: number
+  readonly outcome: (typeof OUTCOMES)[number]
+  /** For `lapsed`: the due time that the message got. It stays until another consumer has had the message. Else 0. */
+  readonly dueMs: number
+}
+
+/** One answer to a request that takes messages. */
+export interface TakenDelivery {
+  /** Rises with each delivery of the group. */
+  readonly number: number
+  /** Empty: none. */
+  readonly user: string
+  readonly remote: string
+  /** When the messages were taken, ms since 1970. */
+  readonly sinceMs: number
+}
+
+/** Leases that have begun or ended. It follows the progress record, which has their attempts and their due times. */
+export interface LeasesRecord {
+  readonly kind: 'leases'
+  readonly name: string
+  /** See {@link TakenOfGroup.salt}. */
+  readonly salt: number
+  readonly begun: readonly (readonly [delivery: TakenDelivery, offsets: readonly number[]])[]
+  readonly ended: readonly LeaseEnd[]
+}
+
+/** What the log says about the receipts of one group. */
+export interface TakenOfGroup {
+  /** A random number that the check digits of receipts depend on. A later group with this name has another one. */
+  salt: number
+  lastDelivery: number
+  /** By offset. */
+  readonly leases: Map<number, TakenDelivery>
+  /** The last {@link RECEIPT_ENDS_MAX} ends other than `done`, by {@link keyOfLease}. */
+  readonly ends: Map<string, LeaseEnd>
+}
+
+/** Identifies a lease within its group. */
+export function keyOfLease(delivery: number, offset: number): string {
+  return `${delivery} ${offset}`
+}
+
+/** The messages that were taken over HTTP, and the receipts that are valid for them. Committed state. */
+export class TakenMessages implements Feature {
+  readonly records: RecordFormats<LeasesRecord> = {
+    leases: {
+      type: 67,
+      level: TAKING_LEVEL,
+      toBody: ({ name, salt, begun, ended }) => [
+        name,
+        salt,
+        begun.map(([{ number, user, remote, sinceMs }, offsets]) => [number, user, remote, sinceMs, offsets]),
+        storedEnds(ended),
+      ],
+      fromBody: ([name, salt, begun, ended]) => ({
+        ...{ kind: 'leases', name, salt, ended: endsIn(ended) },
+        begun: (begun as [number, string, string, number, number[]][]).map(
+          ([number, user, remote, sinceMs, offsets]) => [{ number, user, remote, sinceMs }, offsets],
+        ),
+      }),
+    },
+  }
+  readonly snapshot: readonly SnapshotPart[] = [
+    {
+      kind: 67,
+      level: TAKING_LEVEL,
+      rowsPerBlock: 1,
+      entries: () => this.#endRows(),
+      restore: (rows) => this.#restoreEnds(rows),
+    },
+    {
+      kind: 68,
+      level: TAKING_LEVEL,
+      rowsPerBlock: 64,
+      entries: () => this.#leaseRows(),
+      restore: (rows) => this.#restoreLeases(rows),
+    },
+  ]
+  readonly #byGroup = new Map<string, TakenOfGroup>()
+
+  /** Undefined: no message of the group was ever taken. */
+  of(group: string): Readonly<TakenOfGroup> | undefined {
+    return this.#byGroup.get(group)
+  }
+
+  apply(record: LeasesRecord | GroupRecord): void {
+    if (record.kind === 'forgetGroup') this.#byGroup.delete(record.name)
+    else if (record.kind === 'seekGroup') {
+      const taken = this.#byGroup.get(record.name)
+      for (const [offset, { number }] of taken?.leases ?? [])
+        end(taken!, { delivery: number, offset, outcome: 'lost', dueMs: 0 })
+    } else if (record.kind === 'leases') {
+      const taken = this.#put(record.name, record.salt)
+      for (const each of record.ended) end(taken, each)
+      for (const [delivery, offsets] of record.begun) begin(taken, delivery, offsets)
+    }
+  }
+
+  #put(name: string, salt: number): TakenOfGroup {
+    const taken = this.#byGroup.get(name) ?? { salt, lastDelivery: 0, leases: new Map(), ends: new Map() }
+    taken.salt = salt
+    this.#byGroup.set(name, taken)
+    return taken
+  }
+
+  /** At least one row for each group. */
+  *#endRows(): Generator<Row> {
+    for (const [name, { salt, lastDelivery, ends }] of this.#byGroup) {
+      const numbers = storedEnds([...ends.values()])
+      for (let at = 0; at === 0 || at < numbers.length; at += NUMBERS_PER_ROW)
+        yield [name, salt, lastDelivery, numbers.slice(at, at + NUMBERS_PER_ROW)]
+    }
+  }
+
+  #restoreEnds(rows: StateRows): void {
+    const taken = this.#put(rows.text(), rows.number())
+    taken.lastDelivery = rows.number()
+    for (const each of endsIn(rows.numbers())) end(taken, each)
+  }
+
+  /** One row for each run of leases of the same delivery. */
+  *#leaseRows(): Generator<Row> {
+    for (const [name, { leases }] of this.#byGroup) {
+      let run: { readonly delivery: TakenDelivery; readonly offsets: number[] } | undefined
+      const rowOf = ({ delivery: { number, user, remote, sinceMs }, offsets }: NonNullable<typeof run>) => [
+        ...[name, number, user, remote, sinceMs],
+        offsets,
+      ]
+      for (const [offset, delivery] of leases) {
+        if (run?.delivery.number !== delivery.number) {
+          if (run !== undefined) yield rowOf(run)
+          run = { delivery, offsets: [] }
+        }
+        run.offsets.push(offset)
+      }
+      if (run !== undefined) yield rowOf(run)
+    }
+  }
+
+  #restoreLeases(rows: StateRows): void {
+    const taken = this.#byGroup.get(rows.text())
+    const delivery = { number: rows.number(), user: rows.text(), remote: rows.text(), sinceMs: rows.number() }
+    const offsets = rows.numbers()
+    if (taken !== undefined) begin(taken, delivery, offsets)
+  }
+}
+
+function begin(taken: TakenOfGroup, delivery: TakenDelivery, offsets: Iterable<number>): void {
+  const { leases, ends } = taken
+  // A lease that has lapsed begins again if its receipt comes before another consumer.
+  const isAgain = delivery.number <= taken.lastDelivery
+  taken.lastDelivery = Math.max(taken.lastDelivery, delivery.number)
+  for (const offset of offsets) {
+    leases.set(offset, delivery)
+    if (isAgain) ends.delete(keyOfLease(delivery.number, offset))
+  }
+}
+
+function end(taken: TakenOfGroup, ended: LeaseEnd): void {
+  const { leases, ends } = taken
+  const { delivery, offset, outcome } = ended
+  taken.lastDelivery = Math.max(taken.lastDelivery, delivery)
+  if (leases.get(offset)?.number === delivery) leases.delete(offset)
+  if (ends.size > 0) ends.delete(keyOfLease(delivery, offset))
+  if (outcome !== 'done') ends.set(keyOfLease(delivery, offset), ended)
+  if (ends.size > RECEIPT_ENDS_MAX) ends.delete(ends.keys().next().value!)
+}
+
+/** Four numbers for each end. */
+function storedEnds(ends: readonly LeaseEnd[]): number[] {
+  const numbers: number[] = []
+  for (const { delivery, offset, outcome, dueMs } of ends)
+    numbers.push(delivery, offset, OUTCOMES.indexOf(outcome), dueMs)
+  return numbers
+}
+
+function endsIn(numbers: ArrayLike<number>): LeaseEnd[] {
+  const ends: LeaseEnd[] = []
+  for (let i = 0; i < numbers.length; i += 4)
+    ends.push({
+      delivery: numbers[i]!,
+      offset: numbers[i + 1]!,
+      outcome: OUTCOMES[numbers[i + 2]!] ?? 'lost',
+      dueMs: numbers[i + 3]!,
+    })
+  return ends
+}

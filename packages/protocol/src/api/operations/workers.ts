@@ -1,0 +1,248 @@
+import type { ErrorCode } from '../../errors.js'
+import { GomqError } from '../../errors.js'
+import {
+  GROUP_ACK_TIMEOUT_MS_MAX,
+  GROUP_ACK_TIMEOUT_MS_MIN,
+  GROUP_DELAY_MS_MAX,
+  GROUP_REASON_LENGTH_MAX,
+} from '../../limits.js'
+import type { SettleOutcome } from '../../packets/group.js'
+import { JOB_PROGRESS_BYTES_MAX } from '../../packets/job.js'
+import { TAKE_MESSAGES_MAX, TAKE_WAIT_MS_MAX } from '../../take-limits.js'
+import {
+  bodySchema,
+  oneOf,
+  parseFields,
+  type RequiredField,
+  refuse,
+  required,
+  text,
+  wholeNumber,
+  withDefault,
+} from '../field.js'
+import type { JsonSchema } from '../json-schema.js'
+import type { Defaulted, Fields, Operation } from '../operation.js'
+import { milliseconds } from '../parts/amount.js'
+import { groupName } from '../parts/group-fields.js'
+import { MESSAGE_SHAPES, type MessageJson } from '../parts/stored-message.js'
+import { boolean, count, list, nullable, object, optional, type Shape, string } from '../shape.js'
+
+/** Which messages a worker wants, and for how long. */
+export interface TakeInput {
+  /** The group. */
+  readonly name: string
+  /** The most messages, 1 to 100; 1 by default. */
+  readonly max?: number | undefined
+  /** How long to wait for a first message, up to 20,000 ms; 0 by default. */
+  readonly waitMs?: number | undefined
+  /** How long the worker has each message; the group's `ackTimeoutMs` by default. */
+  readonly leaseMs?: number | undefined
+}
+
+/** A message that a worker has taken. */
+export interface TakenItem extends MessageJson {
+  /** Names this delivery when it is extended or settled. */
+  readonly receipt: string
+  /** 1 for the first attempt. */
+  readonly attempt: number
+  /** After so many ms the attempt counts as failed, unless the message is settled or its lease is extended. */
+  readonly leaseMs: number
+  readonly topic: string
+}
+
+/** Leases to extend. */
+export interface ExtendInput {
+  readonly receipts: readonly string[]
+  /** From now; the group's `ackTimeoutMs` by default. */
+  readonly leaseMs?: number | undefined
+  /** For those messages that are jobs: how far they are, as any JSON value. */
+  readonly progress?: unknown
+}
+
+/** The outcome of a message that a worker has taken. */
+export interface SettleItem {
+  readonly receipt: string
+  readonly outcome: SettleOutcome
+  /** For `retry` and `returned`: the time until the next delivery. */
+  readonly delayMs?: number | undefined
+  /** For `retry` and `dead`: why the attempt has failed. */
+  readonly reason?: string | undefined
+  /** For `done`: the result of a job, as any JSON value. */
+  readonly result?: unknown
+}
+
+/** What a request has done with one receipt. */
+export interface ReceiptAnswer {
+  /** Null: the item had none. */
+  readonly receipt: string | null
+  readonly ok: boolean
+  /** Why it is not `ok`. */
+  readonly code?: ErrorCode
+  readonly detail?: string
+}
+
+/** One answer for each receipt, in the order of the request. */
+export interface ReceiptAnswers {
+  readonly items: readonly ReceiptAnswer[]
+}
+
+/** An item of a request that is not valid. The other items count all the same. */
+export interface InvalidItem {
+  readonly receipt: string | null
+  readonly error: GomqError
+}
+
+/** Longer than any receipt. */
+const RECEIPT_LENGTH_MAX = 1_024
+
+const receipt = required(text(RECEIPT_LENGTH_MAX, 'As `POST /v1/groups/take` has given it.'))
+
+const leaseMs = milliseconds(
+  GROUP_ACK_TIMEOUT_MS_MIN,
+  GROUP_ACK_TIMEOUT_MS_MAX,
+  "Milliseconds from now after which the attempt counts as failed; the group's `ackTimeoutMs` by default.",
+)
+
+const anyValue = (description: string) => ({ schema: { description }, parse: (value: unknown) => value })
+
+const SETTLE_FIELDS: Fields<SettleItem> = {
+  receipt,
+  outcome: required(
+    oneOf(
+      ['done', 'retry', 'dead', 'returned'],
+      '`retry`: the attempt has failed. `dead`: it becomes a dead letter at once. `returned`: the attempt does not count.',
+    ),
+  ),
+  delayMs: milliseconds(
+    0,
+    GROUP_DELAY_MS_MAX,
+    "For `retry` and `returned`: milliseconds until the next delivery; by default the group's delay, or none.",
+  ),
+  reason: {
+    schema: {
+      type: 'string',
+      description: `For \`retry\` and \`dead\`: why. The first ${GROUP_REASON_LENGTH_MAX} characters are kept.`,
+    },
+    // A long stack trace must not keep a failure from counting.
+    parse: (value, name) =>
+      typeof value === 'string'
+        ? value.slice(0, GROUP_REASON_LENGTH_MAX).replace(/\p{Surrogate}/gu, '\ufffd')
+        : refuse(`${name} is not text`),
+  },
+  result: anyValue('For `done`: the result of a job, as any JSON value. Ignored if the message is no job.'),
+}
+
+const RECEIPT_ANSWERS: Shape<ReceiptAnswers> = object<ReceiptAnswers>({
+  items: list(
+    object<ReceiptAnswer>({
+      receipt: nullable(string()),
+      ok: boolean(),
+      code: optional(
+        string(
+          '`MESSAGE_REASSIGNED`: the receipt no longer holds its message. `JOB_CANCELLED`: stop the work. `INVALID_ARGUMENT`, `MESSAGE_TOO_LARGE`, `NOT_AUTHORIZED`: the item has changed nothing.',
+        ) as Shape<ErrorCode>,
+      ),
+      detail: optional(string('What has happened, for people.')),
+    }),
+    'In the order of the request.',
+  ),
+})
+
+export const takeMessages: Operation<
+  TakeInput,
+  { readonly items: readonly TakenItem[] },
+  Defaulted<TakeInput, 'max' | 'waitMs'>
+> = {
+  method: 'POST',
+  path: '/v1/groups/take',
+  right: 'subscribe',
+  summary: 'Takes messages of a group for a time. No other consumer gets them until they are settled or the time ends.',
+  input: {
+    name: required(groupName('The group.')),
+    max: withDefault(wholeNumber(1, TAKE_MESSAGES_MAX, 'The most messages; they have 8 MiB at most.'), 1),
+    waitMs: withDefault(milliseconds(0, TAKE_WAIT_MS_MAX, 'Milliseconds to wait for a first message.'), 0),
+    leaseMs,
+  },
+  example: '{"name": ..., "max": 10, "waitMs": 20000}',
+  answer: {
+    description: 'The messages, whose leases are safe; none if the wait is over.',
+    shape: object<{ readonly items: readonly TakenItem[] }>({
+      items: list(
+        object<TakenItem>({
+          receipt: string('Names this delivery when it is extended or settled.'),
+          attempt: count('1 for the first attempt.'),
+          leaseMs: count('Milliseconds until the lease ends.'),
+          topic: string(),
+          ...MESSAGE_SHAPES,
+        }),
+      ),
+    }),
+  },
+  problems: [403, 404],
+}
+
+export const extendLeases: Operation<
+  ExtendInput,
+  ReceiptAnswers,
+  Omit<ExtendInput, 'receipts'> & { readonly receipts: readonly ({ readonly receipt: string } | InvalidItem)[] }
+> = {
+  method: 'POST',
+  path: '/v1/groups/extend',
+  right: 'subscribe',
+  summary: 'Extends the leases of messages that were taken, and tells which of them were cancelled.',
+  input: {
+    receipts: itemList(receipt.schema, 'The receipts.', (value) => ({ receipt: receipt.parse(value, 'the receipt') })),
+    leaseMs,
+    progress: anyValue(
+      `For those messages that are jobs: how far they are, as any JSON value of up to ${JOB_PROGRESS_BYTES_MAX} bytes.`,
+    ),
+  },
+  example: '{"receipts": [...], "leaseMs": 60000}',
+  answer: { description: 'The new leases are safe.', shape: RECEIPT_ANSWERS },
+}
+
+export const settleMessages: Operation<
+  { readonly items: readonly SettleItem[] },
+  ReceiptAnswers,
+  { readonly items: readonly (SettleItem | InvalidItem)[] }
+> = {
+  method: 'POST',
+  path: '/v1/groups/settle',
+  right: 'subscribe',
+  summary: 'Reports the outcome of messages that were taken. It is safe to send the request again.',
+  input: { items: itemList(bodySchema(SETTLE_FIELDS), 'The outcomes.', settleItemOf) },
+  example: '{"items": [{"receipt": ..., "outcome": "done"}]}',
+  answer: { description: 'The outcomes are safe.', shape: RECEIPT_ANSWERS },
+}
+
+function settleItemOf(value: unknown): SettleItem {
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    return refuse('the item is not a JSON object; send {"receipt": ..., "outcome": "done"}')
+  // Many languages write null for a field without a value.
+  const given = Object.entries(value).filter(([name, each]) => each !== null || !Object.hasOwn(SETTLE_FIELDS, name))
+  return parseFields(SETTLE_FIELDS, Object.fromEntries(given), 'field') as SettleItem
+}
+
+/** A list whose items are checked one by one. */
+function itemList<T>(
+  items: JsonSchema,
+  description: string,
+  parse: (value: unknown) => T,
+): RequiredField<readonly (T | InvalidItem)[]> {
+  const checked = (value: unknown) => {
+    try {
+      return parse(value)
+    } catch (error) {
+      if (!(error instanceof GomqError)) throw error
+      const named = (value as Partial<SettleItem> | null)?.receipt
+      return { receipt: typeof named === 'string' ? named.slice(0, RECEIPT_LENGTH_MAX) : null, error }
+    }
+  }
+  return required({
+    schema: { type: 'array', items, maxItems: TAKE_MESSAGES_MAX, description },
+    parse: (value, name) =>
+      Array.isArray(value) && value.length <= TAKE_MESSAGES_MAX
+        ? value.map(checked)
+        : refuse(`${name} is not a list of at most ${TAKE_MESSAGES_MAX} entries; send more in several requests`),
+  })
+}

@@ -1,0 +1,11 @@
+/** The most messages that one request takes, extends or settles. It must fit into one turn of the event loop. */
+export const TAKE_MESSAGES_MAX = 100
+
+/** The most bytes of messages in one answer, unless it has only one message. */
+export const TAKE_BYTES_MAX: number = 8 * 1024 * 1024
+
+/** The longest wait of one request, in ms. Proxies and load balancers end requests that are silent for longer. */
+export const TAKE_WAIT_MS_MAX = 20_000
+
+/** The most requests that wait for messages, in all groups. The other HTTP connections stay free for settling. */
+export const TAKES_WAITING_MAX = 1_000
