@@ -40,6 +40,7 @@ const PASSWORDS = join(tmpdir(), `gomq-passwords-${process.pid}`)
 const SAMPLES: { readonly [command: string]: Sample } = {
   pub: { line: '-t a -q 1 pub m' },
   sub: { line: '-t a sub --from earliest -n 1', before: published },
+  work: { line: '-t a work --group w --from earliest -n 1 -- node -e 0', before: published },
   'delayed list': { line: 'delayed list a' },
   'delayed cancel': { line: 'delayed cancel a 0' },
   'delayed deliver': { line: 'delayed deliver a 0' },

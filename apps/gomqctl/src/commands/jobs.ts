@@ -1,17 +1,32 @@
-import { GomqError } from '@gomq/protocol'
-import type { JobChoice, JobInfo } from '@gomq/protocol/api/internal'
+import { GomqError, MSGPACK_HEADERS, packValue } from '@gomq/protocol'
+import type { JobChoice, JobInfo, MessageContent } from '@gomq/protocol/api/internal'
 import { isJobEnd } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
+import { groupsOf } from '../messages/payloads.js'
+import { type Payload, PlainValue } from '../messages/publisher.js'
 import { printable, timeText } from '../output/format.js'
+import type { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
 import { addAdminCommand, addCommand } from '../program/command.js'
-import { parseAgeMs, parseEach, parseGroupName, parseTopicName } from '../program/options.js'
+import {
+  parseAgeMs,
+  parseEach,
+  parseGroupName,
+  parseHeader,
+  parseMaxAgeMs,
+  parseTopicName,
+  parseTtlMs,
+} from '../program/options.js'
+import { checkWords, messagesOf } from './pub.js'
 
 /** Milliseconds that one request of `wait` waits; less than the time limit of a request. */
 const WAIT_MS = 3_000
 
 interface AddOptions {
-  readonly text?: boolean
+  readonly jsonValue?: boolean
+  readonly header?: Readonly<Record<string, string>>
+  readonly ttl?: number
+  readonly at?: string
   readonly key?: string
   readonly unique?: string
   readonly keep?: number
@@ -27,31 +42,27 @@ export function addJobs(program: Command): void {
     description: 'add a job, and print its id',
     help: `
 Examples:
-  gomqctl jobs add reports reports/sales '{"month": 1}'
+  gomqctl jobs add reports reports/sales --json-value '{"month": 1}'
+  gomqctl jobs add thumbs images/new - < photo.jpg
 `,
-    action: async ({ call, globals }, group: string, topic: string, value: string, options: AddOptions) => {
-      const { text, key, unique, keep: keepMs, delay: delayMs, after } = options
-      const added = await call({
-        group,
-        topic,
-        body: text ? value : jsonFrom(value),
-        key,
-        unique,
-        keepMs,
-        delayMs,
-        after,
-      })
+    action: async ({ call, globals, notes }, group: string, topic: string, words: string[], options: AddOptions) => {
+      const { key, unique, keep: keepMs, ttl: ttlMs, delay: delayMs, at: deliverAt, after } = options
+      const content = await contentOf(words, options, notes)
+      const added = await call({ group, topic, ...content, key, unique, keepMs, ttlMs, delayMs, deliverAt, after })
       await print(`${globals.json ? JSON.stringify(added) : added.id}\n`)
     },
   })
     .argument('<group>', 'the group that works on it', parseGroupName)
     .argument('<topic>', 'the topic, no wildcards', parseTopicName)
-    .argument('<value>', 'its value in JSON')
-    .option('--text', 'the value is text, not JSON')
-    .option('--key <key>', 'the key of its message')
+    .argument('<words...>', 'its value, with spaces between the words; -: all of standard input')
+    .option('--json-value', 'parse the value as JSON: an object, a number, ...')
+    .option('-k, --key <key>', 'the key of its message')
+    .option('-H, --header <name=value>', 'a header of its message, may be repeated', parseHeader)
     .option('--unique <name>', 'add none while a job with this name has not ended')
     .option('--keep <duration>', 'how long it is kept after its end; 1h by default', parseAgeMs)
-    .option('--delay <duration>', 'how long it waits first', parseAgeMs)
+    .option('--ttl <time>', 'do not deliver it after this time: 500ms, 12h, 7d', parseTtlMs)
+    .option('--delay <time>', 'deliver it after this time: 10m, 12h, 7d', parseMaxAgeMs)
+    .option('--at <time>', 'deliver it at this time: 2027-03-01T09:00:00Z')
     .option('--after <id>', 'a job that must end first; can be repeated', parseEach(String))
   const show = addAdminCommand(jobs, 'show', {
     operation: 'getJob',
@@ -106,14 +117,17 @@ function choiceOf(job: string, group: string | undefined): JobChoice {
   return group === undefined ? { id: job } : { group, name: job }
 }
 
-function jsonFrom(value: string): unknown {
-  try {
-    return JSON.parse(value, (_, each) => {
-      if (Number.isInteger(each) && !Number.isSafeInteger(each)) throw new Error(`${each} would be rounded; quote it`)
-      return each
-    })
-  } catch (error) {
-    const why = (error as Error).message
-    throw new GomqError('INVALID_ARGUMENT', `the value cannot be read as JSON (${why}); for text, add --text`)
-  }
+/** The value of a job, read as `pub` reads one message. */
+async function contentOf(words: readonly string[], options: AddOptions, notes: Notes): Promise<MessageContent> {
+  const { header: headers, jsonValue = false } = options
+  checkWords(words, {})
+  const never = new Promise<void>(() => {})
+  let payload!: Payload
+  for await (const [one] of groupsOf({ words: messagesOf(words, {}), jsonValue }, notes, never)) payload = one!
+  const value = payload instanceof PlainValue ? payload.value : payload
+  if (typeof value === 'string') return { body: value, headers }
+  const inBase64 = (bytes: Uint8Array) => ({ body: Buffer.from(bytes).toString('base64'), encoding: 'base64' }) as const
+  if (value instanceof Uint8Array) return { ...inBase64(value), headers }
+  // The JSON of the request cannot hold a bigint.
+  return { ...inBase64(packValue(value)), headers: { ...headers, ...MSGPACK_HEADERS } as Record<string, string> }
 }

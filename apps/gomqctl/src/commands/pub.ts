@@ -158,8 +158,8 @@ export function messagesOf(words: readonly string[], { each = false }: Pick<PubO
   return each || words.length === 0 ? words : [words.join(' ')]
 }
 
-/** @throws GomqError INVALID_ARGUMENT */
-function checkWords(words: readonly string[], options: PubOptions): void {
+/** @throws GomqError INVALID_ARGUMENT  the words do not fit the options */
+export function checkWords(words: readonly string[], options: PubOptions): void {
   if (words.length > 0 && options.lines === true)
     throw usageError('--lines reads messages from standard input, and words are given too; use one of the two')
   if (words.length === 0 && options.each === true)

@@ -4,12 +4,12 @@ import { PlainValue } from './publisher.js'
 
 /**
  * Parses a JSON message into its value.
- * @param n  number of the message, from 1
+ * @param which  number of the message, from 1, or its name for errors
  * @throws GomqError INVALID_ARGUMENT  it is not JSON, or has a number that cannot be represented
  */
-export function plainValueOf(message: string | Uint8Array, n: number): PlainValue {
+export function plainValueOf(message: string | Uint8Array, which: number | string): PlainValue {
   const refuse = (why: string, cause?: unknown): never => {
-    throw usageError(`message ${n} ${why}`, cause)
+    throw usageError(`${typeof which === 'number' ? `message ${which}` : which} ${why}`, cause)
   }
   let text: string
   try {

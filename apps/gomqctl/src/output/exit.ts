@@ -1,13 +1,15 @@
 import { ERROR_TABLE, GomqError } from '@gomq/client'
 import { CommanderError } from 'commander'
 
-/** Exit codes in addition to those in the error table: from sysexits, and the codes that shells use for signals. */
+/** Exit codes in addition to those in the error table: from sysexits, and the codes that shells use. */
 export const ExitCode = {
   OK: 0,
   USAGE: 64,
   DATA: 65,
   IO: 74,
   TEMPORARY: 75,
+  NOT_EXECUTABLE: 126,
+  NOT_FOUND: 127,
   INTERRUPTED: 130,
   TERMINATED: 143,
 } as const

@@ -6,7 +6,6 @@ const MAIN_OPTIONS: readonly (string | undefined)[] = ['--connect', '--topic', '
 const EXAMPLES = `Examples:
   gomqctl pub orders/eu hello --qos 1
   gomqctl sub 'orders/#' --from earliest
-  gomqctl groups show billing
 `
 
 const SHORT_END = `'gomqctl help' prints all options, 'gomqctl help pub' the help of a command.

@@ -23,6 +23,7 @@ import { addTopics } from '../commands/topics.js'
 import { addUsers } from '../commands/users.js'
 import { addVersion } from '../commands/version.js'
 import { addWhy } from '../commands/why.js'
+import { addWork } from '../commands/work.js'
 import { withOrigin } from '../connecting/origin.js'
 import { ownVersion } from '../own-version.js'
 import { aboutOf } from './command.js'
@@ -37,6 +38,7 @@ import { adviceOnOption } from './unknown-option.js'
 const COMMANDS: readonly ((program: Command) => void)[] = [
   addPub,
   addSub,
+  addWork,
   addDelayed,
   addJobs,
   addList,

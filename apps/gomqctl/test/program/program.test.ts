@@ -405,7 +405,7 @@ describe('wrong arguments', () => {
     ['context add', "missing required argument 'name'"],
     ['--connect nonsense:99999 list', "'nonsense:99999' is not an address; use host:port"],
     ['--http host:x topics', 'Use host:port, such as 127.0.0.1:8000.'],
-    ['--from 3 list', "unknown option '--from'\n--from is an option of sub, groups set, bench sub.\n"],
+    ['--from 3 list', "unknown option '--from'\n--from is an option of sub, work, groups set.\n"],
   ])("'gomqctl %s' ends with 64 and says: %s", async (line, text) => {
     const { calls, exitCode, stdout, stderr } = await run(words(line))
     expect({ calls, exitCode, stdout }).toEqual({ calls: [], exitCode: 64, stdout: '' })

@@ -1,0 +1,88 @@
+import type { GroupMessage, SubscribeFrom, Worker } from '@gomq/client'
+import type { Command } from 'commander'
+import { withBroker } from '../connecting/connection.js'
+import { globalsOf } from '../connecting/globals.js'
+import { Exit } from '../output/exit.js'
+import { printable } from '../output/format.js'
+import { Notes } from '../output/notes.js'
+import { addCommand } from '../program/command.js'
+import {
+  FROM_HELP,
+  type GlobalOptions,
+  parseCount,
+  parseDurationMs,
+  parseFrom,
+  parseGroupName,
+} from '../program/options.js'
+import { checkProgram } from '../work/program-file.js'
+import { ProgramHandler, type ProgramOptions } from '../work/program-handler.js'
+
+/** Options of `work`. */
+interface WorkOptions extends ProgramOptions {
+  readonly group: string
+  readonly concurrency: number
+  readonly from: SubscribeFrom
+  readonly count?: number
+}
+
+/** Adds `work`. */
+export function addWork(program: Command): void {
+  addCommand(program, 'work', {
+    description: 'run a program for each message of a group',
+    needs: 'subscribe to the topics',
+    help: `
+Examples:
+  gomqctl work --group thumbs --concurrency 4 -- ./make-thumb.sh
+  gomqctl work --group mail -t 'mail/#' -- python3 send.py       creates the group if it is new
+
+The program gets the value on standard input, an object as JSON. It gets these variables:
+GOMQ_MESSAGE_TOPIC, GOMQ_MESSAGE_KEY, GOMQ_MESSAGE_KEY_BASE64, GOMQ_MESSAGE_ATTEMPT,
+GOMQ_MESSAGE_OFFSET and GOMQ_JOB_ID. No shell reads its arguments.
+
+Exit code 0 finishes the message, and the standard output of a job is its result. Otherwise the
+attempt has failed, and the end of standard error is the cause. gomqctl passes a signal on and
+waits for the programs; a second signal kills them.
+`,
+  })
+    .argument('<program...>', 'the program and its arguments, after --')
+    .requiredOption('--group <name>', 'the consumer group; --topic and --from create it if it is new', parseGroupName)
+    .option('--concurrency <n>', 'how many programs run at a time', parseCount, 1)
+    .option('-f, --from <start>', FROM_HELP, parseFrom, 'new')
+    .option('-n, --count <n>', 'end after this many runs', parseCount)
+    .option('-W, --timeout <time>', 'stop a program that runs longer: 500ms, 10s, 2m', parseDurationMs)
+    .option('--json-result', 'parse the standard output of a job as JSON')
+    .action((words: string[], options: WorkOptions) => work(words, options, globalsOf(program)))
+}
+
+async function work(words: readonly string[], options: WorkOptions, globals: GlobalOptions): Promise<void> {
+  const notes = new Notes(process.stderr, globals.quiet)
+  const unusable = checkProgram(words[0]!)
+  if (unusable !== undefined) {
+    notes.warn(unusable.text)
+    throw new Exit(unusable.exitCode)
+  }
+  await withBroker(globals, notes, async (mq) => {
+    const { group, from, concurrency, count } = options
+    using handler = new ProgramHandler(words, options, notes)
+    let runs = 0
+    const worker: Worker = mq.worker(
+      globals.topic,
+      { group, from, concurrency, signal: handler.stopped },
+      (message) => {
+        if (++runs === count) worker.close().catch(() => {})
+        return handler.handle(message)
+      },
+    )
+    const tell = ({ topic, offset }: GroupMessage, what: string) => notes.warn(printable(`${topic} ${offset} ${what}`))
+    worker.on('failed', ({ message, error }) =>
+      tell(message, `has failed in attempt ${message.attempt}: ${error.name}`),
+    )
+    worker.on('dead', ({ message, error }) => tell(message, `becomes a dead letter: ${error.name}`))
+    worker.on('lost', ({ message, error }) => tell(message, `is lost to this worker: ${error.message}`))
+    worker.on('cancelled', ({ message }) => tell(message, 'is cancelled'))
+    await worker.ready
+    notes.hint(`working for the group ${group}; Ctrl-C ends it`)
+    await worker.done
+    if (handler.exitCode !== undefined) throw new Exit(handler.exitCode)
+  })
+}

@@ -1,0 +1,113 @@
+import { constants } from 'node:os'
+import type { GroupMessage } from '@gomq/client'
+import { durationText } from '@gomq/protocol/api/internal'
+import { plainValueOf } from '../messages/plain-value.js'
+import type { Notes } from '../output/notes.js'
+import { unusableBy } from './program-file.js'
+import { type ProgramEnd, ProgramRun } from './program-run.js'
+import { failureOf, inputOf, resultOf } from './program-values.js'
+
+/** The signals that end the worker. The programs do not get them from the terminal, so all are passed on. */
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const
+
+/** How the program runs. */
+export interface ProgramOptions {
+  /** Milliseconds that one run may take. */
+  readonly timeout?: number
+  readonly jsonResult?: boolean
+}
+
+/** The handler of a worker that runs a program for each message. It handles signals until it is disposed. */
+export class ProgramHandler implements Disposable {
+  /** The exit code of gomqctl, once {@link stopped} has fired. */
+  exitCode: number | undefined
+  readonly #words: readonly string[]
+  readonly #options: ProgramOptions
+  readonly #notes: Notes
+  readonly #runs = new Set<ProgramRun>()
+  readonly #stop = new AbortController()
+  #isSignalled = false
+
+  constructor(words: readonly string[], options: ProgramOptions, notes: Notes) {
+    this.#words = words
+    this.#options = options
+    this.#notes = notes
+    for (const signal of SIGNALS) process.on(signal, this.#handleSignal)
+    process.on('exit', this.#killAll)
+  }
+
+  /** Fires when the worker must end: after a signal, or if the program cannot be started. */
+  get stopped(): AbortSignal {
+    return this.#stop.signal
+  }
+
+  /** Runs the program. @returns the result of a job @throws Error  the program has failed */
+  async handle(message: GroupMessage): Promise<unknown> {
+    const { timeout } = this.#options
+    const run = new ProgramRun(inputOf(message, this.#words))
+    this.#runs.add(run)
+    // Without this, a worker that is stopping gives the message away after `ackTimeoutMs`, while the program runs.
+    void message.extend(Number.POSITIVE_INFINITY)
+    message.signal.addEventListener('abort', () => {
+      if (message.signal.reason !== this.stopped.reason) run.stop()
+    })
+    let lateness: string | undefined
+    const stopLate = () => {
+      lateness = `not done within ${durationText(timeout!)}`
+      run.stop()
+    }
+    const timer = timeout === undefined ? undefined : setTimeout(stopLate, timeout)
+    let end: ProgramEnd
+    try {
+      end = await run.ended
+    } catch (error) {
+      return this.#handleUnstarted(message, error)
+    } finally {
+      clearTimeout(timer)
+      this.#runs.delete(run)
+    }
+    if (end.exitCode !== 0) throw failureOf(end, lateness)
+    return this.#parsed(resultOf(end), message)
+  }
+
+  [Symbol.dispose](): void {
+    this.#killAll()
+    for (const signal of SIGNALS) process.off(signal, this.#handleSignal)
+    process.off('exit', this.#killAll)
+  }
+
+  /** A program that is missing would fail every message. So the message goes back, and the worker ends. */
+  #handleUnstarted(message: GroupMessage, error: unknown): void {
+    const unusable = unusableBy(this.#words[0]!, (error as NodeJS.ErrnoException).code)
+    if (unusable === undefined) throw error
+    void message.release()
+    if (this.exitCode === undefined) this.#notes.warn(unusable.text)
+    this.exitCode ??= unusable.exitCode
+    this.#stop.abort()
+  }
+
+  /** The work is done, so output that is not JSON stays the result. */
+  #parsed(result: string | Uint8Array | undefined, { jobId }: GroupMessage): unknown {
+    if (result === undefined || this.#options.jsonResult !== true) return result
+    try {
+      return plainValueOf(result, 'the output').value
+    } catch (error) {
+      this.#notes.warn(`job ${jobId} keeps its result unparsed: ${(error as Error).message}`)
+      return result
+    }
+  }
+
+  readonly #handleSignal = (signal: NodeJS.Signals): void => {
+    this.exitCode ??= 128 + constants.signals[signal]
+    if (this.#isSignalled && this.#runs.size === 0) process.exit(this.exitCode)
+    if (this.#isSignalled) return this.#killAll()
+    this.#isSignalled = true
+    this.#stop.abort()
+    for (const run of this.#runs) run.signal(signal)
+    if (this.#runs.size > 0) this.#notes.hint('waiting for the running programs; a second signal kills them')
+  }
+
+  readonly #killAll = (): void => {
+    for (const run of this.#runs) run.signal('SIGKILL')
+  }
+}
