@@ -38,6 +38,13 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   },
   {
     ground: 'wrong',
+    reason: 'The first MQTT worker took a whole backlog, and those that joined after it stayed idle.',
+    line: 'An MQTT 5 client of a shared subscription that states no Receive Maximum',
+    releases: ['0.2.0', '0.3.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'wrong',
     reason: 'A broker that had been off dropped subscriptions with their backlog.',
     line: 'The broker grants native clients a `sessionExpirySec` above 7 days',
     releases: ['0.1.0', '0.2.0', '0.3.0'],

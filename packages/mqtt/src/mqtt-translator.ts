@@ -26,7 +26,7 @@ import { Deliveries, PACKET_ID_MAX, type PacketIdsByOffset } from './delivery/de
 import { GroupJoining } from './delivery/group-joining.js'
 import type { LogOrder } from './delivery/log-order.js'
 import { isShared, Subscribing } from './delivery/subscribing.js'
-import { EARLY_BYTES_MAX, LETTER_BEGINNING_BYTES } from './limits.js'
+import { EARLY_BYTES_MAX, LETTER_BEGINNING_BYTES, RECEIVE_MAXIMUM } from './limits.js'
 import { Mqtt5Link } from './mqtt5/mqtt5-link.js'
 import { PacketIdLog } from './packet-id-log.js'
 import type { MqttParts } from './parts.js'
@@ -268,7 +268,7 @@ export class MqttTranslator {
   #handle(packet: Exclude<MqttRequest, MqttPublish>): void {
     switch (packet.cmd) {
       case 'puback':
-        return this.#deliveries.handlePuback(packet.messageId)
+        return this.#deliveries.handlePuback(packet)
       case 'pubrec':
         if ((packet.reasonCode ?? 0) >= ReasonCode.UNSPECIFIED) return this.#deliveries.handleRefusal(packet.messageId)
         return this.#deliveries.handlePubrec(packet.messageId)
@@ -309,6 +309,7 @@ export class MqttTranslator {
       this.#deliveries.link = this.#link
       this.#subscribing.hasReasons = true
       this.#groups.creditMessages = Math.min(this.#groups.creditMessages, this.#link.receiveMaximum)
+      this.#groups.isPaced = this.#link.receiveMaximum === RECEIVE_MAXIMUM
     }
     if (packet.protocolVersion === 5 || packet.isBridge) this.#deliveries.ownTag = tag
     this.#subscribing.isBridge = packet.isBridge

@@ -42,6 +42,11 @@ export interface GroupSettings {
   readonly ratePerSec: number
   /** Seconds after which a group without consumers is removed; 0: never. */
   readonly idleExpirySec: number
+  /**
+   * What a PUBACK with an error does. `discard`: the message is done, as MQTT 5 says. `retry`: the attempt has failed.
+   * Brokers before 0.4.0 do not have this setting.
+   */
+  readonly mqttErrors?: 'discard' | 'retry'
 }
 
 /** The kind of value of a setting. It decides the check, the JSON Schema, the client's rule and the flag's grammar. */
@@ -56,6 +61,8 @@ export type GroupSettingKind =
 export type GroupSetting<Value = unknown> = GroupSettingKind & {
   /** Index in the array of settings, on the wire and on disk. It never changes. */
   readonly slot: number
+  /** The feature level that any value but the default needs. Missing: the setting is as old as groups are. */
+  readonly level?: number
   /** Undefined: the default depends on the name or the filters of the group. */
   readonly default: Value
   /** Name of the flag of `gomqctl groups set`, without dashes. Null: the setting is an argument. */
@@ -72,7 +79,7 @@ type WithoutDefault = 'filters' | 'priorities' | 'deadLetterTopic'
  * neither this table nor {@link GROUP_STATE_SLOTS} uses.
  */
 export const GROUP_SETTINGS: {
-  readonly [K in keyof GroupSettings]: GroupSetting<K extends WithoutDefault ? undefined : GroupSettings[K]>
+  readonly [K in keyof GroupSettings]-?: GroupSetting<K extends WithoutDefault ? undefined : GroupSettings[K]>
 } = {
   filters: {
     slot: 0,
@@ -156,6 +163,15 @@ export const GROUP_SETTINGS: {
     default: 0,
     flag: 'idle-expiry',
     text: 'time without a consumer after which the group is removed; 0: never',
+  },
+  mqttErrors: {
+    slot: 14,
+    level: 4,
+    kind: 'choice',
+    choices: ['discard', 'retry'],
+    default: 'discard',
+    flag: 'mqtt-errors',
+    text: 'what happens to a message that an MQTT 5 consumer answers with an error',
   },
 }
 

@@ -110,12 +110,13 @@ function paired(filters: readonly unknown[], priorities: readonly unknown[]): un
   return unordered(priorities.map((priority, i) => [filters[i], priority]))
 }
 
-/** Encodes settings for the wire and the disk. Settings that are not specified become null. */
+/** Encodes settings for the wire and the disk. Settings that are not specified become null, or are left out. */
 export function toGroupFields(part: GroupSettingsPart): unknown[] {
   const fields: unknown[] = []
   for (const name of GROUP_SETTING_NAMES) {
-    const { slot, kind } = GROUP_SETTINGS[name]
+    const { slot, kind, level } = GROUP_SETTINGS[name]
     const value = part[name] ?? null
+    if (value === null && level !== undefined) continue
     fields[slot] = kind === 'retry' && value !== null ? retryField(value as RetryDelays) : value
   }
   return Array.from(fields, (field) => field ?? null)

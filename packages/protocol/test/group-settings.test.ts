@@ -42,6 +42,7 @@ describe('the settings of a group', () => {
       inWorkMax: 0,
       ratePerSec: 0,
       idleExpirySec: 0,
+      mqttErrors: 'discard',
     })
   })
 

@@ -23,6 +23,7 @@ const noSettings = {
   inWorkMax: null,
   ratePerSec: null,
   idleExpirySec: null,
+  mqttErrors: null,
 }
 /** Base packets. The samples below list only the fields that differ from them. */
 const minimalConnect: ConnectPacket = {
@@ -227,6 +228,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         inWorkMax: 100,
         ratePerSec: 50,
         idleExpirySec: 86_400,
+        mqttErrors: null,
       },
       from: { kind: 'earliest' },
       creditMessages: 10,

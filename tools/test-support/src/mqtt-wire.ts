@@ -54,7 +54,7 @@ export function message(topic: string, payload: string | Buffer, fields: Partial
  */
 export function idOf(words: Words, start: Words): number {
   if (!words.startsWith(`${start} id `)) throw new Error(`expected '${start}' with a packet id, but got '${words}'`)
-  return Number(words.slice(`${start} id `.length))
+  return Number.parseInt(words.slice(`${start} id `.length), 10)
 }
 
 /** An MQTT client on a wire in memory. It can send any packet, and describes each packet that it receives as text. */

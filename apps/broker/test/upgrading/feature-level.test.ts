@@ -1,4 +1,4 @@
-import { FEATURE_LEVEL_MAX } from '@gomq/protocol'
+import { FEATURE_LEVEL_MAX, type GroupSettingsPart } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { type BrokerLog, silentLog } from '../../src/broker-log.js'
 import { memoryDisk, openBroker } from '../harness/memory-broker.js'
@@ -62,4 +62,14 @@ test('a leader raises the level when all brokers can read it, and a member that 
   await expect.poll(() => failures).toMatchObject([TOO_OLD])
   expect(b.broker.state).toBe('failed')
   expect(b.replication.appliedOffset).toBeLessThan(a.replication.log.highWatermark)
+})
+
+test('a group raises the feature level only if it uses a setting that older brokers would drop', async () => {
+  const broker = await openBroker()
+  const set = (change: GroupSettingsPart) =>
+    broker.command((commands, nowMs) => commands.groups.put('g', change, undefined, nowMs))
+  await set({ filters: ['a'], mqttErrors: 'discard' })
+  expect(broker.featureLevel).toBe(2)
+  await set({ mqttErrors: 'retry' })
+  expect(broker.featureLevel).toBe(4)
 })

@@ -80,6 +80,12 @@ const SETTINGS: { readonly [N in Name]: Setting<GroupInfo[N]> } = {
   inWorkMax: amount('In progress at most (0: any)', COUNT),
   ratePerSec: amount('A second at most (0: any)', COUNT),
   idleExpirySec: amount('Delete when idle for (0: never)', DURATION, 1000),
+  mqttErrors: {
+    label: 'Errors of MQTT consumers',
+    example: 'discard, or retry',
+    textOf: String,
+    parse: (text) => (text === 'discard' || text === 'retry' ? text : undefined),
+  },
 }
 
 /** The settings of a group as a form. It sends only what was edited, so that it undoes no change by somebody else. */

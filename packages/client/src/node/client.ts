@@ -670,6 +670,7 @@ export class GomqClient {
       publish: (topic, value, how, answered) => this.#publishHooked(topic, value, how, answered),
       handleLag: (subscription, lagRecords) => this.#listeners.tell('lag', { subscription, lagRecords }),
       handleMissed: (subscription, from, to) => this.#listeners.tellMissed({ subscription, from, to }, request.name),
+      parsesJson: Boolean(options.parseJson),
       handleRewound: (subscription, from, to) => this.#listeners.tell('rewound', { subscription, from, to }),
       handleStalled: (subscription, unackedRanges) => this.#listeners.tell('stalled', { subscription, unackedRanges }),
     }
@@ -698,6 +699,7 @@ export class GomqClient {
     const subscription = new GroupSubscription<T>(
       {
         ...this.#groupPort,
+        parsesJson: Boolean(options.parseJson),
         messageBytesMax: () => this.#encoder.messageBytesMax,
         flushSoon: () => this.#acks.flushSoon(),
         flushAfterTurn: () => this.#acks.flushAfterTurn(),

@@ -139,6 +139,11 @@ export interface SubscribeOptions {
    */
   readonly untilEnd?: boolean
   /**
+   * If true, `message.value` parses a message whose header `content-type` is `application/json`, as MQTT 5 clients
+   * publish it. By default the value of such a message is its text.
+   */
+  readonly parseJson?: boolean
+  /**
    * Ends the subscription and its loops. If it fires before the broker has answered, `subscribe` rejects with ABORTED.
    */
   readonly signal?: AbortSignal
@@ -207,6 +212,7 @@ export const SUBSCRIBE_RULES: RulesOf<SubscribeOptions> = optionRules<SubscribeO
     bytes: integer(1, CREDIT_MAX),
   }),
   untilEnd: flag,
+  parseJson: flag,
   signal: abortSignal,
 })
 

@@ -1,6 +1,7 @@
 import {
   bytesOf,
   CONTENT_TYPE_HEADER,
+  decodeFileText,
   decodeUtf8,
   GomqError,
   type Headers,
@@ -8,6 +9,8 @@ import {
   MSGPACK_CONTENT_TYPE,
   MSGPACK_HEADERS,
   packValue,
+  parseJson,
+  parseJsonText,
   unpackValue,
 } from '@gomq/protocol'
 
@@ -60,6 +63,29 @@ export function decodeValue(bytes: Uint8Array, isText: boolean, headers: Headers
     return unpackValue(bytes)
   } catch (cause) {
     throw new GomqError('BAD_RECORD', `${GomqError.from(cause).message}; ${WAY_OUT}`, { cause })
+  }
+}
+
+/** Matches `application/json` and types such as `application/cloudevents+json`, also with parameters. */
+const JSON_TYPE = /^\s*application\/([^\s;]+\+)?json\s*(;|$)/i
+
+/** Whether the publisher has given the message a content type of JSON. */
+export function isJson(headers: Headers | null): boolean {
+  const type = headers?.[CONTENT_TYPE_HEADER]
+  return typeof type === 'string' && JSON_TYPE.test(type)
+}
+
+/**
+ * Parses JSON into the same value that {@link decodeValue} returns for a published object.
+ *
+ * @throws GomqError BAD_RECORD  the bytes are not valid JSON
+ */
+export function decodeJson(bytes: Uint8Array): unknown {
+  try {
+    return unpackValue(packValue(parseJson(decodeFileText(bytes), parseJsonText)))
+  } catch (cause) {
+    const why = GomqError.from(cause).message
+    throw new GomqError('BAD_RECORD', `the value has a content type of JSON, but ${why}; ${WAY_OUT}`, { cause })
   }
 }
 

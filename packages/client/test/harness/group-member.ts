@@ -24,6 +24,7 @@ export function memberWith(
   let isFlushDue = false
   const owner = {
     nowMs: () => 0,
+    parsesJson: false,
     messageBytesMax: () => 1000,
     ask: () => Promise.reject(new Error('nobody asks here')),
     // As the client does: one microtask makes the packets, and another one writes them.

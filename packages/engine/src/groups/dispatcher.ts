@@ -45,11 +45,12 @@ export class Dispatcher {
     source: PriorityLevel | Redeliveries,
     messagesMax: number,
     maxAttempts: number,
+    nowMs: number,
   ): number {
     const slice = source.slices[0]!
     const isLastAttempt = slice.attempt >= maxAttempts
     const isSeparate = slice.afterCrash === 'begun' && member.separatesSuspects(isLastAttempt)
-    const countMax = isSeparate ? 1 : Math.min(member.creditMessages, messagesMax)
+    const countMax = isSeparate ? 1 : Math.min(member.roomAt(nowMs), messagesMax)
     const isReadable = compressionOf(slice.batch) === Compression.NONE || member.connection.readsDeflate
     const isThinned = messages.isOrdered || messages.hasCancelled(slice.batch)
     const isWhole = isReadable && !isThinned && slice.isWholeWithin(countMax, member.creditBytes)
@@ -71,7 +72,7 @@ export class Dispatcher {
 
   /** Sends an unlogged batch to one ready subscriber, round robin. If none is ready, the batch is dropped. */
   giveUnlogged(batch: Uint8Array): void {
-    const ready = [...this.#memberSet.members].filter((member) => member.isSubscriber && member.isReady)
+    const ready = [...this.#memberSet.members].filter((member) => member.isSubscriber && member.isReceptive)
     const member = ready[this.#unloggedCount++ % ready.length]
     if (member === undefined) return
     const count = recordCountOf(batch)

@@ -1,4 +1,5 @@
-import { differingSetting, type Offset, PacketType, recordCountOf } from '@gomq/protocol'
+import { differingSetting, type GroupSettings, type Offset, PacketType, recordCountOf } from '@gomq/protocol'
+import { GROUP_SETTINGS } from '@gomq/protocol/internal'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { KnownGroup } from '../state/groups/group-history.js'
@@ -106,8 +107,10 @@ export class GroupRecords {
   /**
    * Appends records that create, change or delete a group. Requests for the group wait meanwhile.
    * @param onCommitted  called when the records have committed
+   * @throws GomqError UNSUPPORTED_FEATURE  a broker of the cluster does not know a setting; nothing was changed
    */
   change(name: string, records: readonly ControlRecord[], nowMs: number, onCommitted?: () => void): void {
+    for (const record of records) if (record.kind === 'group') this.#needLevelOf(record.settings, nowMs)
     const waiting = this.#hold(name, nowMs)
     this.#context.queue.appendControl([...this.#droppedJobs(name, records), ...records], nowMs, () => {
       // Another change may be pending by now.
@@ -163,6 +166,12 @@ export class GroupRecords {
       this.#context.needFeatureLevel(TOPIC_FLOORS_LEVEL, "a change of the group's topics that moves it back", nowMs)
     const progress = { kind: 'groupProgress', name, positions, ...NO_MESSAGES } as const
     this.change(name, [{ ...record, periods }, progress], nowMs, onCommitted)
+  }
+
+  #needLevelOf(settings: GroupSettings, nowMs: number): void {
+    for (const [name, { level, default: byDefault }] of Object.entries(GROUP_SETTINGS))
+      if (level !== undefined && settings[name as keyof GroupSettings] !== byDefault)
+        this.#context.needFeatureLevel(level, `the group setting ${name}`, nowMs)
   }
 
   /** The record that ends the jobs which a deletion or a seek drops. The seek that creates a group drops none. */

@@ -538,6 +538,7 @@ export class GroupWork {
         source,
         Math.min(quota, count <= WHOLE_SHARE_MAX * share ? count : share),
         this.#settings.maxAttempts,
+        nowMs,
       )
       this.#leases.handleServed(member, nowMs)
       this.counts.handedOut += given

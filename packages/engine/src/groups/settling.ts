@@ -89,7 +89,9 @@ export class Settling {
     nowMs: number,
     onNoted?: () => void,
   ): void {
-    const { outcome, messages, delayMs, reason, requestId } = packet
+    const { messages, delayMs, reason, requestId } = packet
+    // In MQTT an error discards the message [MQTT-4.8.2-6], unless the group asks for more.
+    const outcome = member.isSubscriber && this.#port.settings().mqttErrors !== 'retry' ? 'done' : packet.outcome
     const { memberSet, counts } = this.#port
     const groupMessages = this.#port.messages()
     member.settledMs = nowMs
@@ -101,6 +103,7 @@ export class Settling {
     for (let i = 0; i < messages.length; i += 3) {
       const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
       const handedMs = member.handedMsOf(handout)
+      member.pace?.handleSettled(to - from, nowMs)
       const ranges = memberSet.release(member, handout, from, to)
       if (outcome !== 'returned' || isPostponed) member.handleProcessed(handout, ranges)
       // Giving back a message that the member no longer holds is not an error, unless a delay is to hold.

@@ -162,9 +162,9 @@ function decodeConfirmation(
   const reader = new FieldReader(bytes, fieldsStart(bytes))
   const packetId = readPacketId(reader)
   const reasonCode = reader.u8('its reason code')
-  if (!reader.isAtEnd) readProperties(reader, 'confirmation')
+  const properties = reader.isAtEnd ? undefined : readProperties(reader, 'confirmation')
   reader.expectEnd()
-  return { cmd, messageId: packetId, reasonCode }
+  return { cmd, messageId: packetId, reasonCode, ...(properties && { properties }) }
 }
 
 function readTopic(bytes: Uint8Array, start: number, end: number): string {

@@ -1,4 +1,11 @@
-import { type Crc32, DeliveredRecords, type DeliverPacket, GomqError, type Inflate } from '@gomq/protocol'
+import {
+  type Crc32,
+  type DecodedRecord,
+  DeliveredRecords,
+  type DeliverPacket,
+  GomqError,
+  type Inflate,
+} from '@gomq/protocol'
 import { propertiesOf } from '../mqtt5/message-properties.js'
 import { payloadOf } from './payload.js'
 
@@ -36,11 +43,20 @@ export class DeliveredBatch {
     if (known !== undefined) return known
     const record = this.records.record(index)
     const isPlain = record.key === null && record.headers === null
-    // A value that was converted to JSON is in a different buffer than the record.
-    const isJson = !isPlain && this.payload(index)!.buffer !== record.value.buffer
-    const properties = isPlain ? NO_PROPERTIES : propertiesOf(record, isJson)
+    const properties = isPlain ? NO_PROPERTIES : propertiesOf(record, this.#isJson(index, record))
     this.#properties[index] = properties
     return properties
+  }
+
+  /** Like {@link properties}, for a message of a group. */
+  propertiesWithAttempt(index: number, attempt: number): Uint8Array {
+    const record = this.records.record(index)
+    return propertiesOf(record, this.#isJson(index, record), attempt)
+  }
+
+  /** A value that was converted to JSON is in a different buffer than the record. */
+  #isJson(index: number, record: DecodedRecord): boolean {
+    return record.headers !== null && this.payload(index)!.buffer !== record.value.buffer
   }
 }
 

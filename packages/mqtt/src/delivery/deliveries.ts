@@ -9,7 +9,8 @@ import {
   ttlMsOf,
 } from '@gomq/protocol'
 import { forbidden } from '../codec/mqtt-error.js'
-import type { MqttAnswer, MqttMessage, Qos } from '../codec/mqtt-packet.js'
+import type { MqttAnswer, MqttConfirmation, MqttMessage, Qos } from '../codec/mqtt-packet.js'
+import { ReasonCode } from '../codec/reason-code.js'
 import type { Mqtt5Link, Mqtt5Message } from '../mqtt5/mqtt5-link.js'
 import type { PacketIdLog } from '../packet-id-log.js'
 import type { PublisherTag } from '../publishing/publisher-tag.js'
@@ -60,6 +61,8 @@ interface Mqtt5Batch {
   readonly batch: DeliveredBatch
   /** When the messages expire, in ms since 1970; infinity: never. */
   readonly expiresMs: number
+  /** The number of the attempt, for stored messages of a group. */
+  readonly attempt: number | undefined
 }
 
 /** Pairs of a message's offset and its packet id. */
@@ -248,15 +251,19 @@ export class Deliveries {
   }
 
   /**
-   * Called when the client acknowledges a QoS 1 message. An unknown packet id is ignored.
+   * Called when the client acknowledges a QoS 1 message, or answers it with an error. An unknown packet id is ignored.
    * @throws GomqError PROTOCOL_ERROR  the message has QoS 2
    */
-  handlePuback(packetId: number): void {
+  handlePuback(puback: MqttConfirmation): void {
+    const { messageId: packetId, reasonCode = ReasonCode.SUCCESS } = puback
     const inflight = this.#inflight.get(packetId)
     if (inflight === undefined) return
     if (inflight.qos === 2) forbidden('PUBACK answers a message of QoS 2')
-    for (const { subscription, offset, bytes } of inflight.copies)
+    for (const { subscription, offset, bytes } of inflight.copies) {
+      if (reasonCode >= ReasonCode.UNSPECIFIED && subscription instanceof SharedSubscription)
+        subscription.fail(offset, puback)
       this.#subscriptions.finish(subscription, offset, bytes)
+    }
     this.#free(packetId, inflight)
   }
 
@@ -355,26 +362,29 @@ export class Deliveries {
     return this.#inflight.size + this.#recalledIds.size < PACKET_ID_MAX || this.#recalled.has(offset)
   }
 
-  #mqtt5BatchOf(
-    link: Mqtt5Link,
-    batch: DeliveredBatch,
-    { header, payload }: DeliverPacket | HandoutPacket,
-  ): Mqtt5Batch {
-    const head = header ?? payload
+  #mqtt5BatchOf(link: Mqtt5Link, batch: DeliveredBatch, packet: DeliverPacket | HandoutPacket): Mqtt5Batch {
+    const head = packet.header ?? packet.payload
     const isExpiring = (batch.records.attributes & Attribute.EXPIRING) !== 0
     const expiresMs = isExpiring ? appendTimeMsOf(head) + ttlMsOf(head) : Number.POSITIVE_INFINITY
-    return { link, batch, expiresMs }
+    const attempt = 'handout' in packet && packet.handout > 0 ? packet.attempt : undefined
+    return { link, batch, expiresMs, attempt }
   }
 
   #publishTo5(
     copy: Copy,
     message: MqttMessage,
-    { link, batch, expiresMs }: Mqtt5Batch,
+    { link, batch, expiresMs, attempt }: Mqtt5Batch,
     index: number,
     isOwn: boolean,
   ): void {
     const { subscription, offset } = copy
     const subscriptionIds = this.#subscriptions.identifiersFor(subscription, message.topic, offset, isOwn)
+    if (attempt !== undefined) {
+      const common = batch.propertiesWithAttempt(index, attempt)
+      const counted: Mqtt5Message = { ...message, common, expiresMs, subscriptionIds }
+      // The attempt is left out if the message fits only without it.
+      if (link.fits(counted)) return this.#publish(copy, counted)
+    }
     const whole: Mqtt5Message = { ...message, common: batch.properties(index), expiresMs, subscriptionIds }
     // A message that is too large for the client is dropped and counts as delivered [MQTT-3.1.2-25].
     if (link.fits(whole)) this.#publish(copy, whole)

@@ -35,6 +35,8 @@ interface Attempt {
 export class GroupJoining {
   /** Maximum number of unacknowledged messages for each membership. */
   creditMessages: number = SHARED_CREDIT_MESSAGES
+  /** Whether the broker chooses a lower number by the client's speed, because the client has stated none. */
+  isPaced: boolean = false
   readonly #crc32: Crc32
   readonly #subscriptions: ClientSubscriptions
   readonly #requests: Requests
@@ -124,6 +126,7 @@ export class GroupJoining {
         creditMessages,
         creditBytes,
         isSubscriber: true,
+        isPaced: this.isPaced,
       }),
       (answer) => {
         if (answer.type !== PacketType.ERROR) return onJoined()

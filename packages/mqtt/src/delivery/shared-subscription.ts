@@ -1,4 +1,12 @@
-import { ACK_RANGES_MAX, type HandoutPacket, type Offset, PacketType } from '@gomq/protocol'
+import {
+  ACK_RANGES_MAX,
+  GROUP_REASON_LENGTH_MAX,
+  type HandoutPacket,
+  type Offset,
+  PacketType,
+  type SettlePacket,
+} from '@gomq/protocol'
+import type { MqttConfirmation } from '../codec/mqtt-packet.js'
 import { CREDIT_RENEWED_SHARE } from '../limits.js'
 import type { Requests } from '../requests.js'
 import { ClientSubscription } from './client-subscription.js'
@@ -22,6 +30,8 @@ export class SharedSubscription extends ClientSubscription {
    * handout, first offset and end offset.
    */
   #done: number[] = []
+  /** Messages that the client has answered with an error, and that were not yet reported to the engine. */
+  #failed: Pick<SettlePacket, 'messages' | 'reason' | 'details'>[] = []
   #usedMessages = 0
   #usedBytes = 0
 
@@ -41,6 +51,23 @@ export class SharedSubscription extends ClientSubscription {
     const number = this.#nextNumber--
     if (handout > 0) this.#held.set(number, [handout, offset])
     return number as Offset
+  }
+
+  /**
+   * Records that the client has answered a message with an error. The engine decides by the group's settings whether
+   * the message is tried again. {@link finish} must follow.
+   */
+  fail(number: Offset, { reasonCode, properties }: MqttConfirmation): void {
+    const [handout, offset] = this.#held.get(number)!
+    this.#held.delete(number)
+    const code = `0x${reasonCode!.toString(16)}`
+    const reason = properties?.reasonString || `the MQTT client answered with the reason code ${code}`
+    this.#failed.push({
+      messages: [handout, offset, offset + 1],
+      // The cut must not leave half a surrogate pair.
+      reason: reason.slice(0, GROUP_REASON_LENGTH_MAX).replace(/\p{Surrogate}$/u, ''),
+      details: { code, causes: null, stack: null },
+    })
   }
 
   override finish(number: Offset, bytes: number, onSafe?: () => void): void {
@@ -66,6 +93,16 @@ export class SharedSubscription extends ClientSubscription {
       requests.push({ type: PacketType.SETTLE, requestId: 0, subscriptionId, messages, ...details })
     }
     this.#done = []
+    for (const failed of this.#failed)
+      requests.push({
+        type: PacketType.SETTLE,
+        requestId: 0,
+        subscriptionId,
+        outcome: 'retry',
+        delayMs: null,
+        ...failed,
+      })
+    this.#failed = []
     const isDue =
       this.#usedMessages >= this.creditMessages * CREDIT_RENEWED_SHARE ||
       this.#usedBytes >= this.creditBytes * CREDIT_RENEWED_SHARE

@@ -24,6 +24,9 @@ import { fitsField, type Properties, type UserProperty, writeProperties } from '
 /** The user property that holds the key of the message. */
 export const KEY_PROPERTY = 'gomq-key'
 
+/** The user property that tells a client of a shared subscription the number of the attempt, from 1. */
+const ATTEMPT_PROPERTY = 'gomq-attempt'
+
 /**
  * Header that records the payload format of an MQTT 5 publisher. `text`: the publisher has marked the payload as text.
  * `bytes`: the payload must not be decoded as a GoMQ value, although its content type is msgpack.
@@ -97,12 +100,18 @@ function addUserProperties(
 }
 
 /**
- * Encodes the properties that are the same for every client that gets the message, without their length prefix.
- * @param isJson  whether MQTT clients get the record's value as JSON
+ * Encodes the properties of a message, without their length prefix.
+ * @param isJson   whether MQTT clients get the record's value as JSON
+ * @param attempt  for a message of a group. It replaces an attempt that the publisher has passed on
  */
-export function propertiesOf(record: DecodedRecord, isJson: boolean): Uint8Array {
+export function propertiesOf(record: DecodedRecord, isJson: boolean, attempt?: number): Uint8Array {
   const fields = new FieldWriter()
-  writeProperties(fields, toProperties(record, isJson))
+  const properties = toProperties(record, isJson)
+  if (attempt === undefined) writeProperties(fields, properties)
+  else {
+    const others = properties.userProperties!.filter(([name]) => name !== ATTEMPT_PROPERTY)
+    writeProperties(fields, { ...properties, userProperties: [...others, [ATTEMPT_PROPERTY, String(attempt)]] })
+  }
   return fields.take()
 }
 

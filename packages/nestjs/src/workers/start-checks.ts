@@ -1,7 +1,7 @@
 import type { GomqWorkerOptions, Handler } from './decorators.js'
 
 /** The options in which the workers of one group may differ. */
-const OWN_OPTIONS = new Set(['concurrency', 'timeoutMs', 'prefetch', 'from'])
+const OWN_OPTIONS = new Set(['concurrency', 'timeoutMs', 'prefetch', 'parseJson', 'from'])
 
 /** Tells at the start which handlers of an application cannot work as they are written. */
 export class StartChecks {

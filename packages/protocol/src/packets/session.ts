@@ -118,6 +118,8 @@ export interface SessionJoinPacket extends JoinPacket {
    * also gets messages that are not stored. Their handout number is 0, and the member must not settle them.
    */
   readonly isSubscriber?: boolean
+  /** If true, the member gets only as many messages of its credit as it has shown to finish quickly. */
+  readonly isPaced?: boolean
 }
 
 /** Changes how long the session outlives its connection. There is no answer. */

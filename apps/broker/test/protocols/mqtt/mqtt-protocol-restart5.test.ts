@@ -46,12 +46,12 @@ test('[MQTT-3.3.4-3, MQTT-3.3.4-4, MQTT-3.3.4-5] a message names the subscriptio
 
 test('messages that a client has not acknowledged go to another one when it has gone, and its session joins again when it returns', async () => {
   const bench = await MqttBroker.open()
-  const first = await bench.connected5('first', KEPT)
+  const first = await bench.connected5('first', { ...KEPT, properties: { ...KEPT.properties, receiveMaximum: 2 } })
   await first.subscribe('$share/g/a', { qos: 1 })
   const writer = await bench.connected5('w')
   for (const payload of ['1', '2']) writer.say(message('a', payload))
   const [one, two] = await first.hear(2)
-  expect(two).toBe(`a 2 q1 id ${idOf(one!, 'a 1 q1') + 1}`)
+  expect(idOf(two!, 'a 2 q1')).toBe(idOf(one!, 'a 1 q1') + 1)
   first.say({ cmd: 'puback', messageId: idOf(one!, 'a 1 q1') })
   await first.messages()
   const second = await bench.connected5('second')

@@ -26,10 +26,10 @@ import { SUBSCRIBE_RULES, type SubscribeFrom, type SubscribeOptions, startPositi
 import { filterList } from '../subscribing/subscribe-request.js'
 
 /**
- * Options of a consumer of a group. Settings of the group (from `ackTimeoutMs` to `idleExpirySec`) apply to all its
+ * Options of a consumer of a group. Settings of the group (from `ackTimeoutMs` to `mqttErrors`) apply to all its
  * consumers from now on, also to those that are connected. Settings that are left out stay as they are.
  */
-export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'signal'> {
+export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson' | 'signal'> {
   /** Name of the group. All consumers with this name share its messages, whatever their client ids are. */
   readonly group: string
   /** Where a new group starts reading; `'new'` by default. Ignored if the group exists. */
@@ -76,6 +76,11 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'signal'> {
   /** Seconds without a consumer after which the broker removes the group. The default, 0, means never. */
   readonly idleExpirySec?: number
   /**
+   * What happens to a message that an MQTT 5 consumer of the group answers with an error. `'discard'`, the default,
+   * counts it as done; `'retry'` fails the attempt. Brokers before 0.4.0 ignore it.
+   */
+  readonly mqttErrors?: 'discard' | 'retry'
+  /**
    * The most that this consumer may hold at a time; `messages` includes those that the program is working on. By
    * default 8,192 messages and 4,194,304 bytes (4 MiB).
    */
@@ -95,6 +100,7 @@ export const GROUP_RULES: RulesOf<GroupOptions> = optionRules<GroupOptions>({
   group: text(GROUP_NAME_BYTES_MAX),
   from: SUBSCRIBE_RULES.from,
   ack: SUBSCRIBE_RULES.ack,
+  parseJson: SUBSCRIBE_RULES.parseJson,
   signal: SUBSCRIBE_RULES.signal,
   prefetch: SUBSCRIBE_RULES.prefetch,
   ...SETTING_RULES,

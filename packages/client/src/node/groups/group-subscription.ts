@@ -30,6 +30,7 @@ export interface GroupSubscriptionOwner extends JobPort {
   isFlushDue(): boolean
   leave(membership: Membership): Promise<void>
   readonly publish: MessageOwner['publish']
+  readonly parsesJson: boolean
   handleWindow(subscription: GroupSubscription, isFull: boolean, openMessages: number): void
   handleMissed(subscription: GroupSubscription, from: number, to: number): void
   handlePassedOver(subscription: GroupSubscription, offset: number): void
@@ -75,6 +76,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     this.#owner = owner
     this.#messageOwner = {
       qos: 1,
+      parsesJson: owner.parsesJson,
       isRetained: () => false,
       publish: owner.publish,
       // A `GroupMessage` settles itself.

@@ -15,7 +15,7 @@ import { NO_PRODUCER } from '@gomq/protocol/internal'
 import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { AckGroup } from '../../session/subscribing/ack-group.js'
-import { decodeText, decodeValue } from '../../session/value-codec.js'
+import { decodeJson, decodeText, decodeValue, isJson } from '../../session/value-codec.js'
 import { checkOptions, optionRules, type RulesOf } from '../option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options.js'
 import { recogniseCopies } from './recognise-copies.js'
@@ -36,6 +36,8 @@ const REPLY_RULES: RulesOf<ReplyOptions> = optionRules<ReplyOptions>({
 export interface MessageOwner {
   /** The highest QoS that the subscription's messages can have. */
   readonly qos: 0 | 1 | 2
+  /** The subscription's option `parseJson`. */
+  readonly parsesJson: boolean
   /** Whether the message at this offset was retained before the subscription began. */
   isRetained(offset: Offset): boolean
   /** Publishes an answer to `request`. */
@@ -93,15 +95,21 @@ export class Message<T = unknown> {
   }
 
   /**
-   * The published value: text, bytes, or a value decoded from msgpack. Objects have no prototype, so use
-   * `Object.hasOwn(value, 'id')`. Each access decodes the value again, so keep it in a variable.
+   * The published value: text, bytes, or a value decoded from msgpack, or from JSON with the option `parseJson`.
+   * Objects have no prototype, so use `Object.hasOwn(value, 'id')`. Each access decodes the value again, so keep it in
+   * a variable.
    *
    * @throws GomqError BAD_RECORD  the bytes cannot be decoded. `message.bytes` has them, and the message can still be
    *   acknowledged
    */
   get value(): T {
     const { value, isText, headers } = this.#decoded()
-    return decodeValue(value, isText, headers) as T
+    return (this.#owner.parsesJson && isJson(headers) ? decodeJson(value) : decodeValue(value, isText, headers)) as T
+  }
+
+  /** @internal */
+  get parsesJson(): boolean {
+    return this.#owner.parsesJson
   }
 
   /**

@@ -20,6 +20,7 @@ export interface SubscriptionOwner {
   flushLater(): void
   unsubscribe(state: SubscriptionState, forget: boolean): Promise<void>
   readonly publish: MessageOwner['publish']
+  readonly parsesJson: boolean
   handleLag(subscription: Subscription, lagRecords: number): void
   handleMissed(subscription: Subscription, from: Offset, to: Offset): void
   handleRewound(subscription: Subscription, from: Offset, to: Offset): void
@@ -58,6 +59,7 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
     this.#owner = owner
     this.#messageOwner = {
       qos,
+      parsesJson: owner.parsesJson,
       isRetained: (offset) => this.#state.isRetained(offset),
       publish: owner.publish,
       ack: (offset, records) => {

@@ -124,8 +124,8 @@ export class HandlerThread {
     try {
       return await new Promise((resolve, reject) => {
         this.#work = { id, message, resolve, reject }
-        const { attempt, canPostpone, resultBytesMax } = message
-        this.#send({ kind: 'work', id, attempt, canPostpone, resultBytesMax, batch, ...extras }, [
+        const { attempt, canPostpone, parsesJson, resultBytesMax } = message
+        this.#send({ kind: 'work', id, attempt, canPostpone, parsesJson, resultBytesMax, batch, ...extras }, [
           batch.buffer as ArrayBuffer,
         ])
       })

@@ -51,7 +51,14 @@ function withOwnBuffer(result: PackedResult | undefined): PackedResult | undefin
   return result && { ...result, value: result.value?.slice() ?? null }
 }
 
-function workOn({ id, attempt, canPostpone, resultBytesMax, batch }: Extract<ToThread, { kind: 'work' }>): Work {
+function workOn({
+  id,
+  attempt,
+  canPostpone,
+  parsesJson,
+  resultBytesMax,
+  batch,
+}: Extract<ToThread, { kind: 'work' }>): Work {
   const held: HeldPlace = {
     handout: { attempt },
     isSettled: false,
@@ -61,6 +68,7 @@ function workOn({ id, attempt, canPostpone, resultBytesMax, batch }: Extract<ToT
   }
   const owner: MessageOwner = {
     qos: 1,
+    parsesJson,
     isRetained: () => false,
     publish: (_topic, value, { headers, timeoutMs }) =>
       // The topic is not passed on, because the message object in the main thread knows it.

@@ -27,6 +27,7 @@ export type ToThread =
       readonly id: number
       readonly attempt: number
       readonly canPostpone: boolean
+      readonly parsesJson: boolean
       readonly resultBytesMax: number
       readonly batch: Uint8Array
     })

@@ -30,6 +30,10 @@ export class MemberWatch {
     this.#nextLookMs = nowMs + silenceMsMax / 4
     this.#hasSilentMember = false
     for (const member of this.#memberSet.members) {
+      if (member.pace !== undefined && nowMs - Math.max(member.servedMs, member.settledMs) >= silenceMsMax) {
+        member.pace.handleStalled(member.heldCount)
+        this.#memberSet.update(member)
+      }
       if (member.isSubscriber || member.isRequest) continue
       const silentMs = this.silentMsOf(member, nowMs)
       if (silentMs < silenceMsMax) {

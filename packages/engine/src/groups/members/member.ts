@@ -4,6 +4,7 @@ import { isWithin, offsetsOf, pairsOf } from '../../flat-ranges.js'
 import { LEASE_AFTER_MS_MAX } from '../../limits.js'
 import { BegunMessages } from './begun-messages.js'
 import { HeldMessages } from './held-messages.js'
+import { Pace } from './pace.js'
 
 /** Number of times that the group has taken a member's messages which the member remembers. */
 const LOSSES_MAX = 8
@@ -30,6 +31,8 @@ export class Member {
   readonly isSubscriber: boolean
   /** Whether the member is an HTTP request, to which no packet can be sent. */
   readonly isRequest: boolean = false
+  /** Undefined: only its credit limits the member. */
+  readonly pace: Pace | undefined
   /**
    * Messages that the member got from an earlier leader and gave up. That leader may not have learned of this, so the
    * member reports them again.
@@ -86,6 +89,7 @@ export class Member {
       creditMessages,
       creditBytes,
       isSubscriber = false,
+      isPaced = false,
       member,
       settings,
       filters,
@@ -99,6 +103,7 @@ export class Member {
       | 'creditMessages'
       | 'creditBytes'
       | 'isSubscriber'
+      | 'isPaced'
       | 'member'
       | 'settings'
       | 'filters'
@@ -112,6 +117,7 @@ export class Member {
     this.id = subscriptionId
     this.key = member ?? undefined
     this.isSubscriber = isSubscriber
+    this.pace = isPaced ? new Pace() : undefined
     this.filters = filters ?? settings.filters ?? undefined
     this.givenUp = [...claimsOf(givenUp)]
     this.creditMessages = creditMessages
@@ -125,8 +131,20 @@ export class Member {
 
   /** Whether the member can get messages now. */
   get isReady(): boolean {
-    if (this.#suspect?.isAlone) return false
+    if (this.#suspect?.isAlone || (this.pace !== undefined && this.heldCount >= this.pace.heldMax)) return false
+    return this.isReceptive
+  }
+
+  /** Whether the member can get unlogged messages now, which it does not hold. */
+  get isReceptive(): boolean {
     return this.creditMessages > 0 && this.creditBytes > 0 && !this.isSilent && !this.connection.isBlocked
+  }
+
+  /** How many messages a member that {@link isReady} can get now. */
+  roomAt(nowMs: number): number {
+    if (this.pace === undefined) return this.creditMessages
+    if (this.heldCount === 0) this.pace.handleIdle(nowMs)
+    return Math.min(this.creditMessages, this.pace.heldMax - this.heldCount)
   }
 
   /** Whether the member sends BEGIN. */

@@ -1,5 +1,5 @@
 import { differingSetting, type GroupSettings, type GroupSettingsPart, toGroupFields } from '@gomq/protocol'
-import { GROUP_STATE_SLOTS as SLOTS } from '@gomq/protocol/internal'
+import { mapGroupSettings, GROUP_STATE_SLOTS as SLOTS } from '@gomq/protocol/internal'
 import type { FormerTopics } from './former-topics.js'
 import { fromStoredPeriods, storedPeriods, type TopicPeriod } from './topic-periods.js'
 
@@ -31,7 +31,11 @@ export function storedGroupFields(
   skipped: readonly number[] = [],
   formerTopics: readonly FormerTopics[] = [],
 ): unknown[] {
-  const fields = toGroupFields(settings)
+  // A group that uses no later setting is stored as earlier releases store it.
+  const used = mapGroupSettings((setting, name) =>
+    setting.level !== undefined && settings[name] === setting.default ? null : settings[name],
+  )
+  const fields = toGroupFields(used as GroupSettingsPart)
   const hasPlaces = periods.length > 0 || skipped.length > 0 || formerTopics.length > 0
   if (history === undefined && !hasPlaces) return fields
   const stored = history && [

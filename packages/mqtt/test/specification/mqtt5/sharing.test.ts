@@ -15,7 +15,8 @@ test.each([0, 1, 2] as const)(
   '[MQTT-4.8.2-3] each message of QoS %i is delivered to one client of a shared subscription',
   async (qos) => {
     const bench = new MqttBench()
-    const readers = [await bench.connected5('a'), await bench.connected5('b'), await bench.connected('c')]
+    const roomy = { properties: { receiveMaximum: 100 } }
+    const readers = [await bench.connected5('a', roomy), await bench.connected5('b', roomy), await bench.connected('c')]
     for (const reader of readers)
       expect(await reader.subscribe('$share/g/jobs/+', { qos: 2 }), 'another client may get it').toBe('suback 1: 1')
     const writer = await bench.connected5('w')

@@ -17,8 +17,8 @@ interface Refusal {
 type HttpSocket = Duplex & { readonly _httpMessage?: ServerResponse | null }
 
 /**
- * Answers requests that Node.js cannot parse with a problem document, then ends the connection. Complete requests before
- * the error are carried out, so they get their own answers first.
+ * Answers requests that Node.js cannot parse with a problem document, then ends the connection. Complete requests
+ * before the error are carried out, so they get their own answers first.
  */
 export function clientErrorHandler(headerBytesMax: number): (error: Error, socket: Duplex) => void {
   /** The parser repeats its error for all data that follows. */
