@@ -35,6 +35,7 @@ const QUICK_E2E = [
   'gomqctl-quick-start',
   'kill-nine',
   'mqtt',
+  'python-worker',
   'schedules',
   'workers',
 ]

@@ -22,6 +22,7 @@ export type ProgramName =
   | 'strace'
   | 'mosquitto'
   | 'mosquitto_sub'
+  | 'python3'
   | 'paho'
   | 'prometheus'
   | 'promtool'
@@ -38,6 +39,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   strace: { debian: 'strace' },
   mosquitto: { debian: 'mosquitto' },
   mosquitto_sub: { debian: 'mosquitto-clients' },
+  python3: { probe: ['-c', 'import urllib.request'], debian: 'python3', conda: 'python', isQuick: true },
   paho: { files: ['python3'], probe: ['-c', 'import paho.mqtt.client'], debian: 'python3-paho-mqtt' },
   prometheus: { debian: 'prometheus' },
   promtool: { debian: 'prometheus' },

@@ -1,0 +1,37 @@
+import { connect } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
+import { expect, test } from 'vitest'
+import { skipWithoutPython, startPython } from '../support/clients/python-worker.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
+
+const broker = sharedBroker()
+
+skipWithoutPython()
+
+test('the Python example returns results, fails attempts, and goes on after the broker was away', async () => {
+  await using mq = await connect(broker.url)
+  await admin(mq).groups.set('words', { filters: ['texts'], maxAttempts: 2, retry: { delaysMs: [0] } })
+  const python = startPython([broker.httpUrl], 'worker.py', 'words')
+  const broken = await mq.group('words').add('texts', 7)
+  await expect(broken.result()).rejects.toThrow('AttributeError')
+  await broker.kill()
+  await expect.poll(() => python.stderr).toContain('trying again')
+  await broker.restart()
+  expect(await (await mq.group('words').add('texts', 'one two three')).result()).toEqual({ words: 3 })
+})
+
+test('it extends the lease of a long job, and so hears that the job is cancelled', async () => {
+  await using mq = await connect(broker.url)
+  await admin(mq).groups.set('long', { filters: ['long'], ackTimeoutMs: 3_000 })
+  const job = await mq.group('long').add('long', 'x')
+  const program = "import worker; worker.work('long', lambda _, stop: (print('begun'), stop.wait(), print('stopped')))"
+  const python = startPython([broker.httpUrl], '-c', program)
+  await expect.poll(() => python.stdout).toContain('begun')
+  await job.cancel()
+  await expect.poll(() => python.stdout).toContain('stopped')
+})
+
+test('it ends with the words of the broker if the group does not exist', async () => {
+  const python = startPython([broker.httpUrl], 'worker.py', 'typo')
+  expect([await python.exitCode, python.stderr]).toEqual([1, expect.stringContaining('NO_SUCH_GROUP')])
+})
