@@ -20,7 +20,7 @@ test('the Python example returns results, fails attempts, and goes on after the 
   expect(await (await mq.group('words').add('texts', 'one two three')).result()).toEqual({ words: 3 })
 })
 
-test('it extends the lease of a long job, and so hears that the job is cancelled', async () => {
+test('it hears that a job is cancelled when it extends the lease', async () => {
   await using mq = await connect(broker.url)
   await admin(mq).groups.set('long', { filters: ['long'], ackTimeoutMs: 3_000 })
   const job = await mq.group('long').add('long', 'x')

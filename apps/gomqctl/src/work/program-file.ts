@@ -16,7 +16,7 @@ export function checkProgram(file: string): Unusable | undefined {
   const places = file.includes('/') ? [file] : path.split(delimiter).map((folder) => join(folder, file))
   const problems = places.map(problemOf)
   if (problems.includes(undefined)) return undefined
-  return unusableBy(file, problems.includes('EACCES') && file !== '' ? 'EACCES' : 'ENOENT')
+  return unusableBy(file, problems.includes('EACCES') ? 'EACCES' : 'ENOENT')
 }
 
 /** What an error of the system means for a program; undefined if another try may succeed. */
