@@ -55,6 +55,12 @@ export class Dispatcher {
     const isThinned = messages.isOrdered || messages.hasCancelled(slice.batch)
     const isWhole = isReadable && !isThinned && slice.isWholeWithin(countMax, member.creditBytes)
     if (!isWhole && this.#readable !== undefined) slice.open(this.#readable)
+    if (!isWhole && member.isRequest && member.heldCount > 0 && slice.firstBytes > member.creditBytes) {
+      // The size of an answer is a limit, which only a single message may exceed.
+      member.creditBytes = 0
+      this.#memberSet.update(member)
+      return 0
+    }
     const { batch, attempt } = slice
     const base = baseOffsetOf(batch)
     const ranges = messages.handleTaken(source, batch, slice.take(countMax, member.creditBytes))

@@ -348,7 +348,7 @@ export class GroupWork {
   }
 
   handleTurn(nowMs: number): void {
-    this.#messages.handleTurn(nowMs)
+    this.#messages.handleTurn(nowMs, nowMs >= this.away.returnUntilMs)
     this.handOut(nowMs)
   }
 

@@ -53,6 +53,36 @@ describe('HTTP at a broker that does not lead', () => {
     expect((await fetch(`${member}/readyz`)).status).toBe(200)
   })
 
+  test('ends a request for messages at the leader when the worker hangs up, and lets it repeat a lost one', async () => {
+    const leader = await startBroker()
+    const member = await startMember(() => `127.0.0.1:${leader.http!.port}`)
+    const send = (method: string, path: string, body: object, signal: AbortSignal | null = null) =>
+      fetch(member + path, {
+        method,
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify(body),
+        signal,
+      })
+    const untilWaiting = (count: number) =>
+      expect.poll(() => leader.broker.listing.group('g')!.members.length, { timeout: 10_000 }).toBe(count)
+    await send('PUT', '/v1/groups', { name: 'g', filters: ['A'] })
+    const stop = new AbortController()
+    const closed = send('POST', '/v1/groups/take', { name: 'g', waitMs: 20_000 }, stop.signal).catch(() => 'closed')
+    await untilWaiting(1)
+    stop.abort()
+    await Promise.all([closed, untilWaiting(0)])
+    await send('POST', '/pub', { topic: 'A', body: 'one' })
+    const taken = await send('POST', '/v1/groups/take', { name: 'g' })
+    expect(await taken.json()).toMatchObject({ items: [{ value: 'one', attempt: 1 }] })
+
+    const dying = createServer((request) => request.socket.destroy()).listen(0, '127.0.0.1')
+    onTestFinished(() => void dying.close())
+    await once(dying, 'listening')
+    const other = await startMember(() => `127.0.0.1:${(dying.address() as AddressInfo).port}`)
+    const lost = await fetch(`${other}/v1/groups/settle`, { method: 'POST' })
+    expect(await lost.json()).toMatchObject({ status: 503, code: 'UNAVAILABLE', retriable: true })
+  })
+
   test("streams events at once, and ends the leader's stream when the client closes its own", async () => {
     const leader = await startBroker()
     const member = await startMember(() => `127.0.0.1:${leader.http!.port}`)

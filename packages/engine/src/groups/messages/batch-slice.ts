@@ -44,6 +44,12 @@ export class BatchSlice {
     return baseOffsetOf(this.#batch) + this.#ranges[this.#at]!
   }
 
+  /** Size of the first message that is left. The batch must not be compressed. */
+  get firstBytes(): number {
+    const first = this.#ranges[this.#at]!
+    return recordsBytesOf(this.#batch, first, first + 1)
+  }
+
   /** The messages that are left, as half-open ranges of offsets. */
   get offsets(): number[] {
     const base = baseOffsetOf(this.#batch)
@@ -69,7 +75,8 @@ export class BatchSlice {
     const taken: number[] = []
     let count = 0
     let takenBytes = 0
-    while (this.#at < this.#ranges.length && count < messages && (count === 0 || takenBytes < bytes)) {
+    while (this.#at < this.#ranges.length && count < messages) {
+      if (count > 0 && takenBytes + this.firstBytes > bytes) break
       const from = this.#ranges[this.#at]!
       const to = this.#ranges[this.#at + 1]!
       const fitting = Math.min(to - from, recordsWithin(this.#batch, from, messages - count, bytes - takenBytes))

@@ -181,10 +181,11 @@ export class MessageStates {
     return this.#notes.openMessages
   }
 
-  handleTurn(nowMs: number): void {
+  /** @param takesDue  false while members of an earlier leader may still claim messages that are due */
+  handleTurn(nowMs: number, takesDue: boolean): void {
     this.#hasMore = false
     if (this.isLoading) return this.#loadMore()
-    this.takeDue(nowMs)
+    if (takesDue) this.takeDue(nowMs)
     if (!this.#failed.isEmpty) this.#noteFailed()
     this.#leases.endSome(nowMs)
   }

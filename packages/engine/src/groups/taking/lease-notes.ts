@@ -1,4 +1,4 @@
-import { keyOfLease, type LeaseEnd, type LeasesRecord, type TakenDelivery } from '../../state/groups/taken-messages.js'
+import type { LeaseEnd, LeasesRecord, TakenDelivery } from '../../state/groups/taken-messages.js'
 
 /** What is to be appended for the noted leases, after the group's progress record. */
 export interface NotedLeases {
@@ -6,17 +6,21 @@ export interface NotedLeases {
   handleCommitted(): void
 }
 
+/** By the number of the delivery, then by offset. */
+type Ends = Map<number, Map<number, LeaseEnd>>
+
 /** The leases that have begun or ended and whose record has not committed, and the callers that wait for it. */
 export class LeaseNotes {
   #begun = new Map<TakenDelivery, Set<number>>()
-  #ended = new Map<string, LeaseEnd>()
+  #ended: Ends = new Map()
   /** The ends in records that have not committed, the oldest first. */
-  readonly #pending: ReadonlyMap<string, LeaseEnd>[] = []
+  readonly #pending: Ends[] = []
   #waiting: (() => void)[] = []
 
   /** The last end of a lease that has not committed. */
-  endOf(key: string): LeaseEnd | undefined {
-    return this.#ended.get(key) ?? this.#pending.findLast((ends) => ends.has(key))?.get(key)
+  endOf(delivery: number, offset: number): LeaseEnd | undefined {
+    const ends = [...this.#pending, this.#ended].findLast((each) => each.get(delivery)?.has(offset))
+    return ends?.get(delivery)?.get(offset)
   }
 
   begin(delivery: TakenDelivery, offset: number): void {
@@ -28,7 +32,7 @@ export class LeaseNotes {
   /** A record's ends are applied before its beginnings. */
   end(delivery: TakenDelivery, end: LeaseEnd): void {
     this.#begun.get(delivery)?.delete(end.offset)
-    this.#ended.set(keyOfLease(end.delivery, end.offset), end)
+    this.#ended.set(end.delivery, (this.#ended.get(end.delivery) ?? new Map<number, LeaseEnd>()).set(end.offset, end))
   }
 
   /** Calls `run` when the next record has committed. */
@@ -53,7 +57,7 @@ export class LeaseNotes {
     this.#pending.push(ended)
     const content = {
       begun: [...begun].map(([delivery, offsets]) => [delivery, [...offsets]] as const),
-      ended: [...ended.values()],
+      ended: [...ended.values()].flatMap((ends) => [...ends.values()]),
     }
     const handleCommitted = () => {
       this.#pending.shift()

@@ -8,14 +8,14 @@ export interface Receipt {
   readonly delivery: number
 }
 
-const RECEIPT = /^(\d{1,16})\.(\d{1,16})\.[\da-z]{14}\.(.+)$/
+const RECEIPT = /^(\d{1,16})\.(\d{1,16})\.\d+-\d+\.(.+)$/
 
 const WORD = 2 ** 32
 
 /** @param salt  that of the group */
 export function receiptText({ group, offset, delivery }: Receipt, salt: number): string {
   const words = [salt, offset, delivery]
-  return `${offset}.${delivery}.${checkOf(words, 1)}${checkOf(words, 2)}.${encodeURIComponent(group)}`
+  return `${offset}.${delivery}.${checkOf(words, 1)}-${checkOf(words, 2)}.${encodeURIComponent(group)}`
 }
 
 /** What the text claims; undefined if it has not the form of a receipt. Compare it with {@link receiptText}. */
@@ -29,11 +29,11 @@ export function parseReceipt(text: string): Receipt | undefined {
   }
 }
 
-/** 32 bits that depend on every bit of the numbers, as seven digits. */
-function checkOf(numbers: readonly number[], seed: number): string {
+/** 30 bits that depend on every bit of the numbers. V8 prints such small integers much faster than larger ones. */
+function checkOf(numbers: readonly number[], seed: number): number {
   let hash = seed
-  for (const number of numbers) hash = mixed(mixed(hash ^ (number % WORD)) ^ (number / WORD))
-  return (hash >>> 0).toString(36).padStart(7, '0')
+  for (const number of numbers) hash = mixed(mixed(hash ^ number) ^ (number / WORD))
+  return hash >>> 2
 }
 
 function mixed(word: number): number {

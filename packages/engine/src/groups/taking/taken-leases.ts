@@ -295,8 +295,8 @@ export class TakenLeases {
   }
 
   #endOf(delivery: number, offset: number): LeaseEnd | undefined {
-    const key = keyOfLease(delivery, offset)
-    return this.#notes.endOf(key) ?? this.#port.context.state.taken.of(this.#port.name)?.ends.get(key)
+    const stored = this.#port.context.state.taken.of(this.#port.name)
+    return this.#notes.endOf(delivery, offset) ?? stored?.ends.get(keyOfLease(delivery, offset))
   }
 
   #isFinished(offset: number): boolean {

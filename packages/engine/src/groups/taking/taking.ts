@@ -42,6 +42,7 @@ export class Taking {
   /** For each request without an answer, the function that ends it with an error. */
   readonly #open = new Set<(error: GomqError) => void>()
   #waitingCount = 0
+  #isStopped = false
 
   constructor(context: EngineContext, groups: ConsumerGroups, setProgress: ProgressSink) {
     this.#context = context
@@ -96,10 +97,13 @@ export class Taking {
       this.#groups.idling.handleJoin(name, delivery.nowMs)
       const waitMs = Math.max(0, nowMs + request.waitMs - delivery.nowMs)
       withdraw = work.takes.add({ ...request, waitMs }, delivery.nowMs, end)
-      work.handOut(delivery.nowMs)
+      // A request that does not wait must get the messages that are due, even if the group has only just been loaded.
+      work.handleTick(delivery.nowMs)
       this.#groups.records.flushIfIdle(delivery.nowMs)
     })
     return (atMs) => {
+      // The broker may lead again by now, with another engine.
+      if (this.#isStopped) return
       delivery.nowMs = atMs
       end(new GomqError('ABORTED', 'the caller has hung up'))
     }
@@ -151,6 +155,7 @@ export class Taking {
 
   /** Called when this broker stops or no longer leads. @param error  for the callers that wait */
   stop(error: GomqError): void {
+    this.#isStopped = true
     for (const end of this.#open) end(error)
   }
 

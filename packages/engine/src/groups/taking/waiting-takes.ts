@@ -17,7 +17,7 @@ export interface Worker {
 /** A request for messages of a group. */
 export interface TakeRequest extends Worker {
   readonly messagesMax: number
-  /** No further message is added once the messages have this many bytes. */
+  /** The most bytes of all messages together, unless there is only one. */
   readonly bytesMax: number
   readonly waitMs: number
   /** Undefined: the group's `ackTimeoutMs`. */

@@ -219,8 +219,9 @@ function settleItemOf(value: unknown): SettleItem {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return refuse('the item is not a JSON object; send {"receipt": ..., "outcome": "done"}')
   // Many languages write null for a field without a value.
-  const given = Object.entries(value).filter(([name, each]) => each !== null || !Object.hasOwn(SETTLE_FIELDS, name))
-  return parseFields(SETTLE_FIELDS, Object.fromEntries(given), 'field') as SettleItem
+  const given: Record<string, unknown> = { ...value }
+  for (const name in given) given[name] ??= undefined
+  return parseFields(SETTLE_FIELDS, given, 'field') as SettleItem
 }
 
 /** A list whose items are checked one by one. */

@@ -16,11 +16,9 @@ export function workerHandlers(
   broker: Broker,
   messageBytesMax: number,
 ): Pick<Handlers, 'takeMessages' | 'extendLeases' | 'settleMessages'> {
-  // The engine adds one more message as long as any bytes are left.
-  const bytesMax = Math.max(1, TAKE_BYTES_MAX - messageBytesMax)
   return {
     takeMessages: async ({ name, max, waitMs, leaseMs }, caller) => {
-      const request = { ...workerOf(caller), messagesMax: max, bytesMax, waitMs, leaseMs }
+      const request = { ...workerOf(caller), messagesMax: max, bytesMax: TAKE_BYTES_MAX, waitMs, leaseMs }
       let undo: ((nowMs: number) => void) | undefined
       // If this broker no longer leads, the leases end by their time.
       const giveUp = () => void broker.command((_, nowMs) => undo?.(nowMs)).catch(() => undefined)

@@ -1,0 +1,117 @@
+import { DeliveredRecords, GomqError, type SettleOutcome } from '@gomq/protocol'
+import { crc32, inflate } from '@gomq/protocol/node'
+import { Principal } from '../../src/access/principal.js'
+import { allowAll } from '../../src/authorizer.js'
+import type { GroupChange } from '../../src/groups/operating/group-commands.js'
+import type { ReceiptErrors } from '../../src/groups/taking/taking.js'
+import type { Taken } from '../../src/groups/taking/waiting-takes.js'
+import { GroupBench } from './group-bench.js'
+
+const WORKER = { principal: new Principal(allowAll, { user: null }), remote: 'worker' }
+
+/** A message in the answer to a take. */
+export interface Item {
+  readonly receipt: string
+  readonly attempt: number
+  readonly offset: number
+  readonly text: string
+}
+
+/** A request whose answer may come later: its content, or the code of its error. */
+export interface Asked<T> {
+  answer?: T | string
+}
+
+interface TakeOptions {
+  readonly name?: string
+  readonly max?: number
+  readonly bytesMax?: number
+  readonly waitMs?: number
+  readonly leaseMs?: number
+}
+
+type Receipts = readonly Pick<Item, 'receipt'>[]
+
+/** A {@link GroupBench} with the group `g` for `jobs/#`, and workers that take its messages as HTTP does. */
+export class TakingBench extends GroupBench {
+  constructor(settings: GroupChange = {}, init: ConstructorParameters<typeof GroupBench>[0] = {}) {
+    super(init)
+    this.putGroup('g', settings)
+  }
+
+  get view() {
+    return this.engine.listing.group('g')!
+  }
+
+  putGroup(name: string, settings: GroupChange = {}): void {
+    this.command(({ groups }, nowMs) => groups.put(name, { filters: ['jobs/#'], ...settings }, undefined, nowMs))
+  }
+
+  /** Nothing commits. */
+  sendTake({
+    name = 'g',
+    max = 100,
+    bytesMax = 1_000_000,
+    waitMs = 0,
+    leaseMs,
+  }: TakeOptions = {}): Asked<Item[]> & { hangUp(): void } {
+    const request = { ...WORKER, messagesMax: max, bytesMax, waitMs, leaseMs }
+    const asked: Asked<Item[]> = {}
+    const undo = this.engine.commands.taking.take(name, request, this.nowMs, (answer) => {
+      asked.answer = answer instanceof GomqError ? answer.code : itemsOf(answer)
+    })
+    return Object.assign(asked, { hangUp: () => undo(this.nowMs) })
+  }
+
+  /** The messages that are free now. Everything commits. */
+  takeNow(options?: TakeOptions): Item[] {
+    return this.#answered(this.sendTake(options))
+  }
+
+  /** Nothing commits. The answer has `ok` or a code for each receipt. */
+  sendFinish(items: Receipts, outcome: SettleOutcome = 'done', delayMs: number | null = null): Asked<string[]> {
+    const asked: Asked<string[]> = {}
+    const all = items.map(({ receipt }) => ({ receipt, outcome, delayMs, reason: 'no luck', result: null }))
+    this.engine.commands.taking.settle(WORKER, all, this.nowMs, answerTo(asked))
+    return asked
+  }
+
+  finish(...given: Parameters<TakingBench['sendFinish']>): string[] {
+    return this.#answered(this.sendFinish(...given))
+  }
+
+  /** Nothing commits. */
+  sendExtend(items: Receipts, leaseMs?: number): Asked<string[]> {
+    const asked: Asked<string[]> = {}
+    const receipts = items.map(({ receipt }) => receipt)
+    this.engine.commands.taking.extend(WORKER, receipts, { leaseMs, progress: undefined }, this.nowMs, answerTo(asked))
+    return asked
+  }
+
+  extend(items: Receipts, leaseMs?: number): string[] {
+    return this.#answered(this.sendExtend(items, leaseMs))
+  }
+
+  #answered<T>(asked: Asked<T[]>): T[] {
+    this.commitAll()
+    if (Array.isArray(asked.answer)) return asked.answer
+    throw new Error(`the answer is ${asked.answer}`)
+  }
+}
+
+function answerTo(asked: Asked<string[]>): (errors: ReceiptErrors | GomqError) => void {
+  return (errors) => {
+    asked.answer = errors instanceof GomqError ? errors.code : errors.map((error) => error?.code ?? 'ok')
+  }
+}
+
+function itemsOf({ parts, messages }: Taken): Item[] {
+  return parts.flatMap((part) => {
+    const records = DeliveredRecords.ofPacket(part, crc32, inflate)
+    return Array.from({ length: records.count }, (_, i) => i).flatMap((i) => {
+      const offset = records.offsetAt(i)
+      const taken = messages.get(offset)
+      return taken ? [{ ...taken, offset, text: new TextDecoder().decode(records.record(i).value).trimEnd() }] : []
+    })
+  })
+}
