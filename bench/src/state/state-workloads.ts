@@ -1,4 +1,5 @@
 import { delayed } from './delayed.js'
+import { httpWorkers } from './http-workers.js'
 import { ids } from './ids.js'
 import { jobs } from './jobs.js'
 import { memory } from './memory.js'
@@ -20,4 +21,5 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   ids,
   jobs,
   sessions,
+  'http-workers': httpWorkers,
 }
