@@ -35,6 +35,10 @@ export interface EngineOptions {
     readonly jobsMax?: number | undefined
     /** Number of messages of a group that are handled in one turn of the event loop; 5,000 by default. */
     readonly groupMessagesPerTurn?: number | undefined
+    /** Number of ranges of offsets that a group keeps in memory for one tenant or key; 256 by default. */
+    readonly groupQueueRangesMax?: number | undefined
+    /** Number of ranges of unfinished messages from which the keys of a group get backlogs; 75,000 by default. */
+    readonly groupCrowdedRanges?: number | undefined
     /** Milliseconds after a start in which group members may reconnect and claim their messages; 2,000 by default. */
     readonly groupReturnMs?: number | undefined
   }

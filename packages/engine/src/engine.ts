@@ -9,6 +9,7 @@ import {
   type Offset,
   PacketType,
   SessionPacketType,
+  topicOf,
 } from '@gomq/protocol'
 import { RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { Calls } from './calls/calls.js'
@@ -181,8 +182,10 @@ export class Engine extends DeprecatedEngineMethods {
     this.#sessionStore = new SessionStore(this.#context, this.#sessions, this.#publishing, this.#deduplicating)
     this.#scheduling = new Scheduling(this.#context, {
       publishing: this.#publishing,
-      openIn: (group, topic, offsets) =>
-        openIn(state.groups.get(group), this.#consumerGroups.workOf(group), topic, offsets),
+      openIn: (name, batch, offsets) => {
+        const message = { topic: topicOf(batch), key: this.#consumerGroups.keyAt(batch, 0) }
+        return openIn(state, state.groups.get(name), this.#consumerGroups.workOf(name), message, offsets)
+      },
     })
     this.#scheduleRequests = new ScheduleRequests(this.#context, this.#scheduling)
     this.#timed = [
@@ -556,6 +559,8 @@ export class Engine extends DeprecatedEngineMethods {
         return this.#transacting.transact(connection, packet, nowMs)
       case PacketType.LISTREQ:
         return (isDelayedTopic(packet.group) ? this.#delayed : this.#groupQueries).list(connection, packet)
+      case PacketType.TENANTREQ:
+        return this.#groupQueries.tenants(connection, packet, nowMs)
       case PacketType.RETRYREQ:
         if (isDelayedTopic(packet.group)) return this.#delayed.change(connection, packet)
         return this.#groupQueries.retry(connection, packet, nowMs)

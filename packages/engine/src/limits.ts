@@ -302,6 +302,38 @@ export const PUBLISHER_NAMES_MAX = 100_000
  */
 export const GROUP_ERRORS_MAX = 10_000
 
+/**
+ * Number of tenants with new messages that wait, and of keys with a backlog, in one group. With more tenants the group
+ * reads on as places become free. Further keys count towards the window.
+ */
+export const GROUP_BACKLOGS_MAX = 100_000
+
+/**
+ * Number of tenants of a group whose last delivery still counts for their rate. With more, the group reads no further.
+ */
+export const TENANT_RATES_MAX = 500_000
+
+/** Number of separate ranges of offsets that the queue of one backlog holds. Later messages are found by a read. */
+export const BACKLOG_QUEUE_RANGES_MAX = 256
+
+/** The queues get shorter if they would hold more than this number of ranges together. */
+export const BACKLOGS_QUEUED_MAX = 1_000_000
+
+/** Bytes of one read that fills the queues of backlogs. The keys of all its messages may be decoded in one turn. */
+export const BACKLOG_READ_BYTES_MAX: number = 256 * 1024
+
+/** Characters in the name of a key's backlog. Limits the records. Longer keys count towards the window. */
+export const KEY_BACKLOG_NAME_LENGTH_MAX = 1_024
+
+/** Bytes of one read for the message of a tenant whose turn it is. */
+export const TENANT_READ_BYTES_MAX: number = 32 * 1024
+
+/** Number of tenants of a group for which messages are read at a time. */
+export const TENANT_READS_MAX = 32
+
+/** Number of tenants of a group that have limits of their own, or that an operator has paused. */
+export const TENANT_OWN_LIMITS_MAX = 10_000
+
 /** A group gets no new messages while this many wait for a retry. */
 export const GROUP_WAITING_MAX = 1_000_000
 

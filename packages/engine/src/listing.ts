@@ -318,9 +318,14 @@ export class Listing {
   }
 
   /** The state of the message at `offset` in a group; undefined if the topic does not belong to the group. */
-  standingIn(name: string, topic: string, offset: Offset): MessageStanding | undefined {
+  standingIn(
+    name: string,
+    topic: string,
+    offset: Offset,
+    key?: string | Uint8Array | null,
+  ): MessageStanding | undefined {
     const group = this.#context.state.groups.get(name)
-    return group && messageStanding(this.#context.state, group, this.#workOf(name), topic, offset)
+    return group && messageStanding(this.#context.state, group, this.#workOf(name), topic, offset, key)
   }
 
   /** Client ids with a durable subscription to the topic. Visits all of them while it is iterated. */

@@ -24,6 +24,11 @@ export class Ranking<T> {
     return this.#heap[0]?.rank
   }
 
+  /** All values, in no order. */
+  get values(): T[] {
+    return [...this.#places.keys()]
+  }
+
   /** Adds a value, or changes its rank. */
   set(value: T, rank: number): void {
     this.#settle(this.#places.get(value) ?? this.#heap.length, { value, rank })

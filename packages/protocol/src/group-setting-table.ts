@@ -6,6 +6,7 @@ import {
   GROUP_DELAY_MS_MAX,
   GROUP_IN_WORK_MAX,
 } from './limits.js'
+import type { Rate, TenantSettings } from './tenants.js'
 
 /**
  * How long a failed message waits before its next attempt. Either `firstMs`, doubled after each failure up to `maxMs`,
@@ -47,6 +48,10 @@ export interface GroupSettings {
    * Brokers before 0.4.0 do not have this setting.
    */
   readonly mqttErrors?: 'discard' | 'retry'
+  /** The long form of `ratePerSec`, for any period. A group has at most one of the two. Missing: none. */
+  readonly rate?: Rate
+  /** Gives each tenant a fair share of the consumers, and perhaps limits. Missing: the group has no tenants. */
+  readonly tenants?: TenantSettings
 }
 
 /** The kind of value of a setting. It decides the check, the JSON Schema, the client's rule and the flag's grammar. */
@@ -55,7 +60,7 @@ export type GroupSettingKind =
   /** A whole number of `unit`. */
   | { readonly kind: 'duration'; readonly unit: 'ms' | 'sec'; readonly min: number; readonly max: number }
   | { readonly kind: 'choice'; readonly choices: readonly string[] }
-  | { readonly kind: 'filters' | 'priorities' | 'retry' | 'topic' }
+  | { readonly kind: 'filters' | 'priorities' | 'retry' | 'topic' | 'rate' | 'tenants' }
 
 /** The description of one setting. */
 export type GroupSetting<Value = unknown> = GroupSettingKind & {
@@ -63,7 +68,7 @@ export type GroupSetting<Value = unknown> = GroupSettingKind & {
   readonly slot: number
   /** The feature level that any value but the default needs. Missing: the setting is as old as groups are. */
   readonly level?: number
-  /** Undefined: the default depends on the name or the filters of the group. */
+  /** Undefined: the default depends on the name or the filters of the group, or is to have no such setting. */
   readonly default: Value
   /** Name of the flag of `gomqctl groups set`, without dashes. Null: the setting is an argument. */
   readonly flag: string | null
@@ -72,7 +77,7 @@ export type GroupSetting<Value = unknown> = GroupSettingKind & {
 }
 
 /** The settings that have no fixed default. */
-type WithoutDefault = 'filters' | 'priorities' | 'deadLetterTopic'
+type WithoutDefault = 'filters' | 'priorities' | 'deadLetterTopic' | 'rate' | 'tenants'
 
 /**
  * All settings of a group. A new setting needs a field in {@link GroupSettings} and a row here, with a slot that
@@ -172,6 +177,22 @@ export const GROUP_SETTINGS: {
     default: 'discard',
     flag: 'mqtt-errors',
     text: 'what happens to a message that an MQTT 5 consumer answers with an error',
+  },
+  rate: {
+    slot: 15,
+    level: 4,
+    kind: 'rate',
+    default: undefined,
+    flag: 'rate',
+    text: 'messages delivered in any stretch of a time, spread evenly',
+  },
+  tenants: {
+    slot: 16,
+    level: 4,
+    kind: 'tenants',
+    default: undefined,
+    flag: 'tenants',
+    text: 'what names the tenant of a message, and the limits of each tenant',
   },
 }
 

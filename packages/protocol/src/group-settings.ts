@@ -14,15 +14,34 @@ import {
   GROUP_PRIORITY_MAX,
 } from './limits.js'
 import { shown } from './shown-value.js'
+import {
+  checkTenantsFit,
+  fromRateField,
+  fromTenantsField,
+  type Rate,
+  rateField,
+  type TenantSettings,
+  tenantsField,
+  validateRate,
+  validateTenants,
+} from './tenants.js'
 import { validateTopicFilter, validateTopicName } from './topic-name.js'
 import { utf8Bytes } from './utf8.js'
 
-/** Some settings of a group. A missing, null or undefined setting is not specified. */
-export type GroupSettingsPart = { readonly [K in keyof GroupSettings]?: GroupSettings[K] | null | undefined }
+/**
+ * Some settings of a group. A missing, null or undefined setting is not specified. `false` removes a rate or tenants.
+ */
+export type GroupSettingsPart = {
+  readonly [K in keyof GroupSettings]?:
+    | GroupSettings[K]
+    | (K extends 'rate' | 'tenants' ? false : never)
+    | null
+    | undefined
+}
 
 /** Default settings of a group. Its dead letters go to `dead/<name>`. */
-export const GROUP_DEFAULTS: Omit<GroupSettings, 'filters' | 'priorities' | 'deadLetterTopic'> = Object.fromEntries(
-  Object.entries(mapGroupSettings((setting) => setting.default)).filter(([, value]) => value !== undefined),
+export const GROUP_DEFAULTS: Omit<GroupSettings, 'filters' | 'priorities' | 'deadLetterTopic'> = withoutUndefined(
+  mapGroupSettings((setting) => setting.default),
 ) as typeof GROUP_DEFAULTS
 
 /** Default topic for the dead letters of a group. */
@@ -68,12 +87,26 @@ export function completeGroupSettings(name: string, part: GroupSettingsPart, kno
     ...GROUP_DEFAULTS,
     deadLetterTopic: deadLetterTopicOf(name),
     ...known,
+    ...rateReplacedBy(said),
     ...said,
     filters,
     priorities: Array.isArray(priorities) && priorities.length === 0 ? Array(filters.length).fill(0) : priorities,
   }
+  for (const field of ['rate', 'tenants'] as const)
+    if (part[field] === false || settings[field] === undefined) delete settings[field]
   for (const field of GROUP_SETTING_NAMES) validateGroupSetting(field, settings)
+  if (settings.rate !== undefined && settings.ratePerSec > 0)
+    throw new GomqError(
+      'INVALID_ARGUMENT',
+      'a group has one rate, and ratePerSec is its short form; leave out one of the two',
+    )
   return settings
+}
+
+/** Each form of the rate replaces the other one. */
+function rateReplacedBy({ rate, ratePerSec }: GroupSettingsPart): Partial<GroupSettings> {
+  if (rate != null) return { ratePerSec: 0 }
+  return ratePerSec == null ? {} : { rate: undefined as never }
 }
 
 /**
@@ -89,6 +122,8 @@ export function differingSetting(settings: GroupSettings, part: GroupSettingsPar
       const filters = Array.isArray(part.filters) ? part.filters : settings.filters
       return value.length > 0 && !isSame(paired(filters, value), paired(settings.filters, settings.priorities))
     }
+    if (field === 'rate' || field === 'tenants')
+      return !isSame(fieldOf(field, value), fieldOf(field, settings[field] ?? false))
     return !isSame(canonical(value), canonical(settings[field]))
   })
 }
@@ -114,12 +149,18 @@ function paired(filters: readonly unknown[], priorities: readonly unknown[]): un
 export function toGroupFields(part: GroupSettingsPart): unknown[] {
   const fields: unknown[] = []
   for (const name of GROUP_SETTING_NAMES) {
-    const { slot, kind, level } = GROUP_SETTINGS[name]
+    const { slot, level } = GROUP_SETTINGS[name]
     const value = part[name] ?? null
     if (value === null && level !== undefined) continue
-    fields[slot] = kind === 'retry' && value !== null ? retryField(value as RetryDelays) : value
+    fields[slot] = value === null ? null : fieldOf(name, value)
   }
   return Array.from(fields, (field) => field ?? null)
+}
+
+function fieldOf(name: keyof GroupSettings, value: unknown): unknown {
+  if (name === 'rate') return rateField(value as Rate | false)
+  if (name === 'tenants') return tenantsField(value as TenantSettings | false)
+  return name === 'retry' ? retryField(value as RetryDelays) : value
 }
 
 function retryField(retry: RetryDelays): number[] {
@@ -131,17 +172,24 @@ function retryField(retry: RetryDelays): number[] {
  * fields come from later versions and are ignored.
  */
 export function fromGroupFields(values: readonly unknown[]): GroupSettingsPart {
-  return mapGroupSettings(({ slot, kind }) => {
+  const part = mapGroupSettings(({ slot, kind }) => {
     const value = values[slot] ?? null
+    if (kind === 'rate' || kind === 'tenants')
+      return Array.isArray(value) ? (kind === 'rate' ? fromRateField : fromTenantsField)(value) : (value ?? undefined)
     if (kind !== 'retry' || !Array.isArray(value)) return value
     return value[0] === 1 ? { delaysMs: value.slice(1) } : { firstMs: value[1], maxMs: value[2] }
-  }) as GroupSettingsPart
+  })
+  return withoutUndefined(part) as GroupSettingsPart
+}
+
+function withoutUndefined(settings: object): object {
+  return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined))
 }
 
 /** Decodes the settings in a record of the log. A setting that is newer than the record has its default. */
 export function storedGroupSettings(values: readonly unknown[]): GroupSettings {
   const part = fromGroupFields(values)
-  return mapGroupSettings((setting, name) => part[name] ?? setting.default) as GroupSettings
+  return withoutUndefined(mapGroupSettings((setting, name) => part[name] ?? setting.default)) as GroupSettings
 }
 
 /** @throws GomqError INVALID_ARGUMENT  the delay is not a whole number of ms from 0 to 366 days */
@@ -184,6 +232,14 @@ function expectedOf(name: keyof GroupSettings, settings: GroupSettings): string 
     }
     case 'retry':
       validateRetry(value as RetryDelays)
+      return null
+    case 'rate':
+      if (value !== undefined) validateRate('rate', value as Rate)
+      return null
+    case 'tenants':
+      if (value === undefined) return null
+      validateTenants(value as TenantSettings)
+      checkTenantsFit(value as TenantSettings, settings.filters, settings.orderBy)
       return null
     case 'topic':
       if (typeof value !== 'string') return 'a topic name'

@@ -119,6 +119,7 @@ export {
   toScheduleFields,
   validateScheduleName,
 } from './schedule-settings.js'
+export type { Rate, TenantChange, TenantInfo, TenantSettings } from './tenants.js'
 export * from './tls-credentials.js'
 export * from './topic-name.js'
 export * from './utf8.js'

@@ -40,7 +40,18 @@ export {
   SETTLE_RESULTS_MAX,
   TRANSACTION_JOBS_MAX,
 } from './packets/job.js'
+export { TENANTS_FEATURE, type TenantreqPacket, type TenantrespPacket } from './packets/tenant.js'
 export { ignoredChange } from './schedule-settings.js'
 export { SESSION_NEVER_EXPIRES } from './session-expiry.js'
 export { shown } from './shown-value.js'
 export * from './take-limits.js'
+export {
+  fromRateField,
+  rateField,
+  shortTenant,
+  TENANTS_LISTED_MAX,
+  tenantOf,
+  validateRate,
+  validateTenantChange,
+  validateTenants,
+} from './tenants.js'

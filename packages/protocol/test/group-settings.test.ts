@@ -107,7 +107,7 @@ describe('the settings of a group', () => {
   })
 
   test('are restored from their fields, without those of a later version', () => {
-    expect(fromGroupFields([...toGroupFields(orders), 'later'])).toEqual(orders)
+    expect(fromGroupFields(Object.assign(toGroupFields(orders), { 99: 'later' }))).toEqual(orders)
     const listed = completeGroupSettings('billing', { filters: ['a'], retry: { delaysMs: [1, 2, 3] } })
     expect(fromGroupFields(toGroupFields(listed))).toEqual(listed)
     expect(completeGroupSettings('billing', fromGroupFields(toGroupFields({ filters: ['orders/#'] })))).toEqual(orders)

@@ -306,6 +306,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       reason: 'Error: declined',
       details: { code: 'CARD', causes: null, stack: 'Error: declined' },
       results: null,
+      pauses: null,
     },
   ],
   [
@@ -320,6 +321,22 @@ export const samplePackets: [name: string, packet: Packet][] = [
       reason: 'the bank does not answer',
       details: null,
       results: null,
+      pauses: null,
+    },
+  ],
+  [
+    'settle-pause',
+    {
+      type: PacketType.SETTLE,
+      requestId: 32,
+      subscriptionId: 4,
+      outcome: 'returned',
+      messages: [17, 100, 101],
+      delayMs: 60_000,
+      reason: null,
+      details: null,
+      results: null,
+      pauses: 'tenant',
     },
   ],
   ['settled', { type: PacketType.SETTLED, requestId: 32, late: [100, 101] }],
@@ -368,6 +385,39 @@ export const samplePackets: [name: string, packet: Packet][] = [
   [
     'retryreq',
     { type: PacketType.RETRYREQ, requestId: 35, group: 'billing', isCancelled: true, offsets: [812, 815], call: null },
+  ],
+  [
+    'tenantreq',
+    {
+      type: PacketType.TENANTREQ,
+      requestId: 36,
+      group: 'billing',
+      tenant: 'acme',
+      countMax: 1,
+      change: { inWorkMax: null, rate: { count: 30, perMs: 60_000 } },
+      call: null,
+    },
+  ],
+  [
+    'tenantresp',
+    {
+      type: PacketType.TENANTRESP,
+      requestId: 36,
+      tenants: [
+        {
+          name: 'acme',
+          inWork: 5,
+          queued: 812,
+          oldestAt: 1_767_225_600_000,
+          waitsFor: 'limit',
+          inWorkMax: 5,
+          rate: { count: 30, perMs: 60_000 },
+          hasOwnLimits: true,
+          isPaused: false,
+          pausedUntil: null,
+        },
+      ],
+    },
   ],
   ['retryresp', { type: PacketType.RETRYRESP, requestId: 35, count: 1 }],
   [

@@ -67,6 +67,8 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   'groups resume': { line: 'groups resume g', before: group },
   'groups seek': { line: 'groups seek g earliest', before: group },
   'groups purge': { line: 'groups purge g', before: group },
+  'groups tenants': { line: 'groups tenants t', before: ['groups set t a --tenants key'] },
+  'groups set-tenant': { line: 'groups set-tenant t a --pause', before: ['groups set t a --tenants key'] },
   'groups dead': { line: 'groups dead g', before: group },
   'groups retry': { line: 'groups retry g', before: group },
   'groups cancel': { line: 'groups cancel g', before: group },

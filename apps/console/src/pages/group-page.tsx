@@ -7,6 +7,7 @@ import { countText, messagesText, momentText, pageUrl, spanText, troubleOf } fro
 import { DeadMessages } from './dead-messages.js'
 import { GroupHistory } from './group-history.js'
 import { GroupSettings } from './group-settings.js'
+import { GroupTenants } from './group-tenants.js'
 import { MessageLink } from './message-link.js'
 import { MoveGroup } from './move-group.js'
 
@@ -22,6 +23,7 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
             <>
               <About group={group} onDone={groups.refresh} />
               <GroupHistory name={name} />
+              {group.tenants && <GroupTenants group={group} />}
               {group.dead > 0 && <DeadMessages group={group} onDone={groups.refresh} />}
               {group.waiting > 0 && <Waiting group={group} onDone={groups.refresh} />}
               {group.inWork > 0 && <InWork name={name} />}
@@ -36,7 +38,8 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
 }
 
 function About({ group, onDone }: { readonly group: GroupInfo; readonly onDone: () => void }): JSX.Element {
-  const { name, filters, isPaused, lag, lagSec, isLagExact, inWork, waiting, mayChange } = group
+  const isPaused = group.isPaused || group.pausedUntil !== undefined
+  const { name, filters, lag, lagSec, isLagExact, inWork, waiting, mayChange } = group
   const lagText = `${isLagExact ? '' : 'up to '}${messagesText(lag)}`
   const trouble = troubleOf(group, Date.now())
   return (
@@ -48,6 +51,9 @@ function About({ group, onDone }: { readonly group: GroupInfo; readonly onDone: 
         {waiting > 0 && `; ${messagesText(waiting)} ${waiting === 1 ? 'waits' : 'wait'} for a retry`}.{' '}
         {trouble !== undefined && <span class="bad">The group {trouble}.</span>}
       </p>
+      {group.pausedUntil !== undefined && (
+        <p>A consumer has paused the group until {momentText(group.pausedUntil, Date.now())}.</p>
+      )}
       {group.missed !== undefined && (
         <p class="bad">
           The group has missed {messagesText(group.missed)} that a policy removed before delivery, most recently at{' '}

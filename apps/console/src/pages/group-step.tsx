@@ -1,4 +1,4 @@
-import type { FailedAttempt, MessageInGroup } from '@gomq/protocol/api/internal'
+import { type FailedAttempt, type MessageInGroup, tenantHoldText } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
 import { Change } from '../parts.js'
 import { alikeAttempts, countText, momentText, pageUrl, redrivenText, redriveQuestion, spanText } from '../words.js'
@@ -15,6 +15,8 @@ export function GroupStep(props: {
   const { group, state, attempts, since, dueAt, clientId, isPaused, members, mayChange, failures = [] } = props.group
   const input = { name: group, offsets: [offset] }
   const nowMs = Date.now()
+  const { tenant, pausedUntil } = props.group
+  const hold = tenant && tenantHoldText(tenant, (at) => momentText(at, nowMs))
   const link = <a href={pageUrl('groups', group)}>{group}</a>
   switch (state) {
     case 'done':
@@ -113,7 +115,14 @@ export function GroupStep(props: {
           ) : (
             <>
               {link} has not {state === 'returned' ? 'finished' : 'reached'} it yet
-              {isPaused ? ': the group is paused' : members === 0 ? ': no consumer is connected' : ''}.
+              {isPaused || pausedUntil
+                ? ': the group is paused'
+                : hold
+                  ? `: tenant ${tenant.name} ${hold}`
+                  : members === 0
+                    ? ': no consumer is connected'
+                    : ''}
+              .
             </>
           )}
           <Attempts failures={failures} />

@@ -1,9 +1,19 @@
-import type { RetryDelays } from '@gomq/protocol'
-import { durationText, type GroupInfo, type SomeGroupSettings } from '@gomq/protocol/api/internal'
+import type { Rate, RetryDelays, TenantSettings } from '@gomq/protocol'
+import {
+  durationText,
+  type GroupInfo,
+  parseRate,
+  parseTenants,
+  rateText,
+  type SomeGroupSettings,
+  tenantsText,
+} from '@gomq/protocol/api/internal'
 import { GROUP_SETTINGS, type GroupSetting, mapGroupSettings } from '@gomq/protocol/internal'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { durationWords } from '../output/units.js'
 import { parseAgeMs, parseCount, parseTopicName } from '../program/options.js'
+
+const TENANTS_EXAMPLES = 'key, or topic-level=2,in-work-max=5,rate=30/1m; or none'
 
 /** Adds an option for each setting of a group. */
 export function addSettingOptions(command: Command): void {
@@ -21,6 +31,8 @@ export function settingsIn(options: object, filters: readonly string[]): SomeGro
 /** The value of a setting, as its option takes it. */
 export function settingText(setting: GroupSetting, value: unknown): string {
   if (setting.kind === 'duration') return durationText(Number(value) * (setting.unit === 'sec' ? 1000 : 1))
+  if (setting.kind === 'rate') return rateText(value as Rate)
+  if (setting.kind === 'tenants') return tenantsText(value as TenantSettings)
   if (setting.kind !== 'retry') return String(value)
   const retry = value as RetryDelays
   return 'delaysMs' in retry
@@ -39,6 +51,8 @@ export function groupWords(group: GroupInfo): string {
     `${name} shares the messages of ${filters.join(' ')}`,
     `a consumer has ${durationWords(ackTimeoutMs)} for each`,
     `what fails is tried ${maxAttempts === 1 ? 'once' : `${maxAttempts} times, ${delays}`}, and then goes to ${deadLetterTopic}`,
+    ...(group.rate ? [`its rate is ${rateText(group.rate)}`] : []),
+    ...(group.tenants ? [`its tenants are ${tenantsText(group.tenants)}`] : []),
     ...(isPaused ? ['it is paused'] : []),
   ].join('; ')
 }
@@ -65,6 +79,12 @@ function optionOf(setting: GroupSetting): Option {
       return option('list', '; each from 0 to 9, such as 9,0').argParser(parsePriorities)
     case 'topic':
       return option('topic', ' (default: dead/<name>)').argParser(parseTopicName)
+    case 'rate':
+      return option('rate', ', such as 30/1m; or none').argParser(parseRateOption)
+    case 'tenants':
+      return option('how', `, such as ${TENANTS_EXAMPLES}`).argParser(
+        (text) => parseTenants(text) ?? refuse(`Use, for example, ${TENANTS_EXAMPLES}.`),
+      )
     case 'filters':
       throw new Error('the filters of a group are arguments')
   }
@@ -87,6 +107,16 @@ function parsePriorities(text: string): readonly number[] {
   throw new InvalidArgumentError('Use digits with commas between them, one for each filter, such as 9,0.')
 }
 
-function parseLimit(text: string): number {
+/** Parses a rate such as `30/1m`; `none` is false. */
+export function parseRateOption(text: string): Rate | false {
+  return parseRate(text) ?? refuse('Use a number and a time, such as 30/1m or 300/1h; or none.')
+}
+
+function refuse(advice: string): never {
+  throw new InvalidArgumentError(advice)
+}
+
+/** Parses a count, or 0 for no limit. */
+export function parseLimit(text: string): number {
   return /^0+$/.test(text) ? 0 : parseCount(text)
 }

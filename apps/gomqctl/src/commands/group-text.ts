@@ -31,6 +31,7 @@ export function groupText(group: ShownGroup, isTable: boolean): string {
     ['topics', group.filters],
     ['priorities', group.priorities],
     ['paused', yesOrNo(group.isPaused)],
+    ...(group.pausedUntil === undefined ? [] : [['paused until', timeText(group.pausedUntil)]]),
     ['lag', lagCell(group, isTable)],
     ['behind', behindCell(group, isTable)],
     ['in work', group.inWork],

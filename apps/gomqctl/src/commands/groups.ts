@@ -9,6 +9,7 @@ import { noteWildcards } from '../output/wildcards.js'
 import { type AdminCommand, addAdminCommand, addListedNoun } from '../program/command.js'
 import { FROM_HELP, parseEach, parseFilter, parseFrom, parseGroupName, parseOffset } from '../program/options.js'
 import { addSettingOptions, groupWords, settingsIn } from './group-settings.js'
+import { addTenants } from './group-tenants.js'
 import { behindCell, groupText } from './group-text.js'
 
 interface DryRun {
@@ -43,12 +44,17 @@ open, paused, or full: so many messages are unfinished that no new one is delive
       ['IN WORK', ({ inWork }) => inWork],
       ['WAITING', ({ waiting }) => waiting],
       ['DEAD', ({ dead }) => dead],
-      ['STATE', ({ isPaused, isWindowFull }) => (isPaused ? 'paused' : isWindowFull ? 'full' : 'open')],
+      [
+        'STATE',
+        ({ isPaused, pausedUntil, isWindowFull }) =>
+          isPaused || pausedUntil ? 'paused' : isWindowFull ? 'full' : 'open',
+      ],
     ],
     hint: (group) => retentionHint(group) ?? skippedHint(group),
   })
   addSettings(groups)
   addSteering(groups)
+  addTenants(groups)
   addFailures(groups)
   addVerb(groups, 'delete', {
     operation: 'deleteGroup',
@@ -101,6 +107,7 @@ Examples:
   gomqctl groups set billing 'orders/#' --from earliest   including the stored messages
   gomqctl groups set billing --max-attempts 3 --retry 10s,1m,1h
   gomqctl groups set mail mail/urgent 'mail/#' --priorities 9,0
+  gomqctl groups set exporter 'exports/+' --tenants topic-level=2,in-work-max=5
 
 Other settings do not change. --from counts only when the group is made. A worker that starts
 and names other settings changes the group again.
@@ -131,7 +138,7 @@ Example:
   })
   addVerb(groups, 'resume', {
     operation: 'setGroup',
-    description: 'continue delivering messages',
+    description: 'continue delivering messages, also after a pause that a consumer has asked for',
     help: `
 Example:
   gomqctl groups resume billing

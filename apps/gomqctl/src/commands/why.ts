@@ -1,5 +1,6 @@
 import type { FailureDetails } from '@gomq/protocol'
 import type { FailedAttempt, MessageHistory, MessageInGroup } from '@gomq/protocol/api/internal'
+import { tenantHoldText } from '@gomq/protocol/api/internal'
 import { JOB_ID_PATTERN } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'
@@ -135,7 +136,11 @@ function* aboutGroup(group: MessageInGroup, { offset, gone }: MessageHistory, no
     default:
       yield `group ${name}: ${state === 'returned' ? 'came back from a consumer, the next free one gets it' : gone === null ? 'not delivered yet' : 'not delivered'}`
   }
+  const hold = group.tenant && tenantHoldText(group.tenant, (atMs) => momentText(atMs, nowMs))
+  if (hold !== undefined) yield `  waits: tenant ${group.tenant!.name || '(none)'} ${hold}`
   if (isPaused) yield `${command('resume', '')}  the group is paused`
+  else if (group.pausedUntil !== undefined)
+    yield `${command('resume', '')}  a consumer has paused the group until ${momentText(group.pausedUntil, nowMs)}`
   else if (members === 0) yield '  no consumer of the group is connected'
 }
 

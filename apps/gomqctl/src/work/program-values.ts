@@ -8,7 +8,7 @@ import type { ProgramEnd, ProgramInput } from './program-run.js'
  * may call gomqctl.
  */
 export function inputOf(message: GroupMessage, words: readonly string[]): ProgramInput {
-  const { topic, offset, attempt, jobId } = message
+  const { topic, offset, attempt, jobId, tenant } = message
   const key = message.key === null ? undefined : Buffer.from(message.key)
   // A variable ends at NUL, and Node.js can only set it to UTF-8.
   const isText = key !== undefined && isUtf8(key) && !key.includes(0)
@@ -20,6 +20,7 @@ export function inputOf(message: GroupMessage, words: readonly string[]): Progra
       GOMQ_MESSAGE_KEY_BASE64: key?.toString('base64'),
       GOMQ_MESSAGE_ATTEMPT: String(attempt),
       GOMQ_MESSAGE_OFFSET: String(offset),
+      GOMQ_MESSAGE_TENANT: tenant?.includes('\0') ? undefined : tenant,
       GOMQ_JOB_ID: jobId,
     },
     stdin: formatMessage(message, 'text').subarray(0, -1),

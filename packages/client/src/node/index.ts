@@ -6,7 +6,11 @@ export {
   type GroupSettings,
   type Headers,
   type Offset,
+  type Rate,
   type RetryDelays,
+  type TenantChange,
+  type TenantInfo,
+  type TenantSettings,
 } from '@gomq/protocol'
 export type { JobState } from '@gomq/protocol/internal'
 export type { PublishAck } from '../session/publishing/publish-batch.js'
@@ -15,8 +19,14 @@ export type { ClientEvents } from './client-events.js'
 export type { CloseOptions } from './close-options.js'
 export { connect } from './connect.js'
 export type { Compression, ConnectOptions, TlsOptions, WillOptions } from './connecting/connect-options.js'
-export { Group, type GroupListOptions, type MessageInWork, type WaitingMessage } from './groups/group.js'
-export { type AckOptions, GroupMessage, type NackOptions } from './groups/group-message.js'
+export {
+  Group,
+  type GroupListOptions,
+  type MessageInWork,
+  type TenantListOptions,
+  type WaitingMessage,
+} from './groups/group.js'
+export { type AckOptions, GroupMessage, type NackOptions, type PostponeOptions } from './groups/group-message.js'
 export type { GroupOptions } from './groups/group-options.js'
 export { GroupSubscription } from './groups/group-subscription.js'
 export { Worker, type WorkerOptions, type WorkHandler } from './groups/worker.js'

@@ -16,7 +16,7 @@ import {
   randomIdentity,
   SCHEDULES_FEATURE,
 } from '@gomq/protocol'
-import { JOBS_FEATURE } from '@gomq/protocol/internal'
+import { JOBS_FEATURE, TENANTS_FEATURE } from '@gomq/protocol/internal'
 import type { PublishRequest } from './publishing/publish-request.js'
 
 /** A message that the broker publishes when the client is lost. */
@@ -89,6 +89,7 @@ export class ConnectRequest {
         BATCH_IDS_FEATURE,
         CALLS_FEATURE,
         JOBS_FEATURE,
+        TENANTS_FEATURE,
       ],
       clientId,
       authMethod,

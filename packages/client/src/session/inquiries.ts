@@ -18,7 +18,14 @@ import {
   type SchedulePacket,
   topicOf,
 } from '@gomq/protocol'
-import { JOBS_FEATURE, type JobreqPacket, type JobrespPacket } from '@gomq/protocol/internal'
+import {
+  JOBS_FEATURE,
+  type JobreqPacket,
+  type JobrespPacket,
+  TENANTS_FEATURE,
+  type TenantreqPacket,
+  type TenantrespPacket,
+} from '@gomq/protocol/internal'
 import type { OpenCall } from './open-calls.js'
 import type { Waiter } from './waiter.js'
 
@@ -33,6 +40,10 @@ const NO_IDS = 'the broker does not recognise messages by a dedupeId; that came 
 /** The refusal of a broker without jobs. */
 export const NO_JOBS = 'the broker has no jobs; they came with @gomq/broker 0.4.0; upgrade it, or use publish'
 
+/** The refusal of a broker without tenants. */
+export const NO_TENANTS =
+  'the broker has no tenants, no setting rate and no pauses by handlers; they came with @gomq/broker 0.4.0; upgrade it'
+
 /** The feature that each request needs, and the error if the broker does not have it. */
 const NEEDS: { readonly [type in Inquiry['type']]: readonly [feature: string, refusal: string] } = {
   [PacketType.LISTREQ]: [GROUP_MESSAGES_FEATURE, NO_LISTS],
@@ -41,6 +52,7 @@ const NEEDS: { readonly [type in Inquiry['type']]: readonly [feature: string, re
   [PacketType.SCHEDREQ]: [SCHEDULES_FEATURE, NO_SCHEDULES],
   [PacketType.PUBID]: [DEDUPE_FEATURE, NO_IDS],
   [PacketType.JOBREQ]: [JOBS_FEATURE, NO_JOBS],
+  [PacketType.TENANTREQ]: [TENANTS_FEATURE, NO_TENANTS],
 }
 
 /** A request that can be repeated, without its request id. */
@@ -51,9 +63,16 @@ export type Inquiry =
   | Omit<SchedreqPacket, 'requestId'>
   | Omit<PubidPacket, 'requestId'>
   | Omit<JobreqPacket, 'requestId'>
+  | Omit<TenantreqPacket, 'requestId'>
 
 /** The broker's answer to an {@link Inquiry}. */
-export type InquiryAnswer = ListrespPacket | RetryrespPacket | SchedrespPacket | PubidackPacket | JobrespPacket
+export type InquiryAnswer =
+  | ListrespPacket
+  | RetryrespPacket
+  | SchedrespPacket
+  | PubidackPacket
+  | JobrespPacket
+  | TenantrespPacket
 
 /** What inquiries need from their session. */
 export interface InquiriesPort {
@@ -82,9 +101,9 @@ interface Asked {
 }
 
 /**
- * Requests about a group's messages, jobs or schedules, and messages with a `dedupeId` for a broker without PUBIDS.
- * After a lost connection they are sent again, and the broker repeats its first answer. A broker before 0.4.0 does the
- * request again instead, so it never gets a second request to run a schedule.
+ * Requests about a group's messages, tenants, jobs or schedules, and messages with a `dedupeId` for a broker without
+ * PUBIDS. After a lost connection they are sent again, and the broker repeats its first answer. A broker before 0.4.0
+ * does the request again instead, so it never gets a second request to run a schedule.
  */
 export class Inquiries {
   readonly #port: InquiriesPort
@@ -218,6 +237,7 @@ export class Inquiries {
 function isCall(inquiry: Inquiry): boolean {
   if (inquiry.type === PacketType.SCHEDREQ) return inquiry.action !== 'list'
   if (inquiry.type === PacketType.JOBREQ) return inquiry.action === 'cancel'
+  if (inquiry.type === PacketType.TENANTREQ) return inquiry.change !== null
   return inquiry.type === PacketType.RETRYREQ || inquiry.type === PacketType.SCHEDULE
 }
 

@@ -452,6 +452,7 @@ export class ClientSession {
         return this.#memberships.handleHandout(packet, this.#nowMs)
       case PacketType.LISTRESP:
       case PacketType.RETRYRESP:
+      case PacketType.TENANTRESP:
       case PacketType.SCHEDRESP:
       case PacketType.PUBIDACK:
       case PacketType.JOBRESP:

@@ -1,6 +1,8 @@
 import {
   type BeginPacket,
+  Compression,
   type CreditPacket,
+  compressionOf,
   GomqError,
   type Offset,
   PacketType,
@@ -32,6 +34,7 @@ import { GroupRecords } from './group-records.js'
 import { type GroupPort, GroupWork } from './group-work.js'
 import { Idling } from './idling.js'
 import type { Member } from './members/member.js'
+import { keyAt, type MessageKey } from './messages/message-key.js'
 import { Missing } from './missing.js'
 
 /** Largest number of topics whose matching groups are cached. The cache is cleared when a group changes. */
@@ -77,6 +80,7 @@ export class ConsumerGroups {
    */
   readonly #inherited = new Set<string>()
   #returnUntilMs = 0
+  #startedMs = 0
   /** Pending reads and searches by token. Their tokens are negative, unlike those of subscriptions. */
   readonly #reads = new Map<number, (result: EngineReadResult) => void>()
   readonly #searches = new Map<number, (result: SearchResult) => void>()
@@ -135,7 +139,8 @@ export class ConsumerGroups {
 
   /** Creates the {@link GroupWork} of a group that {@link workOf} does not find. */
   begin(group: Group, nowMs: number): GroupWork {
-    const work = new GroupWork(this.#port, group, nowMs, this.#inherited.has(group.name) ? this.#returnUntilMs : 0)
+    const inherited = { atMs: this.#startedMs, returnUntilMs: this.#returnUntilMs }
+    const work = new GroupWork(this.#port, group, nowMs, this.#inherited.has(group.name) ? inherited : undefined)
     work.emptySinceMs -= this.#context.state.idleGroups.idleMsOf(group.name)
     this.#works.set(group.name, work)
     for (const filter of group.settings.filters) this.#trie.add(filter, work)
@@ -162,6 +167,11 @@ export class ConsumerGroups {
     else if (!this.records.defers(name, again)) this.#nextTurn.push(again)
   }
 
+  /** The key of a stored message. */
+  keyAt(batch: Uint8Array, index: number): MessageKey {
+    return keyAt(compressionOf(batch) === Compression.NONE ? batch : (this.#port.readable?.of(batch) ?? batch), index)
+  }
+
   /** Lets the next call of {@link handOut} include the group. */
   handOutLater(work: GroupWork): void {
     this.#filled.add(work)
@@ -180,6 +190,7 @@ export class ConsumerGroups {
 
   /** Called when this broker becomes the leader. */
   start(nowMs: number): void {
+    this.#startedMs = nowMs
     this.#awaitMembers(nowMs)
     for (const group of this.#context.state.groups.values()) {
       this.#inherited.add(group.name)
@@ -308,7 +319,7 @@ export class ConsumerGroups {
     if (work === undefined) {
       // Members of an earlier leader may still return and claim messages from before the seek.
       if (group !== undefined && hasMoved && this.#inherited.has(name)) this.begin(group, nowMs).away.handleMoved()
-      else if (group !== undefined) this.#watch(group, nowMs)
+      if (group !== undefined) this.#watch(group, nowMs)
       return
     }
     for (const filter of work.settings.filters) this.#trie.remove(filter, work)
@@ -411,7 +422,7 @@ export class ConsumerGroups {
       if (work === undefined && delivery.highWatermark - position > offsetsMax) work = this.begin(group, nowMs)
       if (work === undefined) continue
       // A group without members still moves past messages that are not for it or are gone.
-      if (work.members.size === 0) work.messages.ready.passGone(nowMs)
+      if (work.members.size === 0) work.messages.ready.passGone()
       const isFar = Math.min(...work.positions) - position > offsetsMax
       if (isFar || work.messages.openRanges > 0) this.records.dirty.add(work)
     }
@@ -489,10 +500,14 @@ export class ConsumerGroups {
     this.#returnUntilMs = nowMs + (this.#context.options.limits.groupReturnMs ?? GROUP_RETURN_MS)
   }
 
-  /** Creates the {@link GroupWork} of a group that can expire or has leases, which end even if no member joins. */
+  /**
+   * Creates the {@link GroupWork} of a group that has work without members: it can expire, or has leases or tenants.
+   */
   #watch(group: Group, nowMs: number): void {
     const hasLeases = Boolean(this.#context.state.taken.of(group.name)?.leases.size)
-    if (group.settings.idleExpirySec > 0 || hasLeases) this.begin(group, nowMs).handOut(nowMs)
+    const { idleExpirySec, tenants } = group.settings
+    if (idleExpirySec > 0 || hasLeases || tenants !== undefined)
+      (this.#works.get(group.name) ?? this.begin(group, nowMs)).handOut(nowMs)
   }
 
   #matching(topic: string): readonly GroupWork[] {

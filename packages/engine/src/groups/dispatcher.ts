@@ -14,9 +14,9 @@ import type { Outbox } from '../outbox.js'
 import type { Member } from './members/member.js'
 import type { MemberSet } from './members/member-set.js'
 import type { MessageStates } from './messages/message-states.js'
-import type { PriorityLevel } from './messages/priority-level.js'
-import type { Redeliveries } from './messages/redeliveries.js'
+import type { Source } from './messages/ready-queue.js'
 import { Taker } from './taking/taker.js'
+import { TenantTurn } from './tenants/tenant-queues.js'
 
 /**
  * Sends messages to members. If possible, a batch is sent as a whole. Otherwise its records are cut out without
@@ -42,7 +42,7 @@ export class Dispatcher {
   give(
     member: Member,
     messages: MessageStates,
-    source: PriorityLevel | Redeliveries,
+    source: Source,
     messagesMax: number,
     maxAttempts: number,
     nowMs: number,
@@ -52,7 +52,7 @@ export class Dispatcher {
     const isSeparate = slice.afterCrash === 'begun' && member.separatesSuspects(isLastAttempt)
     const countMax = isSeparate ? 1 : Math.min(member.roomAt(nowMs), messagesMax)
     const isReadable = compressionOf(slice.batch) === Compression.NONE || member.connection.readsDeflate
-    const isThinned = messages.isOrdered || messages.hasCancelled(slice.batch)
+    const isThinned = source instanceof TenantTurn || messages.isOrdered || messages.hasCancelled(slice.batch)
     const isWhole = isReadable && !isThinned && slice.isWholeWithin(countMax, member.creditBytes)
     if (!isWhole && this.#readable !== undefined) slice.open(this.#readable)
     if (!isWhole && member.isRequest && member.heldCount > 0 && slice.firstBytes > member.creditBytes) {
@@ -63,7 +63,7 @@ export class Dispatcher {
     }
     const { batch, attempt } = slice
     const base = baseOffsetOf(batch)
-    const ranges = messages.handleTaken(source, batch, slice.take(countMax, member.creditBytes))
+    const ranges = messages.take(source, countMax, member.creditBytes)
     if (ranges.length === 0) return 0
     const count = countOf(ranges)
     member.creditMessages -= count

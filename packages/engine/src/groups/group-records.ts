@@ -2,8 +2,10 @@ import { differingSetting, type GroupSettings, type Offset, PacketType, recordCo
 import { GROUP_SETTINGS } from '@gomq/protocol/internal'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
+import { changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
 import type { KnownGroup } from '../state/groups/group-history.js'
 import type { GroupProgress } from '../state/groups/group-records.js'
+import type { TenantRecord } from '../state/groups/tenant-limits.js'
 import {
   periodsAfterSeek,
   placesAfterChange,
@@ -78,11 +80,13 @@ export class GroupRecords {
     const answers: SettleAnswer[] = []
     const written: { readonly work: GroupWork; readonly record: ControlRecord & GroupProgress }[] = []
     const leases: NonNullable<ReturnType<GroupWork['taken']['takeNotes']>>[] = []
+    const beside: ControlRecord[] = []
     for (const work of this.dirty) {
       if (this.changing.has(work.name)) continue
       this.dirty.delete(work)
       answers.push(...work.settling.takeAnswers())
       written.push({ work, record: { kind: 'groupProgress', name: work.name, ...work.messages.takeNotes() } })
+      beside.push(...work.messages.takeBacklogs(), ...work.pauses.takeRecords(nowMs))
       const noted = work.taken.takeNotes()
       if (noted !== undefined) leases.push(noted)
     }
@@ -94,13 +98,15 @@ export class GroupRecords {
         work.messages.handleWritten(record)
         this.#port.handleWritten(work)
       }
+      for (const record of beside)
+        if (record.kind === 'pauses') this.#port.workOf(record.name)?.pauses.handleCommitted(record.pauses)
       for (const { connectionId, requestId, late } of answers)
         send(connectionId, { type: PacketType.SETTLED, requestId, late })
       for (const noted of leases) noted.handleCommitted()
       onCommitted?.()
     }
     const progress = [...written, ...leases].flatMap(({ record }) => record ?? [])
-    const records = [...more, ...progress, ...(jobs?.records ?? [])]
+    const records = [...more, ...progress, ...beside, ...(jobs?.records ?? [])]
     return queue.appendAtomic(jobs === undefined ? batches : [...batches, ...jobs.batches], records, nowMs, answer)
   }
 
@@ -121,6 +127,16 @@ export class GroupRecords {
       onCommitted?.()
       for (const run of waiting) run()
     })
+  }
+
+  /** The record that ends a pause which consumers have asked for, if there is one. @param tenant  null: the group's */
+  endOfPause(name: string, tenant: string | null, nowMs: number): TenantRecord[] {
+    const pauses = this.#port.workOf(name)?.pauses
+    const { tenantLimits } = this.#context.state
+    const untilMs = pauses?.untilMsOf(tenant) ?? tenantLimits.pausesOf(name).get(tenant) ?? 0
+    pauses?.handleEnded(tenant)
+    const isStored = untilMs > nowMs && this.#context.queue.featureLevel >= TENANTS_LEVEL
+    return isStored ? [{ kind: 'pauses', name, atMs: nowMs, pauses: [[tenant, 0]] }] : []
   }
 
   /** The group with all pending changes, so that a change does not undo the previous one. */
@@ -144,28 +160,45 @@ export class GroupRecords {
   /**
    * Changes the settings of an existing group. If its topics or priorities change, each topic continues where it was.
    * @param newFrom  where topics begin that the group never had; by default where the group stands
+   * @param more     records to append with the change
    * @throws GomqError UNSUPPORTED_FEATURE  nothing was changed
    */
   changeSettings(
     name: string,
     changed: KnownGroup,
-    { isOperator, newFrom }: { readonly isOperator: boolean; readonly newFrom?: number | undefined },
+    {
+      isOperator,
+      newFrom,
+      more = [],
+    }: {
+      readonly isOperator: boolean
+      readonly newFrom?: number | undefined
+      readonly more?: readonly ControlRecord[]
+    },
     nowMs: number,
     onCommitted?: () => void,
   ): void {
     const record = { kind: 'group', name, ...changed } as const
     const known = this.coming(name)!
     const { filters, priorities } = changed.settings
+    const backlogs = this.#port.workOf(name)?.backlogPlaces ?? this.#context.state.backlogs.of(name)
+    const closes = backlogs !== undefined && changeBacklogs(known.settings, changed.settings)
+    const last = closes ? [...more, { kind: 'backlogsClosed', name, settings: known.settings } as const] : more
     if (differingSetting(known.settings, { filters, priorities }) === undefined)
-      return this.change(name, [record], nowMs, onCommitted)
+      return this.change(name, [record, ...last], nowMs, onCommitted)
     const work = this.changing.has(name) ? undefined : this.#port.workOf(name)
     const before = { ...known, positions: work?.positions ?? known.positions }
     const end = { endedAtMs: Math.max(1, nowMs), isEndedByOperator: isOperator }
-    const { positions, periods, needsFloors } = placesAfterChange(before, changed.settings, end, newFrom)
+    const { positions, periods, needsFloors } = placesAfterChange(
+      before,
+      changed.settings,
+      end,
+      newFrom ?? (backlogs && Math.max(...backlogs.reach)),
+    )
     if (needsFloors)
       this.#context.needFeatureLevel(TOPIC_FLOORS_LEVEL, "a change of the group's topics that moves it back", nowMs)
     const progress = { kind: 'groupProgress', name, positions, ...NO_MESSAGES } as const
-    this.change(name, [{ ...record, periods }, progress], nowMs, onCommitted)
+    this.change(name, [{ ...record, periods }, progress, ...last], nowMs, onCommitted)
   }
 
   #needLevelOf(settings: GroupSettings, nowMs: number): void {

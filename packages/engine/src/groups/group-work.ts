@@ -1,11 +1,4 @@
-import {
-  ACK_RANGES_MAX,
-  differingSetting,
-  type GroupSettings,
-  OffsetRanges,
-  PacketType,
-  topicMatches,
-} from '@gomq/protocol'
+import { ACK_RANGES_MAX, type GroupSettings, OffsetRanges, PacketType, topicMatches } from '@gomq/protocol'
 import { mayRead } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
@@ -18,6 +11,8 @@ import {
   SETTLE_DOUBT_MS,
   SPARSE_READ_BYTES_MAX,
 } from '../limits.js'
+import { tryFeatureLevel } from '../requests/feature-gate.js'
+import { type BacklogPlaces, changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
 import { type Group, unfinished } from '../state/groups/groups.js'
 import { OffsetNumbers } from '../state/offset-numbers.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
@@ -32,12 +27,15 @@ import type { HeldByStart, Member } from './members/member.js'
 import { MemberSet } from './members/member-set.js'
 import { MemberWatch } from './members/member-watch.js'
 import { MessageStates, type MessageStatesPort } from './messages/message-states.js'
-import { RateLimiter } from './rate-limiter.js'
+import { RateLimiter, restMsOf } from './rate-limiter.js'
 import { Settling } from './settling.js'
 import { TakenLeases } from './taking/taken-leases.js'
 import type { TakingPort } from './taking/taking-port.js'
 import { WaitingTakes } from './taking/waiting-takes.js'
-import { Window } from './window.js'
+import { Pauses } from './tenants/pauses.js'
+import { TenantTurn } from './tenants/tenant-queues.js'
+import { TenantRates } from './tenants/tenant-rates.js'
+import { CROWDED_RANGES, Window } from './window.js'
 
 /** The functions and values that a group needs from its surroundings. */
 export interface GroupPort {
@@ -109,6 +107,7 @@ export class GroupWork {
   emptySinceMs: number
   readonly away: AwayMembers
   readonly settling: Settling
+  readonly pauses: Pauses
   /** The messages that workers have taken over HTTP. */
   readonly taken: TakenLeases
   /** The HTTP requests that wait for messages. */
@@ -122,6 +121,9 @@ export class GroupWork {
   /** When the messages of a topic that has left stop holding up their keys; infinity: never. */
   #keysFreeMs: number
   readonly #rate: RateLimiter
+  readonly #tenantRates: TenantRates
+  /** Until this time an earlier leader may have handed out messages; minus infinity: there was none. */
+  readonly #inheritedMs: number
   readonly #messagesPort: MessageStatesPort
   #messages: MessageStates
   readonly #memberSet = new MemberSet()
@@ -136,8 +138,13 @@ export class GroupWork {
   /** Cancelled messages whose record has not committed. */
   readonly #comingCancelled = new OffsetNumbers()
 
-  /** @param returnUntilMs  until when members of an earlier leader may return; 0: there were none */
-  constructor(port: GroupPort, group: Group, nowMs: number, returnUntilMs: number) {
+  /** @param inherited  when this leader began, and until when members of an earlier one may return; undefined: none */
+  constructor(
+    port: GroupPort,
+    group: Group,
+    nowMs: number,
+    inherited: { readonly atMs: number; readonly returnUntilMs: number } | undefined,
+  ) {
     const { context, readable } = port
     this.#port = port
     this.name = group.name
@@ -147,7 +154,10 @@ export class GroupWork {
     this.#isPaused = group.isPaused
     this.#topics = new GroupTopics(group)
     this.#keysFreeMs = this.#topics.keysFreeMsAfter(nowMs)
-    this.#rate = new RateLimiter(group.settings.ratePerSec)
+    this.#rate = new RateLimiter(...rateOf(group.settings))
+    this.#inheritedMs = inherited?.atMs ?? Number.NEGATIVE_INFINITY
+    this.#tenantRates = new TenantRates(this.#inheritedMs)
+    this.pauses = new Pauses(context, group.name)
     this.#watch = new MemberWatch(context, this.#memberSet)
     const perTurn = context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
     this.#leases = new LeaseWatch(this.#memberSet, perTurn)
@@ -180,6 +190,12 @@ export class GroupWork {
       ...shared,
       readable,
       perTurn,
+      rates: this.#tenantRates,
+      pauses: this.pauses,
+      pause: (tenant, untilMs) => this.#pause(tenant, untilMs),
+      isChanging: () => this.#isHeld || port.isChanging(this),
+      isCrowded: () => this.#isCrowded(),
+      cacheBytesMax: () => port.groupBufferBytesMax,
       topics: () => this.#topics,
       mayRead: (topic) =>
         this.wants(topic) ||
@@ -194,7 +210,7 @@ export class GroupWork {
     }
     this.#messages = new MessageStates(this.#messagesPort, group)
     const messages = () => this.#messages
-    this.away = new AwayMembers(context, this.#memberSet, this.#leases, messages, returnUntilMs)
+    this.away = new AwayMembers(context, this.#memberSet, this.#leases, messages, inherited?.returnUntilMs ?? 0)
     this.settling = new Settling({
       name: group.name,
       ...shared,
@@ -211,7 +227,11 @@ export class GroupWork {
       wants: (topic) => this.wants(topic),
       isChanging: () => port.isChanging(this),
       isSearching: (atMs) =>
-        this.#reads.isAnyPending || this.#messages.isLoading || port.isChanging(this) || atMs < this.away.returnUntilMs,
+        this.#reads.isAnyPending ||
+        this.#messages.ready.isReadingAhead ||
+        this.#messages.isLoading ||
+        port.isChanging(this) ||
+        atMs < this.away.returnUntilMs,
       handleProgress: () => port.handleProgress(this),
       handleLeft: (atMs) => {
         this.emptySinceMs = atMs
@@ -282,6 +302,11 @@ export class GroupWork {
     return this.#messages.ready.positions
   }
 
+  /** How far the group has handed out messages above its positions; undefined: it has no backlogs. */
+  get backlogPlaces(): BacklogPlaces | undefined {
+    return this.#messages.backlogPlaces
+  }
+
   /** The messages that wait in the clients of members, as far as these report their starts. */
   get unbegun(): OffsetRanges {
     const unbegun = new OffsetRanges()
@@ -293,12 +318,6 @@ export class GroupWork {
   /** Whether the program of a member works on the message. */
   isBegun(offset: number): boolean {
     return this.inWork > 0 && this.holders.some((member) => member.hasBegun(offset))
-  }
-
-  /** Whether a message of the topic at this offset is for the group, and the group has not reached it. */
-  isAhead(topic: string, offset: number): boolean {
-    const level = this.#topics.levelOf(topic)
-    return level >= 0 && offset >= this.#topics.firstNewFrom(topic, this.positions[level]!)
   }
 
   /**
@@ -336,6 +355,8 @@ export class GroupWork {
     // Until this time, members may still claim messages that are due, even after their last attempt.
     if (nowMs >= this.away.returnUntilMs) this.#messages.takeDue(nowMs)
     if (nowMs >= this.away.returnUntilMs) this.taken.lapse(nowMs)
+    this.#tenantRates.handleTick(nowMs)
+    this.#messages.ready.tenantQueues?.tenants.handleTick()
     if (nowMs >= this.#keysFreeMs) {
       this.#keysFreeMs = this.#topics.keysFreeMsAfter(nowMs)
       if (this.#messages.isOrdered) this.#messages.resumeAll()
@@ -345,6 +366,14 @@ export class GroupWork {
     })
     this.#leases.look(ackTimeoutMs, nowMs, (held) => this.#lease(held, leaseMsFor(ackTimeoutMs), nowMs))
     this.handOut(nowMs)
+  }
+
+  /** Called when the limits or the pause of a tenant have changed. */
+  handleTenantChanged(name: string): void {
+    const tenants = this.#messages.ready.tenantQueues?.tenants
+    const tenant = tenants?.get(name)
+    if (tenant !== undefined) tenants!.review(tenant)
+    this.#port.handOutLater(this)
   }
 
   handleTurn(nowMs: number): void {
@@ -425,7 +454,7 @@ export class GroupWork {
    */
   handleCommitted(batch: Uint8Array, topic: string, nowMs: number): void {
     const level = this.#messages.ready.levelFor(topic)
-    if (this.members.size === 0) return level.fallBehind(batch)
+    if (this.members.size === 0 && this.#settings.tenants === undefined) return level.fallBehind(batch)
     const bytesMax = this.#port.groupBufferBytesMax
     if (level.isFull(bytesMax)) this.handOut(nowMs)
     level.handleCommitted(batch, topic, bytesMax)
@@ -446,14 +475,12 @@ export class GroupWork {
   handleChanged(group: Group, hasMoved: boolean): void {
     this.#isHeld = true
     this.#group = group
-    const { filters, priorities, orderBy } = group.settings
-    const isReordered = this.#settings.orderBy !== orderBy
-    const areTopicsNew = differingSetting(this.#settings, { filters, priorities }) !== undefined
+    const mustRestart = changeBacklogs(this.#settings, group.settings)
     this.#settings = group.settings
     this.#isPaused = group.isPaused
     this.#topics = new GroupTopics(group)
     this.#keysFreeMs = Math.min(this.#keysFreeMs, this.#topics.keysFreeMsAfter(this.#port.context.delivery.nowMs))
-    this.#rate.setRate(group.settings.ratePerSec)
+    this.#rate.setRate(...rateOf(group.settings))
     this.#partial.clear()
     for (const member of this.members) if (this.#isPartial(member)) this.#partial.add(member)
     if (hasMoved) this.away.handleMoved()
@@ -470,9 +497,9 @@ export class GroupWork {
       this.#messages = new MessageStates(this.#messagesPort, group)
       return
     }
-    if (areTopicsNew) this.#messages.ready.changeLevels(group.positions)
-    else this.#messages.ready.forgetRead()
-    if (isReordered || (areTopicsNew && orderBy === 'key')) this.#messages.setOrder(this.held.toArray())
+    if (mustRestart) return this.#messages.restart(this.held.toArray())
+    this.#messages.ready.forgetRead()
+    this.#messages.ready.tenantQueues?.reviewAll()
   }
 
   /** Called when the change has committed. Messages are handed out again. */
@@ -495,10 +522,12 @@ export class GroupWork {
     const messages = this.#messages
     if (this.#isHeld || messages.isLoading || this.#port.isChanging(this) || !messages.readKeys()) return
     this.away.runWaiting()
-    // A member that has just joined may have changed the group.
-    if (nowMs < this.away.returnUntilMs || this.#port.isChanging(this)) return
+    // A member that has just joined may have changed the group, or claimed messages.
+    if (this.#port.isChanging(this) || !messages.readKeys()) return
+    messages.readAhead()
+    if (nowMs < this.away.returnUntilMs) return
     this.#deadLetterWriter.resume(messages)
-    if (this.#isPaused || this.#port.isErasing()) return
+    if (this.#isPaused || nowMs < this.#resumesMs || this.#port.isErasing()) return
     // A member that is away keeps its messages past its deadline, until another member could take them.
     if (this.away.nextMs <= nowMs && this.#memberSet.next !== undefined)
       for (const member of this.away.takeDue(nowMs)) this.#takeBack(member, CAUSES.notBack, nowMs)
@@ -516,11 +545,13 @@ export class GroupWork {
         (this.#settings.inWorkMax || Number.POSITIVE_INFINITY) - this.inWork,
       )
       if (first === undefined || quota < 1) return
-      const source = messages.ready.next(nowMs)
+      const { readyCount } = this.#memberSet
+      const source = messages.ready.next(Math.min(quota, first.roomAt(nowMs) + readyCount - 1))
       if (source === undefined) {
         // The redeliveries that kept these messages aside may have ended in this loop, and no event would follow.
         if (messages.resumeAside(wantedOf)) continue
-        return
+        // This loop may have freed keys, or made room for more tenants.
+        return messages.readAhead()
       }
       const { topic, count, afterCrash } = source.slices[0]!
       const member = this.#nextFor(topic, afterCrash === 'begun', nowMs)
@@ -528,15 +559,17 @@ export class GroupWork {
         messages.setAside(source)
         continue
       }
-      const { readyCount } = this.#memberSet
       if (turns === 0 || turns > readyCount) turns = readyCount
       const share = Math.ceil(source.count / turns--)
       // Splitting a batch costs more than sending it. So a batch that is not much larger than the share stays whole.
+      const fitting = count <= WHOLE_SHARE_MAX * share ? count : share
+      // The number of messages that tenants may get is not known ahead, so several members take turns.
+      const wanted = source instanceof TenantTurn ? (readyCount > 1 ? 1 : source.count) : fitting
       const given = this.#dispatcher.give(
         member,
         messages,
         source,
-        Math.min(quota, count <= WHOLE_SHARE_MAX * share ? count : share),
+        Math.min(quota, wanted),
         this.#settings.maxAttempts,
         nowMs,
       )
@@ -544,6 +577,30 @@ export class GroupWork {
       this.counts.handedOut += given
       this.#rate.take(given, nowMs)
     }
+  }
+
+  /** Nothing is handed out before this time: a consumer has paused the group, or its rate may be used up. */
+  get #resumesMs(): number {
+    const { rate } = this.#settings
+    return Math.max(this.pauses.untilMsOf(null), rate === undefined ? 0 : this.#inheritedMs + restMsOf(rate))
+  }
+
+  #pause(tenant: string | null, untilMs: number): void {
+    const { context } = this.#port
+    this.pauses.add(
+      tenant,
+      Math.ceil(untilMs),
+      tryFeatureLevel(context, TENANTS_LEVEL, 'a pause', context.delivery.nowMs),
+    )
+    this.#port.handleProgress(this)
+    if (tenant !== null) this.handleTenantChanged(tenant)
+  }
+
+  #isCrowded(): boolean {
+    const { context } = this.#port
+    const rangesMin = context.options.limits.groupCrowdedRanges ?? CROWDED_RANGES
+    if (this.#group.open.count + this.#messages.openRanges < rangesMin) return false
+    return tryFeatureLevel(context, TENANTS_LEVEL, 'the backlog of a key', context.delivery.nowMs)
   }
 
   /** Topic filters that an operator has added. They apply to all members, in addition to the members' own filters. */
@@ -587,6 +644,9 @@ export class GroupWork {
       this.takes.nextMs,
       Math.max(this.taken.nextMs, this.away.returnUntilMs),
       this.#keysFreeMs,
+      this.#tenantRates.nextMs ?? Number.POSITIVE_INFINITY,
+      this.#messages.ready.tenantQueues?.tenants.nextMs ?? Number.POSITIVE_INFINITY,
+      nowMs < this.#resumesMs ? this.#resumesMs : Number.POSITIVE_INFINITY,
       awayMs,
       nowMs < this.away.returnUntilMs ? this.away.returnUntilMs : Number.POSITIVE_INFINITY,
     )
@@ -676,4 +736,8 @@ export class GroupWork {
     const { outbox } = this.#port.context.options
     outbox.send(connection.id, { type: PacketType.WINDOW, subscriptionId: id, isFull: this.#window.isFull, open })
   }
+}
+
+function rateOf({ rate, ratePerSec }: GroupSettings): [count: number, perMs: number] {
+  return rate === undefined ? [ratePerSec, 1000] : [rate.count, rate.perMs]
 }

@@ -6,8 +6,10 @@ import { DoomedBatches } from '../requests/doomed-batches.js'
 import type { Group } from '../state/groups/groups.js'
 import type { Missed, MissedRecord, MissedSpan } from '../state/groups/missed-messages.js'
 import { lowestOf, NO_FLOOR } from '../state/retention/policy-floor.js'
+import { firstNewIn } from './backlogs/first-new.js'
 import { GroupTopics } from './group-topics.js'
 import type { GroupWork } from './group-work.js'
+import type { MessageKey } from './messages/message-key.js'
 
 /** The floor that a survey wants for the policy with this filter. */
 interface Floor {
@@ -18,6 +20,7 @@ interface Floor {
 /** What {@link Missing} needs from the groups. */
 export interface MissingPort {
   workOf(name: string): GroupWork | undefined
+  keyAt(batch: Uint8Array, index: number): MessageKey
   readonly records: { readonly changing: ReadonlyMap<string, unknown> }
 }
 
@@ -44,12 +47,23 @@ export class Missing {
 
   /** Begins the search for the messages below these floors that some group has not reached. */
   search(wanted: readonly Floor[]): DoomedBatches {
-    const { policies } = this.#context.state
+    const { state } = this.#context
+    const { policies } = state
     const behind = [...this.#behind(wanted)]
     const floors = new Map<string, number>()
     for (const { filter, before } of wanted) floors.set(filter, Math.max(before, floors.get(filter) ?? 0))
     const topics = behind.map(({ group }) => new GroupTopics(group))
+    const needsKeys = behind.some(
+      ({ group: { name, settings } }) =>
+        settings.tenants || settings.orderBy === 'key' || state.backlogs.formerOf(name).length > 0,
+    )
+    const firstNews = behind.map(({ group }) => firstNewIn(state, group, this.#port.workOf(group.name)))
+    const keys = {
+      keyAt: (batch: Uint8Array, index: number) => this.#port.keyAt(batch, index),
+      isNew: (topic: string, key: MessageKey, offset: number) => firstNews.some((of) => offset >= of(topic, key)),
+    }
     return new DoomedBatches(this.#context, {
+      ...(needsKeys && { keys }),
       groups: new Set(behind.map(({ group }) => group.name)),
       from: behind.reduce((lowest, { from }) => Math.min(lowest, from), Number.POSITIVE_INFINITY),
       to: behind.reduce((highest, { to }) => Math.max(highest, to), 0),
@@ -123,17 +137,17 @@ export class Missing {
     return [...this.#context.queue.pendingControl()].some(({ kind }) => kind === 'seekGroup')
   }
 
-  #recordFor(group: Group, { byTopic }: DoomedBatches, nowMs: number): MissedRecord | undefined {
+  #recordFor(group: Group, doomed: DoomedBatches, nowMs: number): MissedRecord | undefined {
     const { name } = group
     const { missed, policies } = this.#context.state
     const topics = new GroupTopics(group)
-    const positions = this.#positionsOf(group)
+    const firstNewOf = firstNewIn(this.#context.state, group, this.#port.workOf(name))
     const found = new Map<string, MissedSpan>()
     let count = 0
-    for (const [topic, ranges] of byTopic) {
+    for (const { topic, key, ranges } of doomed.found) {
       const level = topics.levelOf(topic)
       if (level < 0) continue
-      const firstNew = topics.firstNewFrom(topic, positions[level]!)
+      const firstNew = firstNewOf(topic, key)
       let first = Number.POSITIVE_INFINITY
       for (const [from, to] of pairsOf(ranges)) {
         if (to <= firstNew) continue

@@ -1,4 +1,9 @@
+import type { Rate } from '@gomq/protocol'
+
 const SECOND_MS = 1000
+
+/** Most entries for the handouts of one period. Handouts that are closer together share an entry. */
+const ENTRIES_MAX = 1000
 
 /**
  * After a pause, the quota for this many milliseconds may be handed out at once. Two ticks of the engine may be this
@@ -6,52 +11,68 @@ const SECOND_MS = 1000
  */
 const BURST_MS = 100
 
-/** Limits the messages that are handed out in each second, and spreads them evenly. */
+/**
+ * Milliseconds without a handout after which earlier handouts no longer count: a new limiter then cannot exceed the
+ * rate, whatever came before. It is one gap of the rate, and the time that a burst may have taken ahead.
+ */
+export function restMsOf({ count, perMs }: Rate): number {
+  return Math.ceil(perMs / count) + BURST_MS
+}
+
+/** Limits the messages that are handed out in any stretch of time, and spreads them evenly. */
 export class RateLimiter {
-  #perSec = 0
+  #count = 0
+  #perMs = SECOND_MS
   /** Upper limit of `#left`: the quota for `BURST_MS`, plus 1 so that a late tick loses no fraction of a message. */
   #burst = 1
   #left = 1
-  #countedMs = 0
-  /** Times and counts of the handouts within the last second, in order. */
-  #passed: { readonly atMs: number; count: number }[] = []
+  #countedMs: number
+  /** Times and counts of the handouts within the last period, in order. */
+  #passed: { readonly firstMs: number; atMs: number; count: number }[] = []
   #passedCount = 0
 
-  /** @param perSec  messages a second; 0: no limit */
-  constructor(perSec: number) {
-    this.setRate(perSec)
+  /**
+   * @param count    messages in `perMs`; 0: no limit
+   * @param startMs  the quota for a burst grows from this time on
+   */
+  constructor(count: number, perMs: number = SECOND_MS, startMs = 0) {
+    this.#countedMs = startMs
+    this.setRate(count, perMs)
   }
 
   /** Changes the limit. What was handed out so far still counts. */
-  setRate(perSec: number): void {
-    this.#perSec = perSec
-    this.#burst = 1 + (perSec * BURST_MS) / SECOND_MS
+  setRate(count: number, perMs: number = SECOND_MS): void {
+    this.#count = count
+    this.#perMs = perMs
+    this.#burst = 1 + (count * BURST_MS) / perMs
   }
 
   /** Number of messages that may be handed out now. */
   leftAt(nowMs: number): number {
-    if (this.#perSec === 0) return Number.POSITIVE_INFINITY
-    const grown = this.#left + ((nowMs - this.#countedMs) * this.#perSec) / SECOND_MS
+    if (this.#count === 0) return Number.POSITIVE_INFINITY
+    const grown = this.#left + ((nowMs - this.#countedMs) * this.#count) / this.#perMs
     this.#left = Math.min(this.#burst, grown)
     this.#countedMs = nowMs
-    while (this.#passed.length > 0 && this.#passed[0]!.atMs <= nowMs - SECOND_MS)
+    while (this.#passed.length > 0 && this.#passed[0]!.atMs <= nowMs - this.#perMs)
       this.#passedCount -= this.#passed.shift()!.count
-    return Math.floor(Math.min(this.#left, this.#perSec - this.#passedCount))
+    return Math.floor(Math.min(this.#left, this.#count - this.#passedCount))
   }
 
   /** When the next message may be handed out, if none may be now. */
   nextMsFrom(nowMs: number): number {
-    const freeMs = this.#passedCount < this.#perSec ? nowMs : this.#passed[0]!.atMs + SECOND_MS
-    return Math.max(freeMs, nowMs + Math.ceil(((1 - this.#left) * SECOND_MS) / this.#perSec))
+    const freeMs = this.#passedCount < this.#count ? nowMs : this.#passed[0]!.atMs + this.#perMs
+    return Math.max(freeMs, nowMs + Math.ceil(((1 - this.#left) * this.#perMs) / this.#count))
   }
 
   /** Must be called when `count` messages are handed out. */
   take(count: number, nowMs: number): void {
-    if (this.#perSec === 0 || count === 0) return
+    if (this.#count === 0 || count === 0) return
     this.#left -= count
     this.#passedCount += count
     const last = this.#passed.at(-1)
-    if (last?.atMs === nowMs) last.count += count
-    else this.#passed.push({ atMs: nowMs, count })
+    if (last === undefined || nowMs - last.firstMs >= this.#perMs / ENTRIES_MAX)
+      return void this.#passed.push({ firstMs: nowMs, atMs: nowMs, count })
+    last.count += count
+    last.atMs = nowMs
   }
 }

@@ -1,6 +1,7 @@
 import { baseOffsetOf, isExpired, nextOffsetOf, type Offset, presentRanges, topicOf } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
-import { pairsOf } from '../flat-ranges.js'
+import { offsetsOf, pairsOf } from '../flat-ranges.js'
+import { type MessageKey, orderNameOf } from '../groups/messages/message-key.js'
 import { DOOMED_RANGES_MAX, READ_BYTES_MAX } from '../limits.js'
 import type { EngineRead } from '../outbox.js'
 
@@ -13,6 +14,20 @@ export interface DoomedRange {
   readonly to: number
   /** The new floor of a topic; 0 if the topic need not be searched. */
   floorOf(topic: string): number
+  /** Set if it depends on the key of a message whether a group has got it. */
+  readonly keys?: {
+    keyAt(batch: Uint8Array, index: number): MessageKey
+    /** Whether a group has yet to get the message. */
+    isNew(topic: string, key: MessageKey, offset: number): boolean
+  }
+}
+
+/** Messages with one topic, and with one key unless that is undefined. */
+export interface DoomedMessages {
+  readonly topic: string
+  readonly key: MessageKey | undefined
+  /** Ascending half-open ranges. */
+  readonly ranges: number[]
 }
 
 /**
@@ -21,8 +36,7 @@ export interface DoomedRange {
  */
 export class DoomedBatches {
   readonly range: DoomedRange
-  /** The offsets that were found, as ascending half-open ranges. */
-  readonly byTopic: Map<string, number[]> = new Map()
+  readonly #found = new Map<string, DoomedMessages>()
   readonly #context: Pick<EngineContext, 'isRemoved' | 'state'>
   #nextOffset: number
   #ranges = 0
@@ -31,6 +45,10 @@ export class DoomedBatches {
     this.#context = context
     this.range = range
     this.#nextOffset = range.from
+  }
+
+  get found(): Iterable<DoomedMessages> {
+    return this.#found.values()
   }
 
   /** No floor may rise above this offset. Infinity: the whole range was searched. */
@@ -52,7 +70,14 @@ export class DoomedBatches {
       const [topic, base] = [topicOf(batch), baseOffsetOf(batch)]
       if (nextOffsetOf(batch) > this.range.floorOf(topic) || state.retained.offsetOf(topic) === base) continue
       if (isExpired(batch, nowMs) || isRemoved(topic, batch)) continue
-      for (const [from, to] of pairsOf(presentRanges(batch))) this.#addUnerased(topic, base + from, base + to)
+      const { keys } = this.range
+      if (keys === undefined)
+        for (const [from, to] of pairsOf(presentRanges(batch))) this.#addUnerased(topic, base + from, base + to)
+      else
+        for (const index of offsetsOf(presentRanges(batch))) {
+          const [offset, key] = [base + index, keys.keyAt(batch, index)]
+          if (keys.isNew(topic, key, offset) && !state.erasures.has(offset)) this.#add(topic, offset, offset + 1, key)
+        }
     }
     this.#nextOffset = nextOffset
   }
@@ -63,9 +88,12 @@ export class DoomedBatches {
     for (let offset = from; offset < to; offset++) if (!erasures.has(offset)) this.#add(topic, offset, offset + 1)
   }
 
-  #add(topic: string, from: number, to: number): void {
-    let ranges = this.byTopic.get(topic)
-    if (ranges === undefined) this.byTopic.set(topic, (ranges = []))
+  #add(topic: string, from: number, to: number, key?: MessageKey): void {
+    const name = key === undefined ? topic : `${topic}\0${orderNameOf({}, topic, key) ?? ''}`
+    // A binary key is a view of its batch.
+    if (!this.#found.has(name))
+      this.#found.set(name, { topic, key: key instanceof Uint8Array ? Uint8Array.from(key) : key, ranges: [] })
+    const { ranges } = this.#found.get(name)!
     if (ranges.at(-1) === from) ranges[ranges.length - 1] = to
     else {
       ranges.push(from, to)

@@ -24,3 +24,11 @@ export function needFeatureLevel(
     )
   queue.raiseFeatureLevel(level, nowMs)
 }
+
+/** Like {@link needFeatureLevel}, for what the broker can do without. @returns whether the log has the level now */
+export function tryFeatureLevel(context: EngineContext, level: number, what: string, nowMs: number): boolean {
+  const { queue, options } = context
+  if (Math.max(queue.featureLevel, options.readableLevel?.().level ?? level) < level) return false
+  context.needFeatureLevel(level, what, nowMs)
+  return true
+}

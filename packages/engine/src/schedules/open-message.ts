@@ -1,5 +1,7 @@
-import { GroupTopics } from '../groups/group-topics.js'
+import { firstNewIn } from '../groups/backlogs/first-new.js'
 import type { GroupWork } from '../groups/group-work.js'
+import type { MessageKey } from '../groups/messages/message-key.js'
+import type { CommittedState } from '../state/committed-state.js'
 import type { Group } from '../state/groups/groups.js'
 
 /**
@@ -9,17 +11,15 @@ import type { Group } from '../state/groups/groups.js'
  * @param work   undefined: this leader has not created it yet
  */
 export function openIn(
+  state: CommittedState,
   group: Group | undefined,
   work: GroupWork | undefined,
-  topic: string,
+  { topic, key }: { readonly topic: string; readonly key: MessageKey },
   offsets: readonly number[],
 ): number[] {
   if (group === undefined) return []
   const held = work?.held
-  const topics = new GroupTopics(group)
-  const level = topics.levelOf(topic)
-  const aheadFrom =
-    level === -1 ? Number.POSITIVE_INFINITY : topics.firstNewFrom(topic, (work?.positions ?? group.positions)[level]!)
+  const aheadFrom = firstNewIn(state, group, work)(topic, key)
   return offsets.filter((offset) => {
     // `work` is asked directly, because no record lists a message that has just failed.
     if ((work?.messages.failures.of(offset) ?? 0) > 0) return true

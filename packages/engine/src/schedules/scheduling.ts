@@ -39,7 +39,7 @@ export interface WantedSchedule {
 export interface SchedulingPort {
   readonly publishing: Publishing
   /** The offsets among `offsets` whose messages a group has not finished. */
-  openIn(group: string, topic: string, offsets: readonly number[]): number[]
+  openIn(group: string, message: Uint8Array, offsets: readonly number[]): number[]
 }
 
 /**
@@ -282,7 +282,7 @@ export class Scheduling {
 
   /** Offsets of the runs that the group of `skipWhileOpen` has not finished. */
   #openRuns({ settings: { skipWhileOpen }, message, runOffsets }: Schedule): number[] {
-    return skipWhileOpen === null ? [] : this.#port.openIn(skipWhileOpen, topicOf(message), runOffsets)
+    return skipWhileOpen === null ? [] : this.#port.openIn(skipWhileOpen, message, runOffsets)
   }
 
   /** Stores the message of a run together with the new state of the schedule. @throws GomqError  it was not stored */

@@ -3,10 +3,12 @@ import { Delays } from './delays/delays.js'
 import { Schedules } from './delays/schedules.js'
 import type { Feature, RecordFormat } from './feature.js'
 import { CancelledMessages } from './groups/cancelled-messages.js'
+import { GroupBacklogs } from './groups/group-backlogs.js'
 import { Groups } from './groups/groups.js'
 import { IdleGroups } from './groups/idle-groups.js'
 import { MissedMessages } from './groups/missed-messages.js'
 import { TakenMessages } from './groups/taken-messages.js'
+import { TenantLimits } from './groups/tenant-limits.js'
 import { Jobs } from './jobs/jobs.js'
 import { DedupeIds } from './producers/dedupe-ids.js'
 import { ProducerOwners } from './producers/producer-owners.js'
@@ -50,6 +52,8 @@ export class Features {
   readonly erasures: Erasures = new Erasures()
   readonly cancelled: CancelledMessages = new CancelledMessages(this.groups)
   readonly jobs: Jobs = new Jobs()
+  readonly backlogs: GroupBacklogs = new GroupBacklogs()
+  readonly tenantLimits: TenantLimits = new TenantLimits()
   readonly taken: TakenMessages = new TakenMessages()
 
   /** Messages that a feature still needs, regardless of retention policies. */

@@ -20,6 +20,7 @@ type ClientPacket = Exclude<
   | 'TRANSACTED'
   | 'LISTRESP'
   | 'RETRYRESP'
+  | 'TENANTRESP'
   | 'JOBRESP'
   | 'SCHEDRESP'
   | 'PUBIDACK'
@@ -46,6 +47,7 @@ export const PACKET_RIGHTS: Readonly<Record<ClientPacket, 'publish' | 'subscribe
   TRANSACT: 'publish',
   LISTREQ: 'subscribe',
   RETRYREQ: 'administer',
+  TENANTREQ: 'subscribe',
   PROGRESS: 'own',
   JOBREQ: 'subscribe',
   SCHEDULE: 'publish',

@@ -112,7 +112,8 @@ function run(seed: number, steps: number): void {
   const random = new SeededRandom(seed)
   const chance = (share: number) => random.next() < share
   // The limit is so low that even a little work takes several turns.
-  const bench = new GroupBench({ groupMessagesPerTurn: 3 })
+  const backlogLimits = { groupQueueRangesMax: 2, groupCrowdedRanges: random.pick([1, 1000]) }
+  const bench = new GroupBench({ groupMessagesPerTurn: 3, backlogLimits })
   const isOrdered = seed % 3 === 0
   const twin = new Twin(isOrdered)
   const members = new Set<number>()
@@ -123,6 +124,7 @@ function run(seed: number, steps: number): void {
     maxAttempts: 4,
     orderBy: isOrdered ? ('key' as const) : ('none' as const),
     retry: { firstMs: 100, maxMs: 2000 },
+    tenants: random.pick([null, { by: 'key' as const, inWorkMax: isOrdered ? 1 : 3 }]),
   }
   let published = 0
   let nextConnection = 1
@@ -263,10 +265,11 @@ function keyOf(text: string): string {
   return `k${Number(text.slice(1)) % 5}`
 }
 
-function groupsOf({ groups }: CommittedState): unknown[] {
+function groupsOf({ groups, backlogs }: CommittedState): unknown[] {
   const sorted = (map: Iterable<readonly [number, number]>) => [...map].sort(([a], [b]) => a - b)
-  return [...groups.values()].map(({ positions, open, waiting, dead }) => ({
+  return [...groups.values()].map(({ name, positions, open, waiting, dead }) => ({
     positions,
+    backlogs: new Set(backlogs.of(name)?.table.values()),
     open: open.toArray(),
     waiting: sorted(waiting),
     dead: sorted(dead),

@@ -59,6 +59,8 @@ export function restoredFrom(entries: Iterable<Uint8Array>): CommittedState {
   return state
 }
 
+type BacklogLimits = Pick<EngineOptions['limits'], 'groupQueueRangesMax' | 'groupCrowdedRanges'>
+
 interface SubscribeOptions {
   name?: string
   qos?: number
@@ -108,6 +110,7 @@ export class EngineBench {
   readonly #readableLevel: (() => ReadableLevel) | undefined
   readonly #groupMessagesPerTurn: number | undefined
   readonly #groupReturnMs: number
+  readonly #backlogLimits: BacklogLimits | undefined
   readonly #messageBytesMax: number
   readonly #retainedTopicsMax: number
   readonly #dedupeIdsMax: number | undefined
@@ -125,6 +128,7 @@ export class EngineBench {
       groupMessagesPerTurn?: number
       /** By default, groups continue at once after a crash. */
       groupReturnMs?: number
+      backlogLimits?: BacklogLimits
       messageBytesMax?: number
       retainedTopicsMax?: number
       dedupeIdsMax?: number
@@ -138,6 +142,7 @@ export class EngineBench {
     this.#decompresses = init.decompresses ?? true
     this.#readableLevel = init.readableLevel
     this.#groupMessagesPerTurn = init.groupMessagesPerTurn
+    this.#backlogLimits = init.backlogLimits
     this.#groupReturnMs = init.groupReturnMs ?? 0
     this.#messageBytesMax = init.messageBytesMax ?? 100_000
     this.#retainedTopicsMax = init.retainedTopicsMax ?? 1_000_000
@@ -549,6 +554,7 @@ export class EngineBench {
         jobsMax: this.#jobsMax,
         groupMessagesPerTurn: this.#groupMessagesPerTurn,
         groupReturnMs: this.#groupReturnMs,
+        ...this.#backlogLimits,
       },
       durability: 'synced',
       logStartOffset: this.logStart as Offset,

@@ -12,6 +12,8 @@ import {
   presentRanges,
   type SettledPacket,
   type SettleOutcome,
+  type TenantChange,
+  type TenantInfo,
 } from '@gomq/protocol'
 import { crc32, inflate } from '@gomq/protocol/node'
 import type { BatchShape } from './client-batch.js'
@@ -130,7 +132,13 @@ export class GroupBench extends EngineBench {
       delayMs = null,
       reason = null,
       details,
-    }: { delayMs?: number | null; reason?: string | null; details?: FailureDetails } = {},
+      pauses,
+    }: {
+      delayMs?: number | null
+      reason?: string | null
+      details?: FailureDetails
+      pauses?: 'tenant' | 'group' | undefined
+    } = {},
   ): number {
     const requestId = this.requestId()
     this.packet(connectionId, {
@@ -142,6 +150,7 @@ export class GroupBench extends EngineBench {
       delayMs,
       reason,
       details,
+      pauses,
     })
     return requestId
   }
@@ -159,6 +168,18 @@ export class GroupBench extends EngineBench {
 
   credit(connectionId: number, messages: number, bytes = 1_000_000): void {
     this.packet(connectionId, { type: PacketType.CREDIT, subscriptionId: 1, messages, bytes })
+  }
+
+  /** The tenants of a group, the busiest first. Everything commits. */
+  tenants(group = 'g'): TenantInfo[] {
+    let tenants: TenantInfo[] = []
+    this.command(({ groups }) => groups.tenants.list(group, undefined, 1000, (found) => (tenants = found)))
+    return tenants
+  }
+
+  /** Changes the limits of a tenant of the group `g`. Everything commits. */
+  setTenant(tenant: string, change: TenantChange): void {
+    this.command(({ groups }, nowMs) => groups.tenants.set('g', tenant, change, nowMs))
   }
 
   /** Values and headers of all messages of a topic in the log. */

@@ -34,5 +34,6 @@ export { permissionsIn, type SomePermissions, type TopicPermissions } from './pa
 export * from './parts/publish-fields.js'
 export * from './parts/replicas.js'
 export * from './parts/stored-message.js'
+export { parseRate, parseTenants, rateText, tenantHoldText, tenantsText } from './parts/tenant-text.js'
 export * from './required-right.js'
 export * from './units.js'

@@ -11,6 +11,7 @@ import * as messages from './operations/messages.js'
 import * as policies from './operations/policies.js'
 import * as roles from './operations/roles.js'
 import * as schedules from './operations/schedules.js'
+import * as tenants from './operations/tenants.js'
 import * as tokens from './operations/tokens.js'
 import * as topics from './operations/topics.js'
 import * as users from './operations/users.js'
@@ -27,6 +28,7 @@ export type Operations = typeof messages &
   typeof jobs &
   typeof groups &
   typeof groupMessages &
+  typeof tenants &
   typeof workers &
   typeof clients &
   typeof users &
@@ -46,6 +48,7 @@ export const OPERATIONS: Operations = {
   ...jobs,
   ...groups,
   ...groupMessages,
+  ...tenants,
   ...workers,
   ...clients,
   ...users,

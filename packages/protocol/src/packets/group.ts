@@ -200,6 +200,8 @@ export interface SettlePacket {
   readonly details?: FailureDetails | null | undefined
   /** For `done`: the results of those messages that are jobs. They are stored with the outcome. */
   readonly results?: JobResult[] | null | undefined
+  /** For `returned` with a delay: who else gets no message for that time. Missing or null: nobody. */
+  readonly pauses?: 'tenant' | 'group' | null | undefined
 }
 
 /** The outcome of the messages is safe. */
@@ -407,6 +409,7 @@ export const SETTLE: PacketTable<SettlePacket> = {
     reason: nullable(message(GROUP_REASON_LENGTH_MAX)),
     details: addedLater(details),
     results: addedLater(list(jobResultField, SETTLE_RESULTS_MAX)),
+    pauses: addedLater(oneOf('tenant', 'group')),
   },
 }
 

@@ -43,4 +43,6 @@ export const PacketType = {
   PUBID: 43,
   PUBIDACK: 44,
   PUBIDS: 45,
+  TENANTREQ: 46,
+  TENANTRESP: 47,
 } as const

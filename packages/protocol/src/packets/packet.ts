@@ -85,6 +85,7 @@ import {
   type UnsubackPacket,
   type UnsubscribePacket,
 } from './subscribe.js'
+import { TENANTREQ, TENANTRESP, type TenantreqPacket, type TenantrespPacket } from './tenant.js'
 
 /** Any packet of the native protocol. `type` tells which one it is. */
 export type Packet =
@@ -121,6 +122,8 @@ export type Packet =
   | ListrespPacket
   | RetryreqPacket
   | RetryrespPacket
+  | TenantreqPacket
+  | TenantrespPacket
   | ProgressPacket
   | JobreqPacket
   | JobrespPacket
@@ -165,6 +168,8 @@ export const PACKET_TABLES: { readonly [P in Packet as P['type']]: PacketTable<P
   [PacketType.LISTRESP]: LISTRESP,
   [PacketType.RETRYREQ]: RETRYREQ,
   [PacketType.RETRYRESP]: RETRYRESP,
+  [PacketType.TENANTREQ]: TENANTREQ,
+  [PacketType.TENANTRESP]: TENANTRESP,
   [PacketType.BEGIN]: BEGIN,
   [PacketType.PROGRESS]: PROGRESS,
   [PacketType.JOBREQ]: JOBREQ,

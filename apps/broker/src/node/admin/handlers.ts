@@ -9,6 +9,7 @@ import { deadCauses } from './groups/dead-causes.js'
 import { groupHandlers } from './groups/group-handlers.js'
 import { messageChangeHandlers } from './groups/message-changes.js'
 import { messageListHandlers } from './groups/message-lists.js'
+import { tenantHandlers } from './groups/tenant-handlers.js'
 import { workerHandlers } from './groups/worker-handlers.js'
 import type { Handlers } from './handler.js'
 import { delayedHandlers } from './messages/delayed-handlers.js'
@@ -55,6 +56,7 @@ export function adminHandlers({ broker, messageBytesMax, authentication, dryRun,
     ...scheduleHandlers(broker, messageBytesMax),
     ...delayedHandlers(broker),
     ...jobHandlers(broker, messageBytesMax),
+    ...tenantHandlers(broker),
     ...groupHandlers(broker, history?.groups),
     ...messageListHandlers(broker),
     ...messageChangeHandlers(broker),

@@ -50,6 +50,13 @@ function rowsOf({ order, delayed }: Scene): Record<OperationName, Row> {
     isCancelled,
     offsets: [delayed],
   })
+  const tenants = (change: object | null) => ({
+    type: PacketType.TENANTREQ,
+    group: 'jobs',
+    tenant: 'a',
+    countMax: 1,
+    change,
+  })
   const readsGroup = { input: jobs, outcomes: [NO, OK, GROUP] } as const
   const changesGroup = { input: jobs, outcomes: [NO, NO, GROUP] } as const
   const schedule = (action: string) => ({
@@ -104,7 +111,9 @@ function rowsOf({ order, delayed }: Scene): Record<OperationName, Row> {
     discard: changesGroup,
     purgeGroup: changesGroup,
     seekGroup: { ...changesGroup, input: { ...jobs, to: 'new' } },
-    setGroup: { input: { ...jobs, maxAttempts: 3 }, outcomes: NONE },
+    setGroup: { input: { ...jobs, maxAttempts: 3, tenants: { by: 'key' } }, outcomes: NONE },
+    listTenants: { ...readsGroup, packet: tenants(null) },
+    setTenant: { ...changesGroup, input: { ...jobs, tenant: 'a', inWorkMax: 1 }, packet: tenants({ inWorkMax: 1 }) },
     deleteGroup: { ...changesGroup, allowed: 'SUBSCRIPTION_IN_USE' },
     pauseSchedule: schedule('pause'),
     resumeSchedule: schedule('resume'),

@@ -43,7 +43,13 @@ export type { DryRunOptions } from './admin-calls.js'
 export type { CallOptions } from './admin-transport.js'
 export type { ClientIdOptions, ClientsAdmin, SessionsAdmin, SubscriptionsAdmin } from './resources/clients.js'
 export type { ClusterAdmin } from './resources/cluster.js'
-export type { GroupsAdmin, MessageSelectionOptions, Position, SetGroupOptions } from './resources/groups.js'
+export type {
+  GroupsAdmin,
+  MessageSelectionOptions,
+  Position,
+  SetGroupOptions,
+  TenantsOptions,
+} from './resources/groups.js'
 export type { JobsAdmin } from './resources/jobs.js'
 export type { MessagesAdmin, ReadOptions } from './resources/messages.js'
 export type { DelayedAdmin, SchedulesAdmin } from './resources/schedules.js'

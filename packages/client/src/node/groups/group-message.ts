@@ -1,11 +1,12 @@
 import { performance } from 'node:perf_hooks'
-import { GomqError, type SettleOutcome, validateRetryDelay } from '@gomq/protocol'
-import { JOB_HEADER, JOB_ID_PATTERN, type ListedJob } from '@gomq/protocol/internal'
+import { GomqError, type SettleOutcome, type TenantSettings, validateRetryDelay } from '@gomq/protocol'
+import { JOB_HEADER, JOB_ID_PATTERN, type ListedJob, tenantOf } from '@gomq/protocol/internal'
 import { type HeldMessage, reassigned } from '../../session/groups/membership.js'
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
+import { NO_TENANTS } from '../../session/inquiries.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import { endsOf, type JobEnd, packProgress, packResult } from '../jobs/job-results.js'
-import { checkOptions, numberOf, optionRules, refuse, unchecked } from '../option-rules.js'
+import { checkOptions, flag, numberOf, optionRules, refuse, unchecked } from '../option-rules.js'
 import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
 import { silent } from '../subscribing/silent.js'
@@ -32,6 +33,26 @@ export interface NackOptions {
 
 const NACK_RULES = optionRules<NackOptions>({ delayMs: unchecked, reason: unchecked })
 
+/** Options of `message.postpone`. */
+export interface PostponeOptions {
+  /** Whether no other message of this message's tenant is delivered during that time. The group must have tenants. */
+  readonly wholeTenant?: boolean
+  /** Whether the group delivers no message at all during that time. */
+  readonly wholeGroup?: boolean
+}
+
+const POSTPONE_RULES = optionRules<PostponeOptions>({ wholeTenant: flag, wholeGroup: flag })
+
+/** What a message needs to know about its group and its broker. */
+export interface GroupTraits {
+  /** Whether the broker can deliver the message later without counting the attempt. */
+  readonly canPostpone: boolean
+  /** Whether it can pause a tenant or the group for that time. */
+  readonly canPause: boolean
+  /** Undefined: the group has no tenants. */
+  readonly tenantsBy: TenantSettings['by'] | undefined
+}
+
 /** The part of {@link HeldMessage} that a message needs. A handler's thread has only this part. */
 export interface HeldPlace extends Pick<HeldMessage, 'isSettled' | 'lostBy' | 'cancelledBy' | 'onLost'> {
   readonly handout: { readonly attempt: number }
@@ -53,8 +74,7 @@ export interface GroupMessageOwner<Held extends HeldPlace = HeldMessage> {
   children(jobId: string, from: number): Promise<readonly (ListedJob | null)[]>
   /** Extends the deadline to at least `ms` milliseconds from now; undefined means the group's `ackTimeoutMs`. */
   extend(held: Held, ms: number | undefined): void
-  /** Whether the broker can deliver the message later without counting the attempt. */
-  canPostpone(held: Held): boolean
+  traits(held: Held): GroupTraits
   /**
    * Wraps the message so that a transaction can acknowledge it.
    *
@@ -114,6 +134,20 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return this.#groupOwner.group?.()
   }
 
+  /**
+   * The tenant of the message: its key or a level of its topic, as the group's setting `tenants` says. Empty if the
+   * message has none; undefined if the group has no tenants.
+   */
+  get tenant(): string | undefined {
+    const by = this.traits.tenantsBy
+    try {
+      return by && tenantOf(by, this.topic, by === 'key' ? this.key : null)
+    } catch {
+      // The message cannot be decoded, so the broker has found no key either.
+      return ''
+    }
+  }
+
   /** The id of the job; undefined if the message was not added as a job. */
   get jobId(): string | undefined {
     try {
@@ -156,8 +190,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /** @internal */
-  get canPostpone(): boolean {
-    return this.#groupOwner.canPostpone(this.#held)
+  get traits(): GroupTraits {
+    return this.#groupOwner.traits(this.#held)
   }
 
   /** @internal */
@@ -293,19 +327,31 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * Postpones the message: after `ms` milliseconds the group delivers it again, to any consumer. The attempt does not
    * count. Fractions are rounded up. You need not await it; see {@link nack}.
    *
+   *     if (answer.status === 429) return message.postpone(60_000, { wholeTenant: true })
+   *
    * @throws GomqError MESSAGE_REASSIGNED   see {@link ack}
-   * @throws GomqError INVALID_ARGUMENT     `ms` is not a number from 0 up to 366 days
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.3.0; the message is not settled
+   * @throws GomqError INVALID_ARGUMENT     `ms` is not a number from 0 up to 366 days, or the group has no tenants
+   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than 0.3.0, or for a pause 0.4.0; the message is not
+   *   settled
    */
-  postpone(ms: number): Promise<void> {
+  postpone(ms: number, options: PostponeOptions = {}): Promise<void> {
     return this.#unlessRefused(() => {
       const delayMs = wholeDelay(ms)
-      if (!this.canPostpone)
+      const { wholeTenant, wholeGroup } = checkOptions(options, POSTPONE_RULES)
+      const { canPostpone, canPause, tenantsBy } = this.traits
+      if (!canPostpone)
         throw new GomqError(
           'UNSUPPORTED_FEATURE',
           'the broker cannot postpone messages; update it to @gomq/broker 0.3.0, or use nack({ delayMs }), which counts the attempt',
         )
-      return this.#settle('returned', { delayMs, reason: null })
+      if (!wholeTenant && !wholeGroup) return this.#settle('returned', { delayMs, reason: null })
+      if (!canPause) throw new GomqError('UNSUPPORTED_FEATURE', NO_TENANTS)
+      if (!wholeGroup && tenantsBy === undefined)
+        throw new GomqError(
+          'INVALID_ARGUMENT',
+          'wholeTenant needs a group with tenants; give the group that option, or use wholeGroup',
+        )
+      return this.#settle('returned', { delayMs, reason: null, pauses: wholeGroup ? 'group' : 'tenant' })
     })
   }
 

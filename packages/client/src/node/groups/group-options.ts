@@ -3,11 +3,19 @@ import {
   GROUP_PRIORITY_MAX,
   type GroupSettings,
   type GroupSettingsPart,
+  type Rate,
   type RetryDelays,
+  type TenantSettings,
   validateGroupName,
   validateTopicName,
 } from '@gomq/protocol'
-import { type GroupSetting, mapGroupSettings, validateRetry } from '@gomq/protocol/internal'
+import {
+  type GroupSetting,
+  mapGroupSettings,
+  validateRate,
+  validateRetry,
+  validateTenants,
+} from '@gomq/protocol/internal'
 import type { MembershipRequest } from '../../session/groups/membership.js'
 import { GROUP_BYTES_MAX_DEFAULT, GROUP_HELD_MAX_DEFAULT } from '../../session/limits.js'
 import {
@@ -26,7 +34,7 @@ import { SUBSCRIBE_RULES, type SubscribeFrom, type SubscribeOptions, startPositi
 import { filterList } from '../subscribing/subscribe-request.js'
 
 /**
- * Options of a consumer of a group. Settings of the group (from `ackTimeoutMs` to `mqttErrors`) apply to all its
+ * Options of a consumer of a group. Settings of the group (from `ackTimeoutMs` to `tenants`) apply to all its
  * consumers from now on, also to those that are connected. Settings that are left out stay as they are.
  */
 export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson' | 'signal'> {
@@ -81,6 +89,16 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
    */
   readonly mqttErrors?: 'discard' | 'retry'
   /**
+   * How many messages the group delivers in any stretch of time, spread evenly: `{ count: 30, perMs: 60_000 }`. It
+   * replaces `ratePerSec`, its short form. `false` removes it.
+   */
+  readonly rate?: Rate | false
+  /**
+   * Gives the next free consumer a message of the tenant that has the fewest in progress, within the limits of each
+   * tenant: `{ by: 'key', inWorkMax: 5 }`, or `{ by: { topicLevel: 2 } }`. `false` removes the tenants.
+   */
+  readonly tenants?: TenantSettings | false
+  /**
    * The most that this consumer may hold at a time; `messages` includes those that the program is working on. By
    * default 8,192 messages and 4,194,304 bytes (4 MiB).
    */
@@ -118,6 +136,8 @@ function ruleOf(setting: GroupSetting): OptionRule {
     case 'filters':
     case 'retry':
     case 'topic':
+    case 'rate':
+    case 'tenants':
       return unchecked
   }
 }
@@ -148,6 +168,8 @@ function settingsOf(filters: readonly string[], options: SettingOptions): GroupS
     const value = options[name]
     if (value != null && kind === 'retry') validateRetry(value as RetryDelays)
     if (value != null && kind === 'topic') validateTopicName(value as string)
+    if (value != null && value !== false && kind === 'rate') validateRate('rate', value as Rate)
+    if (value != null && value !== false && kind === 'tenants') validateTenants(value as TenantSettings)
     return value
   }) as GroupSettingsPart
 }

@@ -111,7 +111,10 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         if (ms === Number.POSITIVE_INFINITY) held.deadlineMs = ms
         else held.deadlineMs = Math.max(held.deadlineMs, owner.nowMs() + (ms ?? this.settings!.ackTimeoutMs))
       },
-      canPostpone: (held) => held.handout.membership.canPostpone,
+      traits: ({ handout }) => {
+        const { canPostpone, canPause, settings } = handout.membership
+        return { canPostpone, canPause, tenantsBy: settings?.tenants?.by }
+      },
       transacted: (held, result) => held.handout.membership.transacted(held, result),
       resultBytesMax: () => owner.messageBytesMax(),
       progress: (held, value) => {

@@ -1,11 +1,15 @@
 import {
   DELAYED_PREFIX,
+  isUnicode,
   type ListrespPacket,
   type Offset,
   PacketType,
   type RetryrespPacket,
+  type TenantChange,
+  type TenantInfo,
   validateGroupName,
 } from '@gomq/protocol'
+import { shortTenant, TENANTS_LISTED_MAX, type TenantrespPacket, validateTenantChange } from '@gomq/protocol/internal'
 import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import { askAboutJob, type FoundJob, foundJob, Job, type JobPort } from '../jobs/job.js'
 import { type JobOptions, NAME_RULE } from '../jobs/job-options.js'
@@ -34,6 +38,20 @@ const LIST_RULES = optionRules<GroupListOptions>({
   after: integer(0, Number.MAX_SAFE_INTEGER - 1),
   limit: integer(1, 1000),
 })
+
+/** Options of `group.tenants`. */
+export interface TenantListOptions {
+  /** Lists only this tenant, also if it has no messages. */
+  readonly tenant?: string
+  /** The most tenants in the list, 1 to 1,000; 100 by default. */
+  readonly limit?: number
+}
+
+const TENANT_RULE = {
+  expected: 'the name of a tenant, as text',
+  accepts: (name: unknown) => typeof name === 'string' && isUnicode(name),
+}
+const TENANT_LIST_RULES = optionRules<TenantListOptions>({ tenant: TENANT_RULE, limit: integer(1, TENANTS_LISTED_MAX) })
 
 /** A message that a consumer of a group is working on. */
 export interface MessageInWork {
@@ -189,6 +207,36 @@ export class Group {
    */
   cancel(offsets: number | readonly number[]): Promise<number> {
     return this.#change(offsets, true)
+  }
+
+  /**
+   * Lists the tenants that have messages, limits of their own or a pause, and says what each waits for. Those with the
+   * most messages come first.
+   *
+   * @throws GomqError INVALID_ARGUMENT  the group has no tenants
+   * @throws GomqError  as {@link inWork}
+   */
+  async tenants(options: TenantListOptions = {}): Promise<TenantInfo[]> {
+    const { tenant, limit } = checkOptions(options, TENANT_LIST_RULES)
+    const wanted = { tenant: tenant == null ? null : shortTenant(tenant), countMax: limit ?? LIST_DEFAULT }
+    const answer = await this.#ask({ type: PacketType.TENANTREQ, group: this.name, ...wanted, change: null })
+    return (answer as TenantrespPacket).tenants
+  }
+
+  /**
+   * Gives one tenant other limits than the group's, or pauses it. Resolves when the broker has stored the change. It
+   * applies to the tenant's next message, stops no running one, and stays when a program changes the group.
+   *
+   *     await exporter.setTenant('acme', { inWorkMax: 20 })
+   *
+   * @throws GomqError INVALID_ARGUMENT  the group has no tenants, or a limit is not valid
+   * @throws GomqError LIMIT_EXCEEDED    10,000 tenants of the group are paused or have limits of their own
+   * @throws GomqError  as {@link retry}
+   */
+  async setTenant(tenant: string, change: TenantChange): Promise<void> {
+    if (!TENANT_RULE.accepts(tenant)) refuse('the tenant', tenant, TENANT_RULE.expected)
+    validateTenantChange(change)
+    await this.#ask({ type: PacketType.TENANTREQ, group: this.name, tenant: shortTenant(tenant), countMax: 1, change })
   }
 
   get #port(): GroupPort {

@@ -4,6 +4,7 @@ import { GomqError } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { THREAD_PROGRAM } from '#thread-program'
 import { reassigned } from '../../session/groups/membership.js'
+import type { SettleDetails } from '../../session/groups/settlements.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import type { ReplyOptions } from '../subscribing/message.js'
 import { asError, reasonOf } from '../thrown-value.js'
@@ -124,8 +125,8 @@ export class HandlerThread {
     try {
       return await new Promise((resolve, reject) => {
         this.#work = { id, message, resolve, reject }
-        const { attempt, canPostpone, parsesJson, resultBytesMax } = message
-        this.#send({ kind: 'work', id, attempt, canPostpone, parsesJson, resultBytesMax, batch, ...extras }, [
+        const { attempt, traits, parsesJson, resultBytesMax } = message
+        this.#send({ kind: 'work', id, attempt, traits, parsesJson, resultBytesMax, batch, ...extras }, [
           batch.buffer as ArrayBuffer,
         ])
       })
@@ -210,6 +211,10 @@ function callMethod(message: GroupMessage, method: MessageMethod, argument: unkn
     const { delayMs, error } = argument as { delayMs: number; error: PlainError | undefined }
     const reason = (error && errorFrom(error)) as Error
     return method === 'nack' ? message.nack({ delayMs, reason }) : message.fail(reason)
+  }
+  if (method === 'postpone') {
+    const { delayMs, pauses } = argument as { delayMs: number; pauses: SettleDetails['pauses'] }
+    return message.postpone(delayMs, { wholeTenant: pauses === 'tenant', wholeGroup: pauses === 'group' })
   }
   if (method !== 'reply') return (message[method] as (argument: unknown) => Promise<void>)(argument)
   const { value, options } = argument as { value: unknown; options: ReplyOptions }

@@ -51,14 +51,7 @@ function withOwnBuffer(result: PackedResult | undefined): PackedResult | undefin
   return result && { ...result, value: result.value?.slice() ?? null }
 }
 
-function workOn({
-  id,
-  attempt,
-  canPostpone,
-  parsesJson,
-  resultBytesMax,
-  batch,
-}: Extract<ToThread, { kind: 'work' }>): Work {
+function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Extract<ToThread, { kind: 'work' }>): Work {
   const held: HeldPlace = {
     handout: { attempt },
     isSettled: false,
@@ -81,16 +74,16 @@ function workOn({
     acknowledge: (place) => void groupOwner.settle(place, 'done'),
     settle: (place, outcome, details, result) => {
       place.isSettled = true
-      const { delayMs } = details ?? {}
+      const { delayMs, pauses } = details ?? {}
       const error = message.failure === undefined ? undefined : plainError(message.failure)
       if (outcome === 'done') return silent(call(id, 'ackWith', withOwnBuffer(result)))
       if (outcome === 'retry') return silent(call(id, 'nack', { delayMs, error }))
       if (outcome === 'dead') return silent(call(id, 'fail', { error }))
-      return silent(delayMs == null ? call(id, 'release') : call(id, 'postpone', delayMs))
+      return silent(delayMs == null ? call(id, 'release') : call(id, 'postpone', { delayMs, pauses }))
     },
     // The worker keeps the message while the handler runs.
     extend: () => undefined,
-    canPostpone: () => canPostpone,
+    traits: () => traits,
     resultBytesMax: () => resultBytesMax,
     progress: (_place, value) => {
       if (current?.id === id && sharedProgress.write(id, value)) send({ kind: 'progress' })

@@ -1,4 +1,5 @@
 import type { PackedResult } from '../../session/groups/settlements.js'
+import type { GroupTraits } from '../groups/group-message.js'
 import { causesOf, fieldOf, messageOf } from '../thrown-value.js'
 
 /** What a thread gets when it starts. */
@@ -26,7 +27,7 @@ export type ToThread =
       readonly kind: 'work'
       readonly id: number
       readonly attempt: number
-      readonly canPostpone: boolean
+      readonly traits: GroupTraits
       readonly parsesJson: boolean
       readonly resultBytesMax: number
       readonly batch: Uint8Array

@@ -1,6 +1,6 @@
 import { GomqError, type Headers, type Offset } from '@gomq/protocol'
 import type { PublishAck } from '../../session/publishing/publish-batch.js'
-import type { AckOptions, GroupMessage, NackOptions } from '../groups/group-message.js'
+import type { AckOptions, GroupMessage, NackOptions, PostponeOptions } from '../groups/group-message.js'
 import type { JobEnd } from '../jobs/job-results.js'
 import type { Message, ReplyOptions } from '../subscribing/message.js'
 import { issuesText, type SchemaIssue } from './standard-schema.js'
@@ -117,8 +117,13 @@ export class TypedGroupMessage<T> extends TypedMessage<T, GroupMessage> {
   }
 
   /** See {@link GroupMessage.postpone}. */
-  postpone(ms: number): Promise<void> {
-    return this.source.postpone(ms)
+  postpone(ms: number, options?: PostponeOptions): Promise<void> {
+    return this.source.postpone(ms, options)
+  }
+
+  /** See {@link GroupMessage.tenant}. */
+  get tenant(): string | undefined {
+    return this.source.tenant
   }
 
   /** See {@link GroupMessage.extend}. */

@@ -106,6 +106,8 @@ export interface Handout extends NumberedHandout {
 export class Membership {
   readonly id: number
   readonly request: MembershipRequest
+  /** Whether the broker can pause a tenant or the group together with a postponed message. */
+  canPause = false
   /** Identifies this member to the broker on all its connections. */
   readonly #key: number
   readonly #listener: MembershipListener
@@ -476,7 +478,10 @@ export class Membership {
     this.#held.settle(message)
     this.#speed.handleFinished()
     this.#markDirty()
-    return this.#settlements.add(message.handout, message.offset, outcome, details, result)
+    const settlement = this.#settlements.add(message.handout, message.offset, outcome, details, result)
+    // The pause is for the messages that wait here, too.
+    if (details?.pauses !== undefined) this.#giveBack()
+    return settlement
   }
 
   /** Wraps the message so that a transaction can acknowledge it. */
@@ -596,15 +601,17 @@ export class Membership {
 
   /**
    * How many messages to ask for: one for each waiting loop, and as many more as the program finishes while the new
-   * messages are on their way.
+   * messages are on their way. With tenants or a `rate`, a message that waited here would hold a place of its tenant,
+   * or begin at another time than the rate says. So then none is fetched ahead.
    */
   #wantedMessages(): number {
     if (this.isOver || this.#settings === undefined) return 0
-    const target = this.#readers + this.#speed.finishedWithin(GROUP_AHEAD_MS)
+    const isExact = this.#settings.tenants != null || this.#settings.rate != null
+    const target = this.#readers + (isExact ? 0 : this.#speed.finishedWithin(GROUP_AHEAD_MS))
     const here = this.#grantedMessages + this.#queue.messages
     const wanted = Math.min(target - here, this.request.heldMax - here - this.#held.count)
     // Avoids small requests: while messages are granted or queued, asks only for at least a quarter of the target.
-    return here > 0 && 4 * wanted < target ? 0 : wanted
+    return here > 0 && 4 * wanted < target && !isExact ? 0 : wanted
   }
 
   /** @param cancelled  these messages are done instead */

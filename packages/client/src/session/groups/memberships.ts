@@ -11,7 +11,8 @@ import {
   type SettledPacket,
   type WindowPacket,
 } from '@gomq/protocol'
-import { JOBS_FEATURE } from '@gomq/protocol/internal'
+import { JOBS_FEATURE, TENANTS_FEATURE } from '@gomq/protocol/internal'
+import { NO_TENANTS } from '../inquiries.js'
 import { GROUP_LEAVING_MS_MAX, GROUP_PING_MS_MIN, GROUP_SIGN_MS } from '../limits.js'
 import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
 import type { Waiter } from '../waiter.js'
@@ -195,6 +196,7 @@ export class Memberships {
     }
     entry.isStanding = true
     entry.nextSignMs = 0
+    entry.membership.canPause = this.#port.hasFeature(TENANTS_FEATURE)
     entry.membership.handleJoined(packet, isNew)
     if (packet.cancelled != null) entry.membership.handleCancelled(packet.cancelled, this.#sentBy(entry))
     if (asked?.what === 'join') entry.membership.handleAnswer(asked.sentMs)
@@ -311,6 +313,10 @@ export class Memberships {
 
   #sendJoin(entry: Entry, isNew: boolean = entry.membership.settings === undefined): void {
     if (!this.#port.hasGroups) return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_GROUPS))
+    const { rate, tenants } = entry.membership.request.settings
+    // An older broker would ignore these limits.
+    if ((rate || tenants) && !this.#port.hasFeature(TENANTS_FEATURE))
+      return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_TENANTS))
     const requestId = this.#port.nextRequestId()
     this.#asked.set(requestId, { what: 'join', entry, isNew, sentMs: entry.membership.knownMs })
     this.#port.send(entry.membership.joinPacket(requestId, isNew))

@@ -17,6 +17,8 @@ export interface SettleDetails {
   readonly delayMs: number | null
   readonly reason: string | null
   readonly details?: FailureDetails | undefined
+  /** Who else gets no message during the delay. */
+  readonly pauses?: 'tenant' | 'group' | undefined
 }
 
 const NO_DETAILS: SettleDetails = { delayMs: null, reason: null }
@@ -83,8 +85,8 @@ export class Settlement {
 
   says(outcome: SettleOutcome, other: SettleDetails): boolean {
     if (this.outcome !== outcome) return false
-    const { delayMs, reason, details } = this.details
-    if (delayMs !== other.delayMs || reason !== other.reason) return false
+    const { delayMs, reason, details, pauses } = this.details
+    if (delayMs !== other.delayMs || reason !== other.reason || pauses !== other.pauses) return false
     return details === other.details || JSON.stringify(details) === JSON.stringify(other.details)
   }
 

@@ -116,16 +116,16 @@ export class AwayMembers {
     if (claims == null || (member != null && this.#byKey.has(member))) return true
     const messages = this.#messages()
     const { highWatermark } = this.#context.delivery
-    let newTo = 0
+    const unrecorded = new OffsetRanges()
     // Claims show how far the earlier leader had handed out messages. After a seek, that no longer matters.
     const lists = this.#hasMoved ? [] : [claims, done, givenUp]
     for (const [, , from, end] of lists.flatMap((list) => [...claimsOf(list)])) {
       if (end > highWatermark) continue
       let to = end
       while (to > from && messages.isNoted(to - 1)) to--
-      if (to > from) newTo = Math.max(newTo, to)
+      unrecorded.add(from, to)
     }
-    if (!messages.isLoading && messages.inherit(newTo) && messages.readKeys()) return true
+    if (!messages.isLoading && messages.ready.inherit(unrecorded.toArray()) && messages.readKeys()) return true
     this.#waiting.push(again)
     return false
   }

@@ -1,17 +1,16 @@
-import {
-  baseOffsetOf,
-  decodeRecord,
-  GomqError,
-  OffsetRanges,
-  readU32,
-  recordsStartOf,
-  tableStartOf,
-} from '@gomq/protocol'
-import { offsetsOf } from '../../flat-ranges.js'
+import { baseOffsetOf, OffsetRanges } from '@gomq/protocol'
+import { countOf, offsetsOf } from '../../flat-ranges.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 
-/** Largest number of arguments in one call, because each takes space on the stack. */
-const ARGUMENTS_MAX = 4096
+/** What a {@link KeyOrder} needs from the group. */
+export interface KeyOrderPort {
+  /** The key of a record as a string; undefined: it has none. @param batch  not compressed */
+  nameAt(batch: Uint8Array, index: number): string | undefined
+  /** Gets a parked message whose turn has come. It must be passed to {@link KeyOrder.admit} again. */
+  handleUnparked(offset: number): void
+  /** Called when the last unfinished message of a key is finished. */
+  handleFree(key: string): void
+}
 
 /** The unfinished messages of one key that the group has read. */
 interface KeyQueue {
@@ -36,11 +35,38 @@ export class KeyOrder {
   readonly #unparked = new Map<number, KeyQueue>()
   /** Includes messages without a key, and those whose key is not read yet. */
   readonly #inWork = new ScatteredOffsets()
-  readonly #onUnparked: (offset: number) => void
+  readonly #port: KeyOrderPort
 
-  /** @param onUnparked  gets a parked message whose turn has come; it must be passed to {@link admit} again */
-  constructor(onUnparked: (offset: number) => void) {
-    this.#onUnparked = onUnparked
+  constructor(port: KeyOrderPort) {
+    this.#port = port
+  }
+
+  nameAt(batch: Uint8Array, index: number): string | undefined {
+    return this.#port.nameAt(batch, index)
+  }
+
+  /** Whether a message of the key is unfinished. */
+  has(key: string): boolean {
+    return this.#queues.has(key)
+  }
+
+  /** Adds a message of a key that has no other. It must be passed to {@link admit}. */
+  addFirst(key: string, offset: number): void {
+    this.#unparked.set(offset, this.#enqueue(key, offset)!)
+  }
+
+  /** The keys with parked messages, each with their number and the first one. */
+  *parked(): Generator<[key: string, count: number, first: number]> {
+    const unparked = new Map<KeyQueue, number>()
+    for (const queue of this.#unparked.values()) unparked.set(queue, (unparked.get(queue) ?? 0) + 1)
+    for (const queue of this.#queues.values()) {
+      const ranges = queue.offsets.toArray()
+      for (const first of offsetsOf(ranges)) {
+        if (this.#unparked.has(first)) continue
+        yield [queue.key, countOf(ranges) - (unparked.get(queue) ?? 0), first]
+        break
+      }
+    }
   }
 
   /** The messages in work, as half-open ranges. */
@@ -59,7 +85,7 @@ export class KeyOrder {
     const admitted: number[] = []
     for (const index of offsetsOf(ranges)) {
       const offset = base + index
-      const queue = this.#enqueue(keyOf(batch, index), offset)
+      const queue = this.#enqueue(this.nameAt(batch, index), offset)
       if (queue !== undefined) {
         if (queue.inWork > 0 || queue.offsets.min !== offset) {
           this.#unparked.delete(offset)
@@ -81,7 +107,7 @@ export class KeyOrder {
    */
   learn(batch: Uint8Array, index: number, park: (offset: number) => boolean): void {
     const offset = baseOffsetOf(batch) + index
-    const queue = this.#enqueue(keyOf(batch, index), offset)
+    const queue = this.#enqueue(this.nameAt(batch, index), offset)
     if (queue === undefined || this.#unparked.has(offset)) return
     if (this.#inWork.has(offset)) queue.inWork++
     else if (queue.offsets.min !== offset && park(offset)) return
@@ -164,34 +190,12 @@ export class KeyOrder {
   #advance(queue: KeyQueue): void {
     if (queue.inWork > 0) return
     const first = queue.offsets.min
-    if (first === undefined) return void this.#queues.delete(queue.key)
+    if (first === undefined) {
+      this.#queues.delete(queue.key)
+      return this.#port.handleFree(queue.key)
+    }
     if (this.#unparked.has(first)) return
     this.#unparked.set(first, queue)
-    this.#onUnparked(first)
+    this.#port.handleUnparked(first)
   }
-}
-
-/**
- * The key as a string; undefined if there is none or the record cannot be decoded. A binary key never equals a text
- * key.
- */
-function keyOf(batch: Uint8Array, index: number): string | undefined {
-  const table = tableStartOf(batch)
-  const records = recordsStartOf(batch)
-  const start = index === 0 ? 0 : readU32(batch, table + 4 * (index - 1))
-  try {
-    const { key } = decodeRecord(batch, records + start, records + readU32(batch, table + 4 * index))
-    if (key === null) return undefined
-    return typeof key === 'string' ? `t${key}` : `b${latin1(key)}`
-  } catch (error) {
-    if (error instanceof GomqError) return undefined
-    throw error
-  }
-}
-
-function latin1(bytes: Uint8Array): string {
-  let text = ''
-  for (let at = 0; at < bytes.byteLength; at += ARGUMENTS_MAX)
-    text += String.fromCharCode(...bytes.subarray(at, at + ARGUMENTS_MAX))
-  return text
 }

@@ -1,8 +1,24 @@
-import { baseOffsetOf, type GroupSettings, isExpired, nextOffsetOf, OffsetRanges } from '@gomq/protocol'
+import {
+  baseOffsetOf,
+  Compression,
+  compressionOf,
+  type GroupSettings,
+  isExpired,
+  nextOffsetOf,
+  OffsetRanges,
+  topicOf,
+} from '@gomq/protocol'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import type { EngineContext } from '../../engine-context.js'
 import { countOf, offsetsOf, pairsOf } from '../../flat-ranges.js'
-import { GROUP_ERRORS_MAX, KEYS_READ_BYTES_MAX, leaseMsFor } from '../../limits.js'
+import {
+  BACKLOG_QUEUE_RANGES_MAX,
+  GROUP_AWAY_MS,
+  GROUP_ERRORS_MAX,
+  KEYS_READ_BYTES_MAX,
+  leaseMsFor,
+} from '../../limits.js'
+import type { BacklogPlaces, BacklogRecord } from '../../state/groups/group-backlogs.js'
 import type { GroupProgress } from '../../state/groups/group-records.js'
 import {
   deleteOffsets,
@@ -12,23 +28,29 @@ import {
   SENT_BACK_DUE,
   waitingOf,
 } from '../../state/groups/groups.js'
+import { formerFilters } from '../../state/groups/topic-periods.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
+import { type Floors, thinnedBounds } from '../../state/retention/policies.js'
+import { KeyBacklogs } from '../backlogs/key-backlogs.js'
 import { attemptsCause, CAUSES, type Cause, isLoss } from '../failures/causes.js'
 import { DueTimes } from '../failures/due-times.js'
 import { FailedDeliveries, type Failure } from '../failures/failed-deliveries.js'
 import { Failures } from '../failures/failures.js'
 import { PendingDeadLetters } from '../failures/pending-dead-letters.js'
 import { retryDelayMs } from '../failures/retry-delay.js'
-import type { GroupReads } from '../group-reads.js'
+import type { GroupReads, TopicBatch } from '../group-reads.js'
 import type { GroupTopics } from '../group-topics.js'
+import type { Pauses } from '../tenants/pauses.js'
+import { TenantTurn } from '../tenants/tenant-queues.js'
+import type { TenantRates } from '../tenants/tenant-rates.js'
 import type { BatchSlice } from './batch-slice.js'
 import { CrashSuspects } from './crash-suspects.js'
 import { KeyOrder } from './key-order.js'
 import { type LeaseKind, Leases } from './leases.js'
+import { keyAt, orderNameOf } from './message-key.js'
 import { PriorityLevel } from './priority-level.js'
 import { ProgressNotes } from './progress-notes.js'
-import { ReadyQueue } from './ready-queue.js'
-import type { Redeliveries } from './redeliveries.js'
+import { ReadyQueue, type Source } from './ready-queue.js'
 import { SetAside } from './set-aside.js'
 import { UnknownKeys } from './unknown-keys.js'
 
@@ -40,6 +62,8 @@ export interface MessageStatesPort {
   readonly context: EngineContext
   readonly readable: ReadableBatches | undefined
   readonly reads: GroupReads
+  readonly rates: TenantRates
+  readonly pauses: Pauses
   /** Most messages whose state changes in one turn of the event loop, or in one record. */
   readonly perTurn: number
   settings(): GroupSettings
@@ -50,6 +74,14 @@ export interface MessageStatesPort {
   hasCancelled(from: number, to: number): boolean
   /** Whether new messages have to wait. */
   isWindowFull(): boolean
+  /** Whether so many messages are unfinished that keys should get backlogs, and the log can hold these. */
+  isCrowded(): boolean
+  /** Whether a change of the group is pending. */
+  isChanging(): boolean
+  /** Pauses a tenant, or with null the whole group. */
+  pause(tenant: string | null, untilMs: number): void
+  /** Bytes of batches that the group may keep in memory for each purpose. */
+  cacheBytesMax(): number
   /** Bytes of new messages that are worth reading ahead. */
   bufferBytes(): number
   /** Must be called when there is something to record soon. */
@@ -66,7 +98,7 @@ export interface MessageStatesPort {
  *
  *          parked     set aside
  *            ^ |         ^ |
- *            | v         | v     handleTaken, claim              finish
+ *            | v         | v     take, claim                     finish
  *     new -> ready ----------------------------------> in work ----------> done
  *            ^ ^ ^                                      |   |               ^
  *            | | +---------------- giveBack ------------+   | fail          | cancel
@@ -76,6 +108,7 @@ export interface MessageStatesPort {
  *            |                     markDead                 v
  *            +--- revive --- dead <---------------------- dying
  *
+ * - _new_: never handed out. In a _backlog_, if the group has read past it ({@link ReadyQueue.backlogs}).
  * - _ready_: the next free member gets it ({@link ready}).
  * - _parked_: it waits for another message with its key ({@link KeyOrder}).
  * - _set aside_: no member that is fit for it was free ({@link SetAside}).
@@ -107,11 +140,15 @@ export class MessageStates {
    */
   readonly #givenBack = new OffsetNumbers()
   /** Undefined: the group does not keep the order of keys. */
-  #keys: { readonly order: KeyOrder; readonly unknown: UnknownKeys } | undefined
+  #keys: { readonly order: KeyOrder; readonly unknown: UnknownKeys; readonly backlogs: KeyBacklogs } | undefined
   /** Work on all unfinished messages that must end before anything is handed out. Each step takes one message. */
   readonly #loading: Generator<void>[] = []
   /** Whether more is to be done in {@link handleTurn}, because it did not fit into this turn. */
   #hasMore = false
+  /** Whether the group reads no further until the next record is taken. */
+  #waitsForRecord = false
+  /** The floors of the policies when the backlogs were last compared with them. */
+  #floors: Floors | undefined
 
   constructor(port: MessageStatesPort, group: Group) {
     const { context, readable, reads } = port
@@ -133,21 +170,41 @@ export class MessageStates {
         get highWatermark() {
           return delivery.highWatermark
         },
-        topics: () => port.topics(),
+        rates: port.rates,
+        queueRangesMax: context.options.limits.groupQueueRangesMax ?? BACKLOG_QUEUE_RANGES_MAX,
+        nowMs: () => delivery.nowMs,
+        settings: port.settings,
+        topics: port.topics,
+        former: () => context.state.backlogs.formerOf(group.name),
+        ownLimitsOf: (tenant) => context.state.tenantLimits.ownOf(group.name).get(tenant),
+        pausedUntilMsOf: (tenant) => port.pauses.untilMsOf(tenant),
+        pause: port.pause,
+        open: (batch) => (compressionOf(batch) === Compression.NONE ? batch : (readable?.of(batch) ?? batch)),
+        isChanging: port.isChanging,
+        cacheBytesMax: port.cacheBytesMax,
+        waitsForRecord: () => this.#needsRecord(),
+        handleKeyFilled: (name) => this.#keys?.backlogs.handleFree(name),
+        handleInherited: (from, to) => {
+          this.ready.addAgain(from, to)
+          this.#notes.open(from, to)
+          this.#keys?.unknown.unread.add(from, to)
+        },
         hasUnfinished: (topic) => this.#hasUnfinished(topic),
         failuresOf: (offset) => this.failures.of(offset),
         crashHintOf: (offset) => this.#suspects.hintOf(offset),
         isKnown: (offset) => this.failures.has(offset),
-        isGone: ({ batch, topic }, nowMs) => isExpired(batch, nowMs) || context.isRemoved(topic, batch),
-        endIfGone: (slice, nowMs) => this.#endIfGone(slice, nowMs),
+        isGone: ({ batch, topic }) => isExpired(batch, delivery.nowMs) || context.isRemoved(topic, batch),
+        isEnding: (batch) => this.#isEnding(batch, delivery.nowMs),
+        endIfGone: (slice) => this.#endIfGone(slice, delivery.nowMs),
         handleGone: (ranges) => this.finish(ranges),
         isWindowFull: () => port.isWindowFull(),
         bufferBytes: () => port.bufferBytes(),
       },
       group.positions,
+      context.state.backlogs.of(group.name),
     )
     this.#loading.push(this.#recover(delivery.nowMs))
-    this.setOrder([])
+    this.#setOrder([])
   }
 
   /** Whether the group is still loading its unfinished messages. Nothing is handed out until all are loaded. */
@@ -158,6 +215,20 @@ export class MessageStates {
   /** Whether messages wait for earlier ones with their key. Then batches are never handed out as a whole. */
   get isOrdered(): boolean {
     return this.#keys !== undefined
+  }
+
+  /** How far the group has handed out messages above its positions; undefined: it has no backlogs. */
+  get backlogPlaces(): BacklogPlaces | undefined {
+    const { table } = this.ready.backlogs
+    return table.size === 0 ? undefined : { reach: this.ready.reach, table }
+  }
+
+  /** The keys with messages that wait for an earlier one, each with their number and the first of them. */
+  *behindKeys(): Generator<[orderName: string, count: number, first: number]> {
+    if (this.#keys === undefined) return
+    yield* this.#keys.order.parked()
+    for (const { kind, name, count, from } of this.ready.backlogs.table.values())
+      if (kind === 'key') yield [name, count, from]
   }
 
   /** When {@link takeDue} has something to do; undefined: nothing at the moment. */
@@ -197,30 +268,53 @@ export class MessageStates {
   }
 
   /**
-   * Begins or ends the order of keys, as the settings say. Also called after a change of topics, because the messages
-   * of a topic that returns must get their places back. The log must list all unfinished messages.
+   * Called when the topics, priorities, tenants or order of the group have changed. It goes on from its positions in
+   * the log, which must list all unfinished messages.
    * @param held  half-open ranges of the messages that members hold
    */
-  setOrder(held: readonly number[]): void {
+  restart(held: readonly number[]): void {
+    const inWork = this.ready.tenantQueues?.inWork.ranges ?? held
+    this.ready.restart(this.#group.positions, undefined)
+    for (const [from, to] of pairsOf(inWork)) this.ready.tenantQueues?.inWork.start(from, to)
+    if (this.#keys !== undefined || this.#port.settings().orderBy === 'key') this.#setOrder(held)
+  }
+
+  /** Begins or ends the order of keys. The messages of a topic that has returned get their places back. */
+  #setOrder(held: readonly number[]): void {
     const inWork = this.#keys?.order.inWork ?? held
     this.resumeAll()
     if (this.#keys !== undefined) this.#loading.push(this.#unparkAll(this.#keys.order))
     this.#keys = undefined
     if (this.#port.settings().orderBy === 'key') {
-      const order = new KeyOrder((offset) => this.ready.addAgain(offset, offset + 1))
+      const { ready } = this
+      const settings = this.#port.settings()
+      const needsTopic = typeof settings.tenants?.by === 'object'
+      const order = new KeyOrder({
+        nameAt: (batch, index) => orderNameOf(settings, needsTopic ? topicOf(batch) : '', keyAt(batch, index)),
+        handleUnparked: (offset) => ready.addAgain(offset, offset + 1),
+        handleFree: (name) => backlogs.handleFree(name),
+      })
+      const backlogs: KeyBacklogs = new KeyBacklogs({
+        ...{ backlogs: ready.backlogs, reader: ready.reader, order, levels: ready.reach.length },
+        isCrowded: this.#port.isCrowded,
+        handleReleased: (offset) => {
+          this.#notes.open(offset, offset + 1)
+          ready.addAgain(offset, offset + 1)
+        },
+      })
       for (const [from, to] of pairsOf(inWork)) order.start(from, to)
-      this.#keys = { order, unknown: new UnknownKeys(this.#port.readable) }
+      this.#keys = { order, backlogs, unknown: new UnknownKeys(this.#port.readable) }
       this.#loading.push(this.#keys.unknown.load(this.#group))
     }
     this.#loadMore()
   }
 
   /**
-   * Reads the keys of the messages that were unfinished when the order of keys began.
-   * @returns whether all these keys are known
+   * Reads the keys of the messages that were unfinished when the order of keys began, and the tenants of those in work.
+   * @returns whether all are known
    */
   readKeys(): boolean {
-    if (this.#keys?.unknown.unread.min === undefined) return true
+    if (this.#keys?.unknown.unread.min === undefined) return this.ready.tenantQueues?.inWork.read() ?? true
     const { order, unknown } = this.#keys
     const own = {
       wants: (topic: string) => this.#hasUnfinished(topic),
@@ -234,17 +328,45 @@ export class MessageStates {
   }
 
   /**
-   * Ready -> in work, or parked. Removes messages from `source`, to hand them to a member.
-   * @param taken  half-open ranges of record positions in the batch
-   * @returns the positions that the member gets, also as ranges
+   * Does what needs no free member. Call it only if {@link readKeys} is true, and no change of the group is pending.
    */
-  handleTaken(source: PriorityLevel | Redeliveries, batch: Uint8Array, taken: number[]): number[] {
-    const base = baseOffsetOf(batch)
+  readAhead(): void {
+    const { ready } = this
+    const { floors } = this.#port.context.state.policies
+    if (floors !== this.#floors && ready.backlogs.table.size > 0) {
+      ready.reader.review(thinnedBounds(floors, this.#port.settings().filters, this.#floors).to)
+      this.#floors = floors
+    }
+    this.#keys?.backlogs.release()
+    ready.readAhead()
+    this.#needsRecord()
+  }
+
+  /**
+   * Ready -> in work, or parked. Removes the first messages from `source`, to hand them to a member: at least one, and
+   * no more than fit into these limits.
+   * @returns the messages that the member gets, as half-open ranges of record positions in the batch of the first slice
+   */
+  take(source: Source, messagesMax: number, bytesMax: number): number[] {
+    const slice = source.slices[0]!
+    if (source instanceof TenantTurn) {
+      const admit = (index: number) => this.#admit(slice, [index, index + 1], source.isNew).length > 0
+      return this.ready.tenantQueues!.take(source, messagesMax, bytesMax, admit)
+    }
+    const taken = slice.take(messagesMax, bytesMax)
     source.handleTaken(countOf(taken))
+    return this.#admit(slice, taken, source instanceof PriorityLevel)
+  }
+
+  /** @returns those of the record positions that can go to a member now */
+  #admit({ batch, topic }: TopicBatch, ranges: number[], isNew: boolean): number[] {
+    const base = baseOffsetOf(batch)
+    const backlogs = isNew ? this.#keys?.backlogs : undefined
+    const taken = backlogs?.divert(this.#port.topics().levelOf(topic), batch, ranges) ?? ranges
     for (const [from, to] of pairsOf(taken)) {
       this.#leases.end(base + from, base + to, this.#port.context.delivery.nowMs)
       deleteOffsets(this.#givenBack, base + from, base + to)
-      if (source instanceof PriorityLevel) this.#notes.open(base + from, base + to)
+      if (isNew) this.#notes.open(base + from, base + to)
     }
     const left = this.hasCancelled(batch) ? this.#finishCancelled(base, taken) : taken
     return this.#keys?.order.admit(batch, left) ?? left
@@ -270,12 +392,15 @@ export class MessageStates {
   }
 
   /** Ready -> set aside, or parked. Takes the first messages of `source`, because no member is fit for them now. */
-  setAside(source: PriorityLevel | Redeliveries): void {
+  setAside(source: Source): void {
     const slice = source.slices[0]!
     if (this.isOrdered && this.#port.readable !== undefined) slice.open(this.#port.readable)
     const { batch, topic, afterCrash } = slice
-    const taken = slice.take(Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)
-    const ranges = this.handleTaken(source, batch, taken).map((position) => baseOffsetOf(batch) + position)
+    const all = Number.MAX_SAFE_INTEGER
+    if (source instanceof TenantTurn) this.ready.tenantQueues!.skip(source)
+    const taken =
+      source instanceof TenantTurn ? this.#admit(slice, slice.take(1, all), source.isNew) : this.take(source, all, all)
+    const ranges = taken.map((position) => baseOffsetOf(batch) + position)
     if (ranges.length === 0) return
     const aside = afterCrash === 'begun' ? this.#suspectsAside : this.#aside
     aside.add(topic, ranges)
@@ -313,6 +438,7 @@ export class MessageStates {
   /** In work -> done. Also for messages that were taken out of another state. */
   finish(ranges: readonly number[]): void {
     for (const [from, to] of pairsOf(ranges)) {
+      this.ready.tenantQueues?.inWork.stop(from, to)
       this.#notes.finish(from, to)
       this.#leases.forget(from, to)
       deleteOffsets(this.#givenBack, from, to)
@@ -359,8 +485,16 @@ export class MessageStates {
    */
   fail(ranges: readonly number[], failure: Failure, onNoted?: () => void): void {
     if (!failure.isPresumed) for (const [from, to] of pairsOf(ranges)) this.#suspects.remove(from, to)
+    for (const [from, to] of pairsOf(ranges)) this.ready.tenantQueues?.inWork.stop(from, to)
     this.#failed.add(ranges, failure, onNoted)
     this.#noteFailed()
+  }
+
+  /** Pauses the tenants of messages in work, or their whole group. */
+  pause(whole: 'tenant' | 'group', ranges: readonly number[], untilMs: number): void {
+    if (whole === 'tenant')
+      for (const offset of offsetsOf(ranges)) this.ready.tenantQueues?.inWork.pause(offset, untilMs)
+    else if (ranges.length > 0) this.#port.pause(null, untilMs)
   }
 
   /** Marks the messages of a lost member, so that their next consumers are careful. Changes no state. */
@@ -436,7 +570,7 @@ export class MessageStates {
     // The member has seen `attempt - 1` failures. The log may count fewer, or one more if the message has a lease. So a
     // count of up to `attempt` is accepted.
     if (attempt > 0 && count <= attempt && this.#takeOut(offset)) {
-      this.#keys?.order.start(offset, offset + 1)
+      this.#start(offset)
       this.#givenBack.delete(offset)
       // A member that returns clears only its own attempt of suspicion.
       const isEarlierSuspect = this.isSuspect(offset) && (count < attempt || failures.wasLost(offset, attempt - 1))
@@ -451,7 +585,7 @@ export class MessageStates {
     const { open, dead } = this.#group
     // Perhaps no committed record lists the message yet, because a member has just claimed it, or it has just failed.
     const isKnown = this.#leases.has(offset) || failures.has(offset) || dead.has(offset) || open.has(offset)
-    return isKnown || offset >= Math.min(...this.ready.positions) ? 'lost' : 'done'
+    return isKnown || this.ready.mayBeNew(offset) ? 'lost' : 'done'
   }
 
   /**
@@ -468,19 +602,6 @@ export class MessageStates {
   /** Whether the log says that the message was handed out and is not done. */
   isNoted(offset: number): boolean {
     return this.#group.open.has(offset) || this.#group.waiting.has(offset)
-  }
-
-  /**
-   * New -> ready as redeliveries. Called when an earlier leader has handed out new messages below `to` without
-   * recording it.
-   * @returns whether it is finished; see {@link ReadyQueue.passOver}
-   */
-  inherit(to: number): boolean {
-    if (to <= Math.min(...this.ready.positions)) return true
-    return this.ready.passOver(to, (from, end) => {
-      this.#notes.open(from, end)
-      this.#keys?.unknown.unread.add(from, end)
-    })
   }
 
   /** Dying -> dead. The dead letter is at `letterOffset`. */
@@ -520,6 +641,25 @@ export class MessageStates {
     return this.#notes.take(this.ready.positions)
   }
 
+  /** The record of the backlogs, if one must follow that of {@link takeNotes}. */
+  takeBacklogs(): BacklogRecord[] {
+    const { name, periods } = this.#group
+    const { backlogs } = this.ready
+    if (this.#waitsForRecord) this.#resumeLater()
+    this.#waitsForRecord = false
+    const changed = backlogs.takeChanged()
+    const former = this.#port.context.state.backlogs.formerOf(name)
+    if (changed.length === 0 && backlogs.table.size === 0 && former.length === 0) return []
+    const position = Math.min(...this.ready.positions)
+    // A topic that returns continues below the positions.
+    const away = formerFilters(periods)
+    const dropped = former
+      .filter(({ reach, settings }) => Math.max(...reach) <= position && !settings.filters.some((own) => away.has(own)))
+      .map(({ id }) => id)
+    if (changed.length === 0 && backlogs.table.size === 0 && dropped.length === 0) return []
+    return [{ kind: 'backlogs', name, reach: this.ready.reach, changed, dropped }]
+  }
+
   /** Must be called when a progress record has committed. */
   handleWritten({ retries }: GroupProgress): void {
     this.failures.handleCommitted(retries, this.#leases)
@@ -544,6 +684,9 @@ export class MessageStates {
         // This may be a lease. Until it ends, a member may be working on the message.
         this.#keys?.order.start(offset, offset + 1)
         const last = this.failures.lastOf(offset)
+        // After a recorded failure only the short lease of a message that has not begun is possible.
+        if (last?.attempt !== failures || dueMs <= nowMs + GROUP_AWAY_MS)
+          this.ready.tenantQueues?.inWork.start(offset, offset + 1)
         if (last === undefined ? failures > 0 && !failed.isFull : isLoss(last.error))
           this.suspect([offset, offset + 1], [])
       }
@@ -578,7 +721,22 @@ export class MessageStates {
         this.ready.addAgain(from, to)
   }
 
+  /** Asks for a record if many messages have gone into backlogs. @returns whether that record is still to be taken */
+  #needsRecord(): boolean {
+    if (this.#waitsForRecord || this.ready.backlogs.unrecorded < this.#port.perTurn) return this.#waitsForRecord
+    this.#waitsForRecord = true
+    this.#port.handleProgress()
+    this.#port.wake()
+    return true
+  }
+
+  #start(offset: number): void {
+    this.#keys?.order.start(offset, offset + 1)
+    this.ready.tenantQueues?.inWork.start(offset, offset + 1)
+  }
+
   #handleDue(offset: number): void {
+    this.ready.tenantQueues?.inWork.stop(offset, offset + 1)
     if (this.failures.of(offset) < this.#port.settings().maxAttempts) this.#makeReady(offset, offset + 1)
     else this.#giveUp(offset, this.#whyNoAttemptIsLeft(offset))
   }
@@ -599,6 +757,7 @@ export class MessageStates {
 
   #release(ranges: readonly number[]): void {
     for (const [from, to] of pairsOf(ranges)) {
+      this.ready.tenantQueues?.inWork.stop(from, to)
       this.#makeReady(from, to)
       this.#leases.release(from, to)
     }
@@ -688,15 +847,20 @@ export class MessageStates {
    * member may not read, become dead letters.
    * @returns whether they were ended
    */
-  #endIfGone({ batch, topic, offsets }: BatchSlice, nowMs: number): boolean {
+  #endIfGone(slice: BatchSlice, nowMs: number): boolean {
+    if (!this.#isEnding(slice, nowMs)) return false
+    const { batch, topic, offsets } = slice
     const isDeleted = this.#port.context.state.isDeleted(topic, batch)
     const hasExpired = isExpired(batch, nowMs)
-    if (!isDeleted && !hasExpired && this.#port.mayRead(topic)) return false
     for (const [from, to] of pairsOf(offsets)) this.#leases.end(from, to, nowMs)
     for (const offset of offsetsOf(offsets))
       if (isDeleted || (hasExpired && !this.failures.endsInLetter(offset))) this.finish([offset, offset + 1])
       else this.#giveUp(offset, { cause: hasExpired ? CAUSES.expired : CAUSES.notReadable })
     return true
+  }
+
+  #isEnding({ batch, topic }: TopicBatch, nowMs: number): boolean {
+    return this.#port.context.state.isDeleted(topic, batch) || isExpired(batch, nowMs) || !this.#port.mayRead(topic)
   }
 
   /** Any state -> dying. The message must have been taken out of that state. */

@@ -53,7 +53,7 @@ export class PriorityLevel {
   /** Buffers a committed batch, if the level is tailing and has room. */
   handleCommitted(batch: Uint8Array, topic: string, bytesMax: number): void {
     if (this.isFull(bytesMax) || !this.isTailing) this.fallBehind(batch)
-    else this.#push(batch, topic, 0)
+    else this.#push(batch, topic, presentRanges(batch))
   }
 
   /** Stops tailing at a committed batch that is not buffered. The batch is read when a member can take it. */
@@ -64,11 +64,10 @@ export class PriorityLevel {
     this.nextOffset = baseOffsetOf(batch)
   }
 
-  /** Buffers a batch that was read. @param from  its messages below this offset are not new; at least `nextOffset` */
-  add(batch: Uint8Array, topic: string, from: number): void {
-    if (nextOffsetOf(batch) <= from) return
-    this.#push(batch, topic, Math.max(0, from - baseOffsetOf(batch)))
-    this.nextOffset = nextOffsetOf(batch)
+  /** Buffers a batch that was read. @param ranges  its new messages, as half-open ranges of record positions */
+  add(batch: Uint8Array, topic: string, ranges: number[]): void {
+    this.#push(batch, topic, ranges)
+    this.nextOffset = Math.max(this.nextOffset, nextOffsetOf(batch))
   }
 
   /** Records that the log was searched up to `nextOffset`. */
@@ -99,8 +98,7 @@ export class PriorityLevel {
     this.#bytes = 0
   }
 
-  #push(batch: Uint8Array, topic: string, fromIndex: number): void {
-    const ranges = presentRanges(batch, fromIndex)
+  #push(batch: Uint8Array, topic: string, ranges: number[]): void {
     if (ranges.length === 0) return
     const slice = new BatchSlice(batch, topic, ranges, 1)
     this.slices.push(slice)

@@ -1,27 +1,35 @@
 import { baseOffsetOf, nextOffsetOf } from '@gomq/protocol'
-import { pairsOf } from '../../flat-ranges.js'
-import { GROUP_CLAIMED_MAX, READ_BYTES_MAX, SPARSE_READ_BYTES_MAX } from '../../limits.js'
-import type { GroupReads } from '../group-reads.js'
-import type { GroupTopics } from '../group-topics.js'
-import type { BatchSlice } from './batch-slice.js'
+import { offsetsOf, pairsOf } from '../../flat-ranges.js'
+import {
+  GROUP_BACKLOGS_MAX,
+  GROUP_CLAIMED_MAX,
+  READ_BYTES_MAX,
+  SPARSE_READ_BYTES_MAX,
+  TENANT_RATES_MAX,
+} from '../../limits.js'
+import type { BacklogPlaces } from '../../state/groups/group-backlogs.js'
+import { BacklogReader, type BacklogReaderPort } from '../backlogs/backlog-reader.js'
+import { Backlogs } from '../backlogs/backlogs.js'
+import { TenantQueues, type TenantQueuesPort, type TenantTurn } from '../tenants/tenant-queues.js'
 import { PriorityLevel } from './priority-level.js'
-import { type EarlierDeliveries, Redeliveries } from './redeliveries.js'
+import { Redeliveries } from './redeliveries.js'
+
+/** Where the next messages come from. The first slice has them. */
+export type Source = PriorityLevel | Redeliveries | TenantTurn
 
 /** What the ready queue needs from its group. */
-export interface ReadyQueuePort extends EarlierDeliveries {
-  readonly reads: GroupReads
+export interface ReadyQueuePort extends Omit<BacklogReaderPort, 'handleBatches' | 'handleFilled'>, TenantQueuesPort {
   readonly highWatermark: number
-  topics(): GroupTopics
+  /** Most ranges of offsets in the queue of a backlog. */
+  readonly queueRangesMax: number
   /** Whether the topic is one of the group's, or has left it and may return. */
   hasUnfinished(topic: string): boolean
   /** Whether a record, committed or pending, says that the message is to be handed out again. */
   isKnown(offset: number): boolean
-  /** Whether new messages have expired, or were removed. */
-  isGone(slice: BatchSlice, nowMs: number): boolean
-  /** Ends messages that can no longer be redelivered. @returns whether the slice was ended */
-  endIfGone(slice: BatchSlice, nowMs: number): boolean
-  /** Called for messages to redeliver that are no longer in the log. @param ranges  half-open */
-  handleGone(ranges: readonly number[]): void
+  /** Called when a read has changed the backlog of a key. */
+  handleKeyFilled(name: string): void
+  /** Whether so many messages have gone into backlogs that a record must come before more do. */
+  waitsForRecord(): boolean
   isWindowFull(): boolean
   bufferBytes(): number
 }
@@ -32,15 +40,33 @@ export interface ReadyQueuePort extends EarlierDeliveries {
  *
  * The priority of a redelivery is not stored. So it begins at the highest level, and moves one level down each time
  * that a read of the level's topics does not find it.
+ *
+ * In a group with tenants all these messages go on to {@link TenantQueues} at once, which chooses among them.
  */
 export class ReadyQueue {
   readonly #port: ReadyQueuePort
   #levels: PriorityLevel[] = []
+  #backlogs!: Backlogs
+  #reader!: BacklogReader
+  #tenantQueues: TenantQueues | undefined
 
-  /** @param positions  where each level continues */
-  constructor(port: ReadyQueuePort, positions: readonly number[]) {
+  /** The parameters are those of {@link restart}. */
+  constructor(port: ReadyQueuePort, positions: readonly number[], stored: BacklogPlaces | undefined) {
     this.#port = port
-    this.changeLevels(positions)
+    this.restart(positions, stored)
+  }
+
+  get backlogs(): Backlogs {
+    return this.#backlogs
+  }
+
+  get reader(): BacklogReader {
+    return this.#reader
+  }
+
+  /** Undefined: the group has no tenants. */
+  get tenantQueues(): TenantQueues | undefined {
+    return this.#tenantQueues
   }
 
   get hasRedeliveries(): boolean {
@@ -49,7 +75,17 @@ export class ReadyQueue {
 
   /** The position of each level. Everything below was handed out or is not for the group. */
   get positions(): number[] {
+    return this.reach.map((reach, level) => Math.min(reach, this.#backlogs.lowestOf(level)))
+  }
+
+  /** How far each level has come. Everything below was handed out, is in a backlog, or is not for the group. */
+  get reach(): number[] {
     return this.#levels.map((level) => level.positionAt(this.#port.highWatermark))
+  }
+
+  /** Whether a group with tenants has yet to find the tenants of some messages, and can do so. */
+  get isReadingAhead(): boolean {
+    return this.#tenantQueues !== undefined && this.#levels.some((level) => this.#hasUnsorted(level))
   }
 
   /** Adds the messages in [from, to), which were handed out before. */
@@ -59,21 +95,47 @@ export class ReadyQueue {
 
   /** Removes the redeliveries in [from, to). @returns those that were here, as half-open ranges */
   removeAgain(from: number, to: number): number[] {
-    return this.#levels.flatMap(({ redeliveries }) => {
+    const removed = this.#levels.flatMap(({ redeliveries }) => {
       if (redeliveries.count > 0) redeliveries.release()
       const ranges = redeliveries.unread.within(from, to)
       redeliveries.unread.remove(from, to)
       return ranges
     })
+    return [...removed, ...(this.#tenantQueues?.removeAgain(from, to) ?? [])]
   }
 
-  /** The source of the next messages; undefined: there are none, or they are being read. */
-  next(nowMs: number): PriorityLevel | Redeliveries | undefined {
+  /**
+   * Does the reading that needs no free member. A group with tenants reads on to the end of the log, to find the
+   * tenants that wait there.
+   * @param isForced  whether to go beyond the limit of tenants
+   */
+  readAhead(isForced = false): void {
+    this.#reader.read()
+    const queues = this.#tenantQueues
+    if (queues === undefined) return
+    const port = this.#port
+    for (const [index, level] of this.#levels.entries()) {
+      const { redeliveries } = level
+      for (; redeliveries.count > 0; redeliveries.dropFirst())
+        if (!port.endIfGone(redeliveries.slices[0]!)) queues.addAgain(index, redeliveries.slices[0]!)
+      if (!redeliveries.isEmpty) this.#readAgain(level)
+      for (; level.count > 0 && !this.#hasManyTenants(isForced) && !port.waitsForRecord(); level.dropFirst())
+        if (!port.isGone(level.slices[0]!)) queues.addNew(index, level.slices[0]!)
+      if (!level.isTailing && level.isLow(port.cacheBytesMax())) this.#readLevel(level)
+    }
+  }
+
+  /**
+   * The source of the next messages; undefined: there are none, or they are being read.
+   * @param room  how many messages members can take now, at least
+   */
+  next(room: number): Source | undefined {
     // A member that is joining may claim the next messages.
     if (this.#isPassingOver) return undefined
+    if (this.#tenantQueues !== undefined) return this.#nextTurn(this.#tenantQueues, room)
     // This comes first for all levels: a message that ends lets the next one of its key into the highest level.
     for (const { redeliveries } of this.#levels)
-      while (redeliveries.count > 0 && this.#port.endIfGone(redeliveries.slices[0]!, nowMs)) redeliveries.dropFirst()
+      while (redeliveries.count > 0 && this.#port.endIfGone(redeliveries.slices[0]!)) redeliveries.dropFirst()
     /** Whether a higher level is being read. Lower levels then only read ahead. */
     let isWaiting = false
     for (const level of this.#levels) {
@@ -83,7 +145,7 @@ export class ReadyQueue {
       const takesNew = !this.#port.isWindowFull()
       if (takesNew) {
         // Messages are dropped first, because the rest of the buffer decides whether more must be read.
-        this.#dropGone(level, nowMs)
+        this.#dropGone(level)
         if (!level.isTailing && level.isLow(this.#port.bufferBytes())) this.#readLevel(level)
         if (level.count > 0) return isWaiting ? undefined : level
       }
@@ -93,8 +155,8 @@ export class ReadyQueue {
   }
 
   /** Moves the positions past messages that are not for the group or are gone. For a group without members. */
-  passGone(nowMs: number): void {
-    for (const level of this.#levels) this.#passGone(level, nowMs)
+  passGone(): void {
+    if (this.#tenantQueues === undefined) for (const level of this.#levels) this.#passGone(level)
   }
 
   /** The level for new messages of a topic. The topic must belong to the group. */
@@ -103,30 +165,49 @@ export class ReadyQueue {
   }
 
   /**
-   * Treats all messages up to `to` as redeliveries. An earlier leader has handed out some of them, and the log does not
-   * say which. Call it before anything is handed out. Reads the log if the topics are at different positions. Does
-   * nothing if the range is larger than {@link GROUP_CLAIMED_MAX}.
-   * @param onPassed  gets half-open ranges of these messages
+   * Called for messages that an earlier leader has handed out without recording it. It has then handed out the earlier
+   * ones, too: all of them, or those of the same backlog. The port gets these messages. Call it before anything is
+   * handed out.
+   * @param claimed  half-open ranges, ascending
    * @returns whether it is finished; if not, call it again when a read has ended
    */
-  passOver(to: number, onPassed: (from: number, to: number) => void): boolean {
+  inherit(claimed: readonly number[]): boolean {
+    const to = claimed.at(-1) ?? 0
+    if (to <= Math.min(...this.positions)) return true
+    if (this.#tenantQueues !== undefined) {
+      this.readAhead(true)
+      if (to > Math.min(...this.reach) && !this.#hasManyTenants(true)) return false
+    } else if (to > Math.min(...this.reach) && !this.#passOver(to)) return false
+    const reach = Math.min(...this.reach)
+    const reached = claimed.map((bound) => Math.min(bound, reach))
+    return this.#backlogs.table.size === 0 || this.#reader.inherit(reached)
+  }
+
+  /** Whether a message that no record names may be new to the group, and is not known to be done. */
+  mayBeNew(offset: number): boolean {
+    return offset >= Math.min(...this.positions) && !this.#reader.isInherited(offset)
+  }
+
+  /**
+   * Inherits all messages up to `to`. Reads the log if the topics are at different positions. Does nothing if the range
+   * is larger than {@link GROUP_CLAIMED_MAX}.
+   */
+  #passOver(to: number): boolean {
     // Each member that waits calls this again after every read of the group. A new start would drop the pending read,
     // perhaps for ever.
     if (this.#isPassingOver) return false
+    const from = Math.min(...this.reach)
+    if (to - from > GROUP_CLAIMED_MAX) return true
     // Also updates the `nextOffset` of each level.
     this.forgetRead()
     const levels = this.#levels
-    const from = Math.min(...levels.map(({ nextOffset }) => nextOffset))
-    if (from >= to || to - from > GROUP_CLAIMED_MAX) return true
-    const pass = (start: number, end: number) => {
-      this.addAgain(start, end)
-      onPassed(start, end)
-    }
+    const pass = this.#port.handleInherited
     const advance = (end: number) => {
       for (const level of levels) level.nextOffset = Math.max(level.nextOffset, end)
     }
     const topics = this.#port.topics()
-    if (!topics.haveChanged && levels.every(({ nextOffset }) => nextOffset === from)) {
+    const hasBacklogs = this.#backlogs.table.size > 0 || this.#port.former().length > 0
+    if (!topics.haveChanged && !hasBacklogs && levels.every(({ nextOffset }) => nextOffset === from)) {
       pass(from, to)
       advance(to)
       return true
@@ -136,38 +217,76 @@ export class ReadyQueue {
       for (const { batch, topic } of batches) {
         const start = Math.max(topics.firstNewFrom(topic, this.levelFor(topic).nextOffset), baseOffsetOf(batch))
         const end = Math.min(nextOffsetOf(batch), to)
-        if (start < end) pass(start, end)
+        if (start < end && !hasBacklogs) pass(start, end)
+        else
+          for (const index of offsetsOf(this.#reader.newIn({ batch, topic }, start)))
+            if (baseOffsetOf(batch) + index < end) this.#reader.passInherited({ batch, topic }, index)
       }
       advance(Math.min(nextOffset, to))
     })
     return false
   }
 
-  /** Creates new levels at these positions, after the topics or priorities of the group have changed. */
-  changeLevels(positions: readonly number[]): void {
+  /**
+   * Creates new levels and backlogs, also after the topics, priorities, tenants or order of the group have changed.
+   * @param stored  the backlogs in the log; undefined: there are none
+   */
+  restart(positions: readonly number[], stored: BacklogPlaces | undefined): void {
     this.forgetRead()
     const again = this.#levels.flatMap(({ redeliveries }) => redeliveries.unread.toArray())
+    const queued = this.#tenantQueues?.again ?? []
     const port = this.#port
-    this.#levels = positions.map((position) => new PriorityLevel(position, port.highWatermark, new Redeliveries(port)))
-    for (const [from, to] of pairsOf(again)) this.addAgain(from, to)
+    this.#levels = (stored?.reach ?? positions).map(
+      (position) => new PriorityLevel(position, port.highWatermark, new Redeliveries(port)),
+    )
+    for (const ranges of [again, queued]) for (const [from, to] of pairsOf(ranges)) this.addAgain(from, to)
+    this.#backlogs = new Backlogs(stored?.table.values() ?? [], positions, port.queueRangesMax)
+    this.#reader = new BacklogReader(this.#backlogs, {
+      ...port,
+      handleBatches: (batches) => this.#tenantQueues?.handleBatches(batches),
+      handleFilled: (backlog) =>
+        backlog.kind === 'key' ? port.handleKeyFilled(backlog.name) : this.#tenantQueues!.handleFilled(backlog),
+    })
+    this.#tenantQueues = port.settings().tenants && new TenantQueues(this.#backlogs, this.#reader, port)
   }
 
   /** Drops the buffered messages. They are read again when a member can take them. */
   forgetRead(): void {
     this.#port.reads.forget()
+    this.#tenantQueues?.forgetRead()
     for (const level of this.#levels) {
       level.release(this.#port.highWatermark)
       level.redeliveries.release()
     }
   }
 
-  /** Like {@link forgetRead}, but lets a {@link passOver} end, which has dropped the buffers when it began. */
+  /** Like {@link forgetRead}, but lets {@link inherit} end a read that has dropped the buffers when it began. */
   readAnew(): void {
     if (!this.#isPassingOver) this.forgetRead()
   }
 
   get #isPassingOver(): boolean {
     return this.#port.reads.isPending(this.#levels)
+  }
+
+  #nextTurn(queues: TenantQueues, room: number): TenantTurn | undefined {
+    queues.setTakesNew(!this.#port.isWindowFull())
+    for (const [index, level] of this.#levels.entries()) {
+      const turn = queues.next(index, room)
+      if (turn !== undefined) return turn
+      if (queues.isReading(index) || !level.redeliveries.isEmpty || this.#hasUnsorted(level)) break
+    }
+    return undefined
+  }
+
+  #hasUnsorted(level: PriorityLevel): boolean {
+    return (level.count > 0 || level.isBehind) && !this.#hasManyTenants(false)
+  }
+
+  #hasManyTenants(isForced: boolean): boolean {
+    const share = isForced ? 2 : 1
+    const waiting = this.#backlogs.table.sizeOf('tenant')
+    return waiting >= share * GROUP_BACKLOGS_MAX || this.#port.rates.size >= share * TENANT_RATES_MAX
   }
 
   #readAgain(level: PriorityLevel): void {
@@ -187,15 +306,15 @@ export class ReadyQueue {
   }
 
   /** Drops messages that are gone. The position passes them, so no record is needed. */
-  #dropGone(level: PriorityLevel, nowMs: number): void {
-    while (level.count > 0 && this.#port.isGone(level.slices[0]!, nowMs)) level.dropFirst()
+  #dropGone(level: PriorityLevel): void {
+    while (level.count > 0 && this.#port.isGone(level.slices[0]!)) level.dropFirst()
   }
 
-  #passGone(level: PriorityLevel, nowMs: number): void {
+  #passGone(level: PriorityLevel): void {
     if (level.isTailing) return
     this.#readLevel(level, () => {
-      this.#dropGone(level, nowMs)
-      if (level.count === 0) this.#passGone(level, nowMs)
+      this.#dropGone(level)
+      if (level.count === 0) this.#passGone(level)
       else level.release(this.#port.highWatermark)
     })
   }
@@ -203,9 +322,9 @@ export class ReadyQueue {
   #readLevel(level: PriorityLevel, then?: () => void): void {
     const index = this.#levels.indexOf(level)
     const wants = (topic: string) => this.#port.topics().levelOf(topic) === index
-    this.#port.reads.read(level, level.nextOffset, this.#port.bufferBytes(), wants, (batches, nextOffset) => {
-      const topics = this.#port.topics()
-      for (const { batch, topic } of batches) level.add(batch, topic, topics.firstNewFrom(topic, level.nextOffset))
+    const bytesMax = this.#tenantQueues === undefined ? this.#port.bufferBytes() : this.#port.cacheBytesMax()
+    this.#port.reads.read(level, level.nextOffset, bytesMax, wants, (batches, nextOffset) => {
+      for (const found of batches) level.add(found.batch, found.topic, this.#reader.newIn(found, level.nextOffset))
       level.advance(nextOffset, this.#port.highWatermark)
       then?.()
     })

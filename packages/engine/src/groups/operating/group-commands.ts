@@ -14,6 +14,7 @@ import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { newGroupRecords } from '../group-records.js'
+import { TenantCommands } from './tenant-commands.js'
 import { UnbegunCancelling } from './unbegun-cancelling.js'
 
 /** Changes to a group. Missing fields stay as they are. */
@@ -28,11 +29,13 @@ export interface GroupChange extends GroupSettingsPart {
 
 /** The commands of operators for groups. Each takes effect when its record has committed. */
 export class GroupCommands {
+  readonly tenants: TenantCommands
   readonly #context: EngineContext
   readonly #consumerGroups: ConsumerGroups
   readonly #unbegun: UnbegunCancelling
 
   constructor(context: EngineContext, consumerGroups: ConsumerGroups, reads: LogReads) {
+    this.tenants = new TenantCommands(context, consumerGroups, reads)
     this.#unbegun = new UnbegunCancelling(context, consumerGroups, reads)
     this.#context = context
     this.#consumerGroups = consumerGroups
@@ -56,14 +59,17 @@ export class GroupCommands {
       throw new GomqError('LIMIT_EXCEEDED', `there are ${GROUPS_MAX} groups, the limit; remove one first`)
     const group = { settings, isPaused, history }
     needFeatureLevel(GROUPS_LEVEL, 'a consumer group', nowMs)
-    if (known !== undefined) records.changeSettings(name, group, { isOperator: true }, nowMs, onCommitted)
+    const more = change.isPaused === false ? records.endOfPause(name, null, nowMs) : []
+    if (known !== undefined) records.changeSettings(name, group, { isOperator: true, more }, nowMs, onCommitted)
     else records.change(name, newGroupRecords(name, group, position ?? delivery.highWatermark), nowMs, onCommitted)
   }
 
   /** Pauses or resumes a group. Its consumers stay members. @throws GomqError NO_SUCH_GROUP */
   pause(name: string, isPaused: boolean, nowMs: number, onCommitted?: () => void): void {
     const { settings } = this.#consumerGroups.records.coming(name) ?? this.#of(name)
-    this.#consumerGroups.records.change(name, [{ kind: 'group', name, settings, isPaused }], nowMs, onCommitted)
+    const { records } = this.#consumerGroups
+    const more = isPaused ? [] : records.endOfPause(name, null, nowMs)
+    records.change(name, [{ kind: 'group', name, settings, isPaused }, ...more], nowMs, onCommitted)
   }
 
   /**

@@ -1,4 +1,5 @@
 import {
+  GomqError,
   type ListedMessage,
   type ListreqPacket,
   type Offset,
@@ -6,6 +7,7 @@ import {
   type RetryreqPacket,
   topicOf,
 } from '@gomq/protocol'
+import type { TenantreqPacket } from '@gomq/protocol/internal'
 import {
   checkManagesGroup,
   checkReadsGroup,
@@ -25,7 +27,7 @@ import type { GroupCommands } from './group-commands.js'
 /** Replaces the details of a consumer that the client may not see. A client always sees its own. */
 const HIDDEN = { clientId: '', remote: '' }
 
-/** Handles client requests to list the messages of a group, and to retry or cancel waiting messages. */
+/** Handles client requests about the messages and the tenants of a group. */
 export class GroupQueries {
   readonly #context: EngineContext
   readonly #listing: Listing
@@ -105,6 +107,30 @@ export class GroupQueries {
     if (isCancelled) return this.#commands.cancelUnbegun(name, offsets, reply)
     const waiting = this.#listing.waitingAmong(name, [...new Set(offsets)] as Offset[])
     this.#commands.retryNow(name, waiting, nowMs, reply)
+  }
+
+  /** Handles TENANTREQ. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED, INVALID_ARGUMENT, LIMIT_EXCEEDED */
+  tenants(connection: Connection, packet: TenantreqPacket, nowMs: number): void {
+    const { requestId, group: name, tenant, countMax, change } = packet
+    const { authorizer, calls, send } = this.#context
+    const principal = new Principal(authorizer, connection.identity)
+    const type = PacketType.TENANTRESP
+    if (change === null) {
+      checkReadsGroup(principal, this.#groupOf(name))
+      return this.#commands.tenants.list(name, tenant ?? undefined, countMax, (tenants) =>
+        send(connection.id, { type, requestId, tenants }),
+      )
+    }
+    calls.once(
+      connection,
+      packet,
+      () => ({ type, requestId, tenants: [] }),
+      (reply: Reply<number>) => {
+        checkManagesGroup(principal, this.#groupOf(name))
+        if (tenant === null) throw new GomqError('INVALID_ARGUMENT', 'a change of limits needs the name of a tenant')
+        this.#commands.tenants.set(name, tenant, change, nowMs, reply)
+      },
+    )
   }
 
   #groupOf(name: string): Group {

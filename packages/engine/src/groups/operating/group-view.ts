@@ -40,6 +40,15 @@ export interface GroupView {
   readonly position: Offset
   /** At least one position for each priority. */
   readonly places: readonly GroupPlace[]
+  /**
+   * Set if the group has handed out messages above its places. Its lag is then the messages from `places` on that are
+   * here, and `queued`. Without `isExact` that is an upper bound.
+   */
+  readonly reached?:
+    | { readonly places: readonly GroupPlace[]; readonly queued: number; readonly isExact: boolean }
+    | undefined
+  /** When the pause ends that a consumer has asked for, ms since 1970; undefined: there is none. */
+  readonly pausedUntilMs?: number | undefined
   /** Number of committed offsets from `position` on, in all topics, plus `returned`. */
   readonly lag: number
   /** Number of messages that consumers hold. */
@@ -71,6 +80,7 @@ export function groupView(
   const position = Math.min(...places.map((place) => place.position)) as Offset
   const waiting = work?.waitingUnheld ?? group.waiting.size
   const returned = Math.max(0, (work?.unheld ?? unfinished(group)) - waiting)
+  const pausedUntilMs = work?.pauses.untilMsOf(null) ?? state.tenantLimits.pausesOf(group.name).get(null) ?? 0
   return {
     name: group.name,
     settings: group.settings,
@@ -78,6 +88,8 @@ export function groupView(
     history: group.history,
     position,
     places,
+    reached: reachedOf(state, group, work),
+    pausedUntilMs: pausedUntilMs > delivery.nowMs ? pausedUntilMs : undefined,
     lag: delivery.lagFrom(position) + returned,
     inWork: work?.inWork ?? 0,
     inWorkSinceMs: earliest((work?.holders ?? []).map((member) => member.heldSinceMs)),
@@ -92,7 +104,7 @@ export function groupView(
 }
 
 /** The positions of a group: one for each priority level, and one for each floor that a level has not reached. */
-export function placesOf(group: Group, work: GroupWork | undefined): GroupPlace[] {
+export function placesOf(group: Group, work: Pick<GroupWork, 'positions'> | undefined): GroupPlace[] {
   const topics = new GroupTopics(group)
   const floors = new Set(group.periods.flatMap(({ spans }) => spans.flatMap(([, , from, to]) => [from, to])))
   return (work?.positions ?? group.positions).flatMap((lowest, level) =>
@@ -115,6 +127,20 @@ function membersOf(work: GroupWork, connections: EngineContext['connections']): 
     views.set(key, { ...partsOfSessionKey(connection.clientId), remote, inWork })
   }
   return [...views.values()]
+}
+
+function reachedOf(
+  { backlogs }: EngineContext['state'],
+  group: Group,
+  work: GroupWork | undefined,
+): GroupView['reached'] {
+  const current = work === undefined ? backlogs.of(group.name) : work.backlogPlaces
+  const positions = [...(current?.reach ?? work?.positions ?? group.positions)]
+  const isExact = backlogs.formerOf(group.name).every(({ reach }) => Math.max(...reach) <= Math.min(...positions))
+  if (current === undefined && isExact) return undefined
+  let queued = work?.messages.ready.backlogs.count ?? 0
+  if (work === undefined) for (const { count } of current?.table.values() ?? []) queued += count
+  return { places: placesOf(group, { positions }), queued, isExact }
 }
 
 function earliest(times: readonly (number | undefined)[]): number | undefined {

@@ -2,8 +2,10 @@ import { type Offset, topicMatches } from '@gomq/protocol'
 import { isWithin } from '../../flat-ranges.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import { type Group, UNKNOWN_TIME } from '../../state/groups/groups.js'
+import { firstNewIn } from '../backlogs/first-new.js'
 import { GroupTopics } from '../group-topics.js'
 import type { GroupWork } from '../group-work.js'
+import type { MessageKey } from '../messages/message-key.js'
 import { type MessageInWork, type MessageWaiting, messagesInWork, messagesWaiting } from './message-views.js'
 
 /** The state of a message in a group. */
@@ -27,14 +29,17 @@ export type MessageStanding =
 /**
  * The state of the message at `offset` in a group; undefined if its topic is not for the group.
  * @param work  undefined: this leader has not created it yet
+ * @param key   of the message. If it is not known, a message that is done may seem to be ahead
  */
 export function messageStanding(
-  { missed, policies, cancelled }: Pick<CommittedState, 'missed' | 'policies' | 'cancelled'>,
+  state: Pick<CommittedState, 'missed' | 'policies' | 'cancelled' | 'backlogs'>,
   group: Group,
   work: GroupWork | undefined,
   topic: string,
   offset: Offset,
+  key?: MessageKey,
 ): MessageStanding | undefined {
+  const { missed, policies, cancelled } = state
   if (group.dead.has(offset)) return { state: 'dead' }
   if (cancelled.of(group.name)?.has(offset))
     return {
@@ -45,7 +50,8 @@ export function messageStanding(
   if (inWork?.offset === offset) return { state: 'inWork', ...inWork }
   const [waiting] = messagesWaiting(group, work, offset, 1)
   if (waiting?.offset === offset) return { state: 'waiting', ...waiting }
-  if (group.open.has(offset) || group.waiting.has(offset)) return { state: 'returned' }
+  if (group.open.has(offset) || group.waiting.has(offset) || work?.messages.isUnrecorded(offset))
+    return { state: 'returned' }
   const topics = new GroupTopics(group)
   const level = topics.levelOf(topic)
   if (level === -1) return undefined
@@ -53,7 +59,7 @@ export function messageStanding(
     if (its !== level || offset >= to || offset < topics.firstNewFrom(topic, from)) return false
     return policies.get(filter) === undefined ? topicMatches(filter, topic) : policies.for(topic)?.filter === filter
   })
-  if (offset >= topics.firstNewFrom(topic, (work?.positions ?? group.positions)[level]!))
+  if (offset >= firstNewIn(state, group, work)(topic, key))
     return { state: isMissed && offset < policies.floorOf(topic) ? 'missed' : 'ahead' }
   const hadOtherTopics = group.formerTopics.find(([to]) => offset < to)?.[1].every((each) => !topicMatches(each, topic))
   if (hadOtherTopics || isWithin(group.skipped, offset)) return { state: 'passedOver' }

@@ -4,14 +4,16 @@ import type { EngineContext } from '../../engine-context.js'
 import type { LogReads } from '../../log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { JOBS_LEVEL } from '../../state/jobs/job-records.js'
+import { firstNewIn } from '../backlogs/first-new.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupWork } from '../group-work.js'
+import type { MessageKey } from '../messages/message-key.js'
 
 /** What the log says about a stored batch. */
 interface Stored {
   readonly topic: string
-  /** Whether its group would get the message at this offset. */
-  has(offset: number): boolean
+  /** The keys of the wanted messages that a group would get, by offset. */
+  readonly keys: ReadonlyMap<number, MessageKey>
 }
 
 /** Cancels single messages that a group has not begun: new ones, retries, and those that wait in a client. */
@@ -43,8 +45,11 @@ export class UnbegunCancelling {
         this.#groups.whenReady(name, (work) => {
           if (work === undefined) return reply(0)
           const { nowMs } = delivery
-          const isNew = (offset: number) =>
-            kept.get(offset)?.has(offset) && work.isAhead(kept.get(offset)!.topic, offset)
+          const firstNew = firstNewIn(state, state.groups.get(name)!, work)
+          const isNew = (offset: number) => {
+            const stored = kept.get(offset)
+            return stored?.keys.has(offset) && offset >= firstNew(stored.topic, stored.keys.get(offset))
+          }
           const { count, marked, handleCommitted } = this.#cancel(work, offsets, isNew, nowMs)
           if (count === 0) return queue.whenCommitted(() => reply(0))
           const records: ControlRecord[] = marked.length === 0 ? [] : [{ kind: 'cancelled', name, offsets: marked }]
@@ -82,7 +87,8 @@ export class UnbegunCancelling {
     const topic = topicOf(batch)
     const isGone = isExpired(batch, delivery.nowMs) || isRemoved(topic, batch)
     const [base, end] = [baseOffsetOf(batch), nextOffsetOf(batch)]
-    const present = new Set(isGone ? [] : offsets.filter((at) => at >= base && at < end && !isHole(batch, at - base)))
-    return { topic, has: (offset) => present.has(offset) }
+    const present = isGone ? [] : offsets.filter((at) => at >= base && at < end && !isHole(batch, at - base))
+    const copy = (key: MessageKey) => (key instanceof Uint8Array ? Uint8Array.from(key) : key)
+    return { topic, keys: new Map(present.map((at) => [at, copy(this.#groups.keyAt(batch, at - base))])) }
   }
 }

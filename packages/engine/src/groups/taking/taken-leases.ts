@@ -18,7 +18,7 @@ export interface TakenMessage {
 }
 
 /** How a worker settles a message. */
-export type Verdict = Pick<SettlePacket, 'outcome' | 'delayMs' | 'reason' | 'results'>
+export type Verdict = Pick<SettlePacket, 'outcome' | 'delayMs' | 'reason' | 'results' | 'pauses'>
 
 /** The worker that sends a receipt. */
 export interface Holder extends Pick<TakenDelivery, 'user' | 'remote'> {

@@ -142,11 +142,15 @@ export class Taking {
     const { delivery, jobs } = this.#context
     delivery.nowMs = nowMs
     const step: ReceiptStep = (work, receipt, index, onNoted) => {
-      const { outcome, delayMs, reason, result: value } = items[index]!
+      const { outcome, delayMs, reason, pauses, result: value } = items[index]!
+      if (pauses === 'tenant' && work.settings.tenants === undefined) {
+        onNoted()
+        return new GomqError('INVALID_ARGUMENT', 'wholeTenant needs a group with tenants; use wholeGroup')
+      }
       const result = value && { offset: receipt.offset, value, code: null, error: null }
       if (result && jobs.resultBytes + bytesOfResult(result) > NOTED_RESULTS_BYTES_MAX)
         this.#groups.records.flush(delivery.nowMs)
-      const verdict = { outcome, delayMs, reason, results: result && [result] }
+      const verdict = { outcome, delayMs, reason, pauses, results: result && [result] }
       return work.taken.settle(receipt, verdict, holderOf(worker), delivery.nowMs, onNoted)
     }
     const receipts = items.map(({ receipt }) => receipt)

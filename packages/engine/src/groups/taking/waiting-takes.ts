@@ -1,4 +1,4 @@
-import { GomqError } from '@gomq/protocol'
+import { GomqError, type TenantSettings } from '@gomq/protocol'
 import { checkReadsGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import { Deadlines } from '../../deadlines.js'
@@ -31,6 +31,8 @@ export interface Taken {
   /** By offset. A message of the parts that is missing here was cancelled, and must not reach the worker. */
   readonly messages: ReadonlyMap<number, TakenMessage>
   readonly leaseMs: number
+  /** Of the group; undefined: it has none. */
+  readonly tenants?: TenantSettings | undefined
 }
 
 interface Waiting {
@@ -135,8 +137,9 @@ export class WaitingTakes {
     const leaseMs = request.leaseMs ?? this.#port.settings().ackTimeoutMs
     this.#remove(waiting, nowMs)
     if (taker.heldCount === 0) return then({ parts: [], messages: new Map(), leaseMs })
+    const { tenants } = this.#port.settings()
     const handouts = parts.map(({ handout }) => handout)
-    this.#leases.grant(taker, handouts, leaseMs, nowMs, (messages) => then({ parts, messages, leaseMs }))
+    this.#leases.grant(taker, handouts, leaseMs, nowMs, (messages) => then({ parts, messages, leaseMs, tenants }))
     this.#port.wake()
   }
 

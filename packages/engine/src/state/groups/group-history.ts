@@ -114,9 +114,9 @@ const SHOWN_MAX = 200
 /** The differences as text, such as `maxAttempts 3 -> 5`; empty if there are none. */
 function changeText(before: KnownGroup, after: KnownGroup): string {
   const [old, now] = [before.settings, after.settings]
-  const changes = (Object.keys(now) as (keyof GroupSettings)[])
+  const changes = (Object.keys({ ...now, ...old }) as (keyof GroupSettings)[])
     .filter((name) => {
-      if (name !== 'priorities') return differingSetting(old, { [name]: now[name] }) !== undefined
+      if (name !== 'priorities') return differingSetting(old, { [name]: now[name] ?? false }) !== undefined
       // Priorities belong to filters, so a change in the order of the filters alone is no change.
       return differingSetting(old, { filters: now.filters, priorities: now.priorities }) === 'priorities'
     })
@@ -152,5 +152,5 @@ function listIn(text: string): string[] | undefined {
 }
 
 function shown(value: unknown): string {
-  return JSON.stringify(value).slice(0, SHOWN_MAX)
+  return (JSON.stringify(value) ?? 'none').slice(0, SHOWN_MAX)
 }

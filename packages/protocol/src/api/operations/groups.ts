@@ -19,6 +19,8 @@ import type { LogPosition } from '../units.js'
 export interface GroupInfo extends GroupSettings, Backlog {
   readonly name: string
   readonly isPaused: boolean
+  /** When the pause ends that a consumer has asked for. Missing: there is none. */
+  readonly pausedUntil?: number
   /** Number of connected consumers. */
   readonly members: number
   /** Number of messages in progress. */
@@ -64,6 +66,7 @@ export interface ConsumerInfo {
 const GROUP = object<GroupInfo>({
   name: string(),
   isPaused: boolean('Whether nothing is delivered.'),
+  pausedUntil: optional(count('When the pause ends that a consumer has asked for, ms since 1970. Missing: none.')),
   members: count('Consumers that are connected.'),
   ...BACKLOG,
   inWork: count('Messages in progress.'),
@@ -167,7 +170,11 @@ export const setGroup: Operation<GroupChange, GroupInfo> = {
   input: {
     name: ONE_GROUP,
     ...GROUP_SETTINGS_FIELDS,
-    isPaused: oneOf([true, false], 'Whether nothing is delivered.', false),
+    isPaused: oneOf(
+      [true, false],
+      'Whether nothing is delivered. False also ends a pause that a consumer has asked for.',
+      false,
+    ),
     from: logPosition('Where a new group begins; counts only when the group is made.', 'new'),
   },
   example: '{"name": ..., "filters": [...]}',

@@ -1,9 +1,11 @@
 import type { FailureDetails } from '../../packets/group.js'
+import type { TenantInfo } from '../../tenants.js'
 import { digits, required, topicName } from '../field.js'
 import type { Operation } from '../operation.js'
 import { CLIENT_OWNER, type ClientOwner } from '../parts/client-owner.js'
 import { FAILURE_DETAILS } from '../parts/failure-details.js'
 import { JOB_SHAPE, type JobInfo } from '../parts/job-info.js'
+import { TENANT } from '../parts/tenant.js'
 import { boolean, count, integer, list, literal, nullable, object, optional, string } from '../shape.js'
 
 /** What has happened to a message. Times are in milliseconds since 1970. */
@@ -47,6 +49,10 @@ export interface MessageInGroup {
   /** `ahead`: not reached yet. `returned`: the next free consumer gets it. `passedOver`: the group skipped it. */
   readonly state: 'ahead' | 'inWork' | 'waiting' | 'returned' | 'dead' | 'cancelled' | 'done' | 'passedOver' | 'missed'
   readonly isPaused: boolean
+  /** When the pause ends that a consumer has asked for. Missing: there is none. */
+  readonly pausedUntil?: number
+  /** The tenant of a message that waits for its turn, if the group has tenants. */
+  readonly tenant?: TenantInfo
   /** Number of the group's consumers. */
   readonly members: number
   readonly attempts?: number | null
@@ -91,6 +97,8 @@ const IN_GROUP = object<MessageInGroup>({
     '`ahead`: the group has not reached the message. `inWork`: a consumer has it. `waiting`: it comes again at `dueAt`, because it failed, or was postponed if `attempts` is 0. `returned`: the next free consumer gets it. `cancelled`: an operator has cancelled or discarded it, or a seek or a purge has dropped it unfinished; the broker remembers 10,000 of these for each group. `done`: no consumer gets it again; if it has expired, perhaps none ever got it. `passedOver`: the group started after the message, or a seek skipped it. `missed`: a retention policy removed it before the group delivered it.',
   ),
   isPaused: boolean('Whether the group delivers nothing.'),
+  pausedUntil: optional(count('When the pause ends that a consumer has asked for, ms since 1970. Missing: none.')),
+  tenant: optional(TENANT),
   members: count('Consumers of the group that are connected.'),
   attempts: optional(
     nullable(count('How often it was delivered, this time included. Missing here and below: it does not apply.')),

@@ -45,6 +45,8 @@ export interface TakenItem extends MessageJson {
   readonly receipt: string
   /** 1 for the first attempt. */
   readonly attempt: number
+  /** Present if the group has tenants. */
+  readonly tenant?: string
   /** After so many ms the attempt counts as failed, unless the message is settled or its lease is extended. */
   readonly leaseMs: number
   readonly topic: string
@@ -65,6 +67,10 @@ export interface SettleItem {
   readonly outcome: SettleOutcome
   /** For `retry` and `returned`: the time until the next delivery. */
   readonly delayMs?: number | undefined
+  /** For `returned` with `delayMs`: whether the message's tenant is paused for that time. */
+  readonly wholeTenant?: boolean | undefined
+  /** The same for the whole group. */
+  readonly wholeGroup?: boolean | undefined
   /** For `retry` and `dead`: why the attempt has failed. */
   readonly reason?: string | undefined
   /** For `done`: the result of a job, as any JSON value. */
@@ -118,6 +124,11 @@ const SETTLE_FIELDS: Fields<SettleItem> = {
     GROUP_DELAY_MS_MAX,
     "For `retry` and `returned`: milliseconds until the next delivery; by default the group's delay, or none.",
   ),
+  wholeTenant: oneOf(
+    [true, false],
+    "For `returned` with `delayMs`: whether the message's tenant is paused for that time.",
+  ),
+  wholeGroup: oneOf([true, false], 'The same for the whole group.'),
   reason: {
     schema: {
       type: 'string',
@@ -173,6 +184,7 @@ export const takeMessages: Operation<
           attempt: count('1 for the first attempt.'),
           leaseMs: count('Milliseconds until the lease ends.'),
           topic: string(),
+          tenant: optional(string('Present if the group has tenants; empty for a message without one.')),
           ...MESSAGE_SHAPES,
         }),
       ),

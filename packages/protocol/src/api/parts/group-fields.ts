@@ -1,12 +1,15 @@
 import { type GroupSetting, type GroupSettings, mapGroupSettings } from '../../group-setting-table.js'
+import type { GroupSettingsPart } from '../../group-settings.js'
 import { validateGroupName } from '../../group-settings.js'
 import {
   FILTERS_PER_SUBSCRIBE_MAX,
   GROUP_DELAY_MS_MAX,
   GROUP_DELAYS_MAX,
+  GROUP_IN_WORK_MAX,
   GROUP_NAME_BYTES_MAX,
   GROUP_PRIORITY_MAX,
 } from '../../limits.js'
+import { RATE_PER_MS_MAX, type Rate } from '../../tenants.js'
 import { type Field, type RequiredField, refuse, required } from '../field.js'
 import { type JsonSchema, objectSchema } from '../json-schema.js'
 import type { Fields } from '../operation.js'
@@ -14,12 +17,13 @@ import type { Shapes } from '../shape.js'
 import { parseDuration } from '../units.js'
 import { DURATION_PATTERN } from './amount.js'
 
-/** Some settings of a group. */
-export type SomeGroupSettings = { readonly [K in keyof GroupSettings]?: GroupSettings[K] | undefined }
+/** Some settings of a group. `false` removes a rate or tenants. */
+export type SomeGroupSettings = { readonly [K in keyof GroupSettings]?: Exclude<GroupSettingsPart[K], null> }
 
 /** Shapes of the settings of a group. */
 export const GROUP_SETTINGS_SHAPES: Shapes<GroupSettings> = mapGroupSettings((setting) => ({
   schema: schemaOf(setting),
+  ...(isRemovable(setting) && { isOptional: true as const }),
 }))
 
 /** A request may give a time as a duration such as `'30s'`. */
@@ -27,12 +31,27 @@ const TIME_OR_TEXT: JsonSchema = { type: ['integer', 'string'], pattern: DURATIO
 
 /** Fields for the settings of a group. The engine checks their values together with the group's other settings. */
 export const GROUP_SETTINGS_FIELDS: Fields<SomeGroupSettings> = mapGroupSettings((setting, name) => ({
-  schema: { ...schemaOf(setting, TIME_OR_TEXT), default: setting.default },
+  schema: isRemovable(setting)
+    ? orFalse(schemaOf(setting, TIME_OR_TEXT))
+    : { ...schemaOf(setting, TIME_OR_TEXT), default: setting.default },
   parse: (value: unknown) =>
     value === null
-      ? refuse(`${name} is null; leave it out, and it stays as it is`)
+      ? refuse(
+          `${name} is null; leave it out, and it stays as it is${isRemovable(setting) ? ', or send false to remove it' : ''}`,
+        )
       : (inNumbers(setting, value) as never),
 }))
+
+/** A rate, or false for none. The engine checks its value. */
+export const RATE_FIELD: Field<Rate | false> = GROUP_SETTINGS_FIELDS.rate as Field<Rate | false>
+
+function isRemovable({ kind }: GroupSetting): boolean {
+  return kind === 'rate' || kind === 'tenants'
+}
+
+function orFalse({ description, ...schema }: JsonSchema): JsonSchema {
+  return { oneOf: [schema, { const: false }], description: `${description} False: none.` }
+}
 
 /** The value with numbers in place of its durations. Other text stays, for the engine to refuse. */
 function inNumbers(setting: GroupSetting, value: unknown): unknown {
@@ -41,12 +60,26 @@ function inNumbers(setting: GroupSetting, value: unknown): unknown {
     return timeMs === undefined ? time : timeMs / unitMs
   }
   if (setting.kind === 'duration') return number(value, setting.unit === 'sec' ? 1000 : 1)
+  const withNumber = (rate: unknown) =>
+    isObject(rate) && 'perMs' in rate ? { ...rate, perMs: number(rate.perMs) } : rate
+  if (setting.kind === 'rate') return withNumber(value)
+  if (setting.kind === 'tenants' && isObject(value) && 'rate' in value)
+    return { ...value, rate: withNumber(value.rate) }
   if (setting.kind !== 'retry' || typeof value !== 'object' || Array.isArray(value)) return value
   const delays = Object.entries(value!).map(([name, delay]) => [
     name,
     Array.isArray(delay) ? delay.map((each) => number(each)) : number(delay),
   ])
   return Object.fromEntries(delays)
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null
+}
+
+function rateSchema(time: JsonSchema): JsonSchema {
+  const count: JsonSchema = { type: 'integer', minimum: 1, maximum: GROUP_IN_WORK_MAX }
+  return objectSchema({ count, perMs: { ...time, minimum: 1, maximum: RATE_PER_MS_MAX } })
 }
 
 function schemaOf(setting: GroupSetting, time: JsonSchema = { type: 'integer' }): JsonSchema {
@@ -78,6 +111,15 @@ function schemaOf(setting: GroupSetting, time: JsonSchema = { type: 'integer' })
     }
     case 'topic':
       return { type: 'string', minLength: 1, description }
+    case 'rate':
+      return { ...rateSchema(time), description }
+    case 'tenants': {
+      const by: JsonSchema = {
+        oneOf: [{ const: 'key' }, objectSchema({ topicLevel: { type: 'integer', minimum: 1 } })],
+      }
+      const inWorkMax: JsonSchema = { type: 'integer', minimum: 0, maximum: GROUP_IN_WORK_MAX }
+      return { ...objectSchema({ by, inWorkMax, rate: rateSchema(time) }, ['inWorkMax', 'rate']), description }
+    }
   }
 }
 

@@ -14,6 +14,7 @@ export async function groupJson(view: GroupView, lags: LagCounter, requester: Re
   return {
     name,
     isPaused,
+    ...(view.pausedUntilMs !== undefined && { pausedUntil: view.pausedUntilMs }),
     members: members.length,
     ...(await groupBacklog(view, lags)),
     inWork,
@@ -35,9 +36,25 @@ export async function groupJson(view: GroupView, lags: LagCounter, requester: Re
 }
 
 /** Messages that a group has yet to hand out, including those that a consumer has returned. */
-export async function groupBacklog({ places, lag, returned }: GroupView, lags: LagCounter): Promise<Backlog> {
-  const backlog = await lags.backlogOf(places, lag - returned)
+export async function groupBacklog(view: GroupView, lags: LagCounter): Promise<Backlog> {
+  const { returned } = view
+  const backlog = await newBacklog(view, lags)
   return { ...backlog, lag: backlog.lag + returned, lagMin: backlog.lagMin + returned }
+}
+
+async function newBacklog({ places, reached, lag, returned }: GroupView, lags: LagCounter): Promise<Backlog> {
+  const all = await lags.backlogOf(places, lag - returned)
+  if (reached === undefined) return all
+  const ahead = await lags.backlogOf(reached.places, lag - returned)
+  // `all` includes messages that are done, and `queued` may include some that have expired.
+  const count = Math.min(all.lag, ahead.lag + reached.queued)
+  const isLagExact = reached.isExact && ahead.isLagExact
+  return {
+    lag: count,
+    lagMin: reached.isExact ? Math.min(count, ahead.lagMin + reached.queued) : 0,
+    lagSec: all.lagSec,
+    isLagExact,
+  }
 }
 
 /** A group with those of its consumers that the requester may see. */

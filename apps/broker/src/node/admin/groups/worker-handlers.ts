@@ -2,7 +2,7 @@ import type { Commands } from '@gomq/engine'
 import type { ReceiptErrors, Settlement, Taken } from '@gomq/engine/internal'
 import { DeliveredRecords, GomqError, packValue } from '@gomq/protocol'
 import type { InvalidItem, ReceiptAnswers, SettleItem, TakenItem } from '@gomq/protocol/api/internal'
-import { JOB_PROGRESS_BYTES_MAX, TAKE_BYTES_MAX } from '@gomq/protocol/internal'
+import { JOB_PROGRESS_BYTES_MAX, TAKE_BYTES_MAX, tenantOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Caller, Handlers } from '../handler.js'
@@ -61,7 +61,7 @@ function workerOf({ requester, address }: Caller): Worker {
   return { principal: requester, remote: address }
 }
 
-function itemsOf({ parts, messages, leaseMs }: Taken, { hold }: Caller): TakenItem[] {
+function itemsOf({ parts, messages, leaseMs, tenants }: Taken, { hold }: Caller): TakenItem[] {
   const items: TakenItem[] = []
   for (const { header, ranges, payload } of parts) {
     hold(payload.byteLength)
@@ -70,17 +70,44 @@ function itemsOf({ parts, messages, leaseMs }: Taken, { hold }: Caller): TakenIt
       const taken = messages.get(records.offsetAt(index))
       if (taken === undefined) continue
       const { receipt, attempt } = taken
-      items.push({ receipt, attempt, leaseMs, topic: records.topic, ...messageJson(header ?? payload, records, index) })
+      const tenant = tenants && { tenant: tenantOf(tenants.by, records.topic, keyAt(records, index)) }
+      items.push({
+        receipt,
+        attempt,
+        leaseMs,
+        topic: records.topic,
+        ...tenant,
+        ...messageJson(header ?? payload, records, index),
+      })
     }
   }
   return items
 }
 
-function settlementOf(item: SettleItem, resultBytesMax: number): Settlement | InvalidItem {
-  const { receipt, outcome, delayMs = null, reason = null, result } = item
+/** Null also if the record cannot be decoded. */
+function keyAt(records: DeliveredRecords, index: number): string | Uint8Array | null {
   try {
+    return records.record(index).key
+  } catch {
+    return null
+  }
+}
+
+function settlementOf(item: SettleItem, resultBytesMax: number): Settlement | InvalidItem {
+  const { receipt, outcome, delayMs = null, reason = null, result, wholeTenant, wholeGroup } = item
+  const pauses = wholeGroup ? 'group' : wholeTenant ? 'tenant' : null
+  try {
+    if (pauses !== null && (outcome !== 'returned' || delayMs === null))
+      throw new GomqError('INVALID_ARGUMENT', 'wholeTenant and wholeGroup need the outcome "returned" and delayMs')
     const isKept = outcome === 'done' && result !== undefined
-    return { receipt, outcome, delayMs, reason, result: isKept ? packed(result, 'result', resultBytesMax) : null }
+    return {
+      receipt,
+      outcome,
+      delayMs,
+      reason,
+      pauses,
+      result: isKept ? packed(result, 'result', resultBytesMax) : null,
+    }
   } catch (error) {
     if (!(error instanceof GomqError)) throw error
     return { receipt, error }

@@ -12,9 +12,11 @@ import {
   ttlMsOf,
 } from '@gomq/protocol'
 import type { DeadLetterInfo, MessageHistory, MessageInGroup } from '@gomq/protocol/api/internal'
+import { tenantOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ownKeys } from '../clients/client-handlers.js'
 import { DeadLetters } from '../groups/dead-messages.js'
+import { tenantsOf } from '../groups/tenant-handlers.js'
 import type { Handlers } from '../handler.js'
 import { smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
@@ -38,19 +40,21 @@ export function messageHistory(broker: Broker): Handlers['getMessageHistory'] {
         'OFFSET_OUT_OF_RANGE',
         `no message has offset ${offset} yet: the log ends at ${broker.highWatermark}`,
       )
-    const part = await storedPart(broker, requester, topic, offset)
+    const { rawKey, ...part } = await storedPart(broker, requester, topic, offset)
     const job = await jobAt(broker, requester, offset)
     const stored = { ...part, mayChange: requester.mayPublish(topic), ...(job?.topic === topic && { job }) }
     // Consumers get a delayed message only at its new offset, after it is delivered.
     if (stored.deliverAt !== null || stored.gone === 'delivered' || stored.gone === 'erased')
       return { topic, offset, ...stored, groups: [], subscriptions: [], hasMoreSubscriptions: false }
-    const groups = await groupsOf(broker, requester, topic, offset, stored.gone !== 'unknown')
+    const groups = await groupsOf(broker, requester, topic, offset, rawKey)
     return { topic, offset, ...stored, groups, ...(await subscriptionsOf(broker, requester, topic, offset)) }
   }
 }
 
 /** What the log says of the message itself. */
-type StoredPart = Pick<MessageHistory, 'gone' | keyof typeof NOTHING>
+type StoredPart = Pick<MessageHistory, 'gone' | keyof typeof NOTHING> & { readonly rawKey?: MessageKey }
+
+type MessageKey = string | Uint8Array | null
 
 const NOTHING = {
   deliverAt: null,
@@ -86,6 +90,7 @@ async function storedPart(broker: Broker, requester: Requester, topic: string, o
     gone: isDelivered ? 'delivered' : isDelayed ? null : goneOf(broker, topic, batch),
     deliverAt,
     ...(isDelivered ? await delayOutcomeOf(broker, batch, offset) : { delayOutcome: null, deliveredOffset: null }),
+    rawKey: key,
     key: key === null ? null : textOrBase64(key),
     publishedAt: records.baseTimestampMs + timestampDeltaMs,
     storedAt: appendTimeMsOf(batch),
@@ -106,21 +111,22 @@ function goneOf(broker: Broker, topic: string, batch: Uint8Array): 'expired' | '
   return broker.listing.isDead(topic, batch) ? 'removed' : null
 }
 
-/** @param isStored  whether the log has confirmed that the message at `offset` belongs to `topic` */
+/** @param key  undefined: the log has not confirmed that the message at `offset` belongs to `topic` */
 async function groupsOf(
   broker: Broker,
   requester: Requester,
   topic: string,
   offset: Offset,
-  isStored: boolean,
+  key: MessageKey | undefined,
 ): Promise<MessageInGroup[]> {
+  const isStored = key !== undefined
   const { listing } = broker
   const letters = new DeadLetters(broker, requester)
   const found: MessageInGroup[] = []
   const work = new LongWork()
   for (const name of [...listing.groupNames()].sort()) {
     if (work.isPauseDue) await work.pause()
-    const standing = listing.standingIn(name, topic, offset)
+    const standing = listing.standingIn(name, topic, offset, key)
     const view = standing && listing.group(name)
     if (view === undefined || !maySeeGroup(requester, view.settings.filters)) continue
     const { isPaused, members } = view
@@ -140,7 +146,14 @@ async function groupsOf(
       }),
     )
     const details = detailsOf(standing!, letter, isShown, seesErrors)
-    found.push({ ...common, ...details, ...(failures.length > 0 && { failures }) })
+    const by = view.settings.tenants?.by
+    const isQueued = isStored && (standing!.state === 'ahead' || standing!.state === 'returned')
+    const [tenant] = by && isQueued ? await tenantsOf(broker, name, tenantOf(by, topic, key), 1) : []
+    const waits = {
+      ...(tenant && { tenant }),
+      ...(view.pausedUntilMs !== undefined && { pausedUntil: view.pausedUntilMs }),
+    }
+    found.push({ ...common, ...details, ...waits, ...(failures.length > 0 && { failures }) })
   }
   return found
 }

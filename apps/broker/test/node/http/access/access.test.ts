@@ -27,6 +27,7 @@ const published = () => ['POST', '/pub', message] as const
 const scheduleMade = () => ['PUT', '/v1/schedules', schedule] as const
 const jobAdded = () => ['POST', '/v1/jobs', { group: 'other', topic: 'a', body: 'm', unique: 'n' }] as const
 const groupMade = () => ['PUT', '/v1/groups', { name: 'g', filters: ['a'] }] as const
+const tenantsMade = () => ['PUT', '/v1/groups', { name: 't', tenants: { by: 'key' }, filters: ['a'] }] as const
 
 /** A sample request for each route. */
 const SAMPLES: { readonly [name: string]: Sample } = {
@@ -81,6 +82,8 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'PUT /v1/groups/discard': { body: { name: 'g' }, before: groupMade },
   'PUT /v1/groups/retry': { body: { name: 'g' }, before: groupMade },
   'PUT /v1/groups/cancel': { body: { name: 'g' }, before: groupMade },
+  'GET /v1/groups/tenants': { query: '?name=t', before: tenantsMade },
+  'PUT /v1/groups/tenants': { body: { name: 't', tenant: 'a' }, before: tenantsMade },
   'POST /v1/groups/take': { body: { name: 'g' }, before: groupMade },
   'POST /v1/groups/extend': { body: { receipts: ['a'] } },
   'POST /v1/groups/settle': { body: { items: [{ receipt: 'a', outcome: 'done' }] } },

@@ -1,4 +1,5 @@
 import { isDate } from 'node:util/types'
+import type { TenantChange, TenantInfo } from '@gomq/protocol'
 import type {
   ConsumerInfo,
   DeadLetterInfo,
@@ -30,6 +31,13 @@ export interface SetGroupOptions extends SomeGroupSettings, CallOptions {
 export interface MessageSelectionOptions extends DryRunOptions {
   /** At most 10,000 offsets. Left out: all messages in the state that the change is for. An empty list: none. */
   readonly offsets?: readonly number[] | undefined
+}
+
+/** The tenants to list. */
+export interface TenantsOptions extends CallOptions {
+  /** Only this tenant, also if it has no messages. */
+  readonly tenant?: string | undefined
+  readonly limit?: number | undefined
 }
 
 /** Consumer groups and their messages. A method with a name throws `NO_SUCH_GROUP` if there is no such group. */
@@ -101,6 +109,16 @@ export class GroupsAdmin {
   /** The dead letters that can be redriven, by offset. */
   deadLetters(name: string, options?: CallOptions): AsyncIterableIterator<DeadLetterInfo> {
     return this.#calls.list('listDeadLetters', { name }, options)
+  }
+
+  /** The tenants that have messages, limits of their own or a pause, the busiest first: 100, or `limit` up to 1,000. */
+  async tenants(name: string, options?: TenantsOptions): Promise<readonly TenantInfo[]> {
+    return (await this.#calls.call('listTenants', { name }, options)).items
+  }
+
+  /** Gives one tenant other limits than the group's, or pauses it. Returns the tenant as it is now. */
+  setTenant(name: string, tenant: string, change: TenantChange & CallOptions): Promise<TenantInfo> {
+    return this.#calls.call('setTenant', { name, tenant }, change)
   }
 
   /** Delivers the messages of dead letters again, as if they were new. */

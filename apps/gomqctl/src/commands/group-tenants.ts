@@ -1,0 +1,110 @@
+import type { Rate, TenantChange, TenantInfo } from '@gomq/protocol'
+import { rateText, tenantHoldText } from '@gomq/protocol/api/internal'
+import type { Command } from 'commander'
+import { printable, timeText } from '../output/format.js'
+import { printPages, timeCell } from '../output/lists.js'
+import { addAdminCommand } from '../program/command.js'
+import { parseCount, parseGroupName } from '../program/options.js'
+import { parseLimit, parseRateOption } from './group-settings.js'
+
+/** Stands for the setting of the group. commander turns null into an empty text. */
+const AS_GROUP = 'group'
+
+interface TenantOptions {
+  readonly inWorkMax?: number | typeof AS_GROUP
+  readonly rate?: Rate | false | typeof AS_GROUP
+  readonly pause?: boolean
+  readonly resume?: boolean
+}
+
+/** Adds `groups tenants` and `groups set-tenant`. */
+export function addTenants(groups: Command): void {
+  addAdminCommand(groups, 'tenants', {
+    operation: 'listTenants',
+    description: 'print the busiest tenants of a group, and what each waits for',
+    help: `
+Examples:
+  gomqctl groups tenants exporter
+  gomqctl groups tenants exporter acme                    this one, also if it has no messages
+  gomqctl groups tenants exporter --json | jq 'select(.waitsFor == "limit") | .name'
+
+QUEUED counts messages that wait for their turn, without those that wait for the time of a retry.
+`,
+    action: async ({ call, globals }, name: string, tenant: string | undefined, { limit }: { limit?: number }) => {
+      const pages = async function* () {
+        yield (await call({ name, tenant, limit })).items
+      }
+      await printPages(
+        pages(),
+        {
+          emptyHint: `no tenant of ${name} has messages, limits of its own or a pause`,
+          columns: [
+            ['TENANT', ({ name }, isTable) => (name === '' && isTable ? '(none)' : name)],
+            ['IN WORK', ({ inWork }) => inWork],
+            ['QUEUED', ({ queued }) => queued],
+            ['OLDEST', ({ oldestAt }) => timeCell(oldestAt)],
+            ['AT MOST', ({ inWorkMax }) => inWorkMax || undefined],
+            ['RATE', ({ rate }) => (rate === null ? undefined : rateText(rate))],
+            ['STATE', stateText],
+          ],
+        },
+        globals,
+      )
+    },
+  })
+    .argument('<name>', 'name of the group', parseGroupName)
+    .argument('[tenant]', 'name of a tenant')
+    .option('--limit <n>', 'the most tenants, up to 1000 (default: 100)', parseCount)
+
+  const set = addAdminCommand(groups, 'set-tenant', {
+    operation: 'setTenant',
+    description: "give one tenant other limits than its group's, or pause it",
+    help: `
+Examples:
+  gomqctl groups set-tenant exporter acme --in-work-max 20 --rate 300/1h
+  gomqctl groups set-tenant exporter acme --in-work-max group     the group's limit again
+  gomqctl groups set-tenant exporter acme --pause
+
+The change applies to the tenant's next message, and stays when a worker changes the group.
+`,
+    action: async ({ call, report }, name: string, tenant: string, options: TenantOptions) => {
+      const now = await call({ name, tenant, ...changeOf(options) })
+      const inWork = now.inWorkMax === 0 ? 'any number' : `at most ${now.inWorkMax}`
+      const rate = now.rate === null ? 'no rate' : `a rate of ${rateText(now.rate)}`
+      const paused = now.isPaused ? '; it is paused' : ''
+      await report(printable(`tenant ${now.name} of ${name} may have ${inWork} in work, and has ${rate}${paused}`), now)
+    },
+  })
+    .argument('<name>', 'name of the group', parseGroupName)
+    .argument('<tenant>', "name of the tenant; '' for messages without one")
+    .option(
+      '--in-work-max <n>',
+      `its messages that all consumers work on at a time; 0: any number; or ${AS_GROUP}`,
+      orGroup(parseLimit),
+    )
+    .option(
+      '--rate <rate>',
+      `its messages delivered in a time, such as 30/1m; none; or ${AS_GROUP}`,
+      orGroup(parseRateOption),
+    )
+    .option('--pause', 'deliver none of its messages')
+  set.addOption(
+    set.createOption('--resume', 'end its pause, also one that a consumer has asked for').conflicts('pause'),
+  )
+}
+
+function orGroup<T>(parse: (text: string) => T): (text: string) => T | typeof AS_GROUP {
+  return (text) => (text === AS_GROUP ? AS_GROUP : parse(text))
+}
+
+function changeOf({ inWorkMax, rate, pause, resume }: TenantOptions): TenantChange {
+  return {
+    inWorkMax: inWorkMax === AS_GROUP ? null : inWorkMax,
+    rate: rate === AS_GROUP ? null : rate,
+    isPaused: resume ? false : pause,
+  }
+}
+
+function stateText(tenant: TenantInfo): string | undefined {
+  return tenantHoldText(tenant, timeText) ?? (tenant.queued > 0 ? 'waits for a consumer' : undefined)
+}

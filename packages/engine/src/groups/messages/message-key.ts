@@ -1,0 +1,52 @@
+import { decodeRecord, GomqError, type GroupSettings, readU32, recordsStartOf, tableStartOf } from '@gomq/protocol'
+import { tenantOf } from '@gomq/protocol/internal'
+
+/** Largest number of arguments in one call, because each takes space on the stack. */
+const ARGUMENTS_MAX = 4096
+
+/** The key of a message; null: it has none. */
+export type MessageKey = string | Uint8Array | null
+
+/**
+ * The key of a record. It is null also if the record cannot be decoded.
+ * @param batch  not compressed
+ */
+export function keyAt(batch: Uint8Array, index: number): MessageKey {
+  const table = tableStartOf(batch)
+  const records = recordsStartOf(batch)
+  const start = index === 0 ? 0 : readU32(batch, table + 4 * (index - 1))
+  try {
+    return decodeRecord(batch, records + start, records + readU32(batch, table + 4 * index)).key
+  } catch (error) {
+    if (error instanceof GomqError) return null
+    throw error
+  }
+}
+
+/**
+ * Names the messages that keep their order with this one; undefined: it has no key. A binary key never equals a text
+ * key, and a key of one tenant never equals that of another.
+ */
+export function orderNameOf(
+  { tenants }: Pick<GroupSettings, 'tenants'>,
+  topic: string,
+  key: MessageKey,
+): string | undefined {
+  if (key === null) return undefined
+  const name = typeof key === 'string' ? `t${key}` : `b${latin1(key)}`
+  return tenants === undefined || tenants.by === 'key' ? name : `${tenantOf(tenants.by, topic, null)}/${name}`
+}
+
+/** The tenant of the messages with this {@link orderNameOf order name}. */
+export function tenantOfOrderName({ by }: NonNullable<GroupSettings['tenants']>, name: string): string {
+  if (by !== 'key') return name.slice(0, name.indexOf('/'))
+  const key = name.slice(1)
+  return tenantOf(by, '', name.startsWith('t') ? key : Uint8Array.from(key, (char) => char.charCodeAt(0)))
+}
+
+function latin1(bytes: Uint8Array): string {
+  let text = ''
+  for (let at = 0; at < bytes.byteLength; at += ARGUMENTS_MAX)
+    text += String.fromCharCode(...bytes.subarray(at, at + ARGUMENTS_MAX))
+  return text
+}

@@ -1,0 +1,97 @@
+import { appendTimeMsOf, GomqError, type TenantChange, type TenantInfo } from '@gomq/protocol'
+import { shortTenant, validateTenantChange } from '@gomq/protocol/internal'
+import { noSuchGroup } from '../../access/group-access.js'
+import { type Reply, recordsOf } from '../../calls/reply.js'
+import type { EngineContext } from '../../engine-context.js'
+import { TENANT_OWN_LIMITS_MAX } from '../../limits.js'
+import type { LogReads } from '../../log-reads.js'
+import { Ranking } from '../../ranking.js'
+import { NO_OWN_LIMITS, type OwnLimits, type TenantRecord } from '../../state/groups/tenant-limits.js'
+import type { ConsumerGroups } from '../consumer-groups.js'
+import { type TenantView, tenantViews } from './tenant-views.js'
+
+/** Lists the tenants of groups, and changes the limits of single ones. */
+export class TenantCommands {
+  readonly #context: EngineContext
+  readonly #groups: ConsumerGroups
+  readonly #reads: LogReads
+
+  constructor(context: EngineContext, groups: ConsumerGroups, reads: LogReads) {
+    this.#context = context
+    this.#groups = groups
+    this.#reads = reads
+  }
+
+  /**
+   * Finds the busiest tenants of a group: those with the most messages that are queued or in work.
+   * @param only  the one tenant that is wanted
+   * @throws GomqError NO_SUCH_GROUP; INVALID_ARGUMENT  the group has no tenants
+   */
+  list(name: string, only: string | undefined, countMax: number, then: (tenants: TenantInfo[]) => void): void {
+    this.#check(name)
+    this.#groups.whenReady(name, (work) => {
+      const { state, delivery } = this.#context
+      const kept = new Ranking<TenantView>()
+      for (const view of work ? tenantViews(state, work, delivery.nowMs, only && shortTenant(only)) : []) {
+        if (kept.count === countMax && loadOf(view) <= kept.lowest!) continue
+        if (kept.count === countMax) kept.delete(kept.first!)
+        kept.set(view, loadOf(view))
+      }
+      const views = kept.values.sort((a, b) => loadOf(b) - loadOf(a) || (a.name < b.name ? -1 : 1))
+      const offsets = [...new Set(views.flatMap(({ oldestOffset }) => oldestOffset ?? []))]
+      const all = () => true
+      this.#reads.readEach(offsets, all, Number.POSITIVE_INFINITY, appendTimeMsOf, ({ kept: times }) =>
+        then(views.map(({ oldestOffset = -1, ...view }) => ({ ...view, oldestAt: times.get(oldestOffset) ?? null }))),
+      )
+    })
+  }
+
+  /**
+   * Changes the limits of a tenant. They apply to its next message. `isPaused: false` also ends a pause that a consumer
+   * has asked for.
+   * @param onCommitted  called when the change has committed
+   * @throws GomqError NO_SUCH_GROUP, INVALID_ARGUMENT, LIMIT_EXCEEDED
+   */
+  set(name: string, given: string, change: TenantChange, nowMs: number, onCommitted?: Reply<number>): void {
+    validateTenantChange(change)
+    this.#check(name)
+    const tenant = shortTenant(given)
+    const known = this.#coming(name, tenant)
+    const { inWorkMax = known.inWorkMax, rate = known.rate, isPaused = known.isPaused } = change
+    const own = this.#context.state.tenantLimits.ownOf(name)
+    if (own.size >= TENANT_OWN_LIMITS_MAX && !own.has(tenant) && (inWorkMax !== null || rate !== null || isPaused))
+      throw new GomqError(
+        'LIMIT_EXCEEDED',
+        `${TENANT_OWN_LIMITS_MAX} tenants of the group are paused or have limits of their own, the limit; give some the group's limits again`,
+      )
+    const records: TenantRecord[] = [{ kind: 'tenantLimits', name, tenant, inWorkMax, rate, isPaused }]
+    if (change.isPaused === false) records.push(...this.#groups.records.endOfPause(name, tenant, nowMs))
+    this.#context.queue.appendControl([...records, ...recordsOf(onCommitted, 1)], nowMs, () => {
+      this.#groups.workOf(name)?.handleTenantChanged(tenant)
+      onCommitted?.(1)
+    })
+  }
+
+  /** The limits of a tenant when all pending records have committed. */
+  #coming(name: string, tenant: string): OwnLimits {
+    const { state, queue } = this.#context
+    let limits = state.tenantLimits.ownOf(name).get(tenant) ?? NO_OWN_LIMITS
+    for (const record of queue.pendingControl())
+      if (record.kind === 'tenantLimits' && record.name === name && record.tenant === tenant) limits = record
+    return limits
+  }
+
+  #check(name: string): void {
+    const group = this.#groups.records.coming(name)
+    if (group === undefined) throw noSuchGroup(name)
+    if (group.settings.tenants === undefined)
+      throw new GomqError(
+        'INVALID_ARGUMENT',
+        `the group ${JSON.stringify(name)} has no tenants; give it the setting tenants first, such as { by: 'key' }`,
+      )
+  }
+}
+
+function loadOf({ queued, inWork }: TenantView): number {
+  return queued + inWork
+}

@@ -1,0 +1,73 @@
+import type { TenantInfo } from '@gomq/protocol'
+import { countOf } from '../../flat-ranges.js'
+import type { CommittedState } from '../../state/committed-state.js'
+import type { GroupWork } from '../group-work.js'
+import { tenantOfOrderName } from '../messages/message-key.js'
+import { limitsOf } from '../tenants/tenants.js'
+
+/** A tenant of a group, as operators see it. */
+export interface TenantView extends Omit<TenantInfo, 'oldestAt'> {
+  /** The first of its queued messages; undefined: there are none. */
+  readonly oldestOffset: number | undefined
+}
+
+/** Messages that wait: how many, and the first one. */
+interface Queued {
+  count: number
+  first: number
+}
+
+/**
+ * The tenants of a group that have messages, limits of their own, or a pause, in no order. Empty if the group has no
+ * tenants. Reads the state while it is iterated.
+ * @param only  the one tenant that is wanted, also if nothing is known about it
+ */
+export function* tenantViews(
+  { tenantLimits }: Pick<CommittedState, 'tenantLimits'>,
+  work: GroupWork,
+  nowMs: number,
+  only?: string,
+): Generator<TenantView> {
+  const settings = work.settings.tenants
+  const tenants = work.messages.ready.tenantQueues?.tenants
+  if (settings === undefined || tenants === undefined) return
+  const own = tenantLimits.ownOf(work.name)
+  const behindKeys = new Map<string, Queued>()
+  for (const [orderName, count, first] of work.messages.behindKeys()) {
+    const name = tenantOfOrderName(settings, orderName)
+    behindKeys.set(name, add(behindKeys.get(name), count, first))
+  }
+  const paused = [...tenantLimits.pausesOf(work.name)].flatMap(([name, untilMs]) =>
+    untilMs > nowMs ? (name ?? []) : [],
+  )
+  const names =
+    only === undefined ? new Set([...tenants.names(), ...behindKeys.keys(), ...own.keys(), ...paused]) : [only]
+  for (const name of names) {
+    const tenant = tenants.get(name)
+    let free: Queued | undefined
+    for (const queue of tenant?.queues ?? []) {
+      if (queue?.again) free = add(free, countOf(queue.again.toArray()), queue.again.min!)
+      if (queue?.backlog) free = add(free, queue.backlog.count, queue.backlog.from)
+    }
+    const all = free === undefined ? behindKeys.get(name) : add(behindKeys.get(name), free.count, free.first)
+    const limits = own.get(name)
+    const { inWorkMax, rate, isPaused } = limitsOf(settings, limits)
+    const pausedUntilMs = work.pauses.untilMsOf(name)
+    yield {
+      name,
+      inWork: tenant?.inWork ?? 0,
+      queued: all?.count ?? 0,
+      oldestOffset: all?.first,
+      waitsFor: free === undefined ? (all ? 'key' : null) : (tenants.holdOf(tenant!)?.reason ?? 'consumer'),
+      inWorkMax,
+      rate: rate ?? null,
+      isPaused,
+      hasOwnLimits: limits !== undefined && (limits.inWorkMax !== null || limits.rate !== null),
+      pausedUntil: pausedUntilMs > nowMs ? pausedUntilMs : null,
+    }
+  }
+}
+
+function add(known: Queued | undefined, count: number, first: number): Queued {
+  return { count: count + (known?.count ?? 0), first: Math.min(first, known?.first ?? first) }
+}

@@ -1,0 +1,46 @@
+import type { EngineContext } from '../../engine-context.js'
+import type { Pause, TenantRecord } from '../../state/groups/tenant-limits.js'
+
+/** The pauses that the consumers of a group have asked for: of one tenant, or of the whole group, which is null. */
+export class Pauses {
+  readonly #context: Pick<EngineContext, 'state'>
+  readonly #group: string
+  /** Pauses whose record has not committed. They apply at once. */
+  readonly #coming = new Map<string | null, number>()
+  readonly #unrecorded = new Set<string | null>()
+
+  constructor(context: Pick<EngineContext, 'state'>, group: string) {
+    this.#context = context
+    this.#group = group
+  }
+
+  /** When the pause ends, ms since 1970; not in the future if there is none. */
+  untilMsOf(tenant: string | null): number {
+    return this.#coming.get(tenant) ?? this.#context.state.tenantLimits.pausesOf(this.#group).get(tenant) ?? 0
+  }
+
+  /** Of two pauses the later end counts. @param isStored  false: the log cannot hold pauses yet */
+  add(tenant: string | null, untilMs: number, isStored: boolean): void {
+    if (untilMs <= this.untilMsOf(tenant)) return
+    this.#coming.set(tenant, untilMs)
+    if (isStored) this.#unrecorded.add(tenant)
+  }
+
+  /** Must be called when an operator ends a pause. The caller appends the record that says so. */
+  handleEnded(tenant: string | null): void {
+    this.#coming.delete(tenant)
+    this.#unrecorded.delete(tenant)
+  }
+
+  /** The record of the pauses since the last call, if there are any. */
+  takeRecords(nowMs: number): TenantRecord[] {
+    if (this.#unrecorded.size === 0) return []
+    const pauses = [...this.#unrecorded].map((tenant): Pause => [tenant, this.untilMsOf(tenant)])
+    this.#unrecorded.clear()
+    return [{ kind: 'pauses', name: this.#group, atMs: nowMs, pauses }]
+  }
+
+  handleCommitted(pauses: readonly Pause[]): void {
+    for (const [tenant, untilMs] of pauses) if (this.#coming.get(tenant) === untilMs) this.#coming.delete(tenant)
+  }
+}

@@ -1,0 +1,352 @@
+import { baseOffsetOf, hasHoles, isHole, nextOffsetOf, OffsetRanges, recordsBytesOf } from '@gomq/protocol'
+import { tenantOf } from '@gomq/protocol/internal'
+import { offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { TENANT_READ_BYTES_MAX, TENANT_READS_MAX } from '../../limits.js'
+import type { BacklogReader } from '../backlogs/backlog-reader.js'
+import type { Backlog, Backlogs } from '../backlogs/backlogs.js'
+import type { GroupReads, TopicBatch } from '../group-reads.js'
+import { BatchSlice } from '../messages/batch-slice.js'
+import { keyAt } from '../messages/message-key.js'
+import type { EarlierDeliveries } from '../messages/redeliveries.js'
+import { BatchCache } from './batch-cache.js'
+import { type TenantQueue, Tenants, type TenantsPort } from './tenants.js'
+import { TenantsInWork } from './tenants-in-work.js'
+
+/** A pending read probably covers this many offsets, so that no other read is begun for them. */
+const READ_OFFSETS = 128
+
+/** What {@link TenantQueues} needs from the group. */
+export interface TenantQueuesPort extends EarlierDeliveries, TenantsPort {
+  readonly reads: GroupReads
+  /** Bytes of batches that the group may keep in memory for each purpose. */
+  cacheBytesMax(): number
+  /** The batch without compression. */
+  open(batch: Uint8Array): Uint8Array
+  /** Whether new messages have expired, or were removed. */
+  isGone(batch: TopicBatch): boolean
+  /** Whether {@link endIfGone} would end redeliveries of the batch. */
+  isEnding(batch: TopicBatch): boolean
+  /** Ends messages that can no longer be redelivered. */
+  endIfGone(slice: BatchSlice): boolean
+  /** Called for messages to redeliver that are no longer in the log. @param ranges  half-open */
+  handleGone(ranges: readonly number[]): void
+  pause(tenant: string, untilMs: number): void
+}
+
+/** The message whose turn it is. */
+export class TenantTurn {
+  /** One slice, with this message. */
+  readonly slices: readonly [BatchSlice]
+  readonly queue: TenantQueue
+  /** Whether the message was never handed out. */
+  readonly isNew: boolean
+  /** Number of messages that may go out now, this one included. */
+  readonly count: number
+
+  constructor(slice: BatchSlice, queue: TenantQueue, count: number) {
+    this.slices = [slice]
+    this.queue = queue
+    this.isNew = queue.again === undefined
+    this.count = count
+  }
+}
+
+/** A read of the batches of messages whose turn it is. */
+interface Lookup {
+  readonly from: number
+  readonly queues: TenantQueue[]
+}
+
+/**
+ * The messages of a group with tenants that wait for a member, and which one is next. The queues have only offsets. So
+ * a message is read when its turn comes, and a member's place is kept for it meanwhile.
+ */
+export class TenantQueues {
+  readonly tenants: Tenants
+  readonly inWork: TenantsInWork
+  readonly #backlogs: Backlogs
+  readonly #reader: BacklogReader
+  readonly #port: TenantQueuesPort
+  /** The queue of each redelivery. */
+  readonly #again = new Map<number, TenantQueue>()
+  /** Apart, so that reading on to the end of the log does not push out what was read for the next turns. */
+  readonly #passed: BatchCache
+  readonly #lookedUp: BatchCache
+  readonly #lookups = new Set<Lookup>()
+  /** Queues that wait for a read, and have a place kept for them. */
+  readonly #reading = new Set<TenantQueue>()
+  #takesNew = true
+
+  constructor(backlogs: Backlogs, reader: BacklogReader, port: TenantQueuesPort) {
+    this.#backlogs = backlogs
+    this.#reader = reader
+    this.#port = port
+    this.#passed = new BatchCache(port.open)
+    this.#lookedUp = new BatchCache(port.open)
+    this.tenants = new Tenants(port, (queue) => this.#isOpen(queue))
+    this.inWork = new TenantsInWork(this.tenants, {
+      reads: port.reads,
+      tenantAt: (batch, index) => this.#tenantAt(batch, index),
+      pause: port.pause,
+    })
+    const stored = [...backlogs.table.values()].filter(({ kind }) => kind === 'tenant')
+    for (const backlog of stored.sort((a, b) => a.from - b.from)) this.handleFilled(backlog)
+  }
+
+  /** Queues the new messages of a slice. */
+  addNew(level: number, slice: BatchSlice): void {
+    this.#forEachRun(slice, (name, from, to) => {
+      const backlog = this.#backlogs.add(level, 'tenant', name, from, to)
+      // More messages change nothing for a tenant that had some.
+      if (backlog.count > to - from) return
+      const queue = this.tenants.queueOf(name, level)
+      queue.backlog = backlog
+      this.tenants.review(queue.tenant)
+    })
+  }
+
+  /** Queues the messages of a slice as redeliveries. */
+  addAgain(level: number, slice: BatchSlice): void {
+    this.#forEachRun(slice, (name, from, to) => {
+      this.removeAgain(from, to)
+      const queue = this.tenants.queueOf(name, level)
+      queue.again ??= new OffsetRanges()
+      queue.again.add(from, to)
+      for (let offset = from; offset < to; offset++) this.#again.set(offset, queue)
+      this.tenants.review(queue.tenant)
+    })
+  }
+
+  /** Removes the redeliveries in [from, to). @returns those that were here, as half-open ranges */
+  removeAgain(from: number, to: number): number[] {
+    const removed: number[] = []
+    for (let offset = from; offset < to && this.#again.size > 0; offset++) {
+      const queue = this.#again.get(offset)
+      if (queue === undefined) continue
+      this.#removeFirst(queue, offset)
+      this.tenants.review(queue.tenant)
+      removed.push(offset, offset + 1)
+    }
+    return removed
+  }
+
+  /** All redeliveries, as half-open ranges in no order. */
+  get again(): number[] {
+    return [...this.#again.keys()].flatMap((offset) => [offset, offset + 1])
+  }
+
+  /** Called when a read has changed the backlog of a tenant. */
+  handleFilled(backlog: Backlog): void {
+    const queue = this.tenants.queueOf(backlog.name, backlog.level)
+    queue.backlog = backlog.count > 0 ? backlog : undefined
+    this.#reading.delete(queue)
+    this.tenants.review(queue.tenant)
+  }
+
+  /** Keeps batches whose messages may have their turn soon. */
+  handleBatches(batches: readonly TopicBatch[]): void {
+    this.#lookedUp.add(batches, this.#port.cacheBytesMax())
+  }
+
+  /** Drops the batches in memory. */
+  forgetRead(): void {
+    this.#passed.clear()
+    this.#lookedUp.clear()
+  }
+
+  /** Must be called when the group's window gets full, or has room again. */
+  setTakesNew(takesNew: boolean): void {
+    if (takesNew === this.#takesNew) return
+    this.#takesNew = takesNew
+    this.reviewAll()
+  }
+
+  /** Must be called when the limits of all tenants have changed. */
+  reviewAll(): void {
+    for (const tenant of this.tenants.values()) this.tenants.review(tenant)
+  }
+
+  /** Whether a message of the level has its turn as soon as it is read. */
+  isReading(level: number): boolean {
+    for (const queue of this.#reading) if (queue.level === level) return true
+    return false
+  }
+
+  /**
+   * The next message of a level; undefined: there is none, or it is being read.
+   * @param room  how many messages members can take now, at least
+   */
+  next(level: number, room: number): TenantTurn | undefined {
+    // The group forgets its reads when it changes, and a read may fail.
+    for (const lookup of this.#lookups) if (!this.#port.reads.isPending(lookup)) this.#endLookup(lookup)
+    while (this.#reading.size < Math.min(room, TENANT_READS_MAX)) {
+      const queue = this.tenants.firstOf(level)
+      if (queue === undefined) return undefined
+      const offset = firstOf(queue)
+      const found = offset === undefined ? undefined : this.#find(offset)
+      if (offset === undefined) this.#refill(queue)
+      else if (found === undefined) this.#lookUp(queue, offset)
+      else if (!this.#dropIfGone(queue, offset, found))
+        return new TenantTurn(this.#sliceOf(queue, offset, found), queue, room - this.#reading.size)
+      this.tenants.review(queue.tenant)
+    }
+    return undefined
+  }
+
+  /**
+   * Takes the message of a turn, and those of the following turns as long as they fit into the same packet.
+   * @param admit  gets each message; returns whether it goes to the member
+   * @returns the messages for the member, as half-open ranges of record positions
+   */
+  take(turn: TenantTurn, messagesMax: number, bytesMax: number, admit: (index: number) => boolean): number[] {
+    const [{ batch }] = turn.slices
+    const base = baseOffsetOf(batch)
+    const taken: number[] = []
+    let [count, bytes] = [0, 0]
+    for (let queue: TenantQueue | undefined = turn.queue; queue !== undefined; ) {
+      const offset = firstOf(queue)!
+      const index = offset - base
+      this.#removeFirst(queue, offset)
+      if (admit(index)) {
+        this.inWork.serve(offset, queue.tenant)
+        if (taken.at(-1) === index) taken[taken.length - 1] = index + 1
+        else taken.push(index, index + 1)
+        count++
+        bytes += recordsBytesOf(batch, index, index + 1)
+      } else this.tenants.review(queue.tenant)
+      queue = count < Math.min(messagesMax, turn.count) ? this.tenants.firstOf(queue.level) : undefined
+      if (queue !== undefined && !this.#follows(turn, queue, offset, bytesMax - bytes)) break
+    }
+    return taken
+  }
+
+  /** Takes the message of a turn without giving it to a member. */
+  skip({ queue }: TenantTurn): void {
+    this.#removeFirst(queue, firstOf(queue)!)
+    this.tenants.review(queue.tenant)
+  }
+
+  /** Whether the first message of a queue can be in one packet with that of the turn, after the message at `last`. */
+  #follows({ slices: [slice], isNew }: TenantTurn, queue: TenantQueue, last: number, bytesLeft: number): boolean {
+    const { batch, attempt, afterCrash } = slice
+    const offset = firstOf(queue)
+    if (offset === undefined || offset <= last || offset >= nextOffsetOf(batch)) return false
+    const index = offset - baseOffsetOf(batch)
+    if (isNew !== (queue.again === undefined) || (hasHoles(batch) && isHole(batch, index))) return false
+    if (recordsBytesOf(batch, index, index + 1) > bytesLeft) return false
+    return isNew || (this.#port.failuresOf(offset) + 1 === attempt && this.#port.crashHintOf(offset) === afterCrash)
+  }
+
+  #isOpen(queue: TenantQueue): boolean {
+    const { again, backlog } = queue
+    if (this.#reading.has(queue)) return false
+    if (again !== undefined) return true
+    return this.#takesNew && backlog !== undefined && !(backlog.queue.isEmpty && this.#reader.isWanted(backlog))
+  }
+
+  /** Calls `add` for each run of messages that have the same tenant. */
+  #forEachRun(slice: BatchSlice, add: (tenant: string, from: number, to: number) => void): void {
+    const { topic, offsets } = slice
+    const isByKey = this.#port.settings().tenants!.by === 'key'
+    const found = { batch: isByKey ? this.#port.open(slice.batch) : slice.batch, topic }
+    const base = baseOffsetOf(found.batch)
+    this.#passed.add([found], this.#port.cacheBytesMax())
+    for (const [from, to] of pairsOf(offsets)) {
+      let [start, name] = [from, this.#tenantAt(found, from - base)]
+      for (let offset = from + 1; isByKey && offset < to; offset++) {
+        const next = this.#tenantAt(found, offset - base)
+        if (next === name) continue
+        add(name, start, offset)
+        start = offset
+        name = next
+      }
+      add(name, start, to)
+    }
+  }
+
+  #tenantAt({ batch, topic }: TopicBatch, index: number): string {
+    const { by } = this.#port.settings().tenants!
+    return tenantOf(by, topic, by === 'key' ? keyAt(this.#port.open(batch), index) : null)
+  }
+
+  #find(offset: number): TopicBatch | undefined {
+    return this.#lookedUp.find(offset) ?? this.#passed.find(offset)
+  }
+
+  #sliceOf({ again }: TenantQueue, offset: number, { batch, topic }: TopicBatch): BatchSlice {
+    const index = offset - baseOffsetOf(batch)
+    if (again === undefined) return new BatchSlice(batch, topic, [index, index + 1], 1)
+    const port = this.#port
+    return new BatchSlice(batch, topic, [index, index + 1], port.failuresOf(offset) + 1, port.crashHintOf(offset))
+  }
+
+  /** Removes a redelivery, or the first new message. */
+  #removeFirst(queue: TenantQueue, offset: number): void {
+    if (queue.again === undefined) return this.#removeNew(queue, offset + 1)
+    this.#again.delete(offset)
+    queue.again.remove(offset, offset + 1)
+    if (queue.again.isEmpty) queue.again = undefined
+  }
+
+  #removeNew(queue: TenantQueue, to: number): void {
+    this.#backlogs.removeBelow(queue.backlog!, to)
+    if (queue.backlog!.count === 0) queue.backlog = undefined
+  }
+
+  /** @returns whether the first message of the queue can no longer be delivered, and was removed */
+  #dropIfGone(queue: TenantQueue, offset: number, found: TopicBatch): boolean {
+    const { batch } = found
+    if (hasHoles(batch) && isHole(batch, offset - baseOffsetOf(batch))) this.#dropMissing(queue, offset + 1)
+    else if (queue.again === undefined && this.#port.isGone(found)) this.#removeNew(queue, nextOffsetOf(batch))
+    else if (queue.again !== undefined && this.#port.isEnding(found)) {
+      const slice = this.#sliceOf(queue, offset, found)
+      this.#removeFirst(queue, offset)
+      this.#port.endIfGone(slice)
+    } else return false
+    return true
+  }
+
+  /** Removes the first messages of the queue, which are no longer in the log up to `to`. */
+  #dropMissing(queue: TenantQueue, to: number): void {
+    if (queue.again === undefined) return this.#removeNew(queue, to)
+    const missing = queue.again.within(0, to)
+    for (const offset of offsetsOf(missing)) this.#removeFirst(queue, offset)
+    this.#port.handleGone(missing)
+  }
+
+  #refill(queue: TenantQueue): void {
+    if (!queue.backlog!.isSparse) this.#reading.add(queue)
+    this.#reader.want(queue.backlog!)
+  }
+
+  #lookUp(queue: TenantQueue, from: number): void {
+    this.#reading.add(queue)
+    for (const pending of this.#lookups)
+      if (from >= pending.from && from < pending.from + READ_OFFSETS) return void pending.queues.push(queue)
+    const lookup = { from, queues: [queue] }
+    this.#lookups.add(lookup)
+    // A redelivery may have a topic that the group no longer has.
+    const wants = (topic: string) => topic !== ''
+    this.#port.reads.read(lookup, from, TENANT_READ_BYTES_MAX, wants, (batches, nextOffset) => {
+      this.handleBatches(batches)
+      for (const waiting of lookup.queues) {
+        const first = firstOf(waiting)
+        if (first === undefined || first < from || first >= nextOffset) continue
+        const next = batches.find(({ batch }) => nextOffsetOf(batch) > first)
+        const presentFrom = next === undefined ? nextOffset : baseOffsetOf(next.batch)
+        if (first < presentFrom) this.#dropMissing(waiting, presentFrom)
+      }
+      this.#endLookup(lookup)
+    })
+  }
+
+  #endLookup(lookup: Lookup): void {
+    this.#lookups.delete(lookup)
+    for (const queue of lookup.queues) if (this.#reading.delete(queue)) this.tenants.review(queue.tenant)
+  }
+}
+
+/** The offset of the next message of a queue; undefined: there is none, or it is not known yet. */
+function firstOf({ again, backlog }: TenantQueue): number | undefined {
+  return again?.min ?? backlog?.queue.min
+}

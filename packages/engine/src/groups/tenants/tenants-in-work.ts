@@ -1,0 +1,99 @@
+import { baseOffsetOf, nextOffsetOf, presentRanges } from '@gomq/protocol'
+import { offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { GROUP_MESSAGES_PER_TURN, KEYS_READ_BYTES_MAX } from '../../limits.js'
+import { ScatteredOffsets } from '../../scattered-offsets.js'
+import type { GroupReads, TopicBatch } from '../group-reads.js'
+import type { Tenant, Tenants } from './tenants.js'
+
+/** What {@link TenantsInWork} needs from the group. */
+export interface TenantsInWorkPort {
+  readonly reads: GroupReads
+  tenantAt(batch: TopicBatch, index: number): string
+  pause(tenant: string, untilMs: number): void
+}
+
+/**
+ * The tenant of each message in work. The counts of the tenants follow from it, and are not stored, so that no place
+ * can leak.
+ */
+export class TenantsInWork {
+  /** Messages whose tenant must be read before anything is handed out. */
+  readonly unread: ScatteredOffsets = new ScatteredOffsets()
+  readonly #tenants: Tenants
+  readonly #port: TenantsInWorkPort
+  readonly #known = new Map<number, Tenant>()
+  /** The messages in work that are not in `#known`. */
+  readonly #unknown = new ScatteredOffsets()
+  /** When the pauses end that were asked for with unread messages. */
+  readonly #pauses = new Map<number, number>()
+
+  constructor(tenants: Tenants, port: TenantsInWorkPort) {
+    this.#tenants = tenants
+    this.#port = port
+  }
+
+  /** Half-open ranges, in no order. */
+  get ranges(): number[] {
+    return [...this.#unknown.toArray(), ...[...this.#known.keys()].flatMap((offset) => [offset, offset + 1])]
+  }
+
+  /** A member gets a message of the tenant. */
+  serve(offset: number, tenant: Tenant): void {
+    this.#known.set(offset, tenant)
+    this.#tenants.handleServed(tenant)
+  }
+
+  /** The messages in [from, to) are in work, and were not handed out here. */
+  start(from: number, to: number): void {
+    for (let offset = from; offset < to; offset++)
+      if (!this.#known.has(offset)) for (const set of [this.#unknown, this.unread]) set.add(offset, offset + 1)
+  }
+
+  /** The messages in [from, to) are not in work. They need not have been. */
+  stop(from: number, to: number): void {
+    if (this.#unknown.count > 0) this.#unknown.remove(from, to)
+    if (to - from <= this.#known.size) for (let offset = from; offset < to; offset++) this.#stop(offset)
+    else for (const offset of this.#known.keys()) if (offset >= from && offset < to) this.#stop(offset)
+  }
+
+  /** Pauses the tenant of a message in work. */
+  pause(offset: number, untilMs: number): void {
+    const tenant = this.#known.get(offset)
+    if (tenant !== undefined) this.#port.pause(tenant.name, untilMs)
+    else if (this.unread.has(offset)) this.#pauses.set(offset, untilMs)
+  }
+
+  /** Reads the tenants that are not known. @returns whether all are known */
+  read(): boolean {
+    const from = this.unread.min
+    if (from === undefined) return true
+    // A message in work may have a topic that the group no longer has.
+    const wants = (topic: string) => topic !== ''
+    this.#port.reads.read(this, from, KEYS_READ_BYTES_MAX, wants, (batches, nextOffset) => {
+      const end = this.unread.reach(from, nextOffset, GROUP_MESSAGES_PER_TURN)
+      for (const found of batches) {
+        const base = baseOffsetOf(found.batch)
+        for (const [first, to] of pairsOf(this.unread.within(base, Math.min(nextOffsetOf(found.batch), end))))
+          for (const index of offsetsOf(presentRanges(found.batch, first - base, to - base)))
+            this.#learn(base + index, this.#port.tenantAt(found, index))
+      }
+      this.unread.remove(from, end)
+    })
+    return false
+  }
+
+  #learn(offset: number, name: string): void {
+    const untilMs = this.#pauses.get(offset)
+    if (this.#pauses.delete(offset)) this.#port.pause(name, untilMs!)
+    if (!this.#unknown.has(offset)) return
+    this.#unknown.remove(offset, offset + 1)
+    const tenant = this.#tenants.of(name)
+    this.#known.set(offset, tenant)
+    this.#tenants.count(tenant, 1)
+  }
+
+  #stop(offset: number): void {
+    const tenant = this.#known.get(offset)
+    if (this.#known.delete(offset)) this.#tenants.count(tenant!, -1)
+  }
+}

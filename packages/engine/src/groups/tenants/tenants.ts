@@ -1,0 +1,173 @@
+import type { GroupSettings, OffsetRanges, Rate, TenantSettings } from '@gomq/protocol'
+import { Deadlines } from '../../deadlines.js'
+import { Ranking } from '../../ranking.js'
+import { NO_OWN_LIMITS, type OwnLimits } from '../../state/groups/tenant-limits.js'
+import type { Backlog } from '../backlogs/backlogs.js'
+import type { TenantRates } from './tenant-rates.js'
+
+/** A rank is `inWork` times this value, plus `turn` modulo this value. Even the largest rank fits into 53 bits. */
+const TURNS = 2 ** 32
+
+/** The messages of one tenant in one priority level that wait for a member. Redeliveries go first. */
+export interface TenantQueue {
+  readonly tenant: Tenant
+  readonly level: number
+  /** Redeliveries; undefined: none. */
+  again: OffsetRanges | undefined
+  /** New messages; undefined: none. */
+  backlog: Backlog | undefined
+}
+
+/** A tenant with messages that wait or are in work. */
+export interface Tenant {
+  readonly name: string
+  /** By level. */
+  readonly queues: (TenantQueue | undefined)[]
+  inWork: number
+  /** Orders the tenants by when they appeared, or last began or ended a message. */
+  turn: number
+}
+
+/** The limits that apply to a tenant. */
+export interface TenantLimits {
+  /** 0: any number. */
+  readonly inWorkMax: number
+  readonly rate: Rate | undefined
+  readonly isPaused: boolean
+}
+
+/** Why a tenant gets no message now. */
+export interface Hold {
+  readonly reason: 'pause' | 'limit' | 'rate'
+  /** Infinity: until a message ends, or an operator changes something. */
+  readonly untilMs: number
+}
+
+const AT_LIMIT: Hold = { reason: 'limit', untilMs: Number.POSITIVE_INFINITY }
+
+/** What {@link Tenants} needs from the group. */
+export interface TenantsPort {
+  nowMs(): number
+  readonly rates: TenantRates
+  /** They have tenants. */
+  settings(): GroupSettings
+  ownLimitsOf(tenant: string): OwnLimits | undefined
+  pausedUntilMsOf(tenant: string): number
+}
+
+/** The limits of a tenant: its own, or else those of its group. */
+export function limitsOf(settings: TenantSettings, own: OwnLimits = NO_OWN_LIMITS): TenantLimits {
+  const rate = own.rate ?? settings.rate
+  return { inWorkMax: own.inWorkMax ?? settings.inWorkMax ?? 0, rate: rate || undefined, isPaused: own.isPaused }
+}
+
+/**
+ * The tenants of a group. Chooses the one that gets the next member: within its limits, with the fewest messages in
+ * work, and in a tie the one that has waited longest. The choice looks at no message, and at no tenant that is held.
+ */
+export class Tenants {
+  readonly #port: TenantsPort
+  readonly #isOpen: (queue: TenantQueue) => boolean
+  readonly #byName = new Map<string, Tenant>()
+  /** For each level, the queues that can be served. */
+  readonly #rankings: Ranking<TenantQueue>[] = []
+  /** When the holds of tenants end. */
+  readonly #reviews = new Deadlines<Tenant>()
+  #turn = 0
+
+  /** @param isOpen  whether a queue has a message that could be handed out, and waits for no read */
+  constructor(port: TenantsPort, isOpen: (queue: TenantQueue) => boolean) {
+    this.#port = port
+    this.#isOpen = isOpen
+  }
+
+  /** When {@link handleTick} must be called; undefined: not before something changes. */
+  get nextMs(): number | undefined {
+    return this.#reviews.nextMs
+  }
+
+  values(): IterableIterator<Tenant> {
+    return this.#byName.values()
+  }
+
+  names(): IterableIterator<string> {
+    return this.#byName.keys()
+  }
+
+  get(name: string): Tenant | undefined {
+    return this.#byName.get(name)
+  }
+
+  /** The tenant with this name. If it is new, the caller must give it a message, and call {@link review}. */
+  of(name: string): Tenant {
+    let tenant = this.#byName.get(name)
+    if (tenant !== undefined) return tenant
+    tenant = { name, queues: [], inWork: 0, turn: this.#turn++ }
+    this.#byName.set(name, tenant)
+    return tenant
+  }
+
+  /** Like {@link of}, for one of the tenant's queues. */
+  queueOf(name: string, level: number): TenantQueue {
+    const tenant = this.of(name)
+    tenant.queues[level] ??= { tenant, level, again: undefined, backlog: undefined }
+    return tenant.queues[level]
+  }
+
+  /** The queue whose turn it is in a level; undefined: none can be served. */
+  firstOf(level: number): TenantQueue | undefined {
+    return this.#rankings[level]?.first
+  }
+
+  /** Counts a message that a member gets now. */
+  handleServed(tenant: Tenant): void {
+    const { rate } = this.#limitsOf(tenant)
+    if (rate !== undefined) this.#port.rates.take(tenant.name, rate, this.#port.nowMs())
+    this.count(tenant, 1)
+  }
+
+  /** Changes the number of a tenant's messages in work. */
+  count(tenant: Tenant, change: 1 | -1): void {
+    tenant.inWork += change
+    tenant.turn = this.#turn++
+    this.review(tenant)
+  }
+
+  handleTick(): void {
+    const nowMs = this.#port.nowMs()
+    for (let due = this.#reviews.takeDue(nowMs); due !== undefined; due = this.#reviews.takeDue(nowMs)) this.review(due)
+  }
+
+  /** Why the tenant gets no message now; undefined: it gets one in its turn. */
+  holdOf(tenant: Tenant): Hold | undefined {
+    const nowMs = this.#port.nowMs()
+    const { inWorkMax, rate, isPaused } = this.#limitsOf(tenant)
+    const pausedUntilMs = isPaused ? Number.POSITIVE_INFINITY : this.#port.pausedUntilMsOf(tenant.name)
+    if (pausedUntilMs > nowMs) return { reason: 'pause', untilMs: pausedUntilMs }
+    if (inWorkMax > 0 && tenant.inWork >= inWorkMax) return AT_LIMIT
+    const untilMs = rate === undefined ? nowMs : this.#port.rates.nextMsOf(tenant.name, rate, nowMs)
+    return untilMs > nowMs ? { reason: 'rate', untilMs } : undefined
+  }
+
+  /** Must be called when a tenant's messages, limits or pause have changed. */
+  review(tenant: Tenant): void {
+    const { queues } = tenant
+    const waits = queues.some((queue) => queue?.again !== undefined || queue?.backlog !== undefined)
+    const hold = waits ? this.holdOf(tenant) : undefined
+    const rank = tenant.inWork * TURNS + (tenant.turn % TURNS)
+    for (const queue of queues) {
+      if (queue === undefined) continue
+      const ranking = (this.#rankings[queue.level] ??= new Ranking())
+      if (hold === undefined && this.#isOpen(queue)) ranking.set(queue, rank)
+      else ranking.delete(queue)
+    }
+    if (hold === undefined || hold.untilMs === Number.POSITIVE_INFINITY) this.#reviews.delete(tenant)
+    else this.#reviews.set(tenant, hold.untilMs)
+    // A read may have kept a queue of an earlier tenant with this name.
+    if (!waits && tenant.inWork === 0 && this.#byName.get(tenant.name) === tenant) this.#byName.delete(tenant.name)
+  }
+
+  #limitsOf({ name }: Tenant): TenantLimits {
+    return limitsOf(this.#port.settings().tenants!, this.#port.ownLimitsOf(name))
+  }
+}

@@ -1,0 +1,68 @@
+import { GROUP_IN_WORK_MAX } from '../../limits.js'
+import { TENANTS_LISTED_MAX, type TenantChange, type TenantInfo } from '../../tenants.js'
+import { digits, type Field, oneOf, required, text, wholeNumber, withDefault } from '../field.js'
+import type { Defaulted, Operation } from '../operation.js'
+import { ONE_GROUP, RATE_FIELD } from '../parts/group-fields.js'
+import { TENANT } from '../parts/tenant.js'
+import { list, object } from '../shape.js'
+
+/** A key may be longer than the name of its tenant. */
+const NAME_LENGTH_MAX = 65_535
+
+const TENANTS_LISTED = 100
+
+interface TenantsInput {
+  readonly name: string
+  readonly tenant?: string | undefined
+  readonly limit?: number | undefined
+}
+
+export const listTenants: Operation<
+  TenantsInput,
+  { readonly items: readonly TenantInfo[] },
+  Defaulted<TenantsInput, 'limit'>
+> = {
+  method: 'GET',
+  path: '/v1/groups/tenants',
+  right: 'subscribe',
+  summary: 'The tenants of a group that have messages, limits of their own or a pause, and what each waits for.',
+  input: {
+    name: ONE_GROUP,
+    tenant: text(NAME_LENGTH_MAX, 'Only this tenant, also if it has no messages.'),
+    limit: withDefault(digits(1, TENANTS_LISTED_MAX, 'The most tenants.'), TENANTS_LISTED),
+  },
+  answer: {
+    description: 'Those with the most messages first.',
+    shape: object<{ readonly items: readonly TenantInfo[] }>({ items: list(TENANT) }),
+  },
+  problems: [403, 404],
+}
+
+export const setTenant: Operation<{ readonly name: string; readonly tenant: string } & TenantChange, TenantInfo> = {
+  method: 'PUT',
+  path: '/v1/groups/tenants',
+  right: 'manage',
+  summary: "Gives one tenant other limits than its group's, or pauses it. What is left out stays as it is.",
+  input: {
+    name: ONE_GROUP,
+    tenant: required(text(NAME_LENGTH_MAX, 'Name of the tenant; empty for messages without one.')),
+    isPaused: oneOf(
+      [true, false],
+      'Whether it gets no messages. False also ends a pause that a consumer has asked for.',
+    ),
+    inWorkMax: orNull(
+      wholeNumber(0, GROUP_IN_WORK_MAX, 'Its messages that all consumers work on at a time; 0: any number.'),
+    ),
+    rate: orNull(RATE_FIELD),
+  },
+  example: '{"name": "exporter", "tenant": "acme", "inWorkMax": 20}',
+  answer: { description: 'The tenant as it is now.', shape: TENANT },
+  problems: [404, 507],
+}
+
+function orNull<T>({ schema: { description, ...schema }, parse }: Field<T>): Field<T | null> {
+  return {
+    schema: { oneOf: [schema, { type: 'null' }], description: `${description} Null: as the group's setting says.` },
+    parse: (value, name) => (value === null ? null : parse(value, name)),
+  }
+}

@@ -1,0 +1,121 @@
+import { GROUP_IN_WORK_MAX, GROUP_NAME_BYTES_MAX } from '../limits.js'
+import {
+  fromRateField,
+  type Rate,
+  rateField,
+  TENANT_BYTES_MAX,
+  TENANTS_LISTED_MAX,
+  type TenantChange,
+  type TenantInfo,
+} from '../tenants.js'
+import { type Call, callField } from './call.js'
+import { addedLater, bool, type Field, integer, list, nullable, oneOf, refuseField, text, u32 } from './field.js'
+import type { PacketTable } from './packet-table.js'
+import type { PacketType } from './packet-type.js'
+
+/** The feature that a client must request in CONNECT to use the packets below, tenants, rates and pauses. */
+export const TENANTS_FEATURE = 'tenants'
+
+/** Lists the tenants of a group, or changes the limits of one. */
+export interface TenantreqPacket {
+  readonly type: typeof PacketType.TENANTREQ
+  readonly requestId: number
+  readonly group: string
+  /** The one tenant that the request is about; null: the busiest ones. */
+  readonly tenant: string | null
+  readonly countMax: number
+  /** Needs `tenant`. Null: nothing is changed. */
+  readonly change: TenantChange | null
+  /** Makes a change safe to send again. */
+  readonly call?: Call | null | undefined
+}
+
+/** The answer to TENANTREQ, sent when a change is safe. */
+export interface TenantrespPacket {
+  readonly type: typeof PacketType.TENANTRESP
+  readonly requestId: number
+  /** The busiest first. Empty after a change. */
+  readonly tenants: TenantInfo[]
+}
+
+const counter = integer(0, Number.MAX_SAFE_INTEGER)
+const name = text(TENANT_BYTES_MAX)
+
+const rate: Field<Rate | false> = {
+  description: '[count, period in ms], or [] for none',
+  encode: rateField,
+  decode: (value, where) => fromRateField(list(counter, 2).decode(value, where)),
+}
+
+/** A limit that a change leaves as it is (nil), takes from the group (true), or sets. */
+function changed<T>(field: Field<T>): Field<T | null | undefined> {
+  return {
+    description: field.description,
+    encode: (value) => (value === undefined ? null : value === null ? true : field.encode(value)),
+    decode: (value, where) => (value == null ? undefined : value === true ? null : field.decode(value, where)),
+  }
+}
+
+/** An object as an array of its fields. Undefined fields are left out of the object. */
+function fields<T>(description: string, table: { readonly [K in keyof T]-?: Field<T[K]> }): Field<T> {
+  const entries = Object.entries<Field<unknown>>(table)
+  return {
+    description,
+    encode: (object) => entries.map(([key, field]) => field.encode(object[key as keyof T])),
+    decode: (values, where) => {
+      if (!Array.isArray(values)) return refuseField(where, description, values)
+      const decoded = entries.map(([key, field], i) => [key, field.decode(values[i], `${where}.${key}`)])
+      return Object.fromEntries(decoded.filter(([, value]) => value !== undefined)) as T
+    },
+  }
+}
+
+const change = fields<TenantChange>(
+  `[paused or nil, most messages in work, rate: ${rate.description}]; a limit that is nil stays, and one that is true is the group's`,
+  {
+    isPaused: {
+      description: bool.description,
+      encode: (value) => value ?? null,
+      decode: (value, where) => nullable(bool).decode(value, where) ?? undefined,
+    },
+    inWorkMax: changed(integer(0, GROUP_IN_WORK_MAX)),
+    rate: changed(rate),
+  },
+)
+
+const waitsFor = oneOf('pause', 'limit', 'rate', 'key', 'consumer')
+
+const tenant = fields<TenantInfo>(
+  `[name, in work, queued, time of the oldest or nil, what they wait for (${waitsFor.description}) or nil, most in work, rate or nil, has own limits, paused, end of a pause or nil]`,
+  {
+    name,
+    inWork: counter,
+    queued: counter,
+    oldestAt: nullable(counter),
+    waitsFor: nullable(waitsFor),
+    inWorkMax: counter,
+    rate: nullable(rate as Field<Rate>),
+    hasOwnLimits: bool,
+    isPaused: bool,
+    pausedUntil: nullable(counter),
+  },
+)
+
+/** Fields of TENANTREQ, in their order on the wire. */
+export const TENANTREQ: PacketTable<TenantreqPacket> = {
+  name: 'TENANTREQ',
+  fields: {
+    requestId: u32,
+    group: text(GROUP_NAME_BYTES_MAX),
+    tenant: nullable(name),
+    countMax: integer(1, TENANTS_LISTED_MAX),
+    change: nullable(change),
+    call: addedLater(callField),
+  },
+}
+
+/** Fields of TENANTRESP, in their order on the wire. */
+export const TENANTRESP: PacketTable<TenantrespPacket> = {
+  name: 'TENANTRESP',
+  fields: { requestId: u32, tenants: list(tenant, TENANTS_LISTED_MAX) },
+}
