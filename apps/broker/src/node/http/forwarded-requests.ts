@@ -11,6 +11,8 @@ interface ForwardedRequest {
   readonly upstream: ClientRequest
   /** Epoch of the leader that has the request. */
   readonly epoch: Epoch
+  /** Whether it is ended when this broker stops, because it may wait for long and is safe to repeat. */
+  readonly endsAtStop: boolean
   /** Whether the last check found that the leader has changed. */
   isOutdated: boolean
 }
@@ -30,8 +32,8 @@ export class ForwardedRequests {
   }
 
   /** Watches a request until it is closed. */
-  add(upstream: ClientRequest, epoch: Epoch): void {
-    const request = { upstream, epoch, isOutdated: false }
+  add(upstream: ClientRequest, epoch: Epoch, endsAtStop: boolean): void {
+    const request = { upstream, epoch, endsAtStop, isOutdated: false }
     this.#requests.add(request)
     upstream.once('close', () => this.#requests.delete(request))
     this.#timer ??= setInterval(() => this.#look(), LOOK_INTERVAL_MS).unref()
@@ -48,7 +50,8 @@ export class ForwardedRequests {
     for (const request of this.#requests) {
       const wasOutdated = request.isOutdated
       request.isOutdated = state === 'serving' || (leader !== undefined && leader.epoch !== request.epoch)
-      if (wasOutdated && request.isOutdated) request.upstream.destroy()
+      const isStopped = request.endsAtStop && (state === 'stopping' || state === 'stopped')
+      if (isStopped || (wasOutdated && request.isOutdated)) request.upstream.destroy()
     }
   }
 }

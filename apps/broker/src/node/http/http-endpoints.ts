@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import { GomqError } from '@gomq/protocol'
 import { ADMIN_PREAMBLE } from '@gomq/protocol/internal'
-import { sleep } from '@gomq/protocol/node/internal'
+import { clearInterval, setInterval, sleep } from '@gomq/protocol/node/internal'
 import type { FastifyInstance } from 'fastify'
 import type { Endpoint } from '../configuration/values.js'
 import type { LoadBalancers } from '../origin/load-balancers.js'
@@ -10,7 +10,7 @@ import type { ServerCertificates } from '../tls/server-certificates.js'
 import { NativePortClients } from './access/native-port-clients.js'
 import { UncertifiedClients } from './access/uncertified-clients.js'
 import { createHttpServer, HTTP_CONNECTIONS_MAX, type HttpServerOptions } from './http-server.js'
-import { HttpsListener, IDLE_LOOK_INTERVAL_MS } from './https-listener.js'
+import { HttpsListener } from './https-listener.js'
 import { StatsRecorder } from './operating/stats-recorder.js'
 import { WebSocketClients } from './websocket-clients.js'
 
@@ -27,6 +27,9 @@ export interface HttpEndpointsOptions extends HttpServerOptions {
   /** Origins of web pages that may connect over WebSocket, in addition to the broker's own. */
   readonly webSocketOrigins: readonly string[]
 }
+
+/** Interval at which idle connections are closed while the server closes. */
+const IDLE_LOOK_INTERVAL_MS = 50
 
 /** The HTTP server and its addresses: one with TLS, one without, or both. */
 export class HttpEndpoints {
@@ -115,12 +118,17 @@ export class HttpEndpoints {
   async close(): Promise<void> {
     this.#isClosed = true
     this.#recorder.close()
-    await Promise.all([this.#server.close(), this.#https?.close(), this.#closeNativePort()])
+    // A connection whose request is answered from now on would be kept alive. Workers that wait always have one.
+    const closing = setInterval(() => this.#server.server.closeIdleConnections(), IDLE_LOOK_INTERVAL_MS)
+    try {
+      await Promise.all([this.#server.close(), this.#https?.close(), this.#untilNativePortIsFree()])
+    } finally {
+      clearInterval(closing)
+    }
   }
 
-  async #closeNativePort(): Promise<void> {
-    const http = this.#server.server
-    for (; this.#nativePort.size > 0; await sleep(IDLE_LOOK_INTERVAL_MS)) http.closeIdleConnections()
+  async #untilNativePortIsFree(): Promise<void> {
+    while (this.#nativePort.size > 0) await sleep(IDLE_LOOK_INTERVAL_MS)
   }
 
   closeAllConnections(): void {

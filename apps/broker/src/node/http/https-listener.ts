@@ -1,6 +1,6 @@
 import type { Server as HttpServer } from 'node:http'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
-import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+
 import type { BrokerLog } from '../../broker-log.js'
 import type { Endpoint } from '../configuration/values.js'
 import type { LoadBalancers } from '../origin/load-balancers.js'
@@ -8,9 +8,6 @@ import type { ServerCertificates } from '../tls/server-certificates.js'
 import { withTls } from '../tls/tls-handshake.js'
 import type { UncertifiedClients } from './access/uncertified-clients.js'
 import { refuseOn } from './access/unparsed-requests.js'
-
-/** Interval at which idle connections are closed while the listener closes. */
-export const IDLE_LOOK_INTERVAL_MS = 50
 
 /** Options and dependencies of an {@link HttpsListener}. */
 export interface HttpsListenerOptions {
@@ -76,16 +73,8 @@ export class HttpsListener {
     })
   }
 
-  /** Stops accepting connections. Resolves when the last one has ended. */
+  /** Stops accepting connections. Resolves when the last one has ended; the caller must close idle ones. */
   close(): Promise<void> {
-    const closeIdle = () => this.#http.closeIdleConnections()
-    const timer = setInterval(closeIdle, IDLE_LOOK_INTERVAL_MS)
-    closeIdle()
-    return new Promise((resolve) => {
-      this.#server.close(() => {
-        clearInterval(timer)
-        resolve()
-      })
-    })
+    return new Promise((resolve) => this.#server.close(() => resolve()))
   }
 }

@@ -83,7 +83,7 @@ export function leaderProxy(
       [HOPS_HEADER]: String(hops + 1),
       [FROM_HEADER]: clientAddressOf(request),
     })
-    requests.add(forwarded.upstream, leader.epoch)
+    requests.add(forwarded.upstream, leader.epoch, isOfWorker(request))
     pass(request, reply, forwarded, (failure) => {
       if (answersAlone) return next()
       const { where, isSent, error } = failure
@@ -104,9 +104,13 @@ export function leaderProxy(
 }
 
 /** Whether it is safe to repeat a request: all are, except a POST without an idempotency key that is no worker's. */
-function mayRepeat({ method, headers, routeOptions }: FastifyRequest): boolean {
-  const { right } = routeOptions.config as { readonly right?: RequiredRight }
-  return method !== 'POST' || right === 'subscribe' || headers['idempotency-key'] !== undefined
+function mayRepeat(request: FastifyRequest): boolean {
+  return request.method !== 'POST' || isOfWorker(request) || request.headers['idempotency-key'] !== undefined
+}
+
+/** Whether a request takes, extends or settles messages. */
+function isOfWorker({ method, routeOptions }: FastifyRequest): boolean {
+  return method === 'POST' && (routeOptions.config as { readonly right?: RequiredRight }).right === 'subscribe'
 }
 
 /** A request that is being forwarded to the leader. */

@@ -7,12 +7,14 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import type { Broker } from '../../../src/broker.js'
 import { createHttpServer } from '../../../src/node/http/http-server.js'
 import { startBroker } from '../../harness/broker-process.js'
+import { put } from '../../harness/http-client.js'
 
 /** Starts the HTTP server of a member. `leaderHttp()` gives the leader's address. */
 async function startMember(
   leaderHttp: () => string | undefined,
   known: object = {},
   epoch: () => number = () => 1,
+  onMade?: (broker: { state: string }) => void,
 ): Promise<string> {
   const broker = {
     id: 'member',
@@ -24,6 +26,7 @@ async function startMember(
     cluster: { clusterUuid: '', replicas: 3, epoch: 1, role: 'member', highWatermark: 0, brokers: [] },
     ...known,
   } as unknown as Broker
+  onMade?.(broker)
   const server = createHttpServer({ broker, messageBytesMax: 1024 ** 2, httpHosts: [], log: pino({ level: 'silent' }) })
   onTestFinished(async () => {
     server.server.closeAllConnections()
@@ -81,6 +84,25 @@ describe('HTTP at a broker that does not lead', () => {
     const other = await startMember(() => `127.0.0.1:${(dying.address() as AddressInfo).port}`)
     const lost = await fetch(`${other}/v1/groups/settle`, { method: 'POST' })
     expect(await lost.json()).toMatchObject({ status: 503, code: 'UNAVAILABLE', retriable: true })
+  })
+
+  test("ends a worker's waiting request when it stops", async () => {
+    const leader = await startBroker()
+    await put(leader, '/v1/groups', { name: 'g', filters: ['A'] })
+    let known = { state: '' }
+    const member = await startMember(
+      () => `127.0.0.1:${leader.http!.port}`,
+      {},
+      undefined,
+      (broker) => {
+        known = broker
+      },
+    )
+    const [headers, body] = [{ 'content-type': 'application/json' }, JSON.stringify({ name: 'g', waitMs: 20_000 })]
+    const waiting = fetch(`${member}/v1/groups/take`, { method: 'POST', headers, body })
+    await expect.poll(() => leader.broker.listing.group('g')!.members.length, { timeout: 10_000 }).toBe(1)
+    known.state = 'stopping'
+    expect((await waiting).status).toBe(503)
   })
 
   test("streams events at once, and ends the leader's stream when the client closes its own", async () => {

@@ -11,8 +11,8 @@ type Headers = Record<string, string>
 async function withGroup(settings: object = {}) {
   const broker = await startBroker()
   await put(broker, '/v1/groups', { name: 'g', filters: ['jobs/#'], ...settings })
-  const post = (path: string, body: unknown, as?: Headers) => call(broker, 'POST', `/v1/groups/${path}`, body, as)
-  const answers = async <T>(path: string, body: unknown, as?: Headers) => {
+  const post = (path: string, body: object, as?: Headers) => call(broker, 'POST', `/v1/groups/${path}`, body, as)
+  const answers = async <T>(path: string, body: object, as?: Headers) => {
     const { status, json } = await post(path, body, as)
     expect(status, JSON.stringify(json)).toBe(200)
     return json['items'] as T[]
