@@ -515,11 +515,7 @@ export class MessageStates {
   /** Waiting -> ready, or dying if no attempt is left. */
   takeDue(nowMs: number): void {
     const due = this.#dueTimes.takeDue(nowMs, this.#port.perTurn)
-    for (const offset of due) {
-      this.#handleDue(offset)
-      const dueMs = this.failures.dueMsOf(offset)
-      if (dueMs === GIVEN_BACK_DUE || dueMs === SENT_BACK_DUE) this.#givenBack.set(offset, 0)
-    }
+    for (const offset of due) this.#handleDue(offset)
     if (due.length === this.#port.perTurn) this.#resumeLater()
   }
 
@@ -680,6 +676,7 @@ export class MessageStates {
       const { failures, dueMs } = waitingOf(packed)
       if (dueMs === NEVER_DUE) this.dying.add(offset, this.#lastCauseOf(offset))
       else this.#dueTimes.add(offset, dueMs)
+      if (dueMs === GIVEN_BACK_DUE || dueMs === SENT_BACK_DUE) this.#givenBack.set(offset, 0)
       if (dueMs > GIVEN_BACK_DUE && dueMs <= leasedUntilMs) {
         // This may be a lease. Until it ends, a member may be working on the message.
         this.#keys?.order.start(offset, offset + 1)
