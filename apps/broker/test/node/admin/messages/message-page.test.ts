@@ -91,7 +91,7 @@ function movingLog(start: number) {
     startsBeforeReads: [] as number[],
     async page(query: { from?: number; limit?: number }) {
       const input = { topic: 'a', limit: 100, ...query }
-      const caller = { requester: new Requester(), remote: '', isOnThisMachine: true, hold: () => {} }
+      const caller = { requester: new Requester(), remote: '', address: '', isOnThisMachine: true, hold: () => {} }
       const { message_list, next, missed } = await messagePage(broker as unknown as Broker)(input, caller)
       return { values: message_list.map(({ value }) => Number(value)), next, missed }
     },
