@@ -8,6 +8,7 @@ import { restart } from './restart.js'
 import { sessions } from './sessions.js'
 import { snapshotPauses } from './snapshot-pauses.js'
 import type { Row, StateContext } from './state-context.js'
+import { tenantRate, tenantWait } from './tenants.js'
 import { writeAmplification } from './write-amplification.js'
 
 /** Workloads about the broker's state. Each has its own table, and runs only if it is named. */
@@ -22,4 +23,6 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   jobs,
   sessions,
   'http-workers': httpWorkers,
+  'tenant-wait': tenantWait,
+  'tenant-rate': tenantRate,
 }
