@@ -1,6 +1,8 @@
 interface Entry<T> {
   readonly value: T
-  readonly rank: number
+  rank: number
+  /** Its index in the heap. */
+  place: number
 }
 
 /**
@@ -9,7 +11,7 @@ interface Entry<T> {
  */
 export class Ranking<T> {
   readonly #heap: Entry<T>[] = []
-  readonly #places = new Map<T, number>()
+  readonly #entries = new Map<T, Entry<T>>()
 
   get count(): number {
     return this.#heap.length
@@ -26,18 +28,21 @@ export class Ranking<T> {
 
   /** All values, in no order. */
   get values(): T[] {
-    return [...this.#places.keys()]
+    return [...this.#entries.keys()]
   }
 
   /** Adds a value, or changes its rank. */
   set(value: T, rank: number): void {
-    this.#settle(this.#places.get(value) ?? this.#heap.length, { value, rank })
+    let entry = this.#entries.get(value)
+    if (entry === undefined) this.#entries.set(value, (entry = { value, rank, place: this.#heap.length }))
+    entry.rank = rank
+    this.#settle(entry.place, entry)
   }
 
   delete(value: T): void {
-    const place = this.#places.get(value)
+    const place = this.#entries.get(value)?.place
     if (place === undefined) return
-    this.#places.delete(value)
+    this.#entries.delete(value)
     const last = this.#heap.pop()!
     if (place < this.#heap.length) this.#settle(place, last)
   }
@@ -64,6 +69,6 @@ export class Ranking<T> {
 
   #put(at: number, entry: Entry<T>): void {
     this.#heap[at] = entry
-    this.#places.set(entry.value, at)
+    entry.place = at
   }
 }
