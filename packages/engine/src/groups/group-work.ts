@@ -551,7 +551,8 @@ export class GroupWork {
         // The redeliveries that kept these messages aside may have ended in this loop, and no event would follow.
         if (messages.resumeAside(wantedOf)) continue
         // This loop may have freed keys, or made room for more tenants.
-        return messages.readAhead()
+        if (!messages.readAhead()) return
+        continue
       }
       const { topic, count, afterCrash } = source.slices[0]!
       const member = this.#nextFor(topic, afterCrash === 'begun', nowMs)

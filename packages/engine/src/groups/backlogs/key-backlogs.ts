@@ -61,11 +61,15 @@ export class KeyBacklogs {
     if (this.#port.backlogs.table.sizeOf('key') > 0) this.#free.add(name)
   }
 
-  /** Takes the next message of each free key out of its backlog. The keys of all unfinished messages must be known. */
-  release(): void {
-    if (this.#free.size === 0) return
+  /**
+   * Takes the next message of each free key out of its backlog. The keys of all unfinished messages must be known.
+   * @returns whether any key was free
+   */
+  release(): boolean {
+    if (this.#free.size === 0) return false
     for (const name of this.#free) if (!this.#port.order.has(name)) this.#releaseNext(name)
     this.#free.clear()
+    return true
   }
 
   #releaseNext(name: string): void {

@@ -329,17 +329,19 @@ export class MessageStates {
 
   /**
    * Does what needs no free member. Call it only if {@link readKeys} is true, and no change of the group is pending.
+   * @returns whether more messages may be ready now
    */
-  readAhead(): void {
+  readAhead(): boolean {
     const { ready } = this
     const { floors } = this.#port.context.state.policies
     if (floors !== this.#floors && ready.backlogs.table.size > 0) {
       ready.reader.review(thinnedBounds(floors, this.#port.settings().filters, this.#floors).to)
       this.#floors = floors
     }
-    this.#keys?.backlogs.release()
-    ready.readAhead()
+    const hasReleased = this.#keys?.backlogs.release() ?? false
+    const hasTaken = ready.readAhead()
     this.#needsRecord()
+    return hasReleased || hasTaken
   }
 
   /**

@@ -108,12 +108,14 @@ export class ReadyQueue {
    * Does the reading that needs no free member. A group with tenants reads on to the end of the log, to find the
    * tenants that wait there.
    * @param isForced  whether to go beyond the limit of tenants
+   * @returns whether it has taken any messages
    */
-  readAhead(isForced = false): void {
+  readAhead(isForced = false): boolean {
     this.#reader.read()
     const queues = this.#tenantQueues
-    if (queues === undefined) return
+    if (queues === undefined) return false
     const port = this.#port
+    const buffered = this.#bufferedCount
     for (const [index, level] of this.#levels.entries()) {
       const { redeliveries } = level
       for (; redeliveries.count > 0; redeliveries.dropFirst())
@@ -123,6 +125,7 @@ export class ReadyQueue {
         if (!port.isGone(level.slices[0]!)) queues.addNew(index, level.slices[0]!)
       if (!level.isTailing && level.isLow(port.cacheBytesMax())) this.#readLevel(level)
     }
+    return this.#bufferedCount < buffered
   }
 
   /**
@@ -263,6 +266,10 @@ export class ReadyQueue {
   /** Like {@link forgetRead}, but lets {@link inherit} end a read that has dropped the buffers when it began. */
   readAnew(): void {
     if (!this.#isPassingOver) this.forgetRead()
+  }
+
+  get #bufferedCount(): number {
+    return this.#levels.reduce((sum, level) => sum + level.count + level.redeliveries.count, 0)
   }
 
   get #isPassingOver(): boolean {

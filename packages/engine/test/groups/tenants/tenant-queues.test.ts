@@ -472,3 +472,14 @@ test('a topic that leaves a group with backlogs and returns repeats nothing and 
   expect(drain(bench)).toEqual({ stuck: 10 })
   expect(bench.state.backlogs.formerOf('g')).toEqual([])
 })
+
+test('a key goes on after a cancelled message of its backlog, without another event', () => {
+  const bench = new GroupBench({ backlogLimits: { groupCrowdedRanges: 1 } })
+  bench.join(1, 'g', { settings: { filters: ['jobs/#'], orderBy: 'key' } })
+  for (const text of ['a1', 'a2', 'a3']) bench.publishFrom('jobs/a', [text], { keys: ['a'] })
+  const first = take(bench)
+  bench.command(({ groups }) => groups.cancelUnbegun('g', [bench.stored('jobs/a')[1]!.offset], () => {}))
+  expect(bench.state.backlogs.of('g')?.table.size).toBe(1)
+  bench.settle(1, first)
+  expect(texts(take(bench))).toEqual(['a3'])
+})
