@@ -107,8 +107,10 @@ export class Settling {
       const ranges = memberSet.release(member, handout, from, to)
       if (outcome !== 'returned' || isPostponed) member.handleProcessed(handout, ranges)
       // Giving back a message that the member no longer holds is not an error, unless a delay is to hold.
-      if (outcome !== 'returned' || (delayMs ?? 0) > 0) late.add(from, to)
-      for (const [at, end] of pairsOf([...ranges, ...member.answeredWithin(handout, from, to)])) late.remove(at, end)
+      if (requestId !== 0 && (outcome !== 'returned' || (delayMs ?? 0) > 0)) {
+        late.add(from, to)
+        for (const [at, end] of pairsOf([...ranges, ...member.answeredWithin(handout, from, to)])) late.remove(at, end)
+      }
       if (isPostponed && packet.pauses != null) groupMessages.pause(packet.pauses, ranges, nowMs + delayMs)
       if (outcome === 'done') {
         const count = countOf(ranges)

@@ -87,7 +87,8 @@ export class ProgressNotes {
   take(positions: readonly number[]): GroupProgress {
     const opened = this.#opened.toArray()
     const done = this.#done.toArray()
-    const retries = [...this.#retries].flatMap(([offset, [failures, dueMs]]) => [offset, failures, dueMs])
+    const retries: number[] = []
+    for (const [offset, [failures, dueMs]] of this.#retries) retries.push(offset, failures, dueMs)
     const dead = [...this.#dead].flat()
     const failed = this.#failed
     this.#failed = []

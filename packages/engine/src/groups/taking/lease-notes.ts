@@ -55,9 +55,11 @@ export class LeaseNotes {
     this.#ended = new Map()
     this.#waiting = []
     this.#pending.push(ended)
+    const ends: LeaseEnd[] = []
+    for (const each of ended.values()) ends.push(...each.values())
     const content = {
       begun: [...begun].map(([delivery, offsets]) => [delivery, [...offsets]] as const),
-      ended: [...ended.values()].flatMap((ends) => [...ends.values()]),
+      ended: ends,
     }
     const handleCommitted = () => {
       this.#pending.shift()

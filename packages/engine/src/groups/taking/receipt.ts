@@ -23,7 +23,11 @@ export function parseReceipt(text: string): Receipt | undefined {
   const [, offset, delivery, group] = RECEIPT.exec(text) ?? []
   if (group === undefined) return undefined
   try {
-    return { group: decodeURIComponent(group), offset: Number(offset), delivery: Number(delivery) }
+    return {
+      group: group.includes('%') ? decodeURIComponent(group) : group,
+      offset: Number(offset),
+      delivery: Number(delivery),
+    }
   } catch {
     return undefined
   }

@@ -169,7 +169,8 @@ export class TakenLeases {
       const { taker, handout } = lease
       // Its rights decide whether a dead letter may have the reason.
       taker.connection.identity = holder.identity
-      const packet = { ...verdict, requestId: 0, messages: [handout, offset, offset + 1] }
+      // A spread would take longer than the settling.
+      const packet = Object.assign({ requestId: 0, messages: [handout, offset, offset + 1] }, verdict)
       this.#port.settling.settle(taker, packet, nowMs, onNoted)
       this.#end(lease, verdict.outcome, nowMs)
       return undefined

@@ -141,6 +141,7 @@ export class Taking {
   ): void {
     const { delivery, jobs } = this.#context
     delivery.nowMs = nowMs
+    const holder = holderOf(worker)
     const step: ReceiptStep = (work, receipt, index, onNoted) => {
       const { outcome, delayMs, reason, pauses, result: value } = items[index]!
       if (pauses === 'tenant' && work.settings.tenants === undefined) {
@@ -151,7 +152,7 @@ export class Taking {
       if (result && jobs.resultBytes + bytesOfResult(result) > NOTED_RESULTS_BYTES_MAX)
         this.#groups.records.flush(delivery.nowMs)
       const verdict = { outcome, delayMs, reason, pauses, results: result && [result] }
-      return work.taken.settle(receipt, verdict, holderOf(worker), delivery.nowMs, onNoted)
+      return work.taken.settle(receipt, verdict, holder, delivery.nowMs, onNoted)
     }
     const receipts = items.map(({ receipt }) => receipt)
     this.#forEach(worker.principal, receipts, step, then)
@@ -179,14 +180,15 @@ export class Taking {
     const errors: (GomqError | undefined)[] = receipts.map((receipt) => (receipt ? undefined : unknownReceipt()))
     const end = (answer: ReceiptErrors | GomqError) => void (this.#open.delete(end) && then(answer))
     this.#open.add(end)
-    const names = new Set(receipts.flatMap((receipt) => receipt?.group ?? []))
+    const names = new Set(receipts.filter((receipt) => receipt !== undefined).map(({ group }) => group))
     const handleGroupEnded = countdown(names.size + 1, () => end(errors))
     for (const name of names)
       this.#groups.whenReady(name, (work) => {
         const salt = state.taken.of(name)?.salt
         const refusal = work && principal && refusalOf(principal, work)
         const valid: number[] = []
-        for (const [index, receipt] of receipts.entries()) {
+        for (let index = 0; index < receipts.length; index++) {
+          const receipt = receipts[index]
           if (receipt?.group !== name) continue
           if (salt === undefined || receiptText(receipt, salt) !== texts[index]) errors[index] = unknownReceipt()
           else if (refusal !== undefined) errors[index] = refusal

@@ -71,14 +71,8 @@ function itemsOf({ parts, messages, leaseMs, tenants }: Taken, { hold }: Caller)
       if (taken === undefined) continue
       const { receipt, attempt } = taken
       const tenant = tenants && { tenant: tenantOf(tenants.by, records.topic, keyAt(records, index)) }
-      items.push({
-        receipt,
-        attempt,
-        leaseMs,
-        topic: records.topic,
-        ...tenant,
-        ...messageJson(header ?? payload, records, index),
-      })
+      const item = { receipt, attempt, leaseMs, topic: records.topic }
+      items.push(Object.assign(item, tenant, messageJson(header ?? payload, records, index)))
     }
   }
   return items

@@ -14,6 +14,8 @@ import {
 } from '@gomq/protocol'
 import type { MessageJson } from '@gomq/protocol/api/internal'
 
+const BAD_VALUE = { value: null, encoding: 'bad' } as const
+
 /**
  * The message at `index` of a batch. A message that cannot be decoded is marked as such, and does not hide the others.
  * @param batch  the batch, or its header
@@ -21,25 +23,21 @@ import type { MessageJson } from '@gomq/protocol/api/internal'
 export function messageJson(batch: Uint8Array, records: DeliveredRecords, index: number): MessageJson {
   const attributes = attributesOf(batch)
   const ttlMs = ttlMsOf(batch)
-  const common = {
+  const record = recordIn(records, index)
+  const { value, encoding } = record === undefined ? BAD_VALUE : valueJson(record)
+  // Spreading the optional fields would take longer than all the rest.
+  const message: { -readonly [Name in keyof MessageJson]: MessageJson[Name] } = {
     offset: records.offsetAt(index),
     qos: attributes & Attribute.QOS_MASK,
     retain: (attributes & Attribute.RETAIN) !== 0,
-    ...(ttlMs === 0 ? {} : { ttlMs }),
+    timestamp: records.baseTimestampMs + (record?.timestampDeltaMs ?? 0),
+    value,
+    encoding,
   }
-  try {
-    const record = records.record(index)
-    return {
-      ...common,
-      timestamp: records.baseTimestampMs + record.timestampDeltaMs,
-      ...valueJson(record),
-      ...(record.key === null ? {} : { key: textOrBase64(record.key) }),
-      ...(record.headers === null ? {} : { headers: headersJson(record.headers) }),
-    }
-  } catch (error) {
-    if (!(error instanceof GomqError) || error.code !== 'BAD_RECORD') throw error
-    return { ...common, timestamp: records.baseTimestampMs, value: null, encoding: 'bad' }
-  }
+  if (ttlMs !== 0) message.ttlMs = ttlMs
+  if (record?.key != null) message.key = textOrBase64(record.key)
+  if (record?.headers != null) message.headers = headersJson(record.headers)
+  return message
 }
 
 /** Truncates the message's value to `lengthMax` characters. */
@@ -47,6 +45,16 @@ export function withShortValue(message: MessageJson, lengthMax: number): Message
   const { value, encoding } = message
   const text = encoding === 'json' ? JSON.stringify(value) : String(value)
   return text.length <= lengthMax ? message : { ...message, value: text.slice(0, lengthMax), length: text.length }
+}
+
+/** Undefined: the record cannot be decoded. */
+function recordIn(records: DeliveredRecords, index: number): DecodedRecord | undefined {
+  try {
+    return records.record(index)
+  } catch (error) {
+    if (error instanceof GomqError && error.code === 'BAD_RECORD') return undefined
+    throw error
+  }
 }
 
 function valueJson(record: DecodedRecord): Pick<MessageJson, 'value' | 'encoding'> {
