@@ -39,8 +39,14 @@ class Workers {
     const random = new SeededRandom(seed)
     this.#below = (max) => randomInteger(random, 0, max)
     this.#isOrdered = seed % 2 === 0
+    const tenants = { by: this.#isOrdered ? { topicLevel: 2 } : ('key' as const), inWorkMax: 2 }
     this.bench = new TakingBench(
-      { maxAttempts: 1000, orderBy: this.#isOrdered ? 'key' : 'none', inWorkMax: seed % 3 === 0 ? 4 : 0 },
+      {
+        maxAttempts: 1000,
+        orderBy: this.#isOrdered ? 'key' : 'none',
+        inWorkMax: seed % 3 === 0 ? 4 : 0,
+        ...(seed % 7 < 3 && { tenants }),
+      },
       { groupReturnMs: seed % 4 < 2 ? 0 : 300, groupMessagesPerTurn: seed % 5 === 0 ? 3 : 5000 },
     )
   }

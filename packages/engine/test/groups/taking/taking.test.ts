@@ -355,6 +355,19 @@ describe("the group's settings", () => {
     expect(texts(bench.takeHanded(1))).toEqual(['2'])
   })
 
+  test("a tenant's limit counts what was taken, also under the next leader, until the lease ends", () => {
+    const bench = new TakingBench({ tenants: { by: 'key', inWorkMax: 2 } })
+    bench.publishFrom('jobs/a', ['a1', 'a2', 'a3', 'a4', 'b1'], { keys: [...'aaaab'] })
+    const taken = bench.takeNow({ leaseMs: 600_000 })
+    expect(texts(taken).sort()).toEqual(['a1', 'a2', 'b1'])
+    bench.crash()
+    expect(bench.takeNow()).toEqual([])
+    bench.finish(taken.filter(({ text }) => text !== 'a2'))
+    expect(texts(bench.takeNow({ leaseMs: 3_600_000 }))).toEqual(['a3'])
+    bench.pass(601_000)
+    expect(bench.takeNow()).toMatchObject([{ text: 'a2', attempt: 2 }])
+  })
+
   test('a request waits for the rate, and for the end of a pause', () => {
     const bench = new TakingBench({ ratePerSec: 1, isPaused: true })
     bench.publishFrom('jobs/a', numbers(5))
