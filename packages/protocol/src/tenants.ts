@@ -99,13 +99,13 @@ export function validateRate(name: string, rate: Rate): void {
 /** Checks the setting `tenants` by itself. @throws GomqError INVALID_ARGUMENT */
 export function validateTenants(tenants: TenantSettings): void {
   checkFields('tenants', tenants, ['by', 'inWorkMax', 'rate'], "{ by: 'key', inWorkMax: 5 }")
-  const { by, inWorkMax, rate } = tenants
+  const { by, inWorkMax, rate } = tenants as Omit<TenantSettings, 'rate'> & TenantChange
   if (by !== 'key') {
     checkFields('tenants.by', by, ['topicLevel'], "{ topicLevel: 2 }, or 'key'")
     checkWhole('tenants.by.topicLevel', by.topicLevel, 1, TOPIC_LEVEL_MAX, '; in exports/acme, acme is level 2')
   }
   if (inWorkMax != null) checkWhole('tenants.inWorkMax', inWorkMax, 0, GROUP_IN_WORK_MAX)
-  if (rate != null) validateRate('tenants.rate', rate)
+  if (rate != null && rate !== false) validateRate('tenants.rate', rate)
 }
 
 /** @throws GomqError INVALID_ARGUMENT */

@@ -15,7 +15,7 @@ export function GroupStep(props: {
   const { group, state, attempts, since, dueAt, clientId, isPaused, members, mayChange, failures = [] } = props.group
   const input = { name: group, offsets: [offset] }
   const nowMs = Date.now()
-  const { tenant, pausedUntil } = props.group
+  const { tenant, pausedUntil, waitsFor } = props.group
   const hold = tenant && tenantHoldText(tenant, (at) => momentText(at, nowMs))
   const link = <a href={pageUrl('groups', group)}>{group}</a>
   switch (state) {
@@ -115,6 +115,7 @@ export function GroupStep(props: {
           ) : (
             <>
               {link} has not {state === 'returned' ? 'finished' : 'reached'} it yet
+              {waitsFor !== undefined && `, as message ${waitsFor} has the same key`}
               {isPaused || pausedUntil
                 ? ': the group is paused'
                 : hold

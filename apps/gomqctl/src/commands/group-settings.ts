@@ -82,7 +82,7 @@ function optionOf(setting: GroupSetting): Option {
     case 'rate':
       return option('rate', ', such as 30/1m; or none').argParser(parseRateOption)
     case 'tenants':
-      return option('how', `, such as ${TENANTS_EXAMPLES}`).argParser(
+      return option('how', `, all in one, such as ${TENANTS_EXAMPLES}`).argParser(
         (text) => parseTenants(text) ?? refuse(`Use, for example, ${TENANTS_EXAMPLES}.`),
       )
     case 'filters':

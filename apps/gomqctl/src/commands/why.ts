@@ -134,9 +134,16 @@ function* aboutGroup(group: MessageInGroup, { offset, gone }: MessageHistory, no
       else yield `${command('redrive', `${offset}`)}   delivers it again`
       break
     default:
-      yield `group ${name}: ${state === 'returned' ? 'came back from a consumer, the next free one gets it' : gone === null ? 'not delivered yet' : 'not delivered'}`
+      if (gone === null && group.waitsFor !== undefined) {
+        yield `group ${name}: waits for the earlier message ${group.waitsFor}, which has the same key`
+        break
+      }
+      yield `group ${name}: ${state === 'returned' && group.tenant ? 'waits for its turn' : state === 'returned' ? 'came back from a consumer, the next free one gets it' : gone === null ? 'not delivered yet' : 'not delivered'}`
   }
-  const hold = group.tenant && tenantHoldText(group.tenant, (atMs) => momentText(atMs, nowMs))
+  const hold =
+    group.tenant?.waitsFor === 'key'
+      ? undefined
+      : group.tenant && tenantHoldText(group.tenant, (atMs) => momentText(atMs, nowMs))
   if (hold !== undefined) yield `  waits: tenant ${group.tenant!.name || '(none)'} ${hold}`
   if (isPaused) yield `${command('resume', '')}  the group is paused`
   else if (group.pausedUntil !== undefined)

@@ -341,6 +341,12 @@ export class ConsumerGroups {
     this.#matches.clear()
   }
 
+  /** Called when floors of policies have risen. @param deleted  the topics that were deleted with that */
+  handleRemoved(deleted: readonly string[]): void {
+    for (const topic of deleted) for (const work of this.#matching(topic)) work.messages.handleTopicDeleted()
+    for (const work of this.#works.values()) if (work.messages.ready.backlogs.table.size > 0) this.#filled.add(work)
+  }
+
   /** Hands out a batch that is not stored. */
   handleUnlogged(batch: Uint8Array, topic: string): void {
     for (const work of this.#matching(topic)) work.handleUnlogged(batch)

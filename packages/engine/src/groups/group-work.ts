@@ -535,6 +535,7 @@ export class GroupWork {
       const member = this.#nextFor(topic, areSuspects, nowMs)
       return areSuspects && member?.separatesSuspects(false) ? 1 : (member?.creditMessages ?? 0)
     }
+    const takes = (topic: string, areSuspects: boolean) => this.#nextFor(topic, areSuspects, nowMs) !== undefined
     messages.resumeAside(wantedOf)
     // Number of members that have not received their share of the available messages yet.
     let turns = 0
@@ -546,7 +547,7 @@ export class GroupWork {
       )
       if (first === undefined || quota < 1) return
       const { readyCount } = this.#memberSet
-      const source = messages.ready.next(Math.min(quota, first.roomAt(nowMs) + readyCount - 1))
+      const source = messages.ready.next({ room: Math.min(quota, first.roomAt(nowMs) + readyCount - 1), takes })
       if (source === undefined) {
         // The redeliveries that kept these messages aside may have ended in this loop, and no event would follow.
         if (messages.resumeAside(wantedOf)) continue

@@ -56,7 +56,12 @@ export class Erasing {
       this.#delayed.forgetRead(offsets)
       const committedMs = this.#context.delivery.nowMs
       const works = [...state.groups.values()].flatMap(({ name }) => this.#consumerGroups.workOf(name) ?? [])
-      for (const work of works) work.messages.ready.readAnew()
+      const topics = [...new Set(messages.map(({ topic }) => topic))]
+      for (const work of works) {
+        const { ready } = work.messages
+        ready.readAnew()
+        if (topics.some((topic) => work.wants(topic))) ready.reader.review(offsets.at(-1)! + 1)
+      }
       this.#takeFromGroups(offsets, committedMs)
       this.#consumerGroups.pendingErasures--
       for (const work of works) work.handOut(committedMs)

@@ -262,6 +262,8 @@ export class Retention {
     for (const [filter, floor] of floors) this.#coming.set(filter, floor)
     this.#context.queue.appendControl(records, nowMs, () => {
       for (const [filter, floor] of floors) if (this.#coming.get(filter) === floor) this.#coming.delete(filter)
+      const isDeletion = records.some((record) => record.kind === 'retentionTick' && record.isDeletion)
+      if (floors.length > 0) this.#consumerGroups.handleRemoved(isDeletion ? floors.map(([topic]) => topic) : [])
       if (records.some(({ kind }) => kind === 'deletedDelays')) this.#delayed.deletedTopics.remove()
       for (const record of records) if (record.kind === 'missed') this.#consumerGroups.missing.handleCommitted(record)
       onCommitted?.()

@@ -70,7 +70,7 @@ export class BacklogReader {
     })
   }
 
-  /** Reads the backlogs again that have messages below `to`, because a policy may have removed these. */
+  /** Reads the backlogs again that have messages below `to`, because these may have been removed. */
   review(to: number): void {
     for (const backlog of this.#backlogs.table.values()) {
       if (backlog.from >= to) continue

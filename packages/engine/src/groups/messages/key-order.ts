@@ -50,6 +50,11 @@ export class KeyOrder {
     return this.#queues.has(key)
   }
 
+  /** The first unfinished message of a key; undefined: it has none. */
+  firstOf(key: string): number | undefined {
+    return this.#queues.get(key)?.offsets.min
+  }
+
   /** Adds a message of a key that has no other. It must be passed to {@link admit}. */
   addFirst(key: string, offset: number): void {
     this.#unparked.set(offset, this.#enqueue(key, offset)!)

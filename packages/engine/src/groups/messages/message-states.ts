@@ -45,9 +45,10 @@ import { TenantTurn } from '../tenants/tenant-queues.js'
 import type { TenantRates } from '../tenants/tenant-rates.js'
 import type { BatchSlice } from './batch-slice.js'
 import { CrashSuspects } from './crash-suspects.js'
+import { DeletedRetries } from './deleted-retries.js'
 import { KeyOrder } from './key-order.js'
 import { type LeaseKind, Leases } from './leases.js'
-import { keyAt, orderNameOf } from './message-key.js'
+import { keyAt, type MessageKey, orderNameOf } from './message-key.js'
 import { PriorityLevel } from './priority-level.js'
 import { ProgressNotes } from './progress-notes.js'
 import { ReadyQueue, type Source } from './ready-queue.js'
@@ -134,6 +135,7 @@ export class MessageStates {
   readonly #failed = new FailedDeliveries()
   readonly #notes = new ProgressNotes()
   readonly #leases: Leases
+  readonly #deleted: DeletedRetries
   /**
    * Messages that a member gave back without a failure, but that the log lists as waiting for a retry, because they had
    * a lease; and redriven messages. The values are not used.
@@ -162,6 +164,13 @@ export class MessageStates {
       perRecord: port.perTurn,
       handleGivenBack: (offset) => void this.#givenBack.set(offset, 0),
       handleProgress: () => port.handleProgress(),
+    })
+    this.#deleted = new DeletedRetries({
+      reads,
+      isDeleted: ({ topic, batch }) => context.state.isDeleted(topic, batch),
+      handleDeleted: (offset) => {
+        if (this.#unschedule(offset)) this.finish([offset, offset + 1])
+      },
     })
     this.dying = new PendingDeadLetters(readable)
     this.ready = new ReadyQueue(
@@ -221,6 +230,18 @@ export class MessageStates {
   get backlogPlaces(): BacklogPlaces | undefined {
     const { table } = this.ready.backlogs
     return table.size === 0 ? undefined : { reach: this.ready.reach, table }
+  }
+
+  /** The earlier message with the same key for which a message waits; undefined: there is none, or it is not known. */
+  blockerOf(topic: string, key: MessageKey, offset: number): number | undefined {
+    const name = this.#keys && orderNameOf(this.#port.settings(), topic, key)
+    const first = name === undefined ? undefined : this.#keys!.order.firstOf(name)
+    return first !== undefined && first < offset ? first : undefined
+  }
+
+  /** Called when a topic of the group was deleted. Its messages that wait for a retry are soon done. */
+  handleTopicDeleted(): void {
+    if (this.#group.waiting.size > 0) this.load(this.#deleted.load(this.#group))
   }
 
   /** The keys with messages that wait for an earlier one, each with their number and the first of them. */
@@ -338,6 +359,7 @@ export class MessageStates {
       ready.reader.review(thinnedBounds(floors, this.#port.settings().filters, this.#floors).to)
       this.#floors = floors
     }
+    this.#deleted.read()
     const hasReleased = this.#keys?.backlogs.release() ?? false
     const hasTaken = ready.readAhead()
     this.#needsRecord()
@@ -405,7 +427,9 @@ export class MessageStates {
     const ranges = taken.map((position) => baseOffsetOf(batch) + position)
     if (ranges.length === 0) return
     const aside = afterCrash === 'begun' ? this.#suspectsAside : this.#aside
-    aside.add(topic, ranges)
+    const keepsTurn = source instanceof TenantTurn && this.#port.topics().levelOf(topic) >= 0
+    if (keepsTurn) this.ready.tenantQueues!.setAside(source, ranges[0]!)
+    else aside.add(topic, ranges)
     if (!this.#port.topics().holdsKeys(topic, this.#port.context.delivery.nowMs))
       for (const offset of offsetsOf(ranges)) this.#keys?.order.finish(offset)
     else for (const [from, to] of pairsOf(ranges)) this.#keys?.order.stop(from, to)

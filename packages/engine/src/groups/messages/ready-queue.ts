@@ -10,7 +10,7 @@ import {
 import type { BacklogPlaces } from '../../state/groups/group-backlogs.js'
 import { BacklogReader, type BacklogReaderPort } from '../backlogs/backlog-reader.js'
 import { Backlogs } from '../backlogs/backlogs.js'
-import { TenantQueues, type TenantQueuesPort, type TenantTurn } from '../tenants/tenant-queues.js'
+import { type Demand, TenantQueues, type TenantQueuesPort, type TenantTurn } from '../tenants/tenant-queues.js'
 import { PriorityLevel } from './priority-level.js'
 import { Redeliveries } from './redeliveries.js'
 
@@ -128,14 +128,11 @@ export class ReadyQueue {
     return this.#bufferedCount < buffered
   }
 
-  /**
-   * The source of the next messages; undefined: there are none, or they are being read.
-   * @param room  how many messages members can take now, at least
-   */
-  next(room: number): Source | undefined {
+  /** The source of the next messages; undefined: there are none, or they are being read. */
+  next(demand: Demand): Source | undefined {
     // A member that is joining may claim the next messages.
     if (this.#isPassingOver) return undefined
-    if (this.#tenantQueues !== undefined) return this.#nextTurn(this.#tenantQueues, room)
+    if (this.#tenantQueues !== undefined) return this.#nextTurn(this.#tenantQueues, demand)
     // This comes first for all levels: a message that ends lets the next one of its key into the highest level.
     for (const { redeliveries } of this.#levels)
       while (redeliveries.count > 0 && this.#port.endIfGone(redeliveries.slices[0]!)) redeliveries.dropFirst()
@@ -276,10 +273,10 @@ export class ReadyQueue {
     return this.#port.reads.isPending(this.#levels)
   }
 
-  #nextTurn(queues: TenantQueues, room: number): TenantTurn | undefined {
+  #nextTurn(queues: TenantQueues, demand: Demand): TenantTurn | undefined {
     queues.setTakesNew(!this.#port.isWindowFull())
     for (const [index, level] of this.#levels.entries()) {
-      const turn = queues.next(index, room)
+      const turn = queues.next(index, demand)
       if (turn !== undefined) return turn
       if (queues.isReading(index) || !level.redeliveries.isEmpty || this.#hasUnsorted(level)) break
     }

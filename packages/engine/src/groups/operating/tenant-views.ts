@@ -46,8 +46,8 @@ export function* tenantViews(
     const tenant = tenants.get(name)
     let free: Queued | undefined
     for (const queue of tenant?.queues ?? []) {
-      if (queue?.again) free = add(free, countOf(queue.again.toArray()), queue.again.min!)
-      if (queue?.backlog) free = add(free, queue.backlog.count, queue.backlog.from)
+      if (queue.again) free = add(free, countOf(queue.again.toArray()), queue.again.min!)
+      if (queue.backlog) free = add(free, queue.backlog.count, queue.backlog.from)
     }
     const all = free === undefined ? behindKeys.get(name) : add(behindKeys.get(name), free.count, free.first)
     const limits = own.get(name)

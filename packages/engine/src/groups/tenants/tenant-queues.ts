@@ -1,4 +1,12 @@
-import { baseOffsetOf, hasHoles, isHole, nextOffsetOf, OffsetRanges, recordsBytesOf } from '@gomq/protocol'
+import {
+  baseOffsetOf,
+  hasHoles,
+  isHole,
+  nextOffsetOf,
+  OffsetRanges,
+  recordsBytesOf,
+  topicMatches,
+} from '@gomq/protocol'
 import { tenantOf } from '@gomq/protocol/internal'
 import { offsetsOf, pairsOf } from '../../flat-ranges.js'
 import { TENANT_READ_BYTES_MAX, TENANT_READS_MAX } from '../../limits.js'
@@ -9,7 +17,7 @@ import { BatchSlice } from '../messages/batch-slice.js'
 import { keyAt } from '../messages/message-key.js'
 import type { EarlierDeliveries } from '../messages/redeliveries.js'
 import { BatchCache } from './batch-cache.js'
-import { type TenantQueue, Tenants, type TenantsPort } from './tenants.js'
+import { Lane, type TenantQueue, Tenants, type TenantsPort } from './tenants.js'
 import { TenantsInWork } from './tenants-in-work.js'
 
 /** A pending read probably covers this many offsets, so that no other read is begun for them. */
@@ -31,6 +39,21 @@ export interface TenantQueuesPort extends EarlierDeliveries, TenantsPort {
   /** Called for messages to redeliver that are no longer in the log. @param ranges  half-open */
   handleGone(ranges: readonly number[]): void
   pause(tenant: string, untilMs: number): void
+}
+
+/** What the members of a group can take now. */
+export interface Demand {
+  /** The number of messages, at least. */
+  readonly room: number
+  /** Whether a ready member is fit for messages of a topic. */
+  takes(topic: string, areSuspects: boolean): boolean
+}
+
+/** A lane of messages for which no ready member was fit. The same members are fit for all of them. */
+class AsideLane extends Lane {
+  /** The topic of the last message. */
+  topic = ''
+  areSuspects = false
 }
 
 /** The message whose turn it is. */
@@ -72,6 +95,8 @@ export class TenantQueues {
   /** Apart, so that reading on to the end of the log does not push out what was read for the next turns. */
   readonly #passed: BatchCache
   readonly #lookedUp: BatchCache
+  readonly #lanes: Lane[] = []
+  readonly #asideLanes = new Map<string, AsideLane>()
   readonly #lookups = new Set<Lookup>()
   /** Queues that wait for a read, and have a place kept for them. */
   readonly #reading = new Set<TenantQueue>()
@@ -99,7 +124,7 @@ export class TenantQueues {
       const backlog = this.#backlogs.add(level, 'tenant', name, from, to)
       // More messages change nothing for a tenant that had some.
       if (backlog.count > to - from) return
-      const queue = this.tenants.queueOf(name, level)
+      const queue = this.tenants.queueOf(name, this.#laneOf(level))
       queue.backlog = backlog
       this.tenants.review(queue.tenant)
     })
@@ -107,14 +132,19 @@ export class TenantQueues {
 
   /** Queues the messages of a slice as redeliveries. */
   addAgain(level: number, slice: BatchSlice): void {
-    this.#forEachRun(slice, (name, from, to) => {
-      this.removeAgain(from, to)
-      const queue = this.tenants.queueOf(name, level)
-      queue.again ??= new OffsetRanges()
-      queue.again.add(from, to)
-      for (let offset = from; offset < to; offset++) this.#again.set(offset, queue)
-      this.tenants.review(queue.tenant)
-    })
+    this.#forEachRun(slice, (name, from, to) => this.#addAgain(name, this.#laneOf(level), from, to))
+  }
+
+  /** Queues the message of a turn again, for members that are fit for it. It must have been {@link skip skipped}. */
+  setAside({ slices: [{ topic, afterCrash }], queue: { tenant, lane } }: TenantTurn, offset: number): void {
+    const areSuspects = afterCrash === 'begun'
+    const name = JSON.stringify([
+      areSuspects,
+      this.#port.settings().filters.filter((each) => topicMatches(each, topic)),
+    ])
+    const aside = this.#asideLanes.get(name) ?? new AsideLane(lane.level)
+    this.#asideLanes.set(name, Object.assign(aside, { topic, areSuspects }))
+    this.#addAgain(tenant.name, aside, offset, offset + 1)
   }
 
   /** Removes the redeliveries in [from, to). @returns those that were here, as half-open ranges */
@@ -137,7 +167,7 @@ export class TenantQueues {
 
   /** Called when a read has changed the backlog of a tenant. */
   handleFilled(backlog: Backlog): void {
-    const queue = this.tenants.queueOf(backlog.name, backlog.level)
+    const queue = this.tenants.queueOf(backlog.name, this.#laneOf(backlog.level))
     queue.backlog = backlog.count > 0 ? backlog : undefined
     this.#reading.delete(queue)
     this.tenants.review(queue.tenant)
@@ -168,19 +198,16 @@ export class TenantQueues {
 
   /** Whether a message of the level has its turn as soon as it is read. */
   isReading(level: number): boolean {
-    for (const queue of this.#reading) if (queue.level === level) return true
+    for (const queue of this.#reading) if (queue.lane.level === level) return true
     return false
   }
 
-  /**
-   * The next message of a level; undefined: there is none, or it is being read.
-   * @param room  how many messages members can take now, at least
-   */
-  next(level: number, room: number): TenantTurn | undefined {
+  /** The next message of a level; undefined: there is none, or it is being read. */
+  next(level: number, { room, takes }: Demand): TenantTurn | undefined {
     // The group forgets its reads when it changes, and a read may fail.
     for (const lookup of this.#lookups) if (!this.#port.reads.isPending(lookup)) this.#endLookup(lookup)
     while (this.#reading.size < Math.min(room, TENANT_READS_MAX)) {
-      const queue = this.tenants.firstOf(level)
+      const queue = this.#firstOf(level, takes)
       if (queue === undefined) return undefined
       const offset = firstOf(queue)
       const found = offset === undefined ? undefined : this.#find(offset)
@@ -214,7 +241,9 @@ export class TenantQueues {
         count++
         bytes += recordsBytesOf(batch, index, index + 1)
       } else this.tenants.review(queue.tenant)
-      queue = count < Math.min(messagesMax, turn.count) ? this.tenants.firstOf(queue.level) : undefined
+      // With messages that were set aside, the next turn depends on the members.
+      const goesOn: boolean = count < Math.min(messagesMax, turn.count) && !this.#hasAside
+      queue = goesOn ? queue.lane.ranking.first : undefined
       if (queue !== undefined && !this.#follows(turn, queue, offset, bytesMax - bytes)) break
     }
     return taken
@@ -223,6 +252,39 @@ export class TenantQueues {
   /** Takes the message of a turn without giving it to a member. */
   skip({ queue }: TenantTurn): void {
     this.#removeFirst(queue, firstOf(queue)!)
+    this.tenants.review(queue.tenant)
+  }
+
+  get #hasAside(): boolean {
+    for (const { ranking } of this.#asideLanes.values()) if (ranking.count > 0) return true
+    return false
+  }
+
+  #laneOf(level: number): Lane {
+    this.#lanes[level] ??= new Lane(level)
+    return this.#lanes[level]
+  }
+
+  /** The queue whose turn it is in a level; undefined: none can be served. */
+  #firstOf(level: number, takes: Demand['takes']): TenantQueue | undefined {
+    let best = this.#laneOf(level).ranking
+    for (const lane of this.#asideLanes.values()) {
+      const { lowest } = lane.ranking
+      // In a tie the message that was set aside is the older one.
+      if (lane.level !== level || lowest === undefined || lowest > (best.lowest ?? lowest)) continue
+      // The place that is kept for a read may be the only one that is fit for the lane.
+      const isReading = [...this.#reading].some((queue) => queue.lane === lane)
+      if (!isReading && takes(lane.topic, lane.areSuspects)) best = lane.ranking
+    }
+    return best.first
+  }
+
+  #addAgain(tenant: string, lane: Lane, from: number, to: number): void {
+    this.removeAgain(from, to)
+    const queue = this.tenants.queueOf(tenant, lane)
+    queue.again ??= new OffsetRanges()
+    queue.again.add(from, to)
+    for (let offset = from; offset < to; offset++) this.#again.set(offset, queue)
     this.tenants.review(queue.tenant)
   }
 

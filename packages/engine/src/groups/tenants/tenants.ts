@@ -8,10 +8,21 @@ import type { TenantRates } from './tenant-rates.js'
 /** A rank is `inWork` times this value, plus `turn` modulo this value. Even the largest rank fits into 53 bits. */
 const TURNS = 2 ** 32
 
-/** The messages of one tenant in one priority level that wait for a member. Redeliveries go first. */
+/** Queues whose tenants take turns: those of a priority level, or those with messages that only some members take. */
+export class Lane {
+  readonly level: number
+  /** The queues that can be served. */
+  readonly ranking: Ranking<TenantQueue> = new Ranking()
+
+  constructor(level: number) {
+    this.level = level
+  }
+}
+
+/** The messages of one tenant in one lane that wait for a member. Redeliveries go first. */
 export interface TenantQueue {
   readonly tenant: Tenant
-  readonly level: number
+  readonly lane: Lane
   /** Redeliveries; undefined: none. */
   again: OffsetRanges | undefined
   /** New messages; undefined: none. */
@@ -21,8 +32,7 @@ export interface TenantQueue {
 /** A tenant with messages that wait or are in work. */
 export interface Tenant {
   readonly name: string
-  /** By level. */
-  readonly queues: (TenantQueue | undefined)[]
+  readonly queues: TenantQueue[]
   inWork: number
   /** Orders the tenants by when they appeared, or last began or ended a message. */
   turn: number
@@ -69,8 +79,6 @@ export class Tenants {
   readonly #port: TenantsPort
   readonly #isOpen: (queue: TenantQueue) => boolean
   readonly #byName = new Map<string, Tenant>()
-  /** For each level, the queues that can be served. */
-  readonly #rankings: Ranking<TenantQueue>[] = []
   /** When the holds of tenants end. */
   readonly #reviews = new Deadlines<Tenant>()
   #turn = 0
@@ -108,15 +116,12 @@ export class Tenants {
   }
 
   /** Like {@link of}, for one of the tenant's queues. */
-  queueOf(name: string, level: number): TenantQueue {
+  queueOf(name: string, lane: Lane): TenantQueue {
     const tenant = this.of(name)
-    tenant.queues[level] ??= { tenant, level, again: undefined, backlog: undefined }
-    return tenant.queues[level]
-  }
-
-  /** The queue whose turn it is in a level; undefined: none can be served. */
-  firstOf(level: number): TenantQueue | undefined {
-    return this.#rankings[level]?.first
+    for (const queue of tenant.queues) if (queue.lane === lane) return queue
+    const queue = { tenant, lane, again: undefined, backlog: undefined }
+    tenant.queues.push(queue)
+    return queue
   }
 
   /** Counts a message that a member gets now. */
@@ -152,12 +157,11 @@ export class Tenants {
   /** Must be called when a tenant's messages, limits or pause have changed. */
   review(tenant: Tenant): void {
     const { queues } = tenant
-    const waits = queues.some((queue) => queue?.again !== undefined || queue?.backlog !== undefined)
+    const waits = queues.some((queue) => queue.again !== undefined || queue.backlog !== undefined)
     const hold = waits ? this.holdOf(tenant) : undefined
     const rank = tenant.inWork * TURNS + (tenant.turn % TURNS)
     for (const queue of queues) {
-      if (queue === undefined) continue
-      const ranking = (this.#rankings[queue.level] ??= new Ranking())
+      const { ranking } = queue.lane
       if (hold === undefined && this.#isOpen(queue)) ranking.set(queue, rank)
       else ranking.delete(queue)
     }

@@ -483,3 +483,43 @@ test('a key goes on after a cancelled message of its backlog, without another ev
   bench.settle(1, first)
   expect(texts(take(bench))).toEqual(['a3'])
 })
+
+test('shares are fair also while a member for another topic is idle', () => {
+  const bench = withTenants({}, 1, { filters: ['pdf'] })
+  bench.join(2, 'g', { settings: { filters: ['mail'] } })
+  publish(bench, many('large', 300), 'pdf')
+  publish(bench, ['large'], 'mail')
+  publish(bench, ['small'], 'pdf')
+  expect(take(bench, 0, 2)).toMatchObject([{ topic: 'mail' }])
+  expect(bench.tenants()).toMatchObject([
+    { name: 'large', queued: 299 },
+    { name: 'small', queued: 1 },
+  ])
+  bench.settle(1, take(bench))
+  expect(texts(take(bench, 1))).toEqual(['small'])
+  expect(drain(bench)).toEqual({ large: 299 })
+})
+
+test('a retry of a deleted topic no longer waits, and holds up no key', () => {
+  const bench = withTenants({}, 10, { tenants: false, orderBy: 'key', retry: { delaysMs: [3_600_000] } })
+  publish(bench, ['a'], 'jobs/old')
+  publish(bench, ['b', 'a', 'b'], 'jobs/kept')
+  const [first, second] = take(bench)
+  bench.settle(1, [first!, second!], 'retry')
+  const standing = bench.engine.listing.standingIn('g', 'jobs/kept', (second!.offset + 1) as Offset, 'a')
+  expect(standing).toMatchObject({ waitsFor: first!.offset })
+  bench.command(({ policies }, nowMs) => policies.deleteTopic('jobs/old', nowMs))
+  expect(take(bench)).toMatchObject([{ topic: 'jobs/kept', text: 'a' }])
+  expect(bench.engine.listing.group('g')).toMatchObject({ waiting: 1 })
+})
+
+test.each(['erased', 'removed'])('a paused tenant whose messages are %s has none queued at once', (how) => {
+  const bench = withTenants({}, 10)
+  bench.putPolicy('jobs/#', { maxAgeMs: 1000 })
+  bench.setTenant('a', { isPaused: true })
+  publish(bench, many('a', 100))
+  const messages = bench.stored('jobs/a').map(({ offset }) => ({ topic: 'jobs/a', offset: offset as Offset }))
+  if (how === 'removed') bench.raise(['jobs/#', bench.highWatermark])
+  else bench.command(({ erasing }, nowMs) => erasing.erase(messages, nowMs))
+  expect(bench.engine.listing.group('g')).toMatchObject({ reached: undefined })
+})

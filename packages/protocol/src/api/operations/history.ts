@@ -53,6 +53,8 @@ export interface MessageInGroup {
   readonly pausedUntil?: number
   /** The tenant of a message that waits for its turn, if the group has tenants. */
   readonly tenant?: TenantInfo
+  /** The offset of an earlier message with the same key, for which this one waits. */
+  readonly waitsFor?: number
   /** Number of the group's consumers. */
   readonly members: number
   readonly attempts?: number | null
@@ -99,6 +101,7 @@ const IN_GROUP = object<MessageInGroup>({
   isPaused: boolean('Whether the group delivers nothing.'),
   pausedUntil: optional(count('When the pause ends that a consumer has asked for, ms since 1970. Missing: none.')),
   tenant: optional(TENANT),
+  waitsFor: optional(count('Offset of an earlier message with the same key, for which this one waits.')),
   members: count('Consumers of the group that are connected.'),
   attempts: optional(
     nullable(count('How often it was delivered, this time included. Missing here and below: it does not apply.')),

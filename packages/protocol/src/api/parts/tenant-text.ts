@@ -47,6 +47,6 @@ export function tenantHoldText(tenant: TenantInfo, timeText: (atMs: number) => s
   if (isPaused) return 'is paused'
   if (pausedUntil !== null) return `is paused until ${timeText(pausedUntil)}`
   if (waitsFor === 'limit') return `has ${inWork} of ${inWorkMax} in work`
-  if (waitsFor === 'rate' && rate !== null) return `is at its rate of ${rateText(rate)}`
+  if (waitsFor === 'rate' && rate !== null) return `waits for its rate of ${rateText(rate)}`
   return waitsFor === 'key' ? 'waits for earlier messages with the same keys' : undefined
 }

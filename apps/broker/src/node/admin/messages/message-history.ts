@@ -163,7 +163,7 @@ function detailsOf(
   letter: DeadLetterInfo | undefined,
   isShown: boolean,
   seesErrors: boolean,
-): Pick<MessageInGroup, 'attempts' | 'since' | 'dueAt' | 'error' | 'clientId'> {
+): Pick<MessageInGroup, 'attempts' | 'since' | 'dueAt' | 'error' | 'clientId' | 'waitsFor'> {
   switch (standing.state) {
     case 'inWork':
       return { attempts: standing.attempt, since: standing.sinceMs, clientId: isShown ? standing.clientId : null }
@@ -173,6 +173,9 @@ function detailsOf(
       const { attempts = null, cause = null, diedAt = null } = letter ?? {}
       return { attempts, since: diedAt, error: cause }
     }
+    case 'ahead':
+    case 'returned':
+      return standing.waitsFor === undefined ? {} : { waitsFor: standing.waitsFor }
     case 'cancelled':
       return { since: standing.atMs }
     default:

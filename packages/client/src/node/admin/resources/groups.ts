@@ -13,6 +13,7 @@ import type {
   SomeGroupSettings,
   WaitingMessageInfo,
 } from '@gomq/protocol/api/internal'
+import { validateTenantChange } from '@gomq/protocol/internal'
 import { type AdminCalls, type DryRunOptions, optionsOf, signalOnly } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 
@@ -117,8 +118,10 @@ export class GroupsAdmin {
   }
 
   /** Gives one tenant other limits than the group's, or pauses it. Returns the tenant as it is now. */
-  setTenant(name: string, tenant: string, change: TenantChange & CallOptions): Promise<TenantInfo> {
-    return this.#calls.call('setTenant', { name, tenant }, change)
+  async setTenant(name: string, tenant: string, change: TenantChange & CallOptions): Promise<TenantInfo> {
+    // JSON would turn Infinity into null, which has a meaning.
+    validateTenantChange({ inWorkMax: change?.inWorkMax })
+    return await this.#calls.call('setTenant', { name, tenant }, change)
   }
 
   /** Delivers the messages of dead letters again, as if they were new. */

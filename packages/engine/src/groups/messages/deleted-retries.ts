@@ -1,0 +1,48 @@
+import { baseOffsetOf, nextOffsetOf } from '@gomq/protocol'
+import { offsetsOf } from '../../flat-ranges.js'
+import { GROUP_MESSAGES_PER_TURN, KEYS_READ_BYTES_MAX } from '../../limits.js'
+import { ScatteredOffsets } from '../../scattered-offsets.js'
+import type { Group } from '../../state/groups/groups.js'
+import type { GroupReads, TopicBatch } from '../group-reads.js'
+
+/** What {@link DeletedRetries} needs from the group. */
+export interface DeletedRetriesPort {
+  readonly reads: GroupReads
+  isDeleted(batch: TopicBatch): boolean
+  /** Called for a message that was waiting when its topic was deleted. */
+  handleDeleted(offset: number): void
+}
+
+/**
+ * Finds the messages of a deleted topic among those that wait for a retry. Otherwise they would be counted, and hold up
+ * their keys, until they are due. Only the log knows their topics.
+ */
+export class DeletedRetries {
+  readonly #port: DeletedRetriesPort
+  readonly #unread = new ScatteredOffsets()
+
+  constructor(port: DeletedRetriesPort) {
+    this.#port = port
+  }
+
+  /** Adds the waiting messages of the group. Yields after each. */
+  *load({ waiting }: Group): Generator<void> {
+    for (const [offset] of waiting) yield this.#unread.add(offset, offset + 1)
+  }
+
+  /** Begins the next read, if one is needed and none is pending. */
+  read(): void {
+    const unread = this.#unread
+    const from = unread.min
+    if (from === undefined) return
+    const wants = (topic: string) => topic !== ''
+    this.#port.reads.read(this, from, KEYS_READ_BYTES_MAX, wants, (batches, nextOffset) => {
+      const end = unread.reach(from, nextOffset, GROUP_MESSAGES_PER_TURN)
+      for (const found of batches)
+        if (!this.#port.isDeleted(found)) unread.remove(baseOffsetOf(found.batch), nextOffsetOf(found.batch))
+      // The cleaner may have removed some of them already.
+      for (const offset of offsetsOf(unread.within(from, end))) this.#port.handleDeleted(offset)
+      unread.remove(from, end)
+    })
+  }
+}
