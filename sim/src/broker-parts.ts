@@ -30,6 +30,9 @@ export function brokerParts(
     cleaner: plantedCleaner(world.plant, createCleaner({ fs, crc32: world.crc32, segmentBytes: 16 * 1024 })),
     cleanIntervalMs: 300,
     unsyncedBytesMax: 4 * 1024,
+    ...(world.hasTenants && {
+      groupLimits: { groupMessagesPerTurn: 20, groupQueueRangesMax: 2, groupCrowdedRanges: 1 },
+    }),
   }
 }
 

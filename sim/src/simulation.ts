@@ -18,6 +18,7 @@ import { Network } from './faults/network.js'
 import { Crew } from './groups/crew.js'
 import { checkGroups } from './groups/group-checker.js'
 import { HurriedWork } from './groups/hurried-work.js'
+import { TenantWork } from './groups/tenant-work.js'
 import { History } from './history.js'
 import { JobOffice } from './jobs/job-office.js'
 import type { Plant } from './plant.js'
@@ -39,6 +40,8 @@ const WILLS_MS = 6_000
 const START_MS = 1_700_000_000_000
 /** Only every third seed has groups, starting with 2, because they make a run 50% longer. */
 const CREW_EVERY = 3
+/** Of every twelve seeds, these have the groups with tenants in place of the usual ones. */
+const TENANT_SEEDS: readonly number[] = [8, 11]
 /** Every sixth seed, starting with 4, has a schedule. None of them has groups. */
 const SCHEDULE_EVERY = 6
 const SCHEDULE_FIRST = 4
@@ -119,7 +122,9 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   const witness = brokers > 1 ? new Witness(report, crc32, Math.floor(brokers / 2) + 1, () => clock.nowMs()) : null
   const addresses = brokers > 1 ? clusterAddresses(brokers) : [SOLO_ADDRESS]
   const hasGroups = isGoverned && seed % CREW_EVERY === 2
-  const shared = { addresses, witness, plant, isGoverned, hasGroups, isUpgraded, isFaulty: true, report }
+  // Tenants need the newest feature level. Planted bugs are looked for with the usual groups.
+  const hasTenants = hasGroups && !isUpgraded && plant === null && TENANT_SEEDS.includes(seed % 12)
+  const shared = { addresses, witness, plant, isGoverned, hasGroups, hasTenants, isUpgraded, isFaulty: true, report }
   const world: World = { ...shared, clock, random, network, trace, history, faults, crc32 }
   const site: Site = brokers > 1 ? new Cluster(world, seed) : new BrokerMachine(world)
 
@@ -182,7 +187,11 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   if (isGoverned && !isUpgraded && plant === null && seed % JOBS_EVERY === 1)
     office = new JobOffice(world, new SeededRandom(seed + 11_000_027))
   crew = hasGroups ? new Crew(world, site) : undefined
-  const hurriedWork = hasGroups ? new HurriedWork(world, site, new SeededRandom(seed + 7_000_003)) : undefined
+  const hurriedWork =
+    hasGroups && !hasTenants ? new HurriedWork(world, site, new SeededRandom(seed + 7_000_003)) : undefined
+  const tenantWork = (crew?.groups ?? [])
+    .filter(({ plan }) => plan.settings.tenants)
+    .map((group, i) => new TenantWork(world, site, new SeededRandom(seed + 12_000_017 * (i + 1)), group))
   const upgrade =
     isUpgraded && site instanceof Cluster ? new Upgrade(world, site, new SeededRandom(seed + 4_000_037)) : undefined
   const restorer =
@@ -218,6 +227,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
       deployment?.isIdle !== false &&
       reminders?.isIdle !== false &&
       office?.isIdle !== false &&
+      tenantWork.every((each) => each.isIdle) &&
       publishers.every((each) => each.isIdle),
   )
   if (!isCalm) report('service resumes', 'not all is answered and well a minute after the last fault')
@@ -293,10 +303,12 @@ async function drain(world: World, site: Site, { subscribers }: FaultTargets, ru
   newcomer.end()
 }
 
-function planSubscribers({ random, clock, isGoverned }: World): SubscriberPlan[] {
+function planSubscribers({ random, clock, isGoverned, hasTenants }: World): SubscriberPlan[] {
   const nowMs = clock.nowMs()
   const filters = [['#'], ['a/#'], ['+/b'], ['a', 'd/+'], ['a/b/c']]
   if (isGoverned) filters.push(['q/#'], ['r/#', 'k/a'], ['#'])
+  // A durable subscription to all topics would hold back the policies of the tenants' topics.
+  const durableFilters = hasTenants ? filters.filter(([filter]) => filter !== '#') : filters
   return Array.from({ length: 3 + random.below(4) }, (_, i) => {
     const isDurable = random.chance(0.6)
     const starts = [
@@ -308,7 +320,7 @@ function planSubscribers({ random, clock, isGoverned }: World): SubscriberPlan[]
     ] as const
     return {
       clientId: `s${i}`,
-      filters: random.pick(filters),
+      filters: random.pick(isDurable ? durableFilters : filters),
       qos: random.pick([1, 2]),
       isDurable,
       from: isDurable ? { kind: 'earliest' } : random.pick(starts),

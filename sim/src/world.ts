@@ -25,6 +25,8 @@ export interface World {
   /** Whether an operator sets policies. If not, nothing is published to the topics meant for policies. */
   readonly isGoverned: boolean
   readonly hasGroups: boolean
+  /** Whether the groups are those with tenants and backlogs. */
+  readonly hasTenants: boolean
   /** Whether the brokers of a cluster start with an older version and are upgraded. */
   readonly isUpgraded: boolean
   /** Whether faults still happen. */

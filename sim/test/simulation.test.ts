@@ -5,8 +5,8 @@ import { settle } from '../src/node/settle.js'
 import { simulate } from '../src/simulation.js'
 
 const LONG = process.env['GOMQ_LONG'] === '1'
-/** Seed 2 has groups, 4 a schedule, 6 delayed messages, and 1 jobs. */
-const SEEDS = LONG ? Array.from({ length: 3_000 }, (_, i) => i + 1) : [1, 2, 4, 6]
+/** Seed 2 has groups, 4 a schedule, 6 delayed messages, 8 tenants, and 1 jobs. */
+const SEEDS = LONG ? Array.from({ length: 3_000 }, (_, i) => i + 1) : [1, 2, 4, 6, 8]
 
 /** Seeds that once failed: a number, and then what failed. They were found without an operator. */
 const kept = readFileSync(new URL('../seeds.txt', import.meta.url), 'utf8')

@@ -65,6 +65,12 @@ export interface BrokerOptions {
   readonly subscriptionsPerClientMax?: number
   /** Largest number of message ids that are remembered to find duplicates; 10,000,000 by default. */
   readonly dedupeIdsMax?: number
+  /** For tests: limits that make small groups behave like large ones. */
+  readonly groupLimits?: {
+    readonly groupMessagesPerTurn?: number
+    readonly groupQueueRangesMax?: number
+    readonly groupCrowdedRanges?: number
+  }
   /** 16 secret random bytes, the key for the hashes of these ids. Zeros by default, which is only safe in tests. */
   readonly dedupeKey?: Uint8Array
   readonly segmentBytes: number

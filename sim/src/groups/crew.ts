@@ -4,7 +4,7 @@ import { type Served, watchCall } from '../served.js'
 import type { World } from '../world.js'
 import { GroupHistory } from './group-history.js'
 import { GroupMember, type Mood } from './group-member.js'
-import { GROUP_PLANS } from './group-plan.js'
+import { GROUP_PLANS, TENANT_PLANS } from './group-plan.js'
 
 /** Time without unfinished messages after which the groups count as finished. */
 const QUIET_MS = 600
@@ -25,7 +25,7 @@ export class Crew {
   constructor(world: World, site: Served) {
     this.#world = world
     this.#site = site
-    this.groups = GROUP_PLANS.map((plan) => new GroupHistory(plan))
+    this.groups = (world.hasTenants ? TENANT_PLANS : GROUP_PLANS).map((plan) => new GroupHistory(plan))
     const members: GroupMember[] = []
     this.#members = members
     for (const group of this.groups)

@@ -2,7 +2,7 @@ import { topicMatches } from '@gomq/protocol'
 import { messageValue } from '../checker.js'
 import type { Delivered, History, Report } from '../history.js'
 import type { GroupHistory, Handout, Word } from './group-history.js'
-import { isOfGroup, letterValue } from './group-plan.js'
+import { isOfGroup, keyIn, letterValue, tenantIn } from './group-plan.js'
 
 /** Milliseconds by which the broker and a member may disagree about when a connection ended. */
 const SILENCE_SLACK_MS = 400
@@ -33,6 +33,7 @@ export function checkGroups(history: History, groups: readonly GroupHistory[], r
     checkLosses(group, report)
     checkLetters(group, fates, history, report)
     if (group.plan.settings.orderBy === 'key') checkKeys(group, fates, history, report)
+    if (group.plan.settings.tenants) checkTenants(group, fates, report)
   }
 }
 
@@ -55,13 +56,13 @@ function checkHurried({ plan, words, handouts, dead }: GroupHistory, report: Rep
 
 function fatesOf(
   group: GroupHistory,
-  { readBack }: History,
+  { readBack, erasures }: History,
   stored: ReadonlyMap<string, Delivered>,
 ): Map<number, Fate> {
   const fates = new Map<number, Fate>()
   const { filters, ackTimeoutMs } = group.plan.settings
-  for (const message of readBack)
-    if (filters.some((filter) => topicMatches(filter, message.topic)))
+  for (const message of [...group.messages.values(), ...readBack])
+    if (!erasures.has(message.offset) && filters.some((filter) => topicMatches(filter, message.topic)))
       fates.set(message.offset, { message, handouts: [], words: [], ends: [], ownEnds: [] })
   for (const handout of group.handouts) fates.get(handout.offset)?.handouts.push(handout)
   for (const word of group.words) {
@@ -168,8 +169,10 @@ function checkKeys(group: GroupHistory, fates: ReadonlyMap<number, Fate>, histor
   const dead = new Set(group.dead.map(({ offset }) => offset))
   const before = new Map<string, Fate>()
   for (const fate of [...fates.values()].sort((a, b) => a.message.offset - b.message.offset)) {
-    const key = keys.get(fate.message.value) ?? undefined
-    if (key === undefined || dead.has(fate.message.offset)) continue
+    const ownKey = keys.get(fate.message.value) ?? keyIn(fate.message.value)
+    if (ownKey === undefined || dead.has(fate.message.offset)) continue
+    // Equal keys of two tenants do not wait for each other.
+    const key = `${tenantIn(group.plan, fate.message)} ${ownKey}`
     const earlier = before.get(key)
     before.set(key, fate)
     if (earlier === undefined) continue
@@ -179,5 +182,28 @@ function checkKeys(group: GroupHistory, fates: ReadonlyMap<number, Fate>, histor
     for (const { member, sentMs } of fate.handouts)
       if (sentMs < doneMs)
         report('order by key', `${member} was handed ${fate.message.offset} before ${earlier.message.offset} was done`)
+  }
+}
+
+/** Checks that a paused tenant gets no message, and that no tenant has more in work than its limit. */
+function checkTenants({ plan, pauses }: GroupHistory, fates: ReadonlyMap<number, Fate>, report: Report): void {
+  const { tenants, ackTimeoutMs } = plan.settings
+  if (!tenants || plan.isRearranged) return
+  const all = [...fates.values()].flatMap(({ message, handouts, words }) =>
+    handouts.map((handout) => {
+      const word = words.find((each) => each.outcome === 'ok' && handoutOf(each, handouts) === handout)
+      // A member that answers late may have lost the message at any time.
+      const isHeld = word !== undefined && word.settledMs - handout.sentMs < (ackTimeoutMs ?? 0) - SILENCE_SLACK_MS
+      return { ...handout, tenant: tenantIn(plan, message), heldToMs: isHeld ? word.saidMs : handout.sentMs }
+    }),
+  )
+  for (const { tenant, offset, sentMs } of all) {
+    const what = `offset ${offset} of ${tenant} in ${plan.name}`
+    if (pauses.some((pause) => pause.tenant === tenant && pause.fromMs < sentMs && sentMs < pause.toMs))
+      report('a paused tenant gets nothing', `${what} was handed out`)
+    const held = all.filter((each) => each.tenant === tenant && each.sentMs <= sentMs && sentMs < each.heldToMs)
+    const inWork = new Set([offset, ...held.map((each) => each.offset)])
+    if (inWork.size > (tenants.inWorkMax || Number.POSITIVE_INFINITY))
+      report('a tenant keeps its limit', `with ${what} these were in work: ${[...inWork].join(' ')}`)
   }
 }

@@ -1,5 +1,5 @@
 import type { SettleOutcome } from '@gomq/protocol'
-import type { Outcome } from '../history.js'
+import type { Delivered, Outcome } from '../history.js'
 import type { GroupPlan } from './group-plan.js'
 
 /** A delivery of a message to a member. */
@@ -41,9 +41,19 @@ export interface DeadEntry {
   readonly letterOffset: number
 }
 
+/** A time in which an operator's pause of a tenant was certainly in force. */
+export interface TenantPause {
+  readonly tenant: string
+  readonly fromMs: number
+  toMs: number
+}
+
 /** Everything that the members of a group did and saw in a run. */
 export class GroupHistory {
   readonly plan: GroupPlan
+  /** With tenants: the messages that were acknowledged or handed out, by offset. A policy removes them from the log. */
+  readonly messages: Map<number, Delivered> = new Map()
+  readonly pauses: TenantPause[] = []
   readonly handouts: Handout[] = []
   readonly words: Word[] = []
   /** Transactions on another client's message that were wrongly accepted, or refused with the wrong error code. */

@@ -103,11 +103,20 @@ export class GroupMember {
         `was handed ${offsets.join(' ')} for the ${attempt}. time ${world.clock.nowMs() - sentMs} ms ago`,
       )
       for (const offset of offsets) this.#history.handouts.push({ member: name, offset, attempt, sentMs })
+      if (this.#history.plan.settings.tenants) this.#noteMessages(records)
       world.witness?.deliveries.handleSent(name, offsets, sentMs)
     }
     this.#process = process
     this.#join()
     this.#workLater(process)
+  }
+
+  #noteMessages(records: DeliveredRecords): void {
+    for (let index = 0; index < records.count; index++) {
+      const offset = records.offsetAt(index)
+      const value = new TextDecoder().decode(records.record(index).value)
+      this.#history.messages.set(offset, { offset, topic: records.topic, value })
+    }
   }
 
   #join(): void {
@@ -186,10 +195,16 @@ export class GroupMember {
     if (said === undefined) return this.#forget(process, held)
     if (said === 'done' && random.chance(plan.transactShare)) return this.#transact(process, held)
     const word = this.#word(process, held, said, null)
-    const details = said === 'retry' ? { delayMs: random.pick([null, 0, 300]), reason: 'the simulator' } : undefined
-    const settlement = held.handout.membership.settle(held, said, details)
+    const settlement = held.handout.membership.settle(held, said, this.#detailsOf(said))
     if (settlement === undefined) return this.#settle(process, word, 'info')
     settlement.onFinished((answer) => this.#settle(process, word, answer(held.offset) === null ? 'ok' : 'info'))
+  }
+
+  #detailsOf(said: SettleOutcome): Parameters<Membership['settle']>[2] {
+    const { random } = this.#world
+    if (said === 'retry') return { delayMs: random.pick([null, 0, 300]), reason: 'the simulator' }
+    if (said !== 'returned' || !this.#history.plan.settings.tenants || random.chance(0.5)) return undefined
+    return { delayMs: 1 + random.below(500), reason: null, pauses: random.chance(0.8) ? 'tenant' : 'group' }
   }
 
   /** Gives no answer, so that the message's ack timeout expires. */

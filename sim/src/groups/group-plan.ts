@@ -1,4 +1,5 @@
-import type { GroupSettingsPart } from '@gomq/protocol'
+import type { GroupSettingsPart, TenantSettings } from '@gomq/protocol'
+import type { Delivered } from '../history.js'
 
 /** A consumer group of a run. */
 export interface GroupPlan {
@@ -9,6 +10,8 @@ export interface GroupPlan {
   readonly transactShare: number
   /** Whether its messages may be removed or expire before a member has failed on them. */
   readonly isHurried?: true
+  /** Whether an operator changes its tenants, order and priorities, and erases its messages. */
+  readonly isRearranged?: true
 }
 
 /** Topics of the group with `isHurried`. */
@@ -16,6 +19,13 @@ export const HURRIED_TOPICS: readonly string[] = ['x/a', 'x/b']
 
 /** Topics with keyed messages, for groups. They have no retention policy. */
 export const WORK_TOPICS: readonly string[] = ['w/a', 'w/b']
+
+const ORDERED: GroupPlan = {
+  name: 'ordered',
+  settings: { filters: ['w/+'], orderBy: 'key', ackTimeoutMs: 1_500, maxAttempts: 6, retry: { delaysMs: [50] } },
+  members: 2,
+  transactShare: 0.5,
+}
 
 /**
  * The groups of a run. The topics of the first two have no retention policy, so each of their messages must be done or
@@ -34,12 +44,7 @@ export const GROUP_PLANS: readonly GroupPlan[] = [
     members: 3,
     transactShare: 0.3,
   },
-  {
-    name: 'ordered',
-    settings: { filters: ['w/+'], orderBy: 'key', ackTimeoutMs: 1_500, maxAttempts: 6, retry: { delaysMs: [50] } },
-    members: 2,
-    transactShare: 0.5,
-  },
+  ORDERED,
   {
     name: 'hurried',
     settings: { filters: HURRIED_TOPICS, ackTimeoutMs: 800, maxAttempts: 4, retry: { delaysMs: [0, 400] } },
@@ -49,7 +54,80 @@ export const GROUP_PLANS: readonly GroupPlan[] = [
   },
 ]
 
-/** Prefix of the values of transaction results, dead letters and messages for `hurried`. No `Publisher` uses it. */
+/** The names of tenants. They are both keys and levels of topics. The first has most messages. */
+export const TENANTS: readonly string[] = ['large', 'one', 'two', 'three']
+
+/** The filter for all topics of a group with tenants, or for those of one kind. */
+export function tenantFilter(group: string, kind: 'urgent' | 'usual' | '+' = '+'): string {
+  return `t/${group}/${kind}/+`
+}
+
+const BY_TOPIC = { topicLevel: 4 }
+const RETRIES = { ackTimeoutMs: 1_500, maxAttempts: 5, retry: { delaysMs: [0, 100] } }
+
+/** What the operator may choose for the group with `isRearranged`. */
+export const TENANT_CHOICES: readonly (TenantSettings | false)[] = [
+  { by: 'key', inWorkMax: 1 },
+  { by: BY_TOPIC, inWorkMax: 2 },
+  { by: 'key' },
+  false,
+]
+
+/** The groups of a run with tenants. `ordered` has none, but its keys get backlogs. */
+export const TENANT_PLANS: readonly GroupPlan[] = [
+  ORDERED,
+  {
+    name: 'fair',
+    settings: {
+      ...RETRIES,
+      filters: [tenantFilter('fair', 'usual'), tenantFilter('fair', 'urgent')],
+      priorities: [0, 5],
+      tenants: { by: 'key', inWorkMax: 2, rate: { count: 50, perMs: 1_000 } },
+    },
+    members: 2,
+    transactShare: 0.3,
+  },
+  {
+    name: 'invoices',
+    settings: {
+      ...RETRIES,
+      filters: [tenantFilter('invoices')],
+      orderBy: 'key',
+      tenants: { by: BY_TOPIC, inWorkMax: 2 },
+    },
+    members: 2,
+    transactShare: 0.3,
+  },
+  {
+    name: 'rearranged',
+    settings: {
+      ...RETRIES,
+      filters: [tenantFilter('rearranged', 'usual'), tenantFilter('rearranged', 'urgent')],
+      tenants: TENANT_CHOICES[0]!,
+    },
+    members: 2,
+    transactShare: 0.3,
+    isRearranged: true,
+  },
+]
+
+/** The value of a message for a group with tenants. */
+export function tenantValue(group: string, sequence: number, key: string): string {
+  return `${OF_GROUPS}${group} ${sequence} with key ${key}`
+}
+
+/** The key in a value that {@link tenantValue} has made; undefined for other values. */
+export function keyIn(value: string): string | undefined {
+  return value.split(' with key ')[1]
+}
+
+/** The tenant of a message of the group, by the settings of its plan. */
+export function tenantIn({ settings: { tenants } }: GroupPlan, { topic, value }: Delivered): string | undefined {
+  if (!tenants) return undefined
+  return tenants.by === 'key' ? keyIn(value) : topic.split('/')[tenants.by.topicLevel - 1]
+}
+
+/** Prefix of the values of transaction results, dead letters and messages for single groups. No `Publisher` uses it. */
 const OF_GROUPS = 'work:'
 
 /** Whether `value` belongs to a transaction result, a dead letter or a message for the group `hurried`. */

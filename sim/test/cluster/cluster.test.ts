@@ -6,8 +6,8 @@ import { simulate } from '../../src/simulation.js'
 
 const LONG = process.env['GOMQ_LONG'] === '1'
 const upTo = (last: number) => Array.from({ length: last }, (_, i) => i + 1)
-/** The seeds for each number of brokers. Seed 2 has groups. */
-const SEEDS = { 3: LONG ? upTo(1_000) : [2], 5: upTo(LONG ? 334 : 1) }
+/** The seeds for each number of brokers. Seed 8 has groups, most of them with tenants. */
+const SEEDS = { 3: LONG ? upTo(1_000) : [8], 5: upTo(LONG ? 334 : 1) }
 const STEPS = LONG ? 1_200 : 160
 
 /** Seeds that once failed: seed, brokers and steps, and then what failed. */

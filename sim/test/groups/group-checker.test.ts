@@ -2,7 +2,7 @@ import type { Offset } from '@gomq/protocol'
 import { describe, expect, it } from 'vitest'
 import { checkGroups } from '../../src/groups/group-checker.js'
 import { GroupHistory, type Handout, type Word } from '../../src/groups/group-history.js'
-import { type GroupPlan, letterValue } from '../../src/groups/group-plan.js'
+import { type GroupPlan, letterValue, tenantValue } from '../../src/groups/group-plan.js'
 import { History, type PublishCall } from '../../src/history.js'
 
 const PLAN: GroupPlan = {
@@ -122,5 +122,35 @@ describe('the checker of groups', () => {
     const found: string[] = []
     checkGroups(new History(), [group], (_, detail) => found.push(detail))
     expect(found).toEqual([expect.stringContaining('offset 3')])
+  })
+})
+
+describe('with tenants', () => {
+  /** Two messages of one tenant, which a policy has removed. The second is handed out at `secondMs`. */
+  function brokenBy(secondMs: number, change: (group: GroupHistory) => unknown = () => {}): string[] {
+    const settings = { ...PLAN.settings, orderBy: 'none', tenants: { by: 'key', inWorkMax: 1 } } as const
+    const group = new GroupHistory({ ...PLAN, settings })
+    for (const offset of [0, 1] as Offset[])
+      group.messages.set(offset, { offset, topic: 'w/a', value: tenantValue('g', offset, 'acme') })
+    group.handouts.push(handout(0, 1, 10), handout(1, 1, secondMs))
+    group.words.push(word(0, 'done', 20), word(1, 'done', 40))
+    change(group)
+    const broken: string[] = []
+    checkGroups(new History(), [group], (invariant) => broken.push(invariant))
+    return broken
+  }
+
+  it('finds a tenant above its limit', () => {
+    expect(brokenBy(30)).toEqual([])
+    expect(brokenBy(15)).toEqual(['a tenant keeps its limit'])
+  })
+
+  it('finds a delivery to a paused tenant', () => {
+    const pause = ({ pauses }: GroupHistory) => pauses.push({ tenant: 'acme', fromMs: 25, toMs: 35 })
+    expect(brokenBy(30, pause)).toEqual(['a paused tenant gets nothing'])
+  })
+
+  it('finds a message that is gone and was never done', () => {
+    expect(brokenBy(30, ({ words }) => words.pop())).toEqual(['every message is done or dead'])
   })
 })

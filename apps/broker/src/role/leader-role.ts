@@ -208,7 +208,7 @@ export function makeLeaderRole(
     nextRun: options.nextRun,
     readCron: options.readCron,
     isClockMoved: scheduler.isMoved,
-    limits: { messageBytesMax, retainedTopicsMax, subscriptionsPerClientMax, dedupeIdsMax },
+    limits: { messageBytesMax, retainedTopicsMax, subscriptionsPerClientMax, dedupeIdsMax, ...options.groupLimits },
     durability: cluster === undefined ? 'synced' : 'replicated',
     logStartOffset,
     logEndOffset,

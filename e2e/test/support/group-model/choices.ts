@@ -9,6 +9,9 @@ export const FIRST_TOPICS: readonly string[] = ['jobs/a', 'jobs/b', URGENT]
 export const PASSING = 'jobs/later'
 export const ALL_TOPICS: readonly string[] = [...FIRST_TOPICS, PASSING]
 
+/** A round with tenants keeps these from its start to its end. Each topic is a tenant. */
+export const TENANTS = { by: { topicLevel: 2 }, inWorkMax: 3 } as const
+
 const SETBACKS: Act[] = ['throw', 'throw', 'nack', 'postpone', 'release', 'fail', 'refusedNack', 'refusedPostpone']
 
 /** Any settings with `maxAttempts` above 1. */
@@ -28,7 +31,7 @@ export function someSettings(random: SeededRandom): Settings {
 /** The same settings with one or two drawn anew. `maxAttempts: 1` stays. */
 export function changedSettings(random: SeededRandom, settings: Settings): Settings {
   const other = someSettings(random)
-  const names = (Object.keys(other) as (keyof Settings)[]).filter(
+  const names = (Object.keys(other) as Exclude<keyof Settings, 'tenants'>[]).filter(
     (name) => name !== 'maxAttempts' || settings.maxAttempts > 1,
   )
   const [first, second] = [random.pick(names), random.pick([...names, 'orderBy', 'orderBy'] as const)]

@@ -46,7 +46,8 @@ export type Settings = Required<
     | 'deadLetterTopic'
     | 'idleExpirySec'
   >
->
+> &
+  Pick<WorkerOptions, 'tenants'>
 
 /** What the test or a worker's process writes down. A fact with `fromMs` is written at the end of its time span. */
 export type Fact =

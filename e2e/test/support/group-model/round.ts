@@ -9,7 +9,7 @@ import { FaultProxy } from '../faults/fault-proxy.js'
 import { BrokerProcess } from '../processes/broker-process.js'
 import type { Release } from '../released/release.js'
 import { until } from '../until.js'
-import { FIRST_TOPICS, someJob, someSettings } from './choices.js'
+import { FIRST_TOPICS, someJob, someSettings, TENANTS } from './choices.js'
 import { History, type Job, nowMs } from './history.js'
 import { Model } from './model.js'
 import { judge, type Outcome, RULES, unfinished, type Violation } from './rules.js'
@@ -45,7 +45,12 @@ export async function playRound(seed: number, release?: Release): Promise<string
 
 async function play(seed: number, directory: string, history: History, release?: Release): Promise<Violation[]> {
   const random = new SeededRandom(seed)
-  const settings = { ...someSettings(random), ...(seed % 3 === 2 ? { maxAttempts: 1 } : {}) }
+  const hasTenants = seed % 3 === 1 && release === undefined
+  const settings = {
+    ...someSettings(random),
+    ...(seed % 3 === 2 ? { maxAttempts: 1 } : {}),
+    ...(hasTenants && { tenants: TENANTS }),
+  }
   const hasPriorities = seed % 5 !== 0
   await using broker = await BrokerProcess.start(release && { main: release.broker, args: ['--mqtt', 'off'] })
   await using producerProxy = await FaultProxy.start(broker.tcp)
@@ -80,7 +85,7 @@ async function play(seed: number, directory: string, history: History, release?:
   })
 
   const model = new Model(history.read())
-  const violations = judge(model, { hasPriorities, deadOffsets, ...(await readStored(broker)) })
+  const violations = judge(model, { hasPriorities, hasTenants, deadOffsets, ...(await readStored(broker)) })
   if (await deleteUnderClosingWorker(stage))
     violations.push({ rule: 2, text: 'a closing worker has made the deleted group again', jobs: [] })
   return violations

@@ -1,4 +1,4 @@
-import { URGENT } from './choices.js'
+import { TENANTS, URGENT } from './choices.js'
 import type { Act } from './history.js'
 import { CLOCKS_DIFFER_MS, type Model, type Run, type Story } from './model.js'
 import type { Result } from './worker-program.js'
@@ -10,7 +10,7 @@ export const RULES = {
   3: 'an attempt counts if and only if the handler began',
   4: 'a worker does not begin a job that it may have lost',
   5: 'nothing that a handler does ends the worker, or finishes a job by mistake',
-  6: 'order by key, priorities and the rate hold in every state',
+  6: 'order by key, priorities, the rate and the limits of tenants hold in every state',
   7: 'ids, delays, cancellations and deletions keep their word',
 } as const
 
@@ -25,6 +25,7 @@ export interface Violation {
 /** What the broker has stored when all work is over. */
 export interface Outcome {
   readonly hasPriorities: boolean
+  readonly hasTenants: boolean
   readonly deadOffsets: readonly number[]
   readonly deadLetters: readonly { readonly job: number; readonly cause: string }[]
   readonly results: readonly Result[]
@@ -54,6 +55,7 @@ const CHECKS: readonly Check[] = [
   keysBeginInOrder,
   urgentJobsGoFirst,
   rateHolds,
+  tenantsKeepTheirLimit,
   jobsAreStoredOnce,
   idsHold,
 ]
@@ -215,10 +217,12 @@ function* workersSurvive(model: Model, { deadLetters }: Outcome): Iterable<Viola
   for (const { job, cause } of deadLetters) if (cause.includes('[object ')) yield broken(5, `died of ${cause}`, job)
 }
 
-function* keysRunOneAtATime(model: Model): Iterable<Violation> {
+function* keysRunOneAtATime(model: Model, { hasTenants }: Outcome): Iterable<Violation> {
   for (const [first, second] of overlapping(model.runs)) {
     const { key } = first.story.job
     if (key === undefined || key !== second.story.job.key || first.job === second.job) continue
+    // Equal keys of two tenants do not wait for each other.
+    if (hasTenants && first.story.job.topic !== second.story.job.topic) continue
     if (!isOrdered(model, Math.max(first.earliestMs, second.earliestMs), second.beginMs)) continue
     if (!mayOverlap(model, first, second))
       yield broken(6, `have the key ${key}, and ran at once`, first.job, second.job)
@@ -241,7 +245,7 @@ function* keysBeginInOrder(model: Model): Iterable<Violation> {
   }
 }
 
-function* urgentJobsGoFirst(model: Model, { hasPriorities }: Outcome): Iterable<Violation> {
+function* urgentJobsGoFirst(model: Model, { hasPriorities, hasTenants }: Outcome): Iterable<Violation> {
   for (const { job, runs, publishingMs, publishedMs } of hasPriorities ? model.stories : []) {
     const [urgent] = runs
     if (job.topic !== URGENT || job.key !== undefined || urgent === undefined) continue
@@ -249,6 +253,10 @@ function* urgentJobsGoFirst(model: Model, { hasPriorities }: Outcome): Iterable<
     // The job may have waited in another worker, or its topic may have been out of the group.
     if (!model.isAlone(urgent.process, publishingMs, urgent.beginMs)) continue
     if (model.isChanging(publishingMs, urgent.beginMs)) continue
+    // Other tenants may pass while that of the urgent job is at its limit.
+    const isOfTenant = (run: Run) =>
+      run.story.job.topic === URGENT && run.beginMs < urgent.beginMs && run.endMs > publishingMs
+    if (hasTenants && model.runs.some(isOfTenant)) continue
     const before = model.runs.filter(
       (run) => run.worker === urgent.worker && run.story.job.topic !== URGENT && isMeanwhile(run.beginMs),
     )
@@ -270,6 +278,15 @@ function* rateHolds(model: Model): Iterable<Violation> {
       break
     }
   }
+}
+
+function* tenantsKeepTheirLimit(model: Model, { hasTenants }: Outcome): Iterable<Violation> {
+  const beside = new Map<Run, number[]>()
+  for (const [first, second] of hasTenants ? overlapping(model.runs) : [])
+    if (first.story.job.topic === second.story.job.topic && !mayOverlap(model, first, second))
+      beside.set(second, [...(beside.get(second) ?? []), first.job])
+  for (const [{ job }, others] of beside)
+    if (others.length >= TENANTS.inWorkMax) yield broken(6, 'have one tenant, and ran at once', job, ...others)
 }
 
 function* jobsAreStoredOnce(model: Model): Iterable<Violation> {
