@@ -4,6 +4,10 @@ import { OffsetNumbers } from '../offset-numbers.js'
 import type { Row, StateRows } from '../state-rows.js'
 import type { GroupRecord } from './group-records.js'
 import type { Groups } from './groups.js'
+import { formerFilters } from './topic-periods.js'
+
+/** With more cancelled messages, a group forgets those that it has passed, even if their topic may return. */
+const KEPT_FOR_RETURN_MAX = 100_000
 
 /** Number of offsets in one row of a snapshot, so that writing a row takes only a small part of a turn. */
 const NUMBERS_PER_ROW = 1024
@@ -67,7 +71,11 @@ export class CancelledMessages implements Feature {
     const known = this.#byGroup.get(name)
     const group = known && this.#groups.get(name)
     if (known === undefined || group === undefined) return
-    for (const offset of known.take(0, Math.min(...group.positions)).keys())
+    const position = Math.min(...group.positions)
+    // A topic that returns continues below the positions.
+    const floor = Math.min(position, ...[...formerFilters(group.periods).values()].map(({ span }) => span[3]))
+    const passedTo = known.size <= KEPT_FOR_RETURN_MAX ? floor : position
+    for (const offset of known.take(0, passedTo).keys())
       if (group.open.has(offset) || group.waiting.has(offset)) known.set(offset, 0)
     if (known.size === 0) this.#byGroup.delete(name)
   }
