@@ -1,5 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { against } from './against.js'
 import { type Comparison, compare, isMeant, profile } from './compare.js'
 import { describeMachine } from './machine.js'
 import { type Options, parseOptions, repeatable } from './options.js'
@@ -14,6 +15,7 @@ import { comparisonTable, grouped } from './report/table.js'
 import type { Row } from './state/state-context.js'
 import { STATE_WORKLOADS } from './state/state-workloads.js'
 import { PEER_NAMES, SYSTEM_NAMES, systemsFor } from './systems/all.js'
+import { OTHER_BUILD } from './systems/gomq-build.js'
 import type { System } from './systems/system.js'
 import { COMPRESSIBLE, WORKLOADS } from './workloads/all.js'
 
@@ -24,6 +26,7 @@ Measures GoMQ with its defaults (fdatasync before every ack) beside the floor, a
   --workloads a,b      of: ${WORKLOADS.map(({ name }) => name).join(', ')}   (default: all)
   --peers a,b          of: ${PEER_NAMES.join(', ')}, or what these begin with; none   (default: all)
   --runs n             runs of each, in turn; the one in the middle is shown   (default: 3)
+  --against commit     run GoMQ of this checkout and of that commit in turns, five times, and say what has changed
   --messages n         messages of one measurement at most          (default: 2000000)
   --message-bytes a,b  bytes of one message; the first alone in most workloads and with peers   (default: 100,1024)
   --seconds n          for which a fixed rate is kept, and others last at most   (default: 3)
@@ -70,12 +73,23 @@ process.stdout.write(
   `commit ${machine.commit}, Node ${machine.node}, ${machine.cores} x ${machine.cpu}, ${machine.memoryGiB} GiB; one 300-byte append with fdatasync: ${machine.fdatasyncUs} us, ${Math.round(1e6 / machine.fdatasyncUs)} a second\n\n`,
 )
 
+if (options.against !== undefined) {
+  const ofState = names.find((name) => name in STATE_WORKLOADS)
+  if (ofState !== undefined) failUsage(`--against cannot run '${ofState}', which has a table of its own`)
+  if (options.report || options.json !== undefined) failUsage('--against writes no --report and no --json')
+  const args = process.argv.slice(2).filter((arg, i, all) => !/^--against(=|$)/.test(arg) && all[i - 1] !== '--against')
+  const peers = options.peers === undefined ? ['--peers', 'none'] : []
+  process.stdout.write(orUsage(() => against(options.against!, [...args, ...peers], options.runs, workDirectory)))
+  process.exit(0)
+}
+
 const tables: Record<string, readonly Row[]> = {}
 for (const name of names.filter((each) => each in STATE_WORKLOADS)) tables[name] = await runOnState(name, options)
 
 const chosen = WORKLOADS.filter(({ name }) => names.includes(name))
 const systems = chosen.length === 0 ? [] : await systemsFor(options.peers ?? PEER_NAMES).catch(failUsage)
-const measured = options.compression ? systems.filter(({ name }) => name === 'gomq') : systems
+const ofBuild = systems.filter(({ name }) => OTHER_BUILD === undefined || name.startsWith('gomq'))
+const measured = options.compression ? ofBuild.filter(({ name }) => name === 'gomq') : ofBuild
 const missing = new Map<string, string>()
 for (const system of measured) {
   showProgress(`looking for ${system.name}`)

@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util'
+import { AGAINST_RUNS_MIN } from './report/change-table.js'
 import { REPORTED_RUNS_MIN } from './report/stored.js'
 import { VALUE_BYTES_MIN } from './workers/values.js'
 
@@ -10,6 +11,8 @@ export interface Options {
   /** Names or name prefixes of peers; undefined means all. */
   readonly peers: readonly string[] | undefined
   readonly runs: number
+  /** The commit to compare this checkout with; undefined: other systems are compared. */
+  readonly against: string | undefined
   readonly messages: number
   readonly messageBytes: readonly number[]
   /** Duration of fixed-rate measurements, and the approximate time limit of the others. */
@@ -36,7 +39,8 @@ export function parseOptions(args: readonly string[]): Options {
       help: { type: 'boolean', default: false },
       workloads: { type: 'string' },
       peers: { type: 'string' },
-      runs: { type: 'string', default: '3' },
+      runs: { type: 'string' },
+      against: { type: 'string' },
       messages: { type: 'string', default: '2000000' },
       'message-bytes': { type: 'string', default: '100,1024' },
       seconds: { type: 'string', default: '3' },
@@ -60,9 +64,8 @@ export function parseOptions(args: readonly string[]): Options {
     help: values.help,
     workloads: values.workloads?.split(','),
     peers: values.peers === 'none' ? [] : values.peers?.split(','),
-    runs: values.report
-      ? numberOf('--runs of a --report', values.runs, REPORTED_RUNS_MIN)
-      : numberOf('--runs', values.runs, 1),
+    runs: runsOf(values),
+    against: values.against,
     messages: numberOf('--messages', values.messages, 10),
     messageBytes: values['message-bytes'].split(',').map((each) => numberOf('--message-bytes', each, VALUE_BYTES_MIN)),
     seconds: numberOf('--seconds', values.seconds, 0.1, false),
@@ -84,6 +87,11 @@ export function parseOptions(args: readonly string[]): Options {
 export function repeatable(args: readonly string[]): string[] {
   const isFile = (arg: string) => arg === '--json' || arg === '--data-dir'
   return args.filter((arg, i) => !isFile(arg) && !isFile(args[i - 1] ?? '') && !/^--(json|data-dir)=/.test(arg))
+}
+
+function runsOf({ runs, report, against }: { runs?: string; report: boolean; against?: string }): number {
+  if (against !== undefined) return numberOf('--runs with --against', runs ?? `${AGAINST_RUNS_MIN}`, AGAINST_RUNS_MIN)
+  return report ? numberOf('--runs of a --report', runs ?? '3', REPORTED_RUNS_MIN) : numberOf('--runs', runs ?? '3', 1)
 }
 
 function numberOf(option: string, text: string, min: number, isWhole = true): number {

@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { connect, type GomqClient, type ConnectOptions as GomqOptions, type OutgoingMessage } from '@gomq/client'
+import type { GomqClient, ConnectOptions as GomqOptions, OutgoingMessage } from '@gomq/client'
 import { PROFILE_ARGS } from '../profile/server-profile.js'
 import { ServerProcess } from '../servers/server-process.js'
 import { PATIENT } from '../state/fill.js'
+import { BROKER_URL, CLIENT_URL } from './gomq-build.js'
 import {
   type Client,
   type ConnectOptions,
@@ -15,18 +16,20 @@ import {
   TOPIC,
 } from './system.js'
 
+const { connect } = (await import(CLIENT_URL)) as typeof import('@gomq/client')
+
 /** Messages per `publishAll` call, and the most calls in flight at the same time. */
 const PORTION = 20_000
 const PORTIONS_UNDER_WAY = 8
 
 /** Path of the broker's built, bundled program. */
-const BROKER_MAIN: string = fileURLToPath(new URL('../bin/gomq.js', import.meta.resolve('@gomq/broker')))
+const BROKER_MAIN: string = fileURLToPath(new URL('../bin/gomq.js', BROKER_URL))
 
 /** The unbundled program, used for profiling so that the profile shows the names of the source files. */
-const BROKER_UNBUNDLED = fileURLToPath(new URL('./node/main.js', import.meta.resolve('@gomq/broker')))
+const BROKER_UNBUNDLED = fileURLToPath(new URL('./node/main.js', BROKER_URL))
 
 /** The Node.js flags that the broker runs with. Outside the benchmark it restarts itself with them, if it can. */
-const { NODE_FLAGS } = (await import(new URL('./node/node-flags.js', import.meta.resolve('@gomq/broker')).href)) as {
+const { NODE_FLAGS } = (await import(new URL('./node/node-flags.js', BROKER_URL).href)) as {
   readonly NODE_FLAGS: readonly string[]
 }
 

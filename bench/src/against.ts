@@ -1,0 +1,65 @@
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import type { Comparison } from './compare.js'
+import { type CaseRuns, changeTable } from './report/change-table.js'
+import { clearProgress, showProgress } from './report/progress.js'
+import { BUILD_VARIABLE } from './systems/gomq-build.js'
+
+const ROOT = fileURLToPath(new URL('../..', import.meta.url))
+const MAIN = fileURLToPath(new URL('./main.js', import.meta.url))
+
+/**
+ * Measures the broker and the client of this checkout and of another commit in turns, both with this harness.
+ * @param args  the options of each measurement
+ * @returns a table that says what has changed
+ * @throws Error  the commit is unknown or cannot be built, or a measurement has failed
+ */
+export function against(commit: string, args: readonly string[], runs: number, workDirectory: string): string {
+  const builds = { before: built(commit), now: ROOT }
+  const cases = new Map<string, CaseRuns>()
+  const file = join(workDirectory, 'run.json')
+  for (let run = 0; run < runs; run++)
+    // The order changes, so that a machine which gets slower or faster favours neither.
+    for (const side of run % 2 === 0 ? (['before', 'now'] as const) : (['now', 'before'] as const)) {
+      showProgress(`run ${run + 1} of ${runs}: ${side === 'now' ? 'this checkout' : commit}`)
+      const env = { ...process.env, [BUILD_VARIABLE]: builds[side] }
+      execFileSync(process.execPath, [MAIN, ...args, '--runs', '1', '--json', file], { env, stdio: 'pipe' })
+      const { comparisons } = JSON.parse(readFileSync(file, 'utf8')) as { comparisons: readonly Comparison[] }
+      for (const { by, figures } of comparisons)
+        for (const { workload, system, messageBytes, ratePerSec, latency } of figures) {
+          const name = `${workload}, ${system}, ${messageBytes} B`
+          const unit = by === 'rate' ? 'a second' : 'us'
+          const value = by === 'rate' ? ratePerSec : latency?.p50Us
+          if (value === undefined) continue
+          if (!cases.has(name)) cases.set(name, { name, unit, before: [], now: [] })
+          cases.get(name)![side].push(value)
+        }
+    }
+  clearProgress()
+  return changeTable(commit, [...cases.values()])
+}
+
+/** The directory with a build of the commit. It is kept for later runs. */
+function built(commit: string): string {
+  const git = (...args: string[]) => execFileSync('git', args, { cwd: ROOT, encoding: 'utf8', stdio: 'pipe' }).trim()
+  let hash: string
+  try {
+    hash = git('rev-parse', '--verify', '--end-of-options', `${commit}^{commit}`)
+  } catch (cause) {
+    throw new Error(`there is no commit '${commit}' in this repository`, { cause })
+  }
+  // Outside the workspace, whose tools would take its packages for their own.
+  const directory = join(ROOT, 'node_modules/.cache/gomq-bench', hash)
+  const mark = join(directory, '.built')
+  if (existsSync(mark)) return directory
+  showProgress(`building ${commit}`)
+  rmSync(directory, { recursive: true, force: true })
+  mkdirSync(directory, { recursive: true })
+  git('clone', '--quiet', '--shared', '--no-checkout', '.', directory)
+  git('-C', directory, 'checkout', '--quiet', '--detach', hash)
+  execFileSync('npm', ['run', 'build'], { cwd: directory, stdio: 'pipe' })
+  writeFileSync(mark, '')
+  return directory
+}
