@@ -1,4 +1,6 @@
 // For the other packages of GoMQ. Unstable: any release may change it.
 
+export { MemoryStore } from './archive/memory-store.js'
+export type { ByteRange, ListedObject, ListOptions, ObjectStore } from './archive/object-store.js'
 export { EXPIRY_MARGIN_MS } from './limits.js'
 export { readNewestSnapshot, removeRejectedSnapshots } from './snapshot.js'

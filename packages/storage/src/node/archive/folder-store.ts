@@ -1,0 +1,75 @@
+import { randomUUID } from 'node:crypto'
+import type { Dirent } from 'node:fs'
+import { readdir, stat } from 'node:fs/promises'
+import { basename, dirname } from 'node:path'
+import type { ByteRange, ListedObject, ListOptions, ObjectStore } from '../../archive/object-store.js'
+import { unlessGone, withFile } from '../../file-access.js'
+import { nodeFileSystem } from '../node-file-system.js'
+
+/**
+ * An object store in a folder: each object is a file. Several processes may use the folder at once. Names that begin
+ * with a dot are files that are being written, and are not listed.
+ */
+export class FolderStore implements ObjectStore {
+  readonly address: string
+  readonly #fs = nodeFileSystem()
+
+  /** @param folder  is created by the first `put` */
+  constructor(folder: string) {
+    this.address = folder
+  }
+
+  async put(key: string, bytes: Uint8Array): Promise<void> {
+    const path = `${this.address}/${key}`
+    const folder = dirname(path)
+    const temporary = `${folder}/.${basename(path)}.${randomUUID()}.tmp`
+    await this.#fs.makeDirectory(folder)
+    try {
+      await withFile(this.#fs, temporary, 'create', async (file) => {
+        await file.writev([bytes], 0)
+        await file.sync()
+      })
+      await this.#fs.rename(temporary, path)
+    } catch (error) {
+      await this.#fs.remove(temporary).catch(() => undefined)
+      throw error
+    }
+    await this.#fs.syncDirectory(folder)
+  }
+
+  get(key: string, [from, to]: ByteRange = [0, Number.POSITIVE_INFINITY]): Promise<Uint8Array | undefined> {
+    return unlessGone(() =>
+      withFile(this.#fs, `${this.address}/${key}`, 'read', async (file) => {
+        const bytes = new Uint8Array(Math.max(0, Math.min(to, await file.sizeBytes()) - from))
+        return bytes.subarray(0, await file.read(bytes, from))
+      }),
+    )
+  }
+
+  list(prefix: string, options: ListOptions = {}): AsyncIterable<ListedObject> {
+    return this.#list(prefix.slice(0, prefix.lastIndexOf('/') + 1), prefix, options)
+  }
+
+  delete(key: string): Promise<void> {
+    return this.#fs.remove(`${this.address}/${key}`)
+  }
+
+  close(): void {}
+
+  /** @param folder  empty, or ends with `/` */
+  async *#list(folder: string, prefix: string, options: ListOptions): AsyncGenerator<ListedObject, void> {
+    const { after = '', isShallow = false } = options
+    const entries = (await unlessGone(() => readdir(`${this.address}/${folder}`, { withFileTypes: true }))) ?? []
+    const keyOf = (entry: Dirent) => `${folder}${entry.name}${entry.isDirectory() ? '/' : ''}`
+    const keys = entries.filter(({ name }) => !name.startsWith('.')).map(keyOf)
+    for (const key of keys.filter((key) => key.startsWith(prefix)).sort()) {
+      if (!key.endsWith('/')) {
+        const file = key > after ? await unlessGone(() => stat(`${this.address}/${key}`)) : undefined
+        if (file !== undefined) yield { key, bytes: file.size }
+      } else if (isShallow) {
+        // A folder stays when its last object is removed, because another process may be about to write into it.
+        if (!(await this.#list(key, key, {}).next()).done) yield { key, bytes: 0 }
+      } else if (key > after || after.startsWith(key)) yield* this.#list(key, key, options)
+    }
+  }
+}

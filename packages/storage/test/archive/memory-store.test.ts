@@ -1,0 +1,4 @@
+import { MemoryStore } from '../../src/archive/memory-store.js'
+import { objectStoreSuite } from '../support/object-store-suite.js'
+
+objectStoreSuite('MemoryStore', () => new MemoryStore())
