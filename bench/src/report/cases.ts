@@ -37,6 +37,7 @@ const MEMORY: Metric = { unit: 'MiB', isMoreBetter: false, of: ({ idle }) => idl
 
 /** All published cases, in order. The list is fixed before measuring, so that it shows the losses too. */
 const CASES: readonly Case[] = [
+  { name: 'service', title: 'jobs of 1,000 callers, through a worker', metric: RATE, isHeadline: true },
   { name: 'publish', title: 'publish many at a time', metric: RATE, isHeadline: true, chart: 'publish.svg' },
   { name: 'awaited', title: 'publish one, await it, repeat', metric: RATE, isHeadline: true, chart: 'awaited.svg' },
   { name: 'worker 1', title: 'a worker, one job at a time', metric: RATE },
@@ -63,6 +64,7 @@ const LABELS: Readonly<Record<string, string>> = {
   nats: 'NATS',
   redis: 'Redis Streams',
   bullmq: 'BullMQ',
+  'pg-boss': 'pg-boss',
   rabbitmq: 'RabbitMQ',
   mosquitto: 'Mosquitto',
   aedes: 'Aedes',

@@ -50,3 +50,13 @@ function peakBytesOf(pid: number): number {
     return 0
   }
 }
+
+/** Like {@link usageOf}, for a process with its children. The CPU time includes children that have ended. */
+export function usageWithChildren(pid: number): Usage {
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean)
+  const usage = usageOf([pid, ...children.map(Number)])
+  const [userSec, kernelSec] = statFieldsOf(pid)!
+    .slice(13, 15)
+    .map((ticks) => Number(ticks) / TICKS_PER_SEC) as [number, number]
+  return { ...usage, cpuSec: usage.cpuSec + userSec + kernelSec, kernelSec: usage.kernelSec + kernelSec }
+}

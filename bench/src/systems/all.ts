@@ -16,6 +16,7 @@ const LOADERS: Readonly<Record<string, () => Promise<System>>> = {
   'redis-everysec': async () => (await import('./redis.js')).redisEverysec,
   'bullmq-always': async () => (await import('./bullmq.js')).bullmqAlways,
   'bullmq-everysec': async () => (await import('./bullmq.js')).bullmqEverysec,
+  'pg-boss': async () => (await import('./pg-boss.js')).pgBoss,
   rabbitmq: async () => (await import('./rabbitmq.js')).rabbitmq,
   'gomq-mqtt': async () => (await import('./gomq-mqtt.js')).gomqMqtt,
   mosquitto: async () => (await import('./mosquitto.js')).mosquitto,

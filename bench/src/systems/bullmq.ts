@@ -3,7 +3,16 @@ import { createRequire } from 'node:module'
 import { type Job, Queue, QueueEvents, Worker } from 'bullmq'
 import { Redis } from 'ioredis'
 import { redisServer } from './redis.js'
-import { type Client, type ConsumeJob, GROUP, type JobCalls, type PublishJob, type System } from './system.js'
+import {
+  type Client,
+  type ConsumeJob,
+  GROUP,
+  type JobCalls,
+  type Order,
+  type PublishJob,
+  type ServiceCalls,
+  type System,
+} from './system.js'
 
 /** Jobs per bulk call, concurrent bulk calls, and concurrent jobs per worker. These values were the fastest. */
 const BULK = 1000
@@ -20,7 +29,7 @@ function bullmq(name: string, appendfsync: string, durability: string): System {
     name,
     role: 'peer',
     durability,
-    only: ['group', 'worker', 'awaited', 'promises', 'tasks', 'objects', 'results'],
+    only: ['group', 'worker', 'awaited', 'promises', 'tasks', 'objects', 'results', 'service'],
     backlogMax: 60_000,
     setup: `append-only file, appendfsync ${appendfsync}; ioredis; addBulk of ${BULK.toLocaleString('en-US')} jobs, ${BULKS} calls under way; workers with concurrency ${CONCURRENCY} in \`group\`, done jobs removed; values as base64, since jobs are JSON`,
     ...redisServer(appendfsync),
@@ -53,6 +62,15 @@ class BullClient implements Client {
       this.#events ??= new QueueEvents(GROUP, { connection: this.#redis }).setMaxListeners(0)
       await this.#events.waitUntilReady()
       return (await queue.add('bench', value)).waitUntilFinished(this.#events)
+    },
+  }
+
+  readonly service: ServiceCalls = {
+    add: (order) => this.#openQueue().add('bench', order),
+    work: (handler, concurrency) => {
+      const options = { connection: this.#redis, concurrency, removeOnComplete: { count: 0 } }
+      this.#worker = new Worker(GROUP, async ({ data }: Job<Order>) => handler(data), options)
+      return this.#worker.waitUntilReady()
     },
   }
 

@@ -10,6 +10,7 @@ import {
   type ConnectOptions,
   type ConsumeJob,
   GROUP,
+  type Order,
   type PublishJob,
   type Subscriptions,
   type System,
@@ -21,6 +22,8 @@ const { connect } = (await import(CLIENT_URL)) as typeof import('@gomq/client')
 /** Messages per `publishAll` call, and the most calls in flight at the same time. */
 const PORTION = 20_000
 const PORTIONS_UNDER_WAY = 8
+
+const SERVICE_DELAY_MS = 100
 
 /** Path of the broker's built, bundled program. */
 const BROKER_MAIN: string = fileURLToPath(new URL('../bin/gomq.js', BROKER_URL))
@@ -116,6 +119,18 @@ export async function connectGomq(address: string, { clientId, compression }: Co
       work: (handler, concurrency) =>
         mq.worker<number>(TOPIC, { group: GROUP, concurrency }, ({ value }) => handler(value)).ready,
       call: async (value) => (await mq.group(GROUP).add(TOPIC, value)).result(),
+    },
+    service: {
+      add: (order, topic, variant) => {
+        if (variant === 'ids') return mq.publish(topic, order, { dedupeId: `order-${lastId++}` })
+        return variant === 'delays' ? mq.publish(topic, order, { delayMs: SERVICE_DELAY_MS }) : mq.publish(topic, order)
+      },
+      work: (handler, concurrency, variant) =>
+        mq.worker<Order>([], { group: GROUP, concurrency, retry: { delaysMs: [0] } }, ({ value, attempt }) => {
+          if (variant === 'failures' && attempt === 1 && value.id % 20 === 0)
+            throw new Error('the bank does not answer')
+          handler(value)
+        }).ready,
     },
     close: () => mq.close(),
   }

@@ -1,9 +1,8 @@
-import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { freePort } from '@gomq/test-support'
 import { type Channel, type ChannelModel, type ConfirmChannel, type ConsumeMessage, connect } from 'amqplib'
-import { missingProgram } from '../servers/debian-package.js'
+import { CondaPackage } from '../servers/conda-package.js'
 import { ServerProcess } from '../servers/server-process.js'
 import {
   type Client,
@@ -11,6 +10,7 @@ import {
   type ConsumeJob,
   GROUP,
   type PublishJob,
+  type ServiceCalls,
   type Subscriptions,
   type System,
   TOPIC,
@@ -24,8 +24,8 @@ const WINDOW = 1000
 const PREFETCH = 1000
 const ACK_EVERY = 200
 
-/** Not the wrapper in /usr/sbin, because it would switch to another user. */
-const COMMAND = '/usr/lib/rabbitmq/bin/rabbitmq-server'
+/** Debian 12 has only RabbitMQ 3. */
+const SERVER = new CondaPackage('rabbitmq-server', '>=4')
 
 /** RabbitMQ with quorum queues on one node. */
 export const rabbitmq: System = {
@@ -34,9 +34,8 @@ export const rabbitmq: System = {
   durability: 'fsync before ack',
   setup:
     'a quorum queue for each subscriber, one node; publisher confirms, 1,000 unconfirmed; prefetch 1,000, an acknowledgement for all before it every 200; a classic queue without acknowledgements for QoS 0',
-  missing: (mayInstall) => missingProgram(COMMAND, 'rabbitmq-server', mayInstall),
-  version: () =>
-    execFileSync('dpkg-query', ['--show', 'rabbitmq-server'], { encoding: 'utf8' }).trim().replace('\t', ' '),
+  missing: (mayInstall) => SERVER.missing(mayInstall),
+  version: () => `rabbitmq-server ${SERVER.version}`,
   start: (workDirectory) =>
     ServerProcess.startOnPort(workDirectory, async (directory, port) => {
       const plugins = join(directory, 'enabled_plugins')
@@ -45,6 +44,7 @@ export const rabbitmq: System = {
       writeFileSync(join(directory, 'environment'), '')
       const env = {
         HOME: directory,
+        PATH: `${SERVER.bin}${delimiter}${process.env['PATH']}`,
         // A separate epmd ends with the process group, and does not disturb an epmd that is already running.
         ERL_EPMD_PORT: `${await freePort()}`,
         ERL_EPMD_ADDRESS: '127.0.0.1',
@@ -58,7 +58,7 @@ export const rabbitmq: System = {
         RABBITMQ_MNESIA_BASE: join(directory, 'mnesia'),
         RABBITMQ_LOG_BASE: join(directory, 'logs'),
       }
-      return { command: 'sh', args: ['-c', `epmd & exec ${COMMAND}`], env }
+      return { command: 'sh', args: ['-c', 'epmd & exec rabbitmq-server'], env }
     }),
   prepare,
   connect: (address, options) => RabbitClient.open(address, options),
@@ -82,6 +82,15 @@ class RabbitClient implements Client {
   readonly #confirming: ConfirmChannel
   readonly #messageBytes: number
   #unacked: ConsumeMessage | undefined
+
+  readonly service: ServiceCalls = {
+    add: (order) => this.#confirmed(TOPIC, Buffer.from(JSON.stringify(order))),
+    // Prefetch and not the number of handlers bounds the rate, so it stays as in the other workloads.
+    work: (handler) => {
+      const onMessage = (value: Uint8Array) => handler(JSON.parse((value as Buffer).toString()))
+      return this.consume({ subscriber: GROUP, qos: 1, isStored: false, isGroup: true, onMessage })
+    },
+  }
 
   private constructor(connection: ChannelModel, channel: Channel, confirming: ConfirmChannel, messageBytes: number) {
     this.#connection = connection

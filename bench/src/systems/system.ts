@@ -103,6 +103,8 @@ export interface Client {
   consume(job: ConsumeJob): Promise<void>
   /** Only for systems whose jobs have results. */
   readonly jobs?: JobCalls
+  /** Only for systems that run the workload `service`. */
+  readonly service?: ServiceCalls
   /** Closes the connection after pending acknowledgements were sent. */
   close(): Promise<void>
 }
@@ -113,6 +115,27 @@ export interface JobCalls {
   work(handler: (value: number) => number, concurrency: number): Promise<void>
   /** Adds a job, and settles with its result. */
   call(value: number): Promise<unknown>
+}
+
+/**
+ * The cases of the workload `service`. `ids`: each job has an id. `topics`: the jobs have many topics. `delays`: each
+ * waits for a moment. `failures`: every twentieth fails once. Only GoMQ has more than `plain`.
+ */
+export const SERVICE_VARIANTS = ['plain', 'ids', 'topics', 'delays', 'failures'] as const
+
+export type ServiceVariant = (typeof SERVICE_VARIANTS)[number]
+
+/** The value of a job. Its `id` is its slot. */
+export interface Order {
+  readonly id: number
+}
+
+/** Jobs of {@link GROUP} with objects as their values, through the calls that a program would use. */
+export interface ServiceCalls {
+  /** Settles when the job is stored. */
+  add(order: object, topic: string, variant: ServiceVariant): Promise<unknown>
+  /** Starts a worker. Settles when it is ready. `handler` gets each job once, when it does not fail. */
+  work(handler: (order: Order) => void, concurrency: number, variant: ServiceVariant): Promise<unknown>
 }
 
 /** Messages to publish. */

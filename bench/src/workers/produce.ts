@@ -1,6 +1,6 @@
 import { summarize } from '../statistics.js'
 import { systemNamed } from '../systems/all.js'
-import { type Client, type PublishJob, TOPIC } from '../systems/system.js'
+import { type Client, type PublishJob, type ServiceVariant, TOPIC } from '../systems/system.js'
 import { publishInWindow } from '../systems/window.js'
 import { WARM_UP_SHARE } from './open-loop.js'
 import { RateMeter } from './rate-meter.js'
@@ -27,6 +27,8 @@ const FULL_SPEED_MESSAGES_SHARE = 1 / 2
 /** Publishes in flight for the style `promises`, and number of tasks for the style `tasks`. */
 const PROMISES = 10_000
 const TASKS = 100
+/** Number of tasks for the style `service`. */
+const CALLERS = 1000
 
 /** Result of a worker, without its CPU time. */
 export type Measured = Omit<WorkerResult, 'cpuSec'>
@@ -49,10 +51,11 @@ export async function produce(task: WorkerTask & ProduceTask, orders: Orders): P
   for (let i = 0; i < connections; i++) clients.push(await connectTo(task, `producer-${i}`, { connections }))
   const topics =
     task.topics === 1 ? [TOPIC] : Array.from({ length: task.topics }, (_, i) => `bench/topics/${i % 100}/${i}`)
-  const objectAt = task.style === 'objects' ? makeObjects(messageBytes) : undefined
+  const objectAt = task.style === 'objects' || task.style === 'service' ? makeObjects(messageBytes) : undefined
   const job = {
     qos: task.qos,
     style: task.style,
+    variant: task.variant,
     isOneTopic: topics.length === 1,
     topicAt: (index: number) => topics[index % topics.length]!,
     valueAt: objectAt
@@ -73,7 +76,12 @@ export async function produce(task: WorkerTask & ProduceTask, orders: Orders): P
 }
 
 /** The messages of a job, for any number of connections. */
-type Messages = Omit<PublishJob, 'count' | 'onAcked'> & { readonly style?: PublishStyle | undefined }
+type Messages = Omit<PublishJob, 'count' | 'onAcked'> & Style
+
+interface Style {
+  readonly style?: PublishStyle | undefined
+  readonly variant?: ServiceVariant | undefined
+}
 
 /** Measures from before the first publish on any connection until all messages of all connections are acknowledged. */
 export async function publishMeasured(
@@ -130,18 +138,20 @@ function plainMessages(messageBytes: number): Messages {
 }
 
 /** Publishes in the given style; undefined means as fast as the client can. */
-async function publishAs(style: PublishStyle | undefined, client: Client, job: PublishJob): Promise<void> {
+async function publishAs({ style, variant = 'plain' }: Style, client: Client, job: PublishJob): Promise<void> {
   if (style === 'promises') return publishInWindow(job, PROMISES, (_topic, value) => client.publish(value))
   if (style === 'each') return client.publishEach!(job)
-  if (style !== 'tasks') return client.publishAll(job)
+  if (style !== 'tasks' && style !== 'service') return client.publishAll(job)
   let sent = 0
   const publishOneByOne = async () => {
     while (sent < job.count) {
-      await client.publish(job.valueAt(sent++))
+      const index = sent++
+      if (style === 'tasks') await client.publish(job.valueAt(index))
+      else await client.service!.add(job.objectAt!(index), job.topicAt(index), variant)
       job.onAcked(1)
     }
   }
-  await Promise.all(Array.from({ length: TASKS }, publishOneByOne))
+  await Promise.all(Array.from({ length: style === 'tasks' ? TASKS : CALLERS }, publishOneByOne))
 }
 
 async function publishShares(
@@ -157,7 +167,7 @@ async function publishShares(
       const own = firstOf(i + 1) - first
       if (own === 0) return undefined
       const { objectAt } = job
-      return publishAs(job.style, client, {
+      return publishAs(job, client, {
         ...job,
         count: own,
         topicAt: (index) => job.topicAt(from + first + index),

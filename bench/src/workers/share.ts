@@ -11,14 +11,15 @@ const REPORT_EVERY_MS = 5
 
 /** Works as one member of a group until it is told that there are no more messages. */
 export async function share(task: WorkerTask & ShareTask, orders: Orders): Promise<Measured> {
-  const { member, messageBytes, concurrency } = task
+  const { member, messageBytes, concurrency, variant } = task
   const client = await connectTo(task, member, { isDurable: true })
   const tally = new Tally(slotsFor(messageBytes))
   const onMessage = (value: Uint8Array) => {
     if (value.byteLength !== messageBytes) throw new Error(`a message has ${value.byteLength} bytes`)
     tally.add(slotOf(value))
   }
-  await client.consume({ subscriber: member, qos: 1, isStored: false, isGroup: true, concurrency, onMessage })
+  if (variant !== undefined) await client.service!.work(({ id }) => tally.add(id), concurrency!, variant)
+  else await client.consume({ subscriber: member, qos: 1, isStored: false, isGroup: true, concurrency, onMessage })
   let reported = 0
   const timer = setInterval(() => {
     if (tally.messages === reported) return

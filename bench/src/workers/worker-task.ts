@@ -1,5 +1,6 @@
 import type { LoopProfile } from '../profile/profiler.js'
 import type { LatencySummary } from '../statistics.js'
+import type { ServiceVariant } from '../systems/system.js'
 import type { Warmed } from './warm-up.js'
 
 /** The task of a worker process, and the system to use. */
@@ -25,6 +26,8 @@ export interface ProduceTask {
   readonly qos: 0 | 1
   /** Imitates a program that is not optimized for speed; undefined means the system's fastest way. */
   readonly style?: PublishStyle
+  /** For the style `service`. */
+  readonly variant?: ServiceVariant
 }
 
 /**
@@ -33,8 +36,9 @@ export interface ProduceTask {
  * - `tasks`: 100 tasks each publish one message after another, and await each.
  * - `objects`: the values are objects.
  * - `ids`: each message has a deduplication id of its own.
+ * - `service`: 1,000 tasks each add one object after another as a job, and await each.
  */
-export type PublishStyle = 'promises' | 'tasks' | 'each' | 'objects' | 'ids'
+export type PublishStyle = 'promises' | 'tasks' | 'each' | 'objects' | 'ids' | 'service'
 
 /** Consumes, and counts how often each message arrives. */
 export interface ConsumeTask {
@@ -58,6 +62,8 @@ export interface ShareTask {
   readonly member: string
   /** How many messages the handler processes at once; undefined means the system's fastest setting. */
   readonly concurrency?: number
+  /** Set if the messages are the objects of the workload `service`. */
+  readonly variant?: ServiceVariant
 }
 
 /** Opens connections and keeps them open. The order `start` gives their number in `messages`. */

@@ -3,6 +3,7 @@ import { group, results, worker } from './group.js'
 import { http } from './http.js'
 import { idle } from './idle.js'
 import { awaited, latency, mixed } from './latency.js'
+import { service } from './service.js'
 import {
   catchUp,
   dedupe,
@@ -24,6 +25,7 @@ import type { Workload } from './workload.js'
 
 /** Every workload that compares systems, in the order in which they run. */
 export const WORKLOADS: readonly Workload[] = [
+  service,
   publish,
   endToEnd,
   group,

@@ -3,7 +3,7 @@ import { GROUP, type System, TOPIC } from '../systems/system.js'
 import { Tally } from '../workers/tally.js'
 import { slotsFor } from '../workers/values.js'
 import type { WorkerProcess } from '../workers/worker-process.js'
-import type { WorkerResult } from '../workers/worker-task.js'
+import type { ProduceTask, ShareTask, WorkerResult } from '../workers/worker-task.js'
 import { allHave, caseOf, producing, WARM_UP_LONG_SEC, warmUp } from './course.js'
 import { type Case, measure } from './measure.js'
 import type { Workload, WorkloadContext } from './workload.js'
@@ -29,7 +29,7 @@ export const worker: Workload = {
     const messages = Math.min(context.messages, system.backlogMax ?? context.messages)
     for (const concurrency of [1, 10]) {
       const what = caseOf(`worker ${concurrency}`, { ...context, messages })
-      figures.push(await sharing(system, context, what, 1, concurrency))
+      figures.push(await sharing(system, context, what, 1, { concurrency }))
     }
     return figures
   },
@@ -58,19 +58,21 @@ export const results: Workload = {
   },
 }
 
-function sharing(
+/** Measures one producer, and `count` members of a group that share its messages. */
+export function sharing(
   system: System,
   context: WorkloadContext,
   what: Case,
   count: number,
-  concurrency?: number,
+  how: Pick<ShareTask, 'concurrency' | 'variant'> = {},
+  producerHow: Partial<ProduceTask> = {},
 ): Promise<Figure> {
   return measure(system, context, what, async (stage) => {
-    await stage.prepare({ subscribers: [GROUP], filter: TOPIC, isGroup: true })
+    const filter = (producerHow.topics ?? 1) > 1 ? 'bench/topics/#' : TOPIC
+    await stage.prepare({ subscribers: [GROUP], filter, isGroup: true })
     const members: WorkerProcess[] = []
-    const how = concurrency === undefined ? {} : { concurrency }
     for (let i = 0; i < count; i++) members.push(await stage.worker({ kind: 'share', member: `member-${i}`, ...how }))
-    const producer = await stage.worker(producing())
+    const producer = await stage.worker(producing(producerHow))
     const group = {
       warmUp: async (messages: number) => {
         await Promise.all(members.map((member) => member.warmUp(0, 0)))

@@ -32,6 +32,10 @@ export class PostgresServer {
     return server
   }
 
+  get pid(): number {
+    return this.#server!.pid!
+  }
+
   get url(): string {
     return urlOf(this.#port)
   }
