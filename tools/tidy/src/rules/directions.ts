@@ -33,10 +33,11 @@ export const directions: Rule = (tree) => {
             '/internal',
             '/node/internal',
             '/api/internal',
+            '/archive/internal',
           ].includes(entryPoint)
         )
           refuse(
-            `'${specifier}' reaches into a package; its entry points are '.', './node', './admin', './otel', './microservices', './postgres', './testing', './internal', './node/internal' and './api/internal'`,
+            `'${specifier}' reaches into a package; its entry points are '.', './node', './admin', './otel', './microservices', './postgres', './testing', './internal', './node/internal', './api/internal' and './archive/internal'`,
           )
         if (allowed !== undefined && !allowed.includes(ours))
           refuse(`'${specifier}': ${file.home} knows only ${allowed.join(', ') || 'itself'}`)

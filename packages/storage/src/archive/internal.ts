@@ -1,0 +1,16 @@
+// The archive, for the other packages of GoMQ. Unstable: any release may change it.
+
+export { type ArchiveBase, type BaseSegment, readBase, readSnapshotPart } from './archive-base.js'
+export {
+  type ArchivedObject,
+  type ChainLink,
+  chainOf,
+  type ListedBase,
+  listBases,
+  listLogs,
+  listObjects,
+} from './archive-listing.js'
+export type { ArchivedLog } from './archive-record.js'
+export { type ArchivedErasures, readErasures, withoutErased } from './archived-erasures.js'
+export { readBatches, readBlocks, type TopicBlock } from './batches-object.js'
+export { readSignOfLife } from './sign-of-life.js'

@@ -1,0 +1,23 @@
+import { logPrefix } from './archive-keys.js'
+import { type ArchivedLog, getRecord, putRecord } from './archive-record.js'
+
+/** The last sign of life of the broker that writes a log to the archive. */
+export interface SignOfLife {
+  readonly brokerId: string
+  /** Ms since 1970. */
+  readonly atMs: number
+}
+
+/** Replaces the sign of life. */
+export function putSignOfLife(log: ArchivedLog, { brokerId, atMs }: SignOfLife): Promise<void> {
+  return putRecord(log, `${logPrefix(log.logId)}alive`, [brokerId, atMs])
+}
+
+/**
+ * Undefined if there is none yet.
+ * @throws GomqError CORRUPT_LOG, UNSUPPORTED_FORMAT
+ */
+export async function readSignOfLife(log: ArchivedLog): Promise<SignOfLife | undefined> {
+  const elements = (await getRecord(log, `${logPrefix(log.logId)}alive`)) as [string, number] | undefined
+  return elements && { brokerId: elements[0], atMs: elements[1] }
+}
