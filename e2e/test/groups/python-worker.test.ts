@@ -35,3 +35,14 @@ test('it ends with the words of the broker if the group does not exist', async (
   const python = startPython([broker.httpUrl], 'worker.py', 'typo')
   expect([await python.exitCode, python.stderr]).toEqual([1, expect.stringContaining('NO_SUCH_GROUP')])
 })
+
+test('it finishes a job in one attempt, whatever its result is', async () => {
+  await using mq = await connect(broker.url)
+  await admin(mq).groups.set('odd', { filters: ['odd'], maxAttempts: 1 })
+  const program = "import worker; worker.work('odd', lambda message, _: eval(message['value']))"
+  startPython([broker.httpUrl], '-c', program)
+  const resultOf = async (code: string) => (await mq.group('odd').add('odd', code)).result()
+  for (const code of ["'x' * 20_000_000", "'x' * 5_000_000", 'chr(0xdce9)', 'object()', '3 ** 80', "float('nan')"])
+    expect(await resultOf(code), code).toBeUndefined()
+  expect(await resultOf('chr(0x44f) * 1_100_000')).toHaveLength(1_100_000)
+})
