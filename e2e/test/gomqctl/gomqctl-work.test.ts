@@ -120,11 +120,32 @@ test('children that a program leaves behind do not hold up its message, and are 
   await expect.poll(() => isRunning(child)).toBe(false)
 })
 
-test('a program that runs for too long fails its attempt', async () => {
+test('a program that runs for too long fails its attempt, whatever its exit code is', async () => {
   const { name, group, work } = await openShop({ maxAttempts: 1 })
   const job = await group.add(name, 'x')
-  work('sleep 600', '--timeout', '100ms')
-  await expect(job.result()).rejects.toThrow('not done within 100ms')
+  work('trap "exit 0" TERM; sleep 600 & wait', '--timeout', '300ms')
+  await expect(job.result()).rejects.toThrow('not done within 300ms')
+})
+
+test('a group keeps its topics, and the options of a program are its own also without --', async () => {
+  const { mq, name, work } = await openShop({ maxAttempts: 1 })
+  const filters = [name, `${name}-more`]
+  await admin(mq).groups.set(name, { filters })
+  await mq.publish(filters[1]!, 'more')
+  expect((await work('cat', '-t', name).finished).stderr).toContain(`also has ${filters[1]}, which --topic would drop`)
+  const args = ['work', '--group', name, '-n', '1', 'sh', '-c', 'cat']
+  expect(await gomqctlProcess(broker, args, { env: { GOMQ_TOPIC: 'hello' } })).toMatchObject({ stdout: 'more' })
+  expect(await admin(mq).groups.get(name)).toMatchObject({ filters })
+})
+
+test('when nobody reads its output any more, the worker ends and costs no attempt', async () => {
+  const { mq, name, work } = await openShop({ maxAttempts: 1 })
+  await mq.publish(name, 'x')
+  const running = work('yes')
+  await running.printed(({ stdout }) => stdout !== '')
+  running.closeOutput()
+  expect((await running.finished).code).toBe(0)
+  expect((await (await mq.subscribe(name, { group: name })).next()).value).toMatchObject({ attempt: 1 })
 })
 
 test('a signal is passed on: a program that finishes counts, and the attempt of one that it ends does not', async () => {

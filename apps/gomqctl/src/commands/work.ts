@@ -14,6 +14,7 @@ import {
   parseFrom,
   parseGroupName,
 } from '../program/options.js'
+import { checkKeepsTopics } from '../work/kept-topics.js'
 import { checkProgram } from '../work/program-file.js'
 import { ProgramHandler, type ProgramOptions } from '../work/program-handler.js'
 
@@ -30,10 +31,13 @@ export function addWork(program: Command): void {
   addCommand(program, 'work', {
     description: 'run a program for each message of a group',
     needs: 'subscribe to the topics',
+    advice: ([first]) => (first === undefined ? undefined : 'The options of gomqctl go before the program.'),
     help: `
 Examples:
   gomqctl work --group thumbs --concurrency 4 -- ./make-thumb.sh
   gomqctl work --group mail -t 'mail/#' -- python3 send.py       creates the group if it is new
+
+--topic must name all topics of a group that exists. GOMQ_TOPIC and the context name none here.
 
 The program gets the value on standard input, an object as JSON. It gets these variables:
 GOMQ_MESSAGE_TOPIC, GOMQ_MESSAGE_KEY, GOMQ_MESSAGE_KEY_BASE64, GOMQ_MESSAGE_ATTEMPT,
@@ -51,7 +55,11 @@ waits for the programs; a second signal kills them.
     .option('-n, --count <n>', 'end after this many runs', parseCount)
     .option('-W, --timeout <time>', 'stop a program that runs longer: 500ms, 10s, 2m', parseDurationMs)
     .option('--json-result', 'parse the standard output of a job as JSON')
-    .action((words: string[], options: WorkOptions) => work(words, options, globalsOf(program)))
+    .action((words: string[], options: WorkOptions) => {
+      const globals = globalsOf(program)
+      // A topic from the environment or a context is meant for other commands, and must not change the group.
+      return work(words, options, program.getOptionValueSource('topic') === 'cli' ? globals : { ...globals, topic: [] })
+    })
 }
 
 async function work(words: readonly string[], options: WorkOptions, globals: GlobalOptions): Promise<void> {
@@ -63,6 +71,7 @@ async function work(words: readonly string[], options: WorkOptions, globals: Glo
   }
   await withBroker(globals, notes, async (mq) => {
     const { group, from, concurrency, count } = options
+    if (globals.topic.length > 0) await checkKeepsTopics(mq, group, globals.topic)
     using handler = new ProgramHandler(words, options, notes)
     let runs = 0
     const worker: Worker = mq.worker(

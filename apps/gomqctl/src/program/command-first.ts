@@ -46,6 +46,14 @@ export function withBareRetain(args: readonly string[], program: Command): strin
   return given
 }
 
+/** Puts `--` before the program of `work` if it is missing, so that the program's options are not taken as ours. */
+export function withProgramApart(args: readonly string[], program: Command): readonly string[] {
+  const options = allOptionsOf(program)
+  const commandAt = indexOfOperand(args, 0, options)
+  const at = args[commandAt] === 'work' ? indexOfOperand(args, commandAt + 1, options) : -1
+  return at < 0 ? args : [...args.slice(0, at), '--', ...args.slice(at)]
+}
+
 function allOptionsOf(program: Command): Option[] {
   return [program, ...descendantsOf(program)].flatMap((command) => [...command.options])
 }

@@ -27,7 +27,7 @@ import { addWork } from '../commands/work.js'
 import { withOrigin } from '../connecting/origin.js'
 import { ownVersion } from '../own-version.js'
 import { aboutOf } from './command.js'
-import { commandFirst, withBareRetain } from './command-first.js'
+import { commandFirst, withBareRetain, withProgramApart } from './command-first.js'
 import { commandNamed, descendantsOf, pathOf } from './command-tree.js'
 import { addGlobalOptions } from './global-options.js'
 import { refuseNearMiss } from './near-miss.js'
@@ -101,9 +101,8 @@ function ignoreWhiteSpace(option: Option): void {
  */
 export async function parse(program: Command, args: readonly string[]): Promise<void> {
   cleanVariables(program)
-  const ordered = withScheduleVersion(
-    withoutHelpOfNothing(commandFirst(withBareRetain(args, program), program), program),
-  )
+  const given = withBareRetain(withProgramApart(args, program), program)
+  const ordered = withScheduleVersion(withoutHelpOfNothing(commandFirst(given, program), program))
   if (ordered[0] !== 'help') setProgramHelp(program, 'short')
   refuseNearMiss(ordered, program)
   try {

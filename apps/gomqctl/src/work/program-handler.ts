@@ -36,7 +36,7 @@ export class ProgramHandler implements Disposable {
     process.on('exit', this.#killAll)
   }
 
-  /** Fires when the worker must end: after a signal, or if the program cannot be started. */
+  /** Fires when the worker must end: after a signal, or if the program cannot be started or its output is lost. */
   get stopped(): AbortSignal {
     return this.#stop.signal
   }
@@ -53,8 +53,7 @@ export class ProgramHandler implements Disposable {
     })
     let lateness: string | undefined
     const stopLate = () => {
-      lateness = `not done within ${durationText(timeout!)}`
-      run.stop()
+      if (run.stop()) lateness = `not done within ${durationText(timeout!)}`
     }
     const timer = timeout === undefined ? undefined : setTimeout(stopLate, timeout)
     let end: ProgramEnd
@@ -66,7 +65,8 @@ export class ProgramHandler implements Disposable {
       clearTimeout(timer)
       this.#runs.delete(run)
     }
-    if (end.exitCode !== 0) throw failureOf(end, lateness)
+    if (end.isOutputLost) return this.#giveBackAndStop(message)
+    if (end.exitCode !== 0 || lateness !== undefined) throw failureOf(end, lateness)
     return this.#parsed(resultOf(end), message)
   }
 
@@ -80,9 +80,13 @@ export class ProgramHandler implements Disposable {
   #handleUnstarted(message: GroupMessage, error: unknown): void {
     const unusable = unusableBy(this.#words[0]!, (error as NodeJS.ErrnoException).code)
     if (unusable === undefined) throw error
-    void message.release()
     if (this.exitCode === undefined) this.#notes.warn(unusable.text)
     this.exitCode ??= unusable.exitCode
+    this.#giveBackAndStop(message)
+  }
+
+  #giveBackAndStop(message: GroupMessage): void {
+    void message.release()
     this.#stop.abort()
   }
 

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import type { Readable } from 'node:stream'
+import { fstatSync } from 'node:fs'
+import type { Readable, Writable } from 'node:stream'
 import { GROUP_REASON_LENGTH_MAX, MESSAGE_BYTES_LIMIT } from '@gomq/protocol'
 
 /** Bytes that are kept of the end of standard error. The rest of a cause is left for the exit code. */
@@ -22,7 +23,7 @@ export interface ProgramInput {
   /** Added to our own environment; undefined removes a variable. */
   readonly variables: Readonly<Record<string, string | undefined>>
   readonly stdin: Uint8Array
-  /** Whether standard output is collected. Otherwise the program writes to ours. */
+  /** Whether standard output is collected. Otherwise it goes to ours. */
   readonly keepsOutput: boolean
 }
 
@@ -34,6 +35,14 @@ export interface ProgramEnd {
   /** Its standard output, if that was collected. It is cut soon after the size of the largest message. */
   readonly output: Buffer
   readonly errorEnd: string
+  /** Whether our standard output has not taken all of its own. The program was then stopped. */
+  readonly isOutputLost: boolean
+}
+
+/** Whether our standard output has a reader that may go. A program that wrote there itself would just seem to fail. */
+function isOutputPiped(): boolean {
+  const stats = fstatSync(process.stdout.fd)
+  return stats.isFIFO() || stats.isSocket()
 }
 
 /** One run of a program, in a process group of its own. So signals reach its children, and none of them outlives it. */
@@ -45,19 +54,21 @@ export class ProgramRun {
   #outputBytes = 0
   #errorEnd: Buffer = Buffer.alloc(0)
   #hasExited = false
+  #isOutputLost = false
+  #lastPrinted: Promise<void> | undefined
   #killTimer: NodeJS.Timeout | undefined
 
   constructor({ words: [file, ...args], variables, stdin, keepsOutput }: ProgramInput) {
     const child = spawn(file!, args, {
       env: { ...process.env, ...variables },
-      stdio: ['pipe', keepsOutput ? 'pipe' : 'inherit', 'pipe'],
+      stdio: ['pipe', keepsOutput || isOutputPiped() ? 'pipe' : 'inherit', 'pipe'],
       detached: HAS_GROUPS,
     })
     this.#child = child
     // A program need not read its input. The streams are missing if the system had no descriptors for them.
     child.stdin?.on('error', () => {}).end(stdin)
-    child.stdout?.on('data', (chunk: Buffer) => this.#handleOutput(chunk))
-    child.stderr?.on('data', (chunk: Buffer) => this.#handleError(chunk, child.stderr!))
+    child.stdout?.on('data', (chunk: Buffer) => (keepsOutput ? this.#keep(chunk) : this.#print(chunk)))
+    child.stderr?.on('data', (chunk: Buffer) => this.#handleError(chunk))
     this.ended = this.#waitForEnd()
   }
 
@@ -72,11 +83,12 @@ export class ProgramRun {
     }
   }
 
-  /** Sends SIGTERM, and SIGKILL if that does not help. */
-  stop(): void {
-    if (this.#hasExited || this.#killTimer !== undefined) return
+  /** Sends SIGTERM, and SIGKILL if that does not help. @returns false: the program has ended or is being stopped */
+  stop(): boolean {
+    if (this.#hasExited || this.#killTimer !== undefined) return false
     this.signal('SIGTERM')
     this.#killTimer = setTimeout(() => this.signal('SIGKILL'), STOP_MS)
+    return true
   }
 
   async #waitForEnd(): Promise<ProgramEnd> {
@@ -85,33 +97,47 @@ export class ProgramRun {
     const [exitCode, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null]
     this.#hasExited = true
     clearTimeout(this.#killTimer)
-    child.stderr?.resume()
+    for (const stream of [child.stdout, child.stderr]) stream?.resume()
     let timer: NodeJS.Timeout | undefined
     // The pipes are read once more after the timer, in case this process was too busy to read them before.
     await Promise.race([closed, new Promise((resolve) => (timer = setTimeout(setImmediate, CHILDREN_MS, resolve)))])
     clearTimeout(timer)
     this.signal('SIGKILL')
     for (const stream of child.stdio) stream?.destroy()
+    await this.#lastPrinted
     // The cut may have gone through a character.
     const errorEnd = this.#errorEnd
       .toString()
       .replace(/^\uFFFD+/, '')
       .trim()
-    return { exitCode, signal, output: Buffer.concat(this.#output), errorEnd }
+    return { exitCode, signal, output: Buffer.concat(this.#output), errorEnd, isOutputLost: this.#isOutputLost }
   }
 
-  #handleOutput(chunk: Buffer): void {
+  #keep(chunk: Buffer): void {
     if (this.#outputBytes > MESSAGE_BYTES_LIMIT) return
     this.#output.push(chunk)
     this.#outputBytes += chunk.byteLength
   }
 
-  /** Passes standard error on, no faster than ours is read. */
-  #handleError(chunk: Buffer, stream: Readable): void {
+  #print(chunk: Buffer): void {
+    this.#lastPrinted = this.#passOn(chunk, this.#child.stdout!, process.stdout).then((isWritten) => {
+      this.#isOutputLost ||= !isWritten
+      if (!isWritten) this.stop()
+    })
+  }
+
+  #handleError(chunk: Buffer): void {
     this.#errorEnd = Buffer.concat([this.#errorEnd, chunk.subarray(-ERROR_END_BYTES)]).subarray(-ERROR_END_BYTES)
-    // The rest of the pipe must be read at once for the cause. A child that goes on writing must not fill the memory.
-    if (this.#hasExited && process.stderr.writableLength > MESSAGE_BYTES_LIMIT) return
-    if (!this.#hasExited) stream.pause()
-    process.stderr.write(chunk, () => stream.resume())
+    void this.#passOn(chunk, this.#child.stderr!, process.stderr)
+  }
+
+  /** Passes output on, no faster than ours is read. @returns false: the write has failed */
+  async #passOn(chunk: Buffer, from: Readable, to: Writable): Promise<boolean> {
+    // The rest of the pipe must be read at once. A child that goes on writing must not fill the memory.
+    if (this.#hasExited && to.writableLength > MESSAGE_BYTES_LIMIT) return true
+    if (!this.#hasExited) from.pause()
+    const error = await new Promise((resolve) => to.write(chunk, resolve))
+    from.resume()
+    return !error
   }
 }
