@@ -91,3 +91,12 @@ test('JSON with its content type is an object for those that ask for it, also in
   await subscription.next()
   expect(Object.getPrototypeOf((await subscription.next()).value!.value)).toBeNull()
 })
+
+test('a message that is too large for its client fails the attempt, if the group asks for retries', async () => {
+  await using mq = await connect(broker.url)
+  await admin(mq).groups.set('small', { filters: ['small'], maxAttempts: 1, mqttErrors: 'retry' })
+  const client = await connectMqtt(broker.mqttUrl, { protocolVersion: 5, properties: { maximumPacketSize: 200 } })
+  await client.subscribeAsync('$share/small/small', { qos: 1 })
+  const job = await mq.group('small').add('small', 'x'.repeat(500))
+  await expect(job.result()).rejects.toThrow('Maximum Packet Size')
+})

@@ -529,3 +529,6 @@ export const TAKE_POLL_MS = 10
 
 /** Milliseconds after the last such request for which a group without members keeps the messages that it has read. */
 export const TAKE_BUFFER_KEPT_MS = 5_000
+
+/** Milliseconds after its last request or lease for which a worker over HTTP still counts as a worker of its group. */
+export const TAKER_STAYS_MS = 60_000

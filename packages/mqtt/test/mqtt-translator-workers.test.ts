@@ -82,3 +82,14 @@ test('a message that fits into the packets of a client only without its attempt 
   await publish(bench, 1)
   expect(await small.messages()).toEqual([expect.stringMatching(/^a x q1 id \d+$/)])
 })
+
+test('a client that acknowledges nothing gets no more while another one works', async () => {
+  const bench = new MqttBench()
+  const [hung, healthy] = [await worker(bench, 'hung'), await worker(bench, 'healthy', { receiveMaximum: 1 })]
+  await publish(bench, 30)
+  for (let round = 0; round < 12; round++) {
+    await bench.pass(10_000)
+    expect(await healthy.take()).toHaveLength(1)
+  }
+  expect(await hung.messages()).toHaveLength(1)
+})

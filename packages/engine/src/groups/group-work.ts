@@ -10,6 +10,7 @@ import {
   leaseMsFor,
   SETTLE_DOUBT_MS,
   SPARSE_READ_BYTES_MAX,
+  TAKER_STAYS_MS,
 } from '../limits.js'
 import { tryFeatureLevel } from '../requests/feature-gate.js'
 import { type BacklogPlaces, changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
@@ -117,6 +118,8 @@ export class GroupWork {
   #settings: GroupSettings
   #isPaused: boolean
   #isHeld = false
+  /** When a request to take messages or a lease last ended. */
+  #takerLeftMs = Number.NEGATIVE_INFINITY
   #topics: GroupTopics
   /** When the messages of a topic that has left stop holding up their keys; infinity: never. */
   #keysFreeMs: number
@@ -158,7 +161,7 @@ export class GroupWork {
     this.#inheritedMs = inherited?.atMs ?? Number.NEGATIVE_INFINITY
     this.#tenantRates = new TenantRates(this.#inheritedMs)
     this.pauses = new Pauses(context, group.name)
-    this.#watch = new MemberWatch(context, this.#memberSet)
+    this.#watch = new MemberWatch(context, this.#memberSet, (atMs) => this.hasTakers(atMs))
     const perTurn = context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
     this.#leases = new LeaseWatch(this.#memberSet, perTurn)
     this.#dispatcher = new Dispatcher(context.options.outbox, readable, this.#memberSet)
@@ -235,7 +238,9 @@ export class GroupWork {
       handleProgress: () => port.handleProgress(this),
       handleLeft: (atMs) => {
         this.emptySinceMs = atMs
+        this.#takerLeftMs = atMs
       },
+      hasPlaceFor: (offset) => this.#hasPlaceFor(offset, context.delivery.nowMs),
       wake: () => port.wake(this),
     }
     this.taken = new TakenLeases(taking)
@@ -245,6 +250,11 @@ export class GroupWork {
   /** Whether the group has no member, and no worker holds a message that it has taken over HTTP. */
   get isIdle(): boolean {
     return this.members.size === 0 && this.taken.isEmpty
+  }
+
+  /** Whether workers over HTTP hold messages, or have asked for some of late. A request that waits is a member. */
+  hasTakers(nowMs: number): boolean {
+    return !this.taken.isEmpty || nowMs - this.#takerLeftMs < TAKER_STAYS_MS
   }
 
   get settings(): GroupSettings {
@@ -579,6 +589,13 @@ export class GroupWork {
       this.counts.handedOut += given
       this.#rate.take(given, nowMs)
     }
+  }
+
+  #hasPlaceFor(offset: number, nowMs: number): boolean {
+    const { inWorkMax, tenants } = this.#settings
+    // Members of an earlier leader may still claim any place.
+    if (nowMs < this.away.returnUntilMs) return !inWorkMax && tenants === undefined && !this.#messages.isOrdered
+    return (!inWorkMax || this.inWork < inWorkMax) && (this.inWork === 0 || this.#messages.hasPlaceFor(offset))
   }
 
   /** Nothing is handed out before this time: a consumer has paused the group, or its rate may be used up. */

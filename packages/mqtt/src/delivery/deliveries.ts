@@ -25,6 +25,11 @@ export const PACKET_ID_MAX = 0xffff
 
 const PUBREC_FOR_QOS_1 = 'PUBREC answers a message of QoS 1'
 
+const TOO_LARGE = {
+  reasonCode: ReasonCode.PACKET_TOO_LARGE,
+  properties: { reasonString: 'the message is larger than the Maximum Packet Size of the MQTT client' },
+}
+
 /** A message, as one subscription delivered it. A message that matches several subscriptions has several copies. */
 interface Copy {
   readonly subscription: ClientSubscription
@@ -386,9 +391,11 @@ export class Deliveries {
       if (link.fits(counted)) return this.#publish(copy, counted)
     }
     const whole: Mqtt5Message = { ...message, common: batch.properties(index), expiresMs, subscriptionIds }
-    // A message that is too large for the client is dropped and counts as delivered [MQTT-3.1.2-25].
-    if (link.fits(whole)) this.#publish(copy, whole)
-    else this.#finishCopy(copy)
+    if (link.fits(whole)) return this.#publish(copy, whole)
+    // A message that is too large for the client is dropped and counts as delivered [MQTT-3.1.2-25]. In a shared
+    // subscription it may go to another client instead (section 3.1.2.11.4).
+    if (subscription instanceof SharedSubscription) subscription.fail(offset, TOO_LARGE)
+    this.#finishCopy(copy)
   }
 
   /**

@@ -54,11 +54,13 @@ export class SharedSubscription extends ClientSubscription {
   }
 
   /**
-   * Records that the client has answered a message with an error. The engine decides by the group's settings whether
-   * the message is tried again. {@link finish} must follow.
+   * Records that the client has answered a message with an error, or cannot get it. The engine decides by the group's
+   * settings whether the message is tried again. {@link finish} must follow.
    */
-  fail(number: Offset, { reasonCode, properties }: MqttConfirmation): void {
-    const [handout, offset] = this.#held.get(number)!
+  fail(number: Offset, { reasonCode, properties }: Pick<MqttConfirmation, 'reasonCode' | 'properties'>): void {
+    const held = this.#held.get(number)
+    if (held === undefined) return
+    const [handout, offset] = held
     this.#held.delete(number)
     const code = `0x${reasonCode!.toString(16)}`
     const reason = properties?.reasonString || `the MQTT client answered with the reason code ${code}`

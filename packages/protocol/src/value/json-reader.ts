@@ -19,6 +19,8 @@ const UINT64_MAX = 2n ** 64n - 1n
  *
  * @param parse            parses the text first; it also decides whether the text is valid JSON
  * @param areExactNumbers  whether an integer beyond 2^53 stays a number if a double represents it exactly
+ * @param allowsOverflow   whether an integer of more than 64 bits is left for `packValue` to refuse. It becomes a
+ *   bigint of more than 64 bits, which may lack its last digits
  * @throws GomqError INVALID_ARGUMENT  a number does not fit into 64 bits or a double; the message says where it is
  * @throws SyntaxError  from `parse`: the text is not valid JSON
  */
@@ -26,21 +28,24 @@ export function parseJson(
   text: string,
   parse: (text: string) => unknown = JSON.parse,
   areExactNumbers = false,
+  allowsOverflow = false,
 ): unknown {
   const value = parse(text)
-  return LARGE_NUMBER.test(text) ? new JsonReader(text, areExactNumbers).read(0) : value
+  return LARGE_NUMBER.test(text) ? new JsonReader(text, areExactNumbers, allowsOverflow).read(0) : value
 }
 
 /** Parses text that is known to be valid JSON. */
 class JsonReader {
   readonly #text: string
   readonly #areExactNumbers: boolean
+  readonly #allowsOverflow: boolean
   readonly #path: (string | number)[] = []
   #at = 0
 
-  constructor(text: string, areExactNumbers: boolean) {
+  constructor(text: string, areExactNumbers: boolean, allowsOverflow: boolean) {
     this.#text = text
     this.#areExactNumbers = areExactNumbers
+    this.#allowsOverflow = allowsOverflow
   }
 
   read(depth: number): unknown {
@@ -102,7 +107,7 @@ class JsonReader {
 
   #number(digits: string): number | bigint {
     const number = Number(digits)
-    if (!Number.isFinite(number)) this.#refuse('is beyond the range of a double; send it as text')
+    if (!Number.isFinite(number)) return this.#overflow(digits, 'is beyond the range of a double')
     if (Number.isSafeInteger(number) || !/^-?\d+$/.test(digits)) return number
     // JavaScript prints some exact doubles, such as 2^60, with rounded last digits.
     if (this.#areExactNumbers && (BigInt(number) === BigInt(digits) || String(number) === digits)) return number
@@ -112,7 +117,13 @@ class JsonReader {
       // The digits are what JavaScript writes for a double, so the sender probably had a double.
       if (String(number) === digits) return number
     }
-    return this.#refuse('is an integer of more than 64 bits; send it as text')
+    return this.#overflow(digits, 'is an integer of more than 64 bits')
+  }
+
+  #overflow(digits: string, what: string): bigint {
+    if (!this.#allowsOverflow || !/^-?\d+$/.test(digits)) this.#refuse(`${what}; send it as text`)
+    // Converting millions of digits would take seconds.
+    return BigInt(digits.slice(0, 2 * PLAIN_DIGITS_MAX))
   }
 
   /** Skips white space and returns the next character. */

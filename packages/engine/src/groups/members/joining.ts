@@ -173,11 +173,12 @@ export class Joining {
 
   /** The settings that the group gets when this client joins. */
   #settingsAfter({ settings, filters }: SessionJoinPacket, group: Group): GroupSettings {
-    const { options, queue } = this.#context
+    const { options, queue, delivery } = this.#context
     const work = this.#consumerGroups.workOf(group.name)
     const said = settings.filters == null ? { ...settings, ...returnedSettings(group, filters ?? []) } : settings
     const level = Math.max(queue.featureLevel, options.readableLevel?.().level ?? TOPIC_FLOORS_LEVEL)
-    const members = [...(work?.members ?? [])].filter(({ isRequest }) => !isRequest)
+    // Workers over HTTP cannot name topics, so they take all, also between their requests.
+    const members = work?.hasTakers(delivery.nowMs) ? [{ filters: undefined }] : [...(work?.members ?? [])]
     if (level >= TOPIC_FLOORS_LEVEL) return joinedSettings(group.name, group, said, members)
     // A broker of the cluster is too old or away, so the group cannot go back in the log. It drops no topic, because
     // the topic could not return.

@@ -7,12 +7,15 @@ import type { MemberSet } from './member-set.js'
 export class MemberWatch {
   readonly #context: EngineContext
   readonly #memberSet: MemberSet
+  readonly #hasTakers: (nowMs: number) => boolean
   #hasSilentMember = false
   #nextLookMs = 0
 
-  constructor(context: EngineContext, memberSet: MemberSet) {
+  /** @param hasTakers  whether the group has workers over HTTP, which are no members between their requests */
+  constructor(context: EngineContext, memberSet: MemberSet, hasTakers: (nowMs: number) => boolean) {
     this.#context = context
     this.#memberSet = memberSet
+    this.#hasTakers = hasTakers
   }
 
   /** When {@link look} must be called; infinity: never, because no member has messages and none is marked as silent. */
@@ -29,9 +32,14 @@ export class MemberWatch {
     const silenceMsMax = Math.max(ackTimeoutMs, GROUP_SILENCE_MS_MIN)
     this.#nextLookMs = nowMs + silenceMsMax / 4
     this.#hasSilentMember = false
+    const isStalled = ({ isSubscriber, heldCount, servedMs, settledMs }: Member) =>
+      isSubscriber && heldCount > 0 && nowMs - Math.max(servedMs, settledMs) >= silenceMsMax
+    let areAllStalled: boolean | undefined
     for (const member of this.#memberSet.members) {
-      if (member.pace !== undefined && nowMs - Math.max(member.servedMs, member.settledMs) >= silenceMsMax) {
-        member.pace.handleStalled(member.heldCount)
+      if (member.pace !== undefined && isStalled(member)) {
+        areAllStalled ??=
+          !this.#hasTakers(nowMs) && [...this.#memberSet.members].every((each) => each.isSilent || isStalled(each))
+        member.pace.handleStalled(member.heldCount, areAllStalled)
         this.#memberSet.update(member)
       }
       if (member.isSubscriber || member.isRequest) continue

@@ -36,8 +36,11 @@ export class Pace {
     if (nowMs - this.#countedFromMs >= FORGOTTEN_MS) this.#heldMax = 1
   }
 
-  /** Called when the member has settled nothing for long. Its program may collect messages before it settles any. */
-  handleStalled(heldCount: number): void {
-    this.#heldMax = Math.max(this.#heldMax, 2 * heldCount)
+  /**
+   * Called when the member has settled nothing for long. Its program may hang, or collect messages before it settles
+   * any. So it gets more only if no other member could take them.
+   */
+  handleStalled(heldCount: number, isAlone: boolean): void {
+    this.#heldMax = isAlone ? Math.max(this.#heldMax, 2 * heldCount) : heldCount
   }
 }

@@ -55,6 +55,12 @@ export class KeyOrder {
     return this.#queues.get(key)?.offsets.min
   }
 
+  /** Whether a message with the key of this one is in work. For a parked message this checks all keys. */
+  isKeyInWork(offset: number): boolean {
+    const queue = this.#unparked.get(offset) ?? [...this.#queues.values()].find(({ offsets }) => offsets.has(offset))
+    return queue !== undefined && queue.inWork > 0
+  }
+
   /** Adds a message of a key that has no other. It must be passed to {@link admit}. */
   addFirst(key: string, offset: number): void {
     this.#unparked.set(offset, this.#enqueue(key, offset)!)

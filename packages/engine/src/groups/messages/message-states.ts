@@ -578,6 +578,12 @@ export class MessageStates {
     return { done, marked }
   }
 
+  /** Whether it is known that the key of a free message is not in work, and that its tenant is below its limit. */
+  hasPlaceFor(offset: number): boolean {
+    if (this.#keys?.unknown.unread.min !== undefined || this.#keys?.order.isKeyInWork(offset)) return false
+    return this.ready.tenantQueues?.hasPlaceFor(offset) ?? true
+  }
+
   /**
    * Waiting, ready, parked or set aside -> in work. Gives a message back to a member that got it from an earlier
    * leader, or that was away for so long that the message was taken back.
@@ -589,10 +595,12 @@ export class MessageStates {
     const { failures } = this
     this.#leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
     const count = failures.of(offset)
+    const tenant = this.ready.tenantQueues?.tenantOfAgain(offset)
     // The member has seen `attempt - 1` failures. The log may count fewer, or one more if the message has a lease. So a
     // count of up to `attempt` is accepted.
     if (attempt > 0 && count <= attempt && this.#takeOut(offset)) {
       this.#start(offset)
+      if (tenant !== undefined) this.ready.tenantQueues!.inWork.learn(offset, tenant.name)
       this.#givenBack.delete(offset)
       // A member that returns clears only its own attempt of suspicion.
       const isEarlierSuspect = this.isSuspect(offset) && (count < attempt || failures.wasLost(offset, attempt - 1))

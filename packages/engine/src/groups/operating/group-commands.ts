@@ -87,12 +87,18 @@ export class GroupCommands {
     this.#consumerGroups.records.change(name, [{ kind: 'seekGroup', name, position }], nowMs, onCommitted)
   }
 
-  /** Deletes a group. @throws GomqError NO_SUCH_GROUP; SUBSCRIPTION_IN_USE  it has consumers */
+  /** Deletes a group. @throws GomqError NO_SUCH_GROUP; SUBSCRIPTION_IN_USE  it has consumers or leases */
   remove(name: string, nowMs: number, onCommitted?: () => void): void {
     this.#of(name)
-    const members = this.#consumerGroups.workOf(name)?.members.size ?? 0
+    const work = this.#consumerGroups.workOf(name)
+    const members = work?.members.size ?? 0
     if (members > 0)
       throw new GomqError('SUBSCRIPTION_IN_USE', `the group has ${members} consumers; stop them first, then remove it`)
+    if (work?.taken.isEmpty === false || this.#context.state.taken.of(name)?.leases.size)
+      throw new GomqError(
+        'SUBSCRIPTION_IN_USE',
+        'workers have taken messages of the group over HTTP; stop them and wait for their leases to end, or purge the group, then remove it',
+      )
     this.#consumerGroups.records.change(name, [{ kind: 'forgetGroup', name }], nowMs, onCommitted)
   }
 

@@ -30,7 +30,7 @@ interface Lease {
   readonly delivery: TakenDelivery
   readonly taker: Taker
   readonly handout: number
-  /** Its end in ms since 1970; infinity while its record has not committed. */
+  /** Its end in ms since 1970. It does not lapse while its record has not committed. */
   untilMs: number
   /** Counts its records, so that only the last one starts its time. */
   version: number
@@ -118,7 +118,7 @@ export class TakenLeases {
   }
 
   /** The lease of a receipt. One that has lapsed begins again, if no consumer has had the message since. */
-  find({ offset, delivery }: Receipt, { user, remote }: Holder): Lease | undefined {
+  #find({ offset, delivery }: Receipt, { user, remote }: Holder): Lease | undefined {
     const lease = this.#leases.get(offset)
     if (lease !== undefined) return lease.delivery.number === delivery ? lease : undefined
     const end = this.#endOf(delivery, offset)
@@ -126,12 +126,18 @@ export class TakenLeases {
     return this.#claim(offset, { number: delivery, user, remote, sinceMs: end.dueMs })
   }
 
+  /** The lease of a receipt whose work goes on. So one that has lapsed begins again only if its place is still free. */
+  findToExtend(receipt: Receipt, holder: Holder): Lease | undefined {
+    const { offset } = receipt
+    return this.#leases.has(offset) || this.#port.hasPlaceFor(offset) ? this.#find(receipt, holder) : undefined
+  }
+
   /** Records that the leases end `leaseMs` from now. This leader counts from the commit, when their worker is told. */
   renew(leases: readonly Lease[], leaseMs: number, nowMs: number): void {
     const ranges: number[] = []
     for (const lease of leases) {
       ranges.push(lease.offset, lease.offset + 1)
-      lease.untilMs = Number.POSITIVE_INFINITY
+      lease.untilMs = Math.ceil(nowMs) + leaseMs
       this.#deadlines.delete(lease)
     }
     const versions = leases.map((lease) => ++lease.version)
@@ -144,8 +150,12 @@ export class TakenLeases {
     })
   }
 
-  /** Like {@link renew}, for a lease that {@link find} has returned. */
-  extend(lease: Lease, leaseMs: number, nowMs: number): GomqError | undefined {
+  /**
+   * Like {@link renew}, for a lease that {@link findToExtend} has returned.
+   * @param askedMs  undefined: the group's `ackTimeoutMs`, or the rest of the lease if that is longer
+   */
+  extend(lease: Lease, askedMs: number | undefined, nowMs: number): GomqError | undefined {
+    const leaseMs = askedMs ?? Math.max(this.#port.settings().ackTimeoutMs, lease.untilMs - Math.ceil(nowMs))
     this.#notes.begin(lease.delivery, lease.offset)
     this.renew([lease], leaseMs, nowMs)
     return this.#port.messages().isCancelled(lease.offset) ? cancelled() : undefined
@@ -164,7 +174,7 @@ export class TakenLeases {
     onNoted: () => void,
   ): GomqError | undefined {
     const { offset, delivery } = receipt
-    const lease = this.find(receipt, holder)
+    const lease = this.#find(receipt, holder)
     if (lease !== undefined && !this.#port.messages().isCancelled(offset)) {
       const { taker, handout } = lease
       // Its rights decide whether a dead letter may have the reason.
@@ -187,7 +197,7 @@ export class TakenLeases {
     if (outcome === 'cancelled') return cancelled()
     const why =
       outcome === 'lapsed'
-        ? 'its lease has ended, and the message has gone to another consumer or has ended; extend leases in time'
+        ? 'its lease has ended, and the message has gone to another consumer, has lost its place to another message or has ended; extend leases in time'
         : outcome === 'lost'
           ? 'the group was moved or purged'
           : `it was settled${outcome === undefined ? ', or its lease has ended' : ` as "${outcome}"`}`
@@ -266,7 +276,7 @@ export class TakenLeases {
   }
 
   #add(offset: number, delivery: TakenDelivery, taker: Taker, handout: number): Lease {
-    const lease = { offset, delivery, taker, handout, untilMs: Number.POSITIVE_INFINITY, version: 0 }
+    const lease = { offset, delivery, taker, handout, untilMs: 0, version: 0 }
     this.#leases.set(offset, lease)
     return lease
   }

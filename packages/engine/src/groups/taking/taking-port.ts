@@ -13,6 +13,8 @@ export interface TakingPort {
   readonly counts: { failed: number }
   settings(): GroupSettings
   messages(): MessageStates
+  /** Whether a free message is known to break neither the order of keys nor a limit if it is in work again. */
+  hasPlaceFor(offset: number): boolean
   wants(topic: string): boolean
   /** Whether a change of the group is pending. Nothing is recorded meanwhile. */
   isChanging(): boolean

@@ -110,7 +110,8 @@ export class Taking {
   }
 
   /**
-   * Lets the leases of these receipts end `leaseMs` from now; by default the group's `ackTimeoutMs`.
+   * Lets the leases of these receipts end `leaseMs` from now; by default after the group's `ackTimeoutMs`, and no
+   * earlier than before.
    * @param progress  for those messages that are jobs, as msgpack
    */
   extend(
@@ -123,8 +124,8 @@ export class Taking {
     const { delivery } = this.#context
     delivery.nowMs = nowMs
     const step: ReceiptStep = (work, receipt, _, onNoted) => {
-      const lease = work.taken.find(receipt, holderOf(worker))
-      const error = lease && work.taken.extend(lease, leaseMs ?? work.settings.ackTimeoutMs, delivery.nowMs)
+      const lease = work.taken.findToExtend(receipt, holderOf(worker))
+      const error = lease && work.taken.extend(lease, leaseMs, delivery.nowMs)
       if (lease !== undefined && progress !== undefined) this.#setProgress(work, receipt.offset, progress)
       onNoted()
       return lease === undefined ? work.taken.refusalOf(receipt) : error

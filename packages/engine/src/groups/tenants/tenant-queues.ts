@@ -17,7 +17,7 @@ import { BatchSlice } from '../messages/batch-slice.js'
 import { keyAt } from '../messages/message-key.js'
 import type { EarlierDeliveries } from '../messages/redeliveries.js'
 import { BatchCache } from './batch-cache.js'
-import { Lane, type TenantQueue, Tenants, type TenantsPort } from './tenants.js'
+import { Lane, type Tenant, type TenantQueue, Tenants, type TenantsPort } from './tenants.js'
 import { TenantsInWork } from './tenants-in-work.js'
 
 /** A pending read probably covers this many offsets, so that no other read is begun for them. */
@@ -200,6 +200,19 @@ export class TenantQueues {
   isReading(level: number): boolean {
     for (const queue of this.#reading) if (queue.lane.level === level) return true
     return false
+  }
+
+  /** The tenant of a redelivery; undefined: it is none, or its tenant is not read yet. */
+  tenantOfAgain(offset: number): Tenant | undefined {
+    return this.#again.get(offset)?.tenant
+  }
+
+  /** Whether the tenant of a redelivery is below its limit. A message whose tenant is not read yet may be of any. */
+  hasPlaceFor(offset: number): boolean {
+    const own = this.tenantOfAgain(offset)
+    const unread = this.inWork.unread.count
+    if (own !== undefined) return this.tenants.placesOf(own) > unread
+    return unread === 0 && [...this.tenants.values()].every((tenant) => this.tenants.placesOf(tenant) > 0)
   }
 
   /** The next message of a level; undefined: there is none, or it is being read. */

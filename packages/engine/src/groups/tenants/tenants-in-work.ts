@@ -75,18 +75,19 @@ export class TenantsInWork {
         const base = baseOffsetOf(found.batch)
         for (const [first, to] of pairsOf(this.unread.within(base, Math.min(nextOffsetOf(found.batch), end))))
           for (const index of offsetsOf(presentRanges(found.batch, first - base, to - base)))
-            this.#learn(base + index, this.#port.tenantAt(found, index))
+            this.learn(base + index, this.#port.tenantAt(found, index))
       }
       this.unread.remove(from, end)
     })
     return false
   }
 
-  #learn(offset: number, name: string): void {
+  /** Names the tenant of a message that {@link start} has got. */
+  learn(offset: number, name: string): void {
     const untilMs = this.#pauses.get(offset)
     if (this.#pauses.delete(offset)) this.#port.pause(name, untilMs!)
     if (!this.#unknown.has(offset)) return
-    this.#unknown.remove(offset, offset + 1)
+    for (const set of [this.#unknown, this.unread]) set.remove(offset, offset + 1)
     const tenant = this.#tenants.of(name)
     this.#known.set(offset, tenant)
     this.#tenants.count(tenant, 1)

@@ -143,6 +143,11 @@ export class Tenants {
     for (let due = this.#reviews.takeDue(nowMs); due !== undefined; due = this.#reviews.takeDue(nowMs)) this.review(due)
   }
 
+  /** How many more messages the tenant may have in work. */
+  placesOf(tenant: Tenant): number {
+    return (this.#limitsOf(tenant).inWorkMax || Number.POSITIVE_INFINITY) - tenant.inWork
+  }
+
   /** Why the tenant gets no message now; undefined: it gets one in its turn. */
   holdOf(tenant: Tenant): Hold | undefined {
     const nowMs = this.#port.nowMs()

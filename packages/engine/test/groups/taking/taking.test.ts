@@ -91,15 +91,22 @@ describe('a request that waits', () => {
     expect(asked.map(({ answer }) => answer)).toEqual(['NOT_LEADER', 'NOT_LEADER'])
   })
 
-  test('does not keep a new version of a program from dropping a topic, and gets no message of that topic', () => {
-    const bench = new TakingBench({ filters: ['jobs/#', 'old/#'] })
-    bench.publishFrom('old/a', ['old'])
-    bench.finish(bench.takeNow(), 'retry', 500)
-    const asked = bench.sendTake({ waitMs: 2_000 })
-    bench.join(1, 'g')
-    expect(bench.view.settings.filters).toEqual(['jobs/#'])
-    bench.pass(2_000)
-    expect(asked.answer).toEqual([])
+  test('keeps a program from dropping a topic, as does a lease, and for a minute the end of either', () => {
+    const bench = new TakingBench({ filters: ['jobs/#', 'other/#'] })
+    const filtersAfterJoin = (connectionId: number) => {
+      bench.join(connectionId, 'g')
+      return bench.view.settings.filters
+    }
+    const asked = bench.sendTake({ waitMs: 2_000, leaseMs: 600_000 })
+    expect(filtersAfterJoin(1)).toHaveLength(2)
+    bench.publishFrom('other/a', ['other'])
+    bench.pass(100_000)
+    expect(filtersAfterJoin(2)).toHaveLength(2)
+    expect(bench.finish(asked.answer as Item[])).toEqual([OK])
+    bench.pass(59_000)
+    expect(filtersAfterJoin(3)).toHaveLength(2)
+    bench.pass(1_000)
+    expect(filtersAfterJoin(4)).toEqual(['jobs/#'])
   })
 
   test('gets no message that is cancelled or erased before its lease has committed', () => {
@@ -178,6 +185,28 @@ describe('a lease', () => {
     expect(bench.view.dead).toBe(0)
   })
 
+  test.each([false, true])('gets no shorter if it is extended without a time; new leader: %s', (isNew) => {
+    const { bench, taken } = withTaken({ ackTimeoutMs: 500 })
+    bench.sendExtend(taken, 600_000)
+    bench.extend(taken)
+    if (isNew) bench.crash()
+    bench.extend(taken)
+    bench.pass(599_000)
+    expect(bench.takeNow()).toEqual([])
+    bench.pass(2_000)
+    expect(bench.takeNow()).toMatchObject([{ attempt: 2 }])
+  })
+
+  test.each([false, true])('keeps its group from being removed; new leader: %s', (isNew) => {
+    const { bench, taken } = withTaken()
+    const remove = () => bench.command(({ groups }, nowMs) => groups.remove('g', nowMs))
+    if (isNew) bench.crash()
+    expect(remove).toThrow('over HTTP')
+    bench.finish(taken)
+    remove()
+    expect(bench.view).toBeUndefined()
+  })
+
   test('keeps its group from expiring', () => {
     const { bench, taken } = withTaken({ idleExpirySec: 60 })
     bench.extend(taken, 600_000)
@@ -231,6 +260,38 @@ describe('a lease', () => {
 })
 
 describe('a receipt', () => {
+  describe.each<GroupChange>([{ inWorkMax: 1 }, { orderBy: 'key' }, { tenants: { by: 'key', inWorkMax: 1 } }])(
+    'that is late in a group with %j',
+    (settings) => {
+      test('extends its lease only while no other message has its place, and settles all the same', () => {
+        const bench = new TakingBench(settings)
+        bench.publishFrom('jobs/a', ['1', '2'], { keys: ['k', 'k'] })
+        const [first] = bench.takeNow() as [Item]
+        bench.finish([first], 'dead')
+        const late = bench.takeNow({ leaseMs: 1000 })
+        bench.pass(2_000)
+        expect(bench.extend(late, 1000)).toEqual([OK])
+        bench.pass(2_000)
+        bench.command(({ groups }, nowMs) => groups.redrive('g', [first.offset], nowMs))
+        expect(texts(bench.takeNow())).toEqual(['1'])
+        expect([...bench.extend(late), bench.view.inWork]).toEqual([GONE, 1])
+        expect(bench.finish(late)).toEqual([OK])
+      })
+    },
+  )
+
+  test.each<GroupChange>([{ inWorkMax: 3 }, { orderBy: 'key' }, { tenants: { by: 'key', inWorkMax: 1 } }])(
+    'that is late extends its lease beside other keys in a group with %j',
+    (settings) => {
+      const bench = new TakingBench(settings)
+      bench.publishFrom('jobs/a', [...'abc'], { keys: [...'abc'] })
+      bench.takeNow({ max: 1 })
+      const late = bench.takeNow({ leaseMs: 1000 })
+      bench.pass(2_000)
+      expect(bench.extend(late)).toEqual([OK, OK])
+    },
+  )
+
   test.each([false, true])('counts after its time if no consumer has had the message; new leader: %s', (isNew) => {
     const { bench, taken } = withTaken()
     bench.pass(5_000)
@@ -292,6 +353,7 @@ describe('a receipt', () => {
       receipt,
     }))
     expect(new Set(bench.finish(madeUp))).toEqual(new Set([INVALID]))
+    bench.pass(31_000)
     bench.command(({ groups }, nowMs) => groups.remove('g', nowMs))
     expect(bench.finish([{ receipt }])).toEqual([INVALID])
     bench.command(({ groups }, nowMs) => groups.put('g', { filters: ['jobs/#'] }, 0 as Offset, nowMs))

@@ -55,7 +55,7 @@ export interface TakenItem extends MessageJson {
 /** Leases to extend. */
 export interface ExtendInput {
   readonly receipts: readonly string[]
-  /** From now; the group's `ackTimeoutMs` by default. */
+  /** From now; by default the group's `ackTimeoutMs`, or the rest of a lease if that is longer. */
   readonly leaseMs?: number | undefined
   /** For those messages that are jobs: how far they are, as any JSON value. */
   readonly progress?: unknown
@@ -103,11 +103,12 @@ const RECEIPT_LENGTH_MAX = 1_024
 
 const receipt = required(text(RECEIPT_LENGTH_MAX, 'As `POST /v1/groups/take` has given it.'))
 
-const leaseMs = milliseconds(
-  GROUP_ACK_TIMEOUT_MS_MIN,
-  GROUP_ACK_TIMEOUT_MS_MAX,
-  "Milliseconds from now after which the attempt counts as failed; the group's `ackTimeoutMs` by default.",
-)
+const leaseMs = (byDefault: string) =>
+  milliseconds(
+    GROUP_ACK_TIMEOUT_MS_MIN,
+    GROUP_ACK_TIMEOUT_MS_MAX,
+    `Milliseconds from now after which the attempt counts as failed; by default ${byDefault}.`,
+  )
 
 const anyValue = (description: string) => ({ schema: { description }, parse: (value: unknown) => value })
 
@@ -172,7 +173,7 @@ export const takeMessages: Operation<
     name: required(groupName('The group.')),
     max: withDefault(wholeNumber(1, TAKE_MESSAGES_MAX, 'The most messages; they have 8 MiB at most.'), 1),
     waitMs: withDefault(milliseconds(0, TAKE_WAIT_MS_MAX, 'Milliseconds to wait for a first message.'), 0),
-    leaseMs,
+    leaseMs: leaseMs("the group's `ackTimeoutMs`"),
   },
   example: '{"name": ..., "max": 10, "waitMs": 20000}',
   answer: {
@@ -204,7 +205,7 @@ export const extendLeases: Operation<
   summary: 'Extends the leases of messages that were taken, and tells which of them were cancelled.',
   input: {
     receipts: itemList(receipt.schema, 'The receipts.', (value) => ({ receipt: receipt.parse(value, 'the receipt') })),
-    leaseMs,
+    leaseMs: leaseMs("the group's `ackTimeoutMs`, or the rest of a lease if that is longer"),
     progress: anyValue(
       `For those messages that are jobs: how far they are, as any JSON value of up to ${JOB_PROGRESS_BYTES_MAX} bytes.`,
     ),

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { concatBytes, decodeUtf8, GomqError, parseJson } from '@gomq/protocol'
+import { OPERATIONS } from '@gomq/protocol/api/internal'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { HeldBytes } from './held-bytes.js'
 
@@ -23,9 +24,11 @@ export function takeJsonBodies(server: FastifyInstance, bytesMax: number, held: 
         void parse(request, text, (error, value) => {
           if (error !== null) return done(error)
           try {
+            // One result must not keep the other items of a request from counting.
+            const allowsOverflow = request.routeOptions.url === OPERATIONS.settleMessages.path
             done(
               null,
-              parseJson(text, () => value, true),
+              parseJson(text, () => value, true, allowsOverflow),
             )
           } catch (refusal) {
             done(GomqError.from(refusal))
