@@ -6,7 +6,7 @@ import { summaryReporter } from './tools/test-support/src/summary-reporter.js'
 
 // Unit tests run from source. `sim` runs the built simulator; `e2e` starts the built broker and gomqctl as processes.
 // The mode `quick` has the files of `npm test`, the mode `full` has all others, and a run without a mode has both.
-const source = { conditions: ['@gomq/source', 'module', 'node'] }
+const source = { conditions: ['@gomq/source', 'node'] }
 
 process.env['PATH'] = PROGRAMS_PATH
 
@@ -17,6 +17,7 @@ const FULL_UNIT = [
   'packages/*/test/fuzz/**/*.test.ts',
   'apps/*/test/fuzz/**/*.test.ts',
   'packages/postgres/test/**/*.test.ts',
+  'packages/storage/test/node/archive/s3-store-servers.test.ts',
   'apps/broker/test/hostile/native-input.test.ts',
   'tools/docs/test/container/container.test.ts',
   'tools/docs/test/pages/monitoring.test.ts',

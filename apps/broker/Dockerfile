@@ -11,6 +11,7 @@ FROM node:26-slim
 COPY --from=build /broker /broker
 COPY --from=build /gomq/apps/gomqctl/package.json /gomqctl/
 COPY --from=build /gomq/apps/gomqctl/dist/gomqctl.js /gomqctl/dist/
+COPY --from=build /gomq/apps/gomqctl/dist/s3 /gomqctl/dist/s3
 COPY --from=build /gomq/apps/gomqctl/bin /gomqctl/bin
 # docker exec gomq gomqctl list
 RUN install -d -o node -g node /data

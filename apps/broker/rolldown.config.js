@@ -17,6 +17,9 @@ const unused = ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler'
 const forTests = {
   // etcd's library takes longer to load than all the rest.
   'node/cluster.js': "export const joinCluster = () => { throw new Error('a broker for tests joins no cluster') }",
+  // AWS's library is large, and a test has no need of a bucket.
+  'node/archive/s3-store.js':
+    "export function S3Store() { throw new Error('a broker for tests archives only to a folder') }",
   // The real module loads code on a timer, which could fire after the test has ended.
   'node/http/late-module.js': 'export const lateModule = (load) => load',
   // The real module reads files of the package, which a user's bundle does not have.

@@ -31,6 +31,8 @@ export type ProgramName =
   | 'pgbouncer'
   | 'bun'
   | 'deno'
+  | 'minio'
+  | 'weed'
 
 /** All programs that tests start, besides Node.js, npm, git and the basic tools of Linux. */
 export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
@@ -48,6 +50,8 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   pgbouncer: { debian: 'pgbouncer' },
   bun: { conda: 'bun' },
   deno: { conda: 'deno' },
+  minio: { conda: 'minio-server' },
+  weed: { conda: 'seaweedfs' },
 }
 
 /** The folder in the checkout for packages of conda-forge. */

@@ -1,9 +1,9 @@
 import { crc32, systemRandom } from '@gomq/protocol/node'
-import { type BackupManifest, backUp, backUpNext, type OnProgress, restore, verifyBackup } from '@gomq/storage'
+import { type BackupManifest, backUp, backUpNext, restore, verifyBackup } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'
 import type { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
-import { Progress } from '../output/progress.js'
+import { withProgress } from '../output/progress.js'
 import type { OutputOptions } from '../program/options.js'
 
 /** Options of `log backup`. */
@@ -60,15 +60,6 @@ export async function restoreBackup(
   notes.report(
     `${text(manifest)} restored to ${directory}, from a backup of ${timeText(manifest)}; the next message gets offset ${nextOffset}, above all offsets that were used since`,
   )
-}
-
-async function withProgress<T>(work: (onProgress: OnProgress) => Promise<T>): Promise<T> {
-  const progress = new Progress(process.stderr)
-  try {
-    return await work((done, total) => progress.update(done, total))
-  } finally {
-    progress.stop()
-  }
 }
 
 async function report(manifest: BackupManifest, { json }: OutputOptions, more: object = {}): Promise<void> {

@@ -53,6 +53,11 @@ export function findingsText(verification: Verification, isTable: boolean, isJso
     const summary = { isDamaged, segments, batches, records, bytes, logStartOffset, logEndOffset, snapshots }
     return [...findings, summary].map((each) => `${JSON.stringify(each)}\n`).join('')
   }
+  return findingsTable(findings, isTable)
+}
+
+/** Formats findings as a table, or as tab-separated fields. */
+export function findingsTable(findings: readonly Finding[], isTable: boolean): string {
   if (findings.length === 0) return ''
   const rows = findings.map((finding) => rowOf(finding, isTable))
   return isTable ? `${tableOf(HEAD, rows)}\n` : rows.map((row) => `${row.join('\t')}\n`).join('')

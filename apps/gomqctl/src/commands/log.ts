@@ -1,11 +1,12 @@
 import { GomqError } from '@gomq/client'
 import { type Command, Option } from 'commander'
 import { globalsOf, outputOptionsOf } from '../connecting/globals.js'
-import { Exit, ExitCode } from '../output/exit.js'
+import { Exit, ExitCode, usageError } from '../output/exit.js'
 import { Notes } from '../output/notes.js'
 import { addCommand } from '../program/command.js'
-import { type OutputOptions, parseCount, parseOffset, parsePlace } from '../program/options.js'
+import { type LogPlace, type OutputOptions, parseCount, parseOffset, parsePlace } from '../program/options.js'
 import { userPath } from '../program/user-path.js'
+import { type ArchiveFlags, exportFromArchive, onArchiveOr, restoreFromArchive, verifyLogs } from './log-archive.js'
 import { type BackupFlags, backup, restoreBackup } from './log-backup.js'
 import { backups } from './log-backups.js'
 import { type DumpFlags, dump } from './log-dump.js'
@@ -17,6 +18,7 @@ import { verify } from './log-verify.js'
 /** Advice for a directory that a broker uses. */
 const READ_BESIDE = 'add --live to read beside it, or stop it'
 const STOP_FIRST = 'stop it first'
+const WHICH_LOG = ['--log <id>', 'which log of an archive, if it has several'] as const
 
 /** Adds `log`. Its commands work on a data directory; only `import` needs a broker. */
 export function addLog(program: Command): void {
@@ -34,12 +36,13 @@ These work on the files of a data directory and need no broker.
   const topics = () => program.opts<{ topic?: string[] }>().topic ?? []
   const run = (ifLocked: string | undefined, work: Work) => onFiles(work, outputOptionsOf(program), ifLocked)
   addCommand(log, 'verify', {
-    description: 'check every file of a data directory and print all damage',
+    description: 'check every file of a data directory or an archive and print all damage',
     needs: null,
     help: `
 Examples:
   gomqctl log verify gomq-data
   gomqctl log verify gomq-data --live --json | jq 'select(.severity == "damage")'
+  gomqctl log verify s3://shop-backups/gomq               fetches every object
 
 Exits with 65 if a file is damaged. Severities:
   damage      the broker refuses to start, or to read the damaged part
@@ -51,8 +54,16 @@ description.
   })
     .argument('<directory>', '', userPath)
     .option('--live', 'check while a broker uses the directory; skips what the broker may be writing now')
-    .action((directory: string, { live = false }: { live?: boolean }) =>
-      run(READ_BESIDE, (options, notes) => verify({ directory, live }, options, notes)),
+    .option(...WHICH_LOG)
+    .action((directory: string, { live = false, ...flags }: { live?: boolean } & ArchiveFlags) =>
+      run(READ_BESIDE, (options, notes) =>
+        onArchiveOr(
+          directory,
+          flags,
+          (logs) => verifyLogs(logs, options, notes),
+          () => verify({ directory, live }, options, notes),
+        ),
+      ),
     )
   addCommand(log, 'dump', {
     description: 'print the messages in the files of a log, or its batches or control records',
@@ -82,25 +93,35 @@ attributes, producer, file, position, topic.
       run(READ_BESIDE, (options, notes) => dump({ directory, topics: topics(), ...flags }, options, notes)),
     )
   addCommand(log, 'export', {
-    description: 'print messages of a data directory or a backup, with all their fields, for import',
+    description: 'print messages of a data directory, a backup or an archive, for import',
     needs: null,
     help: `
 Examples:
   gomqctl log export /backups/monday -t orders/eu > orders.jsonl
   gomqctl log export gomq-data --live --from 1h           stored in the last hour
   gomqctl log export gomq-data --to 2026-01-31T12:00:00Z | gomqctl -c new:9000 log import
+  gomqctl log export s3://shop-backups/gomq -t 'orders/#' --from 2025-01-01 --to 2025-02-01
 
 Prints one JSON object for each message. Times refer to when the broker stored a message.
 Messages are there until cleaning removes them, also if a policy no longer shows them.
 A delayed message that still waits has its time in 'deliverAt'. Cancelled ones are left out.
+An archive also has what cleaning has removed, but gives delayed messages only once they were due.
 `,
   })
     .argument('<directory>', '', userPath)
     .option('-f, --from <start>', 'offset or time to start from', parsePlace)
     .option('--to <end>', 'offset or time to stop before', parsePlace)
     .option('--live', 'read while a broker uses the directory; its newest messages may be missing')
-    .action((directory: string, flags: ExportFlags) =>
-      run(READ_BESIDE, (_, notes) => exportMessages({ directory, topics: topics(), ...flags }, notes)),
+    .option(...WHICH_LOG)
+    .action((directory: string, flags: ExportFlags & ArchiveFlags) =>
+      run(READ_BESIDE, (_, notes) =>
+        onArchiveOr(
+          directory,
+          flags,
+          (logs) => exportFromArchive(logs, { topics: topics(), ...flags }, notes),
+          () => exportMessages({ directory, topics: topics(), ...flags }, notes),
+        ),
+      ),
     )
   addCommand(log, 'import', {
     description: 'publish the messages that export has printed',
@@ -177,19 +198,33 @@ be restored. Fields in a pipe: name, time, first offset, end, bytes, problem.
       run(undefined, (options, notes) => backups({ directory, ...flags }, options, notes)),
     )
   addCommand(log, 'restore', {
-    description: 'make a data directory from a backup, under a new identity',
+    description: 'make a data directory from a backup or an archive, under a new identity',
     needs: null,
     help: `
-Example:
+Examples:
   gomqctl log restore /backups/monday gomq-data
+  gomqctl log restore s3://shop-backups/gomq gomq-data --to 2026-03-01T12:00:00Z
 
 The directory must be new or empty. Then start a broker on it. The restored log has a new identity.
+If a restore from an archive is interrupted, the same command continues it.
 `,
   })
-    .argument('<backup>', '', userPath)
+    .argument('<backup>', 'a backup, or the address of an archive', userPath)
     .argument('<directory>', 'a new directory, or an empty one', userPath)
-    .action((backup: string, directory: string) =>
-      run(STOP_FIRST, (options, notes) => restoreBackup({ backup, directory }, options, notes)),
+    .option('--to <end>', 'offset or time to stop before; only for an archive', parsePlace)
+    .option(...WHICH_LOG)
+    .action((backup: string, directory: string, flags: { to?: LogPlace } & ArchiveFlags) =>
+      run(STOP_FIRST, (options, notes) =>
+        onArchiveOr(
+          backup,
+          flags,
+          (logs) => restoreFromArchive(logs, { directory, ...flags }, options, notes),
+          () => {
+            if (flags.to === undefined) return restoreBackup({ backup, directory }, options, notes)
+            throw usageError(`--to needs an archive, and ${backup} is none; a backup is restored whole`)
+          },
+        ),
+      ),
     )
 }
 

@@ -1,10 +1,7 @@
-import { CommittedState } from '@gomq/engine'
-import { baseOffsetOf, continuesUnit, isControl, isDelayed, nextOffsetOf, type Offset } from '@gomq/protocol'
+import type { CommittedState } from '@gomq/engine'
+import { baseOffsetOf, isControl, isDelayed, nextOffsetOf, type Offset } from '@gomq/protocol'
 import { publishedTopicOf } from '@gomq/protocol/internal'
-import { crc32 } from '@gomq/protocol/node'
-import { dumpLog } from '@gomq/storage'
-import { readNewestSnapshot } from '@gomq/storage/internal'
-import { nodeFileSystem } from '@gomq/storage/node'
+import { loadState } from './stored-state.js'
 
 /**
  * The delayed messages of a data directory that still wait. Their batches do not show this: a batch stays in the log
@@ -22,21 +19,9 @@ export class WaitingMessages {
     this.endOffset = endOffset
   }
 
-  /**
-   * Loads the state as a broker does at its start, but changes no file and takes no lock.
-   * @throws GomqError  a snapshot or a control record cannot be read
-   */
+  /** @throws GomqError  a snapshot or a control record cannot be read */
   static async load(directory: string): Promise<WaitingMessages> {
-    const files = { fs: nodeFileSystem(), directory, crc32 }
-    const state = new CommittedState()
-    const snapshot = await readNewestSnapshot(files)
-    for (const entry of snapshot?.entries ?? []) state.restore(entry)
-    let endOffset = snapshot?.beginOffset ?? (0 as Offset)
-    for await (const piece of dumpLog({ ...files, from: endOffset, isLive: true })) {
-      if (piece.kind !== 'batch') continue
-      if (isControl(piece.batch)) state.apply(piece.batch)
-      if (!continuesUnit(piece.batch)) endOffset = nextOffsetOf(piece.batch)
-    }
+    const { state, endOffset } = await loadState(directory, isControl)
     return new WaitingMessages(state, endOffset)
   }
 

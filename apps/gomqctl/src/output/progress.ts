@@ -50,3 +50,13 @@ export class Progress {
     this.#bar = undefined
   }
 }
+
+/** Shows the progress that `work` reports, until it ends. */
+export async function withProgress<T>(work: (show: (done: number, total: number) => void) => Promise<T>): Promise<T> {
+  const progress = new Progress(process.stderr)
+  try {
+    return await work((done, total) => progress.update(done, total))
+  } finally {
+    progress.stop()
+  }
+}

@@ -1,6 +1,7 @@
 // The archive, for the other packages of GoMQ. Unstable: any release may change it.
 
 export { type ArchiveBase, type BaseSegment, readBase, readSnapshotPart } from './archive-base.js'
+export { dumpArchive } from './archive-dump.js'
 export {
   type ArchivedObject,
   type ChainLink,
@@ -11,6 +12,8 @@ export {
   listObjects,
 } from './archive-listing.js'
 export type { ArchivedLog } from './archive-record.js'
+export { restoreArchive } from './archive-restore.js'
+export { verifyArchive } from './archive-verification.js'
 export { type ArchivedErasures, readErasures, withoutErased } from './archived-erasures.js'
 export { readBatches, readBlocks, type TopicBlock } from './batches-object.js'
 export { readSignOfLife } from './sign-of-life.js'

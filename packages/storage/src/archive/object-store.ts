@@ -36,7 +36,7 @@ export interface ListOptions {
   readonly after?: string | undefined
   /**
    * Does not descend into folders: all keys with a `/` after the prefix are listed as one entry of 0 bytes, whose key
-   * ends with that `/`.
+   * ends with that `/`. Some stores also list a folder whose last object was removed.
    */
   readonly isShallow?: boolean | undefined
 }

@@ -1,3 +1,3 @@
 // For the other packages of GoMQ. Unstable: any release may change it.
 
-export { openStore } from './archive/open-store.js'
+export { isUrl, openStore } from './archive/open-store.js'

@@ -4,8 +4,8 @@ import type { Rule, Violation } from '../violation.js'
 
 const OURS = /^(@gomq\/[\w-]+|gomqctl)(\/.*)?$/
 
-/** Further entry points of the package for tests: an MQTT client, and fake timers. */
-const TEST_SUPPORT = ['@gomq/test-support/mqtt', '@gomq/test-support/timers']
+/** Further entry points of the package for tests: an MQTT client, servers of S3, and fake timers. */
+const TEST_SUPPORT = ['@gomq/test-support/mqtt', '@gomq/test-support/s3', '@gomq/test-support/timers']
 
 /**
  * Checks the directions of imports. Packages may import only the packages in `ALLOWED_IMPORTS`, through their entry

@@ -6,6 +6,9 @@ import type { ByteRange, ListedObject, ListOptions, ObjectStore } from '../../ar
 import { unlessGone, withFile } from '../../file-access.js'
 import { nodeFileSystem } from '../node-file-system.js'
 
+/** A name in a key. A folder may have others, such as `lost+found`, which this process may not be able to read. */
+const NAME = /^[\w-][\w.-]*$/
+
 /**
  * An object store in a folder: each object is a file. Several processes may use the folder at once. Names that begin
  * with a dot are files that are being written, and are not listed.
@@ -61,15 +64,13 @@ export class FolderStore implements ObjectStore {
     const { after = '', isShallow = false } = options
     const entries = (await unlessGone(() => readdir(`${this.address}/${folder}`, { withFileTypes: true }))) ?? []
     const keyOf = (entry: Dirent) => `${folder}${entry.name}${entry.isDirectory() ? '/' : ''}`
-    const keys = entries.filter(({ name }) => !name.startsWith('.')).map(keyOf)
+    const keys = entries.filter(({ name }) => NAME.test(name)).map(keyOf)
     for (const key of keys.filter((key) => key.startsWith(prefix)).sort()) {
       if (!key.endsWith('/')) {
         const file = key > after ? await unlessGone(() => stat(`${this.address}/${key}`)) : undefined
         if (file !== undefined) yield { key, bytes: file.size }
-      } else if (isShallow) {
-        // A folder stays when its last object is removed, because another process may be about to write into it.
-        if (!(await this.#list(key, key, {}).next()).done) yield { key, bytes: 0 }
-      } else if (key > after || after.startsWith(key)) yield* this.#list(key, key, options)
+      } else if (isShallow) yield { key, bytes: 0 }
+      else if (key > after || after.startsWith(key)) yield* this.#list(key, key, options)
     }
   }
 }

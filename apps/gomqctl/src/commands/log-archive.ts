@@ -1,0 +1,167 @@
+import { existsSync, statSync } from 'node:fs'
+import { lateErasureBatches } from '@gomq/engine/internal'
+import { appendTimeMsOf, DELAYED_PREFIX, topicMatches } from '@gomq/protocol'
+import { crc32, inflate, systemRandom } from '@gomq/protocol/node'
+import {
+  type ArchivedLog,
+  dumpArchive,
+  listLogs,
+  listObjects,
+  restoreArchive,
+  verifyArchive,
+} from '@gomq/storage/archive/internal'
+import { nodeFileSystem } from '@gomq/storage/node'
+import { isUrl, openStore } from '@gomq/storage/node/internal'
+import { exportedMessage } from '../messages/exported-message.js'
+import { storedRecordsOf } from '../messages/stored-records.js'
+import { loadState } from '../messages/stored-state.js'
+import { Exit, ExitCode, usageError } from '../output/exit.js'
+import { timeText } from '../output/format.js'
+import type { Notes } from '../output/notes.js'
+import { Output, print } from '../output/output.js'
+import { withProgress } from '../output/progress.js'
+import { messagesText } from '../output/units.js'
+import type { LogPlace, OutputOptions } from '../program/options.js'
+import { findingsTable } from './log-verify.js'
+
+/** Without a terminal, a restore reports its progress in a line this often. */
+const PROGRESS_LINE_MS = 10_000
+
+/** The logs at one address; at least one. */
+type Logs = readonly ArchivedLog[]
+
+/** The option that chooses one of several logs at an address. */
+export interface ArchiveFlags {
+  readonly log?: string
+}
+
+/**
+ * Runs `onArchive` if the address is that of an archive, and `onDirectory` if it may be a data directory or a backup.
+ * @throws GomqError INVALID_ARGUMENT  the bucket has no log, or none with this id
+ */
+export async function onArchiveOr(
+  address: string,
+  { log: wanted }: ArchiveFlags,
+  onArchive: (logs: Logs) => Promise<void>,
+  onDirectory: () => Promise<void>,
+): Promise<void> {
+  const store = await openStore(address)
+  try {
+    const ids = isUrl(address) || mayBeArchive(address) ? await listLogs(store) : []
+    if (ids.length === 0 && !isUrl(address) && wanted === undefined) return await onDirectory()
+    if (ids.length === 0) throw usageError(`there is no archive at ${address}; name the address of gomq --archive`)
+    if (wanted !== undefined && !ids.includes(wanted))
+      throw usageError(`${address} has no log ${wanted}; it has ${ids.join(', ')}`)
+    await onArchive((wanted === undefined ? ids : [wanted]).map((logId) => ({ store, logId, crc32 })))
+  } finally {
+    store.close()
+  }
+}
+
+function mayBeArchive(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory() && !existsSync(`${path}/log`)
+}
+
+/** @throws GomqError INVALID_ARGUMENT  there are several logs; the message describes them */
+async function onlyLog(logs: Logs): Promise<ArchivedLog> {
+  if (logs.length === 1) return logs[0]!
+  let text = `${logs[0]!.store.address} has ${logs.length} logs; choose one:`
+  for (const log of logs) {
+    const objects = await listObjects(log)
+    const times = objects.flatMap(({ firstTimeMs, lastTimeMs }) => [firstTimeMs, lastTimeMs]).filter(Boolean)
+    text += `\n  --log ${log.logId}   ${timeText(times[0] ?? 0)} to ${timeText(times.at(-1) ?? 0)}`
+  }
+  throw usageError(text)
+}
+
+/** Creates a data directory from an archive. */
+export async function restoreFromArchive(
+  logs: Logs,
+  { directory, to = {} }: { readonly directory: string; readonly to?: LogPlace },
+  { json }: OutputOptions,
+  notes: Notes,
+): Promise<void> {
+  const log = await onlyLog(logs)
+  const nowMs = Date.now()
+  let lineMs = nowMs
+  const { timeMs, ...restored } = await withProgress((showBar) =>
+    restoreArchive({
+      ...{ log, to, directory, fs: nodeFileSystem(), crc32, inflate, random: systemRandom, nowMs },
+      recordErasures: async (ranges) =>
+        lateErasureBatches((await loadState(directory, () => true)).state, ranges, nowMs, crc32),
+      onWarning: (text) => notes.warn(text),
+      onProgress(done, total) {
+        showBar(done, total)
+        if (process.stderr.isTTY || Date.now() - lineMs < PROGRESS_LINE_MS) return
+        lineMs = Date.now()
+        notes.report(`${Math.floor((100 * done) / total)}% of ${total} bytes restored`)
+      },
+    }),
+  )
+  const { logStartOffset, logEndOffset, nextOffset, resumedAt } = restored
+  if (json) await print(`${JSON.stringify({ log: log.logId, time: timeText(timeMs), ...restored })}\n`)
+  if (resumedAt !== undefined) notes.report(`an earlier restore was continued at offset ${resumedAt}`)
+  notes.report(
+    `offsets ${logStartOffset} to ${logEndOffset} restored to ${directory}, as of ${timeText(timeMs)}; the next message gets offset ${nextOffset}, above all offsets that were used since`,
+  )
+}
+
+/** Prints the messages of an archive for `log import`. Reports what cannot be read, and then exits with code 65. */
+export async function exportFromArchive(
+  logs: Logs,
+  { topics, from = {}, to = {} }: { readonly topics: readonly string[]; from?: LogPlace; to?: LogPlace },
+  notes: Notes,
+): Promise<void> {
+  const log = await onlyLog(logs)
+  let hasReader = true
+  const output = new Output(process.stdout, () => (hasReader = false))
+  let [count, unreadable, thinned] = [0, 0, 0]
+  const warn = (text: string) => {
+    unreadable++
+    notes.warn(text)
+  }
+  // A delayed message is in the log again when it is due.
+  const wants = (topic: string) =>
+    topic !== '' &&
+    !topic.startsWith(DELAYED_PREFIX) &&
+    (topics.length === 0 || topics.some((filter) => topicMatches(filter, topic)))
+  const isWithin = (value: number, start = 0, end = Number.POSITIVE_INFINITY) => value >= start && value < end
+  for await (const piece of dumpArchive({ log, inflate, from, to, wants })) {
+    if (piece.kind === 'damage') warn(piece.problem)
+    else if (piece.kind === 'thinned') thinned = piece.to
+    else
+      for (const batch of piece.batches.filter((batch) => isWithin(appendTimeMsOf(batch), from.timeMs, to.timeMs)))
+        for (const record of storedRecordsOf(batch)) {
+          if (!isWithin(record.offset, from.offset, to.offset)) continue
+          if ('reason' in record) {
+            warn(`the record at offset ${record.offset} cannot be read: ${record.reason}`)
+            continue
+          }
+          count++
+          const room = output.write(Buffer.from(`${JSON.stringify(exportedMessage(batch, record))}\n`))
+          if (room !== undefined) await room
+        }
+    if (!hasReader) return
+  }
+  await output.flush()
+  if (thinned > 0) notes.warn(`below offset ${thinned}, the archive may lack messages that retention had removed first`)
+  notes.report(`${messagesText(count)} exported`)
+  if (unreadable > 0) throw new Exit(ExitCode.DATA)
+}
+
+/** Checks the logs of an archive and prints the findings. Exits with code 65 if something is missing or damaged. */
+export async function verifyLogs(logs: Logs, { json }: OutputOptions, notes: Notes): Promise<void> {
+  let isAnyDamaged = false
+  for (const log of logs) {
+    const { findings, firstTimeMs, lastTimeMs, ...rest } = await withProgress((show) => verifyArchive(log, show))
+    const { isDamaged, objects, bases, bytes } = rest
+    const [from, to] = [timeText(firstTimeMs), timeText(lastTimeMs)]
+    const lines = [...findings, { log: log.logId, from, to, ...rest }].map((each) => `${JSON.stringify(each)}\n`)
+    await print(json ? lines.join('') : findingsTable(findings, process.stdout.isTTY))
+    notes.report(
+      `log ${log.logId}, ${from} to ${to}: objects ${objects}, bases ${bases}, bytes ${bytes}; ${isDamaged ? 'damaged' : 'clean'}`,
+    )
+    isAnyDamaged ||= isDamaged
+  }
+  if (isAnyDamaged) throw new Exit(ExitCode.DATA)
+}

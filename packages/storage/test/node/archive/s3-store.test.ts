@@ -1,0 +1,74 @@
+import { createHash } from 'node:crypto'
+import { createServer, type RequestListener } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { inspect } from 'node:util'
+import { s3Environment } from '@gomq/test-support/s3'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { S3Store } from '../../../src/node/archive/s3-store.js'
+
+// Answers that the real servers of s3-store-servers.test.ts rarely give.
+
+/** A store whose server answers with `listener`. */
+async function storeOf(listener: RequestListener, silenceMs?: number): Promise<S3Store> {
+  const server = createServer(listener)
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  const env = { ...s3Environment((server.address() as AddressInfo).port), AWS_MAX_ATTEMPTS: '1' }
+  for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value.replace('127.0.0.1', 'localhost'))
+  const store = new S3Store('s3://shop/gomq', 'shop', 'gomq/', silenceMs)
+  onTestFinished(() => {
+    store.close()
+    server.close().closeAllConnections()
+    vi.unstubAllEnvs()
+  })
+  return store
+}
+
+test.each([
+  [403, 'InvalidAccessKeyId', /credentials for s3:\/\/shop\/gomq are wrong/],
+  [403, 'AccessDenied', /no right to s3:GetObject/],
+  [404, 'NoSuchBucket', /bucket of s3:\/\/shop\/gomq does not exist/],
+  [301, 'PermanentRedirect', /set AWS_REGION to eu-west-1/],
+  [400, 'AuthorizationHeaderMalformed', /set AWS_REGION to eu-west-1/],
+  [503, 'SlowDown', /503 \(SlowDown\)/],
+])('the answer %i %s is explained without credentials', async (status, code, text) => {
+  const store = await storeOf((_, response) => {
+    response.writeHead(status, { 'x-amz-bucket-region': 'eu-west-1' })
+    response.end(`<Error><Code>${code}</Code><Message>hunter2</Message></Error>`)
+  })
+  const error = await store.get('a').catch((error) => error)
+  expect(error.message).toMatch(text)
+  expect(inspect(error, { depth: 9 })).not.toMatch(/hunter2|gomq-test|a-secret/)
+})
+
+test('an upload has a signed checksum, and counts only if the store confirms it', async () => {
+  const bytes = new Uint8Array(600_000).fill(7)
+  const seen: unknown[] = []
+  const store = await storeOf((request, response) => {
+    seen.push(request.url?.split('?')[0], request.headers['content-md5'], request.headers.authorization)
+    request.resume().on('end', () => response.end())
+  })
+  await expect(store.put('a', bytes)).rejects.toThrow(/not confirmed/)
+  const md5 = createHash('md5').update(bytes).digest('base64')
+  expect(seen).toEqual(['/shop/gomq/a', md5, expect.stringContaining('content-md5')])
+})
+
+test('a download that is cut off is repeated', async () => {
+  let count = 0
+  const store = await storeOf((_, response) => {
+    response.writeHead(200, { 'content-length': 4 })
+    if (++count === 1) response.write('ab', () => response.destroy())
+    else response.end('abcd')
+  })
+  expect(Buffer.from((await store.get('a', [1, 3]))!).toString()).toBe('bc')
+})
+
+test('a listing that is not known to be complete fails', async () => {
+  const store = await storeOf((_, response) => response.end('<html><body>Please log in</body></html>'))
+  await expect(store.list('').next()).rejects.toThrow(/no usable answer/)
+})
+
+test('a call to a silent server fails, also when the store is closed', async () => {
+  await expect((await storeOf(() => undefined, 50)).get('a')).rejects.toThrow(/ETIMEDOUT/)
+  const store: S3Store = await storeOf(() => store.close())
+  await expect(store.delete('a')).rejects.toThrow(/closed/)
+})
