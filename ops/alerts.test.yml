@@ -85,6 +85,23 @@ tests:
               summary: The files of b1 may hold removed messages past their deadline.
               runbook: docs/operating/monitoring.md#gomqscruboverdue
 
+  - name: an archive that falls behind, beside one that fails for a moment
+    interval: 1m
+    input_series:
+      - series: gomq_archive_lag_seconds{job="gomq", instance="b1"}
+        values: 0+60x20
+      - series: gomq_archive_failing{job="gomq", instance="b2"}
+        values: 1x2 0x18
+    alert_rule_test:
+      - { eval_time: 5m, alertname: GomqArchiveBehind, exp_alerts: [] }
+      - eval_time: 10m
+        alertname: GomqArchiveBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, job: gomq, instance: b1 }
+            exp_annotations:
+              summary: The archive of b1 is behind, or cannot be written.
+              runbook: docs/operating/monitoring.md#gomqarchivebehind
+
   - name: a broker that copies the log
     interval: 1m
     input_series:

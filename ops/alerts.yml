@@ -59,6 +59,14 @@ groups:
           summary: The files of {{ $labels.instance }} may hold removed messages past their deadline.
           runbook: docs/operating/monitoring.md#gomqscruboverdue
 
+      - alert: GomqArchiveBehind
+        expr: gomq_archive_lag_seconds > 120 or gomq_archive_failing > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The archive of {{ $labels.instance }} is behind, or cannot be written.
+          runbook: docs/operating/monitoring.md#gomqarchivebehind
+
       - alert: GomqBrokerDown
         expr: up{job="gomq"} == 0
         for: 5m

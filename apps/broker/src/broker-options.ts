@@ -2,6 +2,7 @@ import type { Outage, Replication, ReplicationHandler } from '@gomq/cluster'
 import type { Authorizer, NextRun, ReadCron } from '@gomq/engine'
 import type { Crc32, Epoch, Inflate, Offset, Random } from '@gomq/protocol'
 import type { Cleaner, FileSystem, Log, LogOptions } from '@gomq/storage'
+import type { Archiver, ArchiverOptions } from '@gomq/storage/archive/internal'
 import type { BrokerLog } from './broker-log.js'
 import type { Authentication } from './clients/authentication.js'
 import type { Scheduler } from './scheduler.js'
@@ -29,6 +30,9 @@ export interface ClusterMembership {
   /** Creates the replication of the broker's log; called once. */
   replicate(parts: ReplicationParts): Replication
 }
+
+/** Creates the archiver of a broker's log; called once. */
+export type ArchiveOf = (parts: Omit<ArchiverOptions, 'store' | 'intervalMs' | 'keepMs'>) => Archiver
 
 /** Options and dependencies of a broker. */
 export interface BrokerOptions {
@@ -91,6 +95,8 @@ export interface BrokerOptions {
   readonly cleanIntervalMs: number
   /** Milliseconds within which a removed message leaves all files; a day by default. */
   readonly scrubWithinMs?: number
+  /** @internal Copies the log to an object store. Without it nothing is archived. */
+  readonly archive?: ArchiveOf | undefined
   /** Topic filters that get their own metrics; none by default. */
   readonly countedTopics?: readonly string[]
   /** Counts of the process, such as descriptors and log lines, which are reported with those of the broker. */

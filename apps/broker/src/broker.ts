@@ -4,6 +4,7 @@ import type { ClusterStatus, Outage, Replication } from '@gomq/cluster'
 import { type Commands, type Listing, type RetentionRules, retentionRulesOf, type Users } from '@gomq/engine'
 import { GomqError, type Offset } from '@gomq/protocol'
 import type { CountedRecords, Log, ReadRequest, ReadResult } from '@gomq/storage'
+import type { Archiver } from '@gomq/storage/archive/internal'
 import type { BrokerOptions } from './broker-options.js'
 import type { BrokerState } from './broker-state.js'
 import type { LocalPublisher } from './clients/local-publisher.js'
@@ -347,12 +348,18 @@ export class Broker extends ReleasedCommands {
   async scrub(): Promise<void> {
     await this.command(({ erasing }, nowMs) => erasing.scrub(nowMs))
     this.#hosted.cleaning?.handleApplied()
+    this.#hosted.archiver?.purge()
   }
 
   /** The last request for a scrub, and the last that this broker has carried out; offsets, or 0 for none. */
   get scrubs(): { readonly requestAt: number; readonly scrubbedTo: number } {
     const requestAt = this.#roles.committedState?.erasures.scrubAt ?? 0
     return { requestAt, scrubbedTo: this.#hosted.cleaning?.scrubs.scrubbedTo ?? 0 }
+  }
+
+  /** @internal Undefined if the log is not archived. */
+  get archive(): Pick<Archiver, 'progress'> | undefined {
+    return this.#hosted.archiver
   }
 
   /** The log for the operator. */

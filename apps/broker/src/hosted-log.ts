@@ -4,8 +4,9 @@ import type { ClusterStatus, Replication } from '@gomq/cluster'
 import { type Commands, CommittedState } from '@gomq/engine'
 import { type Epoch, FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN, GomqError, type LogRun, type Offset } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
+import type { Archiver } from '@gomq/storage/archive/internal'
 import type { BrokerOptions, ReplicationParts } from './broker-options.js'
-import { SHUTDOWN_SNAPSHOT_BYTES } from './limits.js'
+import { ARCHIVE_FINISH_MS, SHUTDOWN_SNAPSHOT_BYTES } from './limits.js'
 import { Histogram, LATENCY_BOUNDS } from './measuring/histogram.js'
 import { type OpenedLog, openBrokerLog } from './opened-log.js'
 import { clusterStats } from './role/cluster-stats.js'
@@ -16,7 +17,8 @@ import { skipOffsets as skipOffsetsOf } from './role/skip-offsets.js'
 import { SoloReplication } from './role/solo-replication.js'
 import { StateLoader } from './role/state-loader.js'
 import type { RecoveredState } from './role/state-recovery.js'
-import { monotonicMsOf } from './scheduler.js'
+import { atMost, monotonicMsOf } from './scheduler.js'
+import { archiverOf, archiveStats } from './upkeep/archiving.js'
 import { CleaningTurns } from './upkeep/cleaning-turns.js'
 import { DiskSpace } from './upkeep/disk-space.js'
 import { SnapshotWriter } from './upkeep/snapshot-writer.js'
@@ -44,6 +46,7 @@ export class HostedLog {
   #snapshots!: SnapshotWriter
   #disk!: DiskSpace
   #cleaning: CleaningTurns | undefined
+  #archiver: Archiver | undefined
   #loader!: StateLoader
   #times: OpenedLog['times'] | undefined
   /** Seconds that the disk takes to sync what was written to the log. */
@@ -80,6 +83,11 @@ export class HostedLog {
     return this.#cleaning
   }
 
+  /** Undefined if the log is not archived. */
+  get archiver(): Archiver | undefined {
+    return this.#archiver
+  }
+
   /** The highest feature level that this broker can read. */
   get featureLevelMax(): number {
     return this.#options.featureLevelMax ?? FEATURE_LEVEL_MAX
@@ -92,6 +100,7 @@ export class HostedLog {
       ...this.#disk.stats,
       ...this.#cleaning?.stats,
       ...this.#cleaning?.scrubs.stats,
+      ...(this.#archiver && archiveStats(this.#archiver)),
       ...(this.#options.cluster !== undefined && clusterStats(this.#replication.status, this.#log, this.#roles)),
       ...{ logStartOffset, highWatermark },
     }
@@ -153,15 +162,18 @@ export class HostedLog {
     if (cluster !== undefined) this.#countRecovered()
   }
 
-  /** Starts the disk space checks and the cleaning. */
+  /** Starts the disk space checks, the archiving and the cleaning. */
   async startUpkeep(): Promise<void> {
     await this.#disk.start()
+    this.#archiver = archiverOf(this.#options, this.#log, this.#roles, this.#replication)
+    this.#archiver?.hurry()
     const { cleaner, scheduler, log: brokerLog, cleanIntervalMs: intervalMs, segmentBytes } = this.#options
     if (cleaner === undefined) return
     this.#cleaning = new CleaningTurns({
       ...{ cleaner, scheduler, brokerLog, intervalMs, segmentBytes },
       log: this.#log,
       snapshots: this.#snapshots,
+      archive: this.#archiver,
       scrubWithinMs: this.#options.scrubWithinMs,
       appliedOffset: () => this.#roles.appliedOffset,
       committedState: () => this.#roles.committedState,
@@ -191,6 +203,8 @@ export class HostedLog {
       await endLeaderRole(leaderRole, this.#replication, this.#log, scheduler, cluster === undefined)
     if (this.#hasFailed) throw new GomqError('STORAGE_FAILED', 'the broker has failed')
     await this.#replication.stop()
+    if (this.#archiver !== undefined) await atMost(scheduler, ARCHIVE_FINISH_MS, this.#archiver.finish())
+    this.#archiver?.stop()
     this.#snapshots.hurry()
     if (this.#snapshots.bytesSince >= SHUTDOWN_SNAPSHOT_BYTES) this.#snapshots.begin()
     await this.#snapshots.idle()
@@ -204,6 +218,7 @@ export class HostedLog {
   async crash(): Promise<void> {
     this.#hasFailed = true
     this.#disk.stop()
+    this.#archiver?.stop()
     const cleaned = this.#cleaning?.stop()
     // The cleaning may be waiting for an engine command. This call rejects the command, so that `cleaned` settles.
     this.#roles.leaderRole?.crash(new GomqError('STORAGE_FAILED', 'the broker has failed'))
@@ -220,6 +235,7 @@ export class HostedLog {
   fail(refusal: GomqError, error: Error): void {
     this.#hasFailed = true
     this.#disk?.stop()
+    this.#archiver?.stop()
     void this.#cleaning?.stop()
     this.#roles?.leaderRole?.end(refusal, null, error)
     this.#roles?.end()
@@ -295,6 +311,7 @@ export class HostedLog {
     const { epoch } = this.#replication.status
     if (this.#options.cluster !== undefined) this.#options.log.info({ epoch, highWatermark }, 'this broker leads')
     else this.#options.log.info({ storeId, epoch, highWatermark, ...this.#times, ...recovered }, 'the log is recovered')
+    this.#archiver?.hurry()
     this.#events.onServing()
   }
 
@@ -312,6 +329,7 @@ export class HostedLog {
     this.#snapshots.handleAppended(bytes)
     this.#disk.handleAppended(bytes)
     this.#cleaning?.handleAppended(bytes)
+    this.#archiver?.handleAppended(bytes)
   }
 
   #handleWritten(): Promise<void> | void {

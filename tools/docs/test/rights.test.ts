@@ -56,6 +56,7 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   'topics delete': { line: 'topics delete a', before: published },
   'topics erase': { line: 'topics erase a --key k' },
   disk: { line: 'disk', before: published, shown: '' },
+  archive: { line: 'archive' },
   sessions: { line: 'sessions', shown: '' },
   'sessions delete': { line: 'sessions delete c' },
   subscriptions: { line: 'subscriptions', shown: '' },

@@ -107,6 +107,10 @@ export class BrokerProcess {
     const descriptors = new DescriptorWait({ onShortage: (error) => tellShortage(log, error) })
     const fileMode = configuration.groupRead ? GROUP_MODE : PRIVATE_MODE
     const fs = parts.fs ?? nodeFileSystem(descriptors, [], fileMode)
+    const archive =
+      configuration.archive === undefined
+        ? undefined
+        : await (await import('./archive.js')).archiveAt(configuration.archive, configuration)
     const cluster = isAlone
       ? undefined
       : await (await import('./cluster.js')).joinCluster(configuration, fs, log, certificates)
@@ -150,6 +154,7 @@ export class BrokerProcess {
       cleaner: cleanerFor(parts.fs, configuration.segmentBytes, fileMode),
       cleanIntervalMs: configuration.cleanIntervalMs,
       scrubWithinMs: configuration.scrubWithinMs,
+      archive,
       unsyncedBytesMax: configuration.unsyncedBytesMax,
       diskReserveBytes: configuration.diskReserveBytes,
       countedTopics: configuration.countTopics,

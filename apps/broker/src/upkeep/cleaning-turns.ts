@@ -14,7 +14,7 @@ import { ExpiredRetained } from './expired-retained.js'
 import { gatherPinned } from './pinned-offsets.js'
 import type { PolicyDryRun } from './policy-dry-run.js'
 import { agedFloors, halved, type PolicyCommand, raiseFloors } from './raise-floors.js'
-import { Scrubs } from './scrubs.js'
+import { Scrubs, type ScrubsOptions } from './scrubs.js'
 import type { SnapshotWriter } from './snapshot-writer.js'
 
 /** Options and dependencies of the cleaning. */
@@ -29,6 +29,8 @@ export interface CleaningTurnsOptions {
   readonly segmentBytes: number
   /** Milliseconds within which a removed message must leave all files; a day by default. */
   readonly scrubWithinMs?: number | undefined
+  /** The archive. What it has not copied yet is cleaned only if the disk is nearly full, or for an urgent scrub. */
+  readonly archive?: ScrubsOptions['archive']
   /** The offset up to which the log is applied to the state; the high watermark by default. */
   appliedOffset?(): Offset
   /**
@@ -98,7 +100,7 @@ export class CleaningTurns {
         const rules = await this.#cleaningRules(appliedOffset())
         return rules === undefined || (await cleaner.hasRemoved!(log, rules))
       },
-      rewrite: async () => (await this.#clean(true)) && this.#damaged.size === 0,
+      rewrite: async (neededTo) => (await this.#clean(true, neededTo)) && this.#damaged.size === 0,
       isStopped: () => this.#isStopped,
     })
   }
@@ -277,12 +279,17 @@ export class CleaningTurns {
     return pinned && { ...rules, pinned, erased, erasedAt }
   }
 
-  /** @returns whether it has cleaned */
-  async #clean(isScrub: boolean): Promise<boolean> {
-    const { log, cleaner, committedState, handleLogStart, brokerLog } = this.#options
+  /**
+   * @param neededTo  the log below it is cleaned even if it is not archived
+   * @returns whether it has cleaned
+   */
+  async #clean(isScrub: boolean, neededTo = 0): Promise<boolean> {
+    const { log, cleaner, committedState, handleLogStart, brokerLog, archive, isDiskLow } = this.#options
     if (committedState() === undefined) return false
     try {
-      const rules = await this.#cleaningRules(this.#cleanableTo)
+      const isHeld = archive !== undefined && !this.#isFull && isDiskLow?.() !== true
+      const heldFrom = isHeld ? Math.max(archive.copiedTo, neededTo) : Number.POSITIVE_INFINITY
+      const rules = await this.#cleaningRules(Math.min(this.#cleanableTo, heldFrom) as Offset)
       if (rules === undefined) return false
       const { damages, ...cleaned } = await cleaner.clean(log, { ...rules, isScrub }, this.#budgetBytes)
       this.#tell(damages)

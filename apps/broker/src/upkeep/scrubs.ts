@@ -12,6 +12,13 @@ const RETRY_SHARE = 1 / 24
 const COMMIT_WAIT_MS = 1_000
 const COMMIT_LOOK_MS = 20
 
+/** How long a scrub waits for the archive to copy what it will clean, and how often it asks the archive to hurry. */
+const ARCHIVE_WAIT_MS = 10_000
+const ARCHIVE_HURRY_MS = 1_000
+
+/** While the archive is behind, a periodic scrub is put off until this share of the deadline has passed. */
+const PUT_OFF_SHARE = 3 / 4
+
 /** Options and dependencies of {@link Scrubs}. */
 export interface ScrubsOptions {
   readonly log: Log
@@ -22,12 +29,14 @@ export interface ScrubsOptions {
   readonly withinMs: number
   /** The offset up to which the log is applied to the state. */
   appliedOffset(): Offset
+  /** The archive, and the offset below which it needs nothing from the log. */
+  readonly archive?: { readonly copiedTo: Offset; hurry(): void } | undefined
   /** Unpins the retained messages that have expired. */
   forgetExpired(): Promise<void>
   /** Whether the log's files may hold a removed message. */
   hasRemoved(): Promise<boolean>
-  /** Rewrites all cleanable segments that hold a removed message. Returns whether none was left out. */
-  rewrite(): Promise<boolean>
+  /** Rewrites the segments with a removed message, at least up to `neededTo`. Returns whether none was left out. */
+  rewrite(neededTo: Offset): Promise<boolean>
   isStopped(): boolean
 }
 
@@ -84,18 +93,20 @@ export class Scrubs {
     if (requestAt <= this.#scrubbedTo && !hasPassed(this.#cleanAsOfMs, withinMs / 2)) return
     if (this.#failed?.requestAt === requestAt && !hasPassed(this.#failed.atMs, withinMs * RETRY_SHARE)) return
     this.#failed = { atMs: nowMs, requestAt }
-    const outcome = await this.#scrub(erasures.erasedAt)
+    const isUrgent = requestAt > this.#scrubbedTo || hasPassed(this.#cleanAsOfMs, withinMs * PUT_OFF_SHARE)
+    const outcome = await this.#scrub(erasures.erasedAt, isUrgent)
     if (outcome !== 'failed') this.#failed = undefined
     if (outcome !== 'done') return
     this.#cleanAsOfMs = nowMs
     this.#scrubbedTo = requestAt
   }
 
-  async #scrub(erasedAt: number): Promise<'done' | 'later' | 'failed'> {
+  async #scrub(erasedAt: number, isUrgent: boolean): Promise<'done' | 'later' | 'failed'> {
     const { log, snapshots, scheduler, brokerLog, appliedOffset, hasRemoved, rewrite, isStopped } = this.#options
     await this.#options.forgetExpired()
     const wantedTo = appliedOffset()
     if (snapshots.olderBeginOffset >= erasedAt && !(await hasRemoved())) return 'done'
+    if (!isUrgent && this.#options.archive !== undefined && !(await this.#isArchived(wantedTo))) return 'later'
     await log.seal()
     const sealedTo = log.sealedSegments.at(-1)?.endOffset ?? log.logStartOffset
     for (let waitedMs = 0; appliedOffset() < sealedTo && waitedMs < COMMIT_WAIT_MS; waitedMs += COMMIT_LOOK_MS)
@@ -103,8 +114,10 @@ export class Scrubs {
     // The segment with the last applied batch can be cleaned only when all of it has committed.
     const neededTo = log.sealedSegments.find(({ endOffset }) => endOffset >= wantedTo)?.endOffset ?? sealedTo
     if (isStopped() || neededTo < wantedTo || appliedOffset() < neededTo) return 'later'
+    if (this.#options.archive !== undefined && !(await this.#isArchived(neededTo)) && (!isUrgent || isStopped()))
+      return 'later'
     await snapshots.replaceAll()
-    if (snapshots.olderBeginOffset >= neededTo && (await rewrite())) {
+    if (snapshots.olderBeginOffset >= neededTo && (await rewrite(neededTo))) {
       brokerLog.info({ offset: wantedTo }, 'all removed messages are out of the files')
       return 'done'
     }
@@ -114,5 +127,17 @@ export class Scrubs {
         'removed messages may still be in the files, because a segment is damaged or a snapshot could not be written; it is tried again',
       )
     return 'failed'
+  }
+
+  /** Waits a while for the archive. Returns whether it has copied everything below `offset`. */
+  async #isArchived(offset: Offset): Promise<boolean> {
+    const { scheduler, isStopped } = this.#options
+    const archive = this.#options.archive!
+    for (let waitedMs = 0; archive.copiedTo < offset; waitedMs += COMMIT_LOOK_MS) {
+      if (waitedMs >= ARCHIVE_WAIT_MS || isStopped()) return false
+      if (waitedMs % ARCHIVE_HURRY_MS === 0) archive.hurry()
+      await new Promise<void>((resolve) => scheduler.schedule(COMMIT_LOOK_MS, resolve))
+    }
+    return true
   }
 }

@@ -7,6 +7,7 @@ import { Failure, Heading, Loaded } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { signedInUser } from '../session.js'
 import { causesOf, countText, flowText, lastsText, pageUrl, sentenceOf, troubleOf } from '../words.js'
+import { ArchiveLine } from './archive-line.js'
 import { GroupTable } from './groups-page.js'
 import { RecentLines, useRecent } from './recent-lines.js'
 
@@ -45,6 +46,7 @@ export function OverviewPage(): JSX.Element {
           )}
         </p>
       )}
+      <ArchiveLine />
       {publishes !== undefined ? (
         <div class="need" role="alert">
           {reason === undefined ? 'The log of the broker says why.' : sentenceOf(reason)}

@@ -1,6 +1,7 @@
 import { optionText, withoutLineEnd } from '@gomq/protocol'
 import { withoutPasswords } from '@gomq/protocol/node'
 import { Command, type Option } from 'commander'
+import { addArchive } from '../commands/archive.js'
 import { addBench } from '../commands/bench.js'
 import { addCluster } from '../commands/cluster.js'
 import { addCompletion } from '../commands/completion.js'
@@ -46,6 +47,7 @@ const COMMANDS: readonly ((program: Command) => void)[] = [
   addWhy,
   addTopics,
   addDisk,
+  addArchive,
   addSessions,
   addSubscriptions,
   addGroups,

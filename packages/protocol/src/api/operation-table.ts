@@ -1,4 +1,5 @@
 import type { Page } from './listing.js'
+import * as archive from './operations/archive.js'
 import * as broker from './operations/broker.js'
 import * as clients from './operations/clients.js'
 import * as delayed from './operations/delayed.js'
@@ -34,6 +35,7 @@ export type Operations = typeof messages &
   typeof users &
   typeof roles &
   typeof tokens &
+  typeof archive &
   typeof broker
 
 /** All admin operations by name. */
@@ -54,6 +56,7 @@ export const OPERATIONS: Operations = {
   ...users,
   ...roles,
   ...tokens,
+  ...archive,
   ...broker,
 }
 

@@ -2,6 +2,7 @@ import type { Broker } from '../../broker.js'
 import type { Authentication } from '../../clients/authentication.js'
 import type { StatsHistory } from '../../measuring/stats-history.js'
 import type { PolicyDryRun } from '../../upkeep/policy-dry-run.js'
+import { archiveStatus } from './archive-status.js'
 import { brokerHandlers } from './broker-handlers.js'
 import { clientHandlers } from './clients/client-handlers.js'
 import { erasureHandlers } from './erasing/erasure-handlers.js'
@@ -49,6 +50,7 @@ export function adminHandlers({ broker, messageBytesMax, authentication, dryRun,
     getDeadCauses: deadCauses(broker),
     deleteTopic: topicDeletion(broker, dryRun),
     getNextDelayed: nextDelayed(broker),
+    getArchive: archiveStatus(broker),
     getDiskUsage: diskUsage(broker, censuses),
     ...topicListHandlers(broker, censuses),
     ...policyHandlers(broker, dryRun),

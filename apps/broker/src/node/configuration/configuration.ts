@@ -32,6 +32,11 @@ export interface Configuration {
   readonly snapshotIntervalBytes: number
   readonly cleanIntervalMs: number
   readonly scrubWithinMs: number
+  /** A bucket or a folder; undefined: the log is not archived. */
+  readonly archive: string | undefined
+  readonly archiveIntervalMs: number
+  /** Milliseconds; undefined: for ever. */
+  readonly archiveKeep: number | undefined
   readonly unsyncedBytesMax: number
   /** Undefined: the size of two segments and two snapshots. */
   readonly diskReserveBytes: number | undefined

@@ -5,6 +5,7 @@ import type { Configuration } from './configuration.js'
 import {
   boolean,
   durationMs,
+  durationOrForever,
   endpoint,
   endpointOrNone,
   endpoints,
@@ -192,6 +193,24 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     fallback: String(SCRUB_WITHIN_MS_DEFAULT),
     description: "Time within which a message that was removed or erased leaves all of this broker's files.",
     schema: durationMs(1_000, 365 * 86_400_000),
+  },
+  archive: {
+    placeholder: 's3://bucket/prefix|folder',
+    description:
+      "Where the log is copied to continuously. Credentials, region and endpoint are found as by AWS's tools. The same for all brokers of a cluster.",
+    schema: pathOrNone,
+  },
+  archiveIntervalMs: {
+    placeholder: 'milliseconds',
+    fallback: '5000',
+    description: 'Time between two uploads to the archive, while there are new messages.',
+    schema: durationMs(10, 3_600_000),
+  },
+  archiveKeep: {
+    placeholder: 'time|forever',
+    fallback: 'forever',
+    description: 'How long the archive keeps history, such as 400d. What the newest restore needs always stays.',
+    schema: durationOrForever,
   },
   unsyncedBytesMax: {
     placeholder: 'size',

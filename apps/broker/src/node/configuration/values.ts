@@ -72,6 +72,15 @@ export function durationMs(min: number, max: number): Schema<number> {
   }
 }
 
+/** Milliseconds from a time such as `400d`, or undefined for `forever`. A bare number could be meant as days. */
+export const durationOrForever: Schema<number | undefined> = (value) => {
+  if (value === 'forever') return undefined
+  const timeMs = parseDuration(String(value))
+  return timeMs !== undefined && timeMs >= 1000
+    ? timeMs
+    : refuse("is not a time of 1s or more with its unit, such as 400d, or 'forever'")
+}
+
 /** An integer from `min` to `max`, as a number or as text. */
 export function integer(min: number, max: number): Schema<number> {
   return (value) => {

@@ -140,6 +140,7 @@ function rowsOf({ order, delayed }: Scene): Record<OperationName, Row> {
     deleteTopic: { input: { topic: 'orders/1' }, outcomes: NONE },
     eraseMessages: { input: { filter: 'orders/#', key: 'k' }, outcomes: NONE },
     startScrub: { outcomes: NONE },
+    getArchive: { outcomes: MONITORS },
     getScrub: { outcomes: MONITORS },
     deleteSession: { input: session, outcomes: NONE, allowed: 'NO_SUCH_SUBSCRIPTION' },
     deleteSubscription: { input: { ...session, name: 's' }, outcomes: NONE, allowed: 'NO_SUCH_SUBSCRIPTION' },

@@ -1,5 +1,6 @@
 export type {
   AddedJob,
+  ArchiveStatus,
   BrokerInfo,
   ClientInfo,
   ClusterInfo,

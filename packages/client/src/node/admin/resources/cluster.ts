@@ -1,4 +1,4 @@
-import type { ClusterInfo, ScrubStatus } from '@gomq/protocol/api/internal'
+import type { ArchiveStatus, ClusterInfo, ScrubStatus } from '@gomq/protocol/api/internal'
 import type { AdminCalls } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 
@@ -19,6 +19,11 @@ export class ClusterAdmin {
   /** Changes how many brokers keep the log. */
   resize(replicas: number, options?: CallOptions): Promise<ClusterInfo> {
     return this.#calls.call('resizeCluster', { replicas }, options)
+  }
+
+  /** How far the log is copied to the archive, and why it is behind. Needs the role `monitor`. */
+  archive(options?: CallOptions): Promise<ArchiveStatus> {
+    return this.#calls.call('getArchive', {}, options)
   }
 
   /** Asks all brokers to get removed and erased messages out of their files now. Resolves before they are done. */

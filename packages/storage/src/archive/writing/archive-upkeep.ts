@@ -1,0 +1,230 @@
+import { baseOffsetOf, GomqError, type Offset } from '@gomq/protocol'
+import { type ArchiveBase, type BaseSegment, putBase, readBase } from '../archive-base.js'
+import { batchesKey, folderPrefix, logPrefix, numbersOf } from '../archive-keys.js'
+import { type ArchivedObject, type ListedBase, listBases, listObjects, replayableOffsets } from '../archive-listing.js'
+import { getRecord, putRecord } from '../archive-record.js'
+import { type ArchivedErasures, erasuresOf, listErasures, withoutErased } from '../archived-erasures.js'
+import { readBatches } from '../batches-object.js'
+import type { ListedObject } from '../object-store.js'
+import { putSignOfLife } from '../sign-of-life.js'
+import { type ArchiveSource, wholeFrom } from './archive-source.js'
+import { BaseUpload } from './base-upload.js'
+import type { LogCopy } from './log-copy.js'
+import { coveredObjects, expired, joinedRuns } from './upkeep-plan.js'
+
+/**
+ * The work on an archive that can wait: bases, joining, and removing what is old or erased. Each step leaves an archive
+ * that can be restored, so a crash or a new leader needs no recovery.
+ */
+export class ArchiveUpkeep {
+  readonly #source: ArchiveSource
+  readonly #copy: LogCopy
+  readonly #copyTo: (offset: Offset) => Promise<void>
+  #upload: BaseUpload | undefined
+  #ranAtMs = Number.NEGATIVE_INFINITY
+  #tidiedAtMs = Number.NEGATIVE_INFINITY
+  /** End of the archive when it was last left with nothing to do. */
+  #tidiedTo: Offset | undefined
+  #partsBytes = 0
+  /** Whether there may be parts that no base needs. */
+  #hasLooseParts = true
+
+  /** @param copyTo  settles when the batches below this offset are copied */
+  constructor(source: ArchiveSource, copy: LogCopy, copyTo: (offset: Offset) => Promise<void>) {
+    this.#source = source
+    this.#copy = copy
+    this.#copyTo = copyTo
+  }
+
+  /** Whether a restore cannot reach the end of the archive, although the log has nothing that would fill the gap. */
+  get lacksBase(): boolean {
+    const { restorableTo = -1, endOffset, nextOffset } = this.#copy
+    return nextOffset >= endOffset && restorableTo < endOffset
+  }
+
+  /** Makes the next {@link run} a whole round. */
+  hurry(): void {
+    this.#ranAtMs = Number.NEGATIVE_INFINITY
+  }
+
+  /** Does what is due. One call at a time. */
+  async run(): Promise<void> {
+    const { brokerId, limits, nowMs } = this.#source
+    if (this.lacksBase || this.#isBaseDue()) await this.makeBase()
+    const atMs = nowMs()
+    if (atMs - this.#ranAtMs < limits.upkeepMs) return
+    this.#ranAtMs = atMs
+    try {
+      await putSignOfLife(this.#copy.archived, { brokerId, atMs })
+      if (this.#tidiedTo !== this.#copy.endOffset || atMs - this.#tidiedAtMs >= limits.baseMs) await this.#tidy()
+    } catch (error) {
+      this.hurry()
+      throw error
+    }
+  }
+
+  /** Stores a new base, unless the archive gets a gap meanwhile. */
+  async makeBase(): Promise<void> {
+    const copy = this.#copy
+    this.#upload ??= new BaseUpload(this.#source, copy, await this.#sharedSegments())
+    this.#hasLooseParts = true
+    const base = await this.#upload.run()
+    await this.#copyTo(base.endOffset)
+    if (copy.replayableTo(base.batchesFrom) < base.endOffset) return
+    copy.checkGoesOn()
+    await putBase(copy.archived, base)
+    const { endOffset, timeMs, batchesFrom } = base
+    copy.base = { endOffset, timeMs, batchesFrom }
+    copy.bytesSinceBase = 0
+    this.#upload = undefined
+    this.#tidiedTo = undefined
+    this.#source.notes.info({ logId: copy.archived.logId, endOffset }, 'the archive has a new base')
+  }
+
+  #isBaseDue(): boolean {
+    const { log, limits, nowMs } = this.#source
+    const { base, bytesSinceBase } = this.#copy
+    if (base === undefined) return false
+    if (bytesSinceBase >= limits.baseBytes && bytesSinceBase >= 2 * log.bytes) return true
+    const hasChanged = log.highWatermark > base.endOffset || wholeFrom(log) > base.batchesFrom
+    return hasChanged && nowMs() - base.timeMs >= limits.baseMs
+  }
+
+  /** The segments of the newest base that a new one can use again. */
+  async #sharedSegments(): Promise<readonly BaseSegment[]> {
+    const listed = (await listBases(this.#copy.archived)).at(-1)
+    const base = listed && (await this.#readBase(listed))
+    if (base?.storeId !== this.#source.log.storeId) return []
+    const stored = new Set((await this.#listParts()).map(({ key }) => key))
+    return base.segments.filter(({ parts }) => parts.every(({ key }) => stored.has(key)))
+  }
+
+  async #tidy(): Promise<void> {
+    const copy = this.#copy
+    const { keepMs = Number.POSITIVE_INFINITY, limits, nowMs } = this.#source
+    const { endOffset, erasures, storedBytes } = copy
+    const objects = await listObjects(copy.archived)
+    const bases = await listBases(copy.archived)
+    const lost = replayableOffsets(objects).gaps(0, endOffset)
+    for (let i = 0; i < lost.length; i += 2) copy.handleLost(lost[i]!, lost[i + 1]!)
+    copy.base = bases.at(-1)
+    const old = expired(bases, objects, nowMs() - keepMs)
+    // Joined objects are removed only now, one round later, because a restore may have listed them.
+    const removed = new Set([...old.objects, ...coveredObjects(objects)])
+    await this.#delete([...old.bases, ...removed])
+    const [keptBases, kept] = [bases.slice(old.bases.length), objects.filter((object) => !removed.has(object))]
+    // An unfinished base has parts that no manifest names yet.
+    if (this.#upload === undefined) {
+      if (this.#hasLooseParts || old.bases.length > 0) await this.#removeLooseParts(keptBases)
+      if (erasures.erasedAt > 0) await this.#purge(kept, keptBases, erasures)
+    }
+    const runs = joinedRuns(kept, limits.joinedBytes)
+    for (const run of runs) await this.#join(run)
+    copy.storedBytes += bytesOf(kept) + this.#partsBytes - storedBytes
+    this.#tidiedAtMs = nowMs()
+    this.#tidiedTo = runs.length === 0 ? endOffset : undefined
+  }
+
+  async #join(run: readonly ArchivedObject[]): Promise<void> {
+    const batches: Uint8Array[] = []
+    let from = run[0]!.from
+    for (const object of run) {
+      const read = await this.#read(object)
+      if (read === undefined) return this.#copy.handleLost(object.from, object.to)
+      for (const batch of read) if (baseOffsetOf(batch) >= from) batches.push(batch)
+      from = object.to
+    }
+    const { to, lastTimeMs } = run.at(-1)!
+    await this.#copy.put(batchesKey(this.#copy.archived.logId, { ...run[0]!, to, lastTimeMs }), batches)
+  }
+
+  /**
+   * Writes the objects again that have messages which were erased since the last time.
+   * @param erasures  as they were before the objects were listed, so that no later object has their messages
+   */
+  async #purge(
+    objects: readonly ArchivedObject[],
+    bases: readonly ListedBase[],
+    erasures: ArchivedErasures,
+  ): Promise<void> {
+    const { archived } = this.#copy
+    const purgedKey = `${logPrefix(archived.logId)}purged`
+    const [ranges = []] = ((await this.#unlessDamaged(getRecord(archived, purgedKey))) ?? []) as [number[]?]
+    const { offsets: fresh } = erasuresOf(0, erasures.offsets.toArray())
+    for (let i = 0; i < ranges.length; i += 2) fresh.remove(ranges[i]!, ranges[i + 1]!)
+    if (fresh.isEmpty) return
+    const isTouched = ({ from, to }: { from: Offset; to: Offset }) => fresh.within(from, to).length > 0
+    const keys = new Set(objects.filter(isTouched).map(({ key }) => key))
+    for (const listed of bases)
+      for (const { parts } of (await this.#readBase(listed))?.segments ?? [])
+        for (const { key } of parts.filter(isTouched)) keys.add(key)
+    let isDone = true
+    for (const key of keys) {
+      const batches = await this.#read({ key })
+      isDone &&= batches !== undefined
+      if (batches === undefined) continue
+      const kept = withoutErased(batches, erasures, this.#source)
+      if (batches.some((batch, i) => batch !== kept[i])) await this.#copy.put(key, kept)
+    }
+    await this.#delete((await listErasures(archived)).slice(0, -1).map((key) => ({ key })))
+    if (!isDone) return
+    await putRecord(archived, purgedKey, [erasures.offsets.toArray()])
+    this.#source.notes.info({ erasedAt: erasures.erasedAt }, 'all erased messages are out of the archive')
+  }
+
+  async #removeLooseParts(bases: readonly ListedBase[]): Promise<void> {
+    const loose = new Map((await this.#listParts()).map((part) => [part.key, part]))
+    const allBytes = bytesOf([...loose.values()])
+    let newestMs = 0
+    for (const listed of bases) {
+      const base = await this.#readBase(listed)
+      // It is unknown which parts a damaged manifest names.
+      if (base === undefined) return
+      newestMs = base.createdAtMs
+      for (const { parts } of [...base.segments, ...(base.snapshot ? [base.snapshot] : [])])
+        for (const { key } of parts) loose.delete(key)
+    }
+    // Newer parts may belong to a base that the next leader is making.
+    const removed = [...loose.values()].filter(({ key }) => numbersOf(key)[0]! <= newestMs)
+    await this.#delete(removed)
+    this.#partsBytes = allBytes - bytesOf(removed)
+    this.#hasLooseParts = false
+  }
+
+  async #listParts(): Promise<ListedObject[]> {
+    const { store, logId } = this.#copy.archived
+    const parts: ListedObject[] = []
+    for await (const part of store.list(folderPrefix(logId, 'parts'))) parts.push(part)
+    return parts
+  }
+
+  async #delete(objects: readonly { readonly key: string }[]): Promise<void> {
+    for (const { key } of objects) {
+      this.#copy.checkGoesOn()
+      await this.#source.store.delete(key)
+    }
+  }
+
+  #read({ key }: { readonly key: string }): Promise<Uint8Array[] | undefined> {
+    return this.#unlessDamaged(readBatches(this.#copy.archived, key))
+  }
+
+  #readBase({ key }: ListedBase): Promise<ArchiveBase | undefined> {
+    return this.#unlessDamaged(readBase(this.#copy.archived, key))
+  }
+
+  /** One bad object must not stop the work on all others. */
+  async #unlessDamaged<T>(read: Promise<T>): Promise<T | undefined> {
+    try {
+      return await read
+    } catch (error) {
+      if (!(error instanceof GomqError && error.code === 'CORRUPT_LOG')) throw error
+      this.#source.notes.warn({ reason: error.message }, "the archive is damaged; 'gomqctl log verify' says where")
+      return undefined
+    }
+  }
+}
+
+function bytesOf(objects: readonly ListedObject[]): number {
+  return objects.reduce((sum, { bytes }) => sum + bytes, 0)
+}

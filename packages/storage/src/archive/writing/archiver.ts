@@ -1,0 +1,242 @@
+import { GomqError, type Offset } from '@gomq/protocol'
+import { Turns } from '../../writing/turns.js'
+import { listObjects } from '../archive-listing.js'
+import { ARCHIVE_LIMITS, type ArchiveLimits, type ArchiveSource } from './archive-source.js'
+import { ArchiveUpkeep } from './archive-upkeep.js'
+import { LogCopy } from './log-copy.js'
+import { newestLog } from './log-identity.js'
+import { RepeatedWork, type Schedule } from './repeated-work.js'
+
+/** A member asks how far the archive is once in so many intervals. */
+const MEMBER_INTERVALS = 12
+
+/** Options and dependencies of an {@link Archiver}. */
+export interface ArchiverOptions extends Omit<ArchiveSource, 'limits'> {
+  /** Milliseconds from the start of one upload to the start of the next, unless a whole object is waiting. */
+  readonly intervalMs: number
+  readonly limits?: Partial<ArchiveLimits> | undefined
+  readonly schedule: Schedule
+  /** The epoch in which this broker leads; undefined if it does not, or is not sure. */
+  leadingEpoch(): number | undefined
+}
+
+/** How far the archive is. A field is undefined while this broker does not know it. */
+export interface ArchiveProgress {
+  readonly address: string
+  readonly logId: string | undefined
+  /** A restore gets everything below this offset, and everything that was acknowledged up to this time. */
+  readonly archivedTo: Offset | undefined
+  readonly archivedAtMs: number | undefined
+  /** Age of the oldest committed batch that a restore does not get; 0 if there is none. */
+  readonly lagMs: number | undefined
+  /** The earliest moment that the newest base restores. */
+  readonly baseAtMs: number | undefined
+  readonly bytes: number | undefined
+  /** Why the last attempt failed; undefined if it has not. */
+  readonly error: string | undefined
+  /** Counts since the broker started. A gap is a range that was cleaned before it was copied. */
+  readonly failures: number
+  readonly gaps: number
+}
+
+/** What belongs to one time as the leader. */
+interface Term {
+  readonly epoch: number
+  readonly beganAtMs: number
+  readonly turns: Turns
+  copy?: LogCopy
+  upkeep?: ArchiveUpkeep
+  /** The last moment up to which all batches are copied, and the last of these that a restore reaches. */
+  copied?: { readonly offset: Offset; readonly atMs: number }
+  archivedAtMs?: number
+  hasGap?: boolean
+}
+
+/**
+ * Copies the committed log to an object store while this broker leads. Nothing waits for it but the cleaner, which
+ * reads {@link copiedTo}. It makes at most two requests at a time: one for new batches, and one for the upkeep.
+ */
+export class Archiver {
+  readonly #options: ArchiverOptions
+  readonly #source: ArchiveSource
+  readonly #copying: RepeatedWork
+  readonly #upkeep: RepeatedWork
+  readonly #upkeepTurns = new Turns()
+  #term: Term | undefined
+  /** End of the archive, as this broker saw it as a member. */
+  #seenTo = 0 as Offset
+  #nextLookMs = 0
+  #grownBytes = 0
+  readonly #errors: Record<'copying' | 'upkeep', string | undefined> = { copying: undefined, upkeep: undefined }
+  #failures = 0
+  #gaps = 0
+  #isPurgeWanted = false
+  #isStopped = false
+
+  constructor(options: ArchiverOptions) {
+    const { keepMs = Number.POSITIVE_INFINITY, schedule } = options
+    const { upkeepMs, baseMs, ...sizes } = { ...ARCHIVE_LIMITS, ...options.limits }
+    // Objects go only when a newer base has replaced them, so a short history needs frequent bases.
+    const limits = { ...sizes, upkeepMs: Math.min(upkeepMs, keepMs / 4), baseMs: Math.min(baseMs, keepMs / 2) }
+    this.#options = options
+    this.#source = { ...options, limits }
+    this.#copying = new RepeatedWork(schedule, () => this.#reported('copying', this.#copy()))
+    this.#upkeep = new RepeatedWork(schedule, () => this.#reported('upkeep', this.#keepUp()))
+  }
+
+  /** The archive needs nothing below this offset from the log, as far as this broker knows. */
+  get copiedTo(): Offset {
+    return this.#term?.copy?.nextOffset ?? this.#seenTo
+  }
+
+  get progress(): ArchiveProgress {
+    const { store, log, nowMs } = this.#source
+    const term = this.#term
+    const archivedTo = term?.copy?.restorableTo
+    const behindSinceMs =
+      archivedTo === undefined ? term?.beganAtMs : Math.max(log.timeBefore(archivedTo), term?.archivedAtMs ?? 0)
+    const isLevel = archivedTo !== undefined && archivedTo >= log.highWatermark
+    return {
+      ...{ address: store.address, logId: term?.copy?.archived.logId, archivedTo },
+      archivedAtMs: archivedTo === undefined ? undefined : term?.archivedAtMs,
+      lagMs: behindSinceMs === undefined ? undefined : isLevel ? 0 : Math.max(0, nowMs() - behindSinceMs),
+      baseAtMs: term?.copy?.base?.timeMs,
+      bytes: term?.copy?.storedBytes,
+      ...{ error: this.#errors.copying ?? this.#errors.upkeep, failures: this.#failures, gaps: this.#gaps },
+    }
+  }
+
+  /** Copies what has committed as soon as possible; a member asks how far the archive is. Also starts the archiver. */
+  hurry(): void {
+    this.#nextLookMs = 0
+    this.#copying.wake()
+  }
+
+  /** Gets the bytes of erased messages out of the archive as soon as possible. */
+  purge(): void {
+    this.#isPurgeWanted = true
+    this.#copying.wake()
+  }
+
+  /** Counts appended bytes. A whole object is copied at once, while its batches are still in memory. */
+  handleAppended(bytes: number): void {
+    this.#grownBytes += bytes
+    if (this.#grownBytes >= this.#source.limits.objectBytes && this.#term !== undefined) this.#copying.wake()
+  }
+
+  /**
+   * Copies the rest of the log, if this broker was the leader; for a shutdown. Never rejects. It waits as long as the
+   * store does, so the caller must limit the time, and call {@link stop}.
+   */
+  async finish(): Promise<void> {
+    const term = this.#term
+    this.#copying.stop()
+    this.#upkeep.stop()
+    if (term === undefined) return
+    const rest = async () => {
+      await this.#copyTo(term, this.#source.committed()?.offset ?? (0 as Offset))
+      await this.#upkeepTurns.take(async () => term.upkeep!.lacksBase && term.upkeep!.makeBase())
+    }
+    await this.#reported('copying', rest()).catch(() => undefined)
+  }
+
+  /** Ends at once, and closes the store. */
+  stop(): void {
+    this.#isStopped = true
+    this.#copying.stop()
+    this.#upkeep.stop()
+    this.#endTerm()
+    this.#source.store.close()
+  }
+
+  async #copy(): Promise<number> {
+    const { leadingEpoch, intervalMs, committed, nowMs } = this.#options
+    const [epoch, atMs, offset] = [leadingEpoch(), nowMs(), committed()?.offset]
+    if (this.#term?.epoch !== epoch) this.#endTerm()
+    if (epoch === undefined || offset === undefined) return this.#look().then(() => intervalMs)
+    const term = (this.#term ??= { epoch, beganAtMs: atMs, turns: new Turns() })
+    const isPurgeWanted = this.#isPurgeWanted
+    this.#grownBytes = 0
+    await this.#copyTo(term, offset)
+    // More may be acknowledged in the same millisecond.
+    term.copied = { offset, atMs: atMs - 1 }
+    this.#settle(term)
+    if (isPurgeWanted) {
+      this.#isPurgeWanted = false
+      term.upkeep!.hurry()
+    }
+    this.#upkeep.wake()
+    return Math.min(intervalMs, atMs + intervalMs - nowMs())
+  }
+
+  #copyTo(term: Term, offset: Offset): Promise<void> {
+    return term.turns.take(async () => {
+      if (term.copy === undefined) {
+        term.copy = await LogCopy.open(this.#source)
+        term.upkeep = new ArchiveUpkeep(this.#source, term.copy, (to) => this.#copyTo(term, to))
+        if (this.#term !== term) term.copy.end()
+      }
+      while (await term.copy.copyNext(offset)) this.#errors.copying &&= this.#recovered()
+    })
+  }
+
+  async #keepUp(): Promise<number> {
+    const term = this.#term
+    if (term?.copied !== undefined) {
+      await this.#upkeepTurns.take(() => term.upkeep!.run())
+      this.#settle(term)
+    }
+    return this.#source.limits.upkeepMs
+  }
+
+  /** Notes how far a restore gets now. */
+  #settle(term: Term): void {
+    const { copy, upkeep, copied } = term as Required<Term>
+    if ((copy.restorableTo ?? -1) >= copied.offset) term.archivedAtMs = copied.atMs
+    const hasGap = copy.base !== undefined && upkeep.lacksBase
+    if (hasGap && term.hasGap !== true) {
+      this.#gaps++
+      this.#source.notes.warn(
+        { from: copy.replayableTo(copy.base!.batchesFrom) },
+        'the archive has a gap: the log was cleaned before it was copied, or an object is lost; a new base is made, and the moments in between cannot be restored',
+      )
+    }
+    term.hasGap = hasGap
+  }
+
+  /** As a member, finds out how far the leader has copied the log. */
+  async #look(): Promise<void> {
+    const { log, nowMs, clusterId, intervalMs } = this.#options
+    if (!clusterId() || log.highWatermark <= this.#seenTo || nowMs() < this.#nextLookMs) return
+    const objects = await listObjects(await newestLog(this.#source), this.#seenTo)
+    this.#seenTo = objects.at(-1)?.to ?? this.#seenTo
+    this.#nextLookMs = nowMs() + MEMBER_INTERVALS * intervalMs
+  }
+
+  #endTerm(): void {
+    this.#seenTo = this.copiedTo
+    this.#term?.copy?.end()
+    this.#term = undefined
+  }
+
+  /** Logs when the work begins to fail, when its reason changes, and when it works again. */
+  async #reported<T>(kind: 'copying' | 'upkeep', work: Promise<T>): Promise<T> {
+    try {
+      const result = await work
+      this.#errors[kind] &&= this.#recovered()
+      return result
+    } catch (error) {
+      if (this.#isStopped || (error instanceof GomqError && error.code === 'CLOSED')) throw error
+      const reason = error instanceof Error ? error.message : String(error)
+      this.#failures++
+      if (reason !== this.#errors[kind])
+        this.#source.notes.warn({ reason }, 'the archive cannot be written; the broker serves, and tries again')
+      this.#errors[kind] = reason
+      throw error
+    }
+  }
+
+  #recovered(): undefined {
+    this.#source.notes.info({}, 'the archive works again')
+  }
+}
