@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { OPERATIONS } from '@gomq/protocol/api/internal'
 import { defineConfig } from 'rolldown'
 import { licences } from '../../tools/licences.mjs'
@@ -11,6 +11,7 @@ const compact = (css) =>
     .replace(/\/\*.*?\*\//gs, '')
     .replace(/\s+/g, ' ')
     .replace(/ ?([{};,]) ?|(:) /g, '$1$2')
+    .replaceAll(';}', '}')
 
 /** Puts the page, its style and the bundled script into one module, which the broker imports. */
 function files() {
@@ -19,7 +20,7 @@ function files() {
     generateBundle(_options, bundle) {
       const script = Object.values(bundle).find(({ type }) => type === 'chunk')
       const all = [
-        { path: '/', contentType: 'text/html; charset=utf-8', text: read('index.html') },
+        { path: '/', contentType: 'text/html; charset=utf-8', text: read('index.html').replace(/^ +/gm, '') },
         { path: '/console.css', contentType: 'text/css; charset=utf-8', text: compact(read('console.css')) },
         { path: '/console.js', contentType: 'text/javascript; charset=utf-8', text: script.code },
       ]
@@ -30,13 +31,25 @@ function files() {
   }
 }
 
-/** Leaves of each operation only what a request needs, so that the page does not load descriptions and checks. */
+/**
+ * Leaves only the operations that the page names, and of each only what a request needs, so that the page does not load
+ * descriptions and checks.
+ */
 function endpointsOnly() {
-  const endpoints = Object.entries(OPERATIONS).map(([name, { method, path, isBodiless }]) => [
-    name,
-    { method, path, isBodiless },
-  ])
-  const code = `export const OPERATIONS = ${JSON.stringify(Object.fromEntries(endpoints))}`
+  const modules = new URL('dist/modules/', import.meta.url)
+  const scripts = readdirSync(modules, { recursive: true }).filter((name) => name.endsWith('.js'))
+  const source = scripts.map((name) => readFileSync(new URL(name, modules), 'utf8')).join('')
+  // A name may be made of a verb in a variable and a noun: `${action}Schedule`.
+  const isNamed = (name) => new RegExp(`['"]${name}['"]|}${name.replace(/^[a-z]+/, '')}\``).test(source)
+  const rows = Object.entries(OPERATIONS)
+    .filter(([name]) => isNamed(name))
+    .map(([name, { method, path, isBodiless }]) =>
+      [name, method, path.slice('/v1/'.length), ...(isBodiless ? [1] : [])].join(' '),
+    )
+  const code = `export const OPERATIONS = Object.fromEntries(${JSON.stringify(rows.join())}.split(',').map((row) => {
+    const [name, method, path, isBodiless] = row.split(' ')
+    return [name, { method, path: '/v1/' + path, isBodiless: isBodiless && true }]
+  }))`
   return { name: 'endpoints-only', load: { filter: { id: /api[\\/]operation-table\.ts$/ }, handler: () => code } }
 }
 
