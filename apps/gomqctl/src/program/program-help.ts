@@ -26,6 +26,8 @@ export function setProgramHelp(program: Command, length: 'short' | 'full'): void
     formatHelp: (_, help) => {
       const commands = help
         .visibleCommands(program)
+        // The last line of the short help names this command.
+        .filter((each) => length === 'full' || each.name() !== 'help')
         .map((each) => [each.name(), help.subcommandDescription(each)] as const)
       const options = help
         .visibleOptions(program)
