@@ -1,5 +1,6 @@
 # One broker with its data in a named volume:  docker compose up
 # Three brokers over one etcd, on one machine, to try a cluster:  GOMQ_CLUSTER_SECRET=... docker compose --profile cluster up
+# One broker that archives its log in an S3 server:  docker compose --profile archive up
 # In production each broker, and each of three etcd, has a machine of its own: docs/operating/cluster.md
 x-build: &build
   build:
@@ -130,9 +131,49 @@ services:
     volumes:
       - gomq-data-3:/data
 
+  s3:
+    profiles: [archive]
+    image: chrislusf/seaweedfs:4.18
+    restart: unless-stopped
+    entrypoint: [sh, -c]
+    # The loop creates the bucket as soon as the server runs.
+    command:
+      - |
+        until echo s3.bucket.list | weed shell | grep -qw gomq; do
+          echo 's3.bucket.create -name gomq' | weed shell; sleep 1
+        done &
+        exec weed server -s3 -dir=/data -ip=127.0.0.1 -ip.bind=0.0.0.0 -master.peers=none -volume.max=0 -master.volumeSizeLimitMB=256
+    environment: &s3-credentials
+      # To try it out only: the server is not published, and its volume is on the same machine.
+      AWS_ACCESS_KEY_ID: gomq
+      AWS_SECRET_ACCESS_KEY: only-for-trying
+    volumes:
+      - s3-data:/data
+
+  gomq-archived:
+    <<: [*broker, *build]
+    profiles: [archive]
+    depends_on:
+      - s3
+    environment:
+      <<: *s3-credentials
+      AWS_ENDPOINT_URL: http://s3:8333
+      AWS_REGION: us-east-1
+      GOMQ_ARCHIVE: s3://gomq/archive
+      GOMQ_HTTP_HOSTS: gomq-archived
+    ports:
+      # Loopback of the host only: clients need not authenticate.
+      - 127.0.0.1:9000:9000
+      - 127.0.0.1:8000:8000
+      - 127.0.0.1:1883:1883
+    volumes:
+      - gomq-data-archived:/data
+
 volumes:
   gomq-data:
   etcd-data:
   gomq-data-1:
   gomq-data-2:
   gomq-data-3:
+  s3-data:
+  gomq-data-archived:

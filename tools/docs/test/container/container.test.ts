@@ -138,7 +138,7 @@ describe('docker-compose.yml, a cluster', () => {
       [0, 1, 2].map((i) => [`127.0.0.1:${9000 + i}:9010`, `127.0.0.1:${8000 + i}:8000`, `127.0.0.1:${1883 + i}:1883`]),
     )
     const volumes = Object.values(compose.services).map((it) => it.volumes[0]!.split(':')[0])
-    expect(new Set(volumes).size).toBe(5)
+    expect(new Set(volumes).size).toBe(7)
     expect(Object.keys(compose.volumes)).toEqual(volumes)
   })
 
@@ -160,6 +160,13 @@ describe('docker-compose.yml, a cluster', () => {
       expect(init).toBe(true)
     }
   })
+})
+
+test('docker-compose.yml has a broker that archives to its S3 server, with the credentials of that server', () => {
+  const { s3, 'gomq-archived': broker } = compose.services
+  expect([s3!.profiles, broker!.profiles, s3!.ports]).toEqual([['archive'], ['archive'], undefined])
+  expect(broker!.environment).toMatchObject({ ...s3!.environment, AWS_ENDPOINT_URL: 'http://s3:8333' })
+  expect(configurationOf({ ...environment, ...broker!.environment }).archive).toBe('s3://gomq/archive')
 })
 
 /** Runs a program until it ends. @returns its exit code */
