@@ -143,8 +143,8 @@ services:
           echo 's3.bucket.create -name gomq' | weed shell; sleep 1
         done &
         exec weed server -s3 -dir=/data -ip=127.0.0.1 -ip.bind=0.0.0.0 -master.peers=none -volume.max=0 -master.volumeSizeLimitMB=256
+    # To try it out only: the server is not published, and its volume is on the same machine.
     environment: &s3-credentials
-      # To try it out only: the server is not published, and its volume is on the same machine.
       AWS_ACCESS_KEY_ID: gomq
       AWS_SECRET_ACCESS_KEY: only-for-trying
     volumes:
