@@ -23,8 +23,8 @@ const FULL_UNIT = [
   'tools/docs/test/pages/monitoring.test.ts',
 ]
 
-/** The simulations of `npm run test:full`: planted bugs, and clusters. */
-const FULL_SIM = ['sim/test/**/plant*.test.ts', 'sim/test/cluster/cluster.test.ts']
+/** The simulations of `npm run test:full`: planted bugs, clusters, and the archive. */
+const FULL_SIM = ['sim/test/**/plant*.test.ts', 'sim/test/cluster/cluster.test.ts', 'sim/test/archive/*.test.ts']
 
 /** Names of the e2e tests of `npm test`: real processes for each thing that the README claims. */
 const QUICK_E2E = [

@@ -44,11 +44,11 @@ function endpointsOnly() {
   const rows = Object.entries(OPERATIONS)
     .filter(([name]) => isNamed(name))
     .map(([name, { method, path, isBodiless }]) =>
-      [name, method, path.slice('/v1/'.length), ...(isBodiless ? [1] : [])].join(' '),
+      [name, method, path.replace(/^\/v1\//, ''), ...(isBodiless ? [1] : [])].join(' '),
     )
   const code = `export const OPERATIONS = Object.fromEntries(${JSON.stringify(rows.join())}.split(',').map((row) => {
     const [name, method, path, isBodiless] = row.split(' ')
-    return [name, { method, path: '/v1/' + path, isBodiless: isBodiless && true }]
+    return [name, { method, path: path[0] === '/' ? path : '/v1/' + path, isBodiless: isBodiless && true }]
   }))`
   return { name: 'endpoints-only', load: { filter: { id: /api[\\/]operation-table\.ts$/ }, handler: () => code } }
 }

@@ -1,10 +1,14 @@
 import { type Broker, type Scheduler, silentLog } from '@gomq/broker'
 import { createCleaner, type FileSystem } from '@gomq/storage'
+import { Archiver } from '@gomq/storage/archive/internal'
+import { FaultyStore } from './archive/faulty-store.js'
 import { plantedCleaner } from './plant.js'
 import { nextRun } from './schedules/calendar.js'
 import type { World } from './world.js'
 
 type BrokerOptions = Parameters<typeof Broker.open>[0]
+
+const ARCHIVE_LIMITS = { objectBytes: 8 * 1024, joinedBytes: 32 * 1024, upkeepMs: 700, baseMs: 2_000 }
 
 /** Options of every simulated broker. Segments and snapshots are small, so that a run has many of them. */
 export function brokerParts(
@@ -13,6 +17,7 @@ export function brokerParts(
   fs: FileSystem,
   scheduler: Scheduler,
 ): Omit<BrokerOptions, 'brokerId' | 'onFailure'> {
+  const { bucket } = world
   return {
     fs,
     directory: 'data',
@@ -29,6 +34,12 @@ export function brokerParts(
     snapshotIntervalBytes: 8 * 1024,
     cleaner: plantedCleaner(world.plant, createCleaner({ fs, crc32: world.crc32, segmentBytes: 16 * 1024 })),
     cleanIntervalMs: 300,
+    archive:
+      bucket &&
+      ((parts) => {
+        const store = new FaultyStore(world, bucket, scheduler)
+        return new Archiver({ ...parts, store, keepMs: bucket.keepMs, intervalMs: 100, limits: ARCHIVE_LIMITS })
+      }),
     unsyncedBytesMax: 4 * 1024,
     ...(world.hasTenants && {
       groupLimits: { groupMessagesPerTurn: 20, groupQueueRangesMax: 2, groupCrowdedRanges: 1 },

@@ -15,6 +15,7 @@ export interface RunOptions {
   readonly isUpgraded: boolean
   /** Whether the directory of a broker without a cluster is reset to an earlier state during the run. */
   readonly isRestored: boolean
+  readonly isArchived: boolean
   /** Names of the faults that may happen; undefined means all. */
   readonly faults: readonly string[] | undefined
   readonly plant: Plant | null
@@ -38,6 +39,7 @@ interface Values {
   readonly ungoverned?: boolean
   readonly upgrade?: boolean
   readonly restore?: boolean
+  readonly archive?: boolean
   readonly faults?: readonly string[]
   readonly plant?: Plant
   readonly plants?: boolean
@@ -95,6 +97,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
         'Put the directory of a broker alone back to an earlier state meanwhile; without retention policies.',
       ),
     )
+    .addOption(new Option('--archive', 'Archive the log in a faulty bucket, and restore it.').conflicts('restore'))
     .addOption(new Option('--plant <bug>', 'Plant a bug.').choices([...PLANTS, ...CLUSTER_PLANTS, ...RESTORE_PLANTS]))
     .addOption(new Option('--plants', 'Print the table of planted bugs of a cluster, of 3 brokers at least.'))
     .addOption(new Option('--trace', 'Print every event.'))
@@ -120,6 +123,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
     isGoverned: !ungoverned && !restore,
     isUpgraded: upgrade,
     isRestored: restore,
+    isArchived: command.opts<Values>().archive ?? false,
     faults,
     plant: plant ?? null,
     printsPlants: plants,

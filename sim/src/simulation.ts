@@ -1,6 +1,8 @@
 import { VirtualClock } from '@gomq/cluster/testing'
 import type { Crc32, Offset } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
+import { MemoryStore } from '@gomq/storage/internal'
+import { ArchiveWatch } from './archive/archive-watch.js'
 import { BrokerMachine, SOLO_ADDRESS } from './broker-machine.js'
 import { check, type Violation, willValue } from './checker.js'
 import { Eraser } from './clients/eraser.js'
@@ -52,6 +54,9 @@ const JOBS_EVERY = 6
 /** Of every six seeds, these have erasures and scrubs: one without groups, and one with them. */
 const ERASER_SEEDS: readonly number[] = [3, 5]
 
+/** With an archive, even seeds keep history only for so long. */
+const ARCHIVE_KEEP_MS = 3_000
+
 /** Options of a run. */
 export interface SimulationOptions {
   readonly seed: number
@@ -73,6 +78,8 @@ export interface SimulationOptions {
    * and only possible without policies.
    */
   readonly isRestored?: boolean
+  /** Whether the brokers archive their log in a faulty bucket; false by default, and not with `isRestored`. */
+  readonly isArchived?: boolean
   /** Names of the faults that may happen; all by default. */
   readonly faults?: readonly string[] | undefined
   /** Whether the run ends when a guarantee is broken. */
@@ -125,7 +132,9 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   // Tenants need the newest feature level. Planted bugs are looked for with the usual groups.
   const hasTenants = hasGroups && !isUpgraded && plant === null && TENANT_SEEDS.includes(seed % 12)
   const shared = { addresses, witness, plant, isGoverned, hasGroups, hasTenants, isUpgraded, isFaulty: true, report }
-  const world: World = { ...shared, clock, random, network, trace, history, faults, crc32 }
+  const keepMs = seed % 2 === 0 ? ARCHIVE_KEEP_MS : undefined
+  const bucket = options.isArchived ? { content: new MemoryStore(), keepMs, awayUntilMs: 0 } : undefined
+  const world: World = { ...shared, bucket, clock, random, network, trace, history, faults, crc32 }
   const site: Site = brokers > 1 ? new Cluster(world, seed) : new BrokerMachine(world)
 
   /**
@@ -145,6 +154,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   }
 
   let crew: Crew | undefined
+  let restores: number | undefined
   let office: JobOffice | undefined
   const result = (): SimulationResult => {
     const { events } = clock
@@ -157,6 +167,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     const counts = {
       ...countsOf(history),
       ...work,
+      ...(restores !== undefined && { restores }),
       jobs: office?.endedCount ?? 0,
       events,
       inspections,
@@ -198,8 +209,9 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     isRestored && site instanceof BrokerMachine
       ? new Restorer(world, site, new SeededRandom(seed + 5_000_011), steps * STEP_MS)
       : undefined
+  const archive = bucket && new ArchiveWatch(world, site, bucket)
   const mayHappen = ({ name }: Fault) => options.faults?.includes(name) ?? true
-  const mayStrike = [...site.faults, ...(crew?.faults ?? [])].filter(mayHappen)
+  const mayStrike = [...site.faults, ...(crew?.faults ?? []), ...(archive?.faults ?? [])].filter(mayHappen)
   scheduleFaults(world, { faults: mayStrike, faultIntervalMs: site.faultIntervalMs }, targets)
   faultsFromMs = clock.nowMs()
   await run(steps * STEP_MS, () => stopsWhenCaught && caught !== undefined)
@@ -251,6 +263,10 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   let isVerified = false
   void site.verify().then(() => (isVerified = true))
   if (!(await run(HEAL_MS, () => isVerified))) report('service resumes', 'a log cannot be read to its end')
+  if (archive !== undefined) {
+    if (await run(HEAL_MS, () => archive.isLevel)) void archive.verify().then((count) => (restores = count))
+    if (!(await run(HEAL_MS, () => restores !== undefined))) report('the archive restores', 'it does not catch up')
+  }
   history.endMs = clock.nowMs()
   if (restorer !== undefined) {
     checkRestored(history, restorer, report)

@@ -1,12 +1,22 @@
 import type { VirtualClock } from '@gomq/cluster/testing'
 import type { Crc32 } from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
+import type { MemoryStore } from '@gomq/storage/internal'
 import type { Witness } from './cluster/witness.js'
 import type { Network } from './faults/network.js'
 import type { History } from './history.js'
 import type { Plant } from './plant.js'
 import type { Tally } from './tally.js'
 import type { Trace } from './trace.js'
+
+/** The bucket of a run. */
+export interface Bucket {
+  readonly content: MemoryStore
+  /** How long the brokers keep history; undefined: for ever. */
+  readonly keepMs: number | undefined
+  /** Every call fails until then. */
+  awayUntilMs: number
+}
 
 /** What all parts of a run share. */
 export interface World {
@@ -21,6 +31,8 @@ export interface World {
   readonly addresses: readonly string[]
   /** Checks the brokers of a cluster; null without a cluster. */
   readonly witness: Witness | null
+  /** Where the brokers archive their log; absent if they do not. */
+  readonly bucket?: Bucket | undefined
   readonly plant: Plant | null
   /** Whether an operator sets policies. If not, nothing is published to the topics meant for policies. */
   readonly isGoverned: boolean

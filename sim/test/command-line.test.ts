@@ -39,6 +39,7 @@ test('the options name one seed, or several consecutive ones', () => {
     isGoverned: true,
     isUpgraded: false,
     isRestored: false,
+    isArchived: false,
     faults: undefined,
     plant: null,
     printsPlants: false,

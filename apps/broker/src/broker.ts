@@ -358,7 +358,7 @@ export class Broker extends ReleasedCommands {
   }
 
   /** @internal Undefined if the log is not archived. */
-  get archive(): Pick<Archiver, 'progress'> | undefined {
+  get archive(): Pick<Archiver, 'progress' | 'readCleaned'> | undefined {
     return this.#hosted.archiver
   }
 

@@ -1,3 +1,4 @@
+import { archive } from './archive.js'
 import { delayed } from './delayed.js'
 import { httpWorkers } from './http-workers.js'
 import { ids } from './ids.js'
@@ -18,6 +19,7 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   pauses,
   memory,
   'write-amplification': writeAmplification,
+  archive,
   delayed,
   ids,
   jobs,

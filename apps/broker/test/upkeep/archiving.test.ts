@@ -15,6 +15,11 @@ const store = async (broker: HttpTarget, message: object) => (await publish(brok
 const archived = (broker: HttpTarget, offset: number) =>
   expect.poll(async () => (await statusOf(broker)).archivedTo ?? 0, { timeout: 20_000 }).toBeGreaterThan(offset)
 
+async function scrub(broker: HttpTarget): Promise<void> {
+  await put(broker, '/v1/scrub', {})
+  await expect.poll(async () => (await get(broker, '/v1/scrub')).json).toMatchObject({ isDone: true })
+}
+
 /** The texts `text-...` in the only log of an archive, and `gap` for each gap. */
 async function textsIn(folder: string): Promise<string[]> {
   const store = await openStore(folder)
@@ -73,14 +78,35 @@ test('while the archive is away, the broker serves, says why, and cleans only wh
   await expect.poll(() => statusOf(broker)).toMatchObject({ error: null, gaps: 0 })
 })
 
+test('an erasure also finds the messages that only the archive still has', async () => {
+  const folder = await temporaryDirectory()
+  const broker = await startBroker(['--archive', folder, '--archive-interval-ms', '10'])
+  const erase = async (query: object) => (await call(broker, 'POST', '/v1/messages/erase', query)).json
+  await store(broker, { topic: 'a', key: 'ann', body: 'text-secret' })
+  const second = await store(broker, { topic: 'a', body: 'text-secret' })
+  const third = await store(broker, { topic: 'a', key: 'bob', body: 'text-kept' })
+  await call(broker, 'DELETE', '/v1/topics?topic=a', '{}')
+  await scrub(broker)
+  expect(
+    (await broker.broker.read({ from: broker.broker.logStartOffset, bytesMax: 1e6, wants: (topic) => topic === 'a' }))
+      .batches,
+  ).toEqual([])
+  expect(await erase({ filter: 'b', offsets: [third] })).toMatchObject({ messages: 0, missing: [third] })
+  expect(await erase({ filter: 'a', key: 'ann' })).toMatchObject({ messages: 1 })
+  expect(await erase({ filter: 'a', key: 'ann' })).toMatchObject({ messages: 0 })
+  expect(await erase({ filter: 'a', offsets: [second] })).toMatchObject({ messages: 1, missing: [] })
+  await scrub(broker)
+  await expect.poll(() => filesWith(folder, 'text-secret')).toEqual([])
+  expect(filesWith(folder, 'text-kept')).not.toEqual([])
+})
+
 test('a scrub leaves no gap in the archive, and gets erased messages out of it', async () => {
   const folder = await temporaryDirectory()
   const broker = await startBroker(['--archive', folder, '--archive-interval-ms', '10'])
   await store(broker, { topic: 'a', key: 'bob', body: 'text-kept' })
   await archived(broker, await store(broker, { topic: 'a', key: 'ann', body: 'text-secret' }))
   await call(broker, 'POST', '/v1/messages/erase', { filter: 'a', key: 'ann' })
-  await put(broker, '/v1/scrub', {})
-  await expect.poll(async () => (await get(broker, '/v1/scrub')).json).toMatchObject({ isDone: true })
+  await scrub(broker)
   await expect.poll(() => filesWith(folder, 'text-secret')).toEqual([])
   expect([...new Set(await textsIn(folder))]).toEqual(['text-kept'])
 })

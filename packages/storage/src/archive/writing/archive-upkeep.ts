@@ -50,7 +50,7 @@ export class ArchiveUpkeep {
   /** Does what is due. One call at a time. */
   async run(): Promise<void> {
     const { brokerId, limits, nowMs } = this.#source
-    if (this.lacksBase || this.#isBaseDue()) await this.makeBase()
+    if (this.#upload !== undefined || this.lacksBase || this.#isBaseDue()) await this.makeBase()
     const atMs = nowMs()
     if (atMs - this.#ranAtMs < limits.upkeepMs) return
     this.#ranAtMs = atMs

@@ -1,7 +1,8 @@
 import { GomqError, type Offset } from '@gomq/protocol'
 import { Turns } from '../../writing/turns.js'
-import { listObjects } from '../archive-listing.js'
-import { ARCHIVE_LIMITS, type ArchiveLimits, type ArchiveSource } from './archive-source.js'
+import { chainOf, listObjects } from '../archive-listing.js'
+import { readBlocks } from '../batches-object.js'
+import { ARCHIVE_LIMITS, type ArchiveLimits, type ArchiveSource, wholeFrom } from './archive-source.js'
 import { ArchiveUpkeep } from './archive-upkeep.js'
 import { LogCopy } from './log-copy.js'
 import { newestLog } from './log-identity.js'
@@ -106,7 +107,7 @@ export class Archiver {
     }
   }
 
-  /** Copies what has committed as soon as possible; a member asks how far the archive is. Also starts the archiver. */
+  /** Copies what has committed soon; a member asks how far the archive is. The first call starts the archiver. */
   hurry(): void {
     this.#nextLookMs = 0
     this.#copying.wake()
@@ -116,6 +117,24 @@ export class Archiver {
   purge(): void {
     this.#isPurgeWanted = true
     this.#copying.wake()
+  }
+
+  /**
+   * Reads the archived batches of some topics from the part of the log that was cleaned, for an erasure. Makes no
+   * request if nothing was cleaned.
+   * @param wantsRange  selects objects by their half-open range of offsets
+   * @throws the errors of the store; CORRUPT_LOG
+   */
+  async *readCleaned(
+    wantsTopic: (topic: string) => boolean,
+    wantsRange: (from: number, to: number) => boolean,
+  ): AsyncGenerator<Uint8Array, void> {
+    const cleanedTo = wholeFrom(this.#source.log)
+    if (!wantsRange(0, cleanedTo) || cleanedTo === 0) return
+    const archived = this.#term?.copy?.archived ?? (await newestLog(this.#source))
+    for (const { from, to, object } of chainOf(await listObjects(archived), 0 as Offset))
+      if (object !== undefined && from < cleanedTo && wantsRange(from, to))
+        yield* await readBlocks(archived, object, ({ topic }) => topic !== '' && wantsTopic(topic))
   }
 
   /** Counts appended bytes. A whole object is copied at once, while its batches are still in memory. */

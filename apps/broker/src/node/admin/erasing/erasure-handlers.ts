@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import type { ScrubStatus } from '@gomq/protocol/api/internal'
+import type { ErasureResult, ScrubStatus } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import { ERASED_PER_STEP } from '../../../limits.js'
 import { printable } from '../../../printable.js'
@@ -16,12 +16,12 @@ export function erasureHandlers(broker: Broker): Pick<Handlers, 'eraseMessages' 
         throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by a key')
       const search = new ErasureSearch(broker, query, requester)
       await search.begin()
-      if (dryRun) return { ...search.result, dryRun }
+      if (dryRun) return { ...resultOf(search, 'nothing is changed'), dryRun }
       await erase(broker, search)
       const { messages, copies } = search.result
       const by = { user: printable(requester.user ?? ''), filter: printable(filter) }
       broker.brokerLog.info({ ...by, offsets, isByKey: key !== undefined, messages, copies }, 'messages were erased')
-      return search.result
+      return resultOf(search, 'the messages in the log are erased')
     },
 
     startScrub: async () => {
@@ -31,6 +31,15 @@ export function erasureHandlers(broker: Broker): Pick<Handlers, 'eraseMessages' 
 
     getScrub: () => scrubStatus(broker),
   }
+}
+
+/** @throws GomqError UNAVAILABLE  the archive may hold more messages than were found */
+function resultOf({ result, archiveError }: ErasureSearch, done: string): ErasureResult {
+  if (archiveError === undefined) return result
+  throw new GomqError(
+    'UNAVAILABLE',
+    `${done}, but the archive could not be searched for older ones (${archiveError.message}); ask again when it works`,
+  )
 }
 
 /** Erases what was found, and then the copies that the broker has made of it in the meantime. */

@@ -1,15 +1,19 @@
 import { DEAD_LETTER_HEADERS } from '@gomq/engine/internal'
 import {
+  baseOffsetOf,
+  DELAYED_PREFIX,
   type DecodedRecord,
   delayedTopicOf,
   filtersOverlap,
   GomqError,
   isControl,
   isDelayed,
+  nextOffsetOf,
   type Offset,
   producerIdOf,
   topicMatches,
   topicOf,
+  topicOfDelayed,
 } from '@gomq/protocol'
 import type { ErasureQuery, ErasureResult } from '@gomq/protocol/api/internal'
 import { NO_PRODUCER, publishedTopicOf } from '@gomq/protocol/internal'
@@ -49,7 +53,7 @@ export class ErasureSearch {
   readonly #seen = new Set<number>()
   #found: Found[] = []
   #copies = 0
-  readonly #missing: number[] = []
+  #missing: number[] = []
   /** The delayed messages at the given offsets, each with its batch. */
   readonly #delayed = new Map<Offset, Uint8Array>()
   /** When the delayed messages with the key were published. They keep that time when they are due. */
@@ -57,6 +61,8 @@ export class ErasureSearch {
   /** The offsets of the messages whose dead letters were found. */
   readonly #died = new Set<number>()
   #searchedTo = 0
+  /** Why the archive could not be searched; undefined if it could. */
+  archiveError: Error | undefined
 
   constructor(broker: Broker, query: ErasureQuery, requester: Requester) {
     this.#requester = requester
@@ -76,6 +82,10 @@ export class ErasureSearch {
    */
   async begin(): Promise<void> {
     await this.#findAsked()
+    await this.#searchArchive().catch((error: Error) => {
+      if (error instanceof GomqError && error.code === 'LIMIT_EXCEEDED') throw error
+      this.archiveError = error
+    })
     const [first = 0] = this.#asked
     await this.#search(first, false)
     await this.#findErrors([...this.#missing, ...this.#died] as Offset[])
@@ -121,6 +131,31 @@ export class ErasureSearch {
     if (released.size > 0) await this.#findDelayed(released)
   }
 
+  /** Finds the messages of the filter that have left the log, and that an export from the archive would still get. */
+  async #searchArchive(): Promise<void> {
+    const { filter, key } = this.#query
+    const wantsTopic = (topic: string) =>
+      topicMatches(filter, topic.startsWith(DELAYED_PREFIX) ? topicOfDelayed(topic) : topic)
+    const wantsRange = (from: number, to: number) =>
+      key !== undefined || this.#missing.some((offset) => from <= offset && offset < to)
+    for await (const batch of this.#broker.archive?.readCleaned(wantsTopic, wantsRange) ?? []) {
+      if (this.#work.isPauseDue) await this.#work.pause()
+      if (!wantsRange(baseOffsetOf(batch), nextOffsetOf(batch))) continue
+      for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
+        const isNamed = key === undefined ? this.#asked.has(offset) : this.#hasKey(record)
+        if (!isNamed || this.#broker.isErased(offset)) continue
+        if (key !== undefined && isDelayed(batch)) this.#delayedAtMs.add(publishedAtMs)
+        const isCopy = key !== undefined && isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined
+        this.#add(batch, offset, isCopy)
+      }
+    }
+    this.#missing = this.#missing.filter((offset) => !this.#seen.has(offset))
+  }
+
+  #hasKey({ key }: DecodedRecord): boolean {
+    return key !== null && textOrBase64(key) === this.#query.key
+  }
+
   /**
    * Finds the messages that have left the log, but for which a group still has errors. Their topics are unknown, so the
    * right to manage the group decides.
@@ -162,7 +197,6 @@ export class ErasureSearch {
   /** @param isLate  whether only the broker's own copies are wanted */
   async #search(from: number, isLate: boolean): Promise<void> {
     const { filter, key } = this.#query
-    const hasKey = ({ key: own }: DecodedRecord) => own !== null && textOrBase64(own) === key
     this.#searchedTo = this.#broker.highWatermark
     await this.#read(
       from,
@@ -173,12 +207,13 @@ export class ErasureSearch {
         const mayHaveLetters = isOwn(batch) && asBuffer(batch).includes(DEAD_LETTER_HEADERS.offset)
         if (!mayHaveKey && !mayHaveLetters) return
         for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
-          const isNamed = mayHaveKey && hasKey(record)
+          const isNamed = mayHaveKey && this.#hasKey(record)
           if (isNamed && !isLate && isDelayed(batch)) this.#delayedAtMs.add(publishedAtMs)
           if (isNamed && !isLate)
             this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
           else if (isNamed && isOwn(batch) && this.#delayedAtMs.has(publishedAtMs)) this.#add(batch, offset, true)
-          else if (mayHaveLetters && this.#isLetter(record, !isLate && hasKey(record))) this.#add(batch, offset, true)
+          else if (mayHaveLetters && this.#isLetter(record, !isLate && this.#hasKey(record)))
+            this.#add(batch, offset, true)
           const died = mayHaveLetters && this.#seen.has(offset) ? record.headers?.[DEAD_LETTER_HEADERS.offset] : null
           if (typeof died === 'string') this.#died.add(Number(died))
         }
