@@ -23,12 +23,19 @@ describe.each(['minio', 'weed'] as const)('with %s', (program) => {
     return store
   }
 
+  // SeaweedFS holds uploads back for 15 s after its start. On a busy machine the first one may run out of time.
+  test('the server takes an upload', async () => {
+    const store = await open()
+    await expect.poll(() => store.put('a', Uint8Array.of(1))).toBeUndefined()
+  })
+
   objectStoreSuite('S3Store', () => open())
 
   test('a listing has all of more than 1,000 keys', async () => {
     const store = await open()
     const keys = Array.from({ length: 1010 }, (_, i) => `a/${1000 + i}`)
-    await Promise.all(keys.map((key) => store.put(key, new Uint8Array())))
+    for (let at = 0; at < keys.length; at += 10)
+      await Promise.all(keys.slice(at, at + 10).map((key) => store.put(key, new Uint8Array())))
     const listed: string[] = []
     for await (const { key } of store.list('a/', { after: 'a/1001' })) listed.push(key)
     expect(listed).toEqual(keys.slice(2))
