@@ -1,18 +1,12 @@
-import {
-  appendTimeMsOf,
-  baseOffsetOf,
-  batchBytesOf,
-  type Crc32,
-  concatBytes,
-  readU32,
-  topicOf,
-  writeU32,
-} from '@gomq/protocol'
+import { appendTimeMsOf, baseOffsetOf, batchBytesOf, type Crc32, readU32, topicOf, writeU32 } from '@gomq/protocol'
 import { type ArchivedLog, badObject, decodeRecord, encodeRecord } from './archive-record.js'
 import type { ListedObject } from './object-store.js'
 
 /** The length of the directory, at the end of an object. */
 const FOOTER_BYTES = 4
+
+/** The checksum with the longest encoding. */
+const CRC_MAX = 0xffff_ffff
 
 /** The first request for a directory fetches this much of the object's end. */
 const DIRECTORY_GUESS_BYTES = 2048
@@ -46,13 +40,24 @@ export function encodeBatches(key: string, batches: readonly Uint8Array[], crc32
   const blocks = [...byTopic].sort(([a], [b]) => (a < b ? -1 : 1))
   const rows = blocks.map(([topic, block]): BlockRow => {
     const bytes = block.reduce((sum, batch) => sum + batch.byteLength, 0)
-    const crc = block.reduce((before, batch) => crc32(batch, before), 0)
-    return [topic, bytes, crc, appendTimeMsOf(block[0]!), appendTimeMsOf(block.at(-1)!)]
+    return [topic, bytes, CRC_MAX, appendTimeMsOf(block[0]!), appendTimeMsOf(block.at(-1)!)]
   })
+  const tailBytesMax = encodeRecord(key, [rows], crc32).byteLength + FOOTER_BYTES
+  const object = new Uint8Array(rows.reduce((sum, [, bytes]) => sum + bytes, tailBytesMax))
+  let at = 0
+  for (const [i, [, block]] of blocks.entries()) {
+    const start = at
+    for (const batch of block) {
+      object.set(batch, at)
+      at += batch.byteLength
+    }
+    // One call for the block costs much less than one for each small batch.
+    rows[i]![2] = crc32(object.subarray(start, at))
+  }
   const directory = encodeRecord(key, [rows], crc32)
-  const footer = new Uint8Array(FOOTER_BYTES)
-  writeU32(footer, 0, directory.byteLength)
-  return concatBytes([...blocks.flatMap(([, block]) => block), directory, footer])
+  object.set(directory, at)
+  writeU32(object, at + directory.byteLength, directory.byteLength)
+  return object.subarray(0, at + directory.byteLength + FOOTER_BYTES)
 }
 
 /**

@@ -19,7 +19,7 @@ export interface ArchiveLimits {
 
 /** The limits of a real broker. */
 export const ARCHIVE_LIMITS: ArchiveLimits = {
-  objectBytes: 4 * 1024 * 1024,
+  objectBytes: 8 * 1024 * 1024,
   joinedBytes: 16 * 1024 * 1024,
   upkeepMs: 3_600_000,
   baseMs: 86_400_000,

@@ -13,7 +13,7 @@ const MEMBER_INTERVALS = 12
 
 /** Options and dependencies of an {@link Archiver}. */
 export interface ArchiverOptions extends Omit<ArchiveSource, 'limits'> {
-  /** Milliseconds from the start of one upload to the start of the next, unless a whole object is waiting. */
+  /** Milliseconds from the start of one upload to the start of the next, unless half an object is waiting. */
   readonly intervalMs: number
   readonly limits?: Partial<ArchiveLimits> | undefined
   readonly schedule: Schedule
@@ -137,10 +137,13 @@ export class Archiver {
         yield* await readBlocks(archived, object, ({ topic }) => topic !== '' && wantsTopic(topic))
   }
 
-  /** Counts appended bytes. A whole object is copied at once, while its batches are still in memory. */
+  /**
+   * Counts appended bytes. Half an object is copied at once, while its batches are still in memory. The other half is
+   * room for what commits meanwhile, which would else become a small object.
+   */
   handleAppended(bytes: number): void {
     this.#grownBytes += bytes
-    if (this.#grownBytes >= this.#source.limits.objectBytes && this.#term !== undefined) this.#copying.wake()
+    if (this.#grownBytes >= this.#source.limits.objectBytes / 2 && this.#term !== undefined) this.#copying.wake()
   }
 
   /**
