@@ -204,6 +204,7 @@ export class HostedLog {
     if (this.#hasFailed) throw new GomqError('STORAGE_FAILED', 'the broker has failed')
     await this.#replication.stop()
     if (this.#archiver !== undefined) await atMost(scheduler, ARCHIVE_FINISH_MS, this.#archiver.finish())
+    this.#archiver?.warnIfBehind()
     this.#archiver?.stop()
     this.#snapshots.hurry()
     if (this.#snapshots.bytesSince >= SHUTDOWN_SNAPSHOT_BYTES) this.#snapshots.begin()

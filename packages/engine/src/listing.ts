@@ -19,6 +19,7 @@ import {
   messagesInWork,
   messagesWaiting,
 } from './groups/operating/message-views.js'
+import { resultOffsetOf } from './jobs/job-results.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
 import { scheduleWarning } from './schedules/schedule-warning.js'
 import type { Schedule } from './state/delays/schedules.js'
@@ -220,6 +221,13 @@ export class Listing {
   /** Batches of the topic that end at or below this offset count as removed. */
   floorOf(topic: string): Offset {
     return this.#context.state.policies.floorOf(topic)
+  }
+
+  /** The offset of the kept result of the job at `offset`; undefined if there is none. */
+  resultOf(offset: number): number | undefined {
+    const { jobs } = this.#context.state
+    const job = jobs.get(jobs.keyAt(offset))
+    return job && resultOffsetOf(job)
   }
 
   /** Number of erased messages in [from, to). */

@@ -6,6 +6,9 @@ const NAME = 'checkpoint'
 const MAGIC = 0x43514d47 // "GMQC"
 const VERSION = 1
 
+/** The `syncedOffset` of an unfinished restore from an archive. No log reaches it, so no release starts on it. */
+export const RESTORING = (2 ** 52) as Offset
+
 /** The checkpoint as stored. Unset elements at the end are left out; an unset element before a set one is null. */
 type Elements = [
   string,

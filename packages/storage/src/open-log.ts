@@ -1,5 +1,5 @@
 import { GomqError, LOG_RUNS_MAX, randomIdentity } from '@gomq/protocol'
-import { readCheckpoint } from './checkpoint.js'
+import { RESTORING, readCheckpoint } from './checkpoint.js'
 import { Log } from './log.js'
 import { contextOf, type LogOptions } from './log-options.js'
 import { type RecoveredLog, recoverLog } from './log-recovery.js'
@@ -29,6 +29,11 @@ export async function openLog(options: LogOptions): Promise<Log> {
   let recovered: RecoveredLog | undefined
   try {
     const checkpoint = await readCheckpoint(fs, directory, crc32)
+    if (checkpoint?.syncedOffset === RESTORING)
+      throw new GomqError(
+        'CORRUPT_LOG',
+        `the restore into ${directory} has not finished; run the same 'gomqctl log restore' again, which continues it`,
+      )
     recovered = await recoverLog(fs, directory, checkpoint, crc32, lock.isAlone === true, () =>
       options.onRecovered?.('sealed'),
     )

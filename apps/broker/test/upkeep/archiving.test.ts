@@ -1,10 +1,11 @@
-import { rmSync, writeFileSync } from 'node:fs'
+import { renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isControl, offset } from '@gomq/protocol'
 import type { ArchiveStatus } from '@gomq/protocol/api/internal'
 import { crc32 } from '@gomq/protocol/node'
 import { chainOf, listLogs, listObjects, readBatches } from '@gomq/storage/archive/internal'
 import { openStore } from '@gomq/storage/node/internal'
+import { pino } from 'pino'
 import { expect, test } from 'vitest'
 import { startBroker, temporaryDirectory } from '../harness/broker-process.js'
 import { filesWith } from '../harness/files-with.js'
@@ -110,3 +111,107 @@ test('a scrub leaves no gap in the archive, and gets erased messages out of it',
   await expect.poll(() => filesWith(folder, 'text-secret')).toEqual([])
   expect([...new Set(await textsIn(folder))]).toEqual(['text-kept'])
 })
+
+/** A broker whose archive has what `fill` stores in the topic `a`, and whose disk has lost it if `isCleaned`. */
+async function archivedBroker<T>(isCleaned: boolean, fill: (broker: HttpTarget) => Promise<T>) {
+  const folder = join(await temporaryDirectory(), 'archive')
+  const broker = await startBroker(['--archive', folder, '--archive-interval-ms', '10'])
+  const filled = await fill(broker)
+  await archived(broker, await store(broker, { topic: 'b', body: 'text-kept' }))
+  if (isCleaned) {
+    await call(broker, 'DELETE', '/v1/topics?topic=a', '{}')
+    await scrub(broker)
+  }
+  async function erase(query: object) {
+    const { json } = await call(broker, 'POST', '/v1/messages/erase', { filter: 'a', ...query })
+    await scrub(broker)
+    await expect.poll(() => filesWith(folder, 'text-secret')).toEqual([])
+    return json
+  }
+  return { folder, broker, filled, erase }
+}
+
+async function takeOne(broker: HttpTarget): Promise<{ receipt: string; offset: number }> {
+  const { json } = await call(broker, 'POST', '/v1/groups/take', { name: 'g', waitMs: 20_000 })
+  return (json['items'] as { receipt: string; offset: number }[])[0]!
+}
+
+test.each([
+  ['kept', 'key'],
+  ['kept', 'offset'],
+  ['forgotten', 'key'],
+  ['forgotten', 'offset'],
+])('the result of a %s job is erased with it, by %s', async (state, by) => {
+  const { erase, filled, folder } = await archivedBroker(state === 'forgotten', async (broker) => {
+    await put(broker, '/v1/groups', { name: 'g', filters: ['a'] })
+    let [id, offset] = ['', 0]
+    for (const [key, result] of [
+      ['bob', 'text-other'],
+      ['ann', 'text-secret'],
+    ]) {
+      const job = { group: 'g', topic: 'a', key, body: 1, ...(state === 'forgotten' && { keepMs: 1000 }) }
+      const added = await call(broker, 'POST', '/v1/jobs', job)
+      id = added.json['id'] as string
+      const taken = await takeOne(broker)
+      await call(broker, 'POST', '/v1/groups/settle', { items: [{ receipt: taken.receipt, outcome: 'done', result }] })
+      offset = taken.offset
+    }
+    const status = async () => (await get(broker, `/v1/jobs?id=${id}`)).status
+    await expect.poll(status, { timeout: 20_000 }).toBe(state === 'kept' ? 200 : 404)
+    return offset
+  })
+  expect(filesWith(folder, 'text-secret')).not.toEqual([])
+  expect(await erase(by === 'key' ? { key: 'ann' } : { offsets: [filled] })).toMatchObject({ messages: 1, copies: 1 })
+  expect(filesWith(folder, 'text-other')).not.toEqual([])
+})
+
+test.each(['first', 'second'] as const)(
+  'the %s offset of a delayed message erases both in the archive',
+  async (which) => {
+    const { erase, filled } = await archivedBroker(true, async (broker) => {
+      await put(broker, '/v1/groups', { name: 'g', filters: ['a'] })
+      const first = await store(broker, { topic: 'a', body: 'text-secret', delayMs: 50 })
+      const { receipt, offset: second } = await takeOne(broker)
+      await call(broker, 'POST', '/v1/groups/settle', { items: [{ receipt, outcome: 'done' }] })
+      expect(second).toBeGreaterThan(first)
+      return { first, second }
+    })
+    expect(await erase({ offsets: [filled[which]] })).toMatchObject({ messages: 1, copies: 1 })
+  },
+)
+
+test('an erasure that cannot reach the archive says so, also when it is sent again, and so does a shutdown', async () => {
+  const warnings: string[] = []
+  const parent = join(await temporaryDirectory(), 'parent')
+  const log = pino({ level: 'warn' }, { write: (line) => void warnings.push(line) })
+  const broker = await startBroker(['--archive', `${parent}/archive`, '--archive-interval-ms', '10'], undefined, log)
+  await archived(broker, await store(broker, { topic: 'a', key: 'ann', body: 'text-secret' }))
+  await call(broker, 'DELETE', '/v1/topics?topic=a', '{}')
+  await scrub(broker)
+  await expect.poll(() => statusOf(broker)).toMatchObject({ lagSec: 0 })
+  blockFolder(parent)
+  for (const code of ['UNAVAILABLE', 'OUTCOME_UNKNOWN']) {
+    const { json } = await call(
+      broker,
+      'POST',
+      '/v1/messages/erase',
+      { filter: 'a', key: 'ann' },
+      { 'idempotency-key': 'k' },
+    )
+    expect(json).toMatchObject({ code, detail: expect.stringContaining('the archive could not be searched') })
+  }
+  await broker.stop()
+  expect(warnings.join('')).toContain('stops before the archive has all messages')
+})
+
+/** Puts a file in the place of a folder. A running upload may create the folder again in between. */
+function blockFolder(path: string): void {
+  for (let i = 0; ; i++) {
+    renameSync(path, `${path}.${i}`)
+    try {
+      return writeFileSync(path, '')
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EISDIR') throw error
+    }
+  }
+}

@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
-import { lateErasureBatches } from '@gomq/engine/internal'
+import { erasesIn, lateErasureBatches } from '@gomq/engine/internal'
 import { appendTimeMsOf, DELAYED_PREFIX, topicMatches } from '@gomq/protocol'
+import { RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { crc32, inflate, systemRandom } from '@gomq/protocol/node'
 import {
   type ArchivedLog,
@@ -124,6 +125,7 @@ export async function exportFromArchive(
   const wants = (topic: string) =>
     topic !== '' &&
     !topic.startsWith(DELAYED_PREFIX) &&
+    !topic.startsWith(RESULTS_PREFIX) &&
     (topics.length === 0 || topics.some((filter) => topicMatches(filter, topic)))
   const isWithin = (value: number, start = 0, end = Number.POSITIVE_INFINITY) => value >= start && value < end
   for await (const piece of dumpArchive({ log, inflate, from, to, wants })) {
@@ -153,7 +155,9 @@ export async function exportFromArchive(
 export async function verifyLogs(logs: Logs, { json }: OutputOptions, notes: Notes): Promise<void> {
   let isAnyDamaged = false
   for (const log of logs) {
-    const { findings, firstTimeMs, lastTimeMs, ...rest } = await withProgress((show) => verifyArchive(log, show))
+    const { findings, firstTimeMs, lastTimeMs, ...rest } = await withProgress((show) =>
+      verifyArchive(log, erasesIn, show),
+    )
     const { isDamaged, objects, bases, bytes } = rest
     const [from, to] = [timeText(firstTimeMs), timeText(lastTimeMs)]
     const lines = [...findings, { log: log.logId, from, to, ...rest }].map((each) => `${JSON.stringify(each)}\n`)

@@ -7,7 +7,7 @@ import {
   type Offset,
   topicMatches,
 } from '@gomq/protocol'
-import { publishedTopicOf } from '@gomq/protocol/internal'
+import { publishedTopicOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import { dumpLog } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'
@@ -71,6 +71,7 @@ export async function exportMessages(
     // Later batches of a running broker may hold messages that were just exported as waiting.
     if (waiting && baseOffsetOf(batch) >= waiting.endOffset) break
     if (isControl(batch) || appendTimeMsOf(batch) < (from?.timeMs ?? 0)) continue
+    if (publishedTopicOf(batch).startsWith(RESULTS_PREFIX)) continue
     if (topics.length > 0 && !topics.some((filter) => topicMatches(filter, publishedTopicOf(batch)))) continue
     for (const record of storedRecordsOf(batch)) {
       if (record.offset < (from?.offset ?? 0) || record.offset >= (to?.offset ?? Number.POSITIVE_INFINITY)) continue

@@ -9,7 +9,7 @@ import { ERASURES_LEVEL } from '../state/retention/erasures.js'
 /** A committed message that is to be erased. */
 export interface ErasedMessage {
   readonly offset: number
-  /** The topic of its batch; empty if only its recorded errors are left. */
+  /** The topic of its batch; empty for the result of a job, and if only its recorded errors are left. */
   readonly topic: string
 }
 

@@ -1,8 +1,8 @@
-import { GomqError, type Offset } from '@gomq/protocol'
+import { baseOffsetOf, GomqError, type Offset } from '@gomq/protocol'
 import type { Finding, OnProgress, Severity } from '../inspection/finding.js'
 import { readBase, readSnapshotPart } from './archive-base.js'
 import { folderPrefix } from './archive-keys.js'
-import { chainOf, listBases, listObjects } from './archive-listing.js'
+import { chainOf, listBases, listObjects, replayableOffsets } from './archive-listing.js'
 import { fetchAhead, missingText, orDamage } from './archive-reading.js'
 import type { ArchivedLog } from './archive-record.js'
 import { readErasures } from './archived-erasures.js'
@@ -30,8 +30,15 @@ interface Check {
   readonly read: () => Promise<unknown>
 }
 
-/** Fetches and verifies every object that a restore or an export may need, and looks for gaps. */
-export async function verifyArchive(log: ArchivedLog, onProgress?: OnProgress): Promise<ArchiveVerification> {
+/**
+ * Fetches and verifies every object that a restore or an export may need, and looks for gaps.
+ * @param erases  whether a batch records an erasure
+ */
+export async function verifyArchive(
+  log: ArchivedLog,
+  erases: (batch: Uint8Array) => boolean,
+  onProgress?: OnProgress,
+): Promise<ArchiveVerification> {
   const findings: Finding[] = []
   const find = (severity: Severity, file: string, what: string, { from, to }: { from?: Offset; to?: Offset } = {}) => {
     const offsets = from === undefined ? undefined : ([from, to ?? null] as const)
@@ -40,7 +47,12 @@ export async function verifyArchive(log: ArchivedLog, onProgress?: OnProgress): 
   const bases = await listBases(log)
   const objects = await listObjects(log)
   const checks = new Map<string, Check>()
-  const add = (check: Omit<Check, 'read'>, read: Check['read'] = () => readBatches(log, check.key)) =>
+  let lastErasure = -1
+  const readKey = async (key: string) => {
+    const erasure = (await readBatches(log, key)).findLast(erases)
+    if (erasure !== undefined) lastErasure = Math.max(lastErasure, baseOffsetOf(erasure))
+  }
+  const add = (check: Omit<Check, 'read'>, read: Check['read'] = () => readKey(check.key)) =>
     checks.set(check.key, { ...check, read })
   for (const object of objects) add(object)
   const failed: [Omit<Check, 'read'>, GomqError][] = []
@@ -52,8 +64,6 @@ export async function verifyArchive(log: ArchivedLog, onProgress?: OnProgress): 
       for (const part of base.segments.flatMap(({ parts }) => parts)) add(part)
     }
   }
-  const erasures = await orDamage(readErasures(log))
-  if (erasures instanceof GomqError) find('damage', folderPrefix(log.logId, 'erasures'), erasures.message)
   const all = [...checks.values()]
   const bytes = all.reduce((sum, check) => sum + check.bytes, 0)
   let doneBytes = 0
@@ -62,6 +72,16 @@ export async function verifyArchive(log: ArchivedLog, onProgress?: OnProgress): 
     if (error !== undefined) failed.push([check, error])
     onProgress?.((doneBytes += check.bytes), bytes)
   }
+
+  const erasures = await orDamage(readErasures(log))
+  const lists = folderPrefix(log.logId, 'erasures')
+  if (erasures instanceof GomqError) find('damage', lists, erasures.message)
+  else if (erasures.erasedAt <= lastErasure)
+    find(
+      'damage',
+      lists,
+      'the newest list of erasures is missing, so erased messages may come back; a restart of the leader stores it again',
+    )
 
   // A running broker may have joined or removed objects meanwhile, so only what is needed now counts.
   const needed = failed.length > 0 ? await neededKeys(log) : undefined
@@ -72,13 +92,24 @@ export async function verifyArchive(log: ArchivedLog, onProgress?: OnProgress): 
   const blocking = linksTo({}, bases.at(-1) ?? EMPTY_BASE, objects).filter(({ object }) => object === undefined)
   for (const gap of new Map([...inner, ...blocking].map((gap) => [gap.from, gap])).values())
     find('damage', folder, missingText(log, gap.from, gap.to), gap)
+  const first = firstBase(bases, objects)
+  const thinned = replayableOffsets(objects).gaps(first?.batchesFrom ?? 0, objects.at(-1)?.to ?? 0)
+  for (let i = 0; i < thinned.length; i += 2) {
+    const from = thinned[i] as Offset
+    const to = bases.find(({ batchesFrom }) => batchesFrom >= thinned[i + 1]!)?.endOffset
+    if (to !== undefined && !findings.some(({ offsets }) => offsets?.[0] === from))
+      find('harmless', folder, 'these moments cannot be restored: the log was cleaned before it was copied', {
+        from,
+        to,
+      })
+  }
   return {
     findings,
-    isDamaged: findings.length > 0,
+    isDamaged: findings.some(({ severity }) => severity === 'damage'),
     objects: all.length,
     bases: bases.length,
     bytes,
-    firstTimeMs: Math.max(firstBase(bases, objects)?.timeMs ?? 0, objects[0]?.firstTimeMs ?? 0),
+    firstTimeMs: Math.max(first?.timeMs ?? 0, objects[0]?.firstTimeMs ?? 0),
     lastTimeMs: objects.reduce((timeMs, { lastTimeMs }) => Math.max(timeMs, lastTimeMs), 0),
     logEndOffset: objects.at(-1)?.to ?? (0 as Offset),
   }

@@ -72,15 +72,14 @@ export async function readBatches(log: ArchivedLog, key: string): Promise<Uint8A
   return inOrder(blocksOf(log, key, bytes).flatMap((block) => batchesOf(log, key, block, bytes, 0)))
 }
 
+/** Gets a block, its index, and all blocks of its object. */
+type WantsBlock = (block: TopicBlock, index: number, blocks: readonly TopicBlock[]) => boolean
+
 /**
  * Like {@link readBatches}, but fetches only the directory and the wanted blocks.
  * @param object  as it was listed
  */
-export async function readBlocks(
-  log: ArchivedLog,
-  object: ListedObject,
-  wants: (block: TopicBlock) => boolean,
-): Promise<Uint8Array[]> {
+export async function readBlocks(log: ArchivedLog, object: ListedObject, wants: WantsBlock): Promise<Uint8Array[]> {
   try {
     return await readRanges(log, object, wants)
   } catch {
@@ -92,11 +91,7 @@ export async function readBlocks(
   }
 }
 
-async function readRanges(
-  log: ArchivedLog,
-  { key, bytes }: ListedObject,
-  wants: (block: TopicBlock) => boolean,
-): Promise<Uint8Array[]> {
+async function readRanges(log: ArchivedLog, { key, bytes }: ListedObject, wants: WantsBlock): Promise<Uint8Array[]> {
   const get = async (from: number, to: number) => {
     const got = await log.store.get(key, [Math.max(0, from), to])
     if (got === undefined) throw badObject(log.store, key, 'missing')

@@ -9,7 +9,7 @@ import {
   sealHeader,
   stampLeader,
 } from '@gomq/protocol'
-import { readCheckpoint, writeCheckpoint } from '../checkpoint.js'
+import { RESTORING, readCheckpoint, writeCheckpoint } from '../checkpoint.js'
 import { emptyDirectory } from '../empty-directory.js'
 import { type FileSystem, readFile, replaceFile } from '../file-system.js'
 import { joinedEpochStarts } from '../format/epoch-start.js'
@@ -25,9 +25,6 @@ import { writeSkipped } from '../skipped-offsets.js'
 const PROGRESS_NAME = 'restoring'
 const MAGIC = 0x50514d47 // "GMQP"
 const VERSION = 1
-
-/** The checkpoint of an unfinished restore demands a log up to here, so no broker starts on the directory. */
-const UNREACHABLE = (2 ** 52) as Offset
 
 /** The index of a segment holds times up to 49 days apart. */
 const SEGMENT_SPAN_MS_MAX = 0xffff_ffff
@@ -54,7 +51,7 @@ export interface RestoreProgress {
 /** @throws GomqError INVALID_ARGUMENT  the directory is neither empty nor that of an unfinished restore */
 export async function checkIsFree({ fs, directory, crc32 }: RestoreTarget): Promise<void> {
   const checkpoint = await readCheckpoint(fs, directory, crc32).catch(() => undefined)
-  if (checkpoint?.syncedOffset !== UNREACHABLE) await checkIsEmpty(fs, directory)
+  if (checkpoint?.syncedOffset !== RESTORING) await checkIsEmpty(fs, directory)
 }
 
 /** The progress of an interrupted restore; undefined if there is none. */
@@ -85,7 +82,7 @@ export class RestoredLog {
   static async begin(target: RestoreTarget, progress: RestoreProgress): Promise<RestoredLog> {
     const { fs, directory, crc32 } = target
     const { endOffset: logStartOffset, epoch } = progress
-    await writeCheckpoint(fs, directory, { storeId: '', syncedOffset: UNREACHABLE, epoch, logStartOffset }, crc32)
+    await writeCheckpoint(fs, directory, { storeId: '', syncedOffset: RESTORING, epoch, logStartOffset }, crc32)
     await fs.remove(`${directory}/${PROGRESS_NAME}`)
     await emptyDirectory(fs, directory)
     return new RestoredLog(target, progress)

@@ -109,7 +109,7 @@ test('no broker starts on an interrupted restore, and the next restore fetches o
   const { disk, restore, offsets } = restorer(log)
   const onProgress = (done: number, total: number) => void (done > 0.75 * total && expect.unreachable('stop'))
   await expect(restore({ onProgress })).rejects.toThrow('stop')
-  await expect(openSimLog(disk)).rejects.toMatchObject({ code: 'CORRUPT_LOG' })
+  await expect(openSimLog(disk)).rejects.toThrow('has not finished')
   log.store.counts.get = 0
   expect((await restore()).resumedAt).toBeGreaterThan(70)
   expect(log.store.counts.get).toBe(3)

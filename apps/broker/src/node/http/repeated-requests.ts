@@ -36,6 +36,8 @@ interface Remembered {
   /** A hash of the request. */
   readonly request?: string
   readonly answer?: unknown
+  /** The message of an error after which the change may have been made. */
+  readonly failure?: string
   /** The rights that the answer was made with. */
   readonly grants?: readonly Grant[]
 }
@@ -106,6 +108,8 @@ export class RepeatedRequests {
     await this.#store(key, { request })
     const { result: answer, grants } = await requester.withGrants(handle).catch(async (error: unknown) => {
       if (error instanceof GomqError && !UNSURE_CODES.includes(error.code)) await this.#store(key, {})
+      else if (error instanceof GomqError && error.code === 'UNAVAILABLE')
+        await this.#store(key, { request, failure: error.message })
       throw error
     })
     // A route that has sent a problem itself returns nothing.
@@ -129,7 +133,9 @@ function answerOf(known: Remembered, request: string, requester: Requester): unk
   if (known.answer !== undefined) return known.answer
   throw new GomqError(
     'OUTCOME_UNKNOWN',
-    'the broker stopped while it handled the first request with this idempotency key; check whether the change was made, and if not, send it with a new key',
+    known.failure === undefined
+      ? 'the broker stopped while it handled the first request with this idempotency key; check whether the change was made, and if not, send it with a new key'
+      : `the first request with this idempotency key has failed, so send it with a new key: ${known.failure}`,
   )
 }
 

@@ -122,11 +122,12 @@ export class Archiver {
   /**
    * Reads the archived batches of some topics from the part of the log that was cleaned, for an erasure. Makes no
    * request if nothing was cleaned.
+   * @param wantsTopic  also gets all topics of the object. Control batches have the empty topic
    * @param wantsRange  selects objects by their half-open range of offsets
    * @throws the errors of the store; CORRUPT_LOG
    */
   async *readCleaned(
-    wantsTopic: (topic: string) => boolean,
+    wantsTopic: (topic: string, all: readonly { readonly topic: string }[]) => boolean,
     wantsRange: (from: number, to: number) => boolean,
   ): AsyncGenerator<Uint8Array, void> {
     const cleanedTo = wholeFrom(this.#source.log)
@@ -134,7 +135,7 @@ export class Archiver {
     const archived = this.#term?.copy?.archived ?? (await newestLog(this.#source))
     for (const { from, to, object } of chainOf(await listObjects(archived), 0 as Offset))
       if (object !== undefined && from < cleanedTo && wantsRange(from, to))
-        yield* await readBlocks(archived, object, ({ topic }) => topic !== '' && wantsTopic(topic))
+        yield* await readBlocks(archived, object, ({ topic }, _, all) => wantsTopic(topic, all))
   }
 
   /**
@@ -160,6 +161,17 @@ export class Archiver {
       await this.#upkeepTurns.take(async () => term.upkeep!.lacksBase && term.upkeep!.makeBase())
     }
     await this.#reported('copying', rest()).catch(() => undefined)
+  }
+
+  /** Tells the operator if the disk has what the archive lacks; for a shutdown. */
+  warnIfBehind(): void {
+    const { log, notes } = this.#source
+    const { archivedTo = 0 } = this.progress
+    if (this.#term !== undefined && archivedTo < log.highWatermark)
+      notes.warn(
+        { archivedTo, highWatermark: log.highWatermark },
+        'the broker stops before the archive has all messages; keep its disk, the next leader copies the rest',
+      )
   }
 
   /** Ends at once, and closes the store. */

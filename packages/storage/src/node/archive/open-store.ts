@@ -15,7 +15,7 @@ export async function openStore(address: string): Promise<ObjectStore> {
   if (bucket === undefined)
     throw new GomqError(
       'INVALID_ARGUMENT',
-      'the address of an archive is s3://BUCKET/PREFIX or a folder; the server goes into AWS_ENDPOINT_URL, and credentials into AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',
+      'the address of an archive is s3://BUCKET/PREFIX or a folder, and the prefix has no ?, # or @; the server goes into AWS_ENDPOINT_URL, and credentials into AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',
     )
   const names = path.split('/').filter((name) => name !== '')
   const { S3Store } = await import('./s3-store.js')

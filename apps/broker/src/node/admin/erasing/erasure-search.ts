@@ -1,6 +1,7 @@
-import { DEAD_LETTER_HEADERS } from '@gomq/engine/internal'
+import { DEAD_LETTER_HEADERS, endOfWaitIn, resultsIn } from '@gomq/engine/internal'
 import {
   baseOffsetOf,
+  continuesUnit,
   DELAYED_PREFIX,
   type DecodedRecord,
   delayedTopicOf,
@@ -16,7 +17,7 @@ import {
   topicOfDelayed,
 } from '@gomq/protocol'
 import type { ErasureQuery, ErasureResult } from '@gomq/protocol/api/internal'
-import { NO_PRODUCER, publishedTopicOf } from '@gomq/protocol/internal'
+import { NO_PRODUCER, publishedTopicOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ERASED_AT_ONCE_MAX } from '../../../limits.js'
 import { LongWork } from '../long-work.js'
@@ -42,7 +43,7 @@ interface StoredMessage {
 /**
  * Finds the messages that an erasure names, and the copies that the broker has made of them:
  *
- *     delayed message -> the message in its topic -> a dead letter for each group
+ *     delayed message -> the message in its topic -> a dead letter for each group, and the result of a job
  */
 export class ErasureSearch {
   readonly #broker: Broker
@@ -56,6 +57,8 @@ export class ErasureSearch {
   #missing: number[] = []
   /** The delayed messages at the given offsets, each with its batch. */
   readonly #delayed = new Map<Offset, Uint8Array>()
+  /** Messages at the given offsets that may have been delayed, by the topic in which they would have waited. */
+  readonly #released = new Map<string, StoredMessage[]>()
   /** When the delayed messages with the key were published. They keep that time when they are due. */
   readonly #delayedAtMs = new Set<number>()
   /** The offsets of the messages whose dead letters were found. */
@@ -82,12 +85,12 @@ export class ErasureSearch {
    */
   async begin(): Promise<void> {
     await this.#findAsked()
-    await this.#searchArchive().catch((error: Error) => {
-      if (error instanceof GomqError && error.code === 'LIMIT_EXCEEDED') throw error
-      this.archiveError = error
-    })
+    await this.#findInArchive()
+    if (this.#released.size > 0) await this.#findDelayed()
     const [first = 0] = this.#asked
+    await this.#findArchivedCopies(first)
     await this.#search(first, false)
+    for (const { offset } of [...this.#found]) this.#addResult(this.#broker.listing.resultOf(offset))
     await this.#findErrors([...this.#missing, ...this.#died] as Offset[])
   }
 
@@ -107,8 +110,6 @@ export class ErasureSearch {
   async #findAsked(): Promise<void> {
     const { filter } = this.#query
     const stored = new StoredBatches(this.#broker)
-    /** Messages that may have been delayed, by the topic in which they would have waited. */
-    const released = new Map<string, StoredMessage[]>()
     for (const offset of this.#asked as ReadonlySet<Offset>) {
       const batch = offset < this.#broker.highWatermark ? await stored.storedAt(offset) : undefined
       if (batch === undefined || isControl(batch)) {
@@ -120,36 +121,83 @@ export class ErasureSearch {
           'INVALID_ARGUMENT',
           `the message at offset ${offset} is not in ${JSON.stringify(filter)}; nothing is erased`,
         )
-      this.#add(batch, offset, false)
-      if (isDelayed(batch)) this.#delayed.set(offset, batch)
-      if (isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
-        await this.#findReleased(batch, offset)
-      if (isDelayed(batch) || !isOwn(batch)) continue
-      const topic = delayedTopicOf(topicOf(batch))
-      released.set(topic, [...(released.get(topic) ?? []), ...messagesOf(batch).filter((one) => one.offset === offset)])
+      await this.#addAsked(batch, offset)
     }
-    if (released.size > 0) await this.#findDelayed(released)
+  }
+
+  async #addAsked(batch: Uint8Array, offset: Offset): Promise<void> {
+    this.#add(batch, offset, false)
+    if (isDelayed(batch)) this.#delayed.set(offset, batch)
+    if (isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
+      await this.#findReleased(batch, offset)
+    if (isDelayed(batch) || !isOwn(batch)) return
+    const topic = delayedTopicOf(topicOf(batch))
+    const asked = messagesOf(batch).filter((one) => one.offset === offset)
+    this.#released.set(topic, [...(this.#released.get(topic) ?? []), ...asked])
   }
 
   /** Finds the messages of the filter that have left the log, and that an export from the archive would still get. */
-  async #searchArchive(): Promise<void> {
+  async #findInArchive(): Promise<void> {
     const { filter, key } = this.#query
     const wantsTopic = (topic: string) =>
-      topicMatches(filter, topic.startsWith(DELAYED_PREFIX) ? topicOfDelayed(topic) : topic)
+      topic !== '' && topicMatches(filter, topic.startsWith(DELAYED_PREFIX) ? topicOfDelayed(topic) : topic)
     const wantsRange = (from: number, to: number) =>
       key !== undefined || this.#missing.some((offset) => from <= offset && offset < to)
-    for await (const batch of this.#broker.archive?.readCleaned(wantsTopic, wantsRange) ?? []) {
-      if (this.#work.isPauseDue) await this.#work.pause()
-      if (!wantsRange(baseOffsetOf(batch), nextOffsetOf(batch))) continue
+    await this.#readArchive(wantsTopic, wantsRange, async (batch) => {
       for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
-        const isNamed = key === undefined ? this.#asked.has(offset) : this.#hasKey(record)
-        if (!isNamed || this.#broker.isErased(offset)) continue
-        if (key !== undefined && isDelayed(batch)) this.#delayedAtMs.add(publishedAtMs)
-        const isCopy = key !== undefined && isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined
-        this.#add(batch, offset, isCopy)
+        if (this.#broker.isErased(offset) || this.#seen.has(offset)) continue
+        if (this.#asked.has(offset)) await this.#addAsked(batch, offset)
+        if (key === undefined || !this.#hasKey(record)) continue
+        if (isDelayed(batch)) this.#delayedAtMs.add(publishedAtMs)
+        this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
       }
-    }
+    })
     this.#missing = this.#missing.filter((offset) => !this.#seen.has(offset))
+  }
+
+  /**
+   * Finds the results of jobs, and what delayed messages became. Only control records say that, and the cleaner has
+   * removed those from the disk.
+   */
+  async #findArchivedCopies(first: number): Promise<void> {
+    const dueTopics = new Set([...this.#delayed.values()].map((batch) => publishedTopicOf(batch)))
+    const isOfCopies = ({ topic }: { topic: string }) => topic.startsWith(RESULTS_PREFIX) || dueTopics.has(topic)
+    /** The batches of the current atomic unit. */
+    let unit: Uint8Array[] = []
+    await this.#readArchive(
+      (topic, all) => (topic === '' ? all.some(isOfCopies) : dueTopics.has(topic)),
+      (_from, to) => to > first,
+      (batch) => {
+        if (!isControl(batch)) unit.push(batch)
+        else {
+          if (unit.length > 0) this.#findDue(batch, unit)
+          this.#findResults(batch)
+        }
+        if (!continuesUnit(batch)) unit = []
+      },
+    )
+  }
+
+  /** Finds the delayed messages that were published in one atomic unit with a control batch. */
+  #findDue(control: Uint8Array, unit: readonly Uint8Array[]): void {
+    for (const [offset, delayed] of this.#delayed) {
+      const copyOffset = endOfWaitIn(control, offset)
+      if (copyOffset === undefined || this.#broker.isErased(copyOffset)) continue
+      const { publishedAtMs } = messagesOf(delayed).find((one) => one.offset === offset) ?? {}
+      const isCopy = (one: StoredMessage) => one.offset === copyOffset && one.publishedAtMs === publishedAtMs
+      const copy = unit.find((batch) => topicOf(batch) === publishedTopicOf(delayed) && messagesOf(batch).some(isCopy))
+      if (copy !== undefined) this.#add(copy, copyOffset, true)
+    }
+  }
+
+  /** Jobs that were erased earlier count too: that request may not have reached the archive. */
+  #findResults(control: Uint8Array): void {
+    const isMeant = (offset: number) => this.#seen.has(offset) || this.#broker.isErased(offset as Offset)
+    for (const offset of resultsIn(control, isMeant)) this.#addResult(offset)
+  }
+
+  #addResult(offset: number | undefined): void {
+    if (offset !== undefined && !this.#broker.isErased(offset as Offset)) this.#add(undefined, offset as Offset, true)
   }
 
   #hasKey({ key }: DecodedRecord): boolean {
@@ -180,10 +228,12 @@ export class ErasureSearch {
   /**
    * Finds the delayed messages by their content. A twin may be found too, but it no longer waits, so it is not needed.
    */
-  #findDelayed(released: ReadonlyMap<string, readonly StoredMessage[]>): Promise<void> {
+  async #findDelayed(): Promise<void> {
+    const released = this.#released
     const wants = (topic: string) => released.has(topic)
-    return this.#read(0, this.#broker.highWatermark, wants, (batch) => {
+    const visit = (batch: Uint8Array) => {
       for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
+        if (this.#broker.isErased(offset)) continue
         const isSame = (one: StoredMessage) =>
           one.publishedAtMs === publishedAtMs &&
           one.offset > offset &&
@@ -191,34 +241,32 @@ export class ErasureSearch {
         if (this.#broker.listing.delayedUntil(offset) === undefined && released.get(topicOf(batch))!.some(isSame))
           this.#add(batch, offset, true)
       }
-    })
+    }
+    await this.#readArchive(wants, () => true, visit)
+    await this.#read(0, this.#broker.highWatermark, wants, visit)
   }
 
   /** @param isLate  whether only the broker's own copies are wanted */
   async #search(from: number, isLate: boolean): Promise<void> {
     const { filter, key } = this.#query
     this.#searchedTo = this.#broker.highWatermark
-    await this.#read(
-      from,
-      this.#searchedTo,
-      () => true,
-      (batch) => {
-        const mayHaveKey = key !== undefined && topicMatches(filter, publishedTopicOf(batch))
-        const mayHaveLetters = isOwn(batch) && asBuffer(batch).includes(DEAD_LETTER_HEADERS.offset)
-        if (!mayHaveKey && !mayHaveLetters) return
-        for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
-          const isNamed = mayHaveKey && this.#hasKey(record)
-          if (isNamed && !isLate && isDelayed(batch)) this.#delayedAtMs.add(publishedAtMs)
-          if (isNamed && !isLate)
-            this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
-          else if (isNamed && isOwn(batch) && this.#delayedAtMs.has(publishedAtMs)) this.#add(batch, offset, true)
-          else if (mayHaveLetters && this.#isLetter(record, !isLate && this.#hasKey(record)))
-            this.#add(batch, offset, true)
-          const died = mayHaveLetters && this.#seen.has(offset) ? record.headers?.[DEAD_LETTER_HEADERS.offset] : null
-          if (typeof died === 'string') this.#died.add(Number(died))
-        }
-      },
-    )
+    await this.#read(from, this.#searchedTo, undefined, (batch) => {
+      if (isControl(batch)) return this.#findResults(batch)
+      const mayHaveKey = key !== undefined && topicMatches(filter, publishedTopicOf(batch))
+      const mayHaveLetters = isOwn(batch) && asBuffer(batch).includes(DEAD_LETTER_HEADERS.offset)
+      if (!mayHaveKey && !mayHaveLetters) return
+      for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
+        const isNamed = mayHaveKey && this.#hasKey(record)
+        if (isNamed && !isLate && isDelayed(batch)) this.#delayedAtMs.add(publishedAtMs)
+        if (isNamed && !isLate)
+          this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
+        else if (isNamed && isOwn(batch) && this.#delayedAtMs.has(publishedAtMs)) this.#add(batch, offset, true)
+        else if (mayHaveLetters && this.#isLetter(record, !isLate && this.#hasKey(record)))
+          this.#add(batch, offset, true)
+        const died = mayHaveLetters && this.#seen.has(offset) ? record.headers?.[DEAD_LETTER_HEADERS.offset] : null
+        if (typeof died === 'string') this.#died.add(Number(died))
+      }
+    })
   }
 
   /** Whether the record is the dead letter of a message to erase. That message may be gone from the log already. */
@@ -241,16 +289,35 @@ export class ErasureSearch {
     if (isCopy) this.#copies++
   }
 
+  /** Reads from the part of the log that was cleaned. A failure of the archive is noted, and ends no search. */
+  async #readArchive(
+    wantsTopic: (topic: string, all: readonly { readonly topic: string }[]) => boolean,
+    wantsRange: (from: number, to: number) => boolean,
+    visit: (batch: Uint8Array) => void | Promise<void>,
+  ): Promise<void> {
+    if (this.archiveError !== undefined) return
+    try {
+      for await (const batch of this.#broker.archive?.readCleaned(wantsTopic, wantsRange) ?? []) {
+        if (this.#work.isPauseDue) await this.#work.pause()
+        if (wantsRange(baseOffsetOf(batch), nextOffsetOf(batch))) await visit(batch)
+      }
+    } catch (error) {
+      if (error instanceof GomqError && error.code === 'LIMIT_EXCEEDED') throw error
+      this.archiveError = error as Error
+    }
+  }
+
+  /** @param wants  undefined: all batches, also those with control records */
   async #read(
     from: number,
     to: number,
-    wants: (topic: string) => boolean,
+    wants: ((topic: string) => boolean) | undefined,
     visit: (batch: Uint8Array) => void,
   ): Promise<void> {
     for (let at = from; ; ) {
       at = Math.max(at, this.#broker.logStartOffset)
       if (at >= to) return
-      const request = { from: at as Offset, to: to as Offset, bytesMax: READ_BYTES, wants }
+      const request = { from: at as Offset, to: to as Offset, bytesMax: READ_BYTES, ...(wants && { wants }) }
       const { batches, nextOffset } = await this.#broker.read(request).catch((error: unknown) => {
         // The cleaner has moved the start of the log meanwhile.
         if (this.#broker.logStartOffset > at) return { batches: [], nextOffset: at }
@@ -258,7 +325,7 @@ export class ErasureSearch {
       })
       for (const batch of batches) {
         if (this.#work.isPauseDue) await this.#work.pause()
-        if (!isControl(batch) && wants(topicOf(batch))) visit(batch)
+        if (wants === undefined || (!isControl(batch) && wants(topicOf(batch)))) visit(batch)
       }
       at = nextOffset
     }
