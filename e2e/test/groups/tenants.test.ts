@@ -33,7 +33,7 @@ test('14. a worker holds no more than it works on, also after many quick jobs', 
     'quick/acme',
     Array.from({ length: 5000 }, (_, i) => i),
   )
-  await expect.poll(() => seen.length, POLL).toBe(2002)
+  await expect.poll(() => seen.length).toBe(2002)
   expect(await mq.group('quick').tenants()).toMatchObject([{ name: 'acme', inWork: 2, queued: 2998 }])
   stop.abort()
 })

@@ -111,11 +111,11 @@ test.each(['seek', 'remove'] as const)(
   },
 )
 
-test('a group skips removed messages in steps when they are due', () => {
+test('a group skips the waiting messages of a deleted topic in steps', () => {
   const bench = allWaiting()
+  const from = bench.controlRecords().length
   bench.command(({ policies }, nowMs) => policies.deleteTopic('jobs/a', nowMs))
   bench.clean()
-  const from = bench.controlRecords().length
   bench.nowMs += 2 * DELAY_MS
   bench.engine.handleTick(bench.nowMs)
   while (bench.reads.length > 0 || bench.wakes > 0) {

@@ -15,8 +15,8 @@ test('instanceof recognizes errors from another copy of the client', async () =>
 
 test('a typed message of a group can be postponed, and its subscription stopped', async () => {
   const source = { postpone: vi.fn(), stop: vi.fn() }
-  await new TypedGroupMessage(source as never, 1).postpone(500)
+  await new TypedGroupMessage(source as never, 1).postpone(500, { wholeTenant: true })
   new TypedGroupSubscription(source as never, undefined as never).stop()
-  expect(source.postpone).toHaveBeenCalledWith(500)
+  expect(source.postpone).toHaveBeenCalledWith(500, { wholeTenant: true })
   expect(source.stop).toHaveBeenCalledOnce()
 })

@@ -169,7 +169,10 @@ export class MessageStates {
       reads,
       isDeleted: ({ topic, batch }) => context.state.isDeleted(topic, batch),
       handleDeleted: (offset) => {
-        if (this.#unschedule(offset)) this.finish([offset, offset + 1])
+        if (!this.#unschedule(offset)) return
+        // The next step waits for the record of this one, so that no record grows with the number of messages.
+        this.#waitsForRecord = true
+        this.finish([offset, offset + 1])
       },
     })
     this.dying = new PendingDeadLetters(readable)
@@ -359,7 +362,7 @@ export class MessageStates {
       ready.reader.review(thinnedBounds(floors, this.#port.settings().filters, this.#floors).to)
       this.#floors = floors
     }
-    this.#deleted.read()
+    if (!this.#waitsForRecord) this.#deleted.read()
     const hasReleased = this.#keys?.backlogs.release() ?? false
     const hasTaken = ready.readAhead()
     this.#needsRecord()
