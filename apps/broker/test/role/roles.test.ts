@@ -194,8 +194,10 @@ describe('a broker in a cluster', () => {
       await producer.publish(i + 1, batchOf(`t/${i}`, ['x'], { retain: true, producerId: 7, firstSequence: i }))
     const source = await openMember('source', { snapshotIntervalBytes: 1 })
     await source.replication.copyFrom(a.replication)
-    await expect.poll(() => source.disk.mount().list('data/snapshots')).toHaveLength(1)
-    const [name] = await source.disk.mount().list('data/snapshots')
+    const finished = async () =>
+      (await source.disk.mount().list('data/snapshots')).filter((one) => !one.endsWith('.tmp'))
+    await expect.poll(finished).toHaveLength(1)
+    const [name] = await finished()
     await producer.publish(6, batchOf('t/6', ['x'], { retain: true, producerId: 7, firstSequence: 5 }))
 
     const c = await openMember('c', { isFilling: true })
