@@ -18,16 +18,23 @@ const TASKS = Array.from({ length: 10 }, (_, i) => i)
  */
 export async function useGroup({ url }: BrokerProcess, connect: Connect = today): Promise<void> {
   await using mq = await connect(url)
-  await mq.publishAll('tasks', TASKS)
   const tasks = await mq.subscribe('tasks', { group: 'crew', from: 'earliest', maxAttempts: 1 })
-  const take = async (): Promise<GroupMessage> => (await tasks.next()).value!
-  for (let i = 0; i < 3; i++) await (await take()).ack()
+  // One at a time: a slow client gives back what it has fetched ahead, so a later task may pass an earlier one.
+  const take = async (task: number): Promise<GroupMessage> => {
+    await mq.publish('tasks', task)
+    const message: GroupMessage = (await tasks.next()).value!
+    expect(message.value).toBe(task)
+    return message
+  }
+  for (let i = 0; i < 3; i++) await (await take(i)).ack()
   await mq
     .transaction()
     .publish('results', 'of 3')
-    .ack(await take())
+    .ack(await take(3))
     .commit()
-  await (await take()).nack({ reason: 'no tools' })
+  const failing = await take(4)
+  await mq.publishAll('tasks', TASKS.slice(5))
+  await failing.nack({ reason: 'no tools' })
 }
 
 /** Creates an MQTT session with three queued messages. */
