@@ -340,7 +340,9 @@ export class GroupWork {
     nowMs: number,
     marks: (offset: number) => boolean = () => true,
   ): { readonly count: number; readonly marked: readonly number[]; handleCommitted(): void } {
-    const { done, marked } = this.#messages.cancel(offsets, nowMs, marks)
+    const { done, marked } = this.#messages.cancel(offsets, nowMs, marks, (offset) =>
+      this.away.mayClaim(offset, this.#settings.ackTimeoutMs, nowMs),
+    )
     for (const offset of marked) this.#comingCancelled.set(offset, 0)
     const holdersOf = () =>
       this.holders.map((member) => [member, marked.filter((offset) => member.has(offset))] as const)

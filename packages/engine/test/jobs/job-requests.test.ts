@@ -6,7 +6,7 @@ import { CALLER, idOf, JobBench, numberOf, textOf } from '../support/job-bench.j
 
 /** One worker that holds job 1. */
 function working() {
-  const bench = new JobBench()
+  const bench = new JobBench({ groupReturnMs: 2000 })
   bench.work(1, { settings: { filters: ['jobs/#'], orderBy: 'key' } })
   bench.add({ number: 1, keys: ['k'] })
   const job = bench.takeHanded(1)[0]!
@@ -87,6 +87,60 @@ test('a worker that comes back to the next leader and claims a cancelled job is 
   bench.crash()
   bench.work(1, { claims: [job] })
   expect(cancelledIn(bench.take(1))).toEqual([job.offset, job.offset + 1])
+})
+
+/** Lets time pass, while everything commits. */
+function live(bench: JobBench, ms: number): void {
+  for (let left = ms; left > 0; left -= 50) {
+    bench.pass(50)
+    bench.commitAll()
+  }
+}
+
+test.each([
+  { log: 'does not know of its start', workedMs: 0, awayMs: 0 },
+  { log: 'lists it as handed out', workedMs: 150, awayMs: 0 },
+  { log: 'has its lease', workedMs: 5000, awayMs: 0 },
+  { log: 'has its lease, and the worker is late', workedMs: 5000, awayMs: 5000 },
+])('a job that is cancelled before its worker is back keeps its key, if the log $log', ({ workedMs, awayMs }) => {
+  const { bench, job } = working()
+  bench.add({ number: 2, keys: ['k'] })
+  live(bench, workedMs)
+  bench.crash()
+  bench.work(2)
+  live(bench, awayMs)
+  expect(bench.cancel(1)).toBe(true)
+  bench.work(1, { claims: [job] })
+  const packets = bench.take(1)
+  expect(packets.find(({ type }) => type === PacketType.JOINED)).toMatchObject({ lost: null })
+  expect(cancelledIn(packets)).toEqual([job.offset, job.offset + 1])
+  live(bench, 3000)
+  expect([...bench.takeHanded(1), ...bench.takeHanded(2)]).toEqual([])
+  bench.settle(1, [job])
+  expect([...bench.takeHanded(1), ...bench.takeHanded(2)].map(numberOf)).toEqual([2])
+})
+
+test.each([150, 5000])('a cancelled job frees its key if its worker of %d ms never comes back', (workedMs) => {
+  const { bench } = working()
+  bench.add({ number: 2, keys: ['k'] })
+  live(bench, workedMs)
+  bench.crash()
+  expect(bench.cancel(1)).toBe(true)
+  live(bench, 60_000)
+  bench.work(2)
+  expect([bench.takeHanded(2).map(numberOf), bench.stored('dead/g')]).toEqual([[2], []])
+})
+
+test('a message is not cancelled as one that has not begun while its worker is on its way back', () => {
+  const { bench, job } = working()
+  live(bench, 150)
+  bench.crash()
+  const offsets = [job.offset]
+  bench.packet(CALLER, { type: PacketType.RETRYREQ, requestId: 701, group: 'g', isCancelled: true, offsets })
+  bench.commitAll()
+  bench.work(1, { claims: [job] })
+  live(bench, 3000)
+  expect([bench.answerTo(701), bench.status(1)]).toMatchObject([{ count: 0 }, 'inWork'])
 })
 
 test('a delayed job that is cancelled never runs, also while it is being published', () => {

@@ -2,7 +2,7 @@ import { OffsetRanges, type SessionJoinPacket } from '@gomq/protocol'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import { pairsOf } from '../../flat-ranges.js'
-import { GROUP_AWAY_MS, GROUP_BUSY_MS, GROUP_CLAIMED_MAX, GROUP_SILENCE_MS_MIN } from '../../limits.js'
+import { GROUP_AWAY_MS, GROUP_BUSY_MS, GROUP_CLAIMED_MAX, GROUP_SILENCE_MS_MIN, leaseMsFor } from '../../limits.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import type { MessageStates } from '../messages/message-states.js'
 import { HeldMessages } from './held-messages.js'
@@ -128,6 +128,19 @@ export class AwayMembers {
     if (!messages.isLoading && messages.ready.inherit(unrecorded.toArray()) && messages.readKeys()) return true
     this.#waiting.push(again)
     return false
+  }
+
+  /**
+   * Whether a member that joined under an earlier leader may be working on a message that no known member holds. The
+   * log stores a lease like a postponement, so the answer is also true for a short one of those.
+   */
+  mayClaim(offset: number, ackTimeoutMs: number, nowMs: number): boolean {
+    if (this.#returnUntilMs === 0) return false
+    const { failures } = this.#messages()
+    const dueMs = failures.dueMsOf(offset) ?? 0
+    if (dueMs <= nowMs) return nowMs < this.#returnUntilMs
+    const isRetry = failures.lastOf(offset)?.attempt === failures.of(offset)
+    return !isRetry && dueMs <= this.#returnUntilMs + leaseMsFor(ackTimeoutMs)
   }
 
   /** Whether members that joined under an earlier leader may still come back. If so, `again` is called later. */

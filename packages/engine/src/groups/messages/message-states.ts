@@ -117,7 +117,8 @@ export interface MessageStatesPort {
  * - _waiting_: it has failed or was postponed, and has a due time ({@link DueTimes}).
  * - _dying_: its dead letter is not written yet ({@link dying}).
  *
- * A cancelled message that is new, in work or dying is only marked. It is done instead of its next step.
+ * A cancelled message that is new, in work or dying is only marked, and so is one that a member of an earlier leader
+ * may hold. It is done instead of its next step.
  *
  * A change of settings at most makes parked and set aside messages ready. Only a seek replaces this object.
  */
@@ -561,17 +562,20 @@ export class MessageStates {
   /**
    * Waiting, ready, parked or set aside -> done.
    * @param marks  whether the caller marks another message as cancelled; by default all others are ignored
+   * @param mayBeHeld  whether a member that has not come back yet may work on a message. Then it is marked if possible
    * @returns the messages that are done, and those to mark
    */
   cancel(
     offsets: readonly number[],
     nowMs: number,
     marks: (offset: number) => boolean = () => false,
+    mayBeHeld: (offset: number) => boolean = () => false,
   ): { readonly done: number[]; readonly marked: number[] } {
     const [done, marked]: [number[], number[]] = [[], []]
     // All are taken out first, because a finished message makes the next one of its key ready.
     for (const offset of offsets)
-      if (this.#takeOut(offset)) done.push(offset)
+      if (mayBeHeld(offset) && marks(offset)) marked.push(offset)
+      else if (this.#takeOut(offset)) done.push(offset)
       else if (marks(offset)) marked.push(offset)
     for (const offset of [...done, ...marked])
       this.#port.context.jobs.handleCancelled(this.#group.name, offset, this.failures.of(offset))
