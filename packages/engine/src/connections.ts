@@ -1,3 +1,4 @@
+import { BoundedMap } from '@gomq/protocol/internal'
 import { Connection, type ConnectionPeer } from './connection.js'
 import { Deadlines } from './deadlines.js'
 import { ENDED_PRODUCERS_MAX } from './limits.js'
@@ -14,7 +15,7 @@ export class Connections {
   readonly #byClient = new Map<string, Connection>()
   readonly #byProducer = new Map<number, Connection>()
   /** Producers whose newest connection has ended, in the order in which the connections ended. */
-  readonly #endedByProducer = new Map<number, EndedConnection>()
+  readonly #endedByProducer: Map<number, EndedConnection> = new BoundedMap(ENDED_PRODUCERS_MAX)
   /**
    * One deadline for each connection with a keep-alive. It may be too early, because received packets do not update it.
    */
@@ -132,8 +133,6 @@ export class Connections {
   }
 
   #rememberEnd({ id, producerId, identity: { user } }: Connection): void {
-    const ended = this.#endedByProducer
-    ended.set(producerId, { id, user })
-    if (ended.size > ENDED_PRODUCERS_MAX) ended.delete(ended.keys().next().value!)
+    this.#endedByProducer.set(producerId, { id, user })
   }
 }

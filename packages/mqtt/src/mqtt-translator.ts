@@ -13,6 +13,7 @@ import {
   randomInteger,
   SessionPacketType,
 } from '@gomq/protocol'
+import { BoundedMap } from '@gomq/protocol/internal'
 import { MqttError } from './codec/mqtt-error.js'
 import type { MqttAnswer, MqttConnect, MqttDisconnect, MqttPublish, MqttRequest } from './codec/mqtt-packet.js'
 import { PacketSplitter } from './codec/packet-splitter.js'
@@ -53,7 +54,9 @@ export class MqttClients {
    * Packet ids in flight by session key, the oldest connection first. A client that reconnects gets its messages again
    * with the same packet ids.
    */
-  readonly #packetIds = new Map<string, { readonly epoch: number; readonly packetIds: PacketIdsByOffset }>()
+  readonly #packetIds: Map<string, { readonly epoch: number; readonly packetIds: PacketIdsByOffset }> = new BoundedMap(
+    CLIENTS_REMEMBERED_MAX,
+  )
 
   constructor(parts: MqttParts) {
     this.parts = parts
@@ -75,7 +78,6 @@ export class MqttClients {
     const last = this.#packetIds.get(sessionKey)
     this.#packetIds.delete(sessionKey)
     this.#packetIds.set(sessionKey, { epoch, packetIds })
-    if (this.#packetIds.size > CLIENTS_REMEMBERED_MAX) this.#packetIds.delete(this.#packetIds.keys().next().value!)
     return last?.epoch === epoch ? last.packetIds : undefined
   }
 }

@@ -5,6 +5,7 @@ export { keepOnly } from './batch/keep-only.js'
 export { NO_PRODUCER } from './batch/no-producer.js'
 export { publishedTopicOf } from './batch/published-topic.js'
 export { checkHeaderCount } from './batch/record-writer.js'
+export { BoundedMap } from './bounded-map.js'
 export { type FormerFloor, FormerFloors, isOfOneTopic } from './former-floor.js'
 export {
   GROUP_SETTING_NAMES,

@@ -1,5 +1,6 @@
 import type { GroupView } from '@gomq/engine'
 import type { GroupStats } from '@gomq/protocol/api/internal'
+import { BoundedMap } from '@gomq/protocol/internal'
 import { rounded, SampleRing } from './sample-ring.js'
 
 /** Number of groups that have a history, at 14 KiB each. */
@@ -17,7 +18,7 @@ interface History {
 /** The last hour of a limited number of groups. A group that is asked for replaces the one that was asked for least. */
 export class GroupHistories {
   /** The group that was asked for last is at the end. */
-  readonly #byName = new Map<string, History>()
+  readonly #byName: Map<string, History> = new BoundedMap(GROUPS_MAX)
 
   /** The groups to sample: those that have a history, and as many of `all` as there is room for. */
   namesAmong(all: Iterable<string>): string[] {
@@ -47,7 +48,6 @@ export class GroupHistories {
   of(name: string): GroupStats {
     const history = this.#byName.get(name) ?? newHistory()
     this.#byName.delete(name)
-    if (this.#byName.size >= GROUPS_MAX) this.#byName.delete(this.#byName.keys().next().value!)
     this.#byName.set(name, history)
     return history.ring.after(0)
   }

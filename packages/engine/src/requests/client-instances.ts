@@ -1,3 +1,4 @@
+import { BoundedMap } from '@gomq/protocol/internal'
 import { CLIENT_IDS_REMEMBERED_MAX, INSTANCES_PER_CLIENT_MAX } from '../limits.js'
 
 /** The fields of CONNECT that identify the client's process. Both are null if the client does not send them. */
@@ -26,7 +27,7 @@ export type Admission = 'admitted' | 'late' | 'replaced'
  */
 export class ClientInstances {
   /** The processes of each client id, the oldest first. The map is ordered by the time of the last CONNECT. */
-  readonly #byClient = new Map<string, Instance[]>()
+  readonly #byClient: Map<string, Instance[]> = new BoundedMap(CLIENT_IDS_REMEMBERED_MAX)
 
   /**
    * Checks a CONNECT, and remembers it if it is admitted.
@@ -47,7 +48,6 @@ export class ClientInstances {
     }
     this.#byClient.delete(clientId)
     this.#byClient.set(clientId, known)
-    if (this.#byClient.size > CLIENT_IDS_REMEMBERED_MAX) this.#byClient.delete(this.#byClient.keys().next().value!)
     return 'admitted'
   }
 }

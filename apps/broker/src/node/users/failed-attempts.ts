@@ -1,6 +1,7 @@
 import { isIP } from 'node:net'
 import { performance } from 'node:perf_hooks'
 import { GomqError } from '@gomq/protocol'
+import { BoundedMap } from '@gomq/protocol/internal'
 import { setTimeout } from '@gomq/protocol/node/internal'
 import { bytesOfAddress } from '../origin/address-bytes.js'
 
@@ -26,7 +27,7 @@ interface Failures {
 
 /** Slows down addresses that send many wrong passwords. */
 export class FailedAttempts {
-  readonly #byAddress = new Map<string, Failures>()
+  readonly #byAddress: Map<string, Failures> = new BoundedMap(ADDRESSES_MAX)
   readonly #nowMs: () => number
   readonly #pause: (ms: number) => Promise<void>
 
@@ -61,7 +62,6 @@ export class FailedAttempts {
     failures.lastMs = this.#nowMs()
     this.#byAddress.delete(address)
     this.#byAddress.set(address, failures)
-    if (this.#byAddress.size > ADDRESSES_MAX) this.#byAddress.delete(this.#byAddress.keys().next().value!)
   }
 
   #of(address: string): Failures | undefined {

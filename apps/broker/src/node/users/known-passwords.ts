@@ -1,4 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto'
+import { BoundedMap } from '@gomq/protocol/internal'
 
 /** Time for which a correct password is recognized without the slow hash. */
 const KNOWN_MS: number = 60 * 60 * 1000
@@ -12,7 +13,7 @@ const KNOWN_MAX = 10_000
  */
 export class KnownPasswords {
   readonly #key = randomBytes(32)
-  readonly #untilMs = new Map<string, number>()
+  readonly #untilMs: Map<string, number> = new BoundedMap(KNOWN_MAX)
   readonly #nowMs: () => number
 
   constructor(nowMs: () => number) {
@@ -31,7 +32,6 @@ export class KnownPasswords {
     const mark = this.markOf(password, secret)
     this.#untilMs.delete(mark)
     this.#untilMs.set(mark, this.#nowMs() + KNOWN_MS)
-    if (this.#untilMs.size > KNOWN_MAX) this.#untilMs.delete(this.#untilMs.keys().next().value!)
   }
 
   /** The HMAC of a password and its stored hash. */

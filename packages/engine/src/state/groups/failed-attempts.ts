@@ -1,4 +1,5 @@
 import type { FailureDetails } from '@gomq/protocol'
+import { BoundedMap } from '@gomq/protocol/internal'
 import { GROUP_ERRORS_MAX } from '../../limits.js'
 
 /** Number of attempts that are remembered for each message. These are the newest ones. */
@@ -32,7 +33,7 @@ export interface FailedDelivery extends FailedAttempt {
  * {@link GROUP_ERRORS_MAX} messages, the one whose last failure is the oldest is forgotten.
  */
 export class FailedAttempts {
-  readonly #byOffset = new Map<number, readonly FailedAttempt[]>()
+  readonly #byOffset: Map<number, readonly FailedAttempt[]> = new BoundedMap(GROUP_ERRORS_MAX)
 
   /** Whether the failures of some messages may have been forgotten. */
   get isFull(): boolean {
@@ -53,7 +54,6 @@ export class FailedAttempts {
     if (index >= 0) return
     this.#byOffset.delete(offset)
     this.#byOffset.set(offset, [...known.map(asOlder), added].slice(-ATTEMPTS_MAX))
-    if (this.#byOffset.size > GROUP_ERRORS_MAX) this.#byOffset.delete(this.#byOffset.keys().next().value!)
   }
 
   /** Forgets the attempts of the messages for which `isGone` is true. */

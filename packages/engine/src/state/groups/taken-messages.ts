@@ -1,3 +1,4 @@
+import { BoundedMap } from '@gomq/protocol/internal'
 import { RECEIPT_ENDS_MAX } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { Row, StateRows } from '../state-rows.js'
@@ -118,7 +119,12 @@ export class TakenMessages implements Feature {
   }
 
   #put(name: string, salt: number): TakenOfGroup {
-    const taken = this.#byGroup.get(name) ?? { salt, lastDelivery: 0, leases: new Map(), ends: new Map() }
+    const taken = this.#byGroup.get(name) ?? {
+      salt,
+      lastDelivery: 0,
+      leases: new Map(),
+      ends: new BoundedMap(RECEIPT_ENDS_MAX),
+    }
     taken.salt = salt
     this.#byGroup.set(name, taken)
     return taken
@@ -184,7 +190,6 @@ function end(taken: TakenOfGroup, ended: LeaseEnd): void {
   if (leases.get(offset)?.number === delivery) leases.delete(offset)
   if (ends.size > 0) ends.delete(keyOfLease(delivery, offset))
   if (outcome !== 'done') ends.set(keyOfLease(delivery, offset), ended)
-  if (ends.size > RECEIPT_ENDS_MAX) ends.delete(ends.keys().next().value!)
 }
 
 /** Four numbers for each end. */

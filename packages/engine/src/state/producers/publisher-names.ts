@@ -1,4 +1,5 @@
 import { firstSequenceOf, producerEpochOf, producerIdOf } from '@gomq/protocol'
+import { BoundedMap } from '@gomq/protocol/internal'
 import { PUBLISHER_NAMES_MAX } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 
@@ -36,7 +37,7 @@ export class PublisherNames implements Feature {
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 47, level: 3, entries: () => this.#keys, restore: (rows) => this.#add(rows.number(), rows.text()) },
   ]
-  readonly #keys = new Map<number, string>()
+  readonly #keys: Map<number, string> = new BoundedMap(PUBLISHER_NAMES_MAX)
 
   /** The session key of a publisher; undefined: not known. */
   of(number: number): string | undefined {
@@ -50,6 +51,5 @@ export class PublisherNames implements Feature {
 
   #add(number: number, key: string): void {
     this.#keys.set(number, key)
-    if (this.#keys.size > PUBLISHER_NAMES_MAX) this.#keys.delete(this.#keys.keys().next().value!)
   }
 }

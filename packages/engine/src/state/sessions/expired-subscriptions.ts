@@ -1,3 +1,4 @@
+import { BoundedMap } from '@gomq/protocol/internal'
 import { EXPIRED_SUBSCRIPTIONS_MAX } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { DurableRecord } from './durable-subscriptions.js'
@@ -28,7 +29,7 @@ export class ExpiredSubscriptions implements Feature {
     },
   ]
   /** The oldest first. */
-  readonly #offsets = new Map<string, number>()
+  readonly #offsets: Map<string, number> = new BoundedMap(EXPIRED_SUBSCRIPTIONS_MAX)
 
   /** Offset of the first message that the subscription had not acknowledged; undefined: nothing is known. */
   offsetOf(clientId: string, name: string): number | undefined {
@@ -42,7 +43,6 @@ export class ExpiredSubscriptions implements Feature {
 
   #add(key: string, offset: number): void {
     this.#offsets.set(key, offset)
-    if (this.#offsets.size > EXPIRED_SUBSCRIPTIONS_MAX) this.#offsets.delete(this.#offsets.keys().next().value!)
   }
 }
 

@@ -1,4 +1,5 @@
 import { baseOffsetOf, producerIdOf } from '@gomq/protocol'
+import { BoundedMap } from '@gomq/protocol/internal'
 
 /** Number of wills that are remembered. A broker never loses so many connections at a time. */
 const WILLS_MAX = 100_000
@@ -12,7 +13,7 @@ const WILLS_MAX = 100_000
  */
 export class PublishedWills {
   /** Offsets of the wills, in the order of the log. */
-  readonly #offsets = new Map<number, number>()
+  readonly #offsets: Map<number, number> = new BoundedMap(WILLS_MAX)
 
   /** The offset of the will of a producer; undefined if no published will is known. */
   offsetOf(producerId: number): number | undefined {
@@ -27,7 +28,6 @@ export class PublishedWills {
   add(producerId: number, offset: number): void {
     if (this.#offsets.has(producerId)) return
     this.#offsets.set(producerId, offset)
-    if (this.#offsets.size > WILLS_MAX) this.#offsets.delete(this.#offsets.keys().next().value!)
   }
 
   /** Removes the wills from `toOffset` on, after the log was truncated there. */
