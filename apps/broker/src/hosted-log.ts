@@ -265,8 +265,8 @@ export class HostedLog {
       loadInstalled: (state) => this.#loader.loadInstalled(state),
       makeLeaderRole: (epoch, state) => this.#makeLeaderRole(epoch, state),
       onServing: (leaderRole) => this.#handleServing(leaderRole),
-      onFolded: (bytes) => {
-        this.#handleGrown(bytes)
+      onFolded: (bytes, batches) => {
+        this.#handleGrown(bytes, batches)
         this.#cleaning?.handleApplied()
       },
       onFailure: (error) => {
@@ -294,7 +294,7 @@ export class HostedLog {
 
   #makeLeaderRole(epoch: Epoch, state: CommittedState): LeaderRole {
     const events = {
-      onAppended: (bytes: number) => this.#handleGrown(bytes),
+      onAppended: (bytes: number) => this.#handleGrown(bytes, 1),
       mayAcknowledge: () => this.#replication.mayAcknowledge(),
       onFailure: (error: unknown) => this.#events.onFailure(error instanceof Error ? error : new Error(String(error))),
       readableLevel: () => this.#replication.readableLevel,
@@ -322,12 +322,12 @@ export class HostedLog {
    */
   #countRecovered(): RecoveredState | undefined {
     const recovered = this.#loader.takeRecovered()
-    if (recovered !== undefined) this.#snapshots.handleAppended(recovered.replayedBytes)
+    if (recovered !== undefined) this.#snapshots.handleAppended(recovered.replayedBytes, recovered.replayedBatches)
     return recovered
   }
 
-  #handleGrown(bytes: number): void {
-    this.#snapshots.handleAppended(bytes)
+  #handleGrown(bytes: number, batches: number): void {
+    this.#snapshots.handleAppended(bytes, batches)
     this.#disk.handleAppended(bytes)
     this.#cleaning?.handleAppended(bytes)
     this.#archiver?.handleAppended(bytes)

@@ -19,7 +19,7 @@ export interface MemberRoleOptions {
    */
   load(state: CommittedState): Promise<{ readonly appliedOffset: Offset; readonly wholeFrom: Offset }>
   /** Called after each part of the log that was replayed. */
-  onFolded(bytes: number): void
+  onFolded(bytes: number, batches: number): void
   /** Called if a stored batch cannot be read, or if the state cannot be loaded. */
   onFailure(error: Error): void
 }
@@ -114,7 +114,7 @@ export class MemberRole implements SnapshotState {
         bytes += batch.byteLength
       }
       this.#appliedOffset = nextOffset
-      onFolded(bytes)
+      onFolded(bytes, batches.length)
     }
   }
 

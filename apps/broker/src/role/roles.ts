@@ -38,8 +38,8 @@ export interface RolesOptions {
   makeLeaderRole(epoch: Epoch, state: CommittedState): LeaderRole
   /** Called when the first records of the epoch have committed. */
   onServing(leaderRole: LeaderRole): void
-  /** Called with the number of bytes that were replayed. */
-  onFolded(bytes: number): void
+  /** Called with the numbers of bytes and batches that were replayed. */
+  onFolded(bytes: number, batches: number): void
   onFailure(error: Error): void
 }
 

@@ -25,17 +25,30 @@ export interface SnapshotWriterOptions {
   readonly intervalBytes: number
 }
 
+/**
+ * The time of a replay grows with its batches more than with its bytes. So a snapshot is also due after one batch for
+ * each KiB of the interval, but not sooner than after this many, which take about a second to replay.
+ */
+const BATCHES_MIN = 250_000
+
+/**
+ * A batch is replayed in the time in which about 128 bytes of a snapshot are written. So with a large state, batches
+ * make a snapshot due only when their replay takes twice as long as the snapshot.
+ */
+const SNAPSHOT_BYTES_PER_BATCH = 64
+
 /** Ends the writing of a snapshot whose state is no longer used. */
 class Abandoned extends Error {}
 
 /**
- * Writes a snapshot of the broker's state each time that the log has grown by `intervalBytes`, so that a start has
- * little to replay. The broker continues to serve meanwhile. A recovery replays the log from the offset at which the
- * snapshot began.
+ * Writes a snapshot of the broker's state each time that the log has grown by `intervalBytes` or by many small batches,
+ * so that a start has little to replay. The broker continues to serve meanwhile. A recovery replays the log from the
+ * offset at which the snapshot began.
  */
 export class SnapshotWriter {
   readonly #options: SnapshotWriterOptions
   #bytesSince = 0
+  #batchesSince = 0
   #writing: Promise<void> | undefined
   #newestBytes = 0
   #newestBeginOffset = 0 as Offset
@@ -81,10 +94,13 @@ export class SnapshotWriter {
     this.#olderBeginOffset = kept.at(-2)?.beginOffset ?? (0 as Offset)
   }
 
-  /** Counts appended bytes. Begins a snapshot if one is due and none is being written. */
-  handleAppended(bytes: number): void {
+  /** Counts what was appended. Begins a snapshot if one is due and none is being written. */
+  handleAppended(bytes: number, batches: number = 1): void {
+    const { intervalBytes } = this.#options
     this.#bytesSince += bytes
-    if (this.#bytesSince >= this.#options.intervalBytes && this.#writing === undefined) this.begin()
+    this.#batchesSince += batches
+    const batchesMax = Math.max(BATCHES_MIN, intervalBytes / 1024, this.#newestBytes / SNAPSHOT_BYTES_PER_BATCH)
+    if (this.#bytesSince >= intervalBytes || this.#batchesSince >= batchesMax) this.begin()
   }
 
   /**
@@ -111,6 +127,7 @@ export class SnapshotWriter {
     const state = this.#options.state()
     if (this.#writing !== undefined || this.#quiet > 0 || state === undefined) return
     this.#bytesSince = 0
+    this.#batchesSince = 0
     this.#writing = this.#write(state, isSpare).finally(() => {
       this.#writing = undefined
     })

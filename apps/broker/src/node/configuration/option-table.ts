@@ -179,7 +179,8 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   snapshotIntervalBytes: {
     placeholder: 'size',
     fallback: '256MiB',
-    description: 'Amount of log between two snapshots of the state. A start replays at most about this much.',
+    description:
+      'Amount of log between two snapshots of the state. A start replays at most about this much. Many small batches bring a snapshot sooner.',
     schema: sizeBytes(64 * KIB, 64 * GIB),
   },
   cleanIntervalMs: {
