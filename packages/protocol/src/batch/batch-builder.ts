@@ -16,6 +16,11 @@ const END_BYTES = 4
 /** A larger buffer is released after its batch, so that one large message does not occupy memory for ever. */
 const KEPT_BYTES_MAX = 1024 * 1024
 
+/** A first record of this size is written to the place that it has in its batch, so that it is copied only once. */
+const IN_PLACE_BYTES_MIN = 64 * 1024
+
+const allocateOwn = (bytes: number): Uint8Array => new Uint8Array(bytes)
+
 /**
  * Packs records of one topic into a batch. After {@link finish} the builder can be used again; it keeps its buffer
  * unless the buffer is larger than 1 MiB.
@@ -39,6 +44,8 @@ export class BatchBuilder {
   #bufferBytes = INITIAL_BYTES
   #recordsBytes = 0
   #count = 0
+  /** Set if the buffer is the end of this array, and the head of a batch of one record fits before it. */
+  #withHead: Uint8Array | undefined
 
   /**
    * @param topic       a valid topic name; empty for a control batch
@@ -65,6 +72,7 @@ export class BatchBuilder {
     this.#delay = delay
     if (topic === this.#topic) return
     this.#topic = topic
+    this.#withHead = undefined
     this.#topicUtf8 = encodeUtf8(topic)
     this.#headBytes = HEADER_BYTES + this.#topicUtf8.byteLength
     invariant(this.#topicUtf8.byteLength <= TOPIC_BYTES_MAX, `a topic has at most ${TOPIC_BYTES_MAX} bytes`)
@@ -117,14 +125,20 @@ export class BatchBuilder {
   /**
    * Returns the batch with the producer's fields and the body checksum, in newly allocated memory. The builder is empty
    * afterwards.
+   * @param allocate  returns so many zeroed bytes
    */
   finish(
     producer: { baseTimestampMs: number; producerId: ProducerId; producerEpoch: number; firstSequence: number },
     crc32: Crc32,
+    allocate: (bytes: number) => Uint8Array = allocateOwn,
   ): Uint8Array {
     invariant(this.#count > 0, 'a batch holds at least one record')
     invariant(producer.baseTimestampMs >= 0, `the base timestamp ${producer.baseTimestampMs} is before 1970`)
-    const batch = new Uint8Array(this.byteLength)
+    const { byteLength } = this
+    const whole = this.#count === 1 ? this.#withHead : undefined
+    // Text may need only a third of the bytes that were reserved for it. The batch would keep them all in memory.
+    const isInPlace = whole !== undefined && 8 * byteLength >= 7 * whole.byteLength
+    const batch = isInPlace ? whole.subarray(0, byteLength) : allocate(byteLength)
     writeHeaderStart(batch, {
       batchBytes: batch.byteLength,
       topicBytes: this.#topicUtf8.byteLength,
@@ -138,11 +152,12 @@ export class BatchBuilder {
     let at = this.#headBytes
     for (let i = 1; i <= this.#count; i++, at += END_BYTES)
       writeU32(batch, at, readU32(this.#buffer, this.#bufferBytes - END_BYTES * i))
-    batch.set(this.#buffer.subarray(0, this.#recordsBytes), at)
+    if (!isInPlace) batch.set(this.#buffer.subarray(0, this.#recordsBytes), at)
     stampProducer(batch, producer, crc32)
     this.#count = 0
     this.#recordsBytes = 0
-    if (this.#bufferBytes > KEPT_BYTES_MAX) {
+    this.#withHead = undefined
+    if (isInPlace || this.#bufferBytes > KEPT_BYTES_MAX) {
       this.#buffer = new Uint8Array(INITIAL_BYTES)
       this.#bufferBytes = INITIAL_BYTES
     }
@@ -150,7 +165,10 @@ export class BatchBuilder {
   }
 
   #grow(needed: number): void {
-    const grown = new Uint8Array(Math.max(needed, this.#bufferBytes * 2))
+    const headBytes = this.#count === 0 && needed >= IN_PLACE_BYTES_MIN ? this.#headBytes + END_BYTES : 0
+    const whole = new Uint8Array(headBytes > 0 ? headBytes + needed : Math.max(needed, this.#bufferBytes * 2))
+    this.#withHead = headBytes > 0 ? whole : undefined
+    const grown = whole.subarray(headBytes)
     const endsBytes = END_BYTES * this.#count
     grown.set(this.#buffer.subarray(0, this.#recordsBytes))
     grown.set(this.#buffer.subarray(this.#bufferBytes - endsBytes), grown.byteLength - endsBytes)

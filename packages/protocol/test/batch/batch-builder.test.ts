@@ -24,6 +24,23 @@ const producer = { baseTimestampMs: 1_700_000_000_000, producerId: producerId(9)
 const hello = { timestampDeltaMs: 0, key: null, value: 'hello', headers: null }
 
 describe('BatchBuilder', () => {
+  test('large records arrive whole, alone or with others, and later batches do not change them', () => {
+    const large = (bytes: number) => Uint8Array.from({ length: bytes }, (_, i) => (i * 7 + bytes) % 251)
+    const lists = [[large(70_000)], ['é'.repeat(90_000)], [large(300_000), 'a'], ['b'], [large(1_200_000)], ['c']]
+    const builder = new BatchBuilder('t', 1)
+    const batches = lists.map((values, i) => {
+      builder.begin('t'.repeat(1 + 9 * i), 1)
+      for (const value of values) builder.append({ ...hello, value })
+      return builder.finish(producer, crc32)
+    })
+    for (const [i, batch] of batches.entries()) {
+      const records = DeliveredRecords.ofBatch(batch, crc32)
+      const differences = lists[i]!.map((value, at) => Buffer.from(value).compare(records.record(at).value))
+      expect([topicOf(batch).length, differences]).toEqual([1 + 9 * i, lists[i]!.map(() => 0)])
+      expect(batch.buffer.byteLength).toBeLessThan(1.2 * batch.byteLength)
+    }
+  })
+
   test('a consumer reads exactly what was appended, for any keys, values, headers and timestamps', () => {
     fc.assert(
       fc.property(anyTopic, fc.array(anyRecord, { minLength: 1, maxLength: 12 }), (topic, records) => {

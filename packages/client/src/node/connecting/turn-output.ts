@@ -1,4 +1,4 @@
-import { concatBytes } from '@gomq/protocol'
+import { Buffer } from 'node:buffer'
 
 /**
  * Parts up to this size, in bytes, are copied into one write. Copying them is cheaper than a separate write, which
@@ -41,7 +41,7 @@ export class TurnOutput {
 
   #join(): void {
     if (this.#small.length === 0) return
-    this.#writes.push(this.#small.length === 1 ? this.#small[0]! : concatBytes(this.#small))
+    this.#writes.push(this.#small.length === 1 ? this.#small[0]! : Buffer.concat(this.#small))
     this.#small = []
   }
 }

@@ -27,6 +27,7 @@ import {
 import { OpenCalls } from '../open-calls.js'
 import type { Waiter } from '../waiter.js'
 import { newBatchIds } from './batch-ids.js'
+import { BatchMemory } from './batch-memory.js'
 import { BatchQueue } from './batch-queue.js'
 import { DiskFullWait } from './disk-full-wait.js'
 import { ParkedPublishes } from './parked-publishes.js'
@@ -108,6 +109,7 @@ export class Producer {
   readonly #parked = new ParkedPublishes()
   readonly #idleBuilders: BatchBuilder[] = []
   #idleBuildersBytes = 0
+  readonly #memory = new BatchMemory()
   #bufferedBytes = 0
   /**
    * Bytes of batches that were sent and have timed out. They stay in memory until a broker answers, but no publisher
@@ -470,7 +472,7 @@ export class Producer {
   }
 
   #seal(batch: PublishBatch): void {
-    const builder = batch.seal(this.#deflate)
+    const builder = batch.seal(this.#deflate, this.#memory.allocate)
     if (builder === null) return
     if (this.#openByTopic.get(builder.topic) === batch) this.#openByTopic.delete(builder.topic)
     if (this.#idleBuildersBytes >= IDLE_BUILDERS_BYTES_MAX) return

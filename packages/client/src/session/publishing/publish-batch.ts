@@ -197,14 +197,16 @@ export class PublishBatch {
    * closed before.
    *
    * @param deflate  compresses the batch if that saves enough; undefined: no compression
+   * @param allocate  as in `BatchBuilder.finish`
    */
-  seal(deflate?: Deflate): BatchBuilder | null {
+  seal(deflate?: Deflate, allocate?: (bytes: number) => Uint8Array): BatchBuilder | null {
     const builder = this.#builder
     if (builder === null) return null
     this.#builder = null
     const bytes = builder.finish(
       { baseTimestampMs: this.#baseTimestampMs, producerId: 0 as never, producerEpoch: 0, firstSequence: 0 },
       noCrc,
+      allocate,
     )
     // The broker takes duplicates out of a batch with ids, so that batch must not be compressed.
     this.#bytes = deflate === undefined || this.ids !== undefined ? bytes : deflatedBatch(bytes, deflate, noCrc)
