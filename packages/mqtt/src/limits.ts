@@ -8,15 +8,13 @@ export const EARLY_BYTES_MAX: number = 1024 * 1024
 
 /**
  * Messages that one subscription may have on their way to the client. With QoS 1 and 2 a message counts until the
- * client has acknowledged it.
+ * client has acknowledged it. With QoS 0, messages beyond the credit are lost, but one read of a publisher's socket
+ * rarely has more than this.
+ *
+ * Many clients leave Nagle's algorithm on. Their last acknowledgements then wait up to 40 ms for the broker's TCP ACK,
+ * so they get this many messages in that time at most.
  */
-export const CREDIT_MESSAGES = 1000
-
-/**
- * The message credit of a QoS 0 subscription, which needs no acknowledgements. Messages beyond the credit are lost.
- * That is rare, because one read of a publisher's socket rarely has more messages than this.
- */
-export const UNACKNOWLEDGED_CREDIT_MESSAGES = 4_096
+export const CREDIT_MESSAGES = 4_096
 
 /** Credit in bytes of a client's first subscription. The nth subscription gets this amount divided by n. */
 export const CREDIT_BYTES: number = 1024 * 1024

@@ -10,7 +10,7 @@ import {
 import { forbidden } from '../codec/mqtt-error.js'
 import type { MqttAnswer, MqttConnect, MqttSubscribe, MqttUnsubscribe, Qos } from '../codec/mqtt-packet.js'
 import { ReasonCode, reasonCodeOf } from '../codec/reason-code.js'
-import { CREDIT_MESSAGES, UNACKNOWLEDGED_CREDIT_MESSAGES } from '../limits.js'
+import { CREDIT_MESSAGES } from '../limits.js'
 import type { Refusal, Requests } from '../requests.js'
 import { ClientSubscription, packOptions, type SubscriptionOptions, unpackOptions } from './client-subscription.js'
 import type { ClientSubscriptions } from './client-subscriptions.js'
@@ -251,7 +251,7 @@ export class Subscribing {
         qos,
         name,
         from,
-        creditMessages: qos === 0 ? UNACKNOWLEDGED_CREDIT_MESSAGES : CREDIT_MESSAGES,
+        creditMessages: CREDIT_MESSAGES,
         creditBytes,
         retained,
         options: packOptions(options),

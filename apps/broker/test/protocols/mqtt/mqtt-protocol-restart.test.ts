@@ -140,6 +140,9 @@ async function publishThree(bench: MqttBroker): Promise<void> {
   await publisher.hear(3)
 }
 
+/** Messages that a subscription may have unacknowledged. */
+const CREDIT = 4_096
+
 /** A client with two filters, which has completed a message of QoS 2 while one of them is far behind. */
 async function withOneFilterBehind() {
   const bench = await MqttBroker.open()
@@ -147,14 +150,14 @@ async function withOneFilterBehind() {
   for (const filter of ['t/fast', 't/#']) await subscriber.subscribe(filter, { qos: 2 })
   const publisher = await bench.connected('p')
   // These use up the credit of `t/#`.
-  const ids = Array.from({ length: 1_000 }, (_, i) => i + 1)
+  const ids = Array.from({ length: CREDIT }, (_, i) => i + 1)
   publisher.say(...ids.map((messageId) => message('t/slow', 'x', { qos: 1, messageId })))
   await subscriber.hear(ids.length)
-  publisher.say(message('t/fast', 'once', { qos: 2, messageId: 2_000 }))
-  expect(await subscriber.next()).toBe('t/fast once q2 id 1001')
-  subscriber.say({ cmd: 'pubrec', messageId: 1001 })
-  expect(await subscriber.next()).toBe('pubrel 1001')
-  subscriber.say({ cmd: 'pubcomp', messageId: 1001 })
+  publisher.say(message('t/fast', 'once', { qos: 2, messageId: CREDIT + 1 }))
+  expect(await subscriber.next()).toBe(`t/fast once q2 id ${CREDIT + 1}`)
+  subscriber.say({ cmd: 'pubrec', messageId: CREDIT + 1 })
+  expect(await subscriber.next()).toBe(`pubrel ${CREDIT + 1}`)
+  subscriber.say({ cmd: 'pubcomp', messageId: CREDIT + 1 })
   await bench.settle()
   return { bench, subscriber }
 }
@@ -164,14 +167,14 @@ test('a message of QoS 2 does not come again through a second filter that was be
   subscriber.break()
   const back = await bench.connected('s', KEPT)
   const payloads = [...(await back.take()), ...(await back.take())]
-  expect([payloads.length, payloads.includes('once')]).toEqual([1_000, false])
+  expect([payloads.length, payloads.includes('once')]).toEqual([CREDIT, false])
 })
 
 test('a packet id that waits for a second filter is free when that filter has caught up, or is removed', async () => {
   for (const isRemoved of [false, true]) {
     const { bench, subscriber } = await withOneFilterBehind()
     if (isRemoved) subscriber.say({ cmd: 'unsubscribe', messageId: 1, unsubscriptions: ['t/#'] })
-    for (let messageId = 1; messageId <= 1_000; messageId++) subscriber.say({ cmd: 'puback', messageId })
+    for (let messageId = 1; messageId <= CREDIT; messageId++) subscriber.say({ cmd: 'puback', messageId })
     await bench.settle()
     subscriber.break()
     const back = await bench.connected('s', KEPT)
