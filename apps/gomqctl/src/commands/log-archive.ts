@@ -13,15 +13,14 @@ import {
 } from '@gomq/storage/archive/internal'
 import { nodeFileSystem } from '@gomq/storage/node'
 import { isUrl, openStore } from '@gomq/storage/node/internal'
-import { exportedMessage } from '../messages/exported-message.js'
+import { ExportWriter } from '../messages/export-writer.js'
 import { storedRecordsOf } from '../messages/stored-records.js'
 import { loadState } from '../messages/stored-state.js'
 import { Exit, ExitCode, usageError } from '../output/exit.js'
 import { timeText } from '../output/format.js'
 import type { Notes } from '../output/notes.js'
-import { Output, print } from '../output/output.js'
+import { print } from '../output/output.js'
 import { withProgress } from '../output/progress.js'
-import { messagesText } from '../output/units.js'
 import type { LogPlace, OutputOptions } from '../program/options.js'
 import { findingsTable } from './log-verify.js'
 
@@ -114,13 +113,8 @@ export async function exportFromArchive(
   notes: Notes,
 ): Promise<void> {
   const log = await onlyLog(logs)
-  let hasReader = true
-  const output = new Output(process.stdout, () => (hasReader = false))
-  let [count, unreadable, thinned] = [0, 0, 0]
-  const warn = (text: string) => {
-    unreadable++
-    notes.warn(text)
-  }
+  const writer = new ExportWriter(notes)
+  let thinned = 0
   // A delayed message is in the log again when it is due.
   const wants = (topic: string) =>
     topic !== '' &&
@@ -129,26 +123,20 @@ export async function exportFromArchive(
     (topics.length === 0 || topics.some((filter) => topicMatches(filter, topic)))
   const isWithin = (value: number, start = 0, end = Number.POSITIVE_INFINITY) => value >= start && value < end
   for await (const piece of dumpArchive({ log, inflate, from, to, wants })) {
-    if (piece.kind === 'damage') warn(piece.problem)
+    if (piece.kind === 'damage') writer.warn(piece.problem)
     else if (piece.kind === 'thinned') thinned = piece.to
     else
       for (const batch of piece.batches.filter((batch) => isWithin(appendTimeMsOf(batch), from.timeMs, to.timeMs)))
         for (const record of storedRecordsOf(batch)) {
           if (!isWithin(record.offset, from.offset, to.offset)) continue
-          if ('reason' in record) {
-            warn(`the record at offset ${record.offset} cannot be read: ${record.reason}`)
-            continue
-          }
-          count++
-          const room = output.write(Buffer.from(`${JSON.stringify(exportedMessage(batch, record))}\n`))
+          const room = writer.write(batch, record)
           if (room !== undefined) await room
         }
-    if (!hasReader) return
+    if (!writer.hasReader) return
   }
-  await output.flush()
+  await writer.flush()
   if (thinned > 0) notes.warn(`below offset ${thinned}, the archive may lack messages that retention had removed first`)
-  notes.report(`${messagesText(count)} exported`)
-  if (unreadable > 0) throw new Exit(ExitCode.DATA)
+  writer.report()
 }
 
 /** Checks the logs of an archive and prints the findings. Exits with code 65 if something is missing or damaged. */

@@ -11,13 +11,10 @@ import { publishedTopicOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import { dumpLog } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'
-import { exportedMessage } from '../messages/exported-message.js'
+import { ExportWriter } from '../messages/export-writer.js'
 import { storedRecordsOf } from '../messages/stored-records.js'
 import { WaitingMessages } from '../messages/waiting-messages.js'
-import { Exit, ExitCode } from '../output/exit.js'
 import type { Notes } from '../output/notes.js'
-import { Output } from '../output/output.js'
-import { messagesText } from '../output/units.js'
 import type { LogPlace } from '../program/options.js'
 
 /** Options of `log export`. */
@@ -44,13 +41,7 @@ export async function exportMessages(
   }: { readonly directory: string; readonly topics: readonly string[] } & ExportFlags,
   notes: Notes,
 ): Promise<void> {
-  let hasReader = true
-  const output = new Output(process.stdout, () => (hasReader = false))
-  let [count, delayedCount, unreadable] = [0, 0, 0]
-  const warn = (text: string) => {
-    unreadable++
-    notes.warn(text)
-  }
+  const writer = new ExportWriter(notes)
   const range = {
     ...(from?.offset !== undefined && { from: from.offset as Offset }),
     ...(to?.offset !== undefined && { to: to.offset as Offset }),
@@ -59,14 +50,14 @@ export async function exportMessages(
   let waiting: WaitingMessages | null | undefined
   for await (const piece of dumpLog({ fs: nodeFileSystem(), directory, crc32, isLive: live, ...range })) {
     if (piece.kind === 'damage') {
-      warn(
+      writer.warn(
         `offsets ${piece.offsets[0]} to ${piece.offsets[1] ?? '?'} cannot be read; see gomqctl log verify ${directory}`,
       )
       continue
     }
     const { batch } = piece
     if (to?.timeMs !== undefined && appendTimeMsOf(batch) >= to.timeMs) break
-    if (isDelayed(batch) && waiting === undefined) waiting = await loadWaiting(directory, warn)
+    if (isDelayed(batch) && waiting === undefined) waiting = await loadWaiting(directory, writer)
     waiting?.handleRead(batch)
     // Later batches of a running broker may hold messages that were just exported as waiting.
     if (waiting && baseOffsetOf(batch) >= waiting.endOffset) break
@@ -77,31 +68,25 @@ export async function exportMessages(
       if (record.offset < (from?.offset ?? 0) || record.offset >= (to?.offset ?? Number.POSITIVE_INFINITY)) continue
       const dueMs = isDelayed(batch) ? waiting?.dueMsOf(batch, record.offset) : undefined
       if (isDelayed(batch) && dueMs === undefined) continue
-      if ('reason' in record) {
-        warn(`the record at offset ${record.offset} cannot be read: ${record.reason}`)
-        continue
-      }
-      count++
-      if (dueMs !== undefined) delayedCount++
-      const room = output.write(Buffer.from(`${JSON.stringify(exportedMessage(batch, record, dueMs))}\n`))
+      const room = writer.write(batch, record, dueMs)
       if (room !== undefined) await room
     }
-    if (!hasReader) return
+    if (!writer.hasReader) return
   }
-  await output.flush()
+  await writer.flush()
   const missing = live ? (waiting?.countMissing() ?? 0) : 0
-  if (missing > 0) warn(`the broker cleaned away up to ${missing} delayed messages meanwhile; export a backup instead`)
-  notes.report(`${messagesText(count)} exported${delayedCount > 0 ? `, ${delayedCount} of them delayed` : ''}`)
-  if (unreadable > 0) throw new Exit(ExitCode.DATA)
+  if (missing > 0)
+    writer.warn(`the broker cleaned away up to ${missing} delayed messages meanwhile; export a backup instead`)
+  writer.report()
 }
 
 /** The other messages can be exported without the state, which matters when a damaged log is rescued. */
-async function loadWaiting(directory: string, warn: (text: string) => void): Promise<WaitingMessages | null> {
+async function loadWaiting(directory: string, writer: ExportWriter): Promise<WaitingMessages | null> {
   try {
     return await WaitingMessages.load(directory)
   } catch (error) {
     if (!(error instanceof GomqError)) throw error
-    warn(`delayed messages are left out, because it is not known which of them still wait: ${error.message}`)
+    writer.warn(`delayed messages are left out, because it is not known which of them still wait: ${error.message}`)
     return null
   }
 }
