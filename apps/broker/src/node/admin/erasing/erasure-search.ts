@@ -1,6 +1,5 @@
 import { DEAD_LETTER_HEADERS, endOfWaitIn, resultsIn } from '@gomq/engine/internal'
 import {
-  baseOffsetOf,
   continuesUnit,
   DELAYED_PREFIX,
   type DecodedRecord,
@@ -9,7 +8,6 @@ import {
   GomqError,
   isControl,
   isDelayed,
-  nextOffsetOf,
   type Offset,
   producerIdOf,
   topicMatches,
@@ -24,20 +22,12 @@ import { LongWork } from '../long-work.js'
 import { delayOutcomeOf } from '../messages/delay-outcome.js'
 import { textOrBase64 } from '../messages/message-json.js'
 import { StoredBatches } from '../messages/stored-batches.js'
-import { storedRecords } from '../messages/stored-records.js'
 import type { Requester } from '../requester.js'
-
-const READ_BYTES = 256 * 1024
+import { HistoryReader, messagesOf, type StoredMessage } from './history-reader.js'
 
 interface Found {
   readonly offset: number
   readonly topic: string
-}
-
-interface StoredMessage {
-  readonly offset: Offset
-  readonly record: DecodedRecord
-  readonly publishedAtMs: number
 }
 
 /**
@@ -64,14 +54,19 @@ export class ErasureSearch {
   /** The offsets of the messages whose dead letters were found. */
   readonly #died = new Set<number>()
   #searchedTo = 0
-  /** Why the archive could not be searched; undefined if it could. */
-  archiveError: Error | undefined
+  readonly #reader: HistoryReader
 
   constructor(broker: Broker, query: ErasureQuery, requester: Requester) {
     this.#requester = requester
     this.#broker = broker
     this.#query = query
+    this.#reader = new HistoryReader(broker, this.#work)
     this.#asked = new Set(query.offsets?.toSorted((a, b) => a - b))
+  }
+
+  /** Why the archive could not be searched; undefined if it could. */
+  get archiveError(): Error | undefined {
+    return this.#reader.archiveError
   }
 
   get result(): ErasureResult {
@@ -143,7 +138,7 @@ export class ErasureSearch {
       topic !== '' && topicMatches(filter, topic.startsWith(DELAYED_PREFIX) ? topicOfDelayed(topic) : topic)
     const wantsRange = (from: number, to: number) =>
       key !== undefined || this.#missing.some((offset) => from <= offset && offset < to)
-    await this.#readArchive(wantsTopic, wantsRange, async (batch) => {
+    await this.#reader.readArchive(wantsTopic, wantsRange, async (batch) => {
       for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
         if (this.#broker.isErased(offset) || this.#seen.has(offset)) continue
         if (this.#asked.has(offset)) await this.#addAsked(batch, offset)
@@ -164,7 +159,7 @@ export class ErasureSearch {
     const isOfCopies = ({ topic }: { topic: string }) => topic.startsWith(RESULTS_PREFIX) || dueTopics.has(topic)
     /** The batches of the current atomic unit. */
     let unit: Uint8Array[] = []
-    await this.#readArchive(
+    await this.#reader.readArchive(
       (topic, all) => (topic === '' ? all.some(isOfCopies) : dueTopics.has(topic)),
       (_from, to) => to > first,
       (batch) => {
@@ -242,15 +237,15 @@ export class ErasureSearch {
           this.#add(batch, offset, true)
       }
     }
-    await this.#readArchive(wants, () => true, visit)
-    await this.#read(0, this.#broker.highWatermark, wants, visit)
+    await this.#reader.readArchive(wants, () => true, visit)
+    await this.#reader.read(0, this.#broker.highWatermark, wants, visit)
   }
 
   /** @param isLate  whether only the broker's own copies are wanted */
   async #search(from: number, isLate: boolean): Promise<void> {
     const { filter, key } = this.#query
     this.#searchedTo = this.#broker.highWatermark
-    await this.#read(from, this.#searchedTo, undefined, (batch) => {
+    await this.#reader.read(from, this.#searchedTo, undefined, (batch) => {
       if (isControl(batch)) return this.#findResults(batch)
       const mayHaveKey = key !== undefined && topicMatches(filter, publishedTopicOf(batch))
       const mayHaveLetters = isOwn(batch) && asBuffer(batch).includes(DEAD_LETTER_HEADERS.offset)
@@ -288,48 +283,6 @@ export class ErasureSearch {
     this.#found.push({ offset, topic: batch === undefined ? '' : topicOf(batch) })
     if (isCopy) this.#copies++
   }
-
-  /** Reads from the part of the log that was cleaned. A failure of the archive is noted, and ends no search. */
-  async #readArchive(
-    wantsTopic: (topic: string, all: readonly { readonly topic: string }[]) => boolean,
-    wantsRange: (from: number, to: number) => boolean,
-    visit: (batch: Uint8Array) => void | Promise<void>,
-  ): Promise<void> {
-    if (this.archiveError !== undefined) return
-    try {
-      for await (const batch of this.#broker.archive?.readCleaned(wantsTopic, wantsRange) ?? []) {
-        if (this.#work.isPauseDue) await this.#work.pause()
-        if (wantsRange(baseOffsetOf(batch), nextOffsetOf(batch))) await visit(batch)
-      }
-    } catch (error) {
-      if (error instanceof GomqError && error.code === 'LIMIT_EXCEEDED') throw error
-      this.archiveError = error as Error
-    }
-  }
-
-  /** @param wants  undefined: all batches, also those with control records */
-  async #read(
-    from: number,
-    to: number,
-    wants: ((topic: string) => boolean) | undefined,
-    visit: (batch: Uint8Array) => void,
-  ): Promise<void> {
-    for (let at = from; ; ) {
-      at = Math.max(at, this.#broker.logStartOffset)
-      if (at >= to) return
-      const request = { from: at as Offset, to: to as Offset, bytesMax: READ_BYTES, ...(wants && { wants }) }
-      const { batches, nextOffset } = await this.#broker.read(request).catch((error: unknown) => {
-        // The cleaner has moved the start of the log meanwhile.
-        if (this.#broker.logStartOffset > at) return { batches: [], nextOffset: at }
-        throw error
-      })
-      for (const batch of batches) {
-        if (this.#work.isPauseDue) await this.#work.pause()
-        if (wants === undefined || (!isControl(batch) && wants(topicOf(batch)))) visit(batch)
-      }
-      at = nextOffset
-    }
-  }
 }
 
 /** Whether the broker may have made the batch. */
@@ -339,19 +292,4 @@ function isOwn(batch: Uint8Array): boolean {
 
 function asBuffer({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, byteLength)
-}
-
-/** The messages of a batch, without those that cannot be decoded. */
-function messagesOf(batch: Uint8Array): StoredMessage[] {
-  const messages: StoredMessage[] = []
-  const records = storedRecords(batch)
-  for (let index = 0; index < records.count; index++)
-    try {
-      const record = records.record(index)
-      const publishedAtMs = records.baseTimestampMs + record.timestampDeltaMs
-      messages.push({ offset: records.offsetAt(index), record, publishedAtMs })
-    } catch (error) {
-      if (!(error instanceof GomqError) || error.code !== 'BAD_RECORD') throw error
-    }
-  return messages
 }

@@ -1,0 +1,91 @@
+import {
+  baseOffsetOf,
+  type DecodedRecord,
+  GomqError,
+  isControl,
+  nextOffsetOf,
+  type Offset,
+  topicOf,
+} from '@gomq/protocol'
+import type { Broker } from '../../../broker.js'
+import type { LongWork } from '../long-work.js'
+import { storedRecords } from '../messages/stored-records.js'
+
+const READ_BYTES = 256 * 1024
+
+/** A decoded message with its place and time. */
+export interface StoredMessage {
+  readonly offset: Offset
+  readonly record: DecodedRecord
+  readonly publishedAtMs: number
+}
+
+/** Reads the batches of the log and of the archive, with pauses for other work. */
+export class HistoryReader {
+  /** Why the archive could not be read; undefined if it could. */
+  archiveError: Error | undefined
+  readonly #broker: Broker
+  readonly #work: LongWork
+
+  constructor(broker: Broker, work: LongWork) {
+    this.#broker = broker
+    this.#work = work
+  }
+
+  /** Reads from the part of the log that was cleaned. A failure of the archive is noted, and ends no search. */
+  async readArchive(
+    wantsTopic: (topic: string, all: readonly { readonly topic: string }[]) => boolean,
+    wantsRange: (from: number, to: number) => boolean,
+    visit: (batch: Uint8Array) => void | Promise<void>,
+  ): Promise<void> {
+    if (this.archiveError !== undefined) return
+    try {
+      for await (const batch of this.#broker.archive?.readCleaned(wantsTopic, wantsRange) ?? []) {
+        if (this.#work.isPauseDue) await this.#work.pause()
+        if (wantsRange(baseOffsetOf(batch), nextOffsetOf(batch))) await visit(batch)
+      }
+    } catch (error) {
+      if (error instanceof GomqError && error.code === 'LIMIT_EXCEEDED') throw error
+      this.archiveError = error as Error
+    }
+  }
+
+  /** @param wants  undefined: all batches, also those with control records */
+  async read(
+    from: number,
+    to: number,
+    wants: ((topic: string) => boolean) | undefined,
+    visit: (batch: Uint8Array) => void,
+  ): Promise<void> {
+    for (let at = from; ; ) {
+      at = Math.max(at, this.#broker.logStartOffset)
+      if (at >= to) return
+      const request = { from: at as Offset, to: to as Offset, bytesMax: READ_BYTES, ...(wants && { wants }) }
+      const { batches, nextOffset } = await this.#broker.read(request).catch((error: unknown) => {
+        // The cleaner has moved the start of the log meanwhile.
+        if (this.#broker.logStartOffset > at) return { batches: [], nextOffset: at }
+        throw error
+      })
+      for (const batch of batches) {
+        if (this.#work.isPauseDue) await this.#work.pause()
+        if (wants === undefined || (!isControl(batch) && wants(topicOf(batch)))) visit(batch)
+      }
+      at = nextOffset
+    }
+  }
+}
+
+/** The messages of a batch, without those that cannot be decoded. */
+export function messagesOf(batch: Uint8Array): StoredMessage[] {
+  const messages: StoredMessage[] = []
+  const records = storedRecords(batch)
+  for (let index = 0; index < records.count; index++)
+    try {
+      const record = records.record(index)
+      const publishedAtMs = records.baseTimestampMs + record.timestampDeltaMs
+      messages.push({ offset: records.offsetAt(index), record, publishedAtMs })
+    } catch (error) {
+      if (!(error instanceof GomqError) || error.code !== 'BAD_RECORD') throw error
+    }
+  return messages
+}
