@@ -95,15 +95,18 @@ export async function profile(
 }
 
 /**
- * The median run by the metric `by`. The result also has the rates of all runs, and the highest counts of lost and
+ * The median run by the metric `by`. The result also has the figures of all runs, and the highest counts of lost and
  * duplicated messages.
  */
 export function middleOf(figures: readonly Figure[], by: Workload['by']): Figure {
   const keyOf = (figure: Figure) => comparedOf(figure, by)
   const middle = median(figures.map(keyOf))
+  const latencies = figures.flatMap(({ latency }) => latency ?? [])
   return {
     ...figures.find((figure) => keyOf(figure) === middle)!,
     ratesPerSec: figures.map(({ ratePerSec }) => ratePerSec),
+    ...(by === 'p99' && { p50sUs: latencies.map(({ p50Us }) => p50Us), p99sUs: latencies.map(({ p99Us }) => p99Us) }),
+    ...(by === 'memory' && { idleMiBs: figures.map(keyOf) }),
     lost: Math.max(...figures.map(({ lost }) => lost)),
     duplicated: Math.max(...figures.map(({ duplicated }) => duplicated)),
   }

@@ -15,6 +15,10 @@ export interface Figure {
   readonly ratePerSec: number
   /** The rate of each run, in order. */
   readonly ratesPerSec: readonly number[]
+  /** The percentiles of {@link latency}, and the memory of {@link idle}, of each run. */
+  readonly p50sUs?: readonly number[]
+  readonly p99sUs?: readonly number[]
+  readonly idleMiBs?: readonly number[]
   /**
    * Time from publish to arrival, or to the acknowledgement if each publish is awaited. At a fixed rate, it is measured
    * from the message's scheduled time.

@@ -58,8 +58,10 @@ export function summarizeSamples(process: string, { nodes, samples = [], timeDel
   let totalUs = 0
   samples.forEach((id, i) => {
     const us = timeDeltas[i] ?? 0
-    totalUs += us
     const name = names.get(id)!
+    // Starting the profiler takes long, and is no work of the program.
+    if (name.endsWith('(node:inspector)')) return
+    totalUs += us
     times.set(name, (times.get(name) ?? 0) + us)
   })
   const busyUs = totalUs - (times.get('(idle)') ?? 0)

@@ -1,11 +1,14 @@
 import type { Comparison } from '../compare.js'
 import type { Figure } from '../figure.js'
+import { median } from '../statistics.js'
 import type { Results } from './results.js'
 
 /** What a case compares: its unit, and how to read it from a figure. */
 export interface Metric {
   readonly unit: string
   readonly isMoreBetter: boolean
+  readonly runsOf: (figure: Figure) => readonly number[]
+  /** The median of the runs. */
   readonly of: (figure: Figure) => number
 }
 
@@ -30,14 +33,22 @@ export interface MeasuredCase extends Case {
   readonly own: Figure
 }
 
-const RATE: Metric = { unit: 'messages/s', isMoreBetter: true, of: ({ ratePerSec }) => ratePerSec }
-const P50: Metric = { unit: 'ms', isMoreBetter: false, of: ({ latency }) => latency!.p50Us / 1000 }
-const P99: Metric = { unit: 'ms', isMoreBetter: false, of: ({ latency }) => latency!.p99Us / 1000 }
-const MEMORY: Metric = { unit: 'MiB', isMoreBetter: false, of: ({ idle }) => idle!.rssMiB }
+const RATE = metricOf('messages/s', true, ({ ratesPerSec }) => ratesPerSec)
+const P50 = metricOf('ms', false, ({ latency, p50sUs = [latency!.p50Us] }) => p50sUs.map((us) => us / 1000))
+const P99 = metricOf('ms', false, ({ latency, p99sUs = [latency!.p99Us] }) => p99sUs.map((us) => us / 1000))
+const MEMORY = metricOf('MiB', false, ({ idle, idleMiBs = [idle!.rssMiB] }) => idleMiBs)
+
+function metricOf(unit: string, isMoreBetter: boolean, runsOf: Metric['runsOf']): Metric {
+  return { unit, isMoreBetter, runsOf, of: (figure) => median(runsOf(figure)) }
+}
 
 /** All published cases, in order. The list is fixed before measuring, so that it shows the losses too. */
 const CASES: readonly Case[] = [
   { name: 'service', title: 'jobs of 1,000 callers, through a worker', metric: RATE, isHeadline: true },
+  { name: 'service ids', title: 'these jobs, each with an id', metric: RATE },
+  { name: 'service topics', title: 'these jobs, over 10,000 topics', metric: RATE },
+  { name: 'service delays', title: 'these jobs, each with a delay', metric: RATE },
+  { name: 'service failures', title: 'these jobs, of which 5 % fail once', metric: RATE },
   { name: 'publish', title: 'publish many at a time', metric: RATE, isHeadline: true, chart: 'publish.svg' },
   { name: 'awaited', title: 'publish one, await it, repeat', metric: RATE, isHeadline: true, chart: 'awaited.svg' },
   { name: 'worker 1', title: 'a worker, one job at a time', metric: RATE },
@@ -101,6 +112,11 @@ export function bestBy({ of, isMoreBetter }: Metric, figures: readonly Figure[])
 /** A number with two significant digits. Runs differ by more than a third digit would say. */
 export function roughly(value: number): string {
   return value.toLocaleString('en-US', { maximumSignificantDigits: 2 })
+}
+
+/** The lowest and the highest run: `1,800 to 2,500`. */
+export function rangeOf({ runsOf }: Metric, figure: Figure): string {
+  return `${roughly(Math.min(...runsOf(figure)))} to ${roughly(Math.max(...runsOf(figure)))}`
 }
 
 /** How a figure stands to another one, as a ratio of at least 1 with its direction: `2.5 × better`. */

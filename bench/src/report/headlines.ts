@@ -1,4 +1,4 @@
-import { bestBy, labelOf, measuredCases, roughly, syncs } from './cases.js'
+import { bestBy, labelOf, measuredCases, rangeOf, roughly, syncs } from './cases.js'
 import type { Results } from './results.js'
 import { markdownTable } from './table.js'
 
@@ -31,13 +31,14 @@ export function withHeadlines(readme: string, results: Results): string {
       const text = figure === undefined ? '-' : roughly(metric.of(figure))
       return [heads[i], figure === best ? `**${text}**` : text]
     })
-    return { case: `${title} (${metric.unit})`, ...Object.fromEntries(cells) }
+    const spread = ['its runs', rangeOf(metric, own)]
+    return { case: `${title} (${metric.unit})`, ...Object.fromEntries(cells.toSpliced(1, 0, spread)) }
   })
   const methods = cases.map(({ comparison: { run } }) => {
     const { cores, cpu, node } = run.machine
-    return `the median of ${run.runs} runs of a few seconds, on ${cores} cores (${cpu}, Node.js ${node})`
+    return `the median of ${run.runs} short runs, on ${cores} cores (${cpu}, Node.js ${node})`
   })
-  const method = `Each speed is ${[...new Set(methods)].join(', or ')}, which broker and clients share. The best figure of a row is bold; \`-\` has no result. † acknowledges before the message is on disk; the others sync first.`
+  const method = `Each figure is ${[...new Set(methods)].join(', or ')}, which broker and clients share. The best figure of a row is bold; \`-\` has no result. † acknowledges before the message is on disk; the others sync first.`
   return `${before}${BEGIN}\n\n${markdownTable(rows)}\n\n${method}\n\n${END}${after}`
 }
 

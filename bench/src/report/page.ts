@@ -2,7 +2,7 @@ import type { Comparison } from '../compare.js'
 import { labelOf, measuredCases } from './cases.js'
 import { chartOf } from './chart.js'
 import type { Results } from './results.js'
-import { clusterTable, summaryTable } from './summary.js'
+import { clusterTable, runsTable, summaryTable } from './summary.js'
 import { grouped, markdownTable } from './table.js'
 
 /** Renders the page of benchmarks and its charts. Returns the content of each file, by name. */
@@ -20,10 +20,11 @@ export function renderPage(results: Results): Map<string, string> {
     'A broker _syncs_ if a message is on disk before it is acknowledged, as with GoMQ. A broker that does not can lose acknowledged messages when the power fails. More messages a second are better; less latency and memory are better.',
     summaryTable(results),
     [
+      '- **Jobs of 1,000 callers** is the work of a typical service. Each caller adds an object of 500 bytes and awaits that. One worker with a concurrency of 10 decodes them.',
       '- **Many at a time** is `publishAll` for GoMQ, and pipelines or windows of about 1,000 messages for the others.',
       '- **A worker** has a handler that does nothing, and a producer runs beside it. So this is the cost of the queue alone.',
-      '- **Latency** is the time from the planned moment of a publish to its arrival at a consumer. Both percentiles are from the run with the median p99.',
-      '- **Memory** is measured once, some seconds after the start.',
+      '- **Latency** is the time from the planned moment of a publish to its arrival at a consumer. Its chart shows the run with the median p99.',
+      '- **Memory** is measured some seconds after the start.',
       ...gapsOf(comparisons),
     ].join('\n'),
     '[What bounds the speed](../internals/speed.md) explains the losses.',
@@ -37,6 +38,8 @@ export function renderPage(results: Results): Map<string, string> {
           'A [cluster](../operating/cluster.md) acknowledges when a message is on the disks of all brokers in sync. Here three brokers and etcd share the cores and the disk of one machine, and the memory is that of all four. Separate machines share neither, but add a round trip on the network.',
           cluster,
         ]),
+    '## Every system and its spread',
+    runsTable(results),
     '## Method',
     ...runsOf(comparisons),
     markdownTable(

@@ -1,5 +1,5 @@
 import type { Figure } from '../figure.js'
-import { bestBy, labelOf, type MeasuredCase, measuredCases, roughly, syncs, verdictOf } from './cases.js'
+import { bestBy, labelOf, type MeasuredCase, measuredCases, rangeOf, roughly, syncs, verdictOf } from './cases.js'
 import type { Results } from './results.js'
 import { markdownTable } from './table.js'
 
@@ -18,7 +18,7 @@ export function summaryTable(results: Results): string {
       return {
         case: title,
         GoMQ: withUnit(each, own),
-        'its runs': metric.isMoreBetter ? rangeOf(own) : '',
+        'its runs': rangeOf(metric, own),
         'best other that syncs': besideBest(true),
         'best other that does not': besideBest(false),
       }
@@ -41,10 +41,20 @@ export function clusterTable(results: Results): string {
   return rows.length === 0 ? '' : markdownTable(rows)
 }
 
-function withUnit({ metric }: MeasuredCase, figure: Figure): string {
-  return `${roughly(metric.of(figure))} ${metric.unit}`
+/** A row for each case and system, with the spread of its runs. */
+export function runsTable(results: Results): string {
+  return markdownTable(
+    measuredCases(results).flatMap(({ title, metric, figures }) =>
+      figures.map((figure, i) => ({
+        case: i === 0 ? `${title} (${metric.unit})` : '',
+        system: labelOf(figure.system),
+        median: roughly(metric.of(figure)),
+        runs: rangeOf(metric, figure),
+      })),
+    ),
+  )
 }
 
-function rangeOf({ ratesPerSec }: Figure): string {
-  return `${roughly(Math.min(...ratesPerSec))} to ${roughly(Math.max(...ratesPerSec))}`
+function withUnit({ metric }: MeasuredCase, figure: Figure): string {
+  return `${roughly(metric.of(figure))} ${metric.unit}`
 }

@@ -1,4 +1,5 @@
 import { archive } from './archive.js'
+import { backlogStart } from './backlog-start.js'
 import { delayed } from './delayed.js'
 import { httpWorkers } from './http-workers.js'
 import { ids } from './ids.js'
@@ -15,6 +16,7 @@ import { writeAmplification } from './write-amplification.js'
 /** Workloads about the broker's state. Each has its own table, and runs only if it is named. */
 export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) => Promise<Row[]>>> = {
   restart,
+  'backlog-start': backlogStart,
   'snapshot-pauses': snapshotPauses,
   pauses,
   memory,

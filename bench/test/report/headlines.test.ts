@@ -9,14 +9,17 @@ test('the best figure of a row is bold also if GoMQ loses, and a broker without 
   const awaited = { workload: 'awaited' }
   const results = resultsOf([
     comparisonOf('rate', [figureOf('gomq', 1_234_567), figureOf('slow', 45_678), figureOf('fast', 98_765)]),
-    comparisonOf('rate', [figureOf('gomq', 2000, awaited), figureOf('fast', 8000, awaited)]),
+    comparisonOf('rate', [
+      figureOf('gomq', 2000, { ...awaited, ratesPerSec: [2100, 1500, 2000] }),
+      figureOf('fast', 8000, awaited),
+    ]),
   ])
   const after = withHeadlines(README, results)
-  expect(after).toMatch(/^A\n[\s\S]*\| +slow \| +fast † \|[\s\S]*median of 3 runs[\s\S]*\nB\n$/)
+  expect(after).toMatch(/^A\n[\s\S]*\| +slow \| +fast † \|[\s\S]*median of 3 short runs[\s\S]*\nB\n$/)
   expect(after).not.toContain('stale')
   expect(rowsOf(after.match(/^\|.*$/gm)!.join('\n'))).toEqual([
-    ['publish many at a time (messages/s)', '**1,200,000**', '46,000', '99,000'],
-    ['publish one, await it, repeat (messages/s)', '2,000', '-', '**8,000**'],
+    ['publish many at a time (messages/s)', '**1,200,000**', '1,200,000 to 1,200,000', '46,000', '99,000'],
+    ['publish one, await it, repeat (messages/s)', '2,000', '1,500 to 2,100', '-', '**8,000**'],
   ])
 })
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { clusterTable, summaryTable } from '../../src/report/summary.js'
+import { middleOf } from '../../src/compare.js'
+import { clusterTable, runsTable, summaryTable } from '../../src/report/summary.js'
 import { summarize } from '../../src/statistics.js'
 import { comparisonOf, figureOf, resultsOf } from '../support/figures.js'
 import { rowsOf } from '../support/table-rows.js'
@@ -18,13 +19,21 @@ test('a rate stands beside the best peer that syncs and the best that does not, 
   ])
 })
 
-test('a higher latency is worse', () => {
-  const timed = (system: string, us: number) =>
-    figureOf(system, 10, { workload: 'latency 1000/s', latency: summarize([us]) })
-  const results = resultsOf([comparisonOf('p99', [timed('gomq', 600), timed('fast', 200)])])
+test('a higher latency is worse, and each percentile is the median of its own runs', () => {
+  const run = (system: string, p50Us: number, p99Us: number) =>
+    figureOf(system, 10, { workload: 'latency 1000/s', latency: { ...summarize([p50Us]), p99Us } })
+  const own = middleOf([run('gomq', 600, 3000), run('gomq', 900, 2000), run('gomq', 500, 1000)], 'p99')
+  const results = resultsOf([comparisonOf('p99', [own, run('fast', 200, 200)])])
+  expect(rowsOf(runsTable(results)).map((row) => row.slice(-3))).toEqual([
+    ['GoMQ', '0.6', '0.5 to 0.9'],
+    ['fast', '0.2', '0.2 to 0.2'],
+    ['GoMQ', '2', '1 to 3'],
+    ['fast', '0.2', '0.2 to 0.2'],
+  ])
   expect(rowsOf(summaryTable(results))[0]).toEqual([
     'median latency at 1,000/s',
     '0.6 ms',
+    '0.5 to 0.9',
     '-',
     'fast 0.2: GoMQ is 3 × worse',
   ])
