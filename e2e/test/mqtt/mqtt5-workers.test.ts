@@ -84,10 +84,13 @@ test('JSON with its content type is an object for those that ask for it, also in
     ['[1]', 'Application/CloudEvents+JSON; charset=utf-8'],
     ['{"id":8}', 'application/json-seq'],
   ] as const
-  for (const [text, contentType] of sent)
+  // One at a time, because a group without `orderBy` keeps no order.
+  for (const [i, [text, contentType]] of sent.entries()) {
     await device.publishAsync('json', text, { qos: 1, properties: { contentType } })
+    await expect.poll(() => Math.min(inThread.length, inFunction.length, unasked.length)).toBeGreaterThan(i)
+  }
   const parsed = [expect.stringContaining('is no JSON in line 1'), { id: 9007199254740993n }, [1], '{"id":8}']
-  await expect.poll(() => [inThread, inFunction, unasked]).toEqual([parsed, parsed, sent.map(([text]) => text)])
+  expect([inThread, inFunction, unasked]).toEqual([parsed, parsed, sent.map(([text]) => text)])
   await subscription.next()
   expect(Object.getPrototypeOf((await subscription.next()).value!.value)).toBeNull()
 })
