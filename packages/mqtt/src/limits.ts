@@ -60,3 +60,6 @@ export const LETTER_TOPIC_LENGTH_MAX = 4096
  * free packet ids to catch up. Beyond this, a message may come once for each filter if the connection ends.
  */
 export const LAGGING_WAITS_MAX = 30_000
+
+/** Packet ids of earlier connections that are freed early if a session has no others left to catch up with. */
+export const RESTORED_FREED_AT_ONCE = 1_024

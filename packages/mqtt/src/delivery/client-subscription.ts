@@ -67,6 +67,8 @@ export class ClientSubscription {
   replaysTo = 0
   /** Everything from {@link startOffset} up to this offset was delivered. */
   passedTo = 0
+  /** The offset after the last message that was delivered in the order of the log, also as a redelivery. */
+  #deliveredTo = 0
   #doneMessages = 0
   #doneBytes = 0
   /** Half-open ranges of offsets that the client is done with, and that were not yet reported to the engine. */
@@ -99,6 +101,17 @@ export class ClientSubscription {
    */
   isRetained(offset: Offset): boolean {
     return offset === NO_OFFSET ? this.onTail !== undefined : offset < this.startOffset
+  }
+
+  /** No message below this offset will be delivered any more. Unlike {@link passedTo}, this knows of redeliveries. */
+  get reachedTo(): number {
+    return this.onTail === undefined ? this.passedTo : this.#deliveredTo
+  }
+
+  /** Called when the engine delivers messages. `offset` is that of the last one. */
+  handleDelivered(offset: Offset): void {
+    // The retained messages of a new subscription come in no order.
+    if (this.isResumed || offset >= this.startOffset) this.#deliveredTo = Math.max(this.#deliveredTo, offset + 1)
   }
 
   /** Called when the engine has accepted the subscription. */

@@ -105,7 +105,9 @@ export class ClientSubscriptions {
   /** The filters that match the message at `offset`, and have not delivered it yet. */
   filtersBehind(topic: string, offset: number): string[] {
     if (this.#byId.size < 2) return []
-    const behind = this.#matching(topic).filter(({ isRetainedOnly, passedTo }) => !isRetainedOnly && passedTo <= offset)
+    const behind = this.#matching(topic).filter(
+      ({ isRetainedOnly, reachedTo }) => !isRetainedOnly && reachedTo <= offset,
+    )
     return behind.map(({ filter }) => filter)
   }
 

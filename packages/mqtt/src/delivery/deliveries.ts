@@ -11,6 +11,7 @@ import {
 import { forbidden } from '../codec/mqtt-error.js'
 import type { MqttAnswer, MqttConfirmation, MqttMessage, Qos } from '../codec/mqtt-packet.js'
 import { ReasonCode } from '../codec/reason-code.js'
+import { RESTORED_FREED_AT_ONCE } from '../limits.js'
 import type { Mqtt5Link, Mqtt5Message } from '../mqtt5/mqtt5-link.js'
 import type { PacketIdLog } from '../packet-id-log.js'
 import type { PublisherTag } from '../publishing/publisher-tag.js'
@@ -98,7 +99,7 @@ export class Deliveries {
   /**
    * Packet ids of QoS 2 messages that the client confirmed on an earlier connection, and that may still be redelivered.
    */
-  #restored: number[] = []
+  readonly #restored: number[] = []
   #lastPacketId = 0
   /**
    * The newest unlogged batch. The engine delivers it once for each matching subscription, but it is sent only once.
@@ -146,6 +147,26 @@ export class Deliveries {
   /** Frees the packet ids that were kept for a subscription that has caught up or ended. */
   freePassed(): void {
     this.#lagging.look()
+    if (this.#isStuck) this.#startRecalled()
+    // The subscriptions need packet ids to catch up. The oldest messages are the least likely to be redelivered.
+    if (this.#isStuck) this.#freeRestored(RESTORED_FREED_AT_ONCE)
+  }
+
+  /** Whether all packet ids are in use, and no answer of the client will free one. */
+  get #isStuck(): boolean {
+    return this.#waiting.length > 0 && this.#inflight.size === this.#completed
+  }
+
+  /** Lets the messages that have a packet id from the last connection pass those that wait for one. */
+  #startRecalled(): void {
+    const rankOf = ({ offset }: Waiting) => (this.#recalled.has(offset) ? 0 : 1)
+    this.#waiting.sort((a, b) => rankOf(a) - rankOf(b))
+    this.#startWaiting()
+  }
+
+  /** Stops keeping the packet ids of the oldest restored messages for a redelivery. */
+  #freeRestored(count: number): void {
+    for (const packetId of this.#restored.splice(0, count)) this.#handleSafe(packetId, this.#inflight.get(packetId)!)
   }
 
   /** Makes new packet ids continue after `packetId`. */
@@ -176,8 +197,7 @@ export class Deliveries {
 
   /** Called when the session's subscriptions have redelivered all unacknowledged messages. */
   handleRestored(): void {
-    for (const packetId of this.#restored) this.#handleSafe(packetId, this.#inflight.get(packetId)!)
-    this.#restored = []
+    this.#freeRestored(this.#restored.length)
     const waiting = new Set(this.#waiting.map(({ offset }) => this.#recalled.get(offset)))
     for (const [offset, packetId] of this.#recalled) if (!waiting.has(packetId)) this.#recalled.delete(offset)
     for (const packetId of this.#recalledIds) {
@@ -209,6 +229,7 @@ export class Deliveries {
     const { records } = batch
     const isUnlogged = records.offsetAt(0) === NO_OFFSET
     if (subscription.isRetainedOnly && !subscription.isRetained(records.offsetAt(0))) return
+    subscription.handleDelivered(records.offsetAt(records.count - 1))
     const isOwn = this.ownTag?.isOn(packet.header ?? packet.payload) === true
     if (isOwn && subscription.options.noLocal) return this.#passOver(subscription, batch)
     const mqtt5 = this.#link && this.#mqtt5BatchOf(this.#link, batch, packet)
@@ -415,8 +436,9 @@ export class Deliveries {
     const messageId = recalled ?? this.#freePacketId()
     const inflight: Inflight = { offset, qos: message.qos, copies, isReceived: false, isCompleted: false, repeaters: 0 }
     this.#inflight.set(messageId, inflight)
-    if (message.qos === 2 && this.#log.isKept)
-      inflight.repeaters += this.#lagging.waitFor(message.topic, offset, () => this.#handleSafe(messageId, inflight))
+    const onPassed = () => this.#handleSafe(messageId, inflight)
+    if (message.qos === 2 && this.#log.isKept && this.#lagging.waitFor(message.topic, offset, onPassed))
+      inflight.repeaters++
     if (offset >= 0 && !this.#packetIds.has(offset)) this.#packetIds.set(offset, messageId)
     const { topic, payload, qos, dup, retain } = message
     const numbered: MqttMessage =

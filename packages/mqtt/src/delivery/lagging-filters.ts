@@ -3,6 +3,8 @@ import type { ClientSubscriptions } from './client-subscriptions.js'
 
 interface Wait {
   readonly offset: number
+  /** Number of filters that have not reached the message. */
+  filters: number
   readonly onPassed: () => void
 }
 
@@ -14,6 +16,7 @@ export class LaggingFilters {
   readonly #subscriptions: ClientSubscriptions
   /** By filter, because a subscription may be replaced. In the order in which the messages were sent. */
   readonly #waits = new Map<string, Wait[]>()
+  /** Number of messages that wait for one filter or more. */
   #count = 0
 
   constructor(subscriptions: ClientSubscriptions) {
@@ -21,27 +24,31 @@ export class LaggingFilters {
   }
 
   /**
-   * @param onPassed  called for each of these subscriptions when it has reached the message, or has ended
-   * @returns the number of subscriptions to wait for
+   * @param onPassed  called when each of these subscriptions has reached the message, or has ended
+   * @returns whether there is one to wait for
    */
-  waitFor(topic: string, offset: number, onPassed: () => void): number {
+  waitFor(topic: string, offset: number, onPassed: () => void): boolean {
     const filters = this.#count < LAGGING_WAITS_MAX ? this.#subscriptions.filtersBehind(topic, offset) : []
-    for (const filter of filters)
-      if (!this.#waits.get(filter)?.push({ offset, onPassed })) this.#waits.set(filter, [{ offset, onPassed }])
-    this.#count += filters.length
-    return filters.length
+    if (filters.length === 0) return false
+    const wait = { offset, filters: filters.length, onPassed }
+    for (const filter of filters) if (!this.#waits.get(filter)?.push(wait)) this.#waits.set(filter, [wait])
+    this.#count++
+    return true
   }
 
   /** Ends the waits that are over. */
   look(): void {
     for (const [filter, waits] of this.#waits) {
-      const passedTo = this.#subscriptions.ofFilter(filter)?.passedTo ?? Number.POSITIVE_INFINITY
-      const first = waits.findIndex(({ offset }) => offset >= passedTo)
+      const reachedTo = this.#subscriptions.ofFilter(filter)?.reachedTo ?? Number.POSITIVE_INFINITY
+      const first = waits.findIndex(({ offset }) => offset >= reachedTo)
       if (first === 0) continue
       const over = waits.splice(0, first < 0 ? waits.length : first)
       if (waits.length === 0) this.#waits.delete(filter)
-      this.#count -= over.length
-      for (const { onPassed } of over) onPassed()
+      for (const wait of over) {
+        if (--wait.filters > 0) continue
+        this.#count--
+        wait.onPassed()
+      }
     }
   }
 }

@@ -1,3 +1,6 @@
+import { BatchBuilder } from '@gomq/protocol'
+import { NO_PRODUCER } from '@gomq/protocol/internal'
+import { crc32 } from '@gomq/protocol/node'
 import { KEPT, message } from '@gomq/test-support/mqtt'
 import { expect, test } from 'vitest'
 import { MqttBroker } from '../../harness/mqtt-broker.js'
@@ -181,4 +184,31 @@ test('a packet id that waits for a second filter is free when that filter has ca
     await bench.settle()
     expect(back.heard).toEqual([])
   }
+})
+
+test('a session catches up although its last connection has left all packet ids without PUBCOMP', async () => {
+  const IDS = 0xffff
+  const bench = await MqttBroker.open()
+  const subscriber = await bench.connected('s', KEPT)
+  await subscriber.subscribe('a', { qos: 2 })
+  const builder = new BatchBuilder('a', 2)
+  for (let i = 0; i < (IDS + 2 * CREDIT) / 1000; i++) {
+    for (let j = 0; j < 1000; j++) builder.append({ timestampDeltaMs: 0, key: null, value: 'x', headers: null })
+    await bench.broker.localPublisher.publish(builder.finish({ ...NO_PRODUCER, baseTimestampMs: Date.now() }, crc32))
+  }
+  const answers = (cmd: 'pubrec' | 'pubcomp', from: number, count: number) =>
+    Array.from({ length: count }, (_, i) => ({ cmd, messageId: from + i }))
+  for (let from = 1; from <= IDS; from += CREDIT) {
+    const count = Math.min(CREDIT, IDS + 1 - from)
+    // PUBRELs of the last round come among these messages.
+    await subscriber.hear(from === 1 ? count : count + CREDIT)
+    subscriber.say(...answers('pubrec', from, count))
+  }
+  await bench.settle()
+  subscriber.break()
+  const back = await bench.connected('s', KEPT)
+  await back.hear(IDS)
+  for (let from = 1; from <= IDS; from += CREDIT)
+    back.say(...answers('pubcomp', from, Math.min(CREDIT, IDS + 1 - from)))
+  expect(await back.next()).toMatch(/^a x q2/)
 })
