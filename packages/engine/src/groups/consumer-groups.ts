@@ -450,8 +450,9 @@ export class ConsumerGroups {
       const changed = this.#context.state.groups.get(group.name)
       const messages = change === 'revive' || change === 'discard' ? changed?.dead : changed?.waiting
       const left = offsets.filter((offset) => messages?.has(offset))
+      const atMs = Math.max(nowMs, this.#context.delivery.nowMs)
       if (work === undefined) onCommitted?.(0)
-      else this.#changeMessages(work, change, left, Math.max(nowMs, this.#context.delivery.nowMs), onCommitted)
+      else this.#changeMessages(work, change, work.withoutLeased(left, atMs), atMs, onCommitted)
     })
   }
 

@@ -330,6 +330,11 @@ export class GroupWork {
     return this.inWork > 0 && this.holders.some((member) => member.hasBegun(offset))
   }
 
+  /** Leaves out the messages on which a member of an earlier leader works, although the log lists them as waiting. */
+  withoutLeased(offsets: readonly number[], nowMs: number): number[] {
+    return offsets.filter((offset) => !this.away.hasBegun(offset, this.#settings.ackTimeoutMs, nowMs))
+  }
+
   /**
    * Cancels messages. Those that wait in the group are done at once. The caller must append a record `cancelled` with
    * the `marked` ones, together with the progress.

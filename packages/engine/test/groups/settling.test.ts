@@ -239,6 +239,8 @@ describe('after a restart of the broker', () => {
     bench.join(2, 'g', worker(2))
     bench.command(({ groups }, nowMs) => groups.retryNow('g', [held[0]!.offset], nowMs))
     bench.pass(3_000)
+    expect(bench.stored('dead/g'), 'its worker may come back until the lease ends').toEqual([])
+    bench.pass(60_000)
     expect(bench.takeHanded(2)).toEqual([])
     expect(bench.stored('dead/g').map(({ text }) => text)).toEqual(['a'])
   })

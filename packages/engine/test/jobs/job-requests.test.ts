@@ -131,16 +131,22 @@ test.each([150, 5000])('a cancelled job frees its key if its worker of %d ms nev
   expect([bench.takeHanded(2).map(numberOf), bench.stored('dead/g')]).toEqual([[2], []])
 })
 
-test('a message is not cancelled as one that has not begun while its worker is on its way back', () => {
+test.each([
+  { isCancelled: true, workedMs: 150, awayMs: 0 },
+  { isCancelled: true, workedMs: 5000, awayMs: 5000 },
+  { isCancelled: false, workedMs: 5000, awayMs: 5000 },
+])('a begun message does not count as one that waits while its worker is on its way back: %j', (given) => {
   const { bench, job } = working()
-  live(bench, 150)
+  live(bench, given.workedMs)
   bench.crash()
-  const offsets = [job.offset]
-  bench.packet(CALLER, { type: PacketType.RETRYREQ, requestId: 701, group: 'g', isCancelled: true, offsets })
+  bench.work(2)
+  const { isCancelled } = given
+  bench.packet(CALLER, { type: PacketType.RETRYREQ, requestId: 701, group: 'g', isCancelled, offsets: [job.offset] })
   bench.commitAll()
+  live(bench, given.awayMs)
   bench.work(1, { claims: [job] })
   live(bench, 3000)
-  expect([bench.answerTo(701), bench.status(1)]).toMatchObject([{ count: 0 }, 'inWork'])
+  expect([bench.answerTo(701), bench.status(1), bench.takeHanded(2)]).toMatchObject([{ count: 0 }, 'inWork', []])
 })
 
 test('a delayed job that is cancelled never runs, also while it is being published', () => {

@@ -143,6 +143,12 @@ export class AwayMembers {
     return !isRetry && dueMs <= this.#returnUntilMs + leaseMsFor(ackTimeoutMs)
   }
 
+  /** Whether such a member has begun the message: its lease counts an attempt, of which no failure is recorded. */
+  hasBegun(offset: number, ackTimeoutMs: number, nowMs: number): boolean {
+    const { failures } = this.#messages()
+    return this.mayClaim(offset, ackTimeoutMs, nowMs) && failures.of(offset) > (failures.lastOf(offset)?.attempt ?? 0)
+  }
+
   /** Whether members that joined under an earlier leader may still come back. If so, `again` is called later. */
   waitsForReturn(nowMs: number, again: () => void): boolean {
     if (nowMs >= this.returnUntilMs) return false

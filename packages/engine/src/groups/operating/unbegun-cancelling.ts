@@ -74,7 +74,7 @@ export class UnbegunCancelling {
     const { unbegun } = work
     const isMarked = (offset: number) =>
       !work.messages.isCancelled(offset) && (unbegun.has(offset) || isNew(offset)) && this.#mayMark(nowMs)
-    return work.cancel(offsets, nowMs, (offset) => Boolean(isMarked(offset)))
+    return work.cancel(work.withoutLeased(offsets, nowMs), nowMs, (offset) => Boolean(isMarked(offset)))
   }
 
   /** While a broker of the cluster is too old, only those messages are cancelled that were before. */
