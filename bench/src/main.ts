@@ -146,14 +146,14 @@ function saveResults(): Results {
 async function runOnState(name: string, { logBytes, entries, dataDirectory, made }: Options): Promise<Row[]> {
   const rows = await STATE_WORKLOADS[name]!({
     workDirectory,
-    logBytes: Number(logBytes),
-    entries: Number(entries),
+    logBytes,
+    entries,
     dataDirectory,
     isMade: made,
     onProgress: (what, share) => showProgress(`${name}: ${what} ${Math.floor(100 * share)} %`),
   })
   clearProgress()
-  process.stdout.write(`${name}, log bytes ${logBytes}, entries ${entries}\n`)
+  process.stdout.write(`${name}${made ? ', on the data of an earlier run, whose sizes count' : ''}\n`)
   console.table(rows)
   return rows
 }

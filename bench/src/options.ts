@@ -25,8 +25,8 @@ export interface Options {
   readonly profile: boolean
   /** Whether missing programs of peers may be installed. */
   readonly mayInstall: boolean
-  readonly logBytes: string
-  readonly entries: string
+  readonly logBytes: number
+  readonly entries: number
   readonly dataDirectory: string | undefined
   readonly made: boolean
 }
@@ -76,8 +76,8 @@ export function parseOptions(args: readonly string[]): Options {
     reprint: values.reprint,
     profile: values.profile,
     mayInstall: !values['no-install'],
-    logBytes: values['log-bytes'],
-    entries: values.entries,
+    logBytes: numberOf('--log-bytes', values['log-bytes'], 0),
+    entries: numberOf('--entries', values.entries, 1),
     dataDirectory: values['data-dir'],
     made: values.made,
   }
