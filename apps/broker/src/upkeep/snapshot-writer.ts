@@ -32,8 +32,8 @@ export interface SnapshotWriterOptions {
 const BATCHES_MIN = 250_000
 
 /**
- * A batch is replayed in the time in which about 128 bytes of a snapshot are written. So with a large state, batches
- * make a snapshot due only when their replay takes twice as long as the snapshot.
+ * A batch is replayed in the time in which about 128 bytes of a snapshot are restored. So with a large state, batches
+ * make a snapshot due only when their replay takes twice as long as restoring the snapshot.
  */
 const SNAPSHOT_BYTES_PER_BATCH = 64
 
