@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer'
+import { plainBytes } from '@gomq/protocol'
 
 /**
  * Parts up to this size, in bytes, are copied into one write. Copying them is cheaper than a separate write, which
@@ -41,7 +42,8 @@ export class TurnOutput {
 
   #join(): void {
     if (this.#small.length === 0) return
-    this.#writes.push(this.#small.length === 1 ? this.#small[0]! : Buffer.concat(this.#small))
+    // Node.js takes small buffers from a pool, which is cheaper than an allocation.
+    this.#writes.push(this.#small.length === 1 ? this.#small[0]! : plainBytes(Buffer.concat(this.#small)))
     this.#small = []
   }
 }
