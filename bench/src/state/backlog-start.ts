@@ -1,8 +1,9 @@
 import { connect } from '@gomq/client'
 import { median } from '../statistics.js'
-import { BrokerRun } from './broker-run.js'
+import type { BrokerRun } from './broker-run.js'
 import { filledDirectory } from './data-directory.js'
 import { fillDelayed, PATIENT, publishAll } from './fill.js'
+import { starts } from './restart.js'
 import type { Row, StateContext } from './state-context.js'
 
 const STARTS = 5
@@ -19,11 +20,7 @@ export async function backlogStart(context: StateContext): Promise<Row[]> {
     await fillRetries(broker.address, entries, (share) => onProgress('retries', share))
     await broker.kill()
   })
-  const runs: BrokerRun[] = []
-  for (let i = 0; i < STARTS; i++) {
-    runs.push(await BrokerRun.start(directory.path))
-    await runs[i]!.kill()
-  }
+  const runs = await starts(directory.path, 'kill', false, STARTS)
   const middle = (of: (run: BrokerRun) => number) => Math.round(median(runs.map(of)))
   const readyMs = runs.map((run) => Math.round(run.readyMs))
   return [

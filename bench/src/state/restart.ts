@@ -40,9 +40,15 @@ async function growTail(directory: string, context: StateContext): Promise<void>
   await broker.kill()
 }
 
-async function starts(directory: string, end: 'stop' | 'kill', isCold: boolean): Promise<BrokerRun[]> {
+/** Starts a broker `count` times, and ends it each time as soon as it is ready. */
+export async function starts(
+  directory: string,
+  end: 'stop' | 'kill',
+  isCold: boolean,
+  count: number = STARTS,
+): Promise<BrokerRun[]> {
   const runs: BrokerRun[] = []
-  for (let i = 0; i < STARTS; i++) {
+  for (let i = 0; i < count; i++) {
     if (isCold) dropCaches()
     const run = await BrokerRun.start(directory)
     await run[end]()
