@@ -3,9 +3,7 @@ import type { Notes } from '../output/notes.js'
 import { Output } from '../output/output.js'
 import { messagesText } from '../output/units.js'
 import { exportedMessage } from './exported-message.js'
-import type { storedRecordsOf } from './stored-records.js'
-
-type Stored = ReturnType<typeof storedRecordsOf> extends Iterable<infer Each> ? Each : never
+import type { StoredRecord, UnreadableRecord } from './stored-records.js'
 
 /** Writes the messages of an export to standard output, and counts them and what could not be read. */
 export class ExportWriter {
@@ -31,7 +29,7 @@ export class ExportWriter {
    * @param dueMs  set for a delayed message
    * @returns a promise if the caller must wait before it writes more
    */
-  write(batch: Uint8Array, record: Stored, dueMs?: number): Promise<void> | void {
+  write(batch: Uint8Array, record: StoredRecord | UnreadableRecord, dueMs?: number): Promise<void> | void {
     if ('reason' in record) return this.warn(`the record at offset ${record.offset} cannot be read: ${record.reason}`)
     this.#count++
     if (dueMs !== undefined) this.#delayedCount++
