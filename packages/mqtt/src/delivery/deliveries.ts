@@ -436,9 +436,10 @@ export class Deliveries {
     const messageId = recalled ?? this.#freePacketId()
     const inflight: Inflight = { offset, qos: message.qos, copies, isReceived: false, isCompleted: false, repeaters: 0 }
     this.#inflight.set(messageId, inflight)
-    const onPassed = () => this.#handleSafe(messageId, inflight)
-    if (message.qos === 2 && this.#log.isKept && this.#lagging.waitFor(message.topic, offset, onPassed))
-      inflight.repeaters++
+    if (message.qos === 2 && this.#log.isKept) {
+      const onPassed = () => this.#handleSafe(messageId, inflight)
+      if (this.#lagging.waitFor(message.topic, offset, onPassed)) inflight.repeaters++
+    }
     if (offset >= 0 && !this.#packetIds.has(offset)) this.#packetIds.set(offset, messageId)
     const { topic, payload, qos, dup, retain } = message
     const numbered: MqttMessage =
