@@ -95,7 +95,7 @@ export class SnapshotWriter {
   }
 
   /** Counts what was appended. Begins a snapshot if one is due and none is being written. */
-  handleAppended(bytes: number, batches: number = 1): void {
+  handleAppended(bytes: number, batches: number): void {
     const { intervalBytes } = this.#options
     this.#bytesSince += bytes
     this.#batchesSince += batches
