@@ -61,6 +61,8 @@ export interface BrokerOptions {
    * older version.
    */
   readonly featureLevelMax?: number
+  /** The level of the log is not raised above this one. The broker still reads a log that has a higher level. */
+  readonly featureLevelHeld?: number
   readonly messageBytesMax: number
   readonly retainedTopicsMax: number
   /**

@@ -88,9 +88,10 @@ export class HostedLog {
     return this.#archiver
   }
 
-  /** The highest feature level that this broker can read. */
+  /** The highest feature level to which this broker lets the log be raised. */
   get featureLevelMax(): number {
-    return this.#options.featureLevelMax ?? FEATURE_LEVEL_MAX
+    const { featureLevelMax = FEATURE_LEVEL_MAX, featureLevelHeld = featureLevelMax } = this.#options
+    return Math.min(featureLevelMax, featureLevelHeld)
   }
 
   get stats(): Readonly<Record<string, number>> {
@@ -277,8 +278,7 @@ export class HostedLog {
   }
 
   #makeState(): CommittedState {
-    const { featureLevelMax } = this
-    const { scheduler } = this.#options
+    const { scheduler, featureLevelMax = FEATURE_LEVEL_MAX } = this.#options
     const state: CommittedState = new CommittedState({
       featureLevelMax,
       dedupeKey: this.#options.dedupeKey,
@@ -287,6 +287,11 @@ export class HostedLog {
         if (featureLevel <= this.#loggedLevel) return
         this.#loggedLevel = featureLevel
         this.#options.log.info({ featureLevel, release }, 'versions before this release cannot read the log')
+        if (featureLevel > this.featureLevelMax)
+          this.#options.log.warn(
+            { featureLevel, featureLevelMax: this.featureLevelMax },
+            'the log is above --feature-level-max already, and a level never goes down; it is held where it is',
+          )
       },
     })
     return state

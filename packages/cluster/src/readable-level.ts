@@ -19,5 +19,5 @@ export function readableLevelOf({ brokers, replicas }: ClusterStatus): ReadableL
   const oldest = brokers
     .filter((_, i) => levels[i] === level)
     .map(({ id, version }) => `${id} (@gomq/broker ${version})`)
-  return { level, reason: `${oldest.join(', ')} reads up to ${level}` }
+  return { level, reason: `${oldest.join(', ')} reads up to ${level}, or is held there by --feature-level-max` }
 }

@@ -16,7 +16,10 @@ test('a cluster can read the feature level that all its brokers can read, which 
   })
   const back = start(older!.node.id, disk, undefined, 1)
   await clock.run(5000)
-  expect(readable()).toEqual({ level: 1, reason: `${back.node.id} (@gomq/broker 0.0.0) reads up to 1` })
+  expect(readable()).toEqual({
+    level: 1,
+    reason: `${back.node.id} (@gomq/broker 0.0.0) reads up to 1, or is held there by --feature-level-max`,
+  })
   start(older!.node.id, back.crash())
   await clock.run(10_000)
   expect(readable().level).toBe(FEATURE_LEVEL_MAX)
@@ -39,6 +42,6 @@ test('a broker of the first release states no level, and can read level 1', asyn
   await clock.run(1500)
   expect(readableLevelOf(a!.node.replication.status)).toEqual({
     level: 1,
-    reason: 'c (@gomq/broker 0.1.0) reads up to 1',
+    reason: 'c (@gomq/broker 0.1.0) reads up to 1, or is held there by --feature-level-max',
   })
 })

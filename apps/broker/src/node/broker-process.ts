@@ -142,6 +142,7 @@ export class BrokerProcess {
       log,
       brokerId: configuration.nodeId,
       brokerVersion: GOMQ_VERSION,
+      featureLevelHeld: configuration.featureLevelMax,
       messageBytesMax,
       retainedTopicsMax: configuration.retainedTopicsMax,
       subscriptionsPerClientMax: configuration.subscriptionsPerClientMax,

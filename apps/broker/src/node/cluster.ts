@@ -81,6 +81,7 @@ export async function joinCluster(
         id,
         addresses: addressesOf(configuration),
         version: GOMQ_VERSION,
+        featureLevelMax: configuration.featureLevelMax,
         startedAtMs: Math.round(performance.timeOrigin),
         replicas: configuration.replicas,
         leaseMs,

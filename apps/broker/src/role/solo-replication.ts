@@ -68,7 +68,8 @@ export class SoloReplication implements Replication {
   }
 
   get readableLevel(): ReadableLevel {
-    return { level: this.#featureLevelMax, reason: `this version reads up to ${this.#featureLevelMax}` }
+    const level = this.#featureLevelMax
+    return { level, reason: `this broker is held at ${level} by --feature-level-max` }
   }
 
   async start(): Promise<void> {

@@ -1,5 +1,6 @@
 import { FEATURE_LEVEL_MAX, type GroupSettingsPart } from '@gomq/protocol'
 import { expect, test } from 'vitest'
+import type { Broker } from '../../src/broker.js'
 import { type BrokerLog, silentLog } from '../../src/broker-log.js'
 import { memoryDisk, openBroker } from '../harness/memory-broker.js'
 import { MemoryClient } from '../harness/memory-client.js'
@@ -40,6 +41,25 @@ test('a single broker raises the feature level when it first needs to, and befor
   // The process of the older release has ended, which releases its lock.
   disk.crash()
   expect((await openBroker({ disk })).featureLevel).toBe(2)
+})
+
+test('a broker that holds the level refuses what needs a higher one, and still serves a log that has it', async () => {
+  const disk = memoryDisk()
+  const need = (broker: Broker, level: number) =>
+    broker.command((commands, nowMs) => commands.needFeatureLevel(level, 'a novelty', nowMs))
+  const held = await openBroker({ disk, featureLevelHeld: 3 })
+  await need(held, 3)
+  await expect(need(held, 4)).rejects.toMatchObject({
+    code: 'UNSUPPORTED_FEATURE',
+    message: expect.stringMatching(/a novelty needs feature level 4.*held at 3 by --feature-level-max/),
+  })
+  await held.shutdown()
+  const warnings: string[] = []
+  const log: BrokerLog = { ...silentLog, warn: (_, message) => void warnings.push(message) }
+  const late = await openBroker({ disk, featureLevelHeld: 2, log })
+  await need(late, 3)
+  await expect(need(late, 4)).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
+  expect(warnings).toEqual([expect.stringContaining('above --feature-level-max')])
 })
 
 test('a leader raises the level when all brokers can read it, and a member that was downgraded meanwhile stops there', async () => {

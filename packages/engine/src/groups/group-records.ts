@@ -6,13 +6,7 @@ import { changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js
 import type { KnownGroup } from '../state/groups/group-history.js'
 import type { GroupProgress } from '../state/groups/group-records.js'
 import type { TenantRecord } from '../state/groups/tenant-limits.js'
-import {
-  periodsAfterSeek,
-  placesAfterChange,
-  priorityLevels,
-  TOPIC_FLOORS_LEVEL,
-  type TopicPlaces,
-} from '../state/groups/topic-periods.js'
+import { periodsAfterSeek, placesAfterChange, priorityLevels, type TopicPlaces } from '../state/groups/topic-periods.js'
 import type { GroupWork } from './group-work.js'
 import type { SettleAnswer } from './settling.js'
 
@@ -189,14 +183,12 @@ export class GroupRecords {
     const work = this.changing.has(name) ? undefined : this.#port.workOf(name)
     const before = { ...known, positions: work?.positions ?? known.positions }
     const end = { endedAtMs: Math.max(1, nowMs), isEndedByOperator: isOperator }
-    const { positions, periods, needsFloors } = placesAfterChange(
+    const { positions, periods } = placesAfterChange(
       before,
       changed.settings,
       end,
       newFrom ?? (backlogs && Math.max(...backlogs.reach)),
     )
-    if (needsFloors)
-      this.#context.needFeatureLevel(TOPIC_FLOORS_LEVEL, "a change of the group's topics that moves it back", nowMs)
     const progress = { kind: 'groupProgress', name, positions, ...NO_MESSAGES } as const
     this.change(name, [{ ...record, periods }, progress, ...last], nowMs, onCommitted)
   }

@@ -32,6 +32,11 @@ export class GroupTopics {
     return this.#periods.length > 0
   }
 
+  /** Whether a group at these positions may still have to pass over messages below their floors. */
+  isBehind(positions: readonly number[]): boolean {
+    return positions.some((position) => position < this.#highestFloor)
+  }
+
   /** The first offset from `offset` on at which a message of the topic can be new to the group. */
   firstNewFrom(topic: string, offset: number): number {
     return offset >= this.#highestFloor ? offset : Math.max(offset, floorOf(this.#periods, topic))

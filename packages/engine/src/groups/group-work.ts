@@ -531,6 +531,9 @@ export class GroupWork {
     // to members.
     if (this.#window.isFull) this.#checkWindow()
     this.#handOut(nowMs)
+    // The end of a catch-up is recorded at once, because a broker that knows no floors would repeat it.
+    if (this.#topics.isBehind(this.#group.positions) && !this.#topics.isBehind(this.positions))
+      this.#port.handleProgress(this)
     this.takes.look(nowMs)
     this.#port.schedule(this, this.#nextDeadlineMs(nowMs))
   }
@@ -626,6 +629,8 @@ export class GroupWork {
     const { context } = this.#port
     const rangesMin = context.options.limits.groupCrowdedRanges ?? CROWDED_RANGES
     if (this.#group.open.count + this.#messages.openRanges < rangesMin) return false
+    if (context.queue.featureLevel >= TENANTS_LEVEL) return true
+    if (![...this.members].some(({ connection }) => connection.knowsLevel4)) return false
     return tryFeatureLevel(context, TENANTS_LEVEL, 'the backlog of a key', context.delivery.nowMs)
   }
 

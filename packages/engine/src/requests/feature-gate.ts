@@ -20,7 +20,7 @@ export function needFeatureLevel(
   if (readable.level < level)
     throw new GomqError(
       'UNSUPPORTED_FEATURE',
-      `${what} needs feature level ${level}, and not every broker is known to read it: ${readable.reason}; 'gomqctl cluster' shows what each one reads`,
+      `${what} needs feature level ${level}, and not every broker is known to allow it: ${readable.reason}; 'gomqctl cluster' shows what each one allows`,
     )
   queue.raiseFeatureLevel(level, nowMs)
 }

@@ -358,6 +358,7 @@ export class SessionKeeper {
     const keepAliveSec = Math.min(asked, KEEP_ALIVE_SEC_MAX)
     connection.state = 'established'
     connection.readsDeflate = options.inflate !== undefined && packet.features.includes(DEFLATE_FEATURE)
+    connection.knowsLevel4 = packet.features.includes(JOBS_FEATURE)
     connection.keepAliveMs = keepAliveSec * 1000
     connections.watch(connection)
     send(connection.id, {

@@ -57,9 +57,12 @@ export interface JoinOptions {
 
 /** An {@link EngineBench} whose clients are members of groups. */
 export class GroupBench extends EngineBench {
+  /** What the clients announce that connect from now on. Without `jobs` they are of release 0.3.0. */
+  features: string[] = ['deflate', 'jobs']
+
   /** Opens a connection and joins `group`, by default with the topics `jobs/#`. Everything commits. */
   join(connectionId: number, group: string, options: JoinOptions = {}): void {
-    this.connect(connectionId, `c${connectionId}`, { features: ['deflate'] })
+    this.connect(connectionId, `c${connectionId}`, { features: this.features })
     this.sendJoin(connectionId, group, options)
     this.commitAll()
   }

@@ -27,6 +27,7 @@ export interface Configuration {
   readonly retainedTopicsMax: number
   readonly subscriptionsPerClientMax: number
   readonly dedupeIdsMax: number
+  readonly featureLevelMax: number
   readonly segmentBytes: number
   readonly tailCacheBytes: number
   readonly snapshotIntervalBytes: number

@@ -1,4 +1,4 @@
-import { MESSAGE_BYTES_LIMIT } from '@gomq/protocol'
+import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN, MESSAGE_BYTES_LIMIT } from '@gomq/protocol'
 import { REPLICAS_MAX } from '@gomq/protocol/api/internal'
 import { DEDUPE_IDS_LIMIT, SCRUB_WITHIN_MS_DEFAULT } from '../../limits.js'
 import type { Configuration } from './configuration.js'
@@ -163,6 +163,13 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     fallback: '10000000',
     description: 'Ids of messages (dedupeId) that are remembered at a time. Each takes 60 bytes of memory.',
     schema: integer(1, DEDUPE_IDS_LIMIT),
+  },
+  featureLevelMax: {
+    placeholder: 'level',
+    fallback: `${FEATURE_LEVEL_MAX}`,
+    description:
+      'Holds the feature level of the log, so that you can go back to an older release. What needs a higher level is refused with UNSUPPORTED_FEATURE. In a cluster the lowest value counts.',
+    schema: integer(FEATURE_LEVEL_MIN, FEATURE_LEVEL_MAX),
   },
   segmentBytes: {
     placeholder: 'size',

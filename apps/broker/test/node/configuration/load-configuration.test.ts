@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { decodeFileText, GomqError } from '@gomq/protocol'
+import { decodeFileText, FEATURE_LEVEL_MAX, GomqError } from '@gomq/protocol'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { parseCommandLine } from '../../../src/node/configuration/command-line.js'
 import type { Configuration } from '../../../src/node/configuration/configuration.js'
@@ -40,6 +40,7 @@ describe('configuration', () => {
       retainedTopicsMax: 1_000_000,
       subscriptionsPerClientMax: 10_000,
       dedupeIdsMax: 10_000_000,
+      featureLevelMax: FEATURE_LEVEL_MAX,
       segmentBytes: 128 * 1024 * 1024,
       connectionsMax: 10_000,
       logLevel: 'info',

@@ -51,15 +51,3 @@ export function returnedSettings(
   const missing = new Set(named.filter((filter) => former.get(filter)?.period.isEndedByOperator === false))
   return missing.size === 0 ? {} : { filters: [...settings.filters, ...missing] }
 }
-
-/**
- * `wanted`, but with all topics of `known` at their priorities. Then no topic of the group has to go back in the log.
- */
-export function withKnownTopics(wanted: GroupSettings, known: GroupSettings): GroupSettings {
-  const isAdded = (_: unknown, i: number) => !known.filters.includes(wanted.filters[i]!)
-  return {
-    ...wanted,
-    filters: [...known.filters, ...wanted.filters.filter(isAdded)],
-    priorities: [...known.priorities, ...wanted.priorities.filter(isAdded)],
-  }
-}

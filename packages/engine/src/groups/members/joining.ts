@@ -24,12 +24,12 @@ import { answerErrors } from '../../requests/late-errors.js'
 import { historyOf } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
-import { placesAfterChange, TOPIC_FLOORS_LEVEL } from '../../state/groups/topic-periods.js'
+import { TOPIC_FLOORS_LEVEL } from '../../state/groups/topic-periods.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { newGroupRecords } from '../group-records.js'
 import { GroupTopics } from '../group-topics.js'
-import { joinedSettings, returnedSettings, withKnownTopics } from './joined-settings.js'
+import { joinedSettings, returnedSettings } from './joined-settings.js'
 
 /** The steps that a deferred JOIN has already completed. */
 interface JoinProgress {
@@ -177,15 +177,10 @@ export class Joining {
     const work = this.#consumerGroups.workOf(group.name)
     const said = settings.filters == null ? { ...settings, ...returnedSettings(group, filters ?? []) } : settings
     const level = Math.max(queue.featureLevel, options.readableLevel?.().level ?? TOPIC_FLOORS_LEVEL)
-    // Workers over HTTP cannot name topics, so they take all, also between their requests.
-    const members = work?.hasTakers(delivery.nowMs) ? [{ filters: undefined }] : [...(work?.members ?? [])]
-    if (level >= TOPIC_FLOORS_LEVEL) return joinedSettings(group.name, group, said, members)
-    // A broker of the cluster is too old or away, so the group cannot go back in the log. It drops no topic, because
-    // the topic could not return.
-    const wanted = joinedSettings(group.name, group, said, [{ filters: undefined }])
-    const before = { ...group, positions: work?.positions ?? group.positions }
-    const { needsFloors } = placesAfterChange(before, wanted, { endedAtMs: 1, isEndedByOperator: false })
-    return needsFloors ? withKnownTopics(wanted, group.settings) : wanted
+    // Workers over HTTP cannot name topics, so they take all, also between their requests. And while a broker that
+    // knows no floors may take the lead, a topic that is dropped might not continue where it was.
+    const keepsAll = work?.hasTakers(delivery.nowMs) || level < TOPIC_FLOORS_LEVEL
+    return joinedSettings(group.name, group, said, keepsAll ? [{ filters: undefined }] : [...(work?.members ?? [])])
   }
 
   /**

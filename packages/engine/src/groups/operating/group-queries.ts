@@ -22,6 +22,7 @@ import type { EngineContext } from '../../engine-context.js'
 import type { Listing } from '../../listing.js'
 import type { LogReads } from '../../log-reads.js'
 import type { Group } from '../../state/groups/groups.js'
+import { JOBS_LEVEL } from '../../state/jobs/job-records.js'
 import type { GroupCommands } from './group-commands.js'
 
 /** Replaces the details of a consumer that the client may not see. A client always sees its own. */
@@ -104,9 +105,10 @@ export class GroupQueries {
     reply: Reply<number>,
   ): void {
     checkManagesGroup(new Principal(this.#context.authorizer, connection.identity), this.#groupOf(name))
-    if (isCancelled) return this.#commands.cancelUnbegun(name, offsets, reply)
+    if (isCancelled && (connection.knowsLevel4 || this.#context.queue.featureLevel >= JOBS_LEVEL))
+      return this.#commands.cancelUnbegun(name, offsets, reply)
     const waiting = this.#listing.waitingAmong(name, [...new Set(offsets)] as Offset[])
-    this.#commands.retryNow(name, waiting, nowMs, reply)
+    this.#commands[isCancelled ? 'cancel' : 'retryNow'](name, waiting, nowMs, reply)
   }
 
   /** Handles TENANTREQ. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED, INVALID_ARGUMENT, LIMIT_EXCEEDED */

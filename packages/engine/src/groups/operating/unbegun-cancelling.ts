@@ -1,7 +1,8 @@
-import { baseOffsetOf, GomqError, isExpired, isHole, nextOffsetOf, topicOf } from '@gomq/protocol'
+import { baseOffsetOf, isExpired, isHole, nextOffsetOf, topicOf } from '@gomq/protocol'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { LogReads } from '../../log-reads.js'
+import { tryFeatureLevel } from '../../requests/feature-gate.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { JOBS_LEVEL } from '../../state/jobs/job-records.js'
 import { firstNewIn } from '../backlogs/first-new.js'
@@ -72,20 +73,11 @@ export class UnbegunCancelling {
 
   #cancel(work: GroupWork, offsets: readonly number[], isNew: (offset: number) => unknown, nowMs: number) {
     const { unbegun } = work
+    // While a broker of the cluster is too old, only those messages are cancelled that were before.
+    const mayMark = () => tryFeatureLevel(this.#context, JOBS_LEVEL, 'cancelling a new message', nowMs)
     const isMarked = (offset: number) =>
-      !work.messages.isCancelled(offset) && (unbegun.has(offset) || isNew(offset)) && this.#mayMark(nowMs)
+      !work.messages.isCancelled(offset) && (unbegun.has(offset) || isNew(offset)) && mayMark()
     return work.cancel(work.withoutLeased(offsets, nowMs), nowMs, (offset) => Boolean(isMarked(offset)))
-  }
-
-  /** While a broker of the cluster is too old, only those messages are cancelled that were before. */
-  #mayMark(nowMs: number): boolean {
-    try {
-      this.#context.needFeatureLevel(JOBS_LEVEL, 'cancelling a new message', nowMs)
-      return true
-    } catch (error) {
-      if (error instanceof GomqError) return false
-      throw error
-    }
   }
 
   /** Keeps no reference to the batch, because there may be thousands. */

@@ -1,7 +1,10 @@
 import { commonFilter, filtersOverlap, type GroupSettings, topicMatches } from '@gomq/protocol'
 import { GROUP_FORMER_FILTERS_LENGTH_MAX, GROUP_FORMER_FILTERS_MAX } from '../../limits.js'
 
-/** Lowest feature level at which the position of a group may be below messages that it has handed out. */
+/**
+ * Brokers that read this feature level know floors. A log of any level may have them: an older broker that leads while
+ * a position is below a floor repeats the messages in between, and skips none.
+ */
 export const TOPIC_FLOORS_LEVEL = 4
 
 /**
@@ -87,15 +90,13 @@ export function periodsAfterSeek(periods: readonly TopicPeriod[], position: numb
 /**
  * The places of a group after its topics or priorities have changed. No message is skipped, and none comes twice.
  * @param newFrom  where topics begin that the group never had; by default where the group stands
- * @returns also `needsFloors`: whether a position is below the floor of one of its topics. A broker that knows no
- *   floors would then repeat messages
  */
 export function placesAfterChange(
   { settings: before, positions, periods }: TopicPlaces & { readonly settings: Topics },
   after: Topics,
   end: Omit<TopicPeriod, 'spans'>,
   newFrom?: number,
-): TopicPlaces & { readonly needsFloors: boolean } {
+): TopicPlaces {
   const levelsBefore = priorityLevels(before)
   const positionOf = (priority: number) => positions[levelsBefore.indexOf(priority)] ?? Math.max(...positions)
   const current = periods.at(-1)?.spans ?? spansOf(before, () => 0)
@@ -121,7 +122,6 @@ export function placesAfterChange(
   return {
     positions: priorityLevels(after).map((priority) => starts.get(priority)!),
     periods: [...withinLimits(ended, behind), now],
-    needsFloors: behind.length > 0,
   }
 }
 
