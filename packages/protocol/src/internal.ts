@@ -16,6 +16,7 @@ export {
 } from './group-setting-table.js'
 export { storedGroupSettings, validateRetry } from './group-settings.js'
 export { BLOCKED_DUE_MS } from './limits.js'
+export { CREDIT_RESET_FEATURE } from './packets/deliver.js'
 export {
   type BatchJobs,
   isJobEnd,

@@ -16,7 +16,7 @@ import {
   randomIdentity,
   SCHEDULES_FEATURE,
 } from '@gomq/protocol'
-import { JOBS_FEATURE, TENANTS_FEATURE } from '@gomq/protocol/internal'
+import { CREDIT_RESET_FEATURE, JOBS_FEATURE, TENANTS_FEATURE } from '@gomq/protocol/internal'
 import type { PublishRequest } from './publishing/publish-request.js'
 
 /** A message that the broker publishes when the client is lost. */
@@ -90,6 +90,7 @@ export class ConnectRequest {
         CALLS_FEATURE,
         JOBS_FEATURE,
         TENANTS_FEATURE,
+        CREDIT_RESET_FEATURE,
       ],
       clientId,
       authMethod,

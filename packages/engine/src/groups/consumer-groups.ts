@@ -233,10 +233,11 @@ export class ConsumerGroups {
   }
 
   /** Handles CREDIT. @returns whether the packet was for a membership */
-  credit(connection: Connection, { subscriptionId, messages, bytes }: CreditPacket, nowMs: number): boolean {
+  credit(connection: Connection, { subscriptionId, messages, bytes, isReset }: CreditPacket, nowMs: number): boolean {
     const membership = this.membershipOf(connection, subscriptionId)
     if (membership === undefined) return false
     const { member, work } = membership
+    if (isReset) member.creditMessages = 0
     member.addCredit(messages, bytes)
     work.handleWritable(member, nowMs)
     return true

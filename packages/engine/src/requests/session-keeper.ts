@@ -25,7 +25,7 @@ import {
   topicOf,
   utf8Bytes,
 } from '@gomq/protocol'
-import { JOBS_FEATURE, SESSION_NEVER_EXPIRES, TENANTS_FEATURE } from '@gomq/protocol/internal'
+import { CREDIT_RESET_FEATURE, JOBS_FEATURE, SESSION_NEVER_EXPIRES, TENANTS_FEATURE } from '@gomq/protocol/internal'
 import type { Connection } from '../connection.js'
 import { Deadlines } from '../deadlines.js'
 import type { EngineContext } from '../engine-context.js'
@@ -59,6 +59,7 @@ const OWN_FEATURES: readonly string[] = [
   CALLS_FEATURE,
   JOBS_FEATURE,
   TENANTS_FEATURE,
+  CREDIT_RESET_FEATURE,
 ]
 
 /** Milliseconds after which a session is checked again, if its records are pending or its client is reconnecting. */

@@ -1,6 +1,6 @@
 import { ACK_RANGES_MAX, BATCH_RECORDS_MAX } from '../limits.js'
 import type { Offset } from '../numbers.js'
-import { bytes, nullable, offsetField, ranges, u32 } from './field.js'
+import { addedLater, bool, bytes, nullable, offsetField, ranges, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
@@ -37,12 +37,20 @@ export interface AckedPacket {
   readonly requestId: number
 }
 
+/** The feature that a client asks for in CONNECT to take back the credit of a member of a group. */
+export const CREDIT_RESET_FEATURE = 'credit-reset'
+
 /** Gives a subscription more credit. */
 export interface CreditPacket {
   readonly type: typeof PacketType.CREDIT
   readonly subscriptionId: number
   readonly messages: number
   readonly bytes: number
+  /**
+   * Whether a member of a group first gives up its remaining credit for messages. It needs the feature
+   * `credit-reset`. Missing or null: no.
+   */
+  readonly isReset?: boolean | null | undefined
 }
 
 /**
@@ -108,7 +116,7 @@ export const ACKED: PacketTable<AckedPacket> = { name: 'ACKED', fields: { reques
 /** Fields of CREDIT, in their order on the wire. */
 export const CREDIT: PacketTable<CreditPacket> = {
   name: 'CREDIT',
-  fields: { subscriptionId: u32, messages: u32, bytes: u32 },
+  fields: { subscriptionId: u32, messages: u32, bytes: u32, isReset: addedLater(bool) },
 }
 
 /** Fields of TAIL, in their order on the wire. */
