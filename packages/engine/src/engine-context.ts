@@ -5,6 +5,7 @@ import type { CommitQueue } from './commit-queue.js'
 import type { Connection } from './connection.js'
 import type { Connections } from './connections.js'
 import type { Delivery } from './delivery/delivery.js'
+import type { DiskReserve } from './disk-reserve.js'
 import type { EngineOptions } from './engine-options.js'
 import type { JobChanges } from './jobs/job-changes.js'
 import type { CommittedState } from './state/committed-state.js'
@@ -22,6 +23,7 @@ export interface EngineContext {
   readonly connections: Connections
   readonly delivery: Delivery
   readonly turns: Turns
+  readonly reserve: DiskReserve
   /** The jobs with their pending changes. */
   readonly jobs: JobChanges
   /** Runs requests that change something once, however often they are sent. */

@@ -25,6 +25,7 @@ import { DelayedMessages, isDelayedTopic } from './delays/delayed-messages.js'
 import { Delivery } from './delivery/delivery.js'
 import { ReadableBatches } from './delivery/readable-batches.js'
 import { DeprecatedEngineMethods } from './deprecated.js'
+import { DiskReserve } from './disk-reserve.js'
 import type { EngineContext } from './engine-context.js'
 import type { EngineOptions } from './engine-options.js'
 import { ConsumerGroups } from './groups/consumer-groups.js'
@@ -136,6 +137,7 @@ export class Engine extends DeprecatedEngineMethods {
         readable: inflate && new ReadableBatches(inflate, crc32),
       }),
       turns,
+      reserve: new DiskReserve(),
       jobs: new JobChanges(state.jobs, crc32, () => this.#context.delivery.nowMs),
       calls: new Calls({
         answers: state.answers,
@@ -292,13 +294,13 @@ export class Engine extends DeprecatedEngineMethods {
   /**
    * From now on, refuses new publishes that need storage with the error `noRoom`. Pass undefined to accept them again.
    * Publishes that are already stored are still acknowledged. Acknowledgements, sessions, wills and unlogged messages
-   * are not affected.
+   * are not affected, but large results of jobs are left out.
    * @param spareBytes  with `noRoom`: how many bytes of due delayed messages may still be stored, until the next call.
    *   They make room when consumers are done with them.
    */
   handleRoom(noRoom: GomqError | undefined, spareBytes: number = 0): void {
     this.#delayed.handleRoom(noRoom === undefined ? Number.POSITIVE_INFINITY : spareBytes)
-    this.#publishing.handleRoom(noRoom)
+    this.#context.reserve.noRoom = noRoom
     if (noRoom === undefined) this.#scheduling.handleRoom()
   }
 

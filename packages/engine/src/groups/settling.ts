@@ -97,7 +97,10 @@ export class Settling {
     member.settledMs = nowMs
     const late = new OffsetRanges()
     const failed: number[] = []
-    const results = packet.results?.length ? new Map(packet.results.map((each) => [each.offset, each])) : undefined
+    const { reserve } = this.#port.context
+    const results = packet.results?.length
+      ? new Map(packet.results.map((each) => [each.offset, reserve.resultToStore(each)]))
+      : undefined
     const attemptOf = (offset: number) => groupMessages.failures.attemptOf(offset)
     const isPostponed = outcome === 'returned' && delayMs !== null
     for (let i = 0; i < messages.length; i += 3) {
@@ -134,7 +137,7 @@ export class Settling {
     const how = { clientId, isPostponed, isFinal: outcome === 'dead', delayMs, atMs: nowMs }
     groupMessages.fail(
       failed,
-      { cause: reason ?? CAUSES.noReason, details: packet.details ?? undefined, letterCause, ...how },
+      { cause: reason ?? CAUSES.noReason, details: reserve.detailsToStore(packet.details), letterCause, ...how },
       answerLater,
     )
   }

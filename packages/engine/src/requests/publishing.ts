@@ -80,8 +80,6 @@ export class Publishing {
    */
   #nextLookMs = 0
   #dropped = 0
-  /** The error for publishes while the disk is nearly full; undefined: there is room. */
-  #noRoom: GomqError | undefined
   #refusedForRoom = 0
   #deadLettered = 0
   #unretained = 0
@@ -109,13 +107,6 @@ export class Publishing {
   /** Number of messages that were stored without being retained, since the start. */
   get unretained(): number {
     return this.#unretained
-  }
-
-  /**
-   * From now on, refuses new batches that need storage with `noRoom`, a retriable error. Undefined: accepts them again.
-   */
-  handleRoom(noRoom: GomqError | undefined): void {
-    this.#noRoom = noRoom
   }
 
   /**
@@ -169,8 +160,9 @@ export class Publishing {
     }
     // These checks come last: a batch that was already stored is still acknowledged, and a refused one must not change
     // the state of its producer.
-    if (this.#noRoom !== undefined) this.#refusedForRoom++
-    const obstacle = this.#noRoom ?? (attributes & Attribute.DELAYED ? this.#refusalToDelay(batch, nowMs) : undefined)
+    const { noRoom } = this.#context.reserve
+    if (noRoom !== undefined) this.#refusedForRoom++
+    const obstacle = noRoom ?? (attributes & Attribute.DELAYED ? this.#refusalToDelay(batch, nowMs) : undefined)
     if (obstacle !== undefined) {
       if (requestId !== 0 || (attributes & Attribute.QOS_MASK) !== 0) throw obstacle
       return this.#drop(connection, batch, obstacle, nowMs)
@@ -289,7 +281,7 @@ export class Publishing {
       throw new GomqError('UNSUPPORTED_FEATURE', NOT_GRANTED)
     const refusal =
       this.#refusal(connection, batch, topic, retained) ??
-      this.#noRoom ??
+      this.#context.reserve.noRoom ??
       (isDelayed(batch) ? this.#refusalToDelay(batch, delivery.nowMs) : undefined)
     if (refusal !== undefined) throw refusal
     return topic
