@@ -291,6 +291,11 @@ export class Broker extends ReleasedCommands {
     return await this.#serving().command(run)
   }
 
+  /** Settles as `answer` does, or fails like {@link command} if the broker stops serving first. @internal */
+  whileServing<T>(answer: Promise<T>): Promise<T> {
+    return this.#roles.leaderRole?.whileLeading(answer) ?? answer
+  }
+
   /**
    * The rules by which the cleaner finds messages to remove.
    * @throws GomqError NOT_LEADER, NO_LEADER  the broker has no state at the moment

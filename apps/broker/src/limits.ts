@@ -1,5 +1,7 @@
 /** Limits for the connections of the broker. Each comment names the attack or problem that the limit prevents. */
 
+import { JOB_WAIT_MS_MAX, TAKE_WAIT_MS_MAX } from '@gomq/protocol/internal'
+
 /**
  * Time from the start of a connection to a complete CONNECT. Ends connections that send nothing, or a byte a second.
  */
@@ -97,3 +99,9 @@ export const ERASED_PER_STEP = 1_000
 
 /** Milliseconds that a shutdown waits for the archive to get the end of the log. The next start copies the rest. */
 export const ARCHIVE_FINISH_MS = 3_000
+
+/**
+ * Time without a byte in either direction after which an HTTP connection is closed. Ends connections of clients that do
+ * not read their answer. It is well above the longest time for which a request may ask to wait.
+ */
+export const HTTP_SILENCE_MS_MAX: number = Math.max(JOB_WAIT_MS_MAX, TAKE_WAIT_MS_MAX) + 15_000

@@ -33,7 +33,7 @@ export class LeaderRole implements SnapshotState {
   #localPublisher: LocalPublisher | undefined
   #pingTimer: Timer | undefined
   #end: Error | undefined
-  /** For each command that has not run yet, the function that rejects its promise. */
+  /** For each command that has not run or not answered yet, the function that rejects its promise. */
   readonly #commands = new Set<(error: Error) => void>()
 
   constructor(options: LeaderRoleOptions) {
@@ -106,6 +106,17 @@ export class LeaderRole implements SnapshotState {
    */
   command<T>(run: (commands: Commands, nowMs: number) => T): Promise<T> {
     return this.#append(() => run(this.driver.engine.commands, this.#scheduler.nowMs()))
+  }
+
+  /**
+   * Settles as `answer` does. The engine drops the callbacks of commands that wait when the role ends.
+   * @throws GomqError  the role has ended first
+   */
+  whileLeading<T>(answer: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.#commands.add(reject)
+      void answer.then(resolve, reject).finally(() => this.#commands.delete(reject))
+    })
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { EngineContext } from '../engine-context.js'
+import type { AnswerRecord } from '../state/calls/call-answers.js'
 
 /** Remembers answers for callers that have no connection, such as HTTP requests. Each key is a caller of one call. */
 export class KeyedAnswers {
@@ -15,8 +16,12 @@ export class KeyedAnswers {
 
   /** Stores an answer, in place of an earlier one. */
   put(key: string, answer: Uint8Array, nowMs: number): void {
-    const record = { kind: 'answer', caller: callerOf(key), number: 0, floor: 0, atMs: nowMs, answer } as const
-    this.#context.queue.appendControl([record], nowMs)
+    this.#context.queue.appendControl([this.record(key, answer, nowMs)], nowMs)
+  }
+
+  /** The record of {@link put}, for a command to append with its change. */
+  record(key: string, answer: Uint8Array, nowMs: number): AnswerRecord {
+    return { kind: 'answer', caller: callerOf(key), number: 0, floor: 0, atMs: nowMs, answer }
   }
 }
 

@@ -1,5 +1,6 @@
 import { differingSetting, type GroupSettings, type Offset, PacketType, recordCountOf } from '@gomq/protocol'
 import { GROUP_SETTINGS } from '@gomq/protocol/internal'
+import { type Reply, recordsOf } from '../calls/reply.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
@@ -109,16 +110,17 @@ export class GroupRecords {
    * @param onCommitted  called when the records have committed
    * @throws GomqError UNSUPPORTED_FEATURE  a broker of the cluster does not know a setting; nothing was changed
    */
-  change(name: string, records: readonly ControlRecord[], nowMs: number, onCommitted?: () => void): void {
+  change(name: string, records: readonly ControlRecord[], nowMs: number, onCommitted?: Reply<undefined>): void {
     for (const record of records) if (record.kind === 'group') this.#needLevelOf(record.settings, nowMs)
     const waiting = this.#hold(name, nowMs)
-    this.#context.queue.appendControl([...this.#droppedJobs(name, records), ...records], nowMs, () => {
+    const all = [...this.#droppedJobs(name, records), ...records, ...recordsOf(onCommitted, undefined)]
+    this.#context.queue.appendControl(all, nowMs, () => {
       // Another change may be pending by now.
       if (this.changing.get(name) === waiting) this.changing.delete(name)
       for (const record of records)
         if (record.kind === 'group' && record.history) this.#context.options.outbox.groupChanged?.(name, record.history)
       this.#port.handleChanged(name, records)
-      onCommitted?.()
+      onCommitted?.(undefined)
       for (const run of waiting) run()
     })
   }

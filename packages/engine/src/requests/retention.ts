@@ -13,6 +13,7 @@ import {
   validatePolicy,
 } from '@gomq/protocol'
 import { NO_PRODUCER } from '@gomq/protocol/internal'
+import { type Reply, recordsOf } from '../calls/reply.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
@@ -238,10 +239,10 @@ export class Retention {
    * of its policy to the end of the log. If the topic has no policy of its own, it gets one with the same limits as
    * before.
    *
-   * @param onCommitted  called when all messages are removed
+   * @param onCommitted  called when all messages are removed, with the new floor
    * @throws GomqError LIMIT_EXCEEDED  the topic needs a policy, and there are too many
    */
-  deleteTopic(topic: string, nowMs: number, onCommitted?: () => void): void {
+  deleteTopic(topic: string, nowMs: number, onCommitted?: Reply<number>): void {
     const { state, queue, options } = this.#context
     const records: ControlRecord[] = []
     const filters = this.#filtersToBe()
@@ -254,7 +255,8 @@ export class Retention {
       queue.append(clearingBatch(topic, nowMs, options.crc32), topic, nowMs, 0, 0)
     records.push({ kind: 'retentionTick', floors: [[topic, queue.logEndOffset]], isDeletion: true })
     records.push(...this.#delayed.deletedTopics.delete(topic, queue.logEndOffset))
-    this.#append(records, nowMs, onCommitted)
+    const before = queue.logEndOffset
+    this.#append([...records, ...recordsOf(onCommitted, before)], nowMs, () => onCommitted?.(before))
   }
 
   #append(records: readonly ControlRecord[], nowMs: number, onCommitted?: () => void): void {

@@ -2,6 +2,7 @@ import { type ErrorCode, GomqError } from '@gomq/protocol'
 import type { AnswerOf, CheckedInputOf, OperationName } from '@gomq/protocol/api/internal'
 import type { PublishRequest } from './messages/publish-request.js'
 import type { Requester } from './requester.js'
+import type { RequestMemory } from './stored-change.js'
 
 /** Who calls an operation, and from where. */
 export interface Caller {
@@ -17,6 +18,8 @@ export interface Caller {
    * @throws GomqError LIMIT_EXCEEDED
    */
   hold(bytes: number): void
+  /** Set if the request has an idempotency key, and its operation stores the answer with the change. */
+  readonly memory?: RequestMemory | undefined
   /** Adds the trace of the request to messages. */
   readonly traced?: (publish: PublishRequest) => PublishRequest
   /** Rejects when the caller has hung up. */

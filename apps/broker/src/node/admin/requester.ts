@@ -92,11 +92,11 @@ export class Requester extends Principal {
     )
   }
 
-  /** Runs `work`, and returns its result with all rights that it has used. */
-  async withGrants<T>(work: () => T): Promise<{ readonly result: Awaited<T>; readonly grants: Grant[] }> {
+  /** Notes the rights that are used from now on. @returns a function that lists them */
+  noteGrants(): () => Grant[] {
     const grants = new Map<string, Grant>()
     this.#onGranted = (grant) => grants.set(grant.join(' '), grant)
-    return { result: await work(), grants: [...grants.values()] }
+    return () => [...grants.values()]
   }
 
   override refusalOf(right: Right, filter: string): GomqError | undefined {

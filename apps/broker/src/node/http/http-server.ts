@@ -2,6 +2,7 @@ import { InvariantError } from '@gomq/protocol'
 import type { RequiredRight } from '@gomq/protocol/api/internal'
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify'
 import type { BrokerLog } from '../../broker-log.js'
+import { HTTP_SILENCE_MS_MAX } from '../../limits.js'
 import { printable } from '../../printable.js'
 import { type AdminParts, adminHandlers } from '../admin/handlers.js'
 import type { ServerCertificates } from '../tls/server-certificates.js'
@@ -38,11 +39,6 @@ const HEADER_BYTES_MAX = 16 * 1024
 const HEADERS_TIMEOUT_MS = 10_000
 /** Interval between checks of {@link HEADERS_TIMEOUT_MS}. */
 const TIMEOUT_CHECK_INTERVAL_MS = 5_000
-/**
- * Time without a byte in either direction after which a connection is closed. Ends connections of clients that do not
- * read their answer.
- */
-const IDLE_TIMEOUT_MS = 60_000
 /** Largest number of HTTP connections, if the limit of open files allows it. */
 export const HTTP_CONNECTIONS_MAX = 2_000
 /** How much larger a body may be than the largest message: for escapes, base64 and the other fields. */
@@ -84,7 +80,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     bodyLimit: bodyBytesMax,
     // A proxy that replaces `/gomq` by `/` asks for `//console.js`.
     rewriteUrl: ({ url = '' }) => url.replace(/^\/{2,}/, '/'),
-    connectionTimeout: IDLE_TIMEOUT_MS,
+    connectionTimeout: HTTP_SILENCE_MS_MAX,
     http: {
       maxHeaderSize: HEADER_BYTES_MAX,
       headersTimeout: HEADERS_TIMEOUT_MS,
@@ -161,8 +157,8 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
             )
           return answer
         }
-        return repeated.once(route, request, () => {
-          const answer = route.handle(request, reply)
+        return repeated.once(route, request, (memory) => {
+          const answer = route.handle(request, reply, memory)
           return answer instanceof Promise ? answer.then(checked) : checked(answer)
         })
       }

@@ -11,6 +11,7 @@ import { CertificateError, TlsAgent } from '@gomq/protocol/node'
 import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
 import type { FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify'
 import type { Broker } from '../../broker.js'
+import { HTTP_SILENCE_MS_MAX } from '../../limits.js'
 import { endpoint } from '../configuration/values.js'
 import type { ServerCertificates } from '../tls/server-certificates.js'
 import { clientAddressOf, FROM_HEADER, isPassedOn } from './access/access.js'
@@ -28,8 +29,8 @@ const HOPS_HEADER = 'gomq-hops'
 const HOPS_MAX = 2
 /** Time to connect to the leader. */
 const CONNECT_TIMEOUT_MS = 2_000
-/** Time after which the client is told that the leader does not answer. Event streams send heartbeats more often. */
-const SILENCE_TIMEOUT_MS = 60_000
+/** Time after which the client is told that the leader does not answer. Its own connection is still open then. */
+const SILENCE_TIMEOUT_MS = HTTP_SILENCE_MS_MAX - 5_000
 /**
  * Headers that apply to one connection only (RFC 9110, 7.6.1), and are not forwarded. `expect` is answered by this
  * broker, and each broker signs the certificate header itself.

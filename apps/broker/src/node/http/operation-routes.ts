@@ -4,6 +4,7 @@ import { GomqError } from '@gomq/protocol'
 import { type FieldTable, isInQuery, OPERATIONS, type OperationName } from '@gomq/protocol/api/internal'
 import type { Caller, Handlers } from '../admin/handler.js'
 import { parseBody } from '../admin/request-body.js'
+import { STORED_CHANGES } from '../admin/stored-change.js'
 import { remoteOf } from '../origin/client-origin.js'
 import { clientAddressOf, isOnThisMachine } from './access/access.js'
 import { requesterOf } from './access/requester.js'
@@ -34,7 +35,8 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes): Route[] {
       ...(hasBody && { body }),
       answers: { 200: { description: answer.description, schema: answer.shape.schema } },
       problems: hasBody ? [...problems, ...BODY_PROBLEMS] : problems,
-      handle: (request, reply) =>
+      usesMemory: STORED_CHANGES.has(name),
+      handle: (request, reply, memory) =>
         handler(
           {
             // Released brokers ignore the query of a route without parameters.
@@ -43,6 +45,7 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes): Route[] {
           },
           {
             requester: requesterOf(request),
+            memory,
             remote: remoteOf(request.raw.socket),
             address: clientAddressOf(request),
             isOnThisMachine: isOnThisMachine(request),

@@ -5,6 +5,7 @@ import { type Field, KEYED_METHODS_HEADER, KEYS_SINCE_HEADER } from '@gomq/proto
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Broker } from '../../broker.js'
 import type { Grant, Requester } from '../admin/requester.js'
+import type { RequestMemory } from '../admin/stored-change.js'
 import { requesterOf } from './access/requester.js'
 import { IDEMPOTENCY_KEY } from './messages/idempotency-key.js'
 import { sendProblem } from './problem.js'
@@ -36,6 +37,8 @@ interface Remembered {
   /** A hash of the request. */
   readonly request?: string
   readonly answer?: unknown
+  /** How far a request has come that makes its change in steps. */
+  readonly progress?: unknown
   /** The message of an error after which the change may have been made. */
   readonly failure?: string
   /** The rights that the answer was made with. */
@@ -68,8 +71,8 @@ function hasChangeKey({ headers }: Route): boolean {
 }
 
 /**
- * Runs a request with an `Idempotency-Key` once, and repeats its answer. A mark is stored before the request runs, so
- * that not even a crash lets it run twice.
+ * Runs a request with an `Idempotency-Key` once, and repeats its answer. Routes that change jobs store the answer with
+ * their change. For the others a mark is stored before the request runs, so that not even a crash lets it run twice.
  */
 export class RepeatedRequests {
   readonly #broker: Broker
@@ -85,7 +88,7 @@ export class RepeatedRequests {
    * @param handle  returns the answer as a value for JSON
    * @throws GomqError IDEMPOTENCY_KEY_REUSED, NOT_AUTHORIZED, OUTCOME_UNKNOWN, or the error of `handle`
    */
-  once(route: Route, request: FastifyRequest, handle: () => unknown): unknown {
+  once(route: Route, request: FastifyRequest, handle: (memory?: RequestMemory) => unknown): unknown {
     const header = request.headers['idempotency-key']
     if (header === undefined) return handle()
     const isChange = hasChangeKey(route)
@@ -95,31 +98,62 @@ export class RepeatedRequests {
     const hash = createHmac('sha256', named).update(content).digest('base64')
     // Releases before 0.4.0 ignored the header of a change, so a script may send one key with different changes.
     const key = isChange ? hash : createHash('sha256').update(named).digest('base64')
-    const run = () => this.#run(key, hash, requesterOf(request), handle)
+    const requester = requesterOf(request)
+    const run = async () => {
+      const bytes = await this.#broker.command(({ answers }) => answers.get(key))
+      const known: Remembered = bytes === undefined ? {} : JSON.parse(decodeUtf8(bytes))
+      if (known.request !== undefined && known.progress === undefined) return answerOf(known, hash, requester)
+      return route.usesMemory
+        ? this.#runWithMemory(key, hash, known.progress, requester, handle)
+        : this.#runAfterMark(key, hash, requester, handle)
+    }
     const answer = this.#running.get(key)?.then(run, run) ?? run()
     this.#running.set(key, answer)
     return answer.finally(() => this.#running.get(key) === answer && this.#running.delete(key))
   }
 
-  async #run(key: string, request: string, requester: Requester, handle: () => unknown): Promise<unknown> {
-    const bytes = await this.#broker.command(({ answers }) => answers.get(key))
-    const known: Remembered = bytes === undefined ? {} : JSON.parse(decodeUtf8(bytes))
-    if (known.request !== undefined) return answerOf(known, request, requester)
+  async #runWithMemory(
+    key: string,
+    request: string,
+    progress: unknown,
+    requester: Requester,
+    handle: (memory: RequestMemory) => unknown,
+  ): Promise<unknown> {
+    const grants = requester.noteGrants()
+    let isStored = false
+    const answer = await handle({
+      progress,
+      record: ({ answers }, outcome) => {
+        isStored = 'answer' in outcome
+        return answers.record(key, encoded({ request, ...outcome, grants: grants() }), this.#broker.nowMs())
+      },
+    })
+    // The request has changed nothing, or has stored only its progress.
+    if (!isStored) await this.#store(key, { request, answer, grants: grants() })
+    return answer
+  }
+
+  async #runAfterMark(key: string, request: string, requester: Requester, handle: () => unknown): Promise<unknown> {
     await this.#store(key, { request })
-    const { result: answer, grants } = await requester.withGrants(handle).catch(async (error: unknown) => {
+    const grants = requester.noteGrants()
+    const answer = await new Promise((resolve) => resolve(handle())).catch(async (error: unknown) => {
       if (error instanceof GomqError && !UNSURE_CODES.includes(error.code)) await this.#store(key, {})
       else if (error instanceof GomqError && error.code === 'UNAVAILABLE')
         await this.#store(key, { request, failure: error.message })
       throw error
     })
     // A route that has sent a problem itself returns nothing.
-    await this.#store(key, answer === undefined ? {} : { request, answer, grants })
+    await this.#store(key, answer === undefined ? {} : { request, answer, grants: grants() })
     return answer
   }
 
   #store(key: string, remembered: Remembered): Promise<void> {
-    return this.#broker.command(({ answers }, nowMs) => answers.put(key, encodeUtf8(JSON.stringify(remembered)), nowMs))
+    return this.#broker.command(({ answers }, nowMs) => answers.put(key, encoded(remembered), nowMs))
   }
+}
+
+function encoded(remembered: Remembered): Uint8Array {
+  return encodeUtf8(JSON.stringify(remembered))
 }
 
 /** @throws GomqError IDEMPOTENCY_KEY_REUSED, NOT_AUTHORIZED, OUTCOME_UNKNOWN */

@@ -1,5 +1,6 @@
 import type { FieldTable, JsonSchema, RequiredRight } from '@gomq/protocol/api/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { RequestMemory } from '../admin/stored-change.js'
 
 /** An answer of a route, for the documentation. */
 export interface RouteAnswer {
@@ -28,5 +29,7 @@ export interface Route {
   readonly problems?: readonly number[]
   /** For a route that handles `Idempotency-Key` itself: whether this request is left to `RepeatedRequests` instead. */
   storesAnswer?(request: FastifyRequest): boolean
-  handle(request: FastifyRequest, reply: FastifyReply): unknown
+  /** Whether the route stores its outcome with each change, in the `memory` that it gets. */
+  readonly usesMemory?: boolean
+  handle(request: FastifyRequest, reply: FastifyReply, memory?: RequestMemory): unknown
 }

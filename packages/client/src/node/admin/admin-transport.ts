@@ -71,6 +71,8 @@ interface Call {
   /** The leader's last word on the epoch before which it may have forgotten keys. */
   keysSince?: unknown
   patienceMs: number
+  /** For how long the request asks the broker to wait. */
+  readonly waitMs: number
 }
 
 /**
@@ -107,7 +109,9 @@ export class AdminTransport {
     const { method, url, body } = encoded(name, input)
     const isChange = method !== 'GET' && !('dryRun' in operation.input && 'dryRun' in input && input.dryRun === true)
     const headers = { ...this.#headers, ...(body !== undefined && { 'content-type': 'application/json' }) }
-    const limit = limited(signal, this.#timeoutMs)
+    // The time for which the broker is asked to wait is no silence.
+    const waitMs = ('waitMs' in input && Number(input.waitMs)) || 0
+    const limit = limited(signal, this.#timeoutMs + waitMs)
     const call: Call = {
       path: operation.path,
       request: { method, url, headers, body },
@@ -116,6 +120,7 @@ export class AdminTransport {
       isInDoubt: false,
       mayResend: true,
       patienceMs: PATIENCE_MS,
+      waitMs,
     }
     try {
       return (await this.#persist(call)) as AnswerOf<Name>
@@ -237,7 +242,7 @@ export class AdminTransport {
     )
     attempt.isConnected = true
     onSending?.()
-    const patienceMs = hasOthers && call.mayResend ? call.patienceMs : Number.POSITIVE_INFINITY
+    const patienceMs = hasOthers && call.mayResend ? call.patienceMs + call.waitMs : Number.POSITIVE_INFINITY
     // The native port has confirmed that a broker is there. At an HTTP address only an answer shows that.
     if (address.httpPath === undefined) this.#preferred = address
     const answer = await within(patienceMs, (signal) => exchange(socket, address, request, signal)).finally(() =>

@@ -76,7 +76,7 @@ export class GroupCommands {
    * Moves the group to `position`. The group forgets its retries, and its members lose their current messages.
    * @throws GomqError NO_SUCH_GROUP, OFFSET_OUT_OF_RANGE
    */
-  seek(name: string, position: Offset, nowMs: number, onCommitted?: () => void): void {
+  seek(name: string, position: Offset, nowMs: number, onCommitted?: Reply<undefined>): void {
     this.#of(name)
     const { highWatermark, logStartOffset } = this.#context.delivery
     if (position > highWatermark)
@@ -88,7 +88,7 @@ export class GroupCommands {
   }
 
   /** Deletes a group. @throws GomqError NO_SUCH_GROUP; SUBSCRIPTION_IN_USE  it has consumers or leases */
-  remove(name: string, nowMs: number, onCommitted?: () => void): void {
+  remove(name: string, nowMs: number, onCommitted?: Reply<undefined>): void {
     this.#of(name)
     const work = this.#consumerGroups.workOf(name)
     const members = work?.members.size ?? 0

@@ -1,5 +1,5 @@
 import { checkManagesGroup, maySeeGroup } from '@gomq/engine/internal'
-import { deadLetterTopicOf } from '@gomq/protocol'
+import { deadLetterTopicOf, type Offset } from '@gomq/protocol'
 import type { GroupInfo } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import { GroupHistories } from '../../../measuring/group-histories.js'
@@ -7,6 +7,7 @@ import type { Handlers } from '../handler.js'
 import { LagCounter } from '../lag-counter.js'
 import { answerPage, nameOf, smallestAbove } from '../listing-page.js'
 import type { Requester } from '../requester.js'
+import { storedChange } from '../stored-change.js'
 import { groupJson, wholeGroupJson } from './group-json.js'
 import { groupOf, managedGroupOf } from './group-lookup.js'
 import { checkSeekLosesNothing, firstStoredOf, offsetOf } from './group-start.js'
@@ -63,18 +64,30 @@ export function groupHandlers(
       return groupJson(groupOf(broker, name), new LagCounter(broker), requester)
     },
 
-    deleteGroup: async ({ name }, { requester }) => {
+    deleteGroup: async ({ name }, { requester, memory }) => {
       const removed = await groupJson(managedGroupOf(broker, name, requester), new LagCounter(broker), requester)
-      await broker.command(({ groups }, nowMs) => groups.remove(name, nowMs))
+      await storedChange(
+        broker,
+        memory,
+        (_: undefined) => ({ answer: removed }),
+        ({ groups }, nowMs, reply) => groups.remove(name, nowMs, reply),
+      )
       histories.forget(name)
       return removed
     },
 
-    seekGroup: async ({ name, to, dryRun }, { requester }) => {
+    seekGroup: async ({ name, to, dryRun }, { requester, memory }) => {
       managedGroupOf(broker, name, requester)
-      const position = await offsetOf(broker, to)
-      if (to !== 'new') await checkSeekLosesNothing(broker, name, position)
-      if (!dryRun) await broker.command(({ groups }, nowMs) => groups.seek(name, position, nowMs))
+      const movedTo = memory?.progress as Offset | undefined
+      const position = movedTo ?? (await offsetOf(broker, to))
+      if (movedTo === undefined && to !== 'new') await checkSeekLosesNothing(broker, name, position)
+      if (movedTo === undefined && !dryRun)
+        await storedChange(
+          broker,
+          memory,
+          (_: undefined) => ({ progress: position }),
+          ({ groups }, nowMs, reply) => groups.seek(name, position, nowMs, reply),
+        )
       const places = groupOf(broker, name).places.map((place) => ({ ...place, position }))
       const backlog = await new LagCounter(broker).backlogOf(places, Math.max(0, broker.highWatermark - position))
       return { name, position, ...backlog, ...(dryRun && { dryRun }) }

@@ -5,6 +5,7 @@ import type { Broker } from '../../../broker.js'
 import type { Caller, Handlers } from '../handler.js'
 import { LagCounter } from '../lag-counter.js'
 import { StoredBatches } from '../messages/stored-batches.js'
+import { storedChange } from '../stored-change.js'
 import { deadChooser } from './dead-causes.js'
 import { groupBacklog } from './group-json.js'
 import { managedGroupOf } from './group-lookup.js'
@@ -18,26 +19,52 @@ const WAITING = { among: 'waitingAmong', all: 'waitingOf' } as const
 /** For each command of the engine, the methods of `Listing` that find its messages: among given offsets, or all. */
 const FINDERS = { redrive: DEAD, discard: DEAD, retryNow: WAITING, cancel: WAITING }
 
+/** How far a request has come. It is stored with each step, so that a resent request goes on from there. */
+interface Progress {
+  /** The messages in [from, end) are still to be looked at. */
+  readonly from: number
+  readonly end: number
+  /** Number of messages that are changed, or would be. */
+  readonly changed: number
+  /** Number of chosen messages that cannot be changed, because they are no longer in the log. */
+  readonly gone: number
+}
+
 /** The operations that change the messages of a group. */
 export function messageChangeHandlers(
   broker: Broker,
 ): Pick<Handlers, 'redrive' | 'discard' | 'retryNow' | 'cancelRetries' | 'purgeGroup'> {
-  /** @returns how many messages are changed, or would be */
   const change = async (
     command: keyof typeof FINDERS,
     { name, offsets, dryRun }: MessageSelection,
-    { requester }: Caller,
+    { requester, memory }: Caller,
     choose = async (found: readonly Offset[]) => found,
-  ) => {
+  ): Promise<Progress> => {
     managedGroupOf(broker, name, requester)
-    let changed = 0
-    for await (const step of stepsOf(broker, FINDERS[command], name, offsets)) {
-      const chosen = await choose(step)
-      changed += dryRun
-        ? chosen.length
-        : await broker.command(({ groups }, nowMs) => groups[command](name, chosen, nowMs))
+    const batches = new StoredBatches(broker)
+    // No message is changed twice, even if it is redriven and dies again meanwhile. Its offset is then below `from`.
+    // Its new dead letter, which the group may also read, is at or above `end`.
+    let progress = (memory?.progress ?? { from: 0, end: broker.highWatermark, changed: 0, gone: 0 }) as Progress
+    for (; progress.from < progress.end; await immediate()) {
+      const { from, end, changed, gone } = progress
+      const step = nextStep(broker, FINDERS[command], name, offsets, from).filter((offset) => offset < end)
+      if (step.length === 0) break
+      const found = await choose(step)
+      const chosen = command === 'redrive' ? await batches.thatCanComeAgain(found) : found
+      const next = {
+        from: offsets === undefined ? step.at(-1)! + 1 : end,
+        end,
+        gone: gone + found.length - chosen.length,
+      }
+      const after = (count: number) => ({ progress: { ...next, changed: changed + count } })
+      const outcome = dryRun
+        ? after(chosen.length)
+        : await storedChange(broker, memory, after, ({ groups }, nowMs, reply) =>
+            groups[command](name, chosen, nowMs, reply),
+          )
+      progress = outcome.progress
     }
-    return changed
+    return progress
   }
   const answer = <Counts>({ name, dryRun }: MessageSelection, counts: Counts) => ({
     name,
@@ -46,62 +73,55 @@ export function messageChangeHandlers(
   })
   return {
     redrive: async (input, caller) => {
-      const batches = new StoredBatches(broker)
       const choose = deadChooser(broker, caller.requester, input)
-      let gone = 0
-      const redriven = await change('redrive', input, caller, async (step) => {
-        const found = await choose(step)
-        const left = await batches.thatCanComeAgain(found)
-        gone += found.length - left.length
-        return left
-      })
-      return answer(input, { redriven, ...(gone > 0 && { gone }) })
+      const { changed, gone } = await change('redrive', input, caller, choose)
+      return answer(input, { redriven: changed, ...(gone > 0 && { gone }) })
     },
     discard: async (input, caller) => {
       const choose = deadChooser(broker, caller.requester, input)
-      return answer(input, { discarded: await change('discard', input, caller, choose) })
+      return answer(input, { discarded: (await change('discard', input, caller, choose)).changed })
     },
-    retryNow: async (input, caller) => answer(input, { retried: await change('retryNow', input, caller) }),
+    retryNow: async (input, caller) => answer(input, { retried: (await change('retryNow', input, caller)).changed }),
     cancelRetries: async (input, caller) => {
       const { name, offsets, dryRun } = input
-      if (offsets === undefined || dryRun) return answer(input, { cancelled: await change('cancel', input, caller) })
+      if (offsets === undefined || dryRun)
+        return answer(input, { cancelled: (await change('cancel', input, caller)).changed })
       managedGroupOf(broker, name, caller.requester)
-      const cancelled = await new Promise<number>((resolve, reject) => {
-        broker.command(({ groups }) => groups.cancelUnbegun(name, offsets, resolve)).catch(reject)
-      })
-      return answer(input, { cancelled })
+      const outcome = await storedChange(
+        broker,
+        caller.memory,
+        (cancelled: number) => ({ answer: answer(input, { cancelled }) }),
+        ({ groups }, _, reply) => groups.cancelUnbegun(name, offsets, reply),
+      )
+      return outcome.answer
     },
     purgeGroup: async (input, caller) => {
       const view = managedGroupOf(broker, input.name, caller.requester)
       const { lag, isLagExact } = await groupBacklog(view, new LagCounter(broker))
+      const purged = answer(input, { purged: lag + view.waiting + view.inWork, isExact: isLagExact })
       if (!input.dryRun)
-        await broker.command(({ groups }, nowMs) => groups.seek(input.name, broker.highWatermark, nowMs))
-      return answer(input, { purged: lag + view.waiting + view.inWork, isExact: isLagExact })
+        await storedChange(
+          broker,
+          caller.memory,
+          (_: undefined) => ({ answer: purged }),
+          ({ groups }, nowMs, reply) => groups.seek(input.name, broker.highWatermark, nowMs, reply),
+        )
+      return purged
     },
   }
 }
 
-/** Yields the messages to change: those among `offsets` in one step, or in several steps all that exist now. */
-async function* stepsOf(
-  broker: Broker,
+/** The messages to change next: all those among `offsets`, or else some of the group's from an offset on. */
+function nextStep(
+  { listing }: Broker,
   { among, all }: typeof DEAD | typeof WAITING,
   name: string,
   offsets: readonly number[] | undefined,
-): AsyncGenerator<readonly Offset[]> {
-  if (offsets !== undefined) {
-    yield broker.listing[among](
-      name,
-      [...new Set(offsets as Offset[])].sort((a, b) => a - b),
-    )
-    return
-  }
-  // No message is changed twice, even if it is redriven and dies again during this loop. Its offset is then below
-  // `from`. Its new dead letter, which the group may also read, is at or above `end`.
-  const end = broker.highWatermark
-  for (let from = 0; ; await immediate()) {
-    const found = broker.listing[all](name, from, CHANGED_AT_ONCE).flatMap(({ offset }) => (offset < end ? offset : []))
-    if (found.length === 0) return
-    yield found
-    from = found.at(-1)! + 1
-  }
+  from: number,
+): readonly Offset[] {
+  if (offsets === undefined) return listing[all](name, from, CHANGED_AT_ONCE).map(({ offset }) => offset)
+  return listing[among](
+    name,
+    [...new Set(offsets as Offset[])].sort((a, b) => a - b),
+  )
 }

@@ -1,7 +1,8 @@
-import { baseOffsetOf, delayedTopicOf, GomqError, nextOffsetOf, type Offset } from '@gomq/protocol'
+import { baseOffsetOf, delayedTopicOf, nextOffsetOf, type Offset } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { answerPage, placeOfOffset } from '../listing-page.js'
+import { storedChange } from '../stored-change.js'
 
 /** Bytes of one read: many small messages. */
 const READ_BYTES = 256 * 1024
@@ -10,13 +11,15 @@ const READ_BYTES = 256 * 1024
 export function delayedHandlers(broker: Broker): Pick<Handlers, 'listDelayed' | 'cancelDelayed' | 'deliverDelayed'> {
   const settle =
     (isCancelled: boolean): Handlers['cancelDelayed'] =>
-    async ({ topic, offset }, { requester }) => {
+    async ({ topic, offset }, { requester, memory }) => {
       requester.publishes(topic)
-      const count = await new Promise<number>((resolve, reject) => {
-        const then = (result: number | GomqError) => (result instanceof GomqError ? reject(result) : resolve(result))
-        broker.command(({ delayed }, nowMs) => delayed.settle(topic, [offset], isCancelled, then, nowMs)).catch(reject)
-      })
-      return { count }
+      const { answer } = await storedChange(
+        broker,
+        memory,
+        (count: number) => ({ answer: { count } }),
+        ({ delayed }, nowMs, reply) => delayed.settle(topic, [offset], isCancelled, reply, nowMs),
+      )
+      return answer
     }
   return {
     listDelayed: ({ topic, after = -1, limit }, { requester, hold }) => {

@@ -8,9 +8,11 @@ import { HTTP } from '../../../measuring/client-measures.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Handlers } from '../handler.js'
 import type { Requester } from '../requester.js'
+import { storedChange } from '../stored-change.js'
 import { checkPublisher, markPublisher, publishRequestOf, toBatch } from './publish-request.js'
 
 type Question = Parameters<Commands['jobs']['ask']>[1]
+type Stored = Parameters<Parameters<Commands['jobs']['add']>[3]>[0]
 type PublishFields = Parameters<typeof publishRequestOf>[0]
 
 /** The operations on jobs. The engine checks who may see and cancel a job. */
@@ -19,7 +21,10 @@ export function jobHandlers(
   messageBytesMax: number,
 ): Pick<Handlers, 'addJob' | 'getJob' | 'cancelJob' | 'getJobChildren'> {
   return {
-    addJob: async ({ group, unique, keepMs = JOB_KEEP_MS_DEFAULT, after, ...fields }, { requester, traced }) => {
+    addJob: async (
+      { group, unique, keepMs = JOB_KEEP_MS_DEFAULT, after, ...fields },
+      { requester, traced, memory },
+    ) => {
       const id = randomBytes(12).toString('hex')
       const headers = { ...fields.headers, [JOB_HEADER]: id }
       if (Object.keys(headers).length > RECORD_HEADERS_MAX)
@@ -34,11 +39,16 @@ export function jobHandlers(
       const { dedupe } = publish
       const ids = dedupe === undefined ? null : { ...dedupe, ids: [dedupe.dedupeId], callId: randomInt(1, 2 ** 48) }
       const jobs = { group, ids: [id], keepMs, names: unique === undefined ? null : [unique], after: children }
-      const known = await commandAnswer<string | undefined>(broker, (commands, nowMs, then) =>
-        commands.jobs.add(requester, { batch, ids, jobs }, nowMs, ({ knownJobs }) => then(knownJobs?.[1])),
+      const { answer } = await storedChange(
+        broker,
+        memory,
+        ({ knownJobs }: Stored) => ({
+          answer: { id: knownJobs?.[1] ?? id, isDuplicate: knownJobs?.[1] !== undefined },
+        }),
+        (commands, nowMs, reply) => commands.jobs.add(requester, { batch, ids, jobs }, nowMs, reply),
       )
       broker.clientMeasures?.trafficOf(HTTP).handlePublished(batch)
-      return { id: known ?? id, isDuplicate: known !== undefined }
+      return answer
     },
     getJob: async ({ waitMs = 0, ...choice }, { requester, hold, whenGone }) => {
       const asking = ask(broker, requester, choice, { action: 'result', waitMs })
@@ -48,11 +58,15 @@ export function jobHandlers(
       hold(job!.result?.byteLength ?? 0)
       return jobJson(job!)
     },
-    cancelJob: async (choice, { requester }) => ({
-      isCancelled: await commandAnswer<boolean>(broker, ({ jobs }, _, then) =>
-        jobs.cancel(requester, addressOf(choice), then),
-      ),
-    }),
+    cancelJob: async (choice, { requester, memory }) => {
+      const { answer } = await storedChange(
+        broker,
+        memory,
+        (isCancelled: boolean) => ({ answer: { isCancelled } }),
+        ({ jobs }, _, reply) => jobs.cancel(requester, addressOf(choice), reply),
+      )
+      return answer
+    },
     getJobChildren: async ({ from = 0, ...choice }, { requester, hold }) => {
       const [parent] = await ask(broker, requester, choice, { action: 'status' })
       const children = await ask(broker, requester, { id: parent!.id }, { action: 'children', from })

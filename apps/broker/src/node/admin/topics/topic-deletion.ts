@@ -10,13 +10,14 @@ import {
 import type { Broker } from '../../../broker.js'
 import type { PolicyDryRun } from '../../../upkeep/policy-dry-run.js'
 import { type Handlers, StatusError } from '../handler.js'
+import { storedChange } from '../stored-change.js'
 
 /** Bytes read at a time while looking for a message of a topic. */
 const LOOK_BYTES = 64 * 1024
 
 /** Removes all stored messages of a topic. */
 export function topicDeletion(broker: Broker, dryRun: PolicyDryRun | undefined): Handlers['deleteTopic'] {
-  return async ({ topic, dryRun: isDry }, { requester }) => {
+  return async ({ topic, dryRun: isDry }, { requester, memory }) => {
     requester.manages(topic)
     if (!(await holdsMessages(broker, topic)))
       throw new StatusError(
@@ -25,8 +26,13 @@ export function topicDeletion(broker: Broker, dryRun: PolicyDryRun | undefined):
         `nothing is stored for the topic ${JSON.stringify(topic.slice(0, 80))}`,
       )
     if (isDry) return { topic, dryRun: true, ...(await whatWouldGo(topic, dryRun, broker)) }
-    await broker.command(({ policies }, nowMs) => policies.deleteTopic(topic, nowMs))
-    return { topic, before: broker.listing.policy(topic)?.before ?? broker.highWatermark }
+    const { answer } = await storedChange(
+      broker,
+      memory,
+      (before: number) => ({ answer: { topic, before: before as Offset } }),
+      ({ policies }, nowMs, reply) => policies.deleteTopic(topic, nowMs, reply),
+    )
+    return answer
   }
 }
 

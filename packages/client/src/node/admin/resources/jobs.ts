@@ -21,7 +21,7 @@ export class JobsAdmin {
 
   /**
    * The state, progress and result of a job. With `waitMs` it first waits for the job's end, at most for so long. That
-   * must be less than the `timeoutMs` of `admin`.
+   * time does not count towards the `timeoutMs` of `admin`.
    */
   get(job: string | JobChoice, options?: { readonly waitMs?: number } & CallOptions): Promise<JobInfo> {
     return this.#calls.call('getJob', choiceOf(job), options)

@@ -1,0 +1,55 @@
+import type { Commands } from '@gomq/engine'
+import type { Reply } from '@gomq/engine/internal'
+import { GomqError } from '@gomq/protocol'
+import type { OperationName } from '@gomq/protocol/api/internal'
+import type { Broker } from '../../broker.js'
+import { commandAnswer } from './command-answer.js'
+
+/** The operations that make all their changes with {@link storedChange}. After a crash they can simply run again. */
+export const STORED_CHANGES: ReadonlySet<OperationName> = new Set<OperationName>([
+  'addJob',
+  'cancelJob',
+  'redrive',
+  'discard',
+  'retryNow',
+  'cancelRetries',
+  'purgeGroup',
+  'seekGroup',
+  'deleteGroup',
+  'deleteTopic',
+  'cancelDelayed',
+  'deliverDelayed',
+])
+
+/** What is stored with a change: the answer to its request, or how far the request has come. Both are JSON values. */
+export type Outcome = { readonly answer: unknown } | { readonly progress: unknown }
+
+/** Remembers the outcome of a request that has an idempotency key. */
+export interface RequestMemory {
+  /** The last progress of an earlier run of the request, which has not come to its end; undefined: there is none. */
+  readonly progress: unknown
+  /** The record that stores the outcome. The caller must append it. */
+  record(commands: Commands, outcome: Outcome): ReturnType<Commands['answers']['record']>
+}
+
+/**
+ * Runs a command that changes something, and stores its outcome in the same atomic unit. So a request that is sent
+ * again, also after a crash or to a new leader, finds both the change and its outcome, or neither.
+ *
+ * @param memory     undefined: the request has no idempotency key
+ * @param outcomeOf  called before the change has committed, so it must depend on the result alone
+ * @returns the outcome, when the change has committed
+ */
+export async function storedChange<Result, Own extends Outcome>(
+  broker: Broker,
+  memory: RequestMemory | undefined,
+  outcomeOf: (result: Result) => Own,
+  run: (commands: Commands, nowMs: number, reply: Reply<NoInfer<Result> | GomqError>) => void,
+): Promise<Own> {
+  const changing = commandAnswer<Result>(broker, (commands, nowMs, then) => {
+    const records = (result: Result | GomqError) =>
+      memory === undefined || result instanceof GomqError ? [] : [memory.record(commands, outcomeOf(result))]
+    run(commands, nowMs, Object.assign(then, { records }))
+  })
+  return outcomeOf(await broker.whileServing(changing))
+}
