@@ -23,6 +23,7 @@ const bundle = await rolldown({
     'cleaning-thread': 'packages/storage/dist/node/cleaning-thread.js',
     gomqctl: 'apps/gomqctl/dist/main.js',
     client: 'packages/client/dist/node/index.js',
+    postgres: 'packages/postgres/dist/index.js',
   },
   // Reads files beside its own: the tests link it.
   external: ['etcd3'],

@@ -80,20 +80,21 @@ describe.each(RELEASED)('release %s', (version) => {
       await mq.close()
     })
 
-  test('the current client says that its broker has no jobs', async () => {
-    await using mq = await today.connect(brokers[1]!.url)
-    const refused = { code: 'UNSUPPORTED_FEATURE', message: expect.stringContaining('no jobs') }
-    await expect(mq.group('g').add('jobs', 'x')).rejects.toMatchObject(refused)
-    await expect(mq.group('g').job('0'.repeat(24)).result()).rejects.toMatchObject(refused)
-  })
+  if (levelOf(version) < 4)
+    test('the current client says that its broker has no jobs', async () => {
+      await using mq = await today.connect(brokers[1]!.url)
+      const refused = { code: 'UNSUPPORTED_FEATURE', message: expect.stringContaining('no jobs') }
+      await expect(mq.group('g').add('jobs', 'x')).rejects.toMatchObject(refused)
+      await expect(mq.group('g').job('0'.repeat(24)).result()).rejects.toMatchObject(refused)
+    })
 
   if (levelOf(version) >= 2)
-    test('its client finishes a job, which then has no result', async () => {
+    test('its client finishes a job, with a result if it knows jobs', async () => {
       await using mq = await today.connect(brokers[2]!.url)
       await using old = await released.connect(brokers[2]!.url)
       const job = await mq.group('old-hands').add('old-hands', 'x')
       old.worker('old-hands', { group: 'old-hands' }, () => 7)
-      expect(await job.result()).toBeUndefined()
+      expect(await job.result()).toBe(levelOf(version) < 4 ? undefined : 7)
     })
 
   test('careless calls have the same results as before', async () => {

@@ -17,7 +17,7 @@ import {
   soonAfter,
 } from '../support/released/one-of-everything.js'
 import { raiseFeatureLevel } from '../support/released/raised-level.js'
-import { hasArchive, levelOf, pack, RELEASED, Release, unpack } from '../support/released/release.js'
+import { hasArchive, levelOf, pack, RELEASED, Release, unpack, WRITTEN } from '../support/released/release.js'
 import { expectTimedUses, type LeftTimedUses, leaveTimedUses } from '../support/released/timed-uses.js'
 import { until } from '../support/until.js'
 
@@ -27,9 +27,6 @@ const FACTS = 'everything.json'
 const USES = 'uses'
 /** The archive of a data directory with the features of level 3. */
 const TIMED = 'timed'
-
-/** The release whose data directories the test writes again: `GOMQ_WRITE_RELEASE=0.1.0`. */
-const written = process.env['GOMQ_WRITE_RELEASE']
 
 const endOf = (broker: BrokerProcess, end: (typeof ENDS)[number]) => (end === 'stopped' ? broker.stop() : broker.kill())
 
@@ -70,7 +67,7 @@ describe.each(RELEASED)('release %s', (version) => {
   })
   afterAll(() => release[Symbol.dispose]())
 
-  if (written === version) test('writes its data directories', () => writeDirectories(release))
+  if (WRITTEN === version) test('writes its data directories', () => writeDirectories(release))
 
   // Each broker publishes the will some seconds after its start. The tests wait for that at the same time.
   test.concurrent.each(ENDS)('left a data directory (%s) that this version opens without loss', async (end) => {

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { expectAsReleased } from '../support/released/accepted-differences.js'
-import { RELEASED, Release } from '../support/released/release.js'
+import { levelOf, RELEASED, Release } from '../support/released/release.js'
 
 /**
  * One call: its arguments, separated by spaces. DATA stands for the broker's data directory, and OWN for a folder of
@@ -121,13 +121,14 @@ describe.each(RELEASED)('release %s', (version) => {
     }
   }, 600_000)
 
-  test('at its broker, our gomqctl asks for --http, and does not use the HTTP address of another broker', async () => {
-    await using old = await BrokerProcess.start({ main: release.broker })
-    await using other = await BrokerProcess.start()
-    const { code, stderr } = await gomqctl(other, ['topics', '-c', old.tcp], { env: { GOMQ_HTTP: other.httpUrl } })
-    expect(stderr).toMatch(/is older than 0\.4\.0.* --http host:port\n$/)
-    expect(code).not.toBe(0)
-  })
+  if (levelOf(version) < 4)
+    test('at its broker, our gomqctl asks for --http, and does not use the HTTP address of another broker', async () => {
+      await using old = await BrokerProcess.start({ main: release.broker })
+      await using other = await BrokerProcess.start()
+      const { code, stderr } = await gomqctl(other, ['topics', '-c', old.tcp], { env: { GOMQ_HTTP: other.httpUrl } })
+      expect(stderr).toMatch(/is older than 0\.4\.0.* --http host:port\n$/)
+      expect(code).not.toBe(0)
+    })
 
   /** The exit code and output of a call. `main` is the program; by default the current version. */
   async function outcomeOf({ args, input = '', isOther }: Call, broker: BrokerProcess, main?: string) {

@@ -23,6 +23,7 @@ const OLD_TESTS: Readonly<Record<string, readonly string[]>> = {
     ...['gomqctl-connection', 'gomqctl-contexts', 'gomqctl-quick-start', 'gomqctl-terminal'],
   ],
   '0.3.0': ['dedupe', 'schedules', 'group-messages', 'workers'],
+  '0.4.0': ['jobs-after', 'jobs-results', 'tenants', 'worker-batches'],
 }
 
 /** Matches the examples of old pages that are not about publishing and consuming. The others always run. */

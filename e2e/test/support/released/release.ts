@@ -17,6 +17,9 @@ export const RELEASED: readonly string[] = readdirSync(RELEASES, { withFileTypes
   .map(({ name }) => name)
   .sort(byAge)
 
+/** The release whose missing archives the tests write: `GOMQ_WRITE_RELEASE=0.4.0`. */
+export const WRITTEN: string | undefined = process.env['GOMQ_WRITE_RELEASE']
+
 /** The highest feature level that the broker of a release reads. */
 export function levelOf(version: string): number {
   let level = FEATURE_LEVEL_MAX
@@ -57,6 +60,11 @@ export class Release {
   /** Imports its client, as a program written for that release does. */
   client(): Promise<typeof import('@gomq/client')> {
     return import(/* @vite-ignore */ this.clientUrl)
+  }
+
+  /** Imports its outbox for PostgreSQL; from 0.4.0 on. */
+  postgres(): Promise<typeof import('@gomq/postgres')> {
+    return import(/* @vite-ignore */ pathToFileURL(this.#program('postgres')).href)
   }
 
   [Symbol.dispose](): void {
