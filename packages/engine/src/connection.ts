@@ -82,7 +82,7 @@ export class Connection {
    * Whether the client is of release 0.4.0 or later. What an older client does must not raise the feature level to 4:
    * it gets the behaviour of its own release until the log has that level.
    */
-  knowsLevel4: boolean = false
+  knowsLevel4?: boolean = false
   /** Whether the unsent output of the connection is above its limit. */
   isBlocked: boolean = false
   readonly subscriptions: Map<number, Subscription> = new Map()
