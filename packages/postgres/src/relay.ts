@@ -163,6 +163,9 @@ function warnOfErrors(): (error: Error) => void {
   return (error) => {
     if (Date.now() - lastMs < 60_000) return
     lastMs = Date.now()
-    process.emitWarning(`the relay of the outbox failed, and tries again: ${error.message}`, 'GomqWarning')
+    process.emitWarning(
+      `the relay of the outbox failed, and tries again: ${GomqError.from(error).message}`,
+      'GomqWarning',
+    )
   }
 }

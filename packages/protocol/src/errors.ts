@@ -1,3 +1,5 @@
+import { errorMessage } from './error-message.js'
+
 /**
  * What an error code means in each interface: its number on the wire, whether a retry may help, the HTTP status, and
  * the exit code of gomqctl.
@@ -235,7 +237,7 @@ export class GomqError extends Error {
   /** Returns `error` if it is a GomqError, otherwise a new one with `code` and `error` as its cause. */
   static from(error: unknown, code: ErrorCode = 'INTERNAL'): GomqError {
     if (error instanceof GomqError) return error
-    return new GomqError(code, error instanceof Error ? error.message : String(error), { cause: error })
+    return new GomqError(code, errorMessage(error), { cause: error })
   }
 }
 

@@ -6,6 +6,7 @@ export { NO_PRODUCER } from './batch/no-producer.js'
 export { publishedTopicOf } from './batch/published-topic.js'
 export { checkHeaderCount } from './batch/record-writer.js'
 export { BoundedMap } from './bounded-map.js'
+export { errorMessage } from './error-message.js'
 export { type FormerFloor, FormerFloors, isOfOneTopic } from './former-floor.js'
 export {
   GROUP_SETTING_NAMES,
@@ -16,6 +17,7 @@ export {
 } from './group-setting-table.js'
 export { storedGroupSettings, validateRetry } from './group-settings.js'
 export { BLOCKED_DUE_MS } from './limits.js'
+export { markedVariable, unmarkVariables } from './marked-variable.js'
 export { CREDIT_RESET_FEATURE } from './packets/deliver.js'
 export {
   type BatchJobs,

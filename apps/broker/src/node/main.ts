@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { decodeFileText, GomqError } from '@gomq/protocol'
+import { errorMessage, unmarkVariables } from '@gomq/protocol/internal'
 import { hideSecretArguments } from '@gomq/protocol/node'
 import { BrokerProcess } from './broker-process.js'
 import { parseCommandLine } from './configuration/command-line.js'
@@ -30,6 +31,7 @@ function configure(): LoadedConfiguration | undefined {
   try {
     const commandLine = parseCommandLine(process.argv.slice(2), GOMQ_VERSION)
     if (commandLine.kind === 'run') {
+      unmarkVariables(process.env)
       const environment = { ...process.env }
       hideSecrets()
       return loadConfiguration(commandLine, {
@@ -80,7 +82,7 @@ async function run({ configuration, emptyFile, unknownVariables }: LoadedConfigu
     (error) => fail(stderr, error, 'the broker has failed and exits'),
     { droppedLogLines: () => output.droppedLines },
   ).catch((error: unknown) => {
-    output.write(`gomq: ${error instanceof Error ? error.message : String(error)}\n`)
+    output.write(`gomq: ${errorMessage(error)}\n`)
     return fail(stderr, error, 'the broker cannot start')
   })
   // A SIGHUP that arrives during the start is handled when the start has finished. If there are no files to reload,

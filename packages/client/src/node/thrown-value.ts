@@ -1,5 +1,6 @@
 import { inspect } from 'node:util'
 import { type FailureDetails, GROUP_DETAIL_LENGTH_MAX, GROUP_REASON_LENGTH_MAX } from '@gomq/protocol'
+import { errorMessage } from '@gomq/protocol/internal'
 
 // A program can throw anything: an object without a prototype, a revoked proxy, an error whose getters throw. No
 // function here throws.
@@ -8,16 +9,18 @@ import { type FailureDetails, GROUP_DETAIL_LENGTH_MAX, GROUP_REASON_LENGTH_MAX }
 const CAUSES_MAX = 5
 const STACK_LINES_MAX = 6
 
-/** The message of an error or of an object that has one; otherwise the value as text. */
+/** The message of an error or of an object that has one, see {@link errorMessage}; otherwise the value as text. */
 export function messageOf(thrown: unknown): string {
   const message = fieldOf(thrown, 'message')
+  if (message === '') return orElse(() => errorMessage(thrown), 'an error without a message')
   return typeof message === 'string' ? message : textOf(message ?? thrown)
 }
 
 /** Like {@link messageOf}, with the name of the error before it. */
 export function reasonOf(thrown: unknown): string {
   const [name, message] = [fieldOf(thrown, 'name'), fieldOf(thrown, 'message')]
-  return typeof name === 'string' && message !== undefined ? `${name}: ${messageOf(thrown)}` : messageOf(thrown)
+  const text = messageOf(thrown)
+  return typeof name === 'string' && message !== undefined && text !== name ? `${name}: ${text}` : text
 }
 
 /**

@@ -1,6 +1,7 @@
+import { GomqError } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { errorFrom, plainError } from '../../src/node/threads/thread-messages.js'
-import { asError, detailsOf, reasonOf } from '../../src/node/thrown-value.js'
+import { asError, detailsOf, messageOf, reasonOf } from '../../src/node/thrown-value.js'
 
 const fails = () => {
   throw new Error('no')
@@ -49,4 +50,21 @@ test('the details are the code, the chain of causes and the first calls of the s
     expect(stack).toMatch(/^Error: long\n {4}at .*thrown-value\.test/)
   }
   expect(detailsOf('bad')).toBeUndefined()
+})
+
+test('an error without a message is described by its inner errors, its cause, its code or its name', () => {
+  const refused = ['::1', '127.0.0.1'].map((host) => new Error(`refused ${host}`))
+  const errors: [Error, string][] = [
+    [new AggregateError(refused), 'refused ::1; refused 127.0.0.1'],
+    [new Error('', { cause: new AggregateError([...refused, 'late']) }), 'refused ::1; refused 127.0.0.1; late'],
+    [Object.assign(new AggregateError([]), { code: 'ETIMEDOUT' }), 'ETIMEDOUT'],
+    [new RangeError(), 'RangeError'],
+  ]
+  for (const [error, message] of errors) {
+    expect([messageOf(error), GomqError.from(error).message]).toEqual([message, message])
+    const reason = message === error.name ? message : `${error.name}: ${message}`
+    expect([reasonOf(error), reasonOf(errorFrom(plainError(error)))]).toEqual([reason, reason])
+  }
+  const own = new Error()
+  expect(messageOf(Object.assign(own, { cause: own }))).toBe('Error')
 })

@@ -1,3 +1,5 @@
+import { errorMessage } from '@gomq/protocol/internal'
+
 /** Parts of etcd's error messages, with advice for each. */
 const ADVICE: readonly (readonly [said: RegExp, advice: (prefix: string) => string])[] = [
   [
@@ -24,7 +26,7 @@ const ADVICE: readonly (readonly [said: RegExp, advice: (prefix: string) => stri
  * @param prefix  common prefix of the cluster's keys
  */
 export function describeTrouble(error: unknown, endpoints: readonly string[], prefix: string): string {
-  const said = (error instanceof Error ? error.message : String(error)).replace(/^\d+ [A-Z_]+: /, '')
+  const said = errorMessage(error).replace(/^\d+ [A-Z_]+: /, '')
   const where = `etcd at ${endpoints.join(', ')}`
   const advice = ADVICE.find(([pattern]) => pattern.test(said))?.[1](prefix)
   if (advice !== undefined) return `${where} refuses: ${said}; ${advice}`

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net'
 import { FrameSplitter, plainBytes } from '@gomq/protocol'
+import { errorMessage } from '@gomq/protocol/internal'
 import { crc32, joinBytes } from '@gomq/protocol/node'
 import { decodeMessage, encodeMessage } from '../message-codec.js'
 import type { ReplicaMessage } from '../messages.js'
@@ -67,7 +68,7 @@ export class TcpLink implements Link {
       }
       if (!this.#isClosed && this.#splitter.takeGrowth()) this.#handler!.handleProgress?.()
     } catch (error) {
-      this.#onError(error instanceof Error ? error.message : String(error))
+      this.#onError(errorMessage(error))
       this.#socket.destroy()
       this.#close()
     }

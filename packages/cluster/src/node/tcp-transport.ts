@@ -1,5 +1,6 @@
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import { GomqError } from '@gomq/protocol'
+import { errorMessage } from '@gomq/protocol/internal'
 import { CertificateError } from '@gomq/protocol/node'
 import type { Link, LinkFailure, LinkHandler, Transport } from '../transport.js'
 import { type SecretOptions, withSecrets } from './deprecated.js'
@@ -182,7 +183,7 @@ export class TcpTransport implements Transport {
     } catch (error) {
       connected.destroy()
       socket.destroy()
-      if (!this.#isClosed) refuse(error instanceof Error ? error.message : String(error))
+      if (!this.#isClosed) refuse(errorMessage(error))
       throw error
     } finally {
       this.#strangers--

@@ -1,4 +1,5 @@
 import { continuesUnit, GomqError, InvariantError, nextOffsetOf, type Offset, sealHeader } from '@gomq/protocol'
+import { errorMessage } from '@gomq/protocol/internal'
 import { type Checkpoint, writeCheckpoint } from '../checkpoint.js'
 import type { DirectoryLock, FileHandle } from '../file-system.js'
 import { CHECKPOINT_INTERVAL_BYTES, SMALL_ROUND_BYTES_MAX, SYNCED_BATCHES_PER_TURN } from '../limits.js'
@@ -469,7 +470,7 @@ export class LogWriter {
     if (cause instanceof InvariantError) return new GomqError('INTERNAL', cause.message, { cause })
     return new GomqError(
       'STORAGE_FAILED',
-      `writing the log in ${this.#context.directory} failed: ${cause instanceof Error ? cause.message : String(cause)}; nothing more is acknowledged; fix the disk and start again`,
+      `writing the log in ${this.#context.directory} failed: ${errorMessage(cause)}; nothing more is acknowledged; fix the disk and start again`,
       { cause },
     )
   }

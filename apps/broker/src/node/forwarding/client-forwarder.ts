@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net'
 import { performance } from 'node:perf_hooks'
 import { type Epoch, GomqError } from '@gomq/protocol'
+import { errorMessage } from '@gomq/protocol/internal'
 import { clearInterval, setInterval, sleep } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../broker.js'
 import type { BrokerLog } from '../../broker-log.js'
@@ -90,7 +91,7 @@ export class ClientForwarder {
       try {
         if (!isForwarded && broker.leader !== undefined) return await this.#join(wire, isWaiting)
       } catch (error) {
-        reason = (error as Error).message
+        reason = errorMessage(error)
       }
       this.#nextLook ??= sleep(LOOK_INTERVAL_MS).then(() => {
         this.#nextLook = undefined

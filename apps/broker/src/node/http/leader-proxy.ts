@@ -7,6 +7,7 @@ import {
 } from 'node:http'
 import { GomqError } from '@gomq/protocol'
 import type { RequiredRight } from '@gomq/protocol/api/internal'
+import { errorMessage } from '@gomq/protocol/internal'
 import { CertificateError, TlsAgent } from '@gomq/protocol/node'
 import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
 import type { FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify'
@@ -89,7 +90,7 @@ export function leaderProxy(
       if (answersAlone) return next()
       const { where, isSent, error } = failure
       if (error instanceof CertificateError)
-        return next(new GomqError('UNAVAILABLE', `the leader at ${where} ${error.message}`))
+        return next(new GomqError('UNAVAILABLE', `the leader at ${where} ${errorMessage(error)}`))
       if (!isSent)
         return next(new GomqError('NO_LEADER', `the leader at ${where} cannot be reached; try again in a moment`))
       const lost = `the leader at ${where} was lost before it answered`

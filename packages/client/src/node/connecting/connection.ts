@@ -12,6 +12,7 @@ import {
   PacketType,
   type TlsCredentials,
 } from '@gomq/protocol'
+import { errorMessage } from '@gomq/protocol/internal'
 import { certificateComplaint, joinBytes, startTls } from '@gomq/protocol/node'
 import { clearTimeout, queueMicrotask, setTimeout } from '@gomq/protocol/node/internal'
 import type { Address } from './address.js'
@@ -167,8 +168,7 @@ export class Connection {
     }
     // In errors of OpenSSL, `message` is full of numeric codes, and `reason` is the readable part.
     const { reason: alert } = cause as { readonly reason?: string }
-    const reason =
-      alert ?? (cause.message === '' ? ((cause as NodeJS.ErrnoException).code ?? cause.name) : cause.message)
+    const reason = alert ?? errorMessage(cause)
     this.#error ??= new GomqError('UNAVAILABLE', `no connection to ${this.#address.text}: ${reason}`, { cause })
   }
 }

@@ -9,6 +9,7 @@ import {
   trace,
 } from '@opentelemetry/api'
 import type { ServerAddress } from '../hooks.js'
+import { messageOf } from '../thrown-value.js'
 import { instruments } from './instruments.js'
 
 type OperationName = 'publish' | 'request' | 'process'
@@ -82,7 +83,7 @@ export class Operation {
     let message: string | undefined
     try {
       type = typeOf(error)
-      message = String(Object(error).message ?? error)
+      message = messageOf(error)
       this.span.recordException(error instanceof Error ? error : message)
     } catch {
       // The value cannot be read or made into text. That error must not replace the one that the program has thrown.

@@ -3,6 +3,7 @@ import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { AckOptions, GroupMessage, NackOptions, PostponeOptions } from '../groups/group-message.js'
 import type { JobEnd } from '../jobs/job-results.js'
 import type { Message, ReplyOptions } from '../subscribing/message.js'
+import { messageOf } from '../thrown-value.js'
 import { issuesText, type SchemaIssue } from './standard-schema.js'
 
 /** A message whose value matches its topic's schema. */
@@ -153,7 +154,7 @@ export class InvalidMessageError<M extends Message = Message> extends GomqError 
   /** @internal */
   constructor(source: M, issues: readonly SchemaIssue[], cause?: unknown, isThrown = true) {
     const reason =
-      issues.length > 0 ? issuesText(issues) : cause instanceof Error ? cause.message : 'it cannot be decoded'
+      issues.length > 0 ? issuesText(issues) : cause instanceof Error ? messageOf(cause) : 'it cannot be decoded'
     const message = `the message at offset ${source.offset} of '${source.topic}' does not fit its schema: ${reason}`
     super('BAD_RECORD', isThrown ? `${message}; to skip it, call error.source.ack()` : message, { cause })
     this.issues = issues

@@ -1,4 +1,5 @@
 import { GomqError, type Offset } from '@gomq/protocol'
+import { errorMessage } from '@gomq/protocol/internal'
 import { Turns } from '../../writing/turns.js'
 import { chainOf, listObjects } from '../archive-listing.js'
 import { readBlocks } from '../batches-object.js'
@@ -261,7 +262,7 @@ export class Archiver {
       return result
     } catch (error) {
       if (this.#isStopped || (error instanceof GomqError && error.code === 'CLOSED')) throw error
-      const reason = error instanceof Error ? error.message : String(error)
+      const reason = errorMessage(error)
       this.#failures++
       if (reason !== this.#errors[kind])
         this.#source.notes.warn({ reason }, 'the archive cannot be written; the broker serves, and tries again')

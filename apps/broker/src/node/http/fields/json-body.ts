@@ -79,7 +79,8 @@ function readText(
     } catch (cause) {
       return finish(new GomqError('INVALID_ARGUMENT', 'the body is not valid UTF-8; send JSON in UTF-8', { cause }))
     }
-    finish(null, text)
+    // A file that an editor of Windows has saved may begin with a byte order mark.
+    finish(null, text.startsWith('\ufeff') ? text.slice(1) : text)
   })
   const lost = () => {
     if (!isDone) finish(new GomqError('CONNECTION_LOST', 'the connection ended inside the body'))
