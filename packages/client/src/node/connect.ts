@@ -13,7 +13,8 @@ import { optionsObject } from './option-rules.js'
  *     await mq.publish('orders/eu', { id: 7 })
  *     await mq.close()
  *
- * @param urls     `gomq://host:port`, or `gomqs://host:port` for TLS. For a cluster, the addresses of all its brokers
+ * @param urls     `gomq://host:port`, or `gomqs://host:port` for TLS. For a cluster, the addresses of all its brokers:
+ *   an array, or one text with commas
  * @param options  see {@link ConnectOptions}; each has a default
  * @throws GomqError UNAVAILABLE       no broker answers; the error names the address. See `waitForBrokerMs`
  * @throws GomqError AUTH_FAILED       the user name, password or certificate is wrong

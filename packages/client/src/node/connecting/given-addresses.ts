@@ -1,9 +1,11 @@
 import { GomqError } from '@gomq/protocol'
+import { markedVariable } from '@gomq/protocol/internal'
+import { warnOnce } from '../option-rules.js'
 import type { Address } from './address.js'
 import type { ConnectOptions } from './connect-options.js'
 
 /**
- * Parses the addresses that a program gives to the function named `call`.
+ * Parses the addresses that a program gives to the function named `call`. One text may have several, with commas.
  * @throws GomqError INVALID_ARGUMENT
  */
 export function addressesOf<Parsed extends Address>(
@@ -12,7 +14,8 @@ export function addressesOf<Parsed extends Address>(
   options: Pick<ConnectOptions, 'tls'>,
   parse: (url: string) => Parsed,
 ): Parsed[] {
-  const addresses = (Array.isArray(urls) ? urls : [urls as string]).map((url: string) => parse(url))
+  warnOfMarkedVariable()
+  const addresses = (Array.isArray(urls) ? urls : [urls as string]).flatMap(split).map((url) => parse(url))
   if (addresses.length === 0) throw new GomqError('INVALID_ARGUMENT', `${call} needs at least one address`)
   if (options.tls && !addresses.some(({ isTls }) => isTls))
     throw new GomqError(
@@ -20,6 +23,28 @@ export function addressesOf<Parsed extends Address>(
       `tls is given, but ${addresses[0]!.text} is an address without TLS; begin it with gomqs://`,
     )
   return addresses
+}
+
+/**
+ * Splits a text at the commas between addresses. A password may contain commas too, but no slash. An address without a
+ * scheme gets that of the one before, so that `gomqs://a,b` never sends a password without TLS.
+ */
+function split(text: string): string[] {
+  if (typeof text !== 'string') return [text]
+  return text.split(/,(?=\s*\w+:\/\/)/).flatMap((part) => {
+    const [, scheme = '', user = '', hosts] = /^(\w+:\/\/)?(.*@)?([^?#]*)$/s.exec(part.trim()) ?? []
+    return hosts?.split(',').map((host) => scheme + user + host.trim()) ?? [part]
+  })
+}
+
+/** The program has read its variables before it calls the client, so it is too late to correct the name. */
+function warnOfMarkedVariable(): void {
+  const { name } = markedVariable(process.env) ?? {}
+  if (name?.startsWith('GOMQ_'))
+    warnOnce(
+      'byte order mark',
+      `the environment variable ${name} is not set, because its file begins with a byte order mark; save the file as UTF-8 without one`,
+    )
 }
 
 /**
