@@ -1,4 +1,4 @@
-import type { Job } from '@gomq/client'
+import type { Job, JobOptions, SchemaInput, StandardSchema, TypedTopic } from '@gomq/client'
 import { newJobId, withJobId } from '@gomq/client/internal'
 import { expect, expectTypeOf, test } from 'vitest'
 import { z } from 'zod'
@@ -115,6 +115,24 @@ test('the calls of a job wait for a commit that is under way, and fail without o
   const refused = mq.transaction()
   const never = refused.add('g', 't', 'c')
   expect(await Promise.all([refused.commit(), never.result()].map(codeOf))).toEqual(['NOT_AUTHORIZED', 'NO_SUCH_JOB'])
+})
+
+test('the compiler checks the value of a job, also if the call names the type of its result', async () => {
+  const { mq, group } = await startJobWorld()
+  const topic = mq.topic('t', z.object({ kind: z.enum(['a', 'b']), range: z.tuple([z.number(), z.number()]) }))
+  const job = await group.add<string>(topic, { kind: 'a', range: [1, 2] }, { keepMs: 1000 })
+  expectTypeOf(job).toEqualTypeOf<Job<string>>()
+  const wrapper = <S extends StandardSchema>(typed: TypedTopic<S>, value: SchemaInput<S>, options?: JobOptions) =>
+    mq.transaction().add<string, number>(group, typed, value, options)
+  expectTypeOf(wrapper(topic, { kind: 'b', range: [1, 2] })).toEqualTypeOf<Job<string, number>>()
+  type Right = { kind: 'a'; range: [1, 2] }
+  type Takes<Value, Rest extends unknown[] = []> = (typed: typeof topic, value: Value, ...rest: Rest) => unknown
+  expectTypeOf(group.add<string>).toExtend<Takes<Right>>()
+  expectTypeOf(group.add<string>).not.toExtend<Takes<{ kidn: 'a'; range: [1, 2] }>>()
+  expectTypeOf(group.add<string>).not.toExtend<Takes<{ kind: 'c'; range: [1, 2] }, [{ keepMs: 1000 }]>>()
+  type TakesInTransaction<Value> = (name: string, typed: typeof topic, value: Value) => unknown
+  expectTypeOf(mq.transaction().add<string>).toExtend<TakesInTransaction<Right>>()
+  expectTypeOf(mq.transaction().add<string>).not.toExtend<TakesInTransaction<{ kind: 'a' }>>()
 })
 
 test('a typed topic checks the value of a job, and its messages have the methods of jobs', async () => {

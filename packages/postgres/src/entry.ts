@@ -45,16 +45,17 @@ export function sendingOf(
   group?: string,
 ): Sending {
   if (group !== undefined) validateGroupName(group)
-  const job = group === undefined ? undefined : jobRequest(group, options as JobOptions).job
-  const { unique: _, keepMs: __, after: ___, ...ofMessage } = options as JobOptions
-  const given: PublishOptions = job === undefined ? options : ofMessage
+  const { job, options: given } =
+    group === undefined
+      ? { job: undefined, options: options as PublishOptions }
+      : jobRequest(group, options as JobOptions)
   if (given.qos === 0)
     throw new GomqError('INVALID_ARGUMENT', 'a message of the outbox must be stored; publish it with QoS 1 or 2')
   const { dedupeId } = given
   if (dedupeId != null && (typeof dedupeId !== 'string' || dedupeId === '' || dedupeId.length > DEDUPE_ID_LENGTH_MAX))
     throw new GomqError('INVALID_ARGUMENT', `a dedupeId is text of 1 to ${DEDUPE_ID_LENGTH_MAX} characters`)
   const id = randomUUID()
-  const request = encoder.encode(topic, value, given, Date.now(), false, { ...added, [ID_HEADER]: id }, job)
+  const request = encoder.encode(topic, value, given, Date.now(), job !== undefined, { ...added, [ID_HEADER]: id }, job)
   const timestamp = request.timestampMs
   const all = {
     ...Object.fromEntries(KEPT.map((name) => [name, given[name]])),

@@ -87,9 +87,13 @@ const STILL_MS_MIN = 100
 
 const NO_OPTIONS: PublishOptions = Object.freeze({})
 
-const PUBLISH_ALL_RULES = optionRules<PublishAllOptions>({ signal: PUBLISH_RULES.signal, hasDelays: flag })
+const PER_MESSAGE_NAMES = Object.keys(PUBLISH_RULES).filter((name) => name !== 'signal')
 
-const PER_MESSAGE_NAMES = Object.keys(PUBLISH_RULES).filter((name) => !(name in PUBLISH_ALL_RULES))
+const PUBLISH_ALL_RULES = optionRules<PublishAllOptions>(
+  { signal: PUBLISH_RULES.signal, hasDelays: flag },
+  'publishAll(messages, options)',
+  PER_MESSAGE_NAMES,
+)
 
 const newBatchPromises = () => new BatchPromises()
 
@@ -161,7 +165,7 @@ export class GomqClient {
       deflate: options.compression === 'deflate' ? deflate : undefined,
       outbox: {
         send: (packet) => this.#link.send(packet),
-        disconnect: (error, leader) => this.#link.disconnect(error ?? closedError(), leader),
+        disconnect: (error, leader, isStale) => this.#link.disconnect(error ?? closedError(), leader, isStale),
         connected: (connack) => {
           this.#encoder.messageBytesMax = connack.messageBytesMax
           this.#encoder.takesDelayed = connack.features.includes(DELAY_FEATURE)
@@ -891,7 +895,8 @@ export class GomqClient {
     this.#tickMs = nowMs
     if (stillMs >= STILL_MS_MIN) this.#session.handleStoodStill(stillMs)
     // After the machine has slept, the connection may be dead although the socket reported nothing.
-    if (this.#clock.look()) this.#session.handleSlept(nowMs)
+    const wallMs = this.#clock.wallMs(nowMs)
+    if (this.#clock.look()) this.#session.handleSlept(nowMs, this.#clock.wallMs(nowMs) - wallMs)
     this.#session.handleTick(nowMs)
     this.#flushSoon()
   }

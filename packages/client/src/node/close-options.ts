@@ -10,11 +10,14 @@ export interface CloseOptions {
 }
 
 /** Rules for {@link CloseOptions}. */
-export const CLOSE_RULES: RulesOf<CloseOptions> = optionRules<CloseOptions>({
-  timeoutMs: {
-    ...duration,
-    expected: 'milliseconds, or Infinity',
-    accepts: (value) => typeof value === 'number' && value >= 0,
-    meaning: (value) => [Math.max(0, numberOf(value)) || 0],
+export const CLOSE_RULES: RulesOf<CloseOptions> = optionRules<CloseOptions>(
+  {
+    timeoutMs: {
+      ...duration,
+      expected: 'milliseconds, or Infinity',
+      accepts: (value) => typeof value === 'number' && value >= 0,
+      meaning: (value) => [Math.max(0, numberOf(value)) || 0],
+    },
   },
-})
+  'close',
+)

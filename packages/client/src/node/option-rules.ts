@@ -23,25 +23,34 @@ export type OptionRules = { readonly [name: string]: OptionRule }
 /** A rule for every option of an interface. */
 export type RulesOf<Options> = { readonly [Name in keyof Options]-?: OptionRule }
 
-/**
- * The option names of all methods. A program may pass one options object to several methods, so an option of another
- * method is not a mistake.
- */
-const allNames = new Set<string>()
+/** The option names of all calls, each with the calls that take it. */
+const callsByName = new Map<string, string[]>()
+const callByRules = new WeakMap<OptionRules, string>()
 
-/** Registers the option names, and returns the rules without a prototype, as {@link checkOptions} needs them. */
-export function optionRules<Options>(rules: RulesOf<Options>): RulesOf<Options> & OptionRules {
-  for (const name in rules) allNames.add(name)
-  return Object.assign(Object.create(null), rules) as RulesOf<Options> & OptionRules
+/**
+ * Registers the option names, and returns the rules without a prototype, as {@link checkOptions} needs them.
+ *
+ * @param call    names the call in warnings; none for the fields of one option
+ * @param others  options of other calls that this call obeys, refuses or reports by itself
+ */
+export function optionRules<Options>(
+  rules: RulesOf<Options>,
+  call?: string,
+  others: readonly string[] = [],
+): RulesOf<Options> & OptionRules {
+  for (const name in rules) callsByName.set(name, [...(callsByName.get(name) ?? []), ...(call ? [call] : [])])
+  const all = Object.assign(Object.create(null), Object.fromEntries(others.map((name) => [name, unchecked])), rules)
+  if (call !== undefined) callByRules.set(all, call)
+  return all
 }
 
 /**
- * Checks the options that a program gave. Ignores unknown names, but warns once if one is misspelt or of another queue.
- * Also warns once about a value that only earlier releases accepted. Reads only the known names from an instance of a
- * class.
+ * Checks the options that a program gave. Ignores unknown names, but warns once if one is misspelt, or belongs to
+ * another call or another queue. Also warns once about a value that only earlier releases accepted. Reads only the
+ * known names from an instance of a class.
  *
  * @param where  name of the surrounding option with a dot, such as `prefetch.`
- * @returns the options to use: a copy if a value was replaced
+ * @returns the options to use: a copy if a value was replaced, or an option of another call was left out
  * @throws GomqError INVALID_ARGUMENT  names the option, its value, and what it accepts
  */
 export function checkOptions<Options>(options: Options, rules: OptionRules, where = ''): Options {
@@ -55,7 +64,12 @@ export function checkOptions<Options>(options: Options, rules: OptionRules, wher
     if (value === undefined || value === null) continue
     const rule = rules[name]
     if (rule === undefined) {
-      if (!allNames.has(name)) noteUnknown(where, name, rules)
+      if (!callsByName.has(name)) noteUnknown(where, name, rules)
+      else {
+        noteMisplaced(where, name, rules)
+        // A call that passes its options on must not warn a second time.
+        corrected ??= copyOf(given, rules)
+      }
       continue
     }
     const meant = checkOption(where, name, value, rule)
@@ -124,7 +138,7 @@ function copyOf(given: Record<string, unknown>, rules: OptionRules): Record<stri
  * @throws GomqError INVALID_ARGUMENT
  */
 export function refuseUnknown(options: object, rules: OptionRules): void {
-  const names = Object.keys(options).filter((name) => !allNames.has(name))
+  const names = Object.keys(options).filter((name) => !callsByName.has(name))
   if (names.length > 0) refuseOthers(names, Object.keys(rules))
 }
 
@@ -242,11 +256,24 @@ function noteUnknown(where: string, name: string, rules: OptionRules): void {
     warn(`there is no option ${where}${describe(name).slice(1, -1)}, and it is ignored; ${advice}`)
 }
 
+/** Warns once for each call about an option that belongs to another call, or into an option of this one. */
+function noteMisplaced(where: string, name: string, rules: OptionRules): void {
+  const call = where.slice(0, -1) || (callByRules.get(rules) ?? 'this call')
+  if (reported.has(`${call} ${name}`)) return
+  const outer = Object.keys(rules).find((each) => rules[each]!.rules?.[name] !== undefined)
+  const calls = callsByName.get(name)!
+  if (outer !== undefined) warnOfIgnoredName(call, name, `write ${outer}: { ${name} }`)
+  else if (calls.length > 0) warnOfIgnoredName(call, name, `it is an option of ${calls.toSorted().join(', ')}`)
+}
+
 /** Warns once about each of `names` among the options of a call that ignores it. Earlier releases did so silently. */
 export function warnOfIgnored(call: string, options: object, names: readonly string[], advice: string): void {
   for (const name of names)
-    if ((options as Record<string, unknown>)[name] != null)
-      warnOnce(`${call} ${name}`, `${call} ignores the option ${name}; ${advice}`)
+    if ((options as Record<string, unknown>)[name] != null) warnOfIgnoredName(call, name, advice)
+}
+
+function warnOfIgnoredName(call: string, name: string, advice: string): void {
+  warnOnce(`${call} ${name}`, `${call} ignores the option ${name}; ${advice}`)
 }
 
 /** Emits a process warning, unless there was one with this `name` before. */

@@ -183,38 +183,44 @@ const publishRules: RulesOf<PublishOptions> = {
 }
 
 /** Rules for {@link PublishOptions}. */
-export const PUBLISH_RULES: RulesOf<PublishOptions> = optionRules(publishRules)
+export const PUBLISH_RULES: RulesOf<PublishOptions> = optionRules(publishRules, 'publish')
 
 /** Rules for {@link OutgoingMessage}. A signal in a single message is ignored. */
-export const MESSAGE_RULES: RulesOf<OutgoingMessage & PublishOptions> = optionRules<OutgoingMessage & PublishOptions>({
-  topic: unchecked,
-  value: unchecked,
-  ...publishRules,
-})
+export const MESSAGE_RULES: RulesOf<OutgoingMessage & PublishOptions> = optionRules<OutgoingMessage & PublishOptions>(
+  {
+    topic: unchecked,
+    value: unchecked,
+    ...publishRules,
+  },
+  'a message of publishAll',
+)
 
 /** Rules for {@link SubscribeOptions}. */
-export const SUBSCRIBE_RULES: RulesOf<SubscribeOptions> = optionRules<SubscribeOptions>({
-  qos: oneOf(0, 1, 2),
-  name: text(SUBSCRIPTION_NAME_BYTES_MAX),
-  from: {
-    expected: "'new', 'earliest', { offset } or { time }",
-    accepts: (value) =>
-      value === 'new' ||
-      value === 'earliest' ||
-      (typeof value === 'object' &&
-        value !== null &&
-        ('offset' in value ? value.offset != null : 'time' in value && value.time !== undefined)),
+export const SUBSCRIBE_RULES: RulesOf<SubscribeOptions> = optionRules<SubscribeOptions>(
+  {
+    qos: oneOf(0, 1, 2),
+    name: text(SUBSCRIPTION_NAME_BYTES_MAX),
+    from: {
+      expected: "'new', 'earliest', { offset } or { time }",
+      accepts: (value) =>
+        value === 'new' ||
+        value === 'earliest' ||
+        (typeof value === 'object' &&
+          value !== null &&
+          ('offset' in value ? value.offset != null : 'time' in value && value.time !== undefined)),
+    },
+    retained: flag,
+    ack: { ...oneOf('manual', 'auto'), meaning: () => ['manual'] },
+    prefetch: group<NonNullable<SubscribeOptions['prefetch']>>({
+      messages: integer(1, CREDIT_MAX),
+      bytes: integer(1, CREDIT_MAX),
+    }),
+    untilEnd: flag,
+    parseJson: flag,
+    signal: abortSignal,
   },
-  retained: flag,
-  ack: { ...oneOf('manual', 'auto'), meaning: () => ['manual'] },
-  prefetch: group<NonNullable<SubscribeOptions['prefetch']>>({
-    messages: integer(1, CREDIT_MAX),
-    bytes: integer(1, CREDIT_MAX),
-  }),
-  untilEnd: flag,
-  parseJson: flag,
-  signal: abortSignal,
-})
+  'subscribe without a group',
+)
 
 const offsetRules = optionRules<{ offset: number }>({ offset: integer(0, Number.MAX_SAFE_INTEGER) })
 const timeRules = optionRules<{ time: number }>({ time })

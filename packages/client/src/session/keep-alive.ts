@@ -1,3 +1,12 @@
+/** The broker closes a connection on which it has heard nothing for this many intervals. So does the client. */
+const SILENT_INTERVALS = 1.5
+
+/** Milliseconds in which the client still reads a connection that the broker has closed. It may hold the reason. */
+const LAST_READ_MS = 50
+
+/** Milliseconds that the broker has to answer a ping, if it has probably closed the connection. */
+const PROBE_MS = 1_000
+
 /**
  * Decides when to send a ping, and when a silent connection counts as dead. While no request waits for the broker, the
  * keep-alive interval applies. While a request waits, `patienceMs` also limits the silence, so that the client can try
@@ -15,6 +24,10 @@ export class KeepAlive {
   #doubtedSinceMs: number | undefined
   /** When the connection is dead because an expected answer has not come. */
   #expectedMs = Number.POSITIVE_INFINITY
+  /** When the client leaves the connection because it was itself silent for too long. */
+  #staleMs = Number.POSITIVE_INFINITY
+  /** Whether that silence is a fact. A jump of the wall clock only suggests it, and a packet disproves that. */
+  #isSurelyStale = false
 
   /**
    * @param patienceMs  milliseconds of silence after which the connection is dead while something waits. A ping is sent
@@ -32,7 +45,8 @@ export class KeepAlive {
     this.#lastHeardMs = this.#lastSentMs = this.#lastPingMs = nowMs
     this.#waitingSinceMs = undefined
     this.#doubtedSinceMs = undefined
-    this.#expectedMs = Number.POSITIVE_INFINITY
+    this.#expectedMs = this.#staleMs = Number.POSITIVE_INFINITY
+    this.#isSurelyStale = false
   }
 
   /** Records that a packet, or part of a packet, has arrived from the broker. */
@@ -40,6 +54,7 @@ export class KeepAlive {
     this.#lastHeardMs = nowMs
     this.#doubtedSinceMs = undefined
     this.#expectedMs = Number.POSITIVE_INFINITY
+    if (!this.#isSurelyStale) this.#staleMs = Number.POSITIVE_INFINITY
   }
 
   /** The connection is dead if nothing arrives until `deadlineMs`, whatever the keep-alive interval is. */
@@ -47,20 +62,31 @@ export class KeepAlive {
     this.#expectedMs = Math.min(this.#expectedMs, deadlineMs)
   }
 
-  /** Marks the connection as possibly dead: a ping is due at once, and the broker has `patienceMs` to answer. */
-  doubt(nowMs: number): void {
+  /**
+   * Marks the connection as possibly dead: a ping is due at once, and the broker has `patienceMs` to answer. It has
+   * only a second if the machine has slept for longer than the broker keeps a silent connection.
+   */
+  doubt(nowMs: number, sleptMs: number = 0): void {
     this.#doubtedSinceMs ??= nowMs
+    // Before the sleep, the client may have been silent for half an interval.
+    if (this.#isTooLong(sleptMs + this.#intervalMs / 2)) this.#staleMs = Math.min(this.#staleMs, nowMs + PROBE_MS)
   }
 
   /** Called after this process was paused for `ms`. Silence during that time proves nothing about the broker. */
   handleStoodStill(ms: number): void {
     this.#lastHeardMs += ms
     this.#expectedMs += ms
+    if (!this.#isSurelyStale) this.#staleMs += ms
     if (this.#waitingSinceMs !== undefined) this.#waitingSinceMs += ms
     if (this.#doubtedSinceMs !== undefined) this.#doubtedSinceMs += ms
   }
 
+  /** Records that a packet was sent. If the process was frozen before, it may come too late for the broker. */
   sent(nowMs: number): void {
+    if (!this.#isSurelyStale && this.#isTooLong(nowMs - this.#lastSentMs)) {
+      this.#isSurelyStale = true
+      this.#staleMs = nowMs + LAST_READ_MS
+    }
     this.#lastSentMs = nowMs
     this.#waitingSinceMs ??= nowMs
   }
@@ -72,17 +98,19 @@ export class KeepAlive {
 
   /** When {@link handleTick} has something to do; undefined for never. */
   nextDeadlineMs(): number | undefined {
-    if (this.#intervalMs > 0) return Math.min(this.#pingDueMs(), this.#deadMs(), this.#expectedMs)
+    if (this.#intervalMs > 0) return Math.min(this.#pingDueMs(), this.#deadMs(), this.#expectedMs, this.#staleMs)
     return this.#expectedMs === Number.POSITIVE_INFINITY ? undefined : this.#expectedMs
   }
 
   /**
-   * Returns what to do now. If it returns `'ping'`, the ping counts as sent.
+   * Returns what to do now. If it returns `'ping'`, the ping counts as sent. `'dead'`: the broker was silent for too
+   * long. `'stale'`: the client was.
    *
    * @param isIdle  whether nothing waits for the broker
    */
-  handleTick(nowMs: number, isIdle: boolean): 'dead' | 'ping' | 'nothing' {
+  handleTick(nowMs: number, isIdle: boolean): 'dead' | 'stale' | 'ping' | 'nothing' {
     if (isIdle) this.#waitingSinceMs = undefined
+    if (nowMs >= this.#staleMs) return 'stale'
     if (nowMs >= this.#expectedMs) return 'dead'
     if (this.#intervalMs === 0) return 'nothing'
     if (nowMs >= this.#deadMs()) return 'dead'
@@ -104,9 +132,13 @@ export class KeepAlive {
   }
 
   #deadMs(): number {
-    const silentMs = this.#lastHeardMs + this.#intervalMs * 1.5
+    const silentMs = this.#lastHeardMs + this.#intervalMs * SILENT_INTERVALS
     const deadMs = Math.min(silentMs, (this.#doubtedSinceMs ?? Number.POSITIVE_INFINITY) + this.#patienceMs)
     return this.#waitingSinceMs === undefined ? deadMs : Math.min(deadMs, this.#waitsFromMs() + this.#patienceMs)
+  }
+
+  #isTooLong(silenceMs: number): boolean {
+    return this.#intervalMs > 0 && silenceMs > this.#intervalMs * SILENT_INTERVALS
   }
 
   #waitsFromMs(): number {

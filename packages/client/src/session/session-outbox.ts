@@ -5,9 +5,10 @@ export interface SessionOutbox {
   send(packet: Packet): void
   /**
    * Closes the connection after everything that was sent. `error` is the reason; null for a normal end. `leader` is
-   * `host:port` of the broker to connect to next, if the current broker has named it.
+   * `host:port` of the broker to connect to next, if the current broker has named it. `isStale` says that the client
+   * was silent for too long, not the broker.
    */
-  disconnect(error: GomqError | null, leader?: string): void
+  disconnect(error: GomqError | null, leader?: string, isStale?: boolean): void
   /** The handshake is done. */
   connected(connack: ConnackPacket): void
   /** The broker has refused QoS 0 messages, whose publishes have resolved already. Not called for each message. */

@@ -331,10 +331,10 @@ export class ClientSession {
     this.#send({ type: PacketType.PINGREQ, requestId: this.#lastWord.requestId })
   }
 
-  /** Called when the machine may have slept, so the connection may be dead. Makes a ping due at once. */
-  handleSlept(nowMs: number): void {
+  /** Called when the machine may have slept for `sleptMs`, so the connection may be dead. Makes a ping due at once. */
+  handleSlept(nowMs: number, sleptMs: number = 0): void {
     this.#nowMs = nowMs
-    this.#keepAlive.doubt(nowMs)
+    this.#keepAlive.doubt(nowMs, sleptMs)
     this.#memberships.handleSlept()
   }
 
@@ -364,6 +364,10 @@ export class ClientSession {
     const isIdle = this.#inquiries.isEmpty && this.isIdle && this.#lastWord === undefined
     const due = this.#keepAlive.handleTick(nowMs, isIdle)
     if (due === 'ping') this.#send({ type: PacketType.PINGREQ, requestId: this.#nextRequestId() })
+    if (due === 'stale') {
+      const message = 'this process was paused for longer than the broker keeps a silent connection'
+      this.#outbox.disconnect(new GomqError('KEEP_ALIVE_TIMEOUT', message), undefined, true)
+    }
     if (due === 'dead') {
       const message = `the broker sent nothing for ${Math.round(this.#keepAlive.silenceMs(nowMs))} ms`
       this.#outbox.disconnect(new GomqError('KEEP_ALIVE_TIMEOUT', message))

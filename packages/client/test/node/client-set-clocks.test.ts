@@ -52,6 +52,24 @@ test('when the clock jumps ahead, as after a suspended machine, the client check
   await mq.close()
 })
 
+test.each(['its monotonic clock', 'only the wall clock'])(
+  'a client that was frozen, as %s shows, connects again without waiting for the broker',
+  async (which) => {
+    const mq = await connect(server.url)
+    const { intercept } = server
+    const reasons: string[] = []
+    mq.on('disconnected', ({ message }) => reasons.push(message))
+    server.intercept = () => []
+    mq.on('disconnected', () => (server.intercept = intercept))
+    setClock(HOUR_MS)
+    const now = performance.now.bind(performance)
+    if (which === 'its monotonic clock') vi.spyOn(performance, 'now').mockImplementation(() => now() + HOUR_MS)
+    await mq.publish('t', 'x')
+    expect(reasons).toEqual([expect.stringContaining('this process was paused')])
+    await mq.close()
+  },
+)
+
 test('a message and its batch have the time of day as a whole number of milliseconds', async () => {
   const mq = await connect(server.url)
   const beforeMs = Date.now()

@@ -43,16 +43,12 @@ test.each<[unknown]>([
 
 test('values that released clients accepted are accepted, and a probable mistake is reported once', () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-  optionRules<{ elsewhere?: number }>({ elsewhere: integer(1, 9) })
   const calls: [unknown, unknown][] = [
     [
       { form: 'x', from: 'y' },
       { form: 'x', from: 'y' },
     ],
-    [
-      { customer_id: 1, elsewhere: 2 },
-      { customer_id: 1, elsewhere: 2 },
-    ],
+    [{ customer_id: 1 }, { customer_id: 1 }],
     [
       { retain: 'true', from: 'x', other: 1 },
       { retain: true, from: 'x' },
@@ -113,9 +109,32 @@ test('a name is close to another if one or two letters differ', () => {
 
 test('an option of another queue is ignored with advice, and other unknown options in silence', () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-  checkOptions({ retryLimit: 3, tenant: 'a' }, rules)
+  checkOptions({ retryLimit: 3, customer: 'a' }, rules)
   expect(warn.mock.calls.map(([message]) => message)).toEqual([
     'there is no option retryLimit, and it is ignored; give maxAttempts to the worker',
+  ])
+  warn.mockRestore()
+})
+
+test('an option of another call is left out, with one warning for each call that says where it belongs', () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  const paint = optionRules<{ colour?: string }>({ colour: text(5) }, 'paint')
+  const wash = optionRules<{ soap?: string }>({ soap: text(5) }, 'wash')
+  const dry = optionRules<object>({}, 'dry', ['soap'])
+  for (let round = 0; round < 2; round++) {
+    const both = { colour: 'red', soap: 'mild' }
+    expect([paint, wash, dry].map((each) => checkOptions(both, each))).toEqual([
+      { colour: 'red' },
+      { soap: 'mild' },
+      { soap: 'mild' },
+    ])
+    checkOptions({ messages: 1 }, rules)
+  }
+  expect(warn.mock.calls.map(([message]) => message)).toEqual([
+    'paint ignores the option soap; it is an option of wash',
+    'wash ignores the option colour; it is an option of paint',
+    'dry ignores the option colour; it is an option of paint',
+    'this call ignores the option messages; write sizes: { messages }',
   ])
   warn.mockRestore()
 })

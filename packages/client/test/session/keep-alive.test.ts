@@ -59,3 +59,30 @@ test('a doubtful connection gets a ping at once, and counts as dead if no answer
   keepAlive.heard(5000)
   expect([keepAlive.handleTick(5000, true), keepAlive.nextDeadlineMs()]).toEqual(['nothing', 31_000])
 })
+
+test.each([
+  [15_000, 'nothing'],
+  [15_001, 'stale'],
+])('after %i ms without a packet of the client, the next tick does %s, whatever is still read', (nowMs, due) => {
+  const keepAlive = new KeepAlive(15_000)
+  keepAlive.start(10, 0)
+  keepAlive.sent(nowMs)
+  keepAlive.handleStoodStill(nowMs - 100)
+  keepAlive.heard(nowMs)
+  expect([nowMs, nowMs + 100].map((at) => keepAlive.handleTick(at, false))).toEqual(['nothing', due])
+  keepAlive.start(10, nowMs + 200)
+  expect(keepAlive.handleTick(nowMs + 300, false)).toBe('nothing')
+})
+
+test.each([
+  [2_000, false, 'nothing'],
+  [30_000, false, 'stale'],
+  [30_000, true, 'nothing'],
+])('a second after a sleep of %i ms, with an answer to the ping: %s, the tick does %s', (sleptMs, isAnswered, due) => {
+  const keepAlive = new KeepAlive(15_000)
+  keepAlive.start(10, 0)
+  keepAlive.doubt(100, sleptMs)
+  expect(keepAlive.handleTick(100, true)).toBe('ping')
+  if (isAnswered) keepAlive.heard(200)
+  expect(keepAlive.handleTick(1100, true)).toBe(due)
+})

@@ -186,38 +186,41 @@ const waiting: OptionRule = {
 const pem = { ...textOrBytes, expected: 'text or bytes in PEM, such as readFileSync gives' }
 
 /** What each option of `connect` accepts. */
-export const CONNECT_RULES: RulesOf<ConnectOptions> = optionRules<ConnectOptions>({
-  clientId: text(CLIENT_ID_BYTES_MAX),
-  username: text(CREDENTIAL_BYTES_MAX),
-  password: { ...text(CREDENTIAL_BYTES_MAX), isSecret: true },
-  tls: group<TlsOptions>({ ca: pem, cert: pem, key: { ...pem, isSecret: true } }),
-  cleanSession: flag,
-  sessionExpirySec: {
-    expected: `${seconds.expected}, or Infinity`,
-    accepts: (value) => value === Number.POSITIVE_INFINITY || seconds.accepts(value),
+export const CONNECT_RULES: RulesOf<ConnectOptions> = optionRules<ConnectOptions>(
+  {
+    clientId: text(CLIENT_ID_BYTES_MAX),
+    username: text(CREDENTIAL_BYTES_MAX),
+    password: { ...text(CREDENTIAL_BYTES_MAX), isSecret: true },
+    tls: group<TlsOptions>({ ca: pem, cert: pem, key: { ...pem, isSecret: true } }),
+    cleanSession: flag,
+    sessionExpirySec: {
+      expected: `${seconds.expected}, or Infinity`,
+      accepts: (value) => value === Number.POSITIVE_INFINITY || seconds.accepts(value),
+    },
+    will: group<WillOptions>({
+      topic: unchecked,
+      value: unchecked,
+      qos: PUBLISH_RULES.qos,
+      key: PUBLISH_RULES.key,
+      retain: PUBLISH_RULES.retain,
+      headers: PUBLISH_RULES.headers,
+      ttlMs: PUBLISH_RULES.ttlMs,
+      delaySec: seconds,
+    }),
+    keepAliveSec: integer(0, 65_535),
+    connectTimeoutMs: timeout,
+    waitForBrokerMs: waiting,
+    requestTimeoutMs: timeout,
+    publishTimeoutMs: timeout,
+    bufferBytesMax: integer(1, Number.MAX_SAFE_INTEGER),
+    keepOrder: flag,
+    compression: oneOf('none', 'deflate'),
+    reconnect: group<NonNullable<ConnectOptions['reconnect']>>({ minMs: pause, maxMs: pause }),
+    hooks: HOOKS_RULE,
+    signal: abortSignal,
   },
-  will: group<WillOptions>({
-    topic: unchecked,
-    value: unchecked,
-    qos: PUBLISH_RULES.qos,
-    key: PUBLISH_RULES.key,
-    retain: PUBLISH_RULES.retain,
-    headers: PUBLISH_RULES.headers,
-    ttlMs: PUBLISH_RULES.ttlMs,
-    delaySec: seconds,
-  }),
-  keepAliveSec: integer(0, 65_535),
-  connectTimeoutMs: timeout,
-  waitForBrokerMs: waiting,
-  requestTimeoutMs: timeout,
-  publishTimeoutMs: timeout,
-  bufferBytesMax: integer(1, Number.MAX_SAFE_INTEGER),
-  keepOrder: flag,
-  compression: oneOf('none', 'deflate'),
-  reconnect: group<NonNullable<ConnectOptions['reconnect']>>({ minMs: pause, maxMs: pause }),
-  hooks: HOOKS_RULE,
-  signal: abortSignal,
-})
+  'connect',
+)
 
 /**
  * Checks the options and fills in the defaults.

@@ -148,11 +148,15 @@ export class Link {
     this.#connection?.write()
   }
 
-  /** Closes the connection after everything that was sent, and reconnects: to `leader`, if one is named. */
-  disconnect(error: GomqError, leader?: string): void {
+  /**
+   * Closes the connection after everything that was sent, and reconnects: to `leader`, if one is named.
+   *
+   * @param isStale  the client was silent, so there is no reason to avoid this broker
+   */
+  disconnect(error: GomqError, leader?: string, isStale: boolean = false): void {
     this.#servers.handleLeader(leader)
     if (error.code !== 'KEEP_ALIVE_TIMEOUT') return this.#connection?.end(error)
-    if (this.#address !== undefined) this.#servers.handleSilent(this.#address)
+    if (this.#address !== undefined && !isStale) this.#servers.handleSilent(this.#address)
     this.#connection?.destroy(error)
   }
 

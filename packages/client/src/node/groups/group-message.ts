@@ -6,7 +6,7 @@ import type { PackedResult, SettleDetails } from '../../session/groups/settlemen
 import { NO_TENANTS } from '../../session/inquiries.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import { endsOf, type JobEnd, packProgress, packResult } from '../jobs/job-results.js'
-import { checkOptions, flag, numberOf, optionRules, refuse, unchecked } from '../option-rules.js'
+import { checkOptions, flag, isRecord, numberOf, optionRules, refuse, unchecked } from '../option-rules.js'
 import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
 import { silent } from '../subscribing/silent.js'
@@ -31,7 +31,14 @@ export interface NackOptions {
   readonly reason?: string | Error
 }
 
-const NACK_RULES = optionRules<NackOptions>({ delayMs: unchecked, reason: unchecked })
+const ACK_RULES = optionRules<AckOptions>({ result: unchecked }, 'ack')
+
+/** The result among the options of `ack`. As a callback, `ack` may get any other value. @internal */
+export function resultIn(options: AckOptions | undefined): unknown {
+  return isRecord(options) ? checkOptions(options!, ACK_RULES).result : undefined
+}
+
+const NACK_RULES = optionRules<NackOptions>({ delayMs: unchecked, reason: unchecked }, 'nack')
 
 /** Options of `message.postpone`. */
 export interface PostponeOptions {
@@ -41,7 +48,7 @@ export interface PostponeOptions {
   readonly wholeGroup?: boolean
 }
 
-const POSTPONE_RULES = optionRules<PostponeOptions>({ wholeTenant: flag, wholeGroup: flag })
+const POSTPONE_RULES = optionRules<PostponeOptions>({ wholeTenant: flag, wholeGroup: flag }, 'postpone')
 
 /** What a message needs to know about its group and its broker. */
 export interface GroupTraits {
@@ -239,7 +246,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * @throws GomqError JOB_CANCELLED       the job was cancelled first. The message is settled, and does not come again
    */
   override ack(options?: AckOptions): Promise<void> {
-    return this.ackWith(this.pack(options?.result))
+    return this.ackWith(this.pack(resultIn(options)))
   }
 
   /**

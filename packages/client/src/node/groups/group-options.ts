@@ -114,15 +114,18 @@ const { filters: _, ...SETTING_RULES } = mapGroupSettings(ruleOf)
  * Rules for {@link GroupOptions}. The broker checks the settings of the group, because only the broker knows its own
  * limits.
  */
-export const GROUP_RULES: RulesOf<GroupOptions> = optionRules<GroupOptions>({
-  group: text(GROUP_NAME_BYTES_MAX),
-  from: SUBSCRIBE_RULES.from,
-  ack: SUBSCRIBE_RULES.ack,
-  parseJson: SUBSCRIBE_RULES.parseJson,
-  signal: SUBSCRIBE_RULES.signal,
-  prefetch: SUBSCRIBE_RULES.prefetch,
-  ...SETTING_RULES,
-})
+export const GROUP_RULES: RulesOf<GroupOptions> = optionRules<GroupOptions>(
+  {
+    group: text(GROUP_NAME_BYTES_MAX),
+    from: SUBSCRIBE_RULES.from,
+    ack: SUBSCRIBE_RULES.ack,
+    parseJson: SUBSCRIBE_RULES.parseJson,
+    signal: SUBSCRIBE_RULES.signal,
+    prefetch: SUBSCRIBE_RULES.prefetch,
+    ...SETTING_RULES,
+  },
+  'subscribe with a group',
+)
 
 function ruleOf(setting: GroupSetting): OptionRule {
   switch (setting.kind) {

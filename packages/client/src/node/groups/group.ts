@@ -14,7 +14,8 @@ import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import { askAboutJob, type FoundJob, foundJob, Job, type JobPort } from '../jobs/job.js'
 import { type JobOptions, NAME_RULE } from '../jobs/job-options.js'
 import { checkOptions, integer, listOf, optionRules, refuse } from '../option-rules.js'
-import type { AnySchema, SchemaInput, StandardSchema } from '../typed/standard-schema.js'
+import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
+import type { TypedJobArguments, ValueMustMatchTheSchema } from '../typed/typed-job-arguments.js'
 import type { TypedTopic } from '../typed/typed-topic.js'
 
 /** Default length of a list. */
@@ -34,10 +35,13 @@ export interface GroupListOptions {
   readonly limit?: number
 }
 
-const LIST_RULES = optionRules<GroupListOptions>({
-  after: integer(0, Number.MAX_SAFE_INTEGER - 1),
-  limit: integer(1, 1000),
-})
+const LIST_RULES = optionRules<GroupListOptions>(
+  {
+    after: integer(0, Number.MAX_SAFE_INTEGER - 1),
+    limit: integer(1, 1000),
+  },
+  'a list of messages',
+)
 
 /** Options of `group.tenants`. */
 export interface TenantListOptions {
@@ -51,7 +55,10 @@ const TENANT_RULE = {
   expected: 'the name of a tenant, as text',
   accepts: (name: unknown) => typeof name === 'string' && isUnicode(name),
 }
-const TENANT_LIST_RULES = optionRules<TenantListOptions>({ tenant: TENANT_RULE, limit: integer(1, TENANTS_LISTED_MAX) })
+const TENANT_LIST_RULES = optionRules<TenantListOptions>(
+  { tenant: TENANT_RULE, limit: integer(1, TENANTS_LISTED_MAX) },
+  'group.tenants',
+)
 
 /** A message that a consumer of a group is working on. */
 export interface MessageInWork {
@@ -124,12 +131,16 @@ export class Group {
     value: unknown,
     options?: JobOptions,
   ): Promise<Job<Result, Progress>>
+  /** Adds a job on a typed topic, and names the type of its result: `add<Report>(topic, value)`. */
+  add<Result = unknown, Progress = unknown, Topic = unknown>(
+    ...given: TypedJobArguments<Topic>
+  ): Promise<Job<Result, Progress>>
   /**
    * Adds a job on a typed topic, if its value matches the schema.
    *
    * @throws InvalidValueError  the value does not match the schema; nothing was sent
    */
-  add<Result = unknown, Progress = unknown, S extends StandardSchema = AnySchema>(
+  add<Result = unknown, Progress = unknown, S extends StandardSchema = ValueMustMatchTheSchema>(
     topic: TypedTopic<S>,
     value: SchemaInput<S>,
     options?: JobOptions,

@@ -18,7 +18,10 @@ const WAIT_MS_DEFAULT = 100
 /** The most messages in all batches of a worker. The worker waits for each of them with a promise. */
 const GATHERED_MAX = 100_000
 
-const BATCH_RULES = optionRules<BatchOptions>({ size: integer(1, 10_000), waitMs: integer(0, 3_600_000) })
+const BATCH_RULES = optionRules<BatchOptions>(
+  { size: integer(1, 10_000), waitMs: integer(0, 3_600_000) },
+  "a worker's batch",
+)
 
 /**
  * Checks the option `batch`, and returns a prefetch with which all batches can fill.

@@ -59,12 +59,15 @@ const COMPUTED_MS = 100
 /** Milliseconds allowed for notifying the broker about messages whose handlers did not end in time. */
 const LAST_WORD_MS = 250
 
-const workerRules: RulesOf<WorkerOptions> = optionRules<WorkerOptions & { batch?: BatchOptions }>({
-  ...GROUP_RULES,
-  batch: { expected: 'an object such as { size: 100, waitMs: 50 }', accepts: (value) => typeof value === 'object' },
-  concurrency: integer(1, 10_000),
-  timeoutMs: duration,
-})
+const workerRules: RulesOf<WorkerOptions> = optionRules<WorkerOptions & { batch?: BatchOptions }>(
+  {
+    ...GROUP_RULES,
+    batch: { expected: 'an object such as { size: 100, waitMs: 50 }', accepts: (value) => typeof value === 'object' },
+    concurrency: integer(1, 10_000),
+    timeoutMs: duration,
+  },
+  'worker',
+)
 
 /** A consumer of a group that calls a function with each message. Created by `client.worker`. */
 export class Worker<T = unknown> {

@@ -61,14 +61,17 @@ export const NAME_RULE: OptionRule = {
   accepts: (value) => value !== '' && nameText.accepts(value),
 }
 
-const JOB_RULES = optionRules<JobOptions & Pick<PublishOptions, 'retain'>>({
-  ...PUBLISH_RULES,
-  qos: { ...oneOf(1, 2), expected: '1 or 2, because a job is always stored' },
-  retain: { expected: 'none: a job cannot be retained', accepts: (value) => !value },
-  unique: NAME_RULE,
-  keepMs: integer(JOB_KEEP_MS_MIN, JOB_KEEP_MS_MAX),
-  after: unchecked,
-})
+const JOB_RULES = optionRules<JobOptions & Pick<PublishOptions, 'retain'>>(
+  {
+    ...PUBLISH_RULES,
+    qos: { ...oneOf(1, 2), expected: '1 or 2, because a job is always stored' },
+    retain: { expected: 'none: a job cannot be retained', accepts: (value) => !value },
+    unique: NAME_RULE,
+    keepMs: integer(JOB_KEEP_MS_MIN, JOB_KEEP_MS_MAX),
+    after: unchecked,
+  },
+  'add',
+)
 
 /**
  * Checks the options of a job, and gives the job its id.

@@ -44,10 +44,13 @@ export interface JobWaitOptions {
   readonly signal?: AbortSignal | undefined
 }
 
-const WAIT_RULES = optionRules<JobWaitOptions>({
-  timeoutMs: { expected: duration.expected, accepts: duration.accepts },
-  signal: abortSignal,
-})
+const WAIT_RULES = optionRules<JobWaitOptions>(
+  {
+    timeoutMs: { expected: duration.expected, accepts: duration.accepts },
+    signal: abortSignal,
+  },
+  'job.result or job.watch',
+)
 
 /** What a job needs from its client. */
 export interface JobPort {

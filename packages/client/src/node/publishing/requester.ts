@@ -18,13 +18,16 @@ export interface RequestOptions extends Pick<PublishOptions, 'qos' | 'key' | 'he
   readonly timeoutMs?: number
 }
 
-const RULES: RulesOf<RequestOptions> = optionRules<RequestOptions>({
-  qos: PUBLISH_RULES.qos,
-  key: PUBLISH_RULES.key,
-  headers: PUBLISH_RULES.headers,
-  signal: PUBLISH_RULES.signal,
-  timeoutMs: integer(1, 0x7fff_ffff),
-})
+const RULES: RulesOf<RequestOptions> = optionRules<RequestOptions>(
+  {
+    qos: PUBLISH_RULES.qos,
+    key: PUBLISH_RULES.key,
+    headers: PUBLISH_RULES.headers,
+    signal: PUBLISH_RULES.signal,
+    timeoutMs: integer(1, 0x7fff_ffff),
+  },
+  'request',
+)
 
 /** What requests need from a client. */
 export interface RequesterPort {

@@ -15,6 +15,7 @@ import type { PublishRequest } from '../../session/publishing/publish-request.js
 import {
   checkOptions,
   optionRules,
+  optionsObject,
   type RulesOf,
   refuseUnknown,
   unchecked,
@@ -79,21 +80,28 @@ export interface Schedule {
 }
 
 // `completeScheduleSettings` checks the values.
-const SCHEDULE_RULES: RulesOf<ScheduleOptions> = optionRules<ScheduleOptions>({
-  cron: unchecked,
-  timeZone: unchecked,
-  everyMs: unchecked,
-  missed: unchecked,
-  skipWhileOpen: unchecked,
-  version: unchecked,
-})
+const SCHEDULE_RULES: RulesOf<ScheduleOptions> = optionRules<ScheduleOptions>(
+  {
+    cron: unchecked,
+    timeZone: unchecked,
+    everyMs: unchecked,
+    missed: unchecked,
+    skipWhileOpen: unchecked,
+    version: unchecked,
+  },
+  'schedule (second argument)',
+)
 
-const MESSAGE_RULES: RulesOf<ScheduledMessageOptions> = optionRules<ScheduledMessageOptions>({
-  qos: PUBLISH_RULES.qos,
-  key: PUBLISH_RULES.key,
-  headers: PUBLISH_RULES.headers,
-  ttlMs: PUBLISH_RULES.ttlMs,
-})
+const MESSAGE_RULES: RulesOf<ScheduledMessageOptions> = optionRules<ScheduledMessageOptions>(
+  {
+    qos: PUBLISH_RULES.qos,
+    key: PUBLISH_RULES.key,
+    headers: PUBLISH_RULES.headers,
+    ttlMs: PUBLISH_RULES.ttlMs,
+  },
+  'schedule (last argument)',
+  Object.keys(PUBLISH_RULES).filter((name) => name !== 'signal' && name !== 'timeoutMs'),
+)
 
 /** What schedules need from their client. */
 export interface SchedulesPort {
@@ -121,7 +129,7 @@ export class Schedules {
   ): Promise<Schedule> {
     validateScheduleName(name)
     const settings = checkOptions(when, SCHEDULE_RULES) as ScheduleSettingsPart
-    refuseUnknown(settings, SCHEDULE_RULES)
+    refuseUnknown(optionsObject(when), SCHEDULE_RULES)
     const { version } = completeScheduleSettings(settings)
     const options = checkOptions(given, MESSAGE_RULES)
     warnOfIgnored(

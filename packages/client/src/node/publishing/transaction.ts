@@ -13,13 +13,14 @@ import type { PublishRequest } from '../../session/publishing/publish-request.js
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { TransactionIds } from '../../session/publishing/transactions.js'
 import type { Group } from '../groups/group.js'
-import { type AckOptions, GroupMessage } from '../groups/group-message.js'
+import { type AckOptions, GroupMessage, resultIn } from '../groups/group-message.js'
 import { WatchedCall } from '../groups/watched-call.js'
 import { Job, type JobCommit, type JobPort } from '../jobs/job.js'
 import { type JobOptions, type JobRequest, jobRequest } from '../jobs/job-options.js'
 import type { PublishOptions } from '../options.js'
 import type { Message } from '../subscribing/message.js'
-import type { AnySchema, SchemaInput, StandardSchema } from '../typed/standard-schema.js'
+import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
+import type { TypedJobArguments, ValueMustMatchTheSchema } from '../typed/typed-job-arguments.js'
 import { TypedMessage } from '../typed/typed-message.js'
 import { checkTyped, type TypedTopic } from '../typed/typed-topic.js'
 import { TransactionBatches, type TransactionContent } from './transaction-batches.js'
@@ -120,12 +121,17 @@ export class Transaction {
     value: unknown,
     options?: JobOptions,
   ): Job<Result, Progress>
+  /** Adds a job on a typed topic, and names the type of its result: `add<Report>(topic, value)`. */
+  add<Result = unknown, Progress = unknown, Topic = unknown>(
+    group: Group | string,
+    ...given: TypedJobArguments<Topic>
+  ): Job<Result, Progress>
   /**
    * Adds a job on a typed topic, if its value matches the schema. See {@link publish} for async schemas.
    *
    * @throws InvalidValueError  the value does not match the schema; the transaction stays as it was
    */
-  add<Result = unknown, Progress = unknown, S extends StandardSchema = AnySchema>(
+  add<Result = unknown, Progress = unknown, S extends StandardSchema = ValueMustMatchTheSchema>(
     group: Group | string,
     topic: TypedTopic<S>,
     value: SchemaInput<S>,
@@ -152,7 +158,7 @@ export class Transaction {
    */
   ack(message: Message | TypedMessage<unknown>, options?: AckOptions): this {
     this.#checkOpen()
-    this.#done.push(this.#owner.transactedOf(message, options?.result))
+    this.#done.push(this.#owner.transactedOf(message, resultIn(options)))
     const source = message instanceof TypedMessage ? message.source : message
     if (source instanceof GroupMessage) this.#ofGroups.push(source)
     return this

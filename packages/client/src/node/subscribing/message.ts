@@ -26,11 +26,15 @@ export interface ReplyOptions extends Pick<PublishOptions, 'signal' | 'timeoutMs
   readonly headers?: Readonly<Record<string, string | Uint8Array>> | undefined
 }
 
-const REPLY_RULES: RulesOf<ReplyOptions> = optionRules<ReplyOptions>({
-  headers: PUBLISH_RULES.headers,
-  signal: PUBLISH_RULES.signal,
-  timeoutMs: PUBLISH_RULES.timeoutMs,
-})
+const REPLY_RULES: RulesOf<ReplyOptions> = optionRules<ReplyOptions>(
+  {
+    headers: PUBLISH_RULES.headers,
+    signal: PUBLISH_RULES.signal,
+    timeoutMs: PUBLISH_RULES.timeoutMs,
+  },
+  'reply',
+  Object.keys(PUBLISH_RULES).filter((name) => name !== 'qos'),
+)
 
 /** What a message needs from its subscription. */
 export interface MessageOwner {

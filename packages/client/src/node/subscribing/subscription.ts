@@ -10,7 +10,7 @@ import { MessageIterator, type MessageSource } from './message-iterator.js'
 import { ReaderQueue } from './reader-queue.js'
 import { silent } from './silent.js'
 
-const UNSUBSCRIBE_RULES = optionRules<{ forget?: boolean }>({ forget: flag })
+const UNSUBSCRIBE_RULES = optionRules<{ forget?: boolean }>({ forget: flag }, 'unsubscribe')
 
 /** What a subscription needs from its client. */
 export interface SubscriptionOwner {

@@ -26,11 +26,6 @@ export interface SchemaIssue {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined
 }
 
-// biome-ignore-start lint/suspicious/noExplicitAny: a typed topic of one schema is no typed topic of `StandardSchema`
-/** The default of a schema's type parameter. The compiler infers none if a program names another type argument. */
-export type AnySchema = any
-// biome-ignore-end lint/suspicious/noExplicitAny: see above
-
 /** The type of values that a schema accepts. */
 export type SchemaInput<S extends StandardSchema> = NonNullable<S['~standard']['types']>['input']
 
