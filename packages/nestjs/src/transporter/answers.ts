@@ -1,4 +1,4 @@
-import type { GomqClient, GroupMessage, Headers } from '@gomq/client'
+import { type GomqClient, GomqError, type GroupMessage, type Headers } from '@gomq/client'
 import { Logger } from '@nestjs/common'
 import type { WritePacket } from '@nestjs/microservices'
 import { firstValueFrom, last, map, merge, type Observable, Subject, Subscription, takeUntil, tap, timer } from 'rxjs'
@@ -177,7 +177,7 @@ function fail(reason: string): never {
 
 /** An error in the form that Nest gives to callers. */
 function describe(error: unknown): unknown {
-  return error instanceof Error ? { status: 'error', message: error.message } : error
+  return error instanceof Error ? { status: 'error', message: GomqError.from(error).message } : error
 }
 
 function deferred(): { readonly promise: Promise<void>; resolve(): void } {

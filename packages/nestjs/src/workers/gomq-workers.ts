@@ -1,4 +1,4 @@
-import type { GomqClient, GroupMessage, Worker, WorkHandler } from '@gomq/client'
+import { type GomqClient, GomqError, type GroupMessage, type Worker, type WorkHandler } from '@gomq/client'
 import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common'
 import { DiscoveryService, ExternalContextCreator, MetadataScanner, ModuleRef, ModulesContainer } from '@nestjs/core'
 import type { GomqModuleOptions } from '../module-options.js'
@@ -6,6 +6,7 @@ import { getGomqToken, optionsToken } from '../tokens.js'
 import { CloseTime } from './close-time.js'
 import type { GomqWorkerOptions, Handler } from './decorators.js'
 import { type FoundMethod, findMethods, type Host } from './discovery.js'
+import { GroupMethods } from './group-methods.js'
 import { Scopes } from './scopes.js'
 import { StartChecks } from './start-checks.js'
 
@@ -40,6 +41,7 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   readonly #moduleRef: ModuleRef
   readonly #logger = new Logger(GomqWorkers.name)
   readonly #checks = new StartChecks((text) => this.#logger.warn(text))
+  readonly #groupMethods = new GroupMethods()
   #methods: readonly FoundMethod[] = []
   #finding: Promise<void> | undefined
   /** The jobs that have not started. */
@@ -149,7 +151,9 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   async #start(job: Job): Promise<void> {
-    await this.#run(job)
+    const worker = await this.#run({ ...job, handle: this.#groupMethods.add(job) })
+    const forget = () => this.#groupMethods.delete(job)
+    worker.done.then(forget, forget)
     const { filters, options, schedule } = job
     if (schedule) await this.clientOf(options.client).schedule(schedule.name, schedule.when, String(filters), null)
   }
@@ -173,18 +177,20 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     const nameOf = ({ offset, topic }: GroupMessage) => `the message at offset ${offset} of '${topic}'`
     worker.on('failed', ({ message, error }) =>
       this.#logger.warn(
-        `group '${group}' failed in attempt ${message.attempt} of ${nameOf(message)}: ${error.message}`,
+        `group '${group}' failed in attempt ${message.attempt} of ${nameOf(message)}: ${GomqError.from(error).message}`,
       ),
     )
     worker.on('dead', ({ message, error }) =>
-      this.#logger.error(`group '${group}' made a dead letter of ${nameOf(message)}: ${error.message}`),
+      this.#logger.error(`group '${group}' made a dead letter of ${nameOf(message)}: ${GomqError.from(error).message}`),
     )
     for (const method of this.#methods)
       for (const listener of method.listeners) {
         if (listener.group === undefined ? method.host !== host : listener.group !== group) continue
         worker.on(listener.event, (info?: { readonly message: GroupMessage | string }) => {
           const message = typeof info?.message === 'object' ? info.message : undefined
-          this.#scopes.call(method, info, message).catch((error) => this.#logger.error(`${method.label}: ${error}`))
+          this.#scopes
+            .call(method, info, message)
+            .catch((error) => this.#logger.error(`${method.label}: ${GomqError.from(error).message}`))
         })
       }
   }

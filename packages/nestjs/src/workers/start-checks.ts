@@ -30,9 +30,9 @@ export class StartChecks {
           `${both} give the schedule '${schedule.name}' different times, and the broker keeps one schedule for each name; rename one`,
         )
       if (other.options.group !== options.group || other.label === label) continue
-      if ([other.filters].flat().some((one) => filters.some((filter) => overlap(String(one), String(filter)))))
+      if (shareTopic(other, handler))
         this.#warn(
-          `${both} share the group '${options.group}' and a topic, so each message goes to only one of them; give each a group of its own`,
+          `${both} share the group '${options.group}' and a topic, so they run one after the other, and if one fails, both are retried; give each a group of its own`,
         )
       else if (settingsDiffer(other.options, options))
         this.#warn(
@@ -53,8 +53,15 @@ export class StartChecks {
   }
 }
 
+/** Whether some topic matches a filter of both handlers. */
+export function shareTopic(one: Handler, other: Handler): boolean {
+  return [one.filters]
+    .flat()
+    .some((left) => [other.filters].flat().some((right) => overlap(String(left), String(right))))
+}
+
 /** Whether some topic matches both filters. */
-function overlap(one: string, other: string): boolean {
+export function overlap(one: string, other: string): boolean {
   const [left, right] = [one.split('/'), other.split('/')]
   for (let level = 0; level < Math.max(left.length, right.length); level++) {
     const pair = [left[level], right[level]]

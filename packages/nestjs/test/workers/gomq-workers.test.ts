@@ -381,6 +381,6 @@ test('each failed attempt is logged, and told to the listeners of its class and 
   await (await startApp([Orders, Alerts])).get(GomqClient).publish('orders', 1)
   await expect.poll(() => told).toEqual(['failed 1', 'failed 2', 'dead broken'])
   expect(logged.filter((line) => /^group 'orders' failed in attempt \d .*broken/.test(line))).toHaveLength(2)
-  expect(logged).toContain('Orders.failed: Error: a bug of the listener')
+  expect(logged).toContain('Orders.failed: a bug of the listener')
   expect(logged.join()).toContain('Alerts.other is never called')
 })
