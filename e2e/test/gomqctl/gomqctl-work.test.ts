@@ -165,12 +165,55 @@ test('a signal is passed on: a program that finishes counts, and the attempt of 
 test('a second signal kills a program that ignores the first', async () => {
   const { name, group, work } = await openShop()
   await group.add(name, 'x')
-  const running = work('trap "echo ignored >&2" TERM; echo begun >&2; while :; do sleep 0.05; done')
+  const running = work('trap "echo ignored >&2" INT; echo begun >&2; while :; do sleep 0.05; done')
   for (const word of ['begun', 'ignored']) {
     await running.printed(({ stderr }) => stderr.includes(word))
-    running.signal('SIGTERM')
+    running.signal('SIGINT')
   }
+  expect((await running.finished).code).toBe(130)
+})
+
+test('after SIGTERM programs and their children finish, a failure counts, and no other message is taken', async () => {
+  const { name, group, work, cwd } = await openShop({ maxAttempts: 1 })
+  const child = '(echo begun >&2; until [ -e go ]; do sleep 0.05; done; echo child)'
+  const finishing = await group.add(name, `${child} & wait`)
+  const failing = await group.add(name, `${child}; exit 3`)
+  const next = await group.add(name, 'echo next')
+  const running = work('exec sh', '--concurrency', '2')
+  await running.printed(({ stderr }) => stderr === 'begun\nbegun\n')
+  running.signal('SIGTERM')
+  await running.printed(({ stderr }) => stderr.includes('waiting for the running programs'))
+  writeFileSync(join(cwd, 'go'), '')
   expect((await running.finished).code).toBe(143)
+  expect(await finishing.result()).toBe('child')
+  await expect(failing.result()).rejects.toThrow('exit code 3')
+  work('exec sh')
+  expect(await next.result()).toBe('next')
+})
+
+test.each(['a second SIGTERM', 'a SIGTERM to all processes'])(
+  '%s ends a program, and costs no attempt',
+  async (how) => {
+    const { mq, name, group, work } = await openShop()
+    const job = await group.add(name, 'x')
+    const running = work('echo $$ >&2; exec sleep 600')
+    await running.printed(({ stderr }) => stderr.endsWith('\n'))
+    const pid = Number(running.stderr)
+    running.signal('SIGTERM')
+    await running.printed(({ stderr }) => stderr.includes('waiting for the running programs'))
+    if (how === 'a second SIGTERM') running.signal('SIGTERM')
+    else process.kill(pid, 'SIGTERM')
+    expect((await running.finished).code).toBe(143)
+    mq.worker(name, { group: name }, ({ attempt }) => attempt)
+    expect(await job.result()).toBe(1)
+  },
+)
+
+test('a byte order mark before a JSON result is left out', async () => {
+  const { name, group, work } = await openShop()
+  const job = await group.add(name, '\ufeff{"total": 12}\r\n')
+  work('cat', '--json-result')
+  expect(await job.result()).toEqual({ total: 12 })
 })
 
 test('a program that cannot be started ends the worker with advice, and costs no attempt', async () => {

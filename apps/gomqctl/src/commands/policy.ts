@@ -14,6 +14,7 @@ import { durationWords } from '../output/units.js'
 import { noteWildcards } from '../output/wildcards.js'
 import { addAdminCommand, addCommand, addListCommand } from '../program/command.js'
 import { parseCount, parseFilter, parseMaxAgeMs, parseSizeBytes, parseTombstoneMs } from '../program/options.js'
+import { reportsUnits, unitWarningsOf } from '../program/unit-warnings.js'
 
 /** Options of `policy set`; times are in milliseconds. A limit that is not given does not apply. */
 interface PolicyOptions {
@@ -116,7 +117,7 @@ Messages that the broker has removed do not come back. Exits with 65 if there is
 }
 
 function addSet(policy: Command): void {
-  addAdminCommand(policy, 'set', {
+  const set: Command = addAdminCommand(policy, 'set', {
     operation: 'setPolicy',
     description: 'set the policy of a filter, and replace an older one; without a limit messages stay for ever',
     help: `
@@ -141,9 +142,17 @@ A dry run prints how many bytes the policy would remove, how many would stay, an
       }
       const answer = await call({ filter, ...settings, dryRun: options.dryRun })
       noteWildcards([filter], notes)
-      if (!('dryRun' in answer)) return report(policyWords(filter, answer), answer)
-      notes.report(printable(`nothing is changed; the policy would be: ${policyWords(filter, settings)}`))
-      await print(`${pageText(PREVIEW_COLUMNS, [answer], globals.json)}\n`)
+      const isDry = 'dryRun' in answer
+      const text = isDry
+        ? `nothing is changed; the policy would be: ${policyWords(filter, settings)}`
+        : policyWords(filter, answer)
+      // What a policy removes never comes back. So its effect is a part of the warning, which --quiet does not hide.
+      const warnings = unitWarningsOf(set)
+      if (warnings.length > 0) notes.warn(printable([...warnings, text].join('; ')))
+      else if (isDry) notes.report(printable(text))
+      else return report(text, answer)
+      if (isDry) await print(`${pageText(PREVIEW_COLUMNS, [answer], globals.json)}\n`)
+      else if (globals.json) await print(`${JSON.stringify(answer)}\n`)
     },
   })
     .addArgument(filterArgument())
@@ -159,6 +168,7 @@ A dry run prints how many bytes the policy would remove, how many would stay, an
       parseTombstoneMs,
     )
     .option('--dry-run', 'print what it would remove, and change nothing')
+  reportsUnits(set)
 }
 
 function filterArgument(): Argument {

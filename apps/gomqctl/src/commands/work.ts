@@ -44,8 +44,8 @@ GOMQ_MESSAGE_TOPIC, GOMQ_MESSAGE_KEY, GOMQ_MESSAGE_KEY_BASE64, GOMQ_MESSAGE_ATTE
 GOMQ_MESSAGE_OFFSET and GOMQ_JOB_ID. No shell reads its arguments.
 
 Exit code 0 finishes the message, and the standard output of a job is its result. Otherwise the
-attempt has failed, and the end of standard error is the cause. gomqctl passes a signal on and
-waits for the programs; a second signal kills them.
+attempt has failed, and the end of standard error is the cause. After SIGTERM gomqctl takes no more
+messages and lets the programs finish. It passes Ctrl-C on to them. A second signal kills them.
 `,
   })
     .argument('<program...>', 'the program and its arguments, after --')
@@ -78,10 +78,12 @@ async function work(words: readonly string[], options: WorkOptions, globals: Glo
       globals.topic,
       { group, from, concurrency, signal: handler.stopped },
       (message) => {
-        if (++runs === count) worker.close().catch(() => {})
+        if (++runs === count) close()
         return handler.handle(message)
       },
     )
+    const close = () => void worker.close().catch(() => {})
+    handler.closing.addEventListener('abort', close)
     const tell = ({ topic, offset }: GroupMessage, what: string) => notes.warn(printable(`${topic} ${offset} ${what}`))
     worker.on('failed', ({ message, error }) =>
       tell(message, `has failed in attempt ${message.attempt}: ${error.name}`),

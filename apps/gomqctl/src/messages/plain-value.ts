@@ -3,7 +3,7 @@ import { usageError } from '../output/exit.js'
 import { PlainValue } from './publisher.js'
 
 /**
- * Parses a JSON message into its value.
+ * Parses a JSON message into its value. A byte order mark is left out.
  * @param which  number of the message, from 1, or its name for errors
  * @throws GomqError INVALID_ARGUMENT  it is not JSON, or has a number that cannot be represented
  */
@@ -13,7 +13,7 @@ export function plainValueOf(message: string | Uint8Array, which: number | strin
   }
   let text: string
   try {
-    text = typeof message === 'string' ? message : decodeFileText(message)
+    text = typeof message === 'string' ? message.replace(/^\ufeff/, '') : decodeFileText(message)
   } catch (cause) {
     return refuse((cause as GomqError).message, cause)
   }

@@ -1,4 +1,5 @@
 import { optionText, withoutLineEnd } from '@gomq/protocol'
+import { unmarkVariables } from '@gomq/protocol/internal'
 import { withoutPasswords } from '@gomq/protocol/node'
 import { Command, type Option } from 'commander'
 import { addArchive } from '../commands/archive.js'
@@ -33,6 +34,7 @@ import { commandNamed, descendantsOf, pathOf } from './command-tree.js'
 import { addGlobalOptions } from './global-options.js'
 import { refuseNearMiss } from './near-miss.js'
 import { setProgramHelp } from './program-help.js'
+import { warnOfUnits, watchUnit } from './unit-warnings.js'
 import { adviceOnOption } from './unknown-option.js'
 
 /** What adds the commands, in the order of the help. */
@@ -75,12 +77,16 @@ export function buildProgram(): Command {
     .helpOption('-h, --help', 'print help; after a command, the help of that command')
     .helpCommand('help [command]', 'print all options, or the help of a command')
     .showHelpAfterError("Try 'gomqctl help'.")
+  program.hook('preAction', warnOfUnits)
   addGlobalOptions(program)
   for (const add of COMMANDS) add(program)
   setProgramHelp(program, 'full')
   for (const command of [program, ...descendantsOf(program)]) {
     command.configureOutput({ outputError: (text, write) => write(errorText(withoutPasswords(text), command)) })
-    for (const option of command.options) ignoreWhiteSpace(option)
+    for (const option of command.options) {
+      watchUnit(option)
+      ignoreWhiteSpace(option)
+    }
   }
   for (const command of descendantsOf(program)) {
     command.helpOption('-h, --help', 'print this help')
@@ -144,6 +150,7 @@ function helpOfPath(args: readonly string[], program: Command): readonly string[
  * a meaning: no context, and an empty will.
  */
 function cleanVariables(program: Command): void {
+  unmarkVariables(process.env)
   for (const { envVar, long } of program.options) {
     const value = envVar && process.env[envVar]
     if (value === undefined) continue

@@ -7,7 +7,10 @@ import { unusableBy } from './program-file.js'
 import { type ProgramEnd, ProgramRun } from './program-run.js'
 import { failureOf, inputOf, resultOf } from './program-values.js'
 
-/** The signals that end the worker. The programs do not get them from the terminal, so all are passed on. */
+/**
+ * The signals that end the worker. SIGTERM, which a deployment sends, lets the programs finish. The others come from a
+ * terminal, which does not reach the programs, so they are passed on.
+ */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const
 
 /** How the program runs. */
@@ -19,13 +22,14 @@ export interface ProgramOptions {
 
 /** The handler of a worker that runs a program for each message. It handles signals until it is disposed. */
 export class ProgramHandler implements Disposable {
-  /** The exit code of gomqctl, once {@link stopped} has fired. */
+  /** The exit code of gomqctl, once {@link stopped} or {@link closing} has fired. */
   exitCode: number | undefined
   readonly #words: readonly string[]
   readonly #options: ProgramOptions
   readonly #notes: Notes
   readonly #runs = new Set<ProgramRun>()
   readonly #stop = new AbortController()
+  readonly #close = new AbortController()
   #isSignalled = false
 
   constructor(words: readonly string[], options: ProgramOptions, notes: Notes) {
@@ -36,7 +40,12 @@ export class ProgramHandler implements Disposable {
     process.on('exit', this.#killAll)
   }
 
-  /** Fires when the worker must end: after a signal, or if the program cannot be started or its output is lost. */
+  /** Fires when the worker must take no more messages, and end when its programs have finished. */
+  get closing(): AbortSignal {
+    return this.#close.signal
+  }
+
+  /** Fires when the worker must end: its programs got a signal, cannot be started, or have lost their output. */
   get stopped(): AbortSignal {
     return this.#stop.signal
   }
@@ -66,6 +75,9 @@ export class ProgramHandler implements Disposable {
       this.#runs.delete(run)
     }
     if (end.isOutputLost) return this.#giveBackAndStop(message)
+    // A supervisor may send its SIGTERM to all processes. That is no failure of the program.
+    const isTerminated = end.signal === 'SIGTERM' || end.exitCode === 128 + constants.signals.SIGTERM
+    if (isTerminated && this.closing.aborted && lateness === undefined) return void message.release()
     if (end.exitCode !== 0 || lateness !== undefined) throw failureOf(end, lateness)
     return this.#parsed(resultOf(end), message)
   }
@@ -104,11 +116,15 @@ export class ProgramHandler implements Disposable {
   readonly #handleSignal = (signal: NodeJS.Signals): void => {
     this.exitCode ??= 128 + constants.signals[signal]
     if (this.#isSignalled && this.#runs.size === 0) process.exit(this.exitCode)
-    if (this.#isSignalled) return this.#killAll()
+    const isFirst = !this.#isSignalled
     this.#isSignalled = true
-    this.#stop.abort()
-    for (const run of this.#runs) run.signal(signal)
-    if (this.#runs.size > 0) this.#notes.hint('waiting for the running programs; a second signal kills them')
+    if (isFirst && signal === 'SIGTERM') this.#close.abort()
+    else {
+      this.#stop.abort()
+      for (const run of this.#runs) run.signal(isFirst ? signal : 'SIGKILL')
+    }
+    if (isFirst && this.#runs.size > 0)
+      this.#notes.report('gomqctl: waiting for the running programs; a second signal kills them')
   }
 
   readonly #killAll = (): void => {
