@@ -50,7 +50,8 @@ export function scheduleHandlers(
         schedules.put({ name, settings, message }, undefined, scheduleGuard(requester, name), nowMs),
       )
       const json = scheduleJson(broker, scheduleOf(broker, name), requester)
-      return { ...json, warning: ignoredChange(version ?? 0, json.version) ?? json.warning }
+      const ignored = ignoredChange(version ?? 0, json.version)
+      return ignored === undefined ? json : { ...json, isIgnored: true, warning: ignored }
     },
 
     editSchedule: async (edit, { requester }) => {

@@ -70,6 +70,7 @@ test('the answer says what has no effect', async () => {
   const broker = await startBroker()
   expect((await put(broker, PATH, { ...NIGHTLY, version: 2 })).json).toMatchObject({ warning: null })
   expect((await put(broker, PATH, { ...NIGHTLY, cron: '0 5 * * *' })).json).toMatchObject({
+    isIgnored: true,
     cron: '0 2 * * *',
     warning: expect.stringContaining('nothing was changed, because the stored version is 2'),
   })

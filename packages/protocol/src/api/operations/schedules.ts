@@ -22,6 +22,8 @@ export interface ScheduleDetails extends ScheduleSettings {
   readonly lastOffset: number | null
   /** What has no effect: this change, because of its `version`, or `skipWhileOpen`. */
   readonly warning: string | null
+  /** True in the answer to a `set` if nothing was changed, because the stored `version` is higher. */
+  readonly isIgnored?: boolean
   /** Whether you may change the schedule. */
   readonly mayChange: boolean
   /** What it publishes. Present if it was asked for, and you may read its topic. */
@@ -56,6 +58,11 @@ const SCHEDULE = object<ScheduleDetails>({
   lastOffset: nullable(count('Offset of the message of the last run.')),
   warning: nullable(
     string('What has no effect: this change, because of its `version`, or `skipWhileOpen`; null: all is well.'),
+  ),
+  isIgnored: optional(
+    boolean(
+      'True in the answer to `PUT /v1/schedules` if nothing was changed, because the stored `version` is higher.',
+    ),
   ),
   mayChange: boolean('Whether you may change the schedule.'),
   message: optional(MESSAGE),
@@ -99,7 +106,7 @@ export const setSchedule: Operation<ScheduleChange, ScheduleDetails, Converted<S
   path: '/v1/schedules',
   right: 'publish',
   summary:
-    'Makes a schedule, which publishes a message again and again, or changes it. Answers when the change is committed.',
+    'Makes a schedule, which publishes a message again and again, or changes it. Answers when the change is committed. If the stored `version` is higher, nothing changes and the answer has `isIgnored`; `PUT /v1/schedules/edit` corrects a schedule of any version.',
   input: {
     name: required(NAME),
     cron: setting(SETTINGS.cron),
