@@ -44,11 +44,11 @@ function metricOf(unit: string, isMoreBetter: boolean, runsOf: Metric['runsOf'])
 
 /** All published cases, in order. The list is fixed before measuring, so that it shows the losses too. */
 const CASES: readonly Case[] = [
-  { name: 'service', title: 'jobs of 1,000 callers, through a worker', metric: RATE, isHeadline: true },
-  { name: 'service ids', title: 'these jobs, each with an id', metric: RATE },
-  { name: 'service topics', title: 'these jobs, over 10,000 topics', metric: RATE },
-  { name: 'service delays', title: 'these jobs, each with a delay', metric: RATE },
-  { name: 'service failures', title: 'these jobs, of which 5 % fail once', metric: RATE },
+  { name: 'service', title: '1,000 callers publish, a worker handles', metric: RATE, isHeadline: true },
+  { name: 'service ids', title: 'these messages, each with a dedupeId', metric: RATE },
+  { name: 'service topics', title: 'these messages, over 10,000 topics', metric: RATE },
+  { name: 'service delays', title: 'these messages, each with a delay', metric: RATE },
+  { name: 'service failures', title: 'these messages, of which 5 % fail once', metric: RATE },
   { name: 'publish', title: 'publish many at a time', metric: RATE, isHeadline: true, chart: 'publish.svg' },
   { name: 'awaited', title: 'publish one, await it, repeat', metric: RATE, isHeadline: true, chart: 'awaited.svg' },
   { name: 'worker 1', title: 'a worker, one job at a time', metric: RATE },

@@ -20,7 +20,7 @@ export function renderPage(results: Results): Map<string, string> {
     'A broker _syncs_ if a message is on disk before it is acknowledged, as with GoMQ. A broker that does not can lose acknowledged messages when the power fails. More messages a second are better; less latency and memory are better.',
     summaryTable(results),
     [
-      '- **Jobs of 1,000 callers** is the work of a typical service. Each caller adds an object of 500 bytes and awaits that. One worker with a concurrency of 10 decodes them.',
+      "- **1,000 callers** each send an object of 500 bytes and await that. One worker with a concurrency of 10 decodes them. This row favours GoMQ: it sets `publish`, whose message has no id, state or result, against BullMQ's `add` on a Redis that syncs each write. Against BullMQ as people install it, and at its best concurrency, `publish` is about 10 times as fast, and `group.add` about 4 times. With ten callers `group.add` reaches at most half of BullMQ's rate.",
       '- **Many at a time** is `publishAll` for GoMQ, and pipelines or windows of about 1,000 messages for the others.',
       '- **A worker** has a handler that does nothing, and a producer runs beside it. So this is the cost of the queue alone.',
       '- **Latency** is the time from the planned moment of a publish to its arrival at a consumer. Its chart shows the run with the median p99.',

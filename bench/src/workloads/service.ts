@@ -11,7 +11,7 @@ const TOPICS = 10_000
 /** The work that most teams have: many requests of a service each add a job, and a worker handles them. */
 export const service: Workload = {
   name: 'service',
-  about: `1,000 callers each add an object of ${OBJECT_BYTES} bytes and await that, one after the other; a worker with concurrency ${CONCURRENCY} decodes each. For GoMQ also with an id for each job, over 10,000 topics, with a delay of 100 ms, and with 5 % of the jobs failing once. Counted are handled jobs a second`,
+  about: `1,000 callers each send an object of ${OBJECT_BYTES} bytes and await that, one after the other: GoMQ with publish, which makes no job with a state or result, and BullMQ with add; a worker with concurrency ${CONCURRENCY} decodes each. For GoMQ also with an id for each job, over 10,000 topics, with a delay of 100 ms, and with 5 % of the jobs failing once. Counted are handled jobs a second`,
   by: 'rate',
   systems: ['gomq', 'gomq-3', 'bullmq-always', 'pg-boss', 'rabbitmq'],
   run: async (system, context) => {

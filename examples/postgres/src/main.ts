@@ -6,6 +6,9 @@ import pg from 'pg'
 const pool = new pg.Pool({
   connectionString: process.env['DATABASE_URL'] ?? 'postgres://postgres:shop@127.0.0.1/postgres',
 })
+// Without these two listeners, `pg` ends the process when the database goes away.
+pool.on('error', (error) => console.warn(error.message)) // the database has ended an idle connection
+pool.on('connect', (client) => client.on('error', () => {})) // or one in use, whose query then fails
 const mq = await connect(process.env['GOMQ_URL'] ?? 'gomq://127.0.0.1:9000')
 const outbox = createOutbox()
 await outbox.migrate(pool)
@@ -40,8 +43,13 @@ const job = await inTransaction(async (client) => {
   return outbox.add(client, 'billing', 'orders/eu', rows[0])
 })
 
-// The broker knows the job once the relay has sent it.
-while ((await outbox.status(pool)).waiting > 0) await new Promise((resolve) => setTimeout(resolve, 20))
+// The broker knows the job once the relay has sent it. While the database is away, the program waits.
+const isSent = () =>
+  outbox.status(pool).then(
+    ({ waiting }) => waiting === 0,
+    () => false,
+  )
+while (!(await isSent())) await new Promise((resolve) => setTimeout(resolve, 20))
 console.log(await mq.group(job.group).job(job.id).result())
 
 await worker.close()
