@@ -10,6 +10,7 @@ import {
 import { crc32 } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
 import { type ControlRecord, decodeControlBatch, encodeControlBatch } from '../../src/state/control-record.js'
+import { Features, featuresOf } from '../../src/state/features.js'
 import { golden } from '../golden/golden-files.js'
 import { batchOf } from '../support/client-batch.js'
 
@@ -136,6 +137,85 @@ const RECORDS: ControlRecord[] = [
     callId: 4_000_000_000,
   },
   { kind: 'answer', caller: '9 ann', number: 7, floor: 5, atMs: 1_700_000_000_000, answer: new Uint8Array([1, 2]) },
+  { kind: 'freeIds', offsets: [812, 5_000_000_000] },
+  { kind: 'deletedDelays', topic: 'orders', before: 5_000_000_000, isDone: true },
+  { kind: 'subscriptionExpired', clientId: 'c', name: 's', offset: 5_000_000_000 },
+  {
+    kind: 'formerFloor',
+    floor: {
+      filter: 'orders/#',
+      rivals: ['orders/vip'],
+      before: offset(5_000_000_000),
+      kept: [{ filter: 'orders/eu', before: offset(7) }],
+      deletedBefore: 3,
+    },
+  },
+  { kind: 'erasure', ranges: [812, 815, 5_000_000_000, 5_000_000_001], retained: [['lamp', 813]] },
+  { kind: 'scrub' },
+  { kind: 'groupIdle', name: 'billing', idleMs: 86_400_000 },
+  {
+    ...{ kind: 'missed', name: 'billing', count: 12, atMs: 1_700_000_000_000 },
+    ...{ spans: [['orders/#', 1, 812, 5_000_000_000]], untold: [812, 900] },
+  },
+  { kind: 'cancelled', name: 'billing', offsets: [812, 5_000_000_000] },
+  {
+    kind: 'leases',
+    name: 'billing',
+    salt: 4_000_000_000,
+    begun: [[{ number: 9, user: 'ann', remote: '192.0.2.1:4711', sinceMs: 1_700_000_000_000 }, [812, 5_000_000_000]]],
+    ended: (['done', 'retry', 'dead', 'returned', 'lapsed', 'cancelled', 'lost'] as const).map((outcome, i) => ({
+      ...{ delivery: 8, offset: 800 + i, outcome, dueMs: 1_700_000_060_000 },
+    })),
+  },
+  {
+    kind: 'backlogs',
+    name: 'billing',
+    reach: [70, 5_000_000_000],
+    changed: [
+      { level: 0, kind: 'tenant', name: 'acme', from: 10, to: 70, count: 31 },
+      { level: 1, kind: 'key', name: 'invoice-7', from: 812, to: 5_000_000_000, count: 2 },
+    ],
+    dropped: [3],
+  },
+  {
+    kind: 'backlogsClosed',
+    name: 'billing',
+    settings: completeGroupSettings('billing', {
+      ...{ filters: ['orders/+'], mqttErrors: 'retry', rate: { count: 100, perMs: 1000 } },
+      tenants: { by: { topicLevel: 2 }, inWorkMax: 5, rate: { count: 30, perMs: 60_000 } },
+    }),
+  },
+  {
+    ...{ kind: 'tenantLimits', name: 'billing', tenant: 'acme' },
+    ...{ inWorkMax: 20, rate: { count: 30, perMs: 60_000 }, isPaused: true },
+  },
+  {
+    kind: 'pauses',
+    name: 'billing',
+    atMs: 1_700_000_000_000,
+    pauses: [
+      ['acme', 1_700_000_060_000],
+      [null, 0],
+    ],
+  },
+  {
+    kind: 'jobsAdded',
+    jobKind: { group: 'billing', topic: 'orders', user: 'ann', keepMs: 3_600_000, ttlMs: 60_000 },
+    offset: 5_000_000_000,
+    stage: 'blocked',
+    atMs: 1_700_000_000_000,
+    ids: ['0123456789abcdef01234567', '0123456789abcdef01234568'],
+    names: ['sales-1', null],
+    wait: { after: [812, 813], dueMs: 1_700_000_060_000 },
+  },
+  {
+    kind: 'jobsChanged',
+    changes: (['delayed', 'blocked', 'queued', 'done', 'dead', 'cancelled'] as const).map((stage, i) => ({
+      ...{ key: 812 + i, stage, offset: 5_000_000_000, atMs: 1_700_000_000_000, attempt: 2, detail: 7 },
+    })),
+  },
+  { kind: 'jobsForgotten', keys: [812, 5_000_000_000] },
+  { kind: 'jobsDropped', group: 'billing', before: 5_000_000_000, isDeleted: true },
 ]
 
 function batchWith(...values: unknown[]): Uint8Array {
@@ -149,6 +229,17 @@ describe('control records', () => {
   test('have the released bytes', () => {
     for (const record of RECORDS)
       golden.expectBytes(`control-${record.kind}`, encodeControlBatch([record], 1_700_000_000_000, crc32))
+  })
+
+  test('of every kind have such bytes', () => {
+    const kinds = featuresOf(new Features()).flatMap(({ records = {} }) => Object.keys(records))
+    const sampled = new Set(RECORDS.map(({ kind }) => kind))
+    expect([...sampled].sort(), 'add a record to RECORDS').toEqual(['epochStart', 'featureLevel', ...kinds].sort())
+  })
+
+  test('are read from the released bytes', () => {
+    for (const record of RECORDS)
+      expect(decodeControlBatch(new Uint8Array(golden.readBytes(`control-${record.kind}`)))).toEqual([record])
   })
 
   test('are the same after encoding and decoding, also many in one batch', () => {
