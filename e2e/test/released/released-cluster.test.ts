@@ -1,21 +1,42 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { connect, type GomqClient, type Job, type Worker } from '@gomq/client'
 import { FEATURE_LEVEL_MAX } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { isLong } from '../support/campaign.js'
 import { type Surviving, survive } from '../support/loads/survival.js'
 import { BROKER_MAIN } from '../support/processes/broker-process.js'
-import { statusOf } from '../support/processes/cluster-processes.js'
+import { ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
-import { RELEASED, Release } from '../support/released/release.js'
+import { levelOf, RELEASED, Release } from '../support/released/release.js'
 
 /** Switches the brokers to another program as the manual says: one by one when all are in sync, and the leader last. */
-async function bringTo(main: string, { cluster, gaps }: Surviving): Promise<void> {
+async function bringTo(
+  main: string,
+  { cluster, gaps }: Pick<Surviving, 'cluster'> & Partial<Surviving>,
+): Promise<void> {
   const leader = await cluster.leader()
   for (const broker of [...cluster.others(leader), leader]) {
-    await gaps.across(async () => void (await broker.stop()))
+    const stop = async () => void (await broker.stop())
+    await (gaps === undefined ? stop() : gaps.across(stop))
     await broker.restart({ main })
     await cluster.settled()
   }
 }
+
+/** Repeats a step in the background. The returned function ends that, and rejects if a step has failed. */
+function keepOn(step: (n: number) => Promise<unknown>): () => Promise<void> {
+  let isOn = true
+  const loop = (async () => {
+    for (let n = 0; isOn; n++) await step(n).then(() => sleep(20))
+  })()
+  loop.catch(() => {})
+  return () => {
+    isOn = false
+    return loop
+  }
+}
+
+const PATIENT = { publishTimeoutMs: 120_000 }
 
 /**
  * The release that a cluster starts with, the one that it goes back to, and the QoS of the load. A short run has one
@@ -44,5 +65,113 @@ test.each(CASES)(
       expect(await levels(), 'all are of the release').toEqual(levelsOfLast)
     })
     expect(gaps.count('refused') + gaps.count('unknown'), 'no publish failed').toBe(0)
+  },
+)
+
+test('programs of 0.3.0 and 0.4.0 share a group while their cluster is upgraded and rolled back', async () => {
+  using older = new Release('0.3.0')
+  using newer = new Release('0.4.0')
+  await using cluster = await ClusterProcesses.start({ main: older.broker, args: ['--mqtt', 'off'] })
+  await using a = await (await older.client()).connect(cluster.urls, PATIENT)
+  await using b = await (await newer.client()).connect(cluster.urls, PATIENT)
+  const owed = new Set<string>()
+  const done: string[] = []
+  const publish = async (text: string) => {
+    for (const [mq, topic] of [
+      [a, 'mail/b'],
+      [b, 'mail/a'],
+      [b, 'mail/both'],
+    ] as const) {
+      await mq.publish(topic, `${text} ${topic}`, { qos: 2 })
+      owed.add(`${text} ${topic}`)
+    }
+  }
+  const start = async (mq: GomqClient): Promise<Worker> => {
+    const options = { group: 'mailer', concurrency: 4, maxAttempts: 100, retry: { delaysMs: [50] } }
+    const worker = mq.worker([mq === a ? 'mail/a' : 'mail/b', 'mail/both'], options, ({ text, attempt }) => {
+      if (attempt === 1 && text.includes('3')) throw new Error('busy')
+      done.push(text)
+    })
+    await worker.ready
+    return worker
+  }
+  const isDone = (part = '') =>
+    expect.poll(() => [...owed].filter((text) => text.includes(part) && !done.includes(text))).toEqual([])
+
+  const workers = [await start(a), await start(b)]
+  let stop = keepOn((n) => publish(`upgrade ${n}`))
+  await bringTo(BROKER_MAIN, { cluster })
+  await stop()
+  await isDone()
+
+  // A deployment: the first program drops the topic of the second, which then returns with its backlog.
+  for (const worker of workers) await worker.close()
+  for (let n = 0; n < 10; n++) await publish(`deployment ${n}`)
+  workers[0] = await start(a)
+  await isDone('mail/a')
+  workers[1] = await start(b)
+  await isDone()
+  for (const worker of workers) await worker.close()
+  for (const mq of [a, b]) await start(mq)
+
+  stop = keepOn((n) => publish(`rollback ${n}`))
+  await bringTo(older.broker, { cluster })
+  await stop()
+  await publish('last')
+  await isDone()
+  expect(
+    done.filter((text) => text.startsWith('deployment')),
+    'none came twice',
+  ).toHaveLength(30)
+})
+
+test.each(RELEASED.filter((version) => levelOf(version) >= 4).slice(-1))(
+  'jobs run in a cluster with brokers of release %s and of this version, whichever leads',
+  async (version) => {
+    using release = new Release(version)
+    await using cluster = await ClusterProcesses.start({ main: release.broker, args: ['--mqtt', 'off'] })
+    await using old = await (await release.client()).connect(cluster.urls, PATIENT)
+    await using today = await connect(cluster.urls, PATIENT)
+    for (const mq of [old, today]) {
+      const options = { concurrency: 4, maxAttempts: 100, retry: { delaysMs: [50] } }
+      await mq.worker<number>('parts', { ...options, group: 'parts', tenants: { by: 'key' } }, ({ value, attempt }) => {
+        if (attempt === 1 && value % 3 === 0) throw new Error('busy')
+        return value * 2
+      }).ready
+      await mq.worker('sums', { ...options, group: 'sums' }, async (message) => {
+        let sum = 0
+        for await (const { result } of message.results<number>()) sum += result!
+        return sum
+      }).ready
+    }
+    const sums: Job<number>[] = []
+    const add = async (n: number) => {
+      const mq = n % 2 === 0 ? old : today
+      const after = [
+        await mq.group('parts').add('parts', n, { key: `tenant-${n % 3}`, unique: `part-${n}` }),
+        await mq.group('parts').add('parts', 1, { delayMs: 500 }),
+      ]
+      sums.push(await mq.group('sums').add<number>('sums', n, { after }))
+    }
+    // The first job raises the feature level, for which all brokers must be there.
+    await add(0)
+    const stop = keepOn((n) => add(n + 1))
+    for (const main of [BROKER_MAIN, release.broker]) {
+      const leader = await cluster.leader()
+      for (const member of cluster.others(leader)) {
+        await member.stop()
+        await member.restart({ main })
+        await cluster.settled()
+      }
+      // The lead goes to the other version, with open jobs. The old leader returns as a member.
+      await leader.stop()
+      await sums.at(-1)!.result()
+      await leader.restart()
+      await cluster.settled()
+      const count = sums.length
+      await expect.poll(() => sums.length).toBeGreaterThan(count + 3)
+    }
+    await stop()
+    expect(await Promise.all(sums.map((job) => job.result()))).toEqual(sums.map((_, n) => 2 * n + 2))
   },
 )
