@@ -30,6 +30,20 @@ const OTHER_WORDS = 'Texts for people may have other words: what `gomqctl` write
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
     ground: 'wrong',
+    reason: 'A setting was dropped in silence, and a correct request was called a mistake.',
+    line: "A consumer with `mqttErrors: 'retry'` is refused by a broker before 0.4.0",
+    releases: ['0.4.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'kept',
+    reason: 'Programs of 0.4.0 mean the option by such a value.',
+    line: 'A consumer has the options `batch`, `rate`, `tenants`, `mqttErrors` and `parseJson`',
+    releases: ['0.2.0', '0.3.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'wrong',
     reason:
       'A message ran after its cancellation if it had not failed before. No client could publish below `$results/`.',
     line: '`group.cancel()` cancels any message that the group has not begun',

@@ -9,6 +9,8 @@ export interface AcceptedTypeChange {
   readonly releases: readonly string[]
   /** Names as the comparison reports them. `Type.*` stands for all members of a type. */
   readonly declarations: readonly string[]
+  /** Members of the client for which a program that wraps or reads them no longer compiles. */
+  readonly wrappers?: readonly string[]
 }
 
 export const ACCEPTED_TYPE_CHANGES: readonly AcceptedTypeChange[] = [
@@ -65,5 +67,35 @@ export const ACCEPTED_TYPE_CHANGES: readonly AcceptedTypeChange[] = [
     line: '`SimDisk.locks` is a `Map`',
     releases: ['0.1.0'],
     declarations: ['SimDisk.locks'],
+  },
+  {
+    ground: 'kept',
+    reason: 'Programs of 0.4.0 pass on the headers of a message, which may be null.',
+    line: '`headers` of the type `PublishOptions` may be `null`',
+    releases: ['0.1.0', '0.2.0', '0.3.0'],
+    declarations: [],
+    wrappers: ['PublishOptions.headers'],
+  },
+  {
+    ground: 'kept',
+    reason: 'Programs of 0.3.0 use the type parameters, arguments and results that it added.',
+    line: 'A stand-in for `request`, `extend`',
+    releases: ['0.2.0'],
+    declarations: [],
+    wrappers: [
+      'GomqClient.request',
+      'GroupMessage.extend',
+      'TypedTopic.subscribe',
+      'NackOptions.reason',
+      'Worker.close',
+    ],
+  },
+  {
+    ground: 'kept',
+    reason: 'Later programs join groups with `subscribe`, and name the type of an answer.',
+    line: 'A stand-in for `subscribe` in TypeScript needs both of its signatures',
+    releases: ['0.1.0'],
+    declarations: [],
+    wrappers: ['GomqClient.subscribe', 'TypedTopic.subscribe', 'GomqClient.request'],
   },
 ]

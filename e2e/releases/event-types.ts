@@ -1,4 +1,4 @@
-// How strict programs of the releases use the types of events. This file is compiled, not run.
+// How strict programs of the releases use the types of events and options. This file is compiled, not run.
 import type { ClientEvents, GomqClient, Worker, WorkerEvents } from '@gomq/client'
 import { expectTypeOf } from 'vitest'
 
@@ -36,4 +36,11 @@ export function watch(worker: Worker, completed: NonNullable<WorkerEvents['compl
   worker.on('completed', completed)
   worker.on('dead', ({ error }): Error => error)
   worker.on('lost', (info) => expectTypeOf(info).not.toHaveProperty('result'))
+}
+export function withOwnFields(
+  mq: GomqClient,
+  config: { group: string; rate: number; tenants: string[]; batch: 10 },
+): void {
+  mq.worker<number>('a', config, ({ value }) => value.toFixed())
+  void mq.subscribe('a', config).then(({ settings }) => settings)
 }

@@ -1,4 +1,6 @@
+import { randomUUID } from 'node:crypto'
 import * as today from '@gomq/client'
+import { admin } from '@gomq/client/admin'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { expectAsReleased } from '../support/released/accepted-differences.js'
@@ -86,6 +88,47 @@ describe.each(RELEASED)('release %s', (version) => {
       const refused = { code: 'UNSUPPORTED_FEATURE', message: expect.stringContaining('no jobs') }
       await expect(mq.group('g').add('jobs', 'x')).rejects.toMatchObject(refused)
       await expect(mq.group('g').job('0'.repeat(24)).result()).rejects.toMatchObject(refused)
+    })
+
+  if (levelOf(version) < 4)
+    test('the current client says that its broker is too old for each later feature', async () => {
+      const { url, httpUrl } = brokers[1]!
+      await using mq = await today.connect(url)
+      const { groups, policies, topics, jobs } = admin(httpUrl)
+      const settings = [{ mqttErrors: 'retry' }, { rate: { count: 1, perMs: 1 } }, { tenants: { by: 'key' } }] as const
+      const calls: (() => Promise<unknown>)[] = [
+        ...settings.map((setting) => () => mq.subscribe('a', { group: 'g', ...setting })),
+        ...settings.map((setting) => () => groups.set('g', { filters: ['a'], ...setting })),
+        () => mq.group('g').tenants(),
+        () => mq.schedule('s', { cron: '*/5 * * * * *' }, 'a', 'x'),
+        () => policies.set('a', { keepAckedMs: 1000 }),
+        () => topics.erase('a', { key: 'k' }),
+        () => topics.tree().next(),
+        () => jobs.add('g', 'a', 'x'),
+      ]
+      for (const call of calls) await expect(call(), `${call}`).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
+      const mistake = { code: 'INVALID_ARGUMENT' }
+      await expect(policies.set('a/#/b', { maxCount: 1 })).rejects.toMatchObject(mistake)
+      await expect(admin(`${httpUrl}/elsewhere`).policies.list().next()).rejects.toMatchObject(mistake)
+    })
+
+  if (version === '0.3.0')
+    test.each([
+      ...[10, true, 'nightly', [1], { max: 5 }, () => 1].flatMap((value) =>
+        ['batch', 'rate', 'tenants', 'mqttErrors'].map((name) => [name, value] as const),
+      ),
+      ['parseJson', JSON.parse] as const,
+    ])('a worker with a field of its own, %s: %j, gets what it got then', async (name, value) => {
+      const outcomes = [released, today].map(async (client) => {
+        await using mq = await client.connect(brokers[2]!.url)
+        const group = `own-${randomUUID()}`
+        await mq.publish(group, '"text"', { headers: { 'content-type': 'application/json' } })
+        return await new Promise((resolve, reject) => {
+          const worker = mq.worker(group, { group, from: 'earliest', [name]: value }, ({ value }) => resolve(value))
+          worker.done.catch(reject)
+        })
+      })
+      expect(await Promise.all(outcomes)).toEqual(['"text"', '"text"'])
     })
 
   if (levelOf(version) >= 2)

@@ -28,7 +28,7 @@ export interface Declaration {
 
 /** An export of a module. */
 export interface Exported extends Declaration {
-  /** The instance members of a class or interface, inherited ones included, without those marked `@internal`. */
+  /** The instance members of a class or interface, also inherited ones, unless marked `@internal` or `@ignore`. */
   readonly members: readonly Declaration[]
 }
 
@@ -62,7 +62,7 @@ function exportedOf(symbol: Declared, checker: Checker): Exported {
     ...declarationsOf(symbol)[0]!,
     members: members
       .flatMap(declarationsOf)
-      .filter(({ name, comment }) => !name.startsWith('#') && !comment.includes('@internal')),
+      .filter(({ name, comment }) => !name.startsWith('#') && !/@internal|@ignore/.test(comment)),
   }
 }
 
@@ -109,7 +109,9 @@ function typeOf(node: Node): string {
 }
 
 function headOf({ name, typeParameters }: MethodDeclaration | TypeAliasDeclaration): string {
-  return name.getText() + (typeParameters ? `<${typeParameters.map(codeOf).join(', ')}>` : '')
+  // What extends `never` only keeps the wrappers of released programs compiling.
+  const shown = typeParameters?.map(codeOf).filter((each) => !each.includes(' extends never')) ?? []
+  return name.getText() + (shown.length > 0 ? `<${shown.join(', ')}>` : '')
 }
 
 /** A type in one line, without comments, and without `readonly` on fields. */

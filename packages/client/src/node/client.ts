@@ -52,6 +52,7 @@ import {
   type PublishOptions,
   type SubscribeOptions,
 } from './options.js'
+import type { WithOwnFields } from './own-fields.js'
 import { BatchPromises } from './publishing/batch-promises.js'
 import { Delayed } from './publishing/delayed.js'
 import {
@@ -405,7 +406,10 @@ export class GomqClient {
    * @param options  name of the group and its settings, see {@link GroupOptions}
    * @throws GomqError  the same errors as `subscribe` without `group`
    */
-  subscribe<T = unknown>(filters: string | readonly string[], options: GroupOptions): Promise<GroupSubscription<T>>
+  subscribe<T = unknown>(
+    filters: string | readonly string[],
+    options: GroupOptions | WithOwnFields<GroupOptions>,
+  ): Promise<GroupSubscription<T>>
   /**
    * Subscribes to topics. The subscription is an async iterable, and survives reconnects.
    *
@@ -442,10 +446,10 @@ export class GomqClient {
    *
    *     mq.worker('clicks', { group: 'store', batch: { size: 500 } }, (messages) => insertAll(messages))
    */
-  worker<T = unknown>(
+  worker<T = unknown, None extends never = never>(
     filters: string | readonly string[],
     options: WorkerOptions & { readonly batch: BatchOptions },
-    handler: (messages: GroupMessage<T>[]) => unknown,
+    handler: ((messages: GroupMessage<T>[]) => unknown) | None,
   ): Worker<T>
   /**
    * Calls a function with each message of a consumer group. When the function returns, the message is done. When it
@@ -468,7 +472,22 @@ export class GomqClient {
    * @throws GomqError INVALID_ARGUMENT  an option is invalid, or the file does not exist
    * @throws GomqError CLOSED            the client is closed
    */
-  worker<T = unknown>(
+  worker<T = unknown, _None extends never = never>(
+    filters: string | readonly string[],
+    options: WorkerOptions | WithOwnFields<WorkerOptions>,
+    handler: WorkHandler<T> | HandlerFile,
+  ): Worker<T>
+  // Programs of 0.3.0 wrap a `worker` that had one signature. The compiler compares such a wrapper with each overload,
+  // and takes `any` for `None`, so it fits the first. If the wrapper declares no types, its parameters are the unions
+  // of all overloads, which the next one accepts. The last one is what `Parameters` gives.
+  /** @ignore */
+  worker<T = unknown, _None extends never = never>(
+    filters: string | readonly string[],
+    options: WorkerOptions | WithOwnFields<WorkerOptions>,
+    handler: WorkHandler<T> | BatchHandler<T> | HandlerFile,
+  ): Worker<T>
+  /** @ignore */
+  worker<T = unknown, _None extends never = never>(
     filters: string | readonly string[],
     options: WorkerOptions,
     handler: WorkHandler<T> | HandlerFile,

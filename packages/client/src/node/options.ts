@@ -216,7 +216,8 @@ export const SUBSCRIBE_RULES: RulesOf<SubscribeOptions> = optionRules<SubscribeO
       bytes: integer(1, CREDIT_MAX),
     }),
     untilEnd: flag,
-    parseJson: flag,
+    // A program of 0.3.0 may have a parser of its own under this name.
+    parseJson: { ...flag, meaning: (value) => [Object(value) === value ? undefined : Boolean(value)] },
     signal: abortSignal,
   },
   'subscribe without a group',

@@ -42,7 +42,7 @@ export const NO_JOBS = 'the broker has no jobs; they came with @gomq/broker 0.4.
 
 /** The refusal of a broker without tenants. */
 export const NO_TENANTS =
-  'the broker has no tenants, no setting rate and no pauses by handlers; they came with @gomq/broker 0.4.0; upgrade it'
+  'the broker has no tenants, no settings rate and mqttErrors, and no pauses by handlers; they came with @gomq/broker 0.4.0; upgrade it'
 
 /** The feature that each request needs, and the error if the broker does not have it. */
 const NEEDS: { readonly [type in Inquiry['type']]: readonly [feature: string, refusal: string] } = {

@@ -14,6 +14,7 @@ import {
   requestOf,
 } from '@gomq/protocol/api/internal'
 import { abortError, onAbort } from '../abort.js'
+import { operationRefusal } from '../older-brokers.js'
 import { refuse } from '../option-rules.js'
 import { after } from '../timer.js'
 import type { AdminAddress } from './admin-address.js'
@@ -58,7 +59,7 @@ export interface CallOptions {
 
 /** One call, over all its attempts. */
 interface Call {
-  readonly path: string
+  readonly operation: (typeof OPERATIONS)[OperationName]
   readonly request: HttpRequest
   /** The idempotency key; undefined for a read or a dry run. */
   readonly key: string | undefined
@@ -95,7 +96,8 @@ export class AdminTransport {
    * Calls an operation, and returns its answer.
    * @throws GomqError OUTCOME_UNKNOWN  a change may or may not have been made
    * @throws GomqError UNAVAILABLE, TIMEOUT  no broker answers, and nothing was changed
-   * @throws GomqError UNSUPPORTED_FEATURE  the address is the native one of a broker before 0.4.0
+   * @throws GomqError UNSUPPORTED_FEATURE  the broker lacks the operation or one of its fields, or the address is the
+   *   native one of a broker before 0.4.0
    * @throws GomqError PROTOCOL_ERROR   the server is not a broker
    * @throws GomqError ABORTED, or the error that the broker answers with
    */
@@ -113,7 +115,7 @@ export class AdminTransport {
     const waitMs = ('waitMs' in input && Number(input.waitMs)) || 0
     const limit = limited(signal, this.#timeoutMs + waitMs)
     const call: Call = {
-      path: operation.path,
+      operation,
       request: { method, url, headers, body },
       key: isChange ? randomUUID() : undefined,
       signal: limit.signal,
@@ -196,7 +198,7 @@ export class AdminTransport {
       call.mayResend = key === undefined || isKeyed
     })
     if (status === 200 && body !== undefined) return body
-    const error = this.#failuresOf(address).ofAnswer(status, body)
+    const error = operationRefusal(this.#failuresOf(address).ofAnswer(status, body), status, call.operation)
     // The first attempt may itself have ended the login or the right, so these refusals say nothing about it.
     const isAboutLogin = error.code === 'AUTH_FAILED' || error.code === 'NOT_AUTHORIZED'
     if (!isPassing(error) && !(wasInDoubt && isAboutLogin)) call.isInDoubt = false
@@ -210,7 +212,7 @@ export class AdminTransport {
    */
   async #keepsAnswer(attempt: Attempt): Promise<boolean> {
     const { call, address } = attempt
-    const question = { method: 'OPTIONS', url: call.path, headers: this.#headers }
+    const question = { method: 'OPTIONS', url: call.operation.path, headers: this.#headers }
     const { status, headers, body } = await this.#send(attempt, question)
     if (status === 401 || status > 501) throw this.#failuresOf(address).ofAnswer(status, body)
     const keysSince = headers[KEYS_SINCE_HEADER]

@@ -237,6 +237,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return this.#abort.signal
   }
 
+  /** @ignore  As a callback it gets an argument that is no options. There the compiler takes `any` for `None`. */
+  override ack<None extends never = never>(ignored?: None): Promise<void>
   /**
    * Tells the group that the message is done. Resolves when the broker has stored that; then the group never delivers
    * the message again. You need not await it: an unhandled rejection is ignored.
@@ -245,6 +247,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    *   consumer has the message, or may get it
    * @throws GomqError JOB_CANCELLED       the job was cancelled first. The message is settled, and does not come again
    */
+  override ack<_None extends never = never>(options?: AckOptions): Promise<void>
   override ack(options?: AckOptions): Promise<void> {
     return this.ackWith(this.pack(resultIn(options)))
   }
@@ -330,6 +333,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return this.#settle('returned')
   }
 
+  /** @ignore  As a callback it gets an argument that is no options. There the compiler takes `any` for `None`. */
+  postpone<None extends never = never>(ms: number, ignored?: None): Promise<void>
   /**
    * Postpones the message: after `ms` milliseconds the group delivers it again, to any consumer. The attempt does not
    * count. Fractions are rounded up. You need not await it; see {@link nack}.
@@ -341,6 +346,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than 0.3.0, or for a pause 0.4.0; the message is not
    *   settled
    */
+  postpone<_None extends never = never>(ms: number, options?: PostponeOptions): Promise<void>
   postpone(ms: number, options: PostponeOptions = {}): Promise<void> {
     return this.#unlessRefused(() => {
       const delayMs = wholeDelay(ms)

@@ -31,6 +31,7 @@ import {
   unchecked,
 } from '../option-rules.js'
 import { SUBSCRIBE_RULES, type SubscribeFrom, type SubscribeOptions, startPosition } from '../options.js'
+import { hasFields, laterOption } from '../own-fields.js'
 import { filterList } from '../subscribing/subscribe-request.js'
 
 /**
@@ -85,7 +86,7 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
   readonly idleExpirySec?: number
   /**
    * What happens to a message that an MQTT 5 consumer of the group answers with an error. `'discard'`, the default,
-   * counts it as done; `'retry'` fails the attempt. Brokers before 0.4.0 ignore it.
+   * counts it as done; `'retry'` fails the attempt, and needs broker 0.4.0.
    */
   readonly mqttErrors?: 'discard' | 'retry'
   /**
@@ -132,15 +133,22 @@ function ruleOf(setting: GroupSetting): OptionRule {
     case 'count':
     case 'duration':
       return integer(0, Number.MAX_SAFE_INTEGER)
-    case 'choice':
-      return oneOf(...setting.choices)
+    case 'choice': {
+      const rule = oneOf(...setting.choices)
+      return setting.level === undefined ? rule : laterOption(rule.expected, rule.accepts)
+    }
+    case 'rate':
+      return laterOption(
+        '{ count: 30, perMs: 60_000 }',
+        (value) => value === false || hasFields(value, 'count', 'perMs'),
+      )
+    case 'tenants':
+      return laterOption("an object such as { by: 'key' }", (value) => value === false || hasFields(value, 'by'))
     case 'priorities':
       return { expected: 'an object with a priority for each filter', accepts: isRecord }
     case 'filters':
     case 'retry':
     case 'topic':
-    case 'rate':
-    case 'tenants':
       return unchecked
   }
 }

@@ -12,6 +12,7 @@ import {
 import { ignoredChange } from '@gomq/protocol/internal'
 import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
+import { scheduleRefusal } from '../older-brokers.js'
 import {
   checkOptions,
   optionRules,
@@ -139,7 +140,9 @@ export class Schedules {
       'leave it out: each run is published once, and skipWhileOpen keeps runs from piling up',
     )
     const message = singleBatch(this.#port.encode(topic, value, options), this.#port.crc32)
-    const schedule = await this.#one({ type: PacketType.SCHEDULE, name, settings, message })
+    const schedule = await this.#one({ type: PacketType.SCHEDULE, name, settings, message }).catch((error) => {
+      throw scheduleRefusal(error)
+    })
     const warning = ignoredChange(version, schedule.settings.version ?? 0) ?? schedule.warning
     if (warning === undefined) return schedule
     warnOnce(`schedule ${name} ${warning}`, `the schedule ${JSON.stringify(name)}: ${warning}`)

@@ -83,20 +83,20 @@ export class Transaction {
    * `client.publish`, but the QoS must be 1 or 2, and `signal` and `timeoutMs` are ignored. If the message is a
    * duplicate by its `dedupeId`, the transaction is stored without it. Returns the transaction.
    *
+   * The value for a typed topic must match its schema. With an async schema, `commit` waits for the answer, and fails
+   * for a value that does not match.
+   *
    * @throws GomqError INVALID_ARGUMENT  the QoS is 0, or the transaction was already committed
    * @throws GomqError  the message is invalid, see `client.publish`
-   */
-  publish(topic: string, value: unknown, options?: PublishOptions): this
-  /**
-   * Adds a message to a typed topic, if its value matches the schema. With an async schema, `commit` waits for the
-   * answer, and fails for a value that does not match.
-   *
    * @throws InvalidValueError  the value does not match the schema; the transaction stays as it was
    */
-  publish<S extends StandardSchema>(topic: TypedTopic<S>, value: SchemaInput<S>, options?: PublishOptions): this
-  publish(topic: string | TypedTopic<StandardSchema>, value: unknown, options: PublishOptions = {}): this {
+  publish<S extends StandardSchema = StandardSchema>(
+    topic: string | TypedTopic<S>,
+    value: SchemaInput<S>,
+    options: PublishOptions = {},
+  ): this {
     this.#checkOpen()
-    const { name, checking } = checkTyped(topic, value)
+    const { name, checking } = checkTyped(topic as string | TypedTopic<StandardSchema>, value)
     const request = this.#owner.encode(name, value, options)
     if ((request.attributes & Attribute.QOS_MASK) === 0)
       throw new GomqError('INVALID_ARGUMENT', 'a message of a transaction must be stored; publish it with QoS 1 or 2')
@@ -150,12 +150,15 @@ export class Transaction {
     return added
   }
 
+  /** @ignore  As a callback it gets an argument that is no options. There the compiler takes `any` for `None`. */
+  ack<None extends never = never>(message: Message | TypedMessage<unknown>, ignored?: None): this
   /**
    * Adds the acknowledgement of a message from a group or from a durable subscription. The message is done only if the
    * transaction is stored. A job gets its `result` with it. Returns the transaction.
    *
    * @throws GomqError INVALID_ARGUMENT  the broker keeps no acknowledgement for this message
    */
+  ack<_None extends never = never>(message: Message | TypedMessage<unknown>, options?: AckOptions): this
   ack(message: Message | TypedMessage<unknown>, options?: AckOptions): this {
     this.#checkOpen()
     this.#done.push(this.#owner.transactedOf(message, resultIn(options)))

@@ -97,7 +97,10 @@ export class TypedGroupMessage<T> extends TypedMessage<T, GroupMessage> {
     return this.source.results()
   }
 
+  /** @ignore  As a callback it gets an argument that is no options. There the compiler takes `any` for `None`. */
+  override ack<None extends never = never>(ignored?: None): Promise<void>
   /** See {@link GroupMessage.ack}. */
+  override ack<_None extends never = never>(options?: AckOptions): Promise<void>
   override ack(options?: AckOptions): Promise<void> {
     return this.source.ack(options)
   }
@@ -117,7 +120,10 @@ export class TypedGroupMessage<T> extends TypedMessage<T, GroupMessage> {
     return this.source.release()
   }
 
+  /** @ignore  As a callback it gets an argument that is no options. There the compiler takes `any` for `None`. */
+  postpone<None extends never = never>(ms: number, ignored?: None): Promise<void>
   /** See {@link GroupMessage.postpone}. */
+  postpone<_None extends never = never>(ms: number, options?: PostponeOptions): Promise<void>
   postpone(ms: number, options?: PostponeOptions): Promise<void> {
     return this.source.postpone(ms, options)
   }

@@ -7,6 +7,7 @@ import type { Worker, WorkerOptions, WorkHandler } from '../groups/worker.js'
 import type { BatchOptions } from '../groups/worker-batch.js'
 import { callback, optionsObject, refuse } from '../option-rules.js'
 import type { PublishOptions, SubscribeOptions } from '../options.js'
+import type { WithOwnFields } from '../own-fields.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions } from '../publishing/schedules.js'
 import type { Message } from '../subscribing/message.js'
 import { silent } from '../subscribing/silent.js'
@@ -144,9 +145,9 @@ export class TypedTopic<S extends StandardSchema> {
   }
 
   /** Calls a function with arrays of the messages that match the schema. See `client.worker`. */
-  worker(
+  worker<None extends never = never>(
     options: TypedWorkerOptions & { readonly batch: BatchOptions },
-    handler: (messages: TypedGroupMessage<SchemaOutput<S>>[]) => unknown,
+    handler: ((messages: TypedGroupMessage<SchemaOutput<S>>[]) => unknown) | None,
   ): Worker
   /**
    * Calls a function with each message of a group, as `client.worker` does. A message that does not match the schema
@@ -155,7 +156,20 @@ export class TypedTopic<S extends StandardSchema> {
    * A handler in a file gets a copy of what the schema returns, as `structuredClone` makes it: instances of your own
    * classes become plain objects. The schema and `onInvalid` run in the program's main thread.
    */
-  worker(
+  worker<_None extends never = never>(
+    options: TypedWorkerOptions | WithOwnFields<TypedWorkerOptions>,
+    handler: ((message: TypedGroupMessage<SchemaOutput<S>>) => unknown) | HandlerFile,
+  ): Worker
+  /** @ignore  For wrappers, as in `client.worker`. */
+  worker<_None extends never = never>(
+    options: TypedWorkerOptions | WithOwnFields<TypedWorkerOptions>,
+    handler:
+      | ((message: TypedGroupMessage<SchemaOutput<S>>) => unknown)
+      | ((messages: TypedGroupMessage<SchemaOutput<S>>[]) => unknown)
+      | HandlerFile,
+  ): Worker
+  /** @ignore */
+  worker<_None extends never = never>(
     options: TypedWorkerOptions,
     handler: ((message: TypedGroupMessage<SchemaOutput<S>>) => unknown) | HandlerFile,
   ): Worker

@@ -313,9 +313,9 @@ export class Memberships {
 
   #sendJoin(entry: Entry, isNew: boolean = entry.membership.settings === undefined): void {
     if (!this.#port.hasGroups) return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_GROUPS))
-    const { rate, tenants } = entry.membership.request.settings
-    // An older broker would ignore these limits.
-    if ((rate || tenants) && !this.#port.hasFeature(TENANTS_FEATURE))
+    const { rate, tenants, mqttErrors } = entry.membership.request.settings
+    // An older broker would ignore these settings.
+    if ((rate || tenants || mqttErrors === 'retry') && !this.#port.hasFeature(TENANTS_FEATURE))
       return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_TENANTS))
     const requestId = this.#port.nextRequestId()
     this.#asked.set(requestId, { what: 'join', entry, isNew, sentMs: entry.membership.knownMs })

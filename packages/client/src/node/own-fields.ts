@@ -1,0 +1,34 @@
+import { isRecord, type OptionRule } from './option-rules.js'
+import type { PublishOptions as CheckedPublishOptions } from './options.js'
+
+/**
+ * The options of a consumer in a program of release 0.3.0. That release ignored these names, so the program may use
+ * them for fields of its own.
+ */
+export type WithOwnFields<Options> = Omit<Options, 'rate' | 'tenants' | 'mqttErrors' | 'parseJson'>
+
+/** Programs of 0.3.0 read a key that is never null, and those of 0.4.0 assign null. No other type allows both. */
+// biome-ignore lint/suspicious/noExplicitAny: the calls themselves check the type of a key
+type AnyKey = any
+
+/** Options of `publish`. */
+export interface PublishOptions extends CheckedPublishOptions {
+  /**
+   * What the message is about, such as a customer's id, as text or bytes. Groups can keep the order of messages with
+   * the same key, and compaction keeps the last message of each key.
+   */
+  readonly key?: AnyKey
+}
+
+/**
+ * The rule of an option whose name an earlier release ignored. A value of another shape is a field of the program, and
+ * is left out with a warning. A value of this shape is checked where it is used.
+ */
+export function laterOption(expected: string, hasShape: (value: unknown) => boolean): OptionRule {
+  return { expected, accepts: hasShape, meaning: () => [undefined] }
+}
+
+/** Whether a value is an object with all of these fields. */
+export function hasFields(value: unknown, ...names: readonly string[]): boolean {
+  return isRecord(value) && names.every((name) => name in (value as object))
+}
