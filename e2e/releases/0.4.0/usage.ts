@@ -41,7 +41,7 @@ const adding: JobOptions = { unique: 'one', keepMs: 1000, after: ['id'], delayMs
 const job: Job<{ url: string }, number> = await group.add<{ url: string }, number>('a', { month: 1 }, adding)
 const waiting: JobWaitOptions = { timeoutMs: 1 }
 const url: string = (await job.result(waiting)).url
-const found: FoundJob<string> = group.find<string>('one')
+const found: FoundJob<string, string> = group.find<string, string>('one')
 const status: JobStatus<string> = await found.status()
 const states: JobState[] = [status.state]
 for await (const { state } of group.job(job.id).watch()) states.push(state)

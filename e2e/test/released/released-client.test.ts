@@ -94,7 +94,7 @@ describe.each(RELEASED)('release %s', (version) => {
     test('the current client says that its broker is too old for each later feature', async () => {
       const { url, httpUrl } = brokers[1]!
       await using mq = await today.connect(url)
-      const { groups, policies, topics, jobs } = admin(httpUrl)
+      const { groups, policies, topics, messages, jobs } = admin(httpUrl)
       const settings = [{ mqttErrors: 'retry' }, { rate: { count: 1, perMs: 1 } }, { tenants: { by: 'key' } }] as const
       const calls: (() => Promise<unknown>)[] = [
         ...settings.map((setting) => () => mq.subscribe('a', { group: 'g', ...setting })),
@@ -102,13 +102,13 @@ describe.each(RELEASED)('release %s', (version) => {
         () => mq.group('g').tenants(),
         () => mq.schedule('s', { cron: '*/5 * * * * *' }, 'a', 'x'),
         () => policies.set('a', { keepAckedMs: 1000 }),
-        () => topics.erase('a', { key: 'k' }),
+        () => messages.erase({ filter: 'a', key: 'k' }),
         () => topics.tree().next(),
-        () => jobs.add('g', 'a', 'x'),
+        () => jobs.add({ group: 'g', topic: 'a', body: 'x' }),
       ]
       for (const call of calls) await expect(call(), `${call}`).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
       const mistake = { code: 'INVALID_ARGUMENT' }
-      await expect(policies.set('a/#/b', { maxCount: 1 })).rejects.toMatchObject(mistake)
+      await expect(policies.set('a', { maxCount: -1 })).rejects.toMatchObject(mistake)
       await expect(admin(`${httpUrl}/elsewhere`).policies.list().next()).rejects.toMatchObject(mistake)
     })
 
@@ -118,7 +118,7 @@ describe.each(RELEASED)('release %s', (version) => {
         ['batch', 'rate', 'tenants', 'mqttErrors'].map((name) => [name, value] as const),
       ),
       ['parseJson', JSON.parse] as const,
-    ])('a worker with a field of its own, %s: %j, gets what it got then', async (name, value) => {
+    ])('a worker with a field of its own, %s: %o, gets what it got then', async (name, value) => {
       const outcomes = [released, today].map(async (client) => {
         await using mq = await client.connect(brokers[2]!.url)
         const group = `own-${randomUUID()}`

@@ -79,7 +79,7 @@ test.for(RELEASED.filter((version) => levelOf(version) >= 4))(
 
     const orders = []
     for await (const { value, key, headers } of await mq.subscribe('orders', { from: 'earliest', untilEnd: true }))
-      orders.push({ value, key, shop: headers['shop'] })
+      orders.push({ value, key, shop: headers?.['shop'] })
     expect(orders).toMatchObject([{ value: { id: 1, at: new Date(5) }, key: 'ann', shop: 'eu' }, { value: 'first' }])
     expect(await mq.delayed('reminders').list()).toHaveLength(1)
     const billing = mq.group('billing')

@@ -114,10 +114,12 @@ function headOf({ name, typeParameters }: MethodDeclaration | TypeAliasDeclarati
   return name.getText() + (shown.length > 0 ? `<${shown.join(', ')}>` : '')
 }
 
-/** A type in one line, without comments, and without `readonly` on fields. */
+/** A type in one line, without comments, without `readonly` on fields, and without what only released programs need. */
 function codeOf(node: Node | undefined): string {
   return (node?.getText() ?? '')
     .replace(/\/\*\*.*?\*\//gs, '')
+    .replace(/^\((.*)\) \| None$| \| WithOwnFields<\w+>/, '$1')
+    .replace(/^AnyKey$/, 'string | Uint8Array | null | undefined')
     .replace(/readonly (?=[\w']+\??:|\[|'~)/g, '')
     .replace(/(?<=[^{(|\s,])\n\s*(?=['\w])/g, '; ')
     .replace(/\s+/g, ' ')

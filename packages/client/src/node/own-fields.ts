@@ -11,11 +11,11 @@ export type WithOwnFields<Options> = Omit<Options, 'rate' | 'tenants' | 'mqttErr
 // biome-ignore lint/suspicious/noExplicitAny: the calls themselves check the type of a key
 type AnyKey = any
 
-/** Options of `publish`. */
+/** Options of `publish`, and of `publishAll` for all its messages. */
 export interface PublishOptions extends CheckedPublishOptions {
   /**
-   * What the message is about, such as a customer's id, as text or bytes. Groups can keep the order of messages with
-   * the same key, and compaction keeps the last message of each key.
+   * What the message is about, such as a customer's id. Groups can keep the order of messages with the same key, and
+   * compaction keeps the last message of each key.
    */
   readonly key?: AnyKey
 }
