@@ -303,6 +303,18 @@ export const PUBLISHER_NAMES_MAX = 100_000
 export const GROUP_ERRORS_MAX = 10_000
 
 /**
+ * Number of separate ranges of cancelled messages that a group remembers after it has passed them. Every broker has
+ * them in memory, 16 bytes each.
+ */
+export const GROUP_CANCELLED_RANGES_MAX = 100_000
+
+/**
+ * Number of keys for which a new leader remembers how far it has repeated their messages. Beyond it, a member that
+ * returns late loses its messages without a lease for all other keys.
+ */
+export const GROUP_REPEATED_KEYS_MAX = 10_000
+
+/**
  * Number of tenants with new messages that wait, and of keys with a backlog, in one group. With more tenants the group
  * reads on as places become free. Further keys count towards the window.
  */

@@ -13,6 +13,7 @@ import type { ConsumerGroups } from './groups/consumer-groups.js'
 import type { GroupWork } from './groups/group-work.js'
 import { type GroupView, groupView, placesOf } from './groups/operating/group-view.js'
 import { type MessageStanding, messageStanding } from './groups/operating/message-standing.js'
+import type { GroupNow } from './groups/operating/message-state.js'
 import {
   type MessageInWork,
   type MessageWaiting,
@@ -332,8 +333,14 @@ export class Listing {
     offset: Offset,
     key?: string | Uint8Array | null,
   ): MessageStanding | undefined {
-    const group = this.#context.state.groups.get(name)
-    return group && messageStanding(this.#context.state, group, this.#workOf(name), topic, offset, key)
+    const now = this.#groupNow(name)
+    return now && messageStanding(now, topic, offset, key)
+  }
+
+  #groupNow(name: string): GroupNow | undefined {
+    const { state, delivery } = this.#context
+    const group = state.groups.get(name)
+    return group && { state, group, work: this.#workOf(name), nowMs: delivery.nowMs }
   }
 
   /** Client ids with a durable subscription to the topic. Visits all of them while it is iterated. */
@@ -372,13 +379,14 @@ export class Listing {
 
   /** Messages of a group that consumers work on, ordered by offset, from `from` on; at most `countMax`. */
   inWorkOf(name: string, from: number, countMax: number): MessageInWork[] {
-    return messagesInWork(this.#workOf(name), from, countMax)
+    const now = this.#groupNow(name)
+    return now === undefined ? [] : messagesInWork(now, from, countMax)
   }
 
   /** Messages of a group that wait for a retry, ordered by offset, from `from` on; at most `countMax`. */
   waitingOf(name: string, from: number, countMax: number): MessageWaiting[] {
-    const group = this.#context.state.groups.get(name)
-    return group === undefined ? [] : messagesWaiting(group, this.#workOf(name), from, countMax)
+    const now = this.#groupNow(name)
+    return now === undefined ? [] : messagesWaiting(now, from, countMax)
   }
 
   /**

@@ -30,10 +30,12 @@ export function GroupStep(props: {
       return (
         <li class="w">
           {since != null && <time>{momentText(since, nowMs)}</time>}
-          {link} does not retry it: an operator has cancelled it.
+          {link} does not retry it: it was cancelled.
           <Attempts failures={failures} />
         </li>
       )
+    case 'unknown':
+      return <li class="w">{link} is done with it, or it was cancelled. Which of the two is no longer known.</li>
     case 'missed':
       return <li class="f">{link} missed it: a policy removed it before it was delivered.</li>
     case 'passedOver':

@@ -107,6 +107,9 @@ function* aboutGroup(group: MessageInGroup, { offset, gone }: MessageHistory, no
       yield `group ${name}: cancelled${since == null ? '' : ` ${momentText(since, nowMs)}`}, it is not retried`
       yield* failureLines(failures, nowMs)
       return
+    case 'unknown':
+      yield `group ${name}: done or cancelled; which of the two is no longer known`
+      return
     case 'missed':
       yield `group ${name}: missed, because a retention policy removed it before it was delivered`
       return

@@ -80,7 +80,7 @@ export class ConsumerGroups {
    */
   readonly #inherited = new Set<string>()
   #returnUntilMs = 0
-  #startedMs = 0
+  #started = { atMs: 0, offset: 0 }
   /** Pending reads and searches by token. Their tokens are negative, unlike those of subscriptions. */
   readonly #reads = new Map<number, (result: EngineReadResult) => void>()
   readonly #searches = new Map<number, (result: SearchResult) => void>()
@@ -139,7 +139,7 @@ export class ConsumerGroups {
 
   /** Creates the {@link GroupWork} of a group that {@link workOf} does not find. */
   begin(group: Group, nowMs: number): GroupWork {
-    const inherited = { atMs: this.#startedMs, returnUntilMs: this.#returnUntilMs }
+    const inherited = { ...this.#started, returnUntilMs: this.#returnUntilMs }
     const work = new GroupWork(this.#port, group, nowMs, this.#inherited.has(group.name) ? inherited : undefined)
     work.emptySinceMs -= this.#context.state.idleGroups.idleMsOf(group.name)
     this.#works.set(group.name, work)
@@ -190,7 +190,7 @@ export class ConsumerGroups {
 
   /** Called when this broker becomes the leader. */
   start(nowMs: number): void {
-    this.#startedMs = nowMs
+    this.#started = { atMs: nowMs, offset: this.#context.delivery.highWatermark }
     this.#awaitMembers(nowMs)
     for (const group of this.#context.state.groups.values()) {
       this.#inherited.add(group.name)
@@ -450,10 +450,10 @@ export class ConsumerGroups {
     this.whenReady(group.name, (work) => {
       const changed = this.#context.state.groups.get(group.name)
       const messages = change === 'revive' || change === 'discard' ? changed?.dead : changed?.waiting
-      const left = offsets.filter((offset) => messages?.has(offset))
+      const left = offsets.filter((offset) => messages?.has(offset) && !work?.messages.inherited.has(offset))
       const atMs = Math.max(nowMs, this.#context.delivery.nowMs)
       if (work === undefined) onCommitted?.(0)
-      else this.#changeMessages(work, change, work.withoutLeased(left, atMs), atMs, onCommitted)
+      else this.#changeMessages(work, change, left, atMs, onCommitted)
     })
   }
 
@@ -512,7 +512,8 @@ export class ConsumerGroups {
    * Creates the {@link GroupWork} of a group that has work without members: it can expire, or has leases or tenants.
    */
   #watch(group: Group, nowMs: number): void {
-    const hasLeases = Boolean(this.#context.state.taken.of(group.name)?.leases.size)
+    // The messages without a reason are from an older broker, and may have leases.
+    const hasLeases = group.reasons.leaseCount > 0 || group.reasons.size < group.waiting.size
     const { idleExpirySec, tenants } = group.settings
     if (idleExpirySec > 0 || hasLeases || tenants !== undefined)
       (this.#works.get(group.name) ?? this.begin(group, nowMs)).handOut(nowMs)

@@ -52,7 +52,7 @@ export class Dispatcher {
     const isSeparate = slice.afterCrash === 'begun' && member.separatesSuspects(isLastAttempt)
     const countMax = isSeparate ? 1 : Math.min(member.roomAt(nowMs), messagesMax)
     const isReadable = compressionOf(slice.batch) === Compression.NONE || member.connection.readsDeflate
-    const isThinned = source instanceof TenantTurn || messages.isOrdered || messages.hasCancelled(slice.batch)
+    const isThinned = source instanceof TenantTurn || messages.mayLeaveOut(slice.batch)
     const isWhole = isReadable && !isThinned && slice.isWholeWithin(countMax, member.creditBytes)
     if (!isWhole && this.#readable !== undefined) slice.open(this.#readable)
     if (!isWhole && member.isRequest && member.heldCount > 0 && slice.firstBytes > member.creditBytes) {

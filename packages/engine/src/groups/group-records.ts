@@ -95,8 +95,10 @@ export class GroupRecords {
       }
       for (const record of beside)
         if (record.kind === 'pauses') this.#port.workOf(record.name)?.pauses.handleCommitted(record.pauses)
-      for (const { connectionId, requestId, late } of answers)
+      for (const { connectionId, requestId, late, tellCancelled } of answers) {
+        tellCancelled?.()
         send(connectionId, { type: PacketType.SETTLED, requestId, late })
+      }
       for (const noted of leases) noted.handleCommitted()
       onCommitted?.()
     }

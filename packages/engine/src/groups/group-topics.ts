@@ -58,11 +58,17 @@ export class GroupTopics {
     return Math.min(...ends.filter((endMs) => endMs > nowMs))
   }
 
-  #hasLeftAfter(topic: string, sinceMs: number): boolean {
-    if (this.#former.size === 0 || topic === this.#deadLetterTopic || this.levelOf(topic) >= 0) return false
+  /** When the topic has left the group, ms since 1970; undefined: the group has it, or is not known to have had it. */
+  leftAtMsOf(topic: string): number | undefined {
+    if (this.#former.size === 0 || topic === this.#deadLetterTopic || this.levelOf(topic) >= 0) return undefined
+    let leftAtMs: number | undefined
     for (const [filter, { period }] of this.#former)
-      if (period.endedAtMs > sinceMs && topicMatches(filter, topic)) return true
-    return false
+      if (topicMatches(filter, topic)) leftAtMs = Math.max(leftAtMs ?? 0, period.endedAtMs)
+    return leftAtMs
+  }
+
+  #hasLeftAfter(topic: string, sinceMs: number): boolean {
+    return (this.leftAtMsOf(topic) ?? sinceMs) > sinceMs
   }
 
   /** The level of a topic, 0 for the highest priority; -1: it is not for the group. */

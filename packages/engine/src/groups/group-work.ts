@@ -3,7 +3,7 @@ import { mayRead } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
-import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
+import { countOf, pairsOf } from '../flat-ranges.js'
 import {
   GROUP_AWAY_MS,
   GROUP_MESSAGES_PER_TURN,
@@ -15,8 +15,8 @@ import {
 import { tryFeatureLevel } from '../requests/feature-gate.js'
 import { type BacklogPlaces, changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
 import { type Group, unfinished } from '../state/groups/groups.js'
-import { OffsetNumbers } from '../state/offset-numbers.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
+import { Cancellations } from './cancellations.js'
 import { Dispatcher } from './dispatcher.js'
 import { CAUSES, silenceCause } from './failures/causes.js'
 import { DeadLetterWriter } from './failures/dead-letter-writer.js'
@@ -67,6 +67,15 @@ export interface GroupPort {
   flush(nowMs: number): void
   /** Appends dead letters, and records in the same atomic unit that their messages are dead. */
   post(topic: string, letters: readonly Uint8Array[], nowMs: number): void
+}
+
+/** The start of a leader, for the groups that existed before. */
+export interface Takeover {
+  readonly atMs: number
+  /** The high watermark at that time. */
+  readonly offset: number
+  /** Until then members of an earlier leader may return. */
+  readonly returnUntilMs: number
 }
 
 /** Counts of a group since this broker became the leader, or since the group was created. */
@@ -126,7 +135,7 @@ export class GroupWork {
   readonly #rate: RateLimiter
   readonly #tenantRates: TenantRates
   /** Until this time an earlier leader may have handed out messages; minus infinity: there was none. */
-  readonly #inheritedMs: number
+  readonly inheritedMs: number
   readonly #messagesPort: MessageStatesPort
   #messages: MessageStates
   readonly #memberSet = new MemberSet()
@@ -138,16 +147,10 @@ export class GroupWork {
   readonly #deadLetterWriter: DeadLetterWriter
   readonly #window = new Window()
   readonly #reads: GroupReads
-  /** Cancelled messages whose record has not committed. */
-  readonly #comingCancelled = new OffsetNumbers()
+  readonly #cancellations: Cancellations
 
-  /** @param inherited  when this leader began, and until when members of an earlier one may return; undefined: none */
-  constructor(
-    port: GroupPort,
-    group: Group,
-    nowMs: number,
-    inherited: { readonly atMs: number; readonly returnUntilMs: number } | undefined,
-  ) {
+  /** @param inherited  undefined: the group had no earlier leader */
+  constructor(port: GroupPort, group: Group, nowMs: number, inherited: Takeover | undefined) {
     const { context, readable } = port
     this.#port = port
     this.name = group.name
@@ -158,8 +161,8 @@ export class GroupWork {
     this.#topics = new GroupTopics(group)
     this.#keysFreeMs = this.#topics.keysFreeMsAfter(nowMs)
     this.#rate = new RateLimiter(...rateOf(group.settings))
-    this.#inheritedMs = inherited?.atMs ?? Number.NEGATIVE_INFINITY
-    this.#tenantRates = new TenantRates(this.#inheritedMs)
+    this.inheritedMs = inherited?.atMs ?? Number.NEGATIVE_INFINITY
+    this.#tenantRates = new TenantRates(this.inheritedMs)
     this.pauses = new Pauses(context, group.name)
     this.#watch = new MemberWatch(context, this.#memberSet, (atMs) => this.hasTakers(atMs))
     const perTurn = context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
@@ -178,6 +181,7 @@ export class GroupWork {
       },
     })
     const shared = { context, reads: this.#reads, settings: () => this.#settings }
+    this.#cancellations = new Cancellations(context, group.name, shared.settings)
     this.#deadLetterWriter = new DeadLetterWriter({
       ...shared,
       name: this.name,
@@ -203,9 +207,8 @@ export class GroupWork {
       mayRead: (topic) =>
         this.wants(topic) ||
         [...this.members].every(({ connection }) => mayRead(context.authorizer, connection.identity, [topic])),
-      hasCancelled: (from, to) =>
-        (this.#comingCancelled.size > 0 && this.#comingCancelled.countIn(from, to) > 0) ||
-        (context.state.cancelled.of(this.name)?.countIn(from, to) ?? 0) > 0,
+      inheritedEnd: inherited?.offset ?? 0,
+      hasCancelled: (from, to) => this.#cancellations.hasAny(from, to),
       isWindowFull: () => this.#checkWindow(),
       bufferBytes: () => this.#bufferBytes,
       handleProgress: () => port.handleProgress(this),
@@ -221,6 +224,8 @@ export class GroupWork {
       leases: this.#leases,
       messages,
       counts: this.counts,
+      cancelledWithin: (from, to) => this.#cancellations.within(from, to),
+      tellCancelled: (member, ranges) => this.#cancellations.tell(member, ranges),
       flush: port.flush,
     })
     const taking: TakingPort = {
@@ -269,9 +274,9 @@ export class GroupWork {
     return this.#messages
   }
 
-  /** Number of messages that members hold. */
+  /** Number of messages that members hold, also members of an earlier leader that have not returned. */
   get inWork(): number {
-    return this.#memberSet.inWork
+    return this.#memberSet.inWork + this.#messages.inherited.count
   }
 
   /**
@@ -287,10 +292,16 @@ export class GroupWork {
     return [...this.members, ...this.away.members, ...this.taken.takers]
   }
 
-  /** The messages of all {@link holders}. */
+  /** The one of the {@link holders} that has the message. */
+  holderOf(offset: number): Member | undefined {
+    return this.#memberSet.inWork === 0 ? undefined : this.holders.find((member) => member.has(offset))
+  }
+
+  /** The messages that are {@link inWork}. */
   get held(): OffsetRanges {
     const held = new OffsetRanges()
     for (const member of this.holders) for (const [from, to] of pairsOf(member.held)) held.add(from, to)
+    for (const [from, to] of pairsOf(this.#messages.inherited.within(0))) held.add(from, to)
     return held
   }
 
@@ -325,16 +336,6 @@ export class GroupWork {
     return unbegun
   }
 
-  /** Whether the program of a member works on the message. */
-  isBegun(offset: number): boolean {
-    return this.inWork > 0 && this.holders.some((member) => member.hasBegun(offset))
-  }
-
-  /** Leaves out the messages on which a member of an earlier leader works, although the log lists them as waiting. */
-  withoutLeased(offsets: readonly number[], nowMs: number): number[] {
-    return offsets.filter((offset) => !this.away.hasBegun(offset, this.#settings.ackTimeoutMs, nowMs))
-  }
-
   /**
    * Cancels messages. Those that wait in the group are done at once. The caller must append a record `cancelled` with
    * the `marked` ones, together with the progress.
@@ -345,18 +346,17 @@ export class GroupWork {
     nowMs: number,
     marks: (offset: number) => boolean = () => true,
   ): { readonly count: number; readonly marked: readonly number[]; handleCommitted(): void } {
-    const { done, marked } = this.#messages.cancel(offsets, nowMs, marks, (offset) =>
-      this.away.mayClaim(offset, this.#settings.ackTimeoutMs, nowMs),
-    )
-    for (const offset of marked) this.#comingCancelled.set(offset, 0)
-    const holdersOf = () =>
-      this.holders.map((member) => [member, marked.filter((offset) => member.has(offset))] as const)
-    // A member that finishes such a message before the commit must also learn that the cancellation came first.
-    const told = new Map(holdersOf())
+    const { done, marked } = this.#messages.cancel(offsets, nowMs, marks, (offset) => this.away.mayClaim(offset, nowMs))
+    const settle = this.#cancellations.expect(marked)
     const handleCommitted = () => {
-      for (const offset of marked) this.#comingCancelled.delete(offset)
-      for (const [member, held] of holdersOf()) told.set(member, [...(told.get(member) ?? []), ...held])
-      for (const [member, held] of told) if (this.members.has(member)) this.#tellCancelled(member, held)
+      settle()
+      for (const member of this.members) {
+        const held = marked.filter((offset) => member.has(offset))
+        this.#cancellations.tell(
+          member,
+          held.flatMap((offset) => [offset, offset + 1]),
+        )
+      }
     }
     this.#port.handOutLater(this)
     return { count: done.length + marked.length, marked, handleCommitted }
@@ -416,12 +416,7 @@ export class GroupWork {
    */
   join(member: Member, lost: readonly number[], nowMs: number): void {
     if (lost.length > 0) this.#tell(member, lost)
-    const cancelled = this.#port.context.state.cancelled.of(this.name)
-    if (cancelled)
-      this.#tellCancelled(
-        member,
-        [...offsetsOf(member.held)].filter((offset) => cancelled.has(offset)),
-      )
+    this.#cancellations.tell(member, [...member.held, ...member.answered])
     this.#memberSet.add(member)
     if (this.#isPartial(member)) this.#partial.add(member)
     if (this.#window.isFull) this.#tellWindow(member)
@@ -611,7 +606,7 @@ export class GroupWork {
   /** Nothing is handed out before this time: a consumer has paused the group, or its rate may be used up. */
   get #resumesMs(): number {
     const { rate } = this.#settings
-    return Math.max(this.pauses.untilMsOf(null), rate === undefined ? 0 : this.#inheritedMs + restMsOf(rate))
+    return Math.max(this.pauses.untilMsOf(null), rate === undefined ? 0 : this.inheritedMs + restMsOf(rate))
   }
 
   #pause(tenant: string | null, untilMs: number): void {
@@ -712,18 +707,6 @@ export class GroupWork {
       })
   }
 
-  /** Members that report no starts are of a release that cannot be told. */
-  #tellCancelled({ connection, id, reportsStarts, key }: Member, offsets: readonly number[]): void {
-    const ranges = new OffsetRanges()
-    if (reportsStarts) for (const offset of offsets) ranges.add(offset, offset + 1)
-    const all = ranges.toArray()
-    for (let at = 0; at < all.length; at += 2 * ACK_RANGES_MAX)
-      this.#port.context.send(connection.id, {
-        ...{ type: PacketType.JOINED, requestId: 0, subscriptionId: id, settings: this.#settings },
-        ...{ isKept: key !== undefined, cancelled: all.slice(at, at + 2 * ACK_RANGES_MAX) },
-      })
-  }
-
   /**
    * Takes all messages from a lost member. Messages that it had started count as failed; messages that only waited in
    * its client do not.
@@ -738,7 +721,7 @@ export class GroupWork {
     this.counts.failed += countOf(begun)
     if (member.reportsStarts) this.#messages.suspect(begun, waiting)
     // The started messages are retried at once, because the cause of this failure may affect only this member.
-    this.#messages.fail(begun, { cause, clientId, isPresumed: true, isFinal: false, delayMs: 0, atMs: nowMs })
+    this.#messages.fail(begun, { cause, clientId, reason: 'lost', isFinal: false, delayMs: 0, atMs: nowMs })
     this.#messages.takeBack(waiting, nowMs)
     return all
   }

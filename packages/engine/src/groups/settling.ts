@@ -1,4 +1,5 @@
 import {
+  ACK_RANGES_MAX,
   BEGIN_STORED_MAX,
   type BeginPacket,
   deadLetterTopicOf,
@@ -24,6 +25,8 @@ export interface SettleAnswer {
   readonly connectionId: number
   readonly requestId: number
   readonly late: number[] | null
+  /** Tells the member which of these messages were cancelled. Must be called directly before the answer is sent. */
+  readonly tellCancelled?: (() => void) | undefined
 }
 
 /** What {@link Settling} needs from the group. */
@@ -35,6 +38,9 @@ export interface SettlingPort {
   readonly counts: { done: number; failed: number; failedBeforeDone: number; workMs: number }
   settings(): GroupSettings
   messages(): MessageStates
+  /** The messages in [from, to) that are cancelled for good, as half-open ranges. */
+  cancelledWithin(from: number, to: number): readonly number[]
+  tellCancelled(member: Member, ranges: readonly number[]): void
   /** Appends a progress record with all changes so far. */
   flush(nowMs: number): void
 }
@@ -96,12 +102,13 @@ export class Settling {
     const groupMessages = this.#port.messages()
     member.settledMs = nowMs
     const late = new OffsetRanges()
+    const cancelled = new OffsetRanges()
     const failed: number[] = []
     const { reserve } = this.#port.context
     const results = packet.results?.length
       ? new Map(packet.results.map((each) => [each.offset, reserve.resultToStore(each)]))
       : undefined
-    const attemptOf = (offset: number) => groupMessages.failures.attemptOf(offset)
+    const attemptOf = (offset: number) => groupMessages.attempts.attemptOf(offset)
     const isPostponed = outcome === 'returned' && delayMs !== null
     for (let i = 0; i < messages.length; i += 3) {
       const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
@@ -113,6 +120,7 @@ export class Settling {
       if (requestId !== 0 && (outcome !== 'returned' || (delayMs ?? 0) > 0)) {
         late.add(from, to)
         for (const [at, end] of pairsOf([...ranges, ...member.answeredWithin(handout, from, to)])) late.remove(at, end)
+        for (const [at, end] of pairsOf(this.#port.cancelledWithin(from, to))) cancelled.add(at, end)
       }
       if (isPostponed && packet.pauses != null) groupMessages.pause(packet.pauses, ranges, nowMs + delayMs)
       if (outcome === 'done') {
@@ -125,7 +133,7 @@ export class Settling {
       } else if (outcome === 'returned' && !isPostponed) groupMessages.giveBack(ranges, nowMs)
       else for (const bound of ranges) failed.push(bound)
     }
-    const answer = { connectionId: member.connection.id, requestId, late: late.isEmpty ? null : late.toArray() }
+    const answer = this.#answerOf(member, requestId, late, cancelled)
     const answerLater = () => {
       if (requestId !== 0) this.#answers.push(answer)
       onNoted?.()
@@ -134,12 +142,24 @@ export class Settling {
     if (!isPostponed) counts.failed += countOf(failed)
     const letterCause = reason === null ? undefined : this.#withheldReason(member)
     const { clientId } = partsOfSessionKey(member.connection.clientId)
-    const how = { clientId, isPostponed, isFinal: outcome === 'dead', delayMs, atMs: nowMs }
+    const why = isPostponed ? 'postponed' : 'retry'
+    const how = { clientId, reason: why, isFinal: outcome === 'dead', delayMs, atMs: nowMs } as const
     groupMessages.fail(
       failed,
       { cause: reason ?? CAUSES.noReason, details: reserve.detailsToStore(packet.details), letterCause, ...how },
       answerLater,
     )
+  }
+
+  /**
+   * The outcome of a cancelled message does not count, so the answer refuses it, however often it is reported. A client
+   * that knows cancellations learns the reason just before.
+   */
+  #answerOf(member: Member, requestId: number, late: OffsetRanges, cancelled: OffsetRanges): SettleAnswer {
+    const ranges = cancelled.toArray()
+    for (const [from, to] of pairsOf(ranges)) if (late.count < ACK_RANGES_MAX) late.add(from, to)
+    const tellCancelled = ranges.length === 0 ? undefined : () => this.#port.tellCancelled(member, ranges)
+    return { connectionId: member.connection.id, requestId, late: late.isEmpty ? null : late.toArray(), tellCancelled }
   }
 
   /** The answers to send when the next record has committed. */

@@ -2,6 +2,7 @@ import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import type { GroupWork } from '../groups/group-work.js'
+import { messageState } from '../groups/operating/message-state.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { endOfWait } from '../state/delays/delays.js'
 import type { CancelReason, Job } from '../state/jobs/job.js'
@@ -32,7 +33,10 @@ export class JobCancelling {
   /** @param work  that of the job's group, which must be ready; undefined: there is no such group */
   cancelQueued(job: Job, work: GroupWork | undefined, reason: CancelReason): void {
     const { offset, kind } = job
-    const attempt = work === undefined ? 0 : work.messages.failures.of(offset) + Number(work.isBegun(offset))
+    const { state, delivery } = this.#context
+    const group = state.groups.get(kind.group)
+    const now = group && messageState({ state, group, work, nowMs: delivery.nowMs }, offset)
+    const attempt = now?.state === 'inWork' && now.isBegun ? now.attempt : (now?.failures ?? 0)
     this.#context.jobs.cancel(job, reason, attempt)
     if (!this.#queued.get(kind.group)?.offsets.push(offset)) this.#queued.set(kind.group, { work, offsets: [offset] })
   }

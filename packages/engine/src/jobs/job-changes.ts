@@ -2,7 +2,7 @@ import { BatchBuilder, type Crc32 } from '@gomq/protocol'
 import { isJobEnd, type JobResult, NO_PRODUCER, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { offsetsOf } from '../flat-ranges.js'
 import type { ControlRecord } from '../state/control-record.js'
-import { CANCEL_REASONS, type CancelReason, type Job, type JobStep, NO_DETAIL } from '../state/jobs/job.js'
+import { type CancelReason, detailOfReason, type Job, type JobStep, NO_DETAIL } from '../state/jobs/job.js'
 import type { JobChange, JobsAddedRecord } from '../state/jobs/job-records.js'
 import type { Jobs } from '../state/jobs/jobs.js'
 
@@ -11,8 +11,6 @@ const RESULT_OVERHEAD_BYTES = 1_024
 
 /** Results expire at once, so that no reader gets them and the cleaner keeps only those that are pinned. */
 const RESULT_TTL_MS = 1
-
-const REASONS = Object.keys(CANCEL_REASONS) as readonly CancelReason[]
 
 /** What is to be appended for the noted changes, in the atomic unit of the groups' progress. */
 export interface TakenChanges {
@@ -94,6 +92,12 @@ export class JobChanges {
     return this.#jobs.count === 0 ? undefined : this.get(this.#jobs.keyAt(offset))
   }
 
+  /** The job of the group whose message is at this committed offset. */
+  ofMessage(group: string, offset: number): Job | undefined {
+    const job = this.at(offset)
+    return job?.kind.group === group && job.offset === offset ? job : undefined
+  }
+
   /** Whether a job, committed or pending, may name the group. */
   mayName(group: string): boolean {
     return this.#comingIds.size > 0 || this.#jobs.ofGroup(group) !== undefined
@@ -158,7 +162,7 @@ export class JobChanges {
 
   /** Ends an open job. The caller must see to it that its message does not run. */
   cancel(job: Job, reason: CancelReason, attempt = 0): void {
-    this.#note(job, { stage: 'cancelled', attempt, detail: REASONS.indexOf(reason) })
+    this.#note(job, { stage: 'cancelled', attempt, detail: detailOfReason(reason) })
   }
 
   /** Called when the children of a blocked job have ended. */
@@ -216,8 +220,8 @@ export class JobChanges {
   }
 
   #openAt(group: string, offset: number): Job | undefined {
-    const job = this.at(offset)
-    return job?.kind.group === group && job.offset === offset && !isJobEnd(job.stage) ? job : undefined
+    const job = this.ofMessage(group, offset)
+    return job !== undefined && !isJobEnd(job.stage) ? job : undefined
   }
 
   #note(job: Job, step: Partial<JobStep>): Job {
@@ -256,11 +260,6 @@ export class JobChanges {
 /** Upper bound for the bytes that a result needs in the log. */
 export function bytesOfResult({ value, code, error }: JobResult): number {
   return RESULT_OVERHEAD_BYTES + (value?.byteLength ?? 3 * ((code?.length ?? 0) + (error?.length ?? 0)))
-}
-
-/** Why the job was cancelled, as text for people. */
-export function reasonOf({ detail }: Job): string {
-  return CANCEL_REASONS[REASONS[detail] ?? 'asked']
 }
 
 /** Unique, since names of groups do not contain NUL. */

@@ -1,7 +1,9 @@
 import type { Offset } from '@gomq/protocol'
 import { GroupTopics } from '../groups/group-topics.js'
 import { messageStanding } from '../groups/operating/message-standing.js'
+import { GROUP_TOPIC_AWAY_MS } from '../limits.js'
 import type { CommittedState } from '../state/committed-state.js'
+import type { Group } from '../state/groups/groups.js'
 import type { CancelReason, Job } from '../state/jobs/job.js'
 
 /**
@@ -17,25 +19,45 @@ export type JobFate = 'open' | 'overlooked' | CancelReason
 export function fateOf(state: CommittedState, job: Job, nowMs: number): JobFate {
   const { key, offset, stage, atMs } = job
   const { group: name, topic, ttlMs } = job.kind
-  const { skippedBefore, deletedBefore } = state.jobs.ofGroup(name)!
+  const { skippedBefore, purgedBefore, deletedBefore } = state.jobs.ofGroup(name)!
   if (state.erasures.has(offset) || state.erasures.has(key)) return 'erased'
   if (key < deletedBefore) return 'groupDeleted'
   if (stage !== 'queued') {
+    if (key < purgedBefore) return 'skipped'
     if (key < state.delayedDeletedBefore(topic)) return 'topicDeleted'
     return state.delays.dueMsOf(key) === undefined ? 'notPublished' : 'open'
   }
   const group = state.groups.get(name)
   if (offset < state.policies.deletedBeforeOf(topic)) return 'topicDeleted'
   const isUnfinished = group !== undefined && (group.open.has(offset) || group.waiting.has(offset))
-  if (ttlMs > 0 && nowMs >= atMs + ttlMs) return isUnfinished ? 'open' : 'expired'
-  if (group === undefined || isUnfinished) return 'open'
+  if (ttlMs > 0 && nowMs >= atMs + ttlMs && !isUnfinished) return 'expired'
+  if (group === undefined) return 'open'
   const topics = new GroupTopics(group)
+  if (nowMs >= topicDeadlineMs(group, topics, job)) return 'topicLeft'
+  if (isUnfinished) return 'open'
+  // It was published after the purge, before the leader had got to it.
+  if (key < purgedBefore && offset >= purgedBefore) return 'skipped'
   const level = topics.levelOf(topic)
   if (level < 0) return offset < skippedBefore ? 'skipped' : 'open'
   const isAhead = offset >= topics.firstNewFrom(topic, group.positions[level]!)
   if (!isAhead && offset < skippedBefore) return 'skipped'
   const isRemoved = offset < state.policies.floorOf(topic)
-  if (isRemoved && messageStanding(state, group, undefined, topic, offset as Offset)?.state === 'missed')
-    return 'missed'
+  const now = { state, group, work: undefined, nowMs }
+  if (isRemoved && messageStanding(now, topic, offset as Offset)?.state === 'missed') return 'missed'
   return isAhead ? 'open' : 'overlooked'
+}
+
+/** The first time after `nowMs` at which the fate of a queued job changes without a record; infinity: never. */
+export function nextFateMs(state: CommittedState, job: Job, nowMs: number): number {
+  const group = state.groups.get(job.kind.group)
+  const expiryMs =
+    job.kind.ttlMs > 0 && job.atMs + job.kind.ttlMs > nowMs ? job.atMs + job.kind.ttlMs : Number.POSITIVE_INFINITY
+  return group === undefined ? expiryMs : Math.min(expiryMs, topicDeadlineMs(group, new GroupTopics(group), job))
+}
+
+/** Until when a job waits for its group to read its topic; infinity: the group reads it. */
+function topicDeadlineMs(group: Group, topics: GroupTopics, { atMs, kind: { topic } }: Job): number {
+  if (topics.levelOf(topic) >= 0) return Number.POSITIVE_INFINITY
+  // If the group never had the topic, its next worker may bring it.
+  return Math.max(atMs, topics.leftAtMsOf(topic) ?? group.history?.changedAtMs ?? 0) + GROUP_TOPIC_AWAY_MS
 }

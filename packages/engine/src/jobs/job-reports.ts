@@ -4,12 +4,11 @@ import { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { DEAD_LETTER_HEADERS } from '../groups/failures/dead-letter.js'
+import { messageState } from '../groups/operating/message-state.js'
 import { READ_BYTES_MAX } from '../limits.js'
 import type { LogReads } from '../log-reads.js'
-import { GIVEN_BACK_DUE, waitingOf } from '../state/groups/groups.js'
-import { type Job, NO_DETAIL } from '../state/jobs/job.js'
+import { CANCEL_REASONS, cancelReasonOf, type Job, NO_DETAIL } from '../state/jobs/job.js'
 import { storedRecord } from '../stored-record.js'
-import { reasonOf } from './job-changes.js'
 
 /** The fields of a {@link ListedJob} that depend on its state. */
 type Standing = Pick<ListedJob, 'state' | 'attempt' | 'atMs' | 'progress' | 'error' | 'code'>
@@ -124,7 +123,8 @@ export class JobReports {
     const group = groups.get(kind.group)
     const last = group?.failed.of(offset).findLast(({ isCancelled }) => !isCancelled)
     const failure = last === undefined ? {} : { error: last.error, code: last.details?.code ?? null }
-    if (stage === 'cancelled') return { ...NOTHING, state: stage, attempt, atMs, error: reasonOf(job) }
+    if (stage === 'cancelled')
+      return { ...NOTHING, state: stage, attempt, atMs, error: CANCEL_REASONS[cancelReasonOf(job)] }
     if (stage === 'dead') return { ...NOTHING, state: stage, attempt, atMs, ...failure }
     if (stage === 'blocked') return { ...NOTHING, state: stage, attempt }
     const { nowMs } = this.#context.delivery
@@ -133,21 +133,21 @@ export class JobReports {
       return { ...NOTHING, attempt, ...(dueMs > nowMs ? { state: stage, atMs: dueMs } : { state: 'queued' }) }
     }
     const work = this.#groups.workOf(kind.group)
-    const stored = waitingOf(group?.waiting.get(offset) ?? 0)
-    const failures = work?.messages.failures.of(offset) ?? stored.failures
+    const now = group && messageState({ state: this.#context.state, group, work, nowMs }, offset)
+    const failures = now?.failures ?? 0
     const known = { ...NOTHING, ...(failures > 0 && failure) }
     // A job that has just ended stays in work until its end has committed.
     const coming = this.#context.jobs.get(key)
-    const running = coming?.stage === 'done' || coming?.stage === 'dead' ? coming.attempt : undefined
-    if (running !== undefined || work?.isBegun(offset)) {
-      const attempt = running ?? work!.messages.failures.attemptOf(offset)
+    const ending = coming?.stage === 'done' || coming?.stage === 'dead' ? coming.attempt : undefined
+    const running = ending ?? (now?.state === 'inWork' && now.isBegun ? now.attempt : undefined)
+    if (running !== undefined) {
       const progress = this.#progress.get(key)
-      return { ...known, state: 'inWork', attempt, progress: progress?.attempt === attempt ? progress.value : null }
+      const value = progress?.attempt === running ? progress.value : null
+      return { ...known, state: 'inWork', attempt: running, progress: value }
     }
-    const dueMs = work?.messages.isLeased(offset) ? 0 : (work?.messages.failures.dueMsOf(offset) ?? stored.dueMs)
-    const isWaiting = dueMs > Math.max(GIVEN_BACK_DUE, nowMs)
-    const state = failures > 0 ? 'retrying' : isWaiting ? 'delayed' : 'queued'
-    return { ...known, state, attempt: failures, atMs: isWaiting ? dueMs : null }
+    const dueMs = now?.state === 'waiting' && now.dueMs > nowMs ? now.dueMs : null
+    const state = failures > 0 ? 'retrying' : dueMs === null ? 'queued' : 'delayed'
+    return { ...known, state, attempt: failures, atMs: dueMs }
   }
 }
 

@@ -80,7 +80,7 @@ export class JobRequests {
     const { reports, waiters } = this.#parts
     const job = this.#context.jobs.at(offset)
     if (job?.stage !== 'queued' || job.kind.group !== work.name) return
-    reports.setProgress(job.key, work.messages.failures.attemptOf(offset), value)
+    reports.setProgress(job.key, work.messages.attempts.attemptOf(offset), value)
     waiters.handleChanged(job.key)
     waiters.answerDue()
   }

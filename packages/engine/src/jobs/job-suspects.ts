@@ -55,6 +55,7 @@ export class JobSuspects {
       case 'erasure':
         return this.#addOffsets(record.ranges)
       case 'groupProgress':
+        this.#addOffsets(record.cancelled ?? [])
         return this.#handleProgress(record.name, record.positions, record.done)
       case 'missed':
         return record.untold === null ? undefined : this.#addSpan(record.name, ...record.untold)

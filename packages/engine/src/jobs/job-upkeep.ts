@@ -5,10 +5,10 @@ import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS, JOBS_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { DueOffsets } from '../state/delays/due-offsets.js'
-import { type Job, needsChildren } from '../state/jobs/job.js'
+import { type CancelReason, type Job, needsChildren } from '../state/jobs/job.js'
 import type { Timed } from '../timed.js'
 import type { JobCancelling } from './job-cancelling.js'
-import { fateOf } from './job-fate.js'
+import { fateOf, nextFateMs } from './job-fate.js'
 import type { JobParents } from './job-parents.js'
 import { JobSuspects } from './job-suspects.js'
 
@@ -34,6 +34,8 @@ export class JobUpkeep implements Timed {
   /** By row: when each ended job may be forgotten, and when to look at an open job again. */
   readonly #kept = new DueOffsets()
   readonly #looks = new DueOffsets()
+  /** By row: when each job died whose dead letter is still there. These go only if the table is full. */
+  readonly #dead = new DueOffsets()
   /** Overlooked jobs that this leader has handed to their group. If the group passes one again, its message is gone. */
   readonly #handed = new Set<number>()
   /** Number of jobs whose forgetting has not committed. */
@@ -78,12 +80,15 @@ export class JobUpkeep implements Timed {
   /** Takes the next portion. Must be called after each commit, and in each turn that the engine has asked for. */
   work(nowMs: number): void {
     const { state, turns, options } = this.#context
-    if (!this.#isLeading || (this.#suspects.isEmpty && this.#kept.count === 0)) return
+    if (!this.#isLeading || (this.#suspects.isEmpty && this.#kept.count + this.#dead.count === 0)) return
     const records: ControlRecord[] = []
     for (const key of this.#suspects.take(this.#perTurn)) this.#look(key, records, nowMs)
     const { jobsMax = JOBS_MAX } = options.limits
-    const isOver = (dueMs: number) => dueMs <= nowMs || state.jobs.count - this.#leaving > jobsMax
-    for (const row of this.#take(this.#kept, isOver)) this.#expire(state.jobs.rows.keyAt(row))
+    const isFull = () => state.jobs.count - this.#leaving > jobsMax
+    for (const row of this.#take(this.#kept, (dueMs) => dueMs <= nowMs || isFull()))
+      this.#expire(state.jobs.rows.keyAt(row))
+    for (const row of this.#take(this.#dead, () => this.#kept.count === 0 && isFull()))
+      this.#expire(state.jobs.rows.keyAt(row))
     this.#parts.cancelling.flush(records, nowMs)
     if (this.#hasUnblocked) this.#parts.delayed.handleTick(nowMs)
     this.#hasUnblocked = false
@@ -106,6 +111,8 @@ export class JobUpkeep implements Timed {
   #handleRecord(record: ControlRecord): void {
     this.#suspects.handleRecord(record)
     if (record.kind === 'jobsChanged') for (const { key } of record.changes) this.#parts.handleChanged(key)
+    // These records may remove dead letters without naming them.
+    if ((record.kind === 'seekGroup' || record.kind === 'forgetGroup') && this.#dead.count > 0) this.#suspects.addAll()
     if (record.kind === 'jobsForgotten') this.#leaving -= record.keys.length
   }
 
@@ -117,9 +124,10 @@ export class JobUpkeep implements Timed {
     const row = state.jobs.rows.rowOfKey(key)
     this.#kept.delete(row)
     this.#looks.delete(row)
+    this.#dead.delete(row)
     if (isJobEnd(job.stage)) return this.#lookAtEnded(job, row)
     const fate = fateOf(state, job, nowMs)
-    if (fate === 'open' && job.stage === 'queued') return this.#awaitExpiry(job, row, nowMs)
+    if (fate === 'open' && job.stage === 'queued') return this.#lookAgain(job, row, nowMs)
     // A parent whose children have ended is due now, and the next tick may come only a tenth of a second later.
     if (fate === 'open' && job.stage === 'delayed') return void (this.#hasUnblocked ||= job.wait !== undefined)
     const isDone = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate, records, nowMs)
@@ -128,19 +136,22 @@ export class JobUpkeep implements Timed {
 
   #lookAtEnded(job: Job, row: number): void {
     const { key, offset, atMs, kind } = job
-    const { erasures } = this.#context.state
+    const { erasures, groups } = this.#context.state
     const { parents } = this.#parts
     this.#handed.delete(key)
     for (const parent of parents.takeWatchers(key)) this.#suspects.add(parent)
     if (!needsChildren(job)) this.#release(key)
     // The name and the result may quote the message.
-    if (erasures.has(offset) || erasures.has(key)) this.#forget(key)
+    if (erasures.has(offset) || erasures.has(key)) return this.#forget(key)
+    if (parents.isHeld(key)) return
+    if (job.stage === 'dead' && groups.get(kind.group)?.dead.has(offset)) this.#dead.set(row, atMs)
     // The time is rounded up, so that many jobs share a record.
-    else if (!parents.isHeld(key)) this.#kept.set(row, JOB_LOOK_MS * Math.ceil((atMs + kind.keepMs) / JOB_LOOK_MS))
+    else this.#kept.set(row, JOB_LOOK_MS * Math.ceil((atMs + kind.keepMs) / JOB_LOOK_MS))
   }
 
-  #awaitExpiry({ atMs, kind: { ttlMs } }: Job, row: number, nowMs: number): void {
-    if (ttlMs > 0 && nowMs < atMs + ttlMs) this.#looks.set(row, atMs + ttlMs)
+  #lookAgain(job: Job, row: number, nowMs: number): void {
+    const nextMs = nextFateMs(this.#context.state, job, nowMs)
+    if (Number.isFinite(nextMs)) this.#looks.set(row, nextMs)
   }
 
   /** Lets a blocked job be published if all its children have ended. @returns false if that must be tried again */
@@ -170,13 +181,18 @@ export class JobUpkeep implements Timed {
     const ready = groups.ifReady(kind.group, nowMs)
     if (ready === undefined) return false
     const { work } = ready
+    // Only an operator's act ends a job that a worker has, or may have from an earlier leader.
+    const isForced = fate === 'erased' || fate === 'topicDeleted' || fate === 'groupDeleted' || fate === 'skipped'
+    if (work !== undefined && !isForced && (work.away.mayClaim(offset, nowMs) || work.holderOf(offset))) return false
     // The group has handed the message out since its last record.
     if (work?.messages.isUnrecorded(offset) && (fate === 'expired' || fate === 'overlooked')) return false
+    const isPublishedLate = fate === 'skipped' && offset !== key
     if (fate === 'overlooked' && !this.#handed.has(key)) {
       this.#handed.add(key)
       work!.messages.revive([offset])
       groups.handOutLater(work!)
-    } else if (fate === 'erased' || fate === 'topicDeleted') cancelling.cancelQueued(job, work, fate)
+    } else if (fate === 'erased' || fate === 'topicDeleted' || fate === 'topicLeft' || isPublishedLate)
+      cancelling.cancelQueued(job, work, fate as CancelReason)
     else this.#context.jobs.cancel(job, fate === 'overlooked' ? 'gone' : fate)
     return true
   }

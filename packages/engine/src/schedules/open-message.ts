@@ -22,7 +22,7 @@ export function openIn(
   const aheadFrom = firstNewIn(state, group, work)(topic, key)
   return offsets.filter((offset) => {
     // `work` is asked directly, because no record lists a message that has just failed.
-    if ((work?.messages.failures.of(offset) ?? 0) > 0) return true
+    if ((work?.messages.attempts.failuresOf(offset) ?? 0) > 0) return true
     if (group.dead.has(offset)) return false
     return offset >= aheadFrom || held?.has(offset) || group.open.has(offset) || group.waiting.has(offset)
   })

@@ -4,7 +4,7 @@ import type { Row, StateRows } from './state-rows.js'
  * The body of a control record, after its type and version on disk. A checksum covers it, so its values are not
  * checked. The values have the type `never`, so that they can be assigned to any field without a cast.
  */
-export type RecordBody = readonly [never, never, never, never, never, never, never, never]
+export type RecordBody = readonly [never, never, never, never, never, never, never, never, never]
 
 /** The format of one kind of control record. */
 export interface RecordFormat<R> {

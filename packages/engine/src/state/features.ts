@@ -50,8 +50,9 @@ export class Features {
   readonly idleGroups: IdleGroups = new IdleGroups()
   readonly expired: ExpiredSubscriptions = new ExpiredSubscriptions()
   readonly erasures: Erasures = new Erasures()
+  readonly jobs: Jobs = new Jobs((group, offset) => this.cancelled.add(group, [offset]))
+  // After the jobs, so that a snapshot has the cancellation of a job that is forgotten while it is written.
   readonly cancelled: CancelledMessages = new CancelledMessages(this.groups)
-  readonly jobs: Jobs = new Jobs()
   readonly backlogs: GroupBacklogs = new GroupBacklogs()
   readonly tenantLimits: TenantLimits = new TenantLimits()
   readonly taken: TakenMessages = new TakenMessages()

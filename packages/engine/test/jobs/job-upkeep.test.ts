@@ -199,7 +199,7 @@ describe('a parent', () => {
   })
 })
 
-test.each([0, 1])('a name stays taken while a redriven job or its successor is open (%i ends first)', (first) => {
+test.each([1, 2])('a name stays taken while a redriven job or its successor is open (%i ends first)', (first) => {
   const bench = idle()
   bench.work(1)
   bench.add({ number: 1, name: 'n' })
@@ -209,11 +209,13 @@ test.each([0, 1])('a name stays taken while a redriven job or its successor is o
   bench.add({ number: 2, name: 'n' })
   bench.command(({ groups }, nowMs) => groups.redrive('g', [dead[0]!.offset], nowMs))
   bench.pass(100)
-  const both = bench.takeHanded(1)
-  bench.settle(1, [both[first]!])
+  const successor = bench.takeHanded(1)
+  expect(successor.map(numberOf)).toEqual([2])
+  if (first === 2) bench.settle(1, successor)
+  else bench.cancel(1)
   bench.pass(100)
-  expect(bench.add({ number: 3, name: 'n' })).toMatchObject({ knownJobs: [idOf(3), idOf(numberOf(both[1 - first]!))] })
-  bench.settle(1, [both[1 - first]!])
+  expect(bench.add({ number: 3, name: 'n' })).toMatchObject({ knownJobs: [idOf(3), idOf(3 - first)] })
+  bench.settle(1, first === 2 ? bench.takeHanded(1) : successor)
   bench.pass(100)
   expect(bench.add({ number: 4, name: 'n' })).toMatchObject({ knownJobs: null })
 })

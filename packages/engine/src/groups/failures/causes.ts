@@ -19,19 +19,12 @@ export const CAUSES = {
   forgotten: 'the broker restarted before the cause was kept',
 } as const
 
-const SILENT = 'the consumer gave no sign of life for'
-
 /** The cause for the messages of a member that has been silent for too long. */
 export function silenceCause(silentMs: number): string {
-  return `${SILENT} ${Math.round(silentMs / 1000)} s`
+  return `the consumer gave no sign of life for ${Math.round(silentMs / 1000)} s`
 }
 
 /** The cause for a message that has had more attempts than its group allows now, if its error cannot be given. */
 export function attemptsCause(attempts: number, maxAttempts: number): string {
   return `it has had ${attempts} attempts, and maxAttempts is ${maxAttempts}`
-}
-
-/** Whether a recorded cause says that the member was lost. */
-export function isLoss(cause: string): boolean {
-  return cause === CAUSES.disconnected || cause === CAUSES.notBack || cause.startsWith(SILENT)
 }

@@ -39,7 +39,7 @@ export class DeadLetterWriter {
     port.reads.readAgain(dying, SPARSE_READ_BYTES_MAX, own, (batches, from, nextOffset) => {
       if (port.isChanging()) return
       const kept = batches.filter(({ batch, topic }) => !state.isDeleted(topic, batch))
-      const { dead, gone } = dying.take(kept, from, nextOffset, (offset) => messages.failures.of(offset))
+      const { dead, gone } = dying.take(kept, from, nextOffset, (offset) => messages.attempts.failuresOf(offset))
       if (gone.length > 0) messages.finish(gone)
       const wanted = dead.filter(({ batch, index }) => {
         const offset = baseOffsetOf(batch) + index

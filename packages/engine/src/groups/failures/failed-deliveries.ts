@@ -1,4 +1,5 @@
 import { offsetsOf } from '../../flat-ranges.js'
+import type { WaitReason } from '../../state/groups/waits.js'
 import type { Cause } from './causes.js'
 
 /** Why and how a delivery has failed. */
@@ -9,13 +10,8 @@ export interface Failure extends Cause {
    * The text that replaces {@link cause} in a dead letter, if the consumer may not publish to the dead-letter topic.
    */
   readonly letterCause?: string | undefined
-  /** Whether the member has only postponed the message: the attempt does not count. */
-  readonly isPostponed?: boolean
-  /**
-   * Whether the failure is only assumed, because the member was lost. If the member returns and claims the message in
-   * time, the attempt has not failed.
-   */
-  readonly isPresumed?: boolean
+  /** Why the message waits afterwards. The attempt counts unless it is `postponed`. */
+  readonly reason: Extract<WaitReason, 'retry' | 'postponed' | 'lost' | 'lapsed'>
   /** Whether there is no further attempt. */
   readonly isFinal: boolean
   /** Milliseconds from {@link atMs} until the next attempt; null: according to the settings. */

@@ -2,8 +2,7 @@ import { OffsetRanges, type SessionJoinPacket } from '@gomq/protocol'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import { pairsOf } from '../../flat-ranges.js'
-import { GROUP_AWAY_MS, GROUP_BUSY_MS, GROUP_CLAIMED_MAX, GROUP_SILENCE_MS_MIN, leaseMsFor } from '../../limits.js'
-import { partsOfSessionKey } from '../../state/sessions/session-key.js'
+import { GROUP_AWAY_MS, GROUP_BUSY_MS, GROUP_CLAIMED_MAX, GROUP_SILENCE_MS_MIN } from '../../limits.js'
 import type { MessageStates } from '../messages/message-states.js'
 import { HeldMessages } from './held-messages.js'
 import type { LeaseWatch } from './lease-watch.js'
@@ -131,22 +130,12 @@ export class AwayMembers {
   }
 
   /**
-   * Whether a member that joined under an earlier leader may be working on a message that no known member holds. The
-   * log stores a lease like a postponement, so the answer is also true for a short one of those.
+   * Whether a member that joined under an earlier leader may be working on a message that no known member holds: it has
+   * a lease, or that leader may have handed it out in its last moments.
    */
-  mayClaim(offset: number, ackTimeoutMs: number, nowMs: number): boolean {
-    if (this.#returnUntilMs === 0) return false
-    const { failures } = this.#messages()
-    const dueMs = failures.dueMsOf(offset) ?? 0
-    if (dueMs <= nowMs) return nowMs < this.#returnUntilMs
-    const isRetry = failures.lastOf(offset)?.attempt === failures.of(offset)
-    return !isRetry && dueMs <= this.#returnUntilMs + leaseMsFor(ackTimeoutMs)
-  }
-
-  /** Whether such a member has begun the message: its lease counts an attempt, of which no failure is recorded. */
-  hasBegun(offset: number, ackTimeoutMs: number, nowMs: number): boolean {
-    const { failures } = this.#messages()
-    return this.mayClaim(offset, ackTimeoutMs, nowMs) && failures.of(offset) > (failures.lastOf(offset)?.attempt ?? 0)
+  mayClaim(offset: number, nowMs: number): boolean {
+    const { inherited, attempts } = this.#messages()
+    return inherited.has(offset) || (nowMs < this.#returnUntilMs && (attempts.waitOf(offset)?.dueMs ?? 0) <= nowMs)
   }
 
   /** Whether members that joined under an earlier leader may still come back. If so, `again` is called later. */
@@ -200,8 +189,7 @@ export class AwayMembers {
   #restore(member: Member, { claims, givenUp, done }: SessionJoinPacket, nowMs: number): readonly number[] {
     const { highWatermark } = this.#context.delivery
     const messages = this.#messages()
-    const { failures } = messages
-    const { clientId } = partsOfSessionKey(member.connection.clientId)
+    const { attempts } = messages
     const lost = new OffsetRanges()
     /** All claimed messages that the member neither holds nor has settled. */
     const forfeited = new HeldMessages()
@@ -218,8 +206,9 @@ export class AwayMembers {
       const held = new OffsetRanges()
       for (let offset = from; offset < to; offset++) {
         // A message that was given up had begun if it has a lease, for which the log counts its attempt.
-        if (what !== 'given up' || failures.of(offset) === attempt) begun.push([handout, attempt, offset, offset + 1])
-        const outcome = own.has(offset) ? 'answered' : this.#decide(what, offset, attempt, clientId, nowMs)
+        if (what !== 'given up' || attempts.failuresOf(offset) === attempt)
+          begun.push([handout, attempt, offset, offset + 1])
+        const outcome = own.has(offset) ? 'answered' : this.#decide(what, offset, attempt, member, nowMs)
         const isLast = messages.isLastAttempt(attempt)
         if (outcome === 'held' && messages.isSuspect(offset) && member.separatesSuspects(isLast))
           member.handleSuspect(offset, isLast)
@@ -248,19 +237,22 @@ export class AwayMembers {
   }
 
   /** Decides one claim of a member that joined under an earlier leader. */
-  #decide(what: Claimed, offset: number, attempt: number, clientId: string, nowMs: number): Outcome {
+  #decide(what: Claimed, offset: number, attempt: number, member: Member, nowMs: number): Outcome {
     const messages = this.#messages()
-    const { failures } = messages
-    if (what !== 'given up') {
-      const state = this.#claim(offset, attempt, nowMs)
-      // If a message in work is done, another member has settled it.
-      return state !== 'done' ? state : what === 'done' ? 'answered' : 'lost'
+    const { attempts } = messages
+    if (what === 'given up') {
+      const wait = attempts.waitOf(offset)
+      // The log has the member's report, or that of another member that got the message with the same attempt number.
+      if ((wait?.reason === 'postponed' && wait.dueMs > nowMs) || attempts.isReported(offset, attempt))
+        return 'answered'
     }
-    // Another member may have got the message with the same attempt number. That member's failure still counts.
-    if (messages.waitsForDelay(offset, attempt, clientId)) return 'answered'
-    const state = failures.isRecorded(offset, attempt) ? 'lost' : this.#claim(offset, attempt, nowMs)
+    const state = this.#claim(offset, attempt, nowMs)
     if (state === 'held') return state
-    return failures.counts(offset, attempt, state === 'done') ? 'answered' : 'lost'
+    // The member is told of the cancellation instead, and its report is refused.
+    if (state === 'done' && member.reportsStarts && messages.isCancelled(offset)) return 'answered'
+    if (what === 'given up') return attempts.counts(offset, attempt, state === 'done') ? 'answered' : 'lost'
+    // If a message in work is done, another member has settled it.
+    return state === 'done' && what === 'done' ? 'answered' : 'lost'
   }
 
   /**

@@ -30,6 +30,10 @@ export class HeldMessages {
     return this.#all.count
   }
 
+  has(offset: number): boolean {
+    return this.#all.has(offset)
+  }
+
   /** The messages from an offset on, as ascending half-open ranges. */
   rangesFrom(offset: number): number[] {
     return this.#all.within(offset, Number.POSITIVE_INFINITY)

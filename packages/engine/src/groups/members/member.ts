@@ -193,9 +193,7 @@ export class Member {
 
   /** Whether the member holds the message. */
   has(offset: number): boolean {
-    if (this.#begun?.has(offset)) return true
-    for (const { offsets } of this.#held) if (offsets.has(offset)) return true
-    return false
+    return this.#held.has(offset)
   }
 
   /** Whether the program has started on the message, as in {@link heldByStart}. */
@@ -431,6 +429,11 @@ export class Member {
    */
   answeredWithin(handout: number, from: number, to: number): number[] {
     return this.#answered.get(handout)?.offsets.within(from, to) ?? []
+  }
+
+  /** All messages that {@link answeredWithin} finds, as ascending half-open ranges. */
+  get answered(): number[] {
+    return this.#answered.rangesFrom(0)
   }
 
   /**

@@ -6,6 +6,8 @@ import { ScatteredOffsets } from '../../scattered-offsets.js'
 export interface KeyOrderPort {
   /** The key of a record as a string; undefined: it has none. @param batch  not compressed */
   nameAt(batch: Uint8Array, index: number): string | undefined
+  /** Called for each message with a key that {@link KeyOrder.admit} lets through. */
+  handleAdmitted(key: string, offset: number): void
   /** Gets a parked message whose turn has come. It must be passed to {@link KeyOrder.admit} again. */
   handleUnparked(offset: number): void
   /** Called when the last unfinished message of a key is finished. */
@@ -55,10 +57,14 @@ export class KeyOrder {
     return this.#queues.get(key)?.offsets.min
   }
 
+  /** The key of an unfinished message; undefined: it has none. For a parked message this checks all keys. */
+  keyOf(offset: number): string | undefined {
+    return this.#queueOf(offset)?.key
+  }
+
   /** Whether a message with the key of this one is in work. For a parked message this checks all keys. */
   isKeyInWork(offset: number): boolean {
-    const queue = this.#unparked.get(offset) ?? [...this.#queues.values()].find(({ offsets }) => offsets.has(offset))
-    return queue !== undefined && queue.inWork > 0
+    return (this.#queueOf(offset)?.inWork ?? 0) > 0
   }
 
   /** Adds a message of a key that has no other. It must be passed to {@link admit}. */
@@ -104,6 +110,7 @@ export class KeyOrder {
         }
         this.#unparked.set(offset, queue)
         this.start(offset, offset + 1)
+        this.#port.handleAdmitted(queue.key, offset)
       }
       if (admitted.at(-1) === index) admitted[admitted.length - 1] = index + 1
       else admitted.push(index, index + 1)
@@ -175,19 +182,22 @@ export class KeyOrder {
 
   /** Takes out a parked message before its turn. Checks all keys. @returns whether the message was parked */
   unpark(offset: number): boolean {
-    if (this.#unparked.has(offset)) return false
-    for (const queue of this.#queues.values()) {
-      if (!queue.offsets.has(offset)) continue
-      this.#unparked.set(offset, queue)
-      return true
-    }
-    return false
+    const queue = this.#unparked.has(offset) ? undefined : this.#queueOf(offset)
+    if (queue !== undefined) this.#unparked.set(offset, queue)
+    return queue !== undefined
   }
 
   /** Takes out the parked messages of each key, as half-open ranges. The order cannot be used afterwards. */
   *end(): Generator<readonly number[]> {
     for (const [offset, { offsets }] of this.#unparked) offsets.remove(offset, offset + 1)
     for (const { offsets } of this.#queues.values()) yield offsets.toArray()
+  }
+
+  #queueOf(offset: number): KeyQueue | undefined {
+    const unparked = this.#unparked.get(offset)
+    if (unparked !== undefined) return unparked
+    for (const queue of this.#queues.values()) if (queue.offsets.has(offset)) return queue
+    return undefined
   }
 
   #enqueue(key: string | undefined, offset: number): KeyQueue | undefined {

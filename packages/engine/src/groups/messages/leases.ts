@@ -1,8 +1,9 @@
 import { OffsetRanges } from '@gomq/protocol'
 import { offsetsOf, pairsOf } from '../../flat-ranges.js'
-import { deleteOffsets, GIVEN_BACK_DUE } from '../../state/groups/groups.js'
+import { deleteOffsets } from '../../state/groups/groups.js'
+import { FIXED_DUE_MS, type Wait } from '../../state/groups/waits.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
-import type { Failures } from '../failures/failures.js'
+import type { Attempts } from '../failures/attempts.js'
 import type { ProgressNotes } from './progress-notes.js'
 
 /**
@@ -13,25 +14,25 @@ export type LeaseKind = 'unbegun' | 'begun' | 'awaited'
 
 /** The parts of a group that {@link Leases} updates. */
 export interface LeasesParts {
-  readonly failures: Failures
+  readonly attempts: Attempts
   readonly notes: ProgressNotes
   /** Most leases that one record starts or ends. */
   readonly perRecord: number
-  /** Called when a lease has ended and the message has never failed. */
-  handleGivenBack(offset: number): void
+  /** Called when the lease of a free message has ended, with the wait that follows it. */
+  handleEnded(offset: number, wait: Wait): void
   /** Called when there is something to record soon. */
   handleProgress(): void
 }
 
 /**
- * The leases of a group's messages. While a message has a lease, the log lists it as if its current attempt had failed,
- * with the end of the lease as its due time. So if this broker is lost, the next leader hands the message out at that
- * time, unless its member comes back before. The lease of a message that is not known to have begun counts no attempt.
+ * The leases that this leader gives. The log lists a message with a lease as `running` or `reserved`, with the end of
+ * the lease as its due time. If this broker is lost, the next leader hands the message out at that time, unless its
+ * member comes back before.
  */
 export class Leases {
   readonly #parts: LeasesParts
   /**
-   * Messages with a lease. The value is 1 if {@link Failures.endsInLetter} was true before the lease, or if the member
+   * Messages with a lease. The value is 1 if {@link Attempts.endsInLetter} was true before the lease, or if the member
    * has claimed the message. Otherwise it is 0.
    */
   readonly #leased = new OffsetNumbers()
@@ -59,14 +60,16 @@ export class Leases {
   /** Starts or renews the leases of held messages: all that are awaited, else as many as fit into the next record. */
   grant(ranges: readonly number[], untilMs: number, kind: LeaseKind): void {
     if (ranges.length === 0) return
-    const { failures, notes, perRecord } = this.#parts
+    const { attempts, notes, perRecord } = this.#parts
     for (const offset of offsetsOf(ranges)) {
       if (this.#notedCount >= perRecord && kind !== 'awaited') break
       this.#notedCount++
-      this.#leased.set(offset, this.#leased.get(offset) ?? Number(failures.endsInLetter(offset)))
+      this.#leased.set(offset, this.#leased.get(offset) ?? Number(attempts.endsInLetter(offset)))
+      const [failures, followsCrash] = [attempts.failuresOf(offset), attempts.hasCrashed(offset)]
       // The count must not exceed the member's attempt, or the next leader would refuse the member's claim.
-      notes.retry(offset, kind === 'unbegun' ? failures.of(offset) : failures.attemptOf(offset), untilMs)
-      failures.set(offset, failures.of(offset))
+      if (kind === 'unbegun') notes.wait(offset, { reason: 'reserved', failures, dueMs: untilMs, followsCrash })
+      else notes.wait(offset, { reason: 'running', failures: attempts.attemptOf(offset), dueMs: untilMs, followsCrash })
+      attempts.hold(offset, failures, followsCrash)
     }
     this.#parts.handleProgress()
   }
@@ -107,16 +110,16 @@ export class Leases {
    */
   end(from: number, to: number, nowMs: number): void {
     if (this.#released.isEmpty) return
-    const { failures, notes } = this.#parts
+    const { attempts, handleEnded } = this.#parts
     for (const offset of offsetsOf(this.#released.within(from, to))) {
       const endsInLetter = this.#leased.get(offset)
       if (endsInLetter === undefined) continue
       this.#leased.delete(offset)
-      failures.setOvertaken(offset, false)
-      const [count, dueMs] = [failures.of(offset), endsInLetter ? nowMs : GIVEN_BACK_DUE]
-      failures.set(offset, count, dueMs)
-      notes.retry(offset, count, dueMs)
-      if (!endsInLetter) this.#parts.handleGivenBack(offset)
+      attempts.handleReleased(offset)
+      handleEnded(offset, {
+        ...(endsInLetter ? { reason: 'requeued', dueMs: nowMs } : { reason: 'returned', dueMs: FIXED_DUE_MS.returned }),
+        ...{ failures: attempts.failuresOf(offset), followsCrash: attempts.hasCrashed(offset) },
+      })
     }
     this.#released.remove(from, to)
     this.#parts.handleProgress()

@@ -11,31 +11,19 @@ import {
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import type { EngineContext } from '../../engine-context.js'
 import { countOf, offsetsOf, pairsOf } from '../../flat-ranges.js'
-import {
-  BACKLOG_QUEUE_RANGES_MAX,
-  GROUP_AWAY_MS,
-  GROUP_ERRORS_MAX,
-  KEYS_READ_BYTES_MAX,
-  leaseMsFor,
-} from '../../limits.js'
+import { BACKLOG_QUEUE_RANGES_MAX, GROUP_ERRORS_MAX, KEYS_READ_BYTES_MAX } from '../../limits.js'
 import type { BacklogPlaces, BacklogRecord } from '../../state/groups/group-backlogs.js'
 import type { GroupProgress } from '../../state/groups/group-records.js'
-import {
-  deleteOffsets,
-  GIVEN_BACK_DUE,
-  type Group,
-  NEVER_DUE,
-  SENT_BACK_DUE,
-  waitingOf,
-} from '../../state/groups/groups.js'
+import { deleteOffsets, type Group } from '../../state/groups/groups.js'
 import { formerFilters } from '../../state/groups/topic-periods.js'
+import { FIXED_DUE_MS, hasCrashed, isLease, type Wait } from '../../state/groups/waits.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
 import { type Floors, thinnedBounds } from '../../state/retention/policies.js'
 import { KeyBacklogs } from '../backlogs/key-backlogs.js'
-import { attemptsCause, CAUSES, type Cause, isLoss } from '../failures/causes.js'
+import { Attempts } from '../failures/attempts.js'
+import { attemptsCause, CAUSES, type Cause } from '../failures/causes.js'
 import { DueTimes } from '../failures/due-times.js'
 import { FailedDeliveries, type Failure } from '../failures/failed-deliveries.js'
-import { Failures } from '../failures/failures.js'
 import { PendingDeadLetters } from '../failures/pending-dead-letters.js'
 import { retryDelayMs } from '../failures/retry-delay.js'
 import type { GroupReads, TopicBatch } from '../group-reads.js'
@@ -46,13 +34,16 @@ import type { TenantRates } from '../tenants/tenant-rates.js'
 import type { BatchSlice } from './batch-slice.js'
 import { CrashSuspects } from './crash-suspects.js'
 import { DeletedRetries } from './deleted-retries.js'
+import { InheritedLeases } from './inherited-leases.js'
 import { KeyOrder } from './key-order.js'
 import { type LeaseKind, Leases } from './leases.js'
 import { keyAt, type MessageKey, orderNameOf } from './message-key.js'
 import { PriorityLevel } from './priority-level.js'
 import { ProgressNotes } from './progress-notes.js'
 import { ReadyQueue, type Source } from './ready-queue.js'
+import { RepeatedKeys } from './repeated-keys.js'
 import { SetAside } from './set-aside.js'
+import { UniqueNames } from './unique-names.js'
 import { UnknownKeys } from './unknown-keys.js'
 
 /** Most characters of an error text that the log keeps for a failed delivery. A dead letter has the whole text. */
@@ -67,11 +58,13 @@ export interface MessageStatesPort {
   readonly pauses: Pauses
   /** Most messages whose state changes in one turn of the event loop, or in one record. */
   readonly perTurn: number
+  /** An earlier leader may have handed out the messages below this offset; 0: there was none. */
+  readonly inheritedEnd: number
   settings(): GroupSettings
   topics(): GroupTopics
   /** Whether every member may read the topic, which is one of the group's current or former topics. */
   mayRead(topic: string): boolean
-  /** Whether a record, committed or pending, cancels a message in [from, to) that the group has not finished. */
+  /** Whether a record, committed or pending, cancels a message in [from, to) for good. */
   hasCancelled(from: number, to: number): boolean
   /** Whether new messages have to wait. */
   isWindowFull(): boolean
@@ -111,9 +104,10 @@ export interface MessageStatesPort {
  *
  * - _new_: never handed out. In a _backlog_, if the group has read past it ({@link ReadyQueue.backlogs}).
  * - _ready_: the next free member gets it ({@link ready}).
- * - _parked_: it waits for another message with its key ({@link KeyOrder}).
+ * - _parked_: it waits for another message with its key or `unique` name ({@link KeyOrder}, {@link UniqueNames}).
  * - _set aside_: no member that is fit for it was free ({@link SetAside}).
- * - _in work_: a member holds it. After a moment it gets a lease ({@link Leases}).
+ * - _in work_: a member holds it. After a moment it gets a lease ({@link Leases}). A message with a lease of an
+ *   earlier leader is in work, too ({@link inherited}).
  * - _waiting_: it has failed or was postponed, and has a due time ({@link DueTimes}).
  * - _dying_: its dead letter is not written yet ({@link dying}).
  *
@@ -125,7 +119,8 @@ export interface MessageStatesPort {
 export class MessageStates {
   readonly ready: ReadyQueue
   readonly dying: PendingDeadLetters
-  readonly failures: Failures
+  readonly attempts: Attempts
+  readonly inherited: InheritedLeases = new InheritedLeases()
   readonly #port: MessageStatesPort
   readonly #group: Group
   readonly #dueTimes = new DueTimes()
@@ -137,10 +132,9 @@ export class MessageStates {
   readonly #notes = new ProgressNotes()
   readonly #leases: Leases
   readonly #deleted: DeletedRetries
-  /**
-   * Messages that a member gave back without a failure, but that the log lists as waiting for a retry, because they had
-   * a lease; and redriven messages. The values are not used.
-   */
+  readonly #names: UniqueNames
+  readonly #repeated: RepeatedKeys
+  /** The messages that wait as `returned` or `redriven`, so that they can be counted. The values are not used. */
   readonly #givenBack = new OffsetNumbers()
   /** Undefined: the group does not keep the order of keys. */
   #keys: { readonly order: KeyOrder; readonly unknown: UnknownKeys; readonly backlogs: KeyBacklogs } | undefined
@@ -158,12 +152,20 @@ export class MessageStates {
     const { delivery } = context
     this.#port = port
     this.#group = group
-    this.failures = new Failures(group, delivery.nowMs)
+    this.attempts = new Attempts(context.state, group, delivery.nowMs)
+    this.#repeated = new RepeatedKeys(port.inheritedEnd)
+    this.#names = new UniqueNames({
+      nameAt: (offset) => context.state.jobs.nameAt(group.name, offset),
+      handleFree: (offset) => {
+        this.ready.addAgain(offset, offset + 1)
+        port.wake()
+      },
+    })
     this.#leases = new Leases({
-      failures: this.failures,
+      attempts: this.attempts,
       notes: this.#notes,
       perRecord: port.perTurn,
-      handleGivenBack: (offset) => void this.#givenBack.set(offset, 0),
+      handleEnded: (offset, wait) => this.#noteWait(offset, wait),
       handleProgress: () => port.handleProgress(),
     })
     this.#deleted = new DeletedRetries({
@@ -203,10 +205,10 @@ export class MessageStates {
           this.#keys?.unknown.unread.add(from, to)
         },
         hasUnfinished: (topic) => this.#hasUnfinished(topic),
-        failuresOf: (offset) => this.failures.of(offset),
+        failuresOf: (offset) => this.attempts.failuresOf(offset),
         crashHintOf: (offset) => this.#suspects.hintOf(offset),
-        isKnown: (offset) => this.failures.has(offset),
-        isGone: ({ batch, topic }) => isExpired(batch, delivery.nowMs) || context.isRemoved(topic, batch),
+        isKnown: (offset) => this.attempts.has(offset),
+        isGone: (batch) => this.#isGone(batch),
         isEnding: (batch) => this.#isEnding(batch, delivery.nowMs),
         endIfGone: (slice) => this.#endIfGone(slice, delivery.nowMs),
         handleGone: (ranges) => this.finish(ranges),
@@ -216,7 +218,7 @@ export class MessageStates {
       group.positions,
       context.state.backlogs.of(group.name),
     )
-    this.#loading.push(this.#recover(delivery.nowMs))
+    this.#loading.push(this.#recover())
     this.#setOrder([])
   }
 
@@ -225,7 +227,7 @@ export class MessageStates {
     return this.#loading.length > 0
   }
 
-  /** Whether messages wait for earlier ones with their key. Then batches are never handed out as a whole. */
+  /** Whether messages wait for earlier ones with their key. */
   get isOrdered(): boolean {
     return this.#keys !== undefined
   }
@@ -316,6 +318,7 @@ export class MessageStates {
       const needsTopic = typeof settings.tenants?.by === 'object'
       const order = new KeyOrder({
         nameAt: (batch, index) => orderNameOf(settings, needsTopic ? topicOf(batch) : '', keyAt(batch, index)),
+        handleAdmitted: (name, offset) => this.#repeated.handleHandedOut(name, offset),
         handleUnparked: (offset) => ready.addAgain(offset, offset + 1),
         handleFree: (name) => backlogs.handleFree(name),
       })
@@ -329,7 +332,8 @@ export class MessageStates {
       })
       for (const [from, to] of pairsOf(inWork)) order.start(from, to)
       this.#keys = { order, backlogs, unknown: new UnknownKeys(this.#port.readable) }
-      this.#loading.push(this.#keys.unknown.load(this.#group))
+      const isDying = (offset: number) => this.attempts.waitOf(offset)?.reason === 'dying'
+      this.#loading.push(this.#keys.unknown.load(this.#group, isDying))
     }
     this.#loadMore()
   }
@@ -343,7 +347,7 @@ export class MessageStates {
     const { order, unknown } = this.#keys
     const own = {
       wants: (topic: string) => this.#hasUnfinished(topic),
-      isKnown: (offset: number) => this.failures.has(offset),
+      isKnown: (offset: number) => this.attempts.has(offset),
     }
     const park = (offset: number) => this.ready.removeAgain(offset, offset + 1).length > 0
     this.#port.reads.readAgain(unknown, KEYS_READ_BYTES_MAX, own, (batches, from, nextOffset) =>
@@ -396,27 +400,45 @@ export class MessageStates {
       deleteOffsets(this.#givenBack, base + from, base + to)
       if (isNew) this.#notes.open(base + from, base + to)
     }
-    const left = this.hasCancelled(batch) ? this.#finishCancelled(base, taken) : taken
-    return this.#keys?.order.admit(batch, left) ?? left
+    const left = this.#hasCancelled(batch) ? this.#finishCancelled(base, taken) : taken
+    const inOrder = this.#keys?.order.admit(batch, left) ?? left
+    return this.#hasNames ? this.#admitByName(base, inOrder) : inOrder
+  }
+
+  get #hasNames(): boolean {
+    return Boolean(this.#port.context.state.jobs.ofGroup(this.#group.name)?.byName.size)
+  }
+
+  /** A message that waits for its name stays the first of its key. */
+  #admitByName(base: number, positions: readonly number[]): number[] {
+    const admitted = new OffsetRanges()
+    for (const position of offsetsOf(positions))
+      if (this.#names.admit(base + position)) admitted.add(position, position + 1)
+      else this.#keys?.order.stop(base + position, base + position + 1)
+    return admitted.toArray()
+  }
+
+  /** Whether {@link take} may leave out messages of the batch. Then it is not handed out as a whole. */
+  mayLeaveOut(batch: Uint8Array): boolean {
+    return this.isOrdered || this.#hasNames || this.#hasCancelled(batch)
   }
 
   isCancelled(offset: number): boolean {
     return this.#port.hasCancelled(offset, offset + 1)
   }
 
-  /** Whether a message of the batch is cancelled. Then the batch is not handed out as a whole. */
-  hasCancelled(batch: Uint8Array): boolean {
+  #hasCancelled(batch: Uint8Array): boolean {
     return this.#port.hasCancelled(baseOffsetOf(batch), nextOffsetOf(batch))
   }
 
-  /** Whether the log has a lease for the message, or will have. Its due time is then no time of a retry. */
+  /** Whether this leader has given the message a lease that has not ended, or has given it back to its member. */
   isLeased(offset: number): boolean {
     return this.#leases.has(offset)
   }
 
   /** Whether the message was handed out or redriven, and no record says so yet. */
   isUnrecorded(offset: number): boolean {
-    return this.#notes.isOpened(offset) || this.failures.has(offset)
+    return this.#notes.isOpened(offset) || this.attempts.has(offset)
   }
 
   /** Ready -> set aside, or parked. Takes the first messages of `source`, because no member is fit for them now. */
@@ -430,6 +452,7 @@ export class MessageStates {
       source instanceof TenantTurn ? this.#admit(slice, slice.take(1, all), source.isNew) : this.take(source, all, all)
     const ranges = taken.map((position) => baseOffsetOf(batch) + position)
     if (ranges.length === 0) return
+    for (const [from, to] of pairsOf(ranges)) this.#names.stop(from, to)
     const aside = afterCrash === 'begun' ? this.#suspectsAside : this.#aside
     const keepsTurn = source instanceof TenantTurn && this.#port.topics().levelOf(topic) >= 0
     if (keepsTurn) this.ready.tenantQueues!.setAside(source, ranges[0]!)
@@ -468,7 +491,7 @@ export class MessageStates {
   /** In work -> done. Also for messages that were taken out of another state. */
   finish(ranges: readonly number[]): void {
     for (const [from, to] of pairsOf(ranges)) {
-      this.ready.tenantQueues?.inWork.stop(from, to)
+      this.#stop(from, to)
       this.#notes.finish(from, to)
       this.#leases.forget(from, to)
       deleteOffsets(this.#givenBack, from, to)
@@ -514,8 +537,8 @@ export class MessageStates {
    * @param onNoted  called when the last of the failures is noted for the next record, or when {@link close} drops them
    */
   fail(ranges: readonly number[], failure: Failure, onNoted?: () => void): void {
-    if (!failure.isPresumed) for (const [from, to] of pairsOf(ranges)) this.#suspects.remove(from, to)
-    for (const [from, to] of pairsOf(ranges)) this.ready.tenantQueues?.inWork.stop(from, to)
+    if (isSurvived(failure)) for (const [from, to] of pairsOf(ranges)) this.#suspects.remove(from, to)
+    for (const [from, to] of pairsOf(ranges)) this.#stop(from, to)
     this.#failed.add(ranges, failure, onNoted)
     this.#noteFailed()
   }
@@ -545,15 +568,18 @@ export class MessageStates {
   /** Waiting -> ready, or dying if no attempt is left. */
   takeDue(nowMs: number): void {
     const due = this.#dueTimes.takeDue(nowMs, this.#port.perTurn)
-    for (const offset of due) this.#handleDue(offset)
+    for (const offset of due)
+      if (this.inherited.has(offset)) this.#endInherited(offset)
+      else this.#handleDue(offset)
     if (due.length === this.#port.perTurn) this.#resumeLater()
   }
 
   /** Like {@link takeDue}, but before the due time. Ignores messages that do not wait. */
   retryNow(offsets: readonly number[], nowMs: number): void {
     for (const offset of offsets) {
-      if (!this.#unschedule(offset)) continue
-      this.#noteRetry(offset, this.failures.of(offset), nowMs)
+      if (this.inherited.has(offset) || !this.#unschedule(offset)) continue
+      const wait = this.attempts.waitOf(offset)!
+      this.#noteWait(offset, wait.dueMs > nowMs ? { ...wait, dueMs: nowMs } : wait)
       this.#handleDue(offset)
     }
     this.#port.handleProgress()
@@ -578,16 +604,17 @@ export class MessageStates {
       else if (this.#takeOut(offset)) done.push(offset)
       else if (marks(offset)) marked.push(offset)
     for (const offset of [...done, ...marked])
-      this.#port.context.jobs.handleCancelled(this.#group.name, offset, this.failures.of(offset))
+      this.#port.context.jobs.handleCancelled(this.#group.name, offset, this.attempts.failuresOf(offset))
     for (const offset of done) this.finish([offset, offset + 1])
     this.#noteCancelled([...done, ...marked], nowMs)
     if (marked.length > 0) this.#port.handleProgress()
     return { done, marked }
   }
 
-  /** Whether it is known that the key of a free message is not in work, and that its tenant is below its limit. */
+  /** Whether it is known that the key and name of a free message are not in work, and that its tenant is below its limit. */
   hasPlaceFor(offset: number): boolean {
     if (this.#keys?.unknown.unread.min !== undefined || this.#keys?.order.isKeyInWork(offset)) return false
+    if (this.#names.isTaken(offset)) return false
     return this.ready.tenantQueues?.hasPlaceFor(offset) ?? true
   }
 
@@ -599,41 +626,28 @@ export class MessageStates {
    *   will get it
    */
   claim(offset: number, attempt: number): 'held' | 'done' | 'lost' {
-    const { failures } = this
+    const { attempts } = this
     this.#leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
-    const count = failures.of(offset)
+    // If a record lists the message, then the earlier ones of its key are recorded as finished.
+    if (!attempts.has(offset) && this.#repeated.mustRepeat(offset, (at) => this.#keys?.order.keyOf(at))) return 'lost'
     const tenant = this.ready.tenantQueues?.tenantOfAgain(offset)
     // The member has seen `attempt - 1` failures. The log may count fewer, or one more if the message has a lease. So a
     // count of up to `attempt` is accepted.
-    if (attempt > 0 && count <= attempt && this.#takeOut(offset)) {
+    if (attempt > 0 && attempts.failuresOf(offset) <= attempt && this.#takeOut(offset)) {
       this.#start(offset)
       if (tenant !== undefined) this.ready.tenantQueues!.inWork.learn(offset, tenant.name)
       this.#givenBack.delete(offset)
-      // A member that returns clears only its own attempt of suspicion.
-      const isEarlierSuspect = this.isSuspect(offset) && (count < attempt || failures.wasLost(offset, attempt - 1))
-      if (!isEarlierSuspect) this.#suspects.remove(offset, offset + 1)
-      const isOvertaken = count === attempt && failures.isRecorded(offset, attempt)
-      failures.setOvertaken(offset, isOvertaken)
-      if (count !== attempt - 1 && !isOvertaken) failures.set(offset, attempt - 1)
-      if (count < attempt - 1) failures.setUnrecorded(offset, attempt - 1)
+      attempts.handleClaimed(offset, attempt)
+      if (!attempts.hasCrashed(offset)) this.#suspects.remove(offset, offset + 1)
       this.#leases.handleClaimed(offset)
       return 'held'
     }
-    const { open, dead } = this.#group
-    // Perhaps no committed record lists the message yet, because a member has just claimed it, or it has just failed.
-    const isKnown = this.#leases.has(offset) || failures.has(offset) || dead.has(offset) || open.has(offset)
-    return isKnown || this.ready.mayBeNew(offset) ? 'lost' : 'done'
-  }
-
-  /**
-   * Whether the message waits for a delay that a member has asked for, and not for the end of this client's lease. The
-   * log stores both alike, so a short postponement is not recognised.
-   */
-  waitsForDelay(offset: number, attempt: number, clientId: string): boolean {
-    const leasedUntilMs = this.#port.context.delivery.nowMs + leaseMsFor(this.#port.settings().ackTimeoutMs)
-    if ((this.failures.dueMsOf(offset) ?? 0) > leasedUntilMs && !this.#leases.has(offset)) return true
-    const last = this.failures.lastOf(offset)
-    return last?.attempt === attempt && last.clientId !== clientId && !isLoss(last.error)
+    const { name, open, dead } = this.#group
+    // Perhaps no committed record lists the message yet, because a member has just got it, or it has just failed.
+    const isKnown = this.#leases.has(offset) || attempts.has(offset) || dead.has(offset) || open.has(offset)
+    const stage = this.#port.context.jobs.ofMessage(name, offset)?.stage
+    if (stage === 'done' || stage === 'cancelled') return isKnown ? 'lost' : 'done'
+    return isKnown || stage !== undefined || this.ready.mayBeNew(offset) ? 'lost' : 'done'
   }
 
   /** Whether the log says that the message was handed out and is not done. */
@@ -643,7 +657,7 @@ export class MessageStates {
 
   /** Dying -> dead. The dead letter is at `letterOffset`. */
   markDead(offset: number, letterOffset: number): void {
-    this.#port.context.jobs.handleDead(this.#group.name, offset, this.failures.of(offset), letterOffset)
+    this.#port.context.jobs.handleDead(this.#group.name, offset, this.attempts.failuresOf(offset), letterOffset)
     this.#notes.markDead(offset, letterOffset)
     this.#forget(offset, offset + 1)
     this.#port.handleProgress()
@@ -653,10 +667,9 @@ export class MessageStates {
   revive(offsets: readonly number[]): void {
     for (const offset of offsets) {
       // An earlier request has redriven this message, and its record has not committed yet.
-      if (this.failures.isRecent(offset)) continue
+      if (this.attempts.isRecent(offset)) continue
       this.#port.context.jobs.handleRevived(this.#group.name, offset)
-      this.#noteRetry(offset, 0, SENT_BACK_DUE)
-      this.#givenBack.set(offset, 0)
+      this.#noteWait(offset, { reason: 'redriven', failures: 0, dueMs: FIXED_DUE_MS.redriven, followsCrash: false })
       this.#makeReady(offset, offset + 1)
     }
     this.#port.handleProgress()
@@ -665,7 +678,7 @@ export class MessageStates {
   /** Dead -> done. */
   discard(offsets: readonly number[], nowMs: number): void {
     // A message that is handed out again is no longer dead.
-    const discarded = offsets.filter((offset) => !this.failures.isRecent(offset))
+    const discarded = offsets.filter((offset) => !this.attempts.isRecent(offset))
     for (const offset of discarded) this.#notes.finish(offset, offset + 1)
     this.#noteCancelled(discarded, nowMs)
     this.#port.handleProgress()
@@ -698,8 +711,8 @@ export class MessageStates {
   }
 
   /** Must be called when a progress record has committed. */
-  handleWritten({ retries }: GroupProgress): void {
-    this.failures.handleCommitted(retries, this.#leases)
+  handleWritten(record: GroupProgress): void {
+    this.attempts.handleCommitted(record, this.#leases)
   }
 
   /** Drops the failures that are not noted yet. Called after a seek, which forgets all retries. */
@@ -709,24 +722,19 @@ export class MessageStates {
   }
 
   /** Puts the messages that the log lists as unfinished into their states. Yields after each. */
-  *#recover(nowMs: number): Generator<void> {
-    const { open, waiting, failed } = this.#group
-    const leasedUntilMs = nowMs + leaseMsFor(this.#port.settings().ackTimeoutMs)
+  *#recover(): Generator<void> {
+    const { open, waiting } = this.#group
     for (const [from, to] of pairsOf(open.toArray())) yield this.ready.addAgain(from, to)
-    for (const [offset, packed] of waiting) {
-      const { failures, dueMs } = waitingOf(packed)
-      if (dueMs === NEVER_DUE) this.dying.add(offset, this.#lastCauseOf(offset))
+    for (const [offset] of waiting) {
+      const wait = this.attempts.waitOf(offset)!
+      const { reason, dueMs } = wait
+      if (reason === 'dying') this.dying.add(offset, this.#lastCauseOf(offset))
       else this.#dueTimes.add(offset, dueMs)
-      if (dueMs === GIVEN_BACK_DUE || dueMs === SENT_BACK_DUE) this.#givenBack.set(offset, 0)
-      if (dueMs > GIVEN_BACK_DUE && dueMs <= leasedUntilMs) {
-        // This may be a lease. Until it ends, a member may be working on the message.
-        this.#keys?.order.start(offset, offset + 1)
-        const last = this.failures.lastOf(offset)
-        // After a recorded failure only the short lease of a message that has not begun is possible.
-        if (last?.attempt !== failures || dueMs <= nowMs + GROUP_AWAY_MS)
-          this.ready.tenantQueues?.inWork.start(offset, offset + 1)
-        if (last === undefined ? failures > 0 && !failed.isFull : isLoss(last.error))
-          this.suspect([offset, offset + 1], [])
+      if (reason === 'returned' || reason === 'redriven') this.#givenBack.set(offset, 0)
+      if (hasCrashed(wait)) this.suspect([offset, offset + 1], [])
+      if (isLease(reason)) {
+        this.inherited.add(offset, reason === 'running')
+        this.#start(offset)
       }
       yield
     }
@@ -768,15 +776,36 @@ export class MessageStates {
     return true
   }
 
+  /** Gives a message that was not handed out here the places of its key, its tenant and its name. */
   #start(offset: number): void {
     this.#keys?.order.start(offset, offset + 1)
     this.ready.tenantQueues?.inWork.start(offset, offset + 1)
+    this.#names.start(offset)
   }
 
-  #handleDue(offset: number): void {
-    this.ready.tenantQueues?.inWork.stop(offset, offset + 1)
-    if (this.failures.of(offset) < this.#port.settings().maxAttempts) this.#makeReady(offset, offset + 1)
-    else this.#giveUp(offset, this.#whyNoAttemptIsLeft(offset))
+  /** Frees the places that the messages in [from, to) have in their tenants and names. */
+  #stop(from: number, to: number): void {
+    this.ready.tenantQueues?.inWork.stop(from, to)
+    this.#names.stop(from, to)
+  }
+
+  /** In work -> ready, dying or done. The member of an earlier leader has not returned before its lease ended. */
+  #endInherited(offset: number): void {
+    const isBegun = this.inherited.hasBegun(offset)
+    this.inherited.delete(offset)
+    this.#stop(offset, offset + 1)
+    if (this.isCancelled(offset)) return this.finish([offset, offset + 1])
+    this.#noteWait(offset, { ...this.attempts.waitOf(offset)!, reason: isBegun ? 'lost' : 'requeued' })
+    if (isBegun) this.suspect([offset, offset + 1], [])
+    this.#handleDue(offset, isBegun ? { cause: CAUSES.leaseEnded } : undefined)
+    this.#port.handleProgress()
+  }
+
+  /** @param cause  why its last attempt has failed; by default the recorded error */
+  #handleDue(offset: number, cause?: Cause): void {
+    const [failures, { maxAttempts }] = [this.attempts.failuresOf(offset), this.#port.settings()]
+    if (failures < maxAttempts) this.#makeReady(offset, offset + 1)
+    else this.#giveUp(offset, cause ?? this.#lastCauseOf(offset) ?? { cause: attemptsCause(failures, maxAttempts) })
   }
 
   /** @returns the positions in `taken` of the messages that are not cancelled, as half-open ranges */
@@ -795,7 +824,7 @@ export class MessageStates {
 
   #release(ranges: readonly number[]): void {
     for (const [from, to] of pairsOf(ranges)) {
-      this.ready.tenantQueues?.inWork.stop(from, to)
+      this.#stop(from, to)
       this.#makeReady(from, to)
       this.#leases.release(from, to)
     }
@@ -808,19 +837,22 @@ export class MessageStates {
       this.ready.removeAgain(offset, offset + 1).length > 0 ||
       this.#aside.delete(offset) ||
       this.#suspectsAside.delete(offset) ||
+      this.#names.delete(offset) ||
       (this.#keys?.order.unpark(offset) ?? false)
     )
   }
 
-  /** Removes a message from those that wait for a retry. @returns whether it was there */
+  /** Removes a message from those that wait for a time, such as the end of a lease. @returns whether it was there */
   #unschedule(offset: number): boolean {
-    const dueMs = this.failures.dueMsOf(offset)
-    return dueMs !== undefined && this.#dueTimes.delete(offset, dueMs)
+    const dueMs = this.attempts.waitOf(offset)?.dueMs
+    if (dueMs === undefined || !this.#dueTimes.delete(offset, dueMs)) return false
+    this.inherited.delete(offset)
+    return true
   }
 
   /** Forgets the messages in [from, to), which are done or dead. The next messages with their keys become ready. */
   #forget(from: number, to: number): void {
-    this.failures.finish(from, to)
+    this.attempts.finish(from, to)
     this.#suspects.remove(from, to)
     if (this.#keys === undefined) return
     this.#keys.unknown.finish(from, to)
@@ -844,44 +876,44 @@ export class MessageStates {
     // The error may quote the message, so it is not recorded.
     if (this.#port.context.state.erasures.has(offset)) return this.finish([offset, offset + 1])
     if (this.isCancelled(offset)) return this.finish([offset, offset + 1])
-    const { cause, details, letterCause, clientId, isPostponed = false, isFinal, delayMs, atMs } = failure
+    const { cause, details, letterCause, clientId, reason, isFinal, delayMs, atMs } = failure
     const { maxAttempts, retry } = this.#port.settings()
-    const count = this.failures.of(offset) + (isPostponed ? 0 : 1)
-    this.failures.set(offset, count)
-    this.failures.setOvertaken(offset, false)
+    const isPostponed = reason === 'postponed'
+    const count = this.attempts.failuresOf(offset) + (isPostponed ? 0 : 1)
+    const followsCrash = !isSurvived(failure) && this.attempts.hasCrashed(offset)
+    this.attempts.handleReleased(offset)
     this.#leases.forget(offset, offset + 1)
     if (!isPostponed) {
-      this.failures.setPresumed(offset, failure.isPresumed === true)
       const isWithheld = letterCause !== undefined
       const error = cause.slice(0, ERROR_LENGTH_MAX)
       this.#notes.fail({ offset, attempt: count, atMs, clientId, error, isWithheld, ...(details && { details }) })
     }
     if (isFinal || (count >= maxAttempts && !isPostponed))
-      return this.#giveUp(offset, letterCause === undefined ? { cause, details } : { cause: letterCause })
+      return this.#giveUp(offset, letterCause === undefined ? { cause, details } : { cause: letterCause }, count)
     const waitMs = delayMs ?? retryDelayMs(retry, count, this.#port.context.options.random)
-    this.#noteRetry(offset, count, atMs + waitMs)
+    this.#noteWait(offset, { reason, failures: count, dueMs: atMs + waitMs, followsCrash })
     if (waitMs <= 0) return this.#makeReady(offset, offset + 1)
     this.#dueTimes.add(offset, atMs + waitMs)
     this.#keys?.order.stop(offset, offset + 1)
   }
 
-  #noteRetry(offset: number, failures: number, dueMs: number): void {
-    this.failures.set(offset, failures, dueMs)
-    this.#notes.retry(offset, failures, dueMs)
+  #noteWait(offset: number, wait: Wait): void {
+    this.attempts.set(offset, wait)
+    this.#notes.wait(offset, wait)
+    if (wait.reason === 'returned' || wait.reason === 'redriven') this.#givenBack.set(offset, 0)
+    else this.#givenBack.delete(offset)
   }
 
-  /**
-   * Notes in the group's list of errors that an operator has given up these messages. Notes only the last
-   * {@link GROUP_ERRORS_MAX}, because the list keeps no more.
-   */
+  /** Notes that an operator has given up these messages. The list of errors has the time of the last ones. */
   #noteCancelled(offsets: readonly number[], atMs: number): void {
+    for (const offset of offsets) this.#notes.cancel(offset)
     for (const offset of offsets.slice(-GROUP_ERRORS_MAX))
       this.#notes.fail({ offset, attempt: 0, atMs, clientId: '', error: '', isWithheld: false, isCancelled: true })
   }
 
   /**
    * Ready -> done or dying, for messages that cannot be redelivered. Messages of a deleted topic are done. So are
-   * expired messages, unless {@link Failures.endsInLetter} is true for them. Those, and those of a former topic that a
+   * expired messages, unless {@link Attempts.endsInLetter} is true for them. Those, and those of a former topic that a
    * member may not read, become dead letters.
    * @returns whether they were ended
    */
@@ -892,8 +924,18 @@ export class MessageStates {
     const hasExpired = isExpired(batch, nowMs)
     for (const [from, to] of pairsOf(offsets)) this.#leases.end(from, to, nowMs)
     for (const offset of offsetsOf(offsets))
-      if (isDeleted || (hasExpired && !this.failures.endsInLetter(offset))) this.finish([offset, offset + 1])
+      if (isDeleted || (hasExpired && !this.attempts.endsInLetter(offset))) this.finish([offset, offset + 1])
       else this.#giveUp(offset, { cause: hasExpired ? CAUSES.expired : CAUSES.notReadable })
+    return true
+  }
+
+  /** Whether new messages have expired, or were removed. The group then passes them. */
+  #isGone({ batch, topic }: TopicBatch): boolean {
+    const { context } = this.#port
+    if (!isExpired(batch, context.delivery.nowMs) && !context.isRemoved(topic, batch)) return false
+    // A job that the group has passed ends or runs only when a record says so.
+    const jobs = context.state.jobs.ofGroup(this.#group.name)?.open
+    if (jobs?.countIn(baseOffsetOf(batch), nextOffsetOf(batch))) this.#port.handleProgress()
     return true
   }
 
@@ -902,30 +944,22 @@ export class MessageStates {
   }
 
   /** Any state -> dying. The message must have been taken out of that state. */
-  #giveUp(offset: number, cause: Cause): void {
-    this.#notes.retry(offset, this.failures.of(offset), NEVER_DUE)
-    this.#givenBack.delete(offset)
+  #giveUp(offset: number, cause: Cause, failures: number = this.attempts.failuresOf(offset)): void {
+    this.#noteWait(offset, { reason: 'dying', failures, dueMs: FIXED_DUE_MS.dying, followsCrash: false })
     this.dying.add(offset, cause)
     // Nothing else may happen in the group that would write the dead letter.
     this.#port.wake()
     this.#port.handleProgress()
   }
 
-  /** For a message that is due: either its last attempt was a lease that has ended, or `maxAttempts` was lowered. */
-  #whyNoAttemptIsLeft(offset: number): Cause {
-    const { maxAttempts } = this.#port.settings()
-    const { history, failed } = this.#group
-    const attempts = this.failures.of(offset)
-    const last = this.failures.lastOf(offset)
-    // A failure from after the last change of settings belongs to the time before a redrive.
-    const isLease = last === undefined ? !failed.isFull : last.atMs > (history?.changedAtMs ?? 0)
-    if (isLease) return { cause: CAUSES.leaseEnded }
-    return this.#lastCauseOf(offset) ?? { cause: attemptsCause(attempts, maxAttempts) }
-  }
-
   /** The recorded error of the last attempt, if a dead letter may contain it. */
   #lastCauseOf(offset: number): Cause | undefined {
-    const last = this.failures.lastOf(offset)
+    const last = this.#group.failed.lastOf(offset, this.attempts.failuresOf(offset))
     return last === undefined || last.isWithheld ? undefined : { cause: last.error, details: last.details }
   }
+}
+
+/** Whether the member itself has reported the outcome, so that the message has not ended its process. */
+function isSurvived({ reason }: Failure): boolean {
+  return reason === 'retry' || reason === 'postponed'
 }

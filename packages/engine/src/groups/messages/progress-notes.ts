@@ -3,6 +3,7 @@ import { countOf, pairsOf } from '../../flat-ranges.js'
 import type { FailedDelivery } from '../../state/groups/failed-attempts.js'
 import type { GroupProgress } from '../../state/groups/group-records.js'
 import { deleteOffsets } from '../../state/groups/groups.js'
+import { reasonCodeOf, type Wait } from '../../state/groups/waits.js'
 
 /** Limit for the total characters of the errors in one record. */
 const ERRORS_LENGTH_MAX = 500_000
@@ -20,7 +21,8 @@ export class ProgressNotes {
    */
   readonly #opened = new OffsetRanges()
   readonly #done = new OffsetRanges()
-  readonly #retries = new Map<number, readonly [failures: number, dueMs: number]>()
+  readonly #retries = new Map<number, Wait>()
+  readonly #cancelled = new OffsetRanges()
   readonly #dead = new Map<number, number>()
   #failed: FailedDelivery[] = []
   #errorLength = 0
@@ -57,15 +59,20 @@ export class ProgressNotes {
     deleteOffsets(this.#retries, from, to)
   }
 
-  /** Notes that the message waits for its next delivery. */
-  retry(offset: number, failures: number, dueMs: number): void {
+  /** Notes that the message waits, or has a lease. */
+  wait(offset: number, wait: Wait): void {
     this.#opened.remove(offset, offset + 1)
     this.#dead.delete(offset)
     this.#done.remove(offset, offset + 1)
-    this.#retries.set(offset, [failures, dueMs])
+    this.#retries.set(offset, wait)
   }
 
-  /** Records a failed delivery. {@link retry} or {@link markDead} records what happens next. */
+  /** Notes that an operator has cancelled or discarded the message. */
+  cancel(offset: number): void {
+    this.#cancelled.add(offset, offset + 1)
+  }
+
+  /** Records a failed delivery. {@link wait} or {@link markDead} records what happens next. */
   fail(delivery: FailedDelivery): void {
     // If there are very many failures, the record leaves out the errors of the last ones.
     if (this.#errorLength > ERRORS_LENGTH_MAX) return
@@ -87,8 +94,13 @@ export class ProgressNotes {
   take(positions: readonly number[]): GroupProgress {
     const opened = this.#opened.toArray()
     const done = this.#done.toArray()
+    const cancelled = this.#cancelled.toArray()
     const retries: number[] = []
-    for (const [offset, [failures, dueMs]] of this.#retries) retries.push(offset, failures, dueMs)
+    const reasons: number[] = []
+    for (const [offset, wait] of this.#retries) {
+      retries.push(offset, wait.failures, wait.dueMs)
+      reasons.push(reasonCodeOf(wait))
+    }
     const dead = [...this.#dead].flat()
     const failed = this.#failed
     this.#failed = []
@@ -97,6 +109,12 @@ export class ProgressNotes {
     this.#done.clear()
     this.#retries.clear()
     this.#dead.clear()
-    return { positions, opened, done, retries, dead, ...(failed.length > 0 && { failed }) }
+    this.#cancelled.clear()
+    return {
+      ...{ positions, opened, done, retries, dead },
+      ...(reasons.length > 0 && { reasons }),
+      ...(failed.length > 0 && { failed }),
+      ...(cancelled.length > 0 && { cancelled }),
+    }
   }
 }

@@ -3,7 +3,7 @@ import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import { offsetsOf, pairsOf } from '../../flat-ranges.js'
 import { GROUP_MESSAGES_PER_TURN } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
-import { type Group, NEVER_DUE, waitingOf } from '../../state/groups/groups.js'
+import type { Group } from '../../state/groups/groups.js'
 import type { TopicBatch } from '../group-reads.js'
 
 /**
@@ -21,11 +21,10 @@ export class UnknownKeys {
     this.#readable = readable
   }
 
-  /** Adds the unfinished messages of the group. Yields after each. */
-  *load({ open, waiting }: Group): Generator<void> {
+  /** Adds the unfinished messages of the group, except those that are dying. Yields after each. */
+  *load({ open, waiting }: Group, isDying: (offset: number) => boolean): Generator<void> {
     for (const [from, to] of pairsOf(open.toArray())) yield this.unread.add(from, to)
-    for (const [offset, packed] of waiting)
-      yield waitingOf(packed).dueMs === NEVER_DUE ? undefined : this.unread.add(offset, offset + 1)
+    for (const [offset] of waiting) yield isDying(offset) ? undefined : this.unread.add(offset, offset + 1)
     for (const [from, to] of pairsOf(this.#finished!.toArray())) this.unread.remove(from, to)
     this.#finished = undefined
   }

@@ -9,6 +9,7 @@ import type { Reply } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
 import { GROUPS_MAX } from '../../limits.js'
 import type { LogReads } from '../../log-reads.js'
+import type { ControlRecord } from '../../state/control-record.js'
 import { historyOf } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
@@ -85,6 +86,20 @@ export class GroupCommands {
         `offset ${position} is outside the log, ${logStartOffset} to ${highWatermark}`,
       )
     this.#consumerGroups.records.change(name, [{ kind: 'seekGroup', name, position }], nowMs, onCommitted)
+  }
+
+  /**
+   * Drops everything that the group has not finished, also its delayed and blocked jobs. Dead messages stay.
+   * @throws GomqError NO_SUCH_GROUP
+   */
+  purge(name: string, nowMs: number, onCommitted?: Reply<undefined>): void {
+    this.#of(name)
+    const { delivery, jobs } = this.#context
+    const position = delivery.highWatermark
+    const records: ControlRecord[] = [{ kind: 'seekGroup', name, position }]
+    if (jobs.mayName(name))
+      records.push({ kind: 'jobsDropped', group: name, before: position, isDeleted: false, isPurged: true })
+    this.#consumerGroups.records.change(name, records, nowMs, onCommitted)
   }
 
   /** Deletes a group. @throws GomqError NO_SUCH_GROUP; SUBSCRIPTION_IN_USE  it has consumers or leases */

@@ -51,7 +51,7 @@ export interface GroupView {
   readonly pausedUntilMs?: number | undefined
   /** Number of committed offsets from `position` on, in all topics, plus `returned`. */
   readonly lag: number
-  /** Number of messages that consumers hold. */
+  /** Number of messages that consumers hold, also consumers that have not returned since this leader began. */
   readonly inWork: number
   /** When the oldest of these messages was handed out, ms since 1970; undefined: there are none. */
   readonly inWorkSinceMs: number | undefined
@@ -59,6 +59,8 @@ export interface GroupView {
   readonly waiting: number
   /** Number of messages that consumers have given back, or that lost consumers had not started. Included in `lag`. */
   readonly returned: number
+  /** Number of the group's jobs that are delayed or blocked; undefined: it has no jobs. */
+  readonly unpublishedJobs?: number | undefined
   /** Number of dead messages that can be handed out again. */
   readonly dead: number
   /** How many messages policies have removed before the group delivered them, and when last; undefined: none. */
@@ -95,6 +97,7 @@ export function groupView(
     inWorkSinceMs: earliest((work?.holders ?? []).map((member) => member.heldSinceMs)),
     waiting,
     returned,
+    unpublishedJobs: state.jobs.ofGroup(group.name)?.unpublishedCount,
     dead: group.dead.size,
     missed: state.missed.get(group.name),
     isWindowFull: work?.isWindowFull ?? false,

@@ -1,12 +1,11 @@
 import { type Offset, topicMatches } from '@gomq/protocol'
 import { isWithin } from '../../flat-ranges.js'
-import type { CommittedState } from '../../state/committed-state.js'
-import { type Group, UNKNOWN_TIME } from '../../state/groups/groups.js'
+import { cancelReasonOf } from '../../state/jobs/job.js'
 import { firstNewIn } from '../backlogs/first-new.js'
 import { GroupTopics } from '../group-topics.js'
-import type { GroupWork } from '../group-work.js'
 import type { MessageKey } from '../messages/message-key.js'
-import { type MessageInWork, type MessageWaiting, messagesInWork, messagesWaiting } from './message-views.js'
+import { type GroupNow, messageState } from './message-state.js'
+import { consumerOf, type MessageInWork, type MessageWaiting, retryOf } from './message-views.js'
 
 interface BehindKey {
   /** The earlier message with the same key for which this one waits. */
@@ -25,40 +24,45 @@ export type MessageStanding =
   /** A consumer has given the message back, or was lost. The next free consumer gets it. */
   | ({ readonly state: 'returned' } & BehindKey)
   | { readonly state: 'dead' }
-  /** An operator has cancelled the message, or a seek has dropped it unfinished. Then the time is null. */
+  /** The message or its job was cancelled, or a seek has dropped it unfinished. Null: the time is not known. */
   | { readonly state: 'cancelled'; readonly atMs: number | null }
   /** A policy has removed the message before the group delivered it. */
   | { readonly state: 'missed' }
+  /** The message is done or cancelled. The group has had so many cancellations since that it cannot tell which. */
+  | { readonly state: 'unknown' }
   | { readonly state: 'done' }
 
 /**
  * The state of the message at `offset` in a group; undefined if its topic is not for the group.
- * @param work  undefined: this leader has not created it yet
- * @param key   of the message. If it is not known, a message that is done may seem to be ahead
+ * @param key  of the message. If it is not known, a message that is done may seem to be ahead
  */
 export function messageStanding(
-  state: Pick<CommittedState, 'missed' | 'policies' | 'cancelled' | 'backlogs'>,
-  group: Group,
-  work: GroupWork | undefined,
+  now: GroupNow,
   topic: string,
   offset: Offset,
   key?: MessageKey,
 ): MessageStanding | undefined {
-  const { missed, policies, cancelled } = state
+  const { state, group, work, nowMs } = now
+  const { missed, policies } = state
   if (group.dead.has(offset)) return { state: 'dead' }
-  if (cancelled.of(group.name)?.has(offset))
-    return {
-      state: 'cancelled',
-      atMs: group.failed.of(offset).findLast(({ isCancelled }) => isCancelled)?.atMs ?? null,
-    }
+  const job = state.jobs.ofMessage(group.name, offset)
+  if (job?.stage === 'cancelled')
+    return cancelReasonOf(job) === 'missed' ? { state: 'missed' } : { state: 'cancelled', atMs: job.atMs }
+  const barred = state.cancelled.of(group.name)
+  const cancelled = () => {
+    const note = group.failed.of(offset).findLast(({ isCancelled }) => isCancelled)
+    return { state: 'cancelled', atMs: note?.atMs || null } as const
+  }
+  if (barred?.has(offset)) return cancelled()
   const waitsFor = key === undefined ? undefined : work?.messages.blockerOf(topic, key, offset)
   const behindKey = waitsFor !== undefined && { waitsFor }
-  const [inWork] = messagesInWork(work, offset, 1)
-  if (inWork?.offset === offset) return { state: 'inWork', ...inWork }
-  const [waiting] = messagesWaiting(group, work, offset, 1)
-  if (waiting?.offset === offset) return { state: 'waiting', ...waiting }
-  if (group.open.has(offset) || group.waiting.has(offset) || work?.messages.isUnrecorded(offset))
-    return { state: 'returned', ...behindKey }
+  const unfinished = messageState(now, offset)
+  if (unfinished?.state === 'inWork') {
+    const sinceMs = unfinished.member?.heldFrom(offset, 1)[0]?.sinceMs ?? Math.max(0, work?.inheritedMs ?? 0)
+    return { state: 'inWork', sinceMs: sinceMs || nowMs, ...consumerOf(unfinished) }
+  }
+  if (unfinished?.state === 'waiting') return { state: 'waiting', ...retryOf(now, offset, unfinished) }
+  if (unfinished !== undefined) return { state: 'returned', ...behindKey }
   const topics = new GroupTopics(group)
   const level = topics.levelOf(topic)
   if (level === -1) return undefined
@@ -69,10 +73,11 @@ export function messageStanding(
   if (offset >= firstNewIn(state, group, work)(topic, key))
     return isMissed && offset < policies.floorOf(topic) ? { state: 'missed' } : { state: 'ahead', ...behindKey }
   const hadOtherTopics = group.formerTopics.find(([to]) => offset < to)?.[1].every((each) => !topicMatches(each, topic))
+  if (group.cancelled.has(offset)) return cancelled()
+  // A job runs although its group began after it.
+  if (job?.stage === 'done') return { state: 'done' }
   if (hadOtherTopics || isWithin(group.skipped, offset)) return { state: 'passedOver' }
-  const last = group.failed.of(offset).at(-1)
-  if (isMissed && last === undefined) return { state: 'missed' }
-  return last?.isCancelled
-    ? { state: 'cancelled', atMs: last.atMs === UNKNOWN_TIME ? null : last.atMs }
-    : { state: 'done' }
+  if (isMissed && group.failed.of(offset).length === 0) return { state: 'missed' }
+  const forgottenBelow = Math.max(group.cancelled.forgottenBelow, barred?.forgottenBelow ?? 0)
+  return { state: offset < forgottenBelow ? 'unknown' : 'done' }
 }

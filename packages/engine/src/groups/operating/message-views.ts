@@ -1,15 +1,17 @@
 import type { Offset } from '@gomq/protocol'
-import { GIVEN_BACK_DUE, type Group, waitingOf } from '../../state/groups/groups.js'
+import { offsetsOf } from '../../flat-ranges.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
-import type { GroupWork } from '../group-work.js'
+import type { Member } from '../members/member.js'
+import { type GroupNow, messageState } from './message-state.js'
 
 /** A message that a consumer of a group holds, as operators see it. */
 export interface MessageInWork {
   readonly offset: Offset
   /** How often it was handed out, including this time. */
   readonly attempt: number
-  /** When the consumer got the message, ms since 1970. */
+  /** When the consumer got the message, or when this leader began if the consumer has not returned, ms since 1970. */
   readonly sinceMs: number
+  /** Empty, like `remote`, if the consumer has not returned to this leader. */
   readonly clientId: string
   readonly remote: string
 }
@@ -26,35 +28,57 @@ export interface MessageWaiting {
 }
 
 /** Up to `countMax` messages that consumers of a group hold, ordered by offset, from `from` on. */
-export function messagesInWork(work: GroupWork | undefined, from: number, countMax: number): MessageInWork[] {
+export function messagesInWork(now: GroupNow, from: number, countMax: number): MessageInWork[] {
+  const { work } = now
   if (work === undefined) return []
-  return work.holders
-    .flatMap((member) => member.heldFrom(from, countMax).map((message) => ({ member, ...message })))
+  const found = work.holders.flatMap((member) =>
+    member
+      .heldFrom(from, countMax)
+      .map(({ offset, sinceMs }) => ({ member: member as Member | null, offset, sinceMs })),
+  )
+  let left = countMax
+  for (const offset of offsetsOf(work.messages.inherited.within(from))) {
+    if (left-- === 0) break
+    found.push({ member: null, offset, sinceMs: work.inheritedMs })
+  }
+  return found
     .sort((a, b) => a.offset - b.offset)
     .slice(0, countMax)
-    .map(({ member: { connection }, offset, sinceMs }) => ({
-      offset: offset as Offset,
-      attempt: work.messages.failures.of(offset) + 1,
-      sinceMs,
-      clientId: partsOfSessionKey(connection.clientId).clientId,
-      remote: connection.remote,
-    }))
+    .flatMap(({ member, offset, sinceMs }) => {
+      const state = messageState(now, offset, member)
+      return state?.state === 'inWork' ? { offset: offset as Offset, sinceMs, ...consumerOf(state) } : []
+    })
+}
+
+/** Who works on a message, and on which attempt. */
+export function consumerOf({
+  attempt,
+  member,
+}: {
+  readonly attempt: number
+  readonly member: Member | undefined
+}): Pick<MessageInWork, 'attempt' | 'clientId' | 'remote'> {
+  const { clientId, remote } = member?.connection ?? { clientId: '', remote: '' }
+  return { attempt, clientId: partsOfSessionKey(clientId).clientId, remote }
 }
 
 /** Up to `countMax` messages of a group that wait for a retry, ordered by offset, from `from` on. */
-export function messagesWaiting(
-  { waiting, failed }: Group,
-  work: GroupWork | undefined,
-  from: number,
-  countMax: number,
-): MessageWaiting[] {
+export function messagesWaiting(now: GroupNow, from: number, countMax: number): MessageWaiting[] {
   const found: MessageWaiting[] = []
-  const held = work?.held
-  for (const [offset, packed] of waiting.ascendingFrom(from)) {
+  const held = now.work?.held
+  for (const [offset] of now.group.waiting.ascendingFrom(from)) {
     if (found.length === countMax) break
-    const { failures, dueMs } = waitingOf(packed)
-    if (dueMs <= GIVEN_BACK_DUE || held?.has(offset)) continue
-    found.push({ offset: offset as Offset, attempts: failures, dueMs, error: failed.of(offset).at(-1)?.error ?? null })
+    const state = held?.has(offset) ? undefined : messageState(now, offset, null)
+    if (state?.state === 'waiting') found.push({ offset: offset as Offset, ...retryOf(now, offset, state) })
   }
   return found
+}
+
+/** When a message comes again, and why. */
+export function retryOf(
+  { group }: GroupNow,
+  offset: number,
+  { failures, dueMs }: { readonly failures: number; readonly dueMs: number },
+): Omit<MessageWaiting, 'offset'> {
+  return { attempts: failures, dueMs, error: group.failed.of(offset).at(-1)?.error ?? null }
 }

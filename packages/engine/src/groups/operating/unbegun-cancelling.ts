@@ -73,11 +73,13 @@ export class UnbegunCancelling {
 
   #cancel(work: GroupWork, offsets: readonly number[], isNew: (offset: number) => unknown, nowMs: number) {
     const { unbegun } = work
+    const { inherited } = work.messages
     // While a broker of the cluster is too old, only those messages are cancelled that were before.
     const mayMark = () => tryFeatureLevel(this.#context, JOBS_LEVEL, 'cancelling a new message', nowMs)
     const isMarked = (offset: number) =>
-      !work.messages.isCancelled(offset) && (unbegun.has(offset) || isNew(offset)) && mayMark()
-    return work.cancel(work.withoutLeased(offsets, nowMs), nowMs, (offset) => Boolean(isMarked(offset)))
+      !work.messages.isCancelled(offset) && (unbegun.has(offset) || inherited.has(offset) || isNew(offset)) && mayMark()
+    const left = offsets.filter((offset) => !inherited.hasBegun(offset))
+    return work.cancel(left, nowMs, (offset) => Boolean(isMarked(offset)))
   }
 
   /** Keeps no reference to the batch, because there may be thousands. */

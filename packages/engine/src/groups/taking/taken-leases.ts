@@ -110,7 +110,7 @@ export class TakenLeases {
         if (messages.isCancelled(offset) || context.state.erasures.has(offset)) this.#drop(lease)
         else {
           const receipt = receiptText({ group, offset, delivery: delivery.number }, salt)
-          taken.set(offset, { receipt, attempt: messages.failures.attemptOf(offset) })
+          taken.set(offset, { receipt, attempt: messages.attempts.attemptOf(offset) })
         }
       }
       then(taken)
@@ -122,7 +122,8 @@ export class TakenLeases {
     const lease = this.#leases.get(offset)
     if (lease !== undefined) return lease.delivery.number === delivery ? lease : undefined
     const end = this.#endOf(delivery, offset)
-    if (end?.outcome !== 'lapsed' || this.#port.messages().failures.dueMsOf(offset) !== end.dueMs) return undefined
+    if (end?.outcome !== 'lapsed' || this.#port.messages().attempts.waitOf(offset)?.dueMs !== end.dueMs)
+      return undefined
     return this.#claim(offset, { number: delivery, user, remote, sinceMs: end.dueMs })
   }
 
@@ -194,7 +195,7 @@ export class TakenLeases {
   /** Why a receipt has no lease. */
   refusalOf({ delivery, offset }: Receipt): GomqError {
     const outcome = this.#endOf(delivery, offset)?.outcome
-    if (outcome === 'cancelled') return cancelled()
+    if (outcome === 'cancelled' || this.#port.messages().isCancelled(offset)) return cancelled()
     const why =
       outcome === 'lapsed'
         ? 'its lease has ended, and the message has gone to another consumer, has lost its place to another message or has ended; extend leases in time'
@@ -216,7 +217,14 @@ export class TakenLeases {
       const lease = this.#deadlines.takeDue(nowMs)!
       const { taker, handout, offset, untilMs: atMs } = lease
       const { clientId } = partsOfSessionKey(taker.connection.clientId)
-      const failure = { cause: CAUSES.notSettled, clientId, isPresumed: true, isFinal: false, delayMs: 0, atMs }
+      const failure = {
+        cause: CAUSES.notSettled,
+        clientId,
+        reason: 'lapsed',
+        isFinal: false,
+        delayMs: 0,
+        atMs,
+      } as const
       counts.failed++
       messages.fail(memberSet.release(taker, handout, offset, offset + 1), failure)
       this.#end(lease, 'lapsed', nowMs)
@@ -249,9 +257,9 @@ export class TakenLeases {
 
   /** Holds the messages for which the log has a lease. Yields after each. */
   *#recover(stored: ReadonlyMap<number, TakenDelivery>): Generator<void> {
-    const { failures } = this.#port.messages()
+    const { attempts } = this.#port.messages()
     for (const [offset, delivery] of stored) {
-      const untilMs = failures.dueMsOf(offset) ?? 0
+      const untilMs = attempts.waitOf(offset)?.dueMs ?? 0
       const lease = this.#claim(offset, delivery)
       if (lease !== undefined) this.#schedule(lease, untilMs)
       else {
@@ -266,7 +274,7 @@ export class TakenLeases {
   #claim(offset: number, known: TakenDelivery): Lease | undefined {
     const { memberSet } = this.#port
     const messages = this.#port.messages()
-    if (messages.claim(offset, messages.failures.of(offset)) !== 'held') return undefined
+    if (messages.claim(offset, messages.attempts.failuresOf(offset)) !== 'held') return undefined
     const { number, user, remote, sinceMs } = known
     const { taker, delivery } = this.#takers.get(number) ?? { taker: new Taker(user, remote, sinceMs), delivery: known }
     this.#takers.set(number, { taker, delivery })
@@ -312,7 +320,9 @@ export class TakenLeases {
 
   #isFinished(offset: number): boolean {
     const { context, name } = this.#port
-    return !this.#port.messages().isNoted(offset) && !context.state.groups.get(name)?.dead.has(offset)
+    const messages = this.#port.messages()
+    if (messages.isCancelled(offset)) return false
+    return !messages.isNoted(offset) && !context.state.groups.get(name)?.dead.has(offset)
   }
 }
 

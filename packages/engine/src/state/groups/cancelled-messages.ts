@@ -1,13 +1,11 @@
+import { offsetsOf } from '../../flat-ranges.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { JOBS_LEVEL } from '../jobs/job-records.js'
-import { OffsetNumbers } from '../offset-numbers.js'
 import type { Row, StateRows } from '../state-rows.js'
+import { CancelledRanges } from './cancelled-ranges.js'
 import type { GroupRecord } from './group-records.js'
-import type { Groups } from './groups.js'
+import type { Group, Groups } from './groups.js'
 import { formerFilters } from './topic-periods.js'
-
-/** With more cancelled messages, a group forgets those that it has passed, even if their topic may return. */
-const KEPT_FOR_RETURN_MAX = 100_000
 
 /** Number of offsets in one row of a snapshot, so that writing a row takes only a small part of a turn. */
 const NUMBERS_PER_ROW = 1024
@@ -20,8 +18,8 @@ export interface CancelledRecord {
 }
 
 /**
- * Cancelled messages that their group could not finish at once: it has not reached them, a member holds them, or the
- * group does not exist yet. Each is forgotten when the group has passed it. Committed state.
+ * The messages that a group must never hand out, not even after a seek: its cancelled jobs, and the messages that were
+ * cancelled before it had reached them or while a member held them. The group need not exist yet. Committed state.
  */
 export class CancelledMessages implements Feature {
   readonly records: RecordFormats<CancelledRecord> = {
@@ -37,13 +35,19 @@ export class CancelledMessages implements Feature {
       kind: 66,
       level: JOBS_LEVEL,
       rowsPerBlock: 1,
+      entries: () => this.#unfinishedRows(),
+      restore: (rows: StateRows) => this.add(rows.text(), rows.numbers()),
+    },
+    {
+      kind: 152,
+      isSkippable: true,
+      rowsPerBlock: 1,
       entries: () => this.#rows(),
-      restore: (rows: StateRows) => this.#add(rows.text(), rows.numbers()),
+      restore: (rows: StateRows) => this.#put(rows.text()).restore(rows),
     },
   ]
   readonly #groups: Groups
-  /** None of the sets is empty. Their values are not used. */
-  readonly #byGroup = new Map<string, OffsetNumbers>()
+  readonly #byGroup = new Map<string, CancelledRanges>()
 
   /** @param groups  must get each record first */
   constructor(groups: Groups) {
@@ -51,44 +55,54 @@ export class CancelledMessages implements Feature {
   }
 
   /** Undefined: the group has none. */
-  of(group: string): Pick<OffsetNumbers, 'has' | 'countIn'> | undefined {
+  of(group: string): Pick<CancelledRanges, 'has' | 'within' | 'forgottenBelow'> | undefined {
     return this.#byGroup.get(group)
   }
 
+  add(group: string, offsets: readonly number[]): void {
+    for (const offset of offsets) this.#put(group).add(offset, offset + 1)
+  }
+
   apply(record: CancelledRecord | GroupRecord): void {
-    if (record.kind === 'cancelled') this.#add(record.name, record.offsets)
+    if (record.kind === 'cancelled') this.add(record.name, record.offsets)
     else if (record.kind === 'forgetGroup') this.#byGroup.delete(record.name)
-    else if (record.kind === 'groupProgress') this.#forgetPassed(record.name)
+    else if (record.kind === 'groupProgress') {
+      const [known, group] = [this.#byGroup.get(record.name), this.#groups.get(record.name)]
+      if (group !== undefined) known?.trim(Math.min(...group.positions), (from, to) => isAnyUnfinished(group, from, to))
+    }
   }
 
-  #add(name: string, offsets: readonly number[]): void {
-    const known = this.#byGroup.get(name) ?? new OffsetNumbers()
-    for (const offset of offsets) known.set(offset, 0)
-    if (known.size > 0) this.#byGroup.set(name, known)
-  }
-
-  #forgetPassed(name: string): void {
-    const known = this.#byGroup.get(name)
-    const group = known && this.#groups.get(name)
-    if (known === undefined || group === undefined) return
-    const position = Math.min(...group.positions)
-    // A topic that returns continues below the positions.
-    const floor = Math.min(position, ...[...formerFilters(group.periods).values()].map(({ span }) => span[3]))
-    const passedTo = known.size <= KEPT_FOR_RETURN_MAX ? floor : position
-    for (const offset of known.take(0, passedTo).keys())
-      if (group.open.has(offset) || group.waiting.has(offset)) known.set(offset, 0)
-    if (known.size === 0) this.#byGroup.delete(name)
+  #put(name: string): CancelledRanges {
+    const known = this.#byGroup.get(name) ?? new CancelledRanges()
+    this.#byGroup.set(name, known)
+    return known
   }
 
   *#rows(): Generator<Row> {
+    for (const [name, known] of this.#byGroup) yield* known.rows(name)
+  }
+
+  /** The messages that their group has yet to finish, in the part of a snapshot that release 0.4.0 reads. */
+  *#unfinishedRows(): Generator<Row> {
     for (const [name, known] of this.#byGroup) {
+      const group = this.#groups.get(name)
+      // A topic that returns continues below the positions.
+      const floors = [...formerFilters(group?.periods ?? []).values()].map(({ span }) => span[3])
+      const floor = group === undefined ? 0 : Math.min(...group.positions, ...floors)
       let offsets: number[] = []
-      for (const offset of [...known.keys()]) {
-        if (offsets.push(offset) < NUMBERS_PER_ROW) continue
+      let seen = 0
+      for (const offset of offsetsOf(known.toArray())) {
+        if (offset >= floor || isAnyUnfinished(group!, offset, offset + 1)) offsets.push(offset)
+        // A row may be empty, so that the search for the next one is short.
+        if (++seen % NUMBERS_PER_ROW > 0) continue
         yield [name, offsets]
         offsets = []
       }
       if (offsets.length > 0) yield [name, offsets]
     }
   }
+}
+
+function isAnyUnfinished({ open, waiting }: Group, from: number, to: number): boolean {
+  return open.within(from, to).length > 0 || waiting.countIn(from, to) > 0
 }

@@ -35,14 +35,15 @@ export interface FailedDelivery extends FailedAttempt {
 export class FailedAttempts {
   readonly #byOffset: Map<number, readonly FailedAttempt[]> = new BoundedMap(GROUP_ERRORS_MAX)
 
-  /** Whether the failures of some messages may have been forgotten. */
-  get isFull(): boolean {
-    return this.#byOffset.size >= GROUP_ERRORS_MAX
-  }
-
   /** Failed attempts of a message, the oldest first. */
   of(offset: number): readonly FailedAttempt[] {
     return this.#byOffset.get(offset) ?? []
+  }
+
+  /** The newest attempt of a message, if it has this number and still counts. */
+  lastOf(offset: number, attempt: number): FailedAttempt | undefined {
+    const last = this.of(offset).at(-1)
+    return last?.attempt === attempt && !last.isRedriven ? last : undefined
   }
 
   /** Adds an attempt, unless it is known: a part of the log may be applied twice. */

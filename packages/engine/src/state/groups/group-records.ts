@@ -53,17 +53,19 @@ export interface GroupProgress {
   /** Messages that are done. Two numbers for each half-open range of offsets. */
   readonly done: readonly number[]
   /**
-   * Messages to hand out again. Three numbers each: the offset, the number of failures, and the due time in ms since
-   * 1970. The due times `NEVER_DUE`, `SENT_BACK_DUE` and `GIVEN_BACK_DUE` have special meanings. A message that a
-   * member has held for long is listed here, too: its due time is the end of its lease.
+   * Messages that wait, or have a lease. Three numbers each: the offset, and the `failures` and `dueMs` of a `Wait`.
    */
   readonly retries: readonly number[]
+  /** For each message in `retries`, why it waits: see `reasonCodeOf`. Missing in records of releases before 0.5.0. */
+  readonly reasons?: readonly number[]
   /**
    * Dead messages, which are not handed out again. Two numbers each: the message's offset and its dead letter's offset.
    */
   readonly dead: readonly number[]
   /** Failed deliveries, to be shown to people. Missing: none. Earlier versions ignore this field. */
   readonly failed?: readonly FailedDelivery[]
+  /** Messages that an operator has cancelled or discarded, as half-open ranges. Earlier versions ignore this field. */
+  readonly cancelled?: readonly number[]
 }
 
 /** The on-disk format of each {@link GroupRecord}. */
@@ -92,14 +94,16 @@ export const GROUP_RECORDS: RecordFormats<GroupRecord> = {
   groupProgress: {
     type: 16,
     level: GROUPS_LEVEL,
-    toBody: ({ name, positions, opened, done, retries, dead, failed }) => [
-      ...[name, positions, opened, done, retries, dead],
-      ...(failed === undefined ? [] : [storedDeliveries(failed)]),
-    ],
-    fromBody: ([name, positions, opened, done, retries, dead, failed]) => ({
+    toBody: ({ name, positions, opened, done, retries, dead, failed, reasons, cancelled }) => {
+      const body = [name, positions, opened, done, retries, dead]
+      // Earlier versions read no nil in the place of the failed deliveries.
+      if (reasons === undefined && cancelled === undefined) return failed ? [...body, storedDeliveries(failed)] : body
+      return [...body, storedDeliveries(failed ?? []), reasons ?? [], cancelled ?? []]
+    },
+    fromBody: ([name, positions, opened, done, retries, dead, failed, reasons, cancelled]) => ({
       kind: 'groupProgress',
       ...{ name, positions, opened, done, retries, dead },
-      ...failedIn(failed),
+      ...optionalListsIn(failed, reasons, cancelled),
     }),
   },
   forgetGroup: {
@@ -110,6 +114,14 @@ export const GROUP_RECORDS: RecordFormats<GroupRecord> = {
   },
 }
 
-function failedIn(stored: StoredDeliveries | undefined): Pick<GroupProgress, 'failed'> {
-  return stored === undefined ? {} : { failed: fromStoredDeliveries(stored) }
+function optionalListsIn(
+  stored: StoredDeliveries | undefined,
+  reasons: readonly number[] | undefined,
+  cancelled: readonly number[] | undefined,
+): Pick<GroupProgress, 'failed' | 'reasons' | 'cancelled'> {
+  return {
+    ...(stored?.[1].length && { failed: fromStoredDeliveries(stored) }),
+    ...(reasons?.length && { reasons }),
+    ...(cancelled?.length && { cancelled }),
+  }
 }

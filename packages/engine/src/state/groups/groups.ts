@@ -1,15 +1,22 @@
 import { decodeMsgpack, differingSetting, encodeMsgpack, type GroupSettings, type Offset } from '@gomq/protocol'
 import { storedGroupSettings } from '@gomq/protocol/internal'
 import { countOf, offsetsOf } from '../../flat-ranges.js'
-import { GROUP_ERRORS_MAX } from '../../limits.js'
+import { GROUP_MESSAGES_PER_TURN } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { OffsetNumbers } from '../offset-numbers.js'
 import type { ErasureRecord } from '../retention/erasures.js'
 import { PinningMap, type Pins } from '../retention/pins.js'
 import { skippedAfterMove } from '../skipped-ranges.js'
-import { OWN_ELEMENTS_MAX, type StateRows } from '../state-rows.js'
-import { FailedAttempts, fromStoredDeliveries, type StoredDeliveries, storedDeliveries } from './failed-attempts.js'
+import { OWN_ELEMENTS_MAX, type Row, type StateRows } from '../state-rows.js'
+import { CancelledRanges } from './cancelled-ranges.js'
+import {
+  FailedAttempts,
+  type FailedDelivery,
+  fromStoredDeliveries,
+  type StoredDeliveries,
+  storedDeliveries,
+} from './failed-attempts.js'
 import { afterTopicsChanged, type FormerTopics, formerTopicsBelow } from './former-topics.js'
 import {
   type GroupHistory,
@@ -21,6 +28,7 @@ import {
 } from './group-history.js'
 import { GROUP_RECORDS, type GroupProgress, type GroupRecord } from './group-records.js'
 import { formerFilters, periodsAfterSeek, priorityLevels, type TopicPeriod } from './topic-periods.js'
+import { dropOffsets, FIXED_DUE_MS, packedWait, WaitReasons } from './waits.js'
 
 /** Largest number of list elements in one row of a snapshot, so that writing a row takes much less than one turn. */
 const NUMBERS_PER_ROW = 1024
@@ -31,36 +39,8 @@ const NUMBERS_PER_ROW = 1024
  */
 const FAILED_ATTEMPTS_LEVEL = 3
 
-/** Up to this number of offsets, removing each one is faster than removing a range. */
-const FEW_OFFSETS = 1000
-
-/** A message that has failed and will be handed out again. */
-export interface WaitingMessage {
-  readonly failures: number
-  /** When it is handed out again, ms since 1970; {@link NEVER_DUE} if it will become a dead letter. */
-  readonly dueMs: number
-}
-
-/** The time of a cancellation by a seek, whose record has no time. */
-export const UNKNOWN_TIME = 0
-
-/** Due time of a message that is not handed out again. */
-export const NEVER_DUE = 0
-
-/** Due time of a dead message after a redrive, until a consumer gets it. */
-export const SENT_BACK_DUE = 1
-
-/**
- * Due time of a message that a consumer had for a while and gave back without having started to process it. It is
- * handed out at once. If its time to live ends before that, it does not become a dead letter.
- */
-export const GIVEN_BACK_DUE = 2
-
-/**
- * Failure count and due time are packed into one number: 10 bits for the count, and 43 for milliseconds up to the year
- * 2248.
- */
-const FAILURES_MAX = 1024
+/** Number of unfinished messages that one seek notes as cancelled. The history of the others is not known. */
+const DROPPED_MAX = 2 * GROUP_MESSAGES_PER_TURN
 
 /** A group in the committed state. */
 export interface Group {
@@ -86,28 +66,22 @@ export interface Group {
    */
   readonly open: ScatteredOffsets
   /**
-   * Messages that wait for a retry, for the end of their lease, or for their dead letter. They are pinned. Each value
-   * is packed, see {@link waitingOf}.
+   * Messages that wait or have a lease, each with its {@link packedWait packed} numbers. They are pinned. Read them
+   * with `storedWaitOf`.
    */
   readonly waiting: OffsetNumbers
+  /** Why they wait. */
+  readonly reasons: WaitReasons
   /** Dead messages, each with the offset of its dead letter. Pinned, because they may be handed out again. */
   readonly dead: OffsetNumbers
   readonly failed: FailedAttempts
+  /** Messages that an operator has cancelled or discarded, or that a seek has dropped. A seek back reopens them. */
+  readonly cancelled: CancelledRanges
 }
 
 /** Number of messages that were handed out and are neither done nor dead. */
 export function unfinished({ open, waiting }: Group): number {
   return countOf(open.toArray()) + waiting.size
-}
-
-/** Unpacks a value of {@link Group.waiting}. */
-export function waitingOf(packed: number): WaitingMessage {
-  return { failures: packed % FAILURES_MAX, dueMs: Math.floor(packed / FAILURES_MAX) }
-}
-
-/** Packs a value for {@link waitingOf}. */
-export function packedWaiting(failures: number, dueMs: number): number {
-  return dueMs * FAILURES_MAX + Math.min(failures, FAILURES_MAX - 1)
 }
 
 /**
@@ -131,6 +105,20 @@ export class Groups implements Feature {
       rowsPerBlock: 1,
       entries: () => this.failedEntries(),
       restore: (rows) => this.restoreFailed(rows),
+    },
+    {
+      kind: 150,
+      isSkippable: true,
+      rowsPerBlock: 1,
+      entries: () => this.#reasonRows(),
+      restore: (rows) => this.#restoreReasons(rows),
+    },
+    {
+      kind: 151,
+      isSkippable: true,
+      rowsPerBlock: 1,
+      entries: () => this.#cancelledRows(),
+      restore: (rows) => (this.#byName.get(rows.text())?.cancelled ?? new CancelledRanges()).restore(rows),
     },
   ]
   readonly #pins: Pins
@@ -240,7 +228,22 @@ export class Groups implements Feature {
   restoreFailed(rows: StateRows): void {
     const group = this.#byName.get(rows.text())
     const stored = decodeMsgpack(rows.bytesOrNull()!, OWN_ELEMENTS_MAX) as StoredDeliveries
-    for (const delivery of fromStoredDeliveries(stored)) group?.failed.add(delivery)
+    if (group !== undefined) addFailed(group, fromStoredDeliveries(stored))
+  }
+
+  *#reasonRows(): Generator<unknown[]> {
+    for (const { name, reasons } of this.#byName.values()) for (const numbers of pairsOf(reasons)) yield [name, numbers]
+  }
+
+  /** A message that has changed while the snapshot was written gets its reason from the log. */
+  #restoreReasons(rows: StateRows): void {
+    const [group, numbers] = [this.#byName.get(rows.text()), rows.numbers()]
+    for (let i = 0; i < numbers.length; i += 2)
+      if (group?.waiting.has(numbers[i]!)) group.reasons.add(numbers[i]!, numbers[i + 1]!)
+  }
+
+  *#cancelledRows(): Generator<Row> {
+    for (const { name, cancelled } of this.#byName.values()) yield* cancelled.rows(name)
   }
 
   #forgetErrors({ ranges }: ErasureRecord): void {
@@ -280,9 +283,10 @@ export class Groups implements Feature {
     if (levels !== known.positions.length) known.positions = Array<number>(levels).fill(Math.min(...known.positions))
   }
 
-  #noMessages(): Pick<Group, 'open' | 'waiting' | 'dead' | 'failed'> {
+  #noMessages(): Pick<Group, 'open' | 'waiting' | 'dead' | 'failed' | 'reasons' | 'cancelled'> {
     return {
       ...{ open: new ScatteredOffsets(), failed: new FailedAttempts() },
+      ...{ reasons: new WaitReasons(), cancelled: new CancelledRanges() },
       ...{ waiting: new PinningMap(this.#pins), dead: new PinningMap(this.#pins) },
     }
   }
@@ -302,9 +306,12 @@ function seek(group: Group, position: number): void {
   group.periods = periodsAfterSeek(group.periods, position)
   if (group.history !== undefined) group.history = { ...group.history, passedOver: null }
   group.failed.reopen(position)
+  group.cancelled.remove(position, Number.POSITIVE_INFINITY)
+  group.cancelled.forgottenBelow = Math.min(group.cancelled.forgottenBelow, position)
   noteDropped(group, position)
   group.open.clear()
   group.waiting.clear()
+  group.reasons.remove(0, Number.POSITIVE_INFINITY)
   group.dead.take(position, Number.POSITIVE_INFINITY)
 }
 
@@ -312,11 +319,14 @@ function seek(group: Group, position: number): void {
  * Notes the unfinished messages below `position` as cancelled, so that their history does not say that they are done.
  */
 function noteDropped(group: Group, position: number): void {
-  const cancelled = { attempt: 0, atMs: UNKNOWN_TIME, clientId: '', error: '', isWithheld: false, isCancelled: true }
-  let left = GROUP_ERRORS_MAX
+  const { cancelled } = group
+  let left = DROPPED_MAX
   for (const offset of unfinishedWithin(group, 0, position)) {
-    if (left-- === 0) return
-    group.failed.add({ offset, ...cancelled })
+    if (left-- > 0) cancelled.add(offset, offset + 1)
+    else {
+      cancelled.forgottenBelow = Math.max(cancelled.forgottenBelow, position)
+      return
+    }
   }
 }
 
@@ -329,7 +339,8 @@ export function* unfinishedWithin({ open, waiting }: Group, from: number, to: nu
   }
 }
 
-function progress(group: Group, { positions, opened, done, retries, dead, failed = [] }: GroupProgress): void {
+function progress(group: Group, record: GroupProgress): void {
+  const { positions, opened, done, retries, reasons, dead, failed = [], cancelled = [] } = record
   group.positions = [...positions]
   const { open, waiting } = group
   for (let i = 0; i < opened.length; i += 2) open.add(opened[i]!, opened[i + 1]!)
@@ -337,29 +348,34 @@ function progress(group: Group, { positions, opened, done, retries, dead, failed
   for (let i = 0; i < retries.length; i += 3) {
     const offset = retries[i]!
     settle(group, offset, offset + 1)
-    waiting.set(offset, packedWaiting(retries[i + 1]!, retries[i + 2]!))
+    waiting.set(offset, packedWait(retries[i + 1]!, retries[i + 2]!))
+    if (reasons !== undefined) group.reasons.add(offset, reasons[i / 3]!)
   }
   for (let i = 0; i < dead.length; i += 2) {
     settle(group, dead[i]!, dead[i]! + 1)
     group.dead.set(dead[i]!, dead[i + 1]!)
   }
   for (let i = 0; i < retries.length; i += 3)
-    if (retries[i + 2] === SENT_BACK_DUE) group.failed.handleRedriven(retries[i]!)
-  for (const delivery of failed) group.failed.add(delivery)
+    if (retries[i + 2] === FIXED_DUE_MS.redriven) group.failed.handleRedriven(retries[i]!)
+  addFailed(group, failed)
+  for (let i = 0; i < cancelled.length; i += 2) group.cancelled.add(cancelled[i]!, cancelled[i + 1]!)
+  group.cancelled.trim(Number.POSITIVE_INFINITY)
+}
+
+function addFailed({ failed, cancelled }: Group, deliveries: readonly FailedDelivery[]): void {
+  for (const delivery of deliveries) {
+    failed.add(delivery)
+    // Releases before 0.5.0 record a cancellation only here.
+    if (delivery.isCancelled) cancelled.add(delivery.offset, delivery.offset + 1)
+  }
 }
 
 /** Removes the messages from `from` to `to` (exclusive) from all sets. */
-function settle({ open, waiting, dead }: Group, from: number, to: number): void {
+function settle({ open, waiting, reasons, dead }: Group, from: number, to: number): void {
+  reasons.remove(from, to)
   open.remove(from, to)
   dropOffsets(waiting, from, to)
   dropOffsets(dead, from, to)
-}
-
-/** Removes the offsets from `from` to `to` (exclusive); one by one if there are few. */
-function dropOffsets(numbers: OffsetNumbers, from: number, to: number): void {
-  if (numbers.size === 0) return
-  if (to - from > FEW_OFFSETS) numbers.take(from, to)
-  else for (let offset = from; offset < to; offset++) numbers.delete(offset)
 }
 
 /**

@@ -31,7 +31,14 @@ export type JobRecord =
    * An operator has moved the group to `before`, or has deleted it when the log ended there. The leader then cancels
    * the jobs below it in portions. The record lets the next leader continue.
    */
-  | { readonly kind: 'jobsDropped'; readonly group: string; readonly before: number; readonly isDeleted: boolean }
+  | {
+      readonly kind: 'jobsDropped'
+      readonly group: string
+      readonly before: number
+      readonly isDeleted: boolean
+      /** Whether the move is a purge, which also drops delayed and blocked jobs. Release 0.4.0 ignores this. */
+      readonly isPurged?: true
+    }
 
 /** Numbers of one {@link JobChange} on disk. */
 const CHANGE_NUMBERS = 6
@@ -85,7 +92,10 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   jobsDropped: {
     type: 65,
     level: JOBS_LEVEL,
-    toBody: ({ group, before, isDeleted }) => [group, before, isDeleted],
-    fromBody: ([group, before, isDeleted]) => ({ kind: 'jobsDropped', group, before, isDeleted }),
+    toBody: ({ group, before, isDeleted, isPurged }) => [group, before, isDeleted, ...(isPurged ? [true] : [])],
+    fromBody: ([group, before, isDeleted, isPurged]) => ({
+      ...{ kind: 'jobsDropped', group, before, isDeleted },
+      ...(isPurged === true && { isPurged }),
+    }),
   },
 }

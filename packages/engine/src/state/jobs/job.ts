@@ -17,10 +17,23 @@ export const CANCEL_REASONS = {
   erased: 'it was erased',
   notPublished: 'its delayed message was cancelled or replaced',
   gone: 'its message is no longer in the log',
+  topicLeft: 'its group has not read its topic for seven days',
 } as const
 
 /** A key of {@link CANCEL_REASONS}. */
 export type CancelReason = keyof typeof CANCEL_REASONS
+
+const REASONS = Object.keys(CANCEL_REASONS) as readonly CancelReason[]
+
+/** The {@link Job.detail} of a job that is cancelled for this reason. */
+export function detailOfReason(reason: CancelReason): number {
+  return REASONS.indexOf(reason)
+}
+
+/** Why a cancelled job is cancelled. */
+export function cancelReasonOf({ detail }: JobStep): CancelReason {
+  return REASONS[detail] ?? 'asked'
+}
 
 /** The {@link Job.detail} of a job that has none. */
 export const NO_DETAIL = -1

@@ -4,7 +4,7 @@ import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { OffsetNumbers } from '../offset-numbers.js'
 import { NO_ROW } from '../producers/row-index.js'
 import type { Row, StateRows } from '../state-rows.js'
-import { type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL, STAGES } from './job.js'
+import { cancelReasonOf, type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL, STAGES } from './job.js'
 import { JOB_RECORDS, JOBS_LEVEL, type JobRecord, type JobsAddedRecord } from './job-records.js'
 import { JobRows } from './job-rows.js'
 
@@ -15,6 +15,8 @@ const KINDS_MAX = 1_024
 export interface GroupJobs {
   /** Open and kept. */
   count: number
+  /** Number of delayed and blocked jobs. */
+  unpublishedCount: number
   /** The key of each open job, by the offset of its message. */
   readonly open: OffsetNumbers
   /** The key of the open job with each name, or else of the newest. */
@@ -23,6 +25,8 @@ export interface GroupJobs {
   readonly namesakes: Map<string, Set<number>>
   /** A seek has dropped the unfinished messages below this offset. */
   skippedBefore: number
+  /** A purge has dropped the delayed and blocked jobs with a lower key. */
+  purgedBefore: number
   /** The jobs with a lower key belong to a group that was deleted. */
   deletedBefore: number
 }
@@ -33,6 +37,7 @@ export class Jobs implements Feature {
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 62, level: JOBS_LEVEL, entries: () => this.#jobRows(), restore: (rows) => this.#restoreJob(rows) },
     { kind: 63, level: JOBS_LEVEL, entries: () => this.#groupRows(), restore: (rows) => this.#restoreGroup(rows) },
+    { kind: 153, isSkippable: true, entries: () => this.#purgeRows(), restore: (rows) => this.#restorePurge(rows) },
   ]
   readonly rows: JobRows = new JobRows()
   /** Gets every control record after it is applied, while there are jobs. Only a leader sets it. */
@@ -45,7 +50,13 @@ export class Jobs implements Feature {
   /** The offsets of the results. The values are not used. */
   readonly #results = new OffsetNumbers()
   readonly #kinds = new Map<string, JobKind>()
+  readonly #onCancelled: (group: string, offset: number) => void
   #openCount = 0
+
+  /** @param onCancelled  gets the message of each cancelled job whose group must not hand it out */
+  constructor(onCancelled: (group: string, offset: number) => void) {
+    this.#onCancelled = onCancelled
+  }
 
   get count(): number {
     return this.rows.count
@@ -88,6 +99,17 @@ export class Jobs implements Feature {
     return this.#moved.get(offset) ?? offset
   }
 
+  /** The job of the group whose message is at this offset. */
+  ofMessage(group: string, offset: number): Job | undefined {
+    const job = this.#groups.has(group) ? this.get(this.keyAt(offset)) : undefined
+    return job?.kind.group === group && job.offset === offset ? job : undefined
+  }
+
+  /** The `unique` name of the group's job whose message is at this offset. */
+  nameAt(group: string, offset: number): string | undefined {
+    return this.#names.has(this.keyAt(offset)) ? this.ofMessage(group, offset)?.name : undefined
+  }
+
   idOf(key: number): string | undefined {
     const row = this.rows.rowOfKey(key)
     return row === NO_ROW ? undefined : this.rows.idAt(row)
@@ -115,7 +137,7 @@ export class Jobs implements Feature {
     else if (record.kind === 'jobsForgotten') for (const key of record.keys) this.#forget(key)
     else if (record.kind === 'jobsDropped') {
       const group = this.#groups.get(record.group)
-      const field = record.isDeleted ? 'deletedBefore' : 'skippedBefore'
+      const field = record.isDeleted ? 'deletedBefore' : record.isPurged ? 'purgedBefore' : 'skippedBefore'
       if (group !== undefined) group[field] = Math.max(group[field], record.before)
     }
     this.watcher?.(record)
@@ -134,7 +156,8 @@ export class Jobs implements Feature {
     let group = this.#groups.get(kind.group)
     if (group === undefined) {
       const names = { byName: new Map(), namesakes: new Map() }
-      group = { count: 0, open: new OffsetNumbers(), ...names, skippedBefore: 0, deletedBefore: 0 }
+      const dropped = { skippedBefore: 0, purgedBefore: 0, deletedBefore: 0 }
+      group = { count: 0, unpublishedCount: 0, open: new OffsetNumbers(), ...names, ...dropped }
       this.#groups.set(kind.group, group)
     }
     group.count++
@@ -167,8 +190,12 @@ export class Jobs implements Feature {
   /** Gives the job a step, and puts it into the indexes that depend on the step. */
   #enter(row: number, key: number, step: JobStep): void {
     const { stage, offset, detail } = step
-    const group = this.#groups.get(this.rows.kindAt(row).group)!
+    const { group: groupName } = this.rows.kindAt(row)
+    const group = this.#groups.get(groupName)!
     this.rows.setStep(row, step)
+    if (stage === 'delayed' || stage === 'blocked') group.unpublishedCount++
+    // Nothing would ever remove the cancellations of a group that does not come back.
+    if (stage === 'cancelled' && cancelReasonOf(step) !== 'groupDeleted') this.#onCancelled(groupName, offset)
     if (offset !== key) this.#moved.set(offset, key)
     if (stage === 'done' && detail !== NO_DETAIL) this.#results.set(detail, 0)
     if (!isJobEnd(stage)) {
@@ -195,7 +222,9 @@ export class Jobs implements Feature {
     const { stage, offset, detail } = this.rows.stepAt(row)
     if (offset !== key) this.#moved.delete(offset)
     if (stage === 'done') this.#results.delete(detail)
-    if (this.#groups.get(this.rows.kindAt(row).group)!.open.delete(offset)) this.#openCount--
+    const group = this.#groups.get(this.rows.kindAt(row).group)!
+    if (stage === 'delayed' || stage === 'blocked') group.unpublishedCount--
+    if (group.open.delete(offset)) this.#openCount--
   }
 
   #shared(kind: JobKind): JobKind {
@@ -229,6 +258,15 @@ export class Jobs implements Feature {
 
   *#groupRows(): Generator<Row> {
     for (const [name, { skippedBefore, deletedBefore }] of this.#groups) yield [name, skippedBefore, deletedBefore]
+  }
+
+  *#purgeRows(): Generator<Row> {
+    for (const [name, { purgedBefore }] of this.#groups) if (purgedBefore > 0) yield [name, purgedBefore]
+  }
+
+  #restorePurge(rows: StateRows): void {
+    const [group, purgedBefore] = [this.#groups.get(rows.text()), rows.number()]
+    if (group !== undefined) group.purgedBefore = purgedBefore
   }
 
   #restoreGroup(rows: StateRows): void {

@@ -5,7 +5,7 @@ import { GROUP_ERRORS_MAX } from '../../../src/limits.js'
 import { CommittedState } from '../../../src/state/committed-state.js'
 import { type ControlRecord, encodeControlBatch } from '../../../src/state/control-record.js'
 import { storedDeliveries } from '../../../src/state/groups/failed-attempts.js'
-import { SENT_BACK_DUE } from '../../../src/state/groups/groups.js'
+import { FIXED_DUE_MS } from '../../../src/state/groups/waits.js'
 import { restoredFrom } from '../../support/engine-bench.js'
 
 const failure = (offset: number, attempt: number) => ({
@@ -62,7 +62,7 @@ test('applying a part of the log twice adds no attempt, and the oldest attempts 
 
 test('a redrive marks the failure before it, also in a snapshot and in a log that is applied twice', () => {
   const level: ControlRecord = { kind: 'featureLevel', level: 3, release: '0.3.0' }
-  const redrive = { ...progress(), retries: [1, 0, SENT_BACK_DUE] } as ControlRecord
+  const redrive = { ...progress(), retries: [1, 0, FIXED_DUE_MS.redriven] } as ControlRecord
   const lastOf = (state: CommittedState) => state.groups.get('g')!.failed.of(1).at(-1)!
   const withheld = { ...failure(1, 1), isWithheld: true }
   const state = stateOf(level, GROUP, progress(withheld), redrive)

@@ -47,7 +47,17 @@ export interface MessageHistory {
 export interface MessageInGroup {
   readonly group: string
   /** `ahead`: not reached yet. `returned`: the next free consumer gets it. `passedOver`: the group skipped it. */
-  readonly state: 'ahead' | 'inWork' | 'waiting' | 'returned' | 'dead' | 'cancelled' | 'done' | 'passedOver' | 'missed'
+  readonly state:
+    | 'ahead'
+    | 'inWork'
+    | 'waiting'
+    | 'returned'
+    | 'dead'
+    | 'cancelled'
+    | 'done'
+    | 'passedOver'
+    | 'missed'
+    | 'unknown'
   readonly isPaused: boolean
   /** When the pause ends that a consumer has asked for. Missing: there is none. */
   readonly pausedUntil?: number
@@ -95,8 +105,8 @@ const time = (description: string) => nullable(integer(description))
 const IN_GROUP = object<MessageInGroup>({
   group: string(),
   state: literal(
-    ['ahead', 'inWork', 'waiting', 'returned', 'dead', 'cancelled', 'done', 'passedOver', 'missed'],
-    '`ahead`: the group has not reached the message. `inWork`: a consumer has it. `waiting`: it comes again at `dueAt`, because it failed, or was postponed if `attempts` is 0. `returned`: the next free consumer gets it. `cancelled`: an operator has cancelled or discarded it, or a seek or a purge has dropped it unfinished; the broker remembers 10,000 of these for each group. `done`: no consumer gets it again; if it has expired, perhaps none ever got it. `passedOver`: the group started after the message, or a seek skipped it. `missed`: a retention policy removed it before the group delivered it.',
+    ['ahead', 'inWork', 'waiting', 'returned', 'dead', 'cancelled', 'done', 'passedOver', 'missed', 'unknown'],
+    '`ahead`: the group has not reached the message. `inWork`: a consumer has it. `waiting`: it comes again at `dueAt`, because it failed, or was postponed if `attempts` is 0. `returned`: the next free consumer gets it. `cancelled`: it or its job was cancelled, an operator has discarded it, or a seek or a purge has dropped it unfinished. `done`: no consumer gets it again; if it has expired, perhaps none ever got it. `passedOver`: the group started after the message, or a seek skipped it. `missed`: a retention policy removed it before the group delivered it. `unknown`: it is done or cancelled; a group remembers its last 100,000 ranges of cancelled messages, and 10,000 of those that one seek drops.',
   ),
   isPaused: boolean('Whether the group delivers nothing.'),
   pausedUntil: optional(count('When the pause ends that a consumer has asked for, ms since 1970. Missing: none.')),

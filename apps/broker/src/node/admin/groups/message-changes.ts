@@ -98,13 +98,16 @@ export function messageChangeHandlers(
     purgeGroup: async (input, caller) => {
       const view = managedGroupOf(broker, input.name, caller.requester)
       const { lag, isLagExact } = await groupBacklog(view, new LagCounter(broker))
-      const purged = answer(input, { purged: lag + view.waiting + view.inWork, isExact: isLagExact })
+      const purged = answer(input, {
+        purged: lag + view.waiting + view.inWork + (view.unpublishedJobs ?? 0),
+        isExact: isLagExact,
+      })
       if (!input.dryRun)
         await storedChange(
           broker,
           caller.memory,
           (_: undefined) => ({ answer: purged }),
-          ({ groups }, nowMs, reply) => groups.seek(input.name, broker.highWatermark, nowMs, reply),
+          ({ groups }, nowMs, reply) => groups.purge(input.name, nowMs, reply),
         )
       return purged
     },

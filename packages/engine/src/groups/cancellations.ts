@@ -1,0 +1,65 @@
+import { ACK_RANGES_MAX, type GroupSettings, OffsetRanges, PacketType } from '@gomq/protocol'
+import type { EngineContext } from '../engine-context.js'
+import { pairsOf } from '../flat-ranges.js'
+import { ScatteredOffsets } from '../scattered-offsets.js'
+import type { Member } from './members/member.js'
+
+const NONE: readonly number[] = []
+
+/** The messages that a group must never hand out, with those whose cancellation is pending. Tells their members. */
+export class Cancellations {
+  readonly #context: EngineContext
+  readonly #name: string
+  readonly #settings: () => GroupSettings
+  readonly #pending = new ScatteredOffsets()
+
+  constructor(context: EngineContext, name: string, settings: () => GroupSettings) {
+    this.#context = context
+    this.#name = name
+    this.#settings = settings
+  }
+
+  /** The cancelled messages in [from, to), as half-open ranges that may overlap. */
+  within(from: number, to: number): readonly number[] {
+    const committed = this.#context.state.cancelled.of(this.#name)?.within(from, to) ?? NONE
+    return this.#pending.count === 0 ? committed : [...committed, ...this.#pending.within(from, to)]
+  }
+
+  /** Whether a message in [from, to) is cancelled. The range must not be longer than a batch. */
+  hasAny(from: number, to: number): boolean {
+    if (this.within(from, to).length > 0) return true
+    // A group that was deleted has taken its cancellations with it, but its jobs may still be kept.
+    const { state, jobs } = this.#context
+    const end = Math.min(to, state.jobs.ofGroup(this.#name)?.deletedBefore ?? 0)
+    for (let offset = from; offset < end; offset++)
+      if (jobs.ofMessage(this.#name, offset)?.stage === 'cancelled') return true
+    return false
+  }
+
+  /**
+   * Must be called with the messages of a record `cancelled` that is about to be appended.
+   * @returns a function to call at its commit
+   */
+  expect(offsets: readonly number[]): () => void {
+    for (const offset of offsets) this.#pending.add(offset, offset + 1)
+    return () => {
+      for (const offset of offsets) this.#pending.remove(offset, offset + 1)
+    }
+  }
+
+  /** Tells a member which of these messages have a committed cancellation. @param ranges  half-open */
+  tell({ connection, id, reportsStarts, key }: Member, ranges: readonly number[]): void {
+    const committed = this.#context.state.cancelled.of(this.#name)
+    // Members that report no starts are of a release that cannot be told.
+    if (committed === undefined || !reportsStarts) return
+    const cancelled = new OffsetRanges()
+    for (const [from, to] of pairsOf(ranges))
+      for (const [first, end] of pairsOf(committed.within(from, to))) cancelled.add(first, end)
+    const all = cancelled.toArray()
+    for (let at = 0; at < all.length; at += 2 * ACK_RANGES_MAX)
+      this.#context.send(connection.id, {
+        ...{ type: PacketType.JOINED, requestId: 0, subscriptionId: id, settings: this.#settings() },
+        ...{ isKept: key !== undefined, cancelled: all.slice(at, at + 2 * ACK_RANGES_MAX) },
+      })
+  }
+}

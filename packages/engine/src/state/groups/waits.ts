@@ -1,0 +1,133 @@
+import { OffsetNumbers } from '../offset-numbers.js'
+
+/**
+ * Why a message that its group has handed out is neither done nor dead. The log has the index, so new reasons go to
+ * the end. `docs/internals/job-states.md` shows who sets each.
+ */
+const REASONS = [
+  /** A member has reported a failure. The next attempt is due then. */
+  'retry',
+  /** A member has asked to get it later. No attempt counts. */
+  'postponed',
+  /** A member holds it and has reported no start. The lease ends at the due time, and counts no attempt. */
+  'reserved',
+  /** A member works on it. The lease ends at the due time, and counts the attempt as failed. */
+  'running',
+  /** Its member was lost while it worked on it. The attempt counts, unless that member returns in time. */
+  'lost',
+  /** Its member has neither settled it nor renewed its lease. The attempt counts, unless that member returns in time. */
+  'lapsed',
+  /** A member has given it back, and nothing else has happened to it. If it expires, it gets no dead letter. */
+  'returned',
+  /** Like `returned`, for a message that gets a dead letter if it expires. */
+  'requeued',
+  /** It was dead, or is a job that its group had passed, and begins with its first attempt. */
+  'redriven',
+  /** It has no attempt left, and its dead letter is not written yet. */
+  'dying',
+] as const
+
+/** One of {@link REASONS}. */
+export type WaitReason = (typeof REASONS)[number]
+
+/** The stored state of an unfinished message. */
+export interface Wait {
+  readonly reason: WaitReason
+  /** Number of attempts that count as failed. */
+  readonly failures: number
+  /** When it is handed out again, ms since 1970, or one of {@link FIXED_DUE_MS}. */
+  readonly dueMs: number
+  /** Whether the member of an earlier attempt was lost with the message, and no member has survived it since. */
+  readonly followsCrash: boolean
+}
+
+/** The due times of the reasons that need none. Releases before 0.5.0 know these reasons only by their times. */
+export const FIXED_DUE_MS: Readonly<Record<'dying' | 'redriven' | 'returned', number>> = {
+  dying: 0,
+  redriven: 1,
+  returned: 2,
+}
+
+/** Count and due time are packed into one number: 10 bits for the count, and 43 for milliseconds up to the year 2248. */
+const FAILURES_MAX = 1024
+
+/** Up to this number of offsets, removing each one is faster than removing a range. */
+const FEW_OFFSETS = 1000
+
+/** Whether a member may have the message until its due time. */
+export function isLease(reason: WaitReason): boolean {
+  return reason === 'reserved' || reason === 'running'
+}
+
+/** Whether the last member that began the message was lost with it. */
+export function hasCrashed({ reason, followsCrash }: Wait): boolean {
+  return followsCrash || reason === 'lost'
+}
+
+/** Packs the numbers of a {@link Wait}. */
+export function packedWait(failures: number, dueMs: number): number {
+  return dueMs * FAILURES_MAX + Math.min(failures, FAILURES_MAX - 1)
+}
+
+/** The reverse of {@link packedWait}. */
+export function unpackedWait(packed: number): Pick<Wait, 'failures' | 'dueMs'> {
+  return { failures: packed % FAILURES_MAX, dueMs: Math.floor(packed / FAILURES_MAX) }
+}
+
+/** The reason of a wait as the log has it: twice its index, plus 1 if it follows a crash. */
+export function reasonCodeOf({ reason, followsCrash }: Pick<Wait, 'reason' | 'followsCrash'>): number {
+  return 2 * REASONS.indexOf(reason) + Number(followsCrash)
+}
+
+/** The wait with these packed numbers and this {@link reasonCodeOf code}. */
+export function waitFrom(packed: number, code: number): Wait {
+  const { failures, dueMs } = unpackedWait(packed)
+  return { reason: REASONS[code >> 1]!, failures, dueMs, followsCrash: (code & 1) === 1 }
+}
+
+/** The {@link reasonCodeOf codes} of a group's waiting messages. A message without one is from an older broker. */
+export class WaitReasons {
+  /** Apart from the others, so that they can be counted. */
+  readonly #leases = new OffsetNumbers()
+  readonly #others = new OffsetNumbers()
+
+  get size(): number {
+    return this.#leases.size + this.#others.size
+  }
+
+  get leaseCount(): number {
+    return this.#leases.size
+  }
+
+  get(offset: number): number | undefined {
+    return this.#others.get(offset) ?? this.#leases.get(offset)
+  }
+
+  /** Ignores the code of a reason that this version does not know. */
+  add(offset: number, code: number): void {
+    const reason = REASONS[code >> 1]
+    if (reason === undefined) return
+    const [own, other] = isLease(reason) ? [this.#leases, this.#others] : [this.#others, this.#leases]
+    other.delete(offset)
+    own.set(offset, code)
+  }
+
+  /** Removes the codes of the messages in [from, to). */
+  remove(from: number, to: number): void {
+    dropOffsets(this.#leases, from, to)
+    dropOffsets(this.#others, from, to)
+  }
+
+  /** Reads the state while it is iterated. */
+  *[Symbol.iterator](): Generator<[offset: number, code: number]> {
+    yield* this.#leases
+    yield* this.#others
+  }
+}
+
+/** Removes the offsets from `from` to `to` (exclusive); one by one if there are few. */
+export function dropOffsets(numbers: OffsetNumbers, from: number, to: number): void {
+  if (numbers.size === 0) return
+  if (to - from > FEW_OFFSETS) numbers.take(from, to)
+  else for (let offset = from; offset < to; offset++) numbers.delete(offset)
+}
