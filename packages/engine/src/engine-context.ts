@@ -7,7 +7,7 @@ import type { Connections } from './connections.js'
 import type { Delivery } from './delivery/delivery.js'
 import type { DiskReserve } from './disk-reserve.js'
 import type { EngineOptions } from './engine-options.js'
-import type { JobChanges } from './jobs/job-changes.js'
+import type { JobChanges } from './job-changes.js'
 import type { CommittedState } from './state/committed-state.js'
 import type { Turns } from './turns.js'
 

@@ -239,7 +239,7 @@ export class Listing {
   /** For each policy with messages that are past half of a limit: the offset below which they are, and its topics. */
   risks(): { readonly filter: string; readonly before: Offset; governs(topic: string): boolean }[] {
     const { policies } = this.#context.state
-    return this.#groups.missing.forecast.map(({ filter, before }) => ({
+    return this.#groups.losses.forecast.map(({ filter, before }) => ({
       ...{ filter, before },
       governs: (topic) => policies.for(topic)?.filter === filter,
     }))

@@ -45,6 +45,11 @@ export const ALLOWED_IMPORTS: { readonly [home: string]: readonly string[] } = {
   'apps/gomqctl': ['@gomq/protocol', '@gomq/client', '@gomq/storage', '@gomq/engine'],
 }
 
+/** Folders that build on each other. Each may import those after it, and none before it. */
+export const LAYERS: readonly string[] = ['requests', 'jobs', 'groups', 'state'].map(
+  (folder) => `packages/engine/src/${folder}/`,
+)
+
 /**
  * Frameworks that several files may import, each with the paths of those files. Any other dependency may be imported by
  * only one file.

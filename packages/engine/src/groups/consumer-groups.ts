@@ -16,7 +16,8 @@ import { Deadlines } from '../deadlines.js'
 import { ReadableBatches } from '../delivery/readable-batches.js'
 import { TopicTrie } from '../delivery/topic-trie.js'
 import type { EngineContext } from '../engine-context.js'
-import { bytesOfResult } from '../jobs/job-changes.js'
+import { bytesOfResult } from '../job-changes.js'
+import { answerErrors } from '../late-errors.js'
 import {
   ACKED_CURSOR_OFFSETS,
   GROUP_RETURN_MS,
@@ -26,7 +27,6 @@ import {
   SPARSE_READ_BYTES_MAX,
 } from '../limits.js'
 import type { EngineReadResult } from '../outbox.js'
-import { answerErrors } from '../requests/late-errors.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Group } from '../state/groups/groups.js'
 import type { GroupReadsPort } from './group-reads.js'
@@ -35,7 +35,7 @@ import { type GroupPort, GroupWork } from './group-work.js'
 import { Idling } from './idling.js'
 import type { Member } from './members/member.js'
 import { keyAt, type MessageKey } from './messages/message-key.js'
-import { Missing } from './missing.js'
+import { RetentionLosses } from './retention-losses.js'
 
 /** Largest number of topics whose matching groups are cached. The cache is cleared when a group changes. */
 const MATCHES_MAX = 10_000
@@ -56,7 +56,7 @@ export interface Membership {
  */
 export class ConsumerGroups {
   readonly records: GroupRecords
-  readonly missing: Missing
+  readonly losses: RetentionLosses
   readonly idling: Idling
   /** Number of erasures that have not committed. */
   pendingErasures = 0
@@ -90,7 +90,7 @@ export class ConsumerGroups {
     this.#context = context
     const { inflate, crc32 } = context.options
     this.records = new GroupRecords(context, this)
-    this.missing = new Missing(context, this)
+    this.losses = new RetentionLosses(context, this)
     this.idling = new Idling(context, this)
     // A read for a deleted group may finish after a new group with the same name was created.
     const isThere = (work: GroupWork) => this.#works.get(work.name) === work
@@ -337,7 +337,7 @@ export class ConsumerGroups {
       for (const filter of work.settings.filters) this.#trie.add(filter, work)
       this.#dismiss(work, nowMs)
       work.release(nowMs)
-      this.missing.tell(name)
+      this.losses.tell(name)
     }
     this.#matches.clear()
   }

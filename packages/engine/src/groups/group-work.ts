@@ -3,6 +3,7 @@ import { mayRead } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
+import { tryFeatureLevel } from '../feature-gate.js'
 import { countOf, pairsOf } from '../flat-ranges.js'
 import {
   GROUP_AWAY_MS,
@@ -12,7 +13,6 @@ import {
   SPARSE_READ_BYTES_MAX,
   TAKER_STAYS_MS,
 } from '../limits.js'
-import { tryFeatureLevel } from '../requests/feature-gate.js'
 import { type BacklogPlaces, changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
 import { type Group, unfinished } from '../state/groups/groups.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'

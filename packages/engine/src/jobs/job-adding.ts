@@ -30,11 +30,11 @@ import type { Filtered, IdentifiedBatch, IdFilter } from '../dedupe/id-filter.js
 import type { EngineContext } from '../engine-context.js'
 import type { GroupRecords } from '../groups/group-records.js'
 import { GroupTopics } from '../groups/group-topics.js'
+import { nameIn } from '../job-changes.js'
 import { JOBS_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { JOBS_LEVEL, type JobsAddedRecord } from '../state/jobs/job-records.js'
 import { checkSeesJob } from './job-access.js'
-import { nameIn } from './job-changes.js'
 import type { JobParents } from './job-parents.js'
 
 /** A batch of a transaction, with the jobs that its messages are. */

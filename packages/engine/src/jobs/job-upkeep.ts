@@ -10,7 +10,7 @@ import type { Timed } from '../timed.js'
 import type { JobCancelling } from './job-cancelling.js'
 import { fateOf, nextFateMs } from './job-fate.js'
 import type { JobParents } from './job-parents.js'
-import { JobSuspects } from './job-suspects.js'
+import { JobsToReview } from './jobs-to-review.js'
 
 /** The parts with which {@link JobUpkeep} works. */
 export interface JobUpkeepParts {
@@ -30,7 +30,7 @@ export interface JobUpkeepParts {
 export class JobUpkeep implements Timed {
   readonly #context: EngineContext
   readonly #parts: JobUpkeepParts
-  readonly #suspects: JobSuspects
+  readonly #toReview: JobsToReview
   /** By row: when each ended job may be forgotten, and when to look at an open job again. */
   readonly #kept = new DueOffsets()
   readonly #looks = new DueOffsets()
@@ -46,7 +46,7 @@ export class JobUpkeep implements Timed {
   constructor(context: EngineContext, parts: JobUpkeepParts) {
     this.#context = context
     this.#parts = parts
-    this.#suspects = new JobSuspects(context.state.jobs)
+    this.#toReview = new JobsToReview(context.state.jobs)
   }
 
   get nextDeadlineMs(): number | undefined {
@@ -62,7 +62,7 @@ export class JobUpkeep implements Timed {
     // First, so that no child is forgotten before its parent is looked at.
     for (const key of jobs.parents)
       if (needsChildren(jobs.get(key)!)) this.#parts.parents.hold(key, jobs.get(key)!.wait!.after)
-    if (jobs.count > 0) this.#suspects.addAll()
+    if (jobs.count > 0) this.#toReview.addAll()
   }
 
   /** Called when this broker is no longer the leader. */
@@ -73,16 +73,16 @@ export class JobUpkeep implements Timed {
 
   handleTick(nowMs: number): void {
     const { jobs } = this.#context.state
-    for (const row of this.#take(this.#looks, (dueMs) => dueMs <= nowMs)) this.#suspects.add(jobs.rows.keyAt(row))
+    for (const row of this.#take(this.#looks, (dueMs) => dueMs <= nowMs)) this.#toReview.add(jobs.rows.keyAt(row))
     this.work(nowMs)
   }
 
   /** Takes the next portion. Must be called after each commit, and in each turn that the engine has asked for. */
   work(nowMs: number): void {
     const { state, turns, options } = this.#context
-    if (!this.#isLeading || (this.#suspects.isEmpty && this.#kept.count + this.#dead.count === 0)) return
+    if (!this.#isLeading || (this.#toReview.isEmpty && this.#kept.count + this.#dead.count === 0)) return
     const records: ControlRecord[] = []
-    for (const key of this.#suspects.take(this.#perTurn)) this.#look(key, records, nowMs)
+    for (const key of this.#toReview.take(this.#perTurn)) this.#look(key, records, nowMs)
     const { jobsMax = JOBS_MAX } = options.limits
     const isFull = () => state.jobs.count - this.#leaving > jobsMax
     for (const row of this.#take(this.#kept, (dueMs) => dueMs <= nowMs || isFull()))
@@ -92,7 +92,7 @@ export class JobUpkeep implements Timed {
     this.#parts.cancelling.flush(records, nowMs)
     if (this.#hasUnblocked) this.#parts.delayed.handleTick(nowMs)
     this.#hasUnblocked = false
-    if (!this.#suspects.isEmpty) turns.wake()
+    if (!this.#toReview.isEmpty) turns.wake()
   }
 
   get #perTurn(): number {
@@ -109,10 +109,10 @@ export class JobUpkeep implements Timed {
   }
 
   #handleRecord(record: ControlRecord): void {
-    this.#suspects.handleRecord(record)
+    this.#toReview.handleRecord(record)
     if (record.kind === 'jobsChanged') for (const { key } of record.changes) this.#parts.handleChanged(key)
     // These records may remove dead letters without naming them.
-    if ((record.kind === 'seekGroup' || record.kind === 'forgetGroup') && this.#dead.count > 0) this.#suspects.addAll()
+    if ((record.kind === 'seekGroup' || record.kind === 'forgetGroup') && this.#dead.count > 0) this.#toReview.addAll()
     if (record.kind === 'jobsForgotten') this.#leaving -= record.keys.length
   }
 
@@ -139,7 +139,7 @@ export class JobUpkeep implements Timed {
     const { erasures, groups } = this.#context.state
     const { parents } = this.#parts
     this.#handed.delete(key)
-    for (const parent of parents.takeWatchers(key)) this.#suspects.add(parent)
+    for (const parent of parents.takeWatchers(key)) this.#toReview.add(parent)
     if (!needsChildren(job)) this.#release(key)
     // The name and the result may quote the message.
     if (erasures.has(offset) || erasures.has(key)) return this.#forget(key)
@@ -210,6 +210,6 @@ export class JobUpkeep implements Timed {
   }
 
   #release(parent: number): void {
-    for (const child of this.#parts.parents.release(parent)) this.#suspects.add(child)
+    for (const child of this.#parts.parents.release(parent)) this.#toReview.add(child)
   }
 }

@@ -17,6 +17,7 @@ import { type Reply, recordsOf } from '../calls/reply.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import type { DoomedBatches } from '../groups/doomed-batches.js'
 import {
   ACKED_CURSOR_OFFSETS,
   DELETION_POLICIES_KEPT,
@@ -41,7 +42,6 @@ import {
 import { KEEP_ACKED_LEVEL, type PolicyRecord } from '../state/retention/policy-records.js'
 import { type AckedPlace, ackedFloor, type LowestPlaces, lowestPlaces } from './acked-floors.js'
 import type { Acknowledging } from './acknowledging.js'
-import type { DoomedBatches } from './doomed-batches.js'
 
 /** A floor computed by a survey of the log. */
 export interface WantedFloor {
@@ -116,12 +116,12 @@ export class Retention {
 
   /** Begins the search for messages that these floors take from groups. The caller reads the log for it. */
   doomedBy(wanted: readonly WantedFloor[]): DoomedBatches {
-    return this.#consumerGroups.missing.search(wanted)
+    return this.#consumerGroups.losses.search(wanted)
   }
 
   /** Notes the floors that the policies would have with half of their limits. Messages below them are at risk. */
   handleForecast(floors: readonly WantedFloor[]): void {
-    this.#consumerGroups.missing.forecast = floors
+    this.#consumerGroups.losses.forecast = floors
   }
 
   #recordsFor(wanted: readonly WantedFloor[], version: number, nowMs: number, doomed?: DoomedBatches): ControlRecord[] {
@@ -157,7 +157,7 @@ export class Retention {
       if (!isSameFloor(floor, known)) risen.set(filter, floor)
     }
     for (const { filter, before } of wanted) raiseFloor(filter, Math.min(before, doomed?.searchedTo ?? before))
-    const missed = doomed === undefined ? [] : this.#consumerGroups.missing.recordsFor(doomed, wanted, nowMs)
+    const missed = doomed === undefined ? [] : this.#consumerGroups.losses.recordsFor(doomed, wanted, nowMs)
     // The next survey tries again.
     if (missed === undefined) risen.clear()
     for (const [filter, floor] of this.#acked(places, wanted, nowMs)) raiseFloor(filter, lowestOf(floor), floor)
@@ -267,7 +267,7 @@ export class Retention {
       const isDeletion = records.some((record) => record.kind === 'retentionTick' && record.isDeletion)
       if (floors.length > 0) this.#consumerGroups.handleRemoved(isDeletion ? floors.map(([topic]) => topic) : [])
       if (records.some(({ kind }) => kind === 'deletedDelays')) this.#delayed.deletedTopics.remove()
-      for (const record of records) if (record.kind === 'missed') this.#consumerGroups.missing.handleCommitted(record)
+      for (const record of records) if (record.kind === 'missed') this.#consumerGroups.losses.handleCommitted(record)
       onCommitted?.()
     })
   }

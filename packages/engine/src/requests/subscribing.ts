@@ -12,6 +12,7 @@ import type { Readable } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import { Subscription } from '../delivery/subscription.js'
 import type { EngineContext } from '../engine-context.js'
+import { answerErrors } from '../late-errors.js'
 import {
   ENDED_PER_TURN,
   PENDING_SUBSCRIPTIONS_MAX,
@@ -21,7 +22,6 @@ import {
 import type { DurableSubscription } from '../state/sessions/durable-subscriptions.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import type { Acknowledging } from './acknowledging.js'
-import { answerErrors } from './late-errors.js'
 import type { SessionKeeper } from './session-keeper.js'
 
 const ENDED_EARLY = 'the subscription was ended before it became active'

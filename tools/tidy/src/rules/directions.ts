@@ -1,4 +1,4 @@
-import { ALLOWED_IMPORTS, isEntryPoint, isShipped, mayUseNode } from '../layout.js'
+import { ALLOWED_IMPORTS, isEntryPoint, isShipped, LAYERS, mayUseNode } from '../layout.js'
 import { resolveImport } from '../source-file.js'
 import type { Rule, Violation } from '../violation.js'
 
@@ -53,6 +53,9 @@ export const directions: Rule = (tree) => {
         refuse(`'${specifier}' leaves ${file.home}; import the other package by its name`)
       if (!isShipped(file)) continue
       if (!target.inner.startsWith('src/')) refuse(`'${specifier}' imports from outside src`)
+      const [own, other] = [file, target].map(({ path }) => LAYERS.findIndex((layer) => path.startsWith(layer)))
+      if (other! >= 0 && other! < own!)
+        refuse(`'${specifier}': ${LAYERS[other!]} builds on ${LAYERS[own!]}, not the reverse`)
       if (isEntryPoint(target))
         refuse(`'${specifier}' goes through an entry point of the own package; import the file itself`)
       if (target.inner.startsWith('src/node/') && !mayUseNode(file))

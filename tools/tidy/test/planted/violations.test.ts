@@ -56,6 +56,7 @@ const CASES: [rule: string, isFound: boolean, path: string, text: string][] = [
 
   ['directions', true, 'packages/protocol/src/x.ts', "import { Log } from '@gomq/storage'"],
   ['directions', true, 'packages/storage/src/x.ts', "import type { Engine } from '@gomq/engine'"],
+  ['directions', true, 'packages/engine/src/groups/x.ts', "import { fateOf } from '../jobs/job-fate.js'"],
   ['directions', true, 'packages/engine/src/x.ts', "import { Log } from '@gomq/storage'"],
   ['directions', true, 'packages/client/src/x.ts', "import { Engine } from '@gomq/engine'"],
   ['directions', true, 'packages/client/src/x.ts', "import { Broker } from '@gomq/broker/testing'"],

@@ -19,8 +19,8 @@ import { checkReadsGroup } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
+import { answerErrors } from '../../late-errors.js'
 import { GROUPS_MAX, SPARSE_READ_BYTES_MAX, STORED_READS_MAX } from '../../limits.js'
-import { answerErrors } from '../../requests/late-errors.js'
 import { historyOf } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
@@ -145,7 +145,7 @@ export class Joining {
       passedOver: (progress.passedOver ?? null) as Offset | null,
     })
     work.join(member, lost.slice(2 * ACK_RANGES_MAX), nowMs)
-    this.#consumerGroups.missing.tell(name)
+    this.#consumerGroups.losses.tell(name)
   }
 
   /**

@@ -23,7 +23,7 @@ import { KeyBacklogs } from '../backlogs/key-backlogs.js'
 import { Attempts } from '../failures/attempts.js'
 import { attemptsCause, CAUSES, type Cause } from '../failures/causes.js'
 import { DueTimes } from '../failures/due-times.js'
-import { FailedDeliveries, type Failure } from '../failures/failed-deliveries.js'
+import { type Failure, FailureQueue } from '../failures/failure-queue.js'
 import { PendingDeadLetters } from '../failures/pending-dead-letters.js'
 import { retryDelayMs } from '../failures/retry-delay.js'
 import type { GroupReads, TopicBatch } from '../group-reads.js'
@@ -128,7 +128,7 @@ export class MessageStates {
   /** Suspects of a crash are set aside apart, because fewer members are fit for them. */
   readonly #suspectsAside = new SetAside()
   readonly #suspects = new CrashSuspects()
-  readonly #failed = new FailedDeliveries()
+  readonly #failed = new FailureQueue()
   readonly #notes = new ProgressNotes()
   readonly #leases: Leases
   readonly #deleted: DeletedRetries

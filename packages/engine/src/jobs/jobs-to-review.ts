@@ -13,7 +13,7 @@ interface Span {
 }
 
 /** The jobs that committed records may have affected, and at which the leader has not looked since. */
-export class JobSuspects {
+export class JobsToReview {
   readonly #jobs: Jobs
   readonly #keys = new Set<number>()
   readonly #spans = new Set<Span>()

@@ -1,10 +1,10 @@
 import { encodeMsgpack, FEATURE_LEVEL_MAX, type ReadableLevel } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
-import { CommittedState } from '../../src/state/committed-state.js'
-import { encodeControlBatch } from '../../src/state/control-record.js'
-import { golden } from '../golden/golden-files.js'
-import { connected, EngineBench } from '../support/engine-bench.js'
+import { CommittedState } from '../src/state/committed-state.js'
+import { encodeControlBatch } from '../src/state/control-record.js'
+import { golden } from './golden/golden-files.js'
+import { connected, EngineBench } from './support/engine-bench.js'
 
 const raised = (bench: EngineBench) => bench.controlRecords().filter(({ kind }) => kind === 'featureLevel')
 

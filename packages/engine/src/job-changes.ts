@@ -1,10 +1,10 @@
 import { BatchBuilder, type Crc32 } from '@gomq/protocol'
 import { isJobEnd, type JobResult, NO_PRODUCER, RESULTS_PREFIX } from '@gomq/protocol/internal'
-import { offsetsOf } from '../flat-ranges.js'
-import type { ControlRecord } from '../state/control-record.js'
-import { type CancelReason, detailOfReason, type Job, type JobStep, NO_DETAIL } from '../state/jobs/job.js'
-import type { JobChange, JobsAddedRecord } from '../state/jobs/job-records.js'
-import type { Jobs } from '../state/jobs/jobs.js'
+import { offsetsOf } from './flat-ranges.js'
+import type { ControlRecord } from './state/control-record.js'
+import { type CancelReason, detailOfReason, type Job, type JobStep, NO_DETAIL } from './state/jobs/job.js'
+import type { JobChange, JobsAddedRecord } from './state/jobs/job-records.js'
+import type { Jobs } from './state/jobs/jobs.js'
 
 /** Bytes that a result needs in its batch besides its value and its error. */
 const RESULT_OVERHEAD_BYTES = 1_024

@@ -1,5 +1,5 @@
 import { FEATURE_LEVEL_MAX, GomqError, type ReadableLevel } from '@gomq/protocol'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from './engine-context.js'
 
 /** A broker without a cluster can read everything that it writes itself. */
 const OWN: ReadableLevel = { level: FEATURE_LEVEL_MAX, reason: 'this version reads no higher level' }

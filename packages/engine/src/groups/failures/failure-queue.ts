@@ -31,7 +31,7 @@ interface FailedTogether {
  * Failed deliveries that wait to be listed in a progress record. Many may fail at once, and one record can list only a
  * limited number.
  */
-export class FailedDeliveries {
+export class FailureQueue {
   #failed: FailedTogether[] = []
 
   get isEmpty(): boolean {

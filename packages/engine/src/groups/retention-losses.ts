@@ -2,11 +2,11 @@ import { filtersOverlap, type Offset, PacketType } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
 import { pairsOf } from '../flat-ranges.js'
 import { MISSED_SPANS_MAX } from '../limits.js'
-import { DoomedBatches } from '../requests/doomed-batches.js'
 import type { Group } from '../state/groups/groups.js'
 import type { Missed, MissedRecord, MissedSpan } from '../state/groups/missed-messages.js'
 import { lowestOf, NO_FLOOR } from '../state/retention/policy-floor.js'
 import { firstNewIn } from './backlogs/first-new.js'
+import { DoomedBatches } from './doomed-batches.js'
 import { GroupTopics } from './group-topics.js'
 import type { GroupWork } from './group-work.js'
 import type { MessageKey } from './messages/message-key.js'
@@ -17,8 +17,8 @@ interface Floor {
   readonly before: Offset
 }
 
-/** What {@link Missing} needs from the groups. */
-export interface MissingPort {
+/** What {@link RetentionLosses} needs from the groups. */
+export interface RetentionLossesPort {
   workOf(name: string): GroupWork | undefined
   keyAt(batch: Uint8Array, index: number): MessageKey
   readonly records: { readonly changing: ReadonlyMap<string, unknown> }
@@ -28,11 +28,11 @@ export interface MissingPort {
  * Accounts for the messages that a limit of age, size or count takes from groups. They are counted before the floor
  * rises, and the count is in the same batch as the floor. So no crash or change of the leader loses or repeats it.
  */
-export class Missing {
+export class RetentionLosses {
   /** The floors that the policies would have with half of their limits, as of the last survey. */
   forecast: readonly Floor[] = []
   readonly #context: EngineContext
-  readonly #port: MissingPort
+  readonly #port: RetentionLossesPort
   /** The newest record of each group that has not committed. */
   readonly #coming = new Map<string, MissedRecord>()
   /** How many messages each of these records adds. */
@@ -40,7 +40,7 @@ export class Missing {
   /** The spans of each group that may grow as long as its number of deliveries stays the same. */
   readonly #growing = new WeakMap<Group, { readonly handedOut: number; readonly keys: ReadonlySet<string> }>()
 
-  constructor(context: EngineContext, port: MissingPort) {
+  constructor(context: EngineContext, port: RetentionLossesPort) {
     this.#context = context
     this.#port = port
   }

@@ -1,5 +1,5 @@
 import { GomqError, PacketType } from '@gomq/protocol'
-import type { EngineContext } from '../engine-context.js'
+import type { EngineContext } from './engine-context.js'
 
 /**
  * Runs a deferred request, and sends a thrown `GomqError` to the client as the answer. Does nothing if the connection

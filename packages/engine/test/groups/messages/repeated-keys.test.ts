@@ -1,0 +1,56 @@
+import { PacketType } from '@gomq/protocol'
+import { expect, test } from 'vitest'
+import { GroupBench, type Handed, texts } from '../../support/group-bench.js'
+
+const SETTINGS = { filters: ['jobs/#'], orderBy: 'key' } as const
+
+/** A member has finished a1 to a3 and b1, and the broker has crashed before it stored that. */
+function afterLostAcks(): { bench: GroupBench; done: Handed[] } {
+  const bench = new GroupBench({ groupReturnMs: 2_000 })
+  bench.join(1, 'g', { settings: SETTINGS, member: 1 })
+  bench.publishFrom('jobs/a', ['a1', 'a2', 'a3', 'b1', 'a4'], { keys: ['a', 'a', 'a', 'b', 'a'] })
+  const done: Handed[] = []
+  for (let round = 0; round < 3; round++) {
+    while (bench.reads.length > 0) bench.answerRead()
+    const handed = bench.takeHanded(1)
+    bench.sendSettle(1, handed)
+    done.push(...handed)
+  }
+  bench.crash()
+  return { bench, done }
+}
+
+/** Finishes all messages that a member gets. @returns their texts */
+function finishAll(bench: GroupBench, connectionId: number): string[] {
+  bench.credit(connectionId, 100)
+  bench.commitAll()
+  const handed = bench.takeHanded(connectionId)
+  if (handed.length === 0) return []
+  bench.settle(connectionId, handed)
+  return [...texts(handed), ...finishAll(bench, connectionId)]
+}
+
+test.each([false, true])('once a message is repeated, so are the later ones of its key; finished: %s', (isFinished) => {
+  const { bench, done } = afterLostAcks()
+  bench.join(2, 'g', { settings: {}, member: 2, messages: 1 })
+  bench.pass(2_100)
+  const first = bench.takeHanded(2)
+  expect(texts(first)).toEqual(['a1'])
+  if (isFinished) bench.settle(2, first)
+  bench.join(1, 'g', { settings: {}, member: 1, done, messages: 0 })
+  const { offset } = first[0]!
+  expect(bench.take(1).find(({ type }) => type === PacketType.JOINED)).toMatchObject({
+    lost: [offset + Number(isFinished), offset + 3],
+  })
+  bench.settle(1, done)
+  if (!isFinished) bench.settle(2, first)
+  expect(finishAll(bench, 2)).toEqual(['a2', 'a3', 'a4'])
+})
+
+test('nothing is repeated if the member returns before its keys are handed out again', () => {
+  const { bench, done } = afterLostAcks()
+  bench.pass(5_000)
+  bench.join(1, 'g', { settings: {}, member: 1, done, messages: 0 })
+  bench.settle(1, done)
+  expect(finishAll(bench, 1)).toEqual(['a4'])
+})

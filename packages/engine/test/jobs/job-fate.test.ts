@@ -1,0 +1,155 @@
+import { type Offset, PacketType } from '@gomq/protocol'
+import { expect, test } from 'vitest'
+import { GROUP_TOPIC_AWAY_MS } from '../../src/limits.js'
+import { restoredFrom } from '../support/engine-bench.js'
+import { texts } from '../support/group-bench.js'
+import { JobBench, textOf } from '../support/job-bench.js'
+
+const HOUR_MS = 3_600_000
+
+function put(bench: JobBench, filters: string[], more = {}): void {
+  bench.command(({ groups }, nowMs) => groups.put('g', { filters, ...more }, undefined, nowMs))
+}
+
+/** The broker has crashed just after it handed out job 1, whose time to live has ended since. */
+function expiredInWork() {
+  const bench = new JobBench({ groupReturnMs: 2_000 })
+  bench.work(1)
+  bench.add({ number: 1, ttlMs: 1_000 })
+  const held = bench.takeHanded(1)
+  bench.nowMs += 5_000
+  bench.crash()
+  return { bench, held }
+}
+
+test('a job does not expire before its worker had the time to return', () => {
+  const { bench, held } = expiredInWork()
+  bench.pass(1_900)
+  bench.work(1, { settings: {}, claims: held })
+  bench.pass(1_000)
+  bench.sendDone(1, held[0]!, 'paid')
+  bench.commitAll()
+  expect([bench.takeSettled(1), bench.status(1)]).toMatchObject([[{ late: null }], 'done: paid'])
+})
+
+test('a worker that returns after its job has expired is refused', () => {
+  const { bench, held } = expiredInWork()
+  bench.pass(2_500)
+  expect(bench.status(1)).toBe('cancelled: its time to live ended')
+  bench.work(1, { settings: {}, done: held })
+  bench.settle(1, held)
+  expect(bench.takeSettled(1)).toMatchObject([{ late: [held[0]!.offset, held[0]!.offset + 1] }])
+})
+
+test.each([false, { by: 'key' }])(
+  'a job runs although a policy has passed it before its group began: %j',
+  (tenants) => {
+    const bench = new JobBench()
+    bench.putPolicy('jobs/#', { isAckedRemoved: true })
+    bench.join(2, 'audit')
+    bench.add({ number: 1 })
+    bench.settle(2, bench.takeHanded(2))
+    bench.raise(['jobs/#', bench.highWatermark])
+    bench.clean()
+    bench.work(1, { settings: { filters: ['jobs/#'], tenants } as never })
+    bench.pass(1_000)
+    expect(texts(bench.takeHanded(1))).toEqual(['job 1'])
+  },
+)
+
+test.each(['new', 'failed', 'never read'])(
+  'a %s job ends when its group has not read its topic for seven days',
+  (how) => {
+    const bench = new JobBench()
+    if (how !== 'never read') put(bench, ['jobs/a'])
+    bench.add({ number: 1, name: 'n' })
+    if (how === 'failed') {
+      bench.work(1, { settings: {} })
+      bench.settle(1, bench.takeHanded(1), 'retry', { delayMs: 30 * 24 * HOUR_MS })
+      bench.leave(1)
+    }
+    put(bench, ['jobs/b'])
+    bench.nowMs += GROUP_TOPIC_AWAY_MS - 1_000
+    bench.crash()
+    expect(bench.status(1)).toMatch(/^(queued|retrying)/)
+    bench.pass(2_000)
+    expect(bench.status(1)).toBe('cancelled: its group has not read its topic for seven days')
+    expect(bench.add({ number: 2, name: 'n', topic: 'jobs/b' })).toMatchObject({
+      type: PacketType.TRANSACTED,
+      knownJobs: null,
+    })
+  },
+)
+
+test('a purge drops delayed and blocked jobs, also under the next leader, and keeps those that come after it', () => {
+  const bench = new JobBench()
+  put(bench, ['jobs/#'])
+  bench.add({ number: 1 }, { number: 2, after: [1] }, { number: 3, delay: 500 })
+  expect(bench.engine.listing.group('g')!.unpublishedJobs).toBe(2)
+  bench.engine.commands.groups.purge('g', bench.nowMs)
+  bench.commit(bench.log.length)
+  expect(restoredFrom(bench.state.entries(0)).jobs.ofGroup('g')!.purgedBefore).toBeGreaterThan(0)
+  bench.crash()
+  bench.add({ number: 4, delay: 500 })
+  bench.work(1)
+  bench.pass(1_000)
+  expect(texts(bench.takeHanded(1))).toEqual(['job 4'])
+  for (const number of [1, 2, 3]) expect(bench.status(number)).toBe('cancelled: its group was purged, or moved past it')
+})
+
+test('a seek leaves delayed jobs alone', () => {
+  const bench = new JobBench()
+  bench.work(1)
+  bench.add({ number: 1, delay: 500 })
+  bench.command(({ groups }, nowMs) => groups.seek('g', bench.highWatermark as Offset, nowMs))
+  bench.pass(1_000)
+  expect(texts(bench.takeHanded(1))).toEqual(['job 1'])
+})
+
+/** Job 2 is dead. It is the parent of job 1, which is done. */
+function withDeadParent(init?: ConstructorParameters<typeof JobBench>[0]) {
+  const bench = new JobBench(init)
+  bench.work(1)
+  bench.add({ number: 1, keepMs: 1_000 }, { number: 2, after: [1], keepMs: 1_000 })
+  bench.sendDone(1, bench.takeHanded(1)[0]!, 'a page')
+  bench.pass(500)
+  const dead = bench.takeHanded(1)
+  bench.settle(1, dead, 'dead', { reason: 'down' })
+  bench.nowMs += 8 * HOUR_MS
+  bench.crash()
+  bench.pass(500)
+  return { bench, offset: dead[0]!.offset }
+}
+
+test('a dead parent keeps the results of its children as long as its dead letter', () => {
+  const { bench, offset } = withDeadParent()
+  bench.command(({ groups }, nowMs) => groups.redrive('g', [offset], nowMs))
+  expect([bench.status(2), textOf(bench.answerTo(bench.sendAsk(2, 'children')))]).toEqual(['queued', 'done: a page'])
+})
+
+test.each(['discard', 'remove'] as const)('a dead job and its children are forgotten after "%s"', (command) => {
+  const { bench, offset } = withDeadParent()
+  expect(bench.state.jobs.count).toBe(2)
+  bench.command(({ groups }, nowMs) =>
+    command === 'discard' ? groups.discard('g', [offset], nowMs) : groups.remove('g', nowMs),
+  )
+  bench.pass(500)
+  expect(bench.state.jobs.count).toBe(0)
+})
+
+test('dead jobs make room in a full table, after all other ended jobs', () => {
+  const bench = new JobBench({ jobsMax: 2 })
+  bench.work(1)
+  for (const [number, outcome] of [
+    [1, 'dead'],
+    [2, 'done'],
+    [3, 'dead'],
+  ] as const) {
+    bench.add({ number })
+    bench.settle(1, bench.takeHanded(1), outcome, { reason: 'no' })
+    bench.pass(200)
+  }
+  expect([1, 2].map((number) => bench.status(number))).toEqual(['dead: no', 'NO_SUCH_JOB'])
+  bench.add({ number: 4 })
+  expect([1, 3].map((number) => bench.status(number))).toEqual(['NO_SUCH_JOB', 'dead: no'])
+})
