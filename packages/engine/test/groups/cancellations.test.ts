@@ -60,7 +60,7 @@ test.each([
   bench.settle(1, held, outcome)
   if (fault === 'lose') bench.lose(1)
   else bench.crash()
-  bench.work(2, { member: 1, settings: {}, ...(outcome === 'done' ? { done: held } : { givenUp: held }) })
+  bench.work(2, { member: 1, settings: {}, claims: [], ...(outcome === 'done' ? { done: held } : { givenUp: held }) })
   expect(bench.take(2).find(({ type }) => type === PacketType.JOINED)).toMatchObject({ lost: null })
   bench.settle(2, held, outcome)
   const range = [held[0]!.offset, held[0]!.offset + 1]
@@ -92,6 +92,6 @@ test('beyond the limit of cancellations the history is unknown, and those ahead 
   const ahead = Array.from({ length: GROUP_CANCELLED_RANGES_MAX + 1 }, (_, i) => 1_000 + 2 * i)
   bench.state.cancelled.add('g', ahead)
   bench.settle(1, [done!, cancelled!])
-  expect(bench.engine.listing.standingIn('g', 'jobs/a', cancelled!.offset as Offset)).toEqual({ state: 'unknown' })
+  expect(bench.engine.listing.standingIn('g', 'jobs/a', done!.offset as Offset)).toEqual({ state: 'unknown' })
   expect(bench.state.cancelled.of('g')!.has(ahead[0]!)).toBe(true)
 })

@@ -36,7 +36,7 @@ test('a worker that returns after its job has expired is refused', () => {
   const { bench, held } = expiredInWork()
   bench.pass(2_500)
   expect(bench.status(1)).toBe('cancelled: its time to live ended')
-  bench.work(1, { settings: {}, done: held })
+  bench.work(1, { settings: {}, claims: [], done: held })
   bench.settle(1, held)
   expect(bench.takeSettled(1)).toMatchObject([{ late: [held[0]!.offset, held[0]!.offset + 1] }])
 })
@@ -70,7 +70,7 @@ test.each(['new', 'failed', 'never read'])(
     }
     put(bench, ['jobs/b'])
     bench.nowMs += GROUP_TOPIC_AWAY_MS - 1_000
-    bench.crash()
+    bench.pass(1)
     expect(bench.status(1)).toMatch(/^(queued|retrying)/)
     bench.pass(2_000)
     expect(bench.status(1)).toBe('cancelled: its group has not read its topic for seven days')

@@ -25,13 +25,13 @@ export const numberOf = ({ text }: Handed): number => Number(text.slice('job '.l
 export class JobBench extends GroupBench {
   constructor(init: ConstructorParameters<typeof GroupBench>[0] = {}) {
     super(init)
-    this.connect(CALLER, 'caller')
+    this.connect(CALLER, 'caller', { features: ['jobs'] })
   }
 
   override crash(): void {
     super.crash()
     this.closed.clear()
-    this.connect(CALLER, 'caller')
+    this.connect(CALLER, 'caller', { features: ['jobs'] })
   }
 
   /** Joins as a worker of today's client. */

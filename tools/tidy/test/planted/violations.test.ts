@@ -56,7 +56,6 @@ const CASES: [rule: string, isFound: boolean, path: string, text: string][] = [
 
   ['directions', true, 'packages/protocol/src/x.ts', "import { Log } from '@gomq/storage'"],
   ['directions', true, 'packages/storage/src/x.ts', "import type { Engine } from '@gomq/engine'"],
-  ['directions', true, 'packages/engine/src/groups/x.ts', "import { fateOf } from '../jobs/job-fate.js'"],
   ['directions', true, 'packages/engine/src/x.ts', "import { Log } from '@gomq/storage'"],
   ['directions', true, 'packages/client/src/x.ts', "import { Engine } from '@gomq/engine'"],
   ['directions', true, 'packages/client/src/x.ts', "import { Broker } from '@gomq/broker/testing'"],
@@ -130,6 +129,15 @@ describe('planted violations', () => {
     expect(
       found('rings', { ...impure, 'packages/storage/src/format/x.ts': "import type { B } from '../b.js'" }),
     ).toEqual([])
+  })
+
+  test('in the engine, jobs may import groups, but not the reverse', () => {
+    const files = {
+      'packages/engine/src/jobs/a.ts': "import '../groups/b.js'",
+      'packages/engine/src/groups/a.ts': "import '../jobs/a.js'",
+      'packages/engine/src/groups/b.ts': '',
+    }
+    expect(found('directions', files)).toEqual(['packages/engine/src/groups/a.ts:1'])
   })
 
   test('in a package, portable code must not import Node code or test code', () => {

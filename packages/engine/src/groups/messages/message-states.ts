@@ -611,7 +611,7 @@ export class MessageStates {
     return { done, marked }
   }
 
-  /** Whether it is known that the key and name of a free message are not in work, and that its tenant is below its limit. */
+  /** Whether it is known that the key and name of a free message are free, and that its tenant is below its limit. */
   hasPlaceFor(offset: number): boolean {
     if (this.#keys?.unknown.unread.min !== undefined || this.#keys?.order.isKeyInWork(offset)) return false
     if (this.#names.isTaken(offset)) return false
@@ -935,7 +935,10 @@ export class MessageStates {
     if (!isExpired(batch, context.delivery.nowMs) && !context.isRemoved(topic, batch)) return false
     // A job that the group has passed ends or runs only when a record says so.
     const jobs = context.state.jobs.ofGroup(this.#group.name)?.open
-    if (jobs?.countIn(baseOffsetOf(batch), nextOffsetOf(batch))) this.#port.handleProgress()
+    if (jobs?.countIn(baseOffsetOf(batch), nextOffsetOf(batch))) {
+      this.#port.handleProgress()
+      this.#port.wake()
+    }
     return true
   }
 

@@ -15,7 +15,7 @@ const REASONS = [
   'running',
   /** Its member was lost while it worked on it. The attempt counts, unless that member returns in time. */
   'lost',
-  /** Its member has neither settled it nor renewed its lease. The attempt counts, unless that member returns in time. */
+  /** Its member has neither settled it nor renewed its lease. The attempt counts, as for `lost`. */
   'lapsed',
   /** A member has given it back, and nothing else has happened to it. If it expires, it gets no dead letter. */
   'returned',
@@ -48,7 +48,7 @@ export const FIXED_DUE_MS: Readonly<Record<'dying' | 'redriven' | 'returned', nu
   returned: 2,
 }
 
-/** Count and due time are packed into one number: 10 bits for the count, and 43 for milliseconds up to the year 2248. */
+/** Count and due time share one number: 10 bits for the count, and 43 for milliseconds up to the year 2248. */
 const FAILURES_MAX = 1024
 
 /** Up to this number of offsets, removing each one is faster than removing a range. */

@@ -51,7 +51,13 @@ describe.each(Object.entries(LIMITS))('%s', (_, settings) => {
     const { bench } = running(settings)
     restartWithSecond(bench)
     bench.pass(leaseMsFor(ACK_TIMEOUT_MS))
-    expect(bench.takeHanded(2)).toMatchObject([{ text: 'job 1', attempt: 2, afterCrash: 'begun' }])
+    const first = bench.takeHanded(2)
+    expect(first).toHaveLength(1)
+    bench.settle(2, first)
+    expect([...first, ...bench.takeHanded(2)].toSorted((a, b) => a.offset - b.offset)).toMatchObject([
+      { text: 'job 1', attempt: 2, afterCrash: 'begun' },
+      { text: 'job 2', attempt: 1 },
+    ])
   })
 })
 

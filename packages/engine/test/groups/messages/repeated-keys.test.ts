@@ -37,7 +37,7 @@ test.each([false, true])('once a message is repeated, so are the later ones of i
   const first = bench.takeHanded(2)
   expect(texts(first)).toEqual(['a1'])
   if (isFinished) bench.settle(2, first)
-  bench.join(1, 'g', { settings: {}, member: 1, done, messages: 0 })
+  bench.join(1, 'g', { settings: {}, member: 1, claims: [], done, messages: 0 })
   const { offset } = first[0]!
   expect(bench.take(1).find(({ type }) => type === PacketType.JOINED)).toMatchObject({
     lost: [offset + Number(isFinished), offset + 3],
@@ -50,7 +50,7 @@ test.each([false, true])('once a message is repeated, so are the later ones of i
 test('nothing is repeated if the member returns before its keys are handed out again', () => {
   const { bench, done } = afterLostAcks()
   bench.pass(5_000)
-  bench.join(1, 'g', { settings: {}, member: 1, done, messages: 0 })
+  bench.join(1, 'g', { settings: {}, member: 1, claims: [], done, messages: 0 })
   bench.settle(1, done)
   expect(finishAll(bench, 1)).toEqual(['a4'])
 })
