@@ -12,6 +12,7 @@ const STATES: Readonly<Record<MessageInGroup['state'], readonly [one: string, se
   missed: ['has missed it', 'have missed it'],
   passedOver: ['skipped it', 'skipped it'],
   done: ['is done with it', 'are done with it'],
+  unknown: ['is done with it, or it was cancelled', 'are done with it, or it was cancelled'],
 }
 const BY_WEIGHT = Object.keys(STATES) as MessageInGroup['state'][]
 

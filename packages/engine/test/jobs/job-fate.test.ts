@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { GROUP_TOPIC_AWAY_MS } from '../../src/limits.js'
 import { restoredFrom } from '../support/engine-bench.js'
 import { texts } from '../support/group-bench.js'
-import { JobBench, textOf } from '../support/job-bench.js'
+import { CALLER, JobBench, textOf } from '../support/job-bench.js'
 
 const HOUR_MS = 3_600_000
 
@@ -71,6 +71,7 @@ test.each(['new', 'failed', 'never read'])(
     put(bench, ['jobs/b'])
     bench.nowMs += GROUP_TOPIC_AWAY_MS - 1_000
     bench.pass(1)
+    bench.connect(CALLER, 'caller')
     expect(bench.status(1)).toMatch(/^(queued|retrying)/)
     bench.pass(2_000)
     expect(bench.status(1)).toBe('cancelled: its group has not read its topic for seven days')
