@@ -35,7 +35,12 @@ const ACK_RULES = optionRules<AckOptions>({ result: unchecked }, 'ack')
 
 /** The result among the options of `ack`. As a callback, `ack` may get any other value. @internal */
 export function resultIn(options: AckOptions | undefined): unknown {
-  return isRecord(options) ? checkOptions(options!, ACK_RULES).result : undefined
+  try {
+    if (isRecord(options)) checkOptions(options, ACK_RULES)
+  } catch {
+    // The check only warns. A getter of another field that throws must not prevent the acknowledgement.
+  }
+  return options?.result
 }
 
 const NACK_RULES = optionRules<NackOptions>({ delayMs: unchecked, reason: unchecked }, 'nack')
