@@ -204,7 +204,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
   ['deliver-part', { type: PacketType.DELIVER, subscriptionId: 1, ...part }],
   ['ack', { type: PacketType.ACK, requestId: 8, subscriptionId: 1, ranges: [12, 15, 20, 21] }],
   ['acked', { type: PacketType.ACKED, requestId: 8 }],
-  ['credit', { type: PacketType.CREDIT, subscriptionId: 1, messages: 500, bytes: 65_536, isReset: null }],
+  ['credit', { type: PacketType.CREDIT, subscriptionId: 1, messages: 500, bytes: 65_536, resetId: null }],
   ['tail', { type: PacketType.TAIL, subscriptionId: 1, offset: offset(21) }],
   ['lagreq', { type: PacketType.LAGREQ, requestId: 10, subscriptionId: 1 }],
   ['lagresp', { type: PacketType.LAGRESP, requestId: 10, position: offset(12), highWatermark: offset(21) }],

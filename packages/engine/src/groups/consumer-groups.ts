@@ -233,11 +233,14 @@ export class ConsumerGroups {
   }
 
   /** Handles CREDIT. @returns whether the packet was for a membership */
-  credit(connection: Connection, { subscriptionId, messages, bytes, isReset }: CreditPacket, nowMs: number): boolean {
+  credit(connection: Connection, { subscriptionId, messages, bytes, resetId }: CreditPacket, nowMs: number): boolean {
     const membership = this.membershipOf(connection, subscriptionId)
     if (membership === undefined) return false
     const { member, work } = membership
-    if (isReset) member.creditMessages = 0
+    if (resetId != null) {
+      member.creditMessages = 0
+      this.#context.send(connection.id, { type: PacketType.SETTLED, requestId: resetId, late: null })
+    }
     member.addCredit(messages, bytes)
     work.handleWritable(member, nowMs)
     return true

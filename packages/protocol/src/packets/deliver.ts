@@ -1,6 +1,6 @@
 import { ACK_RANGES_MAX, BATCH_RECORDS_MAX } from '../limits.js'
 import type { Offset } from '../numbers.js'
-import { addedLater, bool, bytes, nullable, offsetField, ranges, u32 } from './field.js'
+import { addedLater, bytes, nullable, offsetField, ranges, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
@@ -47,10 +47,10 @@ export interface CreditPacket {
   readonly messages: number
   readonly bytes: number
   /**
-   * Whether a member of a group first gives up its remaining credit for messages. It needs the feature
-   * `credit-reset`. Missing or null: no.
+   * If it is given, a member of a group first gives up its remaining credit for messages. The broker answers with
+   * SETTLED and this request id, after all messages for the old credit. It needs the feature `credit-reset`.
    */
-  readonly isReset?: boolean | null | undefined
+  readonly resetId?: number | null | undefined
 }
 
 /**
@@ -116,7 +116,7 @@ export const ACKED: PacketTable<AckedPacket> = { name: 'ACKED', fields: { reques
 /** Fields of CREDIT, in their order on the wire. */
 export const CREDIT: PacketTable<CreditPacket> = {
   name: 'CREDIT',
-  fields: { subscriptionId: u32, messages: u32, bytes: u32, isReset: addedLater(bool) },
+  fields: { subscriptionId: u32, messages: u32, bytes: u32, resetId: addedLater(u32) },
 }
 
 /** Fields of TAIL, in their order on the wire. */
