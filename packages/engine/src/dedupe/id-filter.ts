@@ -71,6 +71,12 @@ export class IdFilter {
     return coming ?? this.#context.state.dedupeIds.get(topic, id)
   }
 
+  /** The offset of the message of which one with this id would be a duplicate. @param sentMs  its first sending */
+  holderOf(topic: string, id: string, sentMs: number): number | undefined {
+    const known = this.get(topic, id)
+    return known !== undefined && this.#holds(known, sentMs) ? known.offset : undefined
+  }
+
   /**
    * Checks the ids of the batches of one request, and raises the feature level for them.
    * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE

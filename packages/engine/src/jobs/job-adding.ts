@@ -30,11 +30,12 @@ import type { Filtered, IdentifiedBatch, IdFilter } from '../dedupe/id-filter.js
 import type { EngineContext } from '../engine-context.js'
 import type { GroupRecords } from '../groups/group-records.js'
 import { GroupTopics } from '../groups/group-topics.js'
-import { nameIn } from '../job-changes.js'
 import { JOBS_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
+import type { Job } from '../state/jobs/job.js'
 import { JOBS_LEVEL, type JobsAddedRecord } from '../state/jobs/job-records.js'
 import { checkSeesJob } from './job-access.js'
+import { findDuplicates, type NewJob } from './job-duplicates.js'
 import type { JobParents } from './job-parents.js'
 
 /** A batch of a transaction, with the jobs that its messages are. */
@@ -50,6 +51,7 @@ export interface FilteredJobs extends Filtered {
 /** The jobs of one transaction so far. */
 interface Adding {
   readonly user: string | null
+  readonly jobs: ReadonlyMap<string, NewJob>
   /** By the id that the client gave: the key of the job, or of the one that it repeats; -1 if that is no job. */
   readonly keys: Map<string, number>
   readonly knownJobs: string[]
@@ -57,7 +59,7 @@ interface Adding {
   readonly onCommitted: (() => void)[]
 }
 
-/** Turns messages of a transaction into jobs, and takes out those that are duplicates by their id or name. */
+/** Turns messages of a transaction into jobs, and takes out those that are duplicates. */
 export class JobAdding {
   readonly #context: EngineContext
   readonly #groups: GroupRecords
@@ -73,14 +75,21 @@ export class JobAdding {
 
   /**
    * Checks the jobs of one request, and raises the feature level for them.
+   * @param heldMs   how long ago the client first sent the request
+   * @param hasAcks  whether the request acknowledges messages. That may free a name before {@link filter} is called
    * @throws GomqError INVALID_ARGUMENT, NO_SUCH_JOB, NOT_AUTHORIZED, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
    */
-  check(principal: Principal, given: readonly JobBatch[], nowMs: number): void {
+  check(
+    principal: Principal,
+    given: readonly JobBatch[],
+    { heldMs, hasAcks }: { heldMs: number; hasAcks: boolean },
+    nowMs: number,
+  ): void {
     const earlier = new Set<string>()
     for (const each of given) {
       if (each.jobs === null) continue
       checkForm(each, each.jobs)
-      this.#checkGroup(each.jobs.group, publishedTopicOf(each.batch, each.topic))
+      this.#checkGroup(each.jobs.group, publishedTopicOf(each.batch, each.topic), nowMs)
       for (const id of each.jobs.after ?? []) if (!earlier.has(id)) this.#checkChild(principal, id)
       for (const name of each.jobs.names ?? []) if (name !== null) this.#checkName(principal, each.jobs.group, name)
       for (const id of each.jobs.ids) {
@@ -89,15 +98,29 @@ export class JobAdding {
       }
     }
     if (earlier.size === 0) return
-    this.#checkRoom(given, earlier.size)
+    if (earlier.size > TRANSACTION_JOBS_MAX)
+      throw new GomqError(
+        'LIMIT_EXCEEDED',
+        `the transaction has ${earlier.size} jobs; the limit is ${TRANSACTION_JOBS_MAX}`,
+      )
+    const isEnding = ({ stage }: Job) => hasAcks && stage === 'queued'
+    const jobs = findDuplicates(given, {
+      jobs: this.#context.jobs,
+      ids: this.#filter,
+      sentMs: nowMs - heldMs,
+      isEnding,
+    })
+    const stored = [...jobs.values()].filter((job) => job.earlier === undefined)
+    for (const { after } of stored) for (const id of after) this.#checkNewChild(jobs.get(id))
+    this.#checkRoom(stored.length)
     this.#context.needFeatureLevel(JOBS_LEVEL, 'a job', nowMs)
   }
 
   /** Like {@link IdFilter.filter}, for batches that have also passed {@link check}. */
   filter(principal: Principal, given: readonly JobBatch[], heldMs: number, nowMs: number): FilteredJobs {
     if (given.every(({ jobs }) => jobs === null)) return { ...this.#filter.filter(given, heldMs, nowMs), knownJobs: [] }
-    const repeats = this.#repeatsIn(given)
-    const left = given.map((each) => this.#without(each, repeats))
+    const jobs = findDuplicates(given, { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs })
+    const left = given.map((each) => this.#without(each, (id) => jobs.get(id)!.isLeftOut))
     const filtered = this.#filter.filter(
       left.flatMap((each) => each ?? []),
       heldMs,
@@ -105,6 +128,7 @@ export class JobAdding {
     )
     const adding: Adding = {
       user: principal.user ?? null,
+      jobs,
       keys: new Map(),
       knownJobs: [],
       records: [],
@@ -115,9 +139,7 @@ export class JobAdding {
     for (const [i, each] of given.entries()) {
       const [baseOffset, own] = left[i] ? [filtered.baseOffsets[at]!, filtered.duplicates[at++]!] : [NO_OFFSET, []]
       baseOffsets.push(baseOffset)
-      duplicates.push(
-        each.jobs === null ? own : this.#add(each, each.jobs, { baseOffset, own, repeats }, adding, nowMs),
-      )
+      duplicates.push(each.jobs === null ? own : this.#add(each, each.jobs, { baseOffset, own }, adding, nowMs))
     }
     return {
       ...{ batches: filtered.batches, baseOffsets, duplicates, knownJobs: adding.knownJobs },
@@ -129,32 +151,12 @@ export class JobAdding {
     }
   }
 
-  /** For each job that is a duplicate by its id or name: the id of the job that it repeats. */
-  #repeatsIn(given: readonly JobBatch[]): Map<string, string> {
-    const changes = this.#context.jobs
-    const repeats = new Map<string, string>()
-    const named = new Map<string, string>()
-    for (const { group, ids, names } of given.flatMap(({ jobs }) => jobs ?? []))
-      for (const [i, id] of ids.entries()) {
-        const name = names?.[i] ?? undefined
-        if (changes.withId(id) !== undefined) repeats.set(id, id)
-        else if (name !== undefined) {
-          const known = changes.withName(group, name)
-          const first =
-            known === undefined || isJobEnd(known.stage) ? named.get(nameIn(group, name)) : changes.idOf(known.key)
-          if (first === undefined) named.set(nameIn(group, name), id)
-          else repeats.set(id, first)
-        }
-      }
-    return repeats
-  }
-
   /** The batch without these jobs; undefined if nothing is left. */
-  #without(given: JobBatch, repeats: ReadonlyMap<string, string>): IdentifiedBatch | undefined {
+  #without(given: JobBatch, isLeftOut: (id: string) => boolean): IdentifiedBatch | undefined {
     const { batch, topic, ids, jobs } = given
-    if (!jobs?.ids.some((id) => repeats.has(id))) return given
+    if (!jobs?.ids.some(isLeftOut)) return given
     const kept = new OffsetRanges()
-    for (const [i, id] of jobs.ids.entries()) if (!repeats.has(id)) kept.add(i, i + 1)
+    for (const [i, id] of jobs.ids.entries()) if (!isLeftOut(id)) kept.add(i, i + 1)
     if (kept.isEmpty) return undefined
     const shorter = batchOfRanges(batch, kept.toArray(), this.#context.options.crc32)
     return { topic, batch: shorter, ids: ids && { ...ids, ids: ids.ids.filter((_, i) => kept.has(i)) } }
@@ -162,13 +164,13 @@ export class JobAdding {
 
   /**
    * Makes the record for the stored messages of a batch.
-   * @param own  the duplicates by `dedupeId` among the messages that are not in `repeats`
+   * @param own  the duplicates by `dedupeId` among the messages that are not left out
    * @returns all duplicates of the batch, as in PUBACK
    */
   #add(
     { batch, topic }: JobBatch,
     { group, ids, keepMs, names, after }: BatchJobs,
-    { baseOffset, own, repeats }: { baseOffset: number; own: number[]; repeats: ReadonlyMap<string, string> },
+    { baseOffset, own }: { baseOffset: number; own: number[] },
     adding: Adding,
     nowMs: number,
   ): number[] {
@@ -181,7 +183,8 @@ export class JobAdding {
     const repeated: (readonly [index: number, offset: number])[] = []
     let passed = 0
     for (const [i, id] of ids.entries()) {
-      const earlier = repeats.has(id) ? keyOf(repeats.get(id)!) : earlierOffsets.get(passed++)
+      const { isLeftOut, earlier: other } = adding.jobs.get(id)!
+      const earlier = !isLeftOut ? earlierOffsets.get(passed++) : typeof other === 'object' ? keyOf(other.id) : other
       adding.keys.set(id, earlier ?? baseOffset + stored.length)
       if (earlier === undefined) stored.push(i)
       else repeated.push([i, earlier])
@@ -205,12 +208,15 @@ export class JobAdding {
     }
     for (const [i, key] of repeated)
       adding.knownJobs.push(ids[i]!, changes.get(key)?.kind.group === group ? changes.idOf(key)! : '')
-    return repeated.flatMap(([i, offset]) => [i, 1, offset])
+    // The answer has no form for "no earlier message".
+    return repeated.flatMap(([i, offset]) => [i, 1, Math.max(0, offset)])
   }
 
-  #checkGroup(name: string, topic: string): void {
+  /** A topic that has left the group may be back in a moment: its workers are being deployed. */
+  #checkGroup(name: string, topic: string, nowMs: number): void {
     const group = this.#groups.changing.has(name) ? this.#groups.coming(name) : this.#context.state.groups.get(name)
-    if (group !== undefined && new GroupTopics(group).levelOf(topic) < 0)
+    const topics = group && new GroupTopics(group)
+    if (topics !== undefined && topics.levelOf(topic) < 0 && !topics.isAway(topic, nowMs))
       refuse(`the group ${shown(name)} does not read the topic ${shown(topic)}; add the job to one of its topics`)
   }
 
@@ -234,14 +240,21 @@ export class JobAdding {
     )
   }
 
+  /** A parent must learn the true end of each child. @param child  undefined: it is no job of this transaction */
+  #checkNewChild(child: NewJob | undefined): void {
+    if (typeof child?.earlier !== 'number' || this.#context.jobs.get(child.earlier) !== undefined) return
+    throw new GomqError(
+      'NO_SUCH_JOB',
+      `after names a job on ${shown(child.topic)} whose dedupeId is that of an earlier message, which is no job or no longer kept; nothing of the transaction is stored; give such jobs a keepMs that covers their dedupeMs`,
+    )
+  }
+
   /** Ended jobs make room when they must. Only the children of open parents cannot, so the table has some slack. */
-  #checkRoom(given: readonly JobBatch[], count: number): void {
+  #checkRoom(count: number): void {
     const { state, options, jobs } = this.#context
     const { jobsMax = JOBS_MAX } = options.limits
-    if (count > TRANSACTION_JOBS_MAX)
-      throw new GomqError('LIMIT_EXCEEDED', `the transaction has ${count} jobs; the limit is ${TRANSACTION_JOBS_MAX}`)
     const needed = jobs.addedCount + Math.max(state.jobs.openCount, this.#parents.heldCount)
-    if (needed + count > jobsMax && needed + count - this.#repeatsIn(given).size > jobsMax)
+    if (count > 0 && needed + count > jobsMax)
       throw new GomqError(
         'LIMIT_EXCEEDED',
         `${needed} jobs are open or kept for a parent, and the limit is ${jobsMax}; let workers finish some, or publish plain messages`,

@@ -82,7 +82,7 @@ export class Transacting {
     nowMs: number,
     reply: Reply<Stored>,
   ): void {
-    const given = this.#check(principal, undefined, { batches: [batch], ids: [ids], jobs: [jobs] }, nowMs)
+    const given = this.#check(principal, undefined, { acks: [], batches: [batch], ids: [ids], jobs: [jobs] }, nowMs)
     const { records } = this.#consumerGroups
     records.flush(nowMs)
     const { batches, baseOffsets, knownJobs, ...filtered } = this.#adding.filter(principal, given, 0, nowMs)
@@ -99,7 +99,7 @@ export class Transacting {
   #check(
     principal: Principal,
     connection: Connection | undefined,
-    { batches, ids, jobs, results }: Pick<TransactPacket, 'batches' | 'ids' | 'jobs' | 'results'>,
+    { acks, batches, ids, jobs, results, call }: Omit<TransactPacket, 'type' | 'requestId'>,
     nowMs: number,
   ): JobBatch[] {
     for (const [what, list] of [['ids', ids] as const, ['jobs', jobs] as const])
@@ -114,7 +114,7 @@ export class Transacting {
     if (results != null && batches.length + results.length > 1)
       checkUnitBytes([...batches, ...results.map((result) => ({ byteLength: bytesOfResult(result) }))])
     this.#filter.check(given, nowMs)
-    this.#adding.check(principal, given, nowMs)
+    this.#adding.check(principal, given, { heldMs: call?.heldMs ?? 0, hasAcks: acks.length > 0 }, nowMs)
     return given
   }
 

@@ -114,7 +114,7 @@ export class Job<Result = unknown, Progress = unknown> {
 
   /**
    * Whether `add` stored nothing because of `unique` or `dedupeId`, so that this is the earlier job. In a transaction
-   * it is known after the commit.
+   * it is known after the commit, and the children of a duplicate are duplicates too.
    */
   get isDuplicate(): boolean {
     return this.#isDuplicate
@@ -126,7 +126,7 @@ export class Job<Result = unknown, Progress = unknown> {
    *
    * @throws GomqError JOB_DEAD       the last attempt has failed. `cause` has the handler's message and `code`
    * @throws GomqError JOB_CANCELLED  the job was cancelled or removed; the message says why
-   * @throws GomqError MESSAGE_TOO_LARGE, INVALID_ARGUMENT  the job is done, but its result could not be stored
+   * @throws GomqError MESSAGE_TOO_LARGE, INVALID_ARGUMENT, DISK_FULL  the job is done, but its result could not be stored
    * @throws GomqError NO_SUCH_JOB    the group has no such job, or no longer keeps it
    * @throws GomqError TIMEOUT, ABORTED, CLOSED  the wait has ended; the job goes on
    */
@@ -220,7 +220,7 @@ export class Job<Result = unknown, Progress = unknown> {
     if (this.#repeatsNoJob)
       throw new GomqError(
         'NO_SUCH_JOB',
-        'add stored nothing, because an earlier message has its dedupeId; that message is no job of this group, or its keepMs has passed',
+        'add stored nothing, because an earlier message has its dedupeId or its parent is a duplicate; the earlier one is no job of this group, or its keepMs has passed',
       )
     if (!JOB_ID_PATTERN.test(this.#id)) throw noSuchJob(this.#id)
     return askAboutJob(this.#port, this.group, this.#id, question, timeoutMs)
