@@ -3,6 +3,7 @@ import { DEDUPE_MS_MAX, GomqError } from '@gomq/protocol'
 import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
 import { markCancelled } from './cancelled-rows.js'
 import { unpackEntry } from './entry.js'
+import { cutsBetweenFlows, jobOf } from './flow-rows.js'
 import { type Database, type Foreign, isPgPool, TRANSACTION_MS_MAX, transactorOf } from './libraries.js'
 import { Listener } from './listener.js'
 import { positive } from './positive.js'
@@ -119,19 +120,28 @@ async function relayRound(
   const [lock] = await run<{ held: string }>(sql`select pg_try_advisory_xact_lock(${relayLock}::bigint)::text as held,
     set_config('idle_in_transaction_session_timeout', ${TRANSACTION_MS_MAX}, true) as timeout`)
   if (lock!.held !== 'true') return IDLE
-  const found = await run<Record<'id' | 'target' | 'age' | 'entry' | 'total', string>>(sql`
-    select seq::text as id, target, encode(entry, 'base64') as entry, total::text,
+  const found = await run<Record<'id' | 'target' | 'age' | 'entry' | 'total' | 'writer', string>>(sql`
+    select seq::text as id, target, encode(entry, 'base64') as entry, total::text, writer,
       extract(epoch from clock_timestamp() - created_at)::text as age
     from (select *, sum(length(entry)) over (order by seq) as total
-      from (select * from ${outbox} where error is null order by seq limit ${ROWS_MAX}::int) oldest) summed
+      from (select *, xmin::text as writer from ${outbox}
+        where error is null order by seq limit ${ROWS_MAX}::int) oldest) summed
     where total - length(entry) < ${BYTES_MAX}::int order by seq`)
   if (found.length === 0) return IDLE
-  const all = found.map(({ id, target, age, entry }): Row => {
-    return { seq: id, target, ageMs: Math.max(0, Math.floor(Number(age) * 1000)), entry: tryUnpack(entry) }
+  const all = found.map(({ id, target, age, entry, writer }): Row => {
+    return {
+      seq: id,
+      target,
+      transaction: writer,
+      ageMs: Math.max(0, Math.floor(Number(age) * 1000)),
+      entry: tryUnpack(entry),
+    }
   })
   // A cancellation that is sent again must not hit a later message, so the two kinds never share a round.
   const end = all.findIndex((row) => isCancelling(row) !== isCancelling(all[0]!))
-  const rows = await markCancelled(run, tables, end === -1 ? all : all.slice(0, end))
+  const hasMore = end !== -1 || found.length === ROWS_MAX || Number(found.at(-1)!.total) >= BYTES_MAX
+  const next = end === -1 ? all : all.slice(0, end)
+  const rows = await markCancelled(run, tables, hasMore ? await withWholeFlows(run, tables, next) : next)
   const errors = await send(rows)
   const refused = [...errors].map(([{ seq, target }, error]) => ({ seq, target, error }))
   for (const { seq, error } of refused) {
@@ -140,7 +150,16 @@ async function relayRound(
   }
   const sent = rows.filter((row) => !errors.has(row)).map(({ seq }) => seq)
   await run(sql`delete from ${outbox} where seq = any(${`{${sent}}`}::bigint[])`)
-  return { hasMore: end !== -1 || found.length === ROWS_MAX || Number(found.at(-1)!.total) >= BYTES_MAX, refused }
+  return { hasMore, refused }
+}
+
+/** Leaves the jobs of a database transaction that has more rows to the next round, unless nothing would be left. */
+async function withWholeFlows(run: Run, { outbox }: Tables, rows: Row[]): Promise<Row[]> {
+  if (!rows.some(jobOf)) return rows
+  const later = await run<{ writer: string }>(sql`select xmin::text as writer from ${outbox}
+    where error is null and seq > ${rows.at(-1)!.seq}::bigint order by seq limit ${ROWS_MAX}::int`)
+  const writers = later.map(({ writer }) => writer)
+  return rows.slice(0, cutsBetweenFlows(rows, writers).at(-1))
 }
 
 function tryUnpack(base64: string): Row['entry'] {

@@ -1,11 +1,14 @@
 import type { GomqClient, GomqError } from '@gomq/client'
 import { withJobId } from '@gomq/client/internal'
 import type { Entry, Sending } from './entry.js'
+import { apartFromOthersChildren, cutsBetweenFlows } from './flow-rows.js'
 
 /** A row of the outbox. */
 export interface Row {
   readonly seq: string
   readonly target: string
+  /** Identifies the database transaction, or the savepoint, that has written the row. */
+  readonly transaction: string
   readonly ageMs: number
   /** An error if the row cannot be decoded. */
   readonly entry: Entry | GomqError
@@ -39,12 +42,14 @@ export async function sendRows(mq: GomqClient, rows: Row[], dedupeMs: number): P
       const isFull = error.code === 'LIMIT_EXCEEDED' && error.message.includes('dedupe-ids-max')
       if (!REFUSALS.test(error.code) || !mq.isConnected || (isFull && some.length === 1)) throw error
       if (some.length === 1) return void refused.set(some[0]!, error)
-      await send(some.slice(0, some.length >> 1))
-      await send(some.slice(some.length >> 1))
+      const cuts = cutsBetweenFlows(some).slice(0, -1)
+      const middle = cuts[cuts.length >> 1] ?? some.length >> 1
+      await send(some.slice(0, middle))
+      await send(some.slice(middle))
     }
   }
   if (isCancelling(rows[0]!)) await Promise.all(rows.map((row) => send([row])))
-  else await send(rows)
+  else for (const part of apartFromOthersChildren(rows)) await send(part)
   return refused
 }
 

@@ -257,3 +257,21 @@ test('once forgets old messages', async () => {
     'new',
   ])
 })
+
+test('a repeated flow is dropped as a whole, also at the end of a round, but a child of another transaction stays', async () => {
+  const { outbox, commit, relay, values } = await setUp()
+  const flow = (name: string, others: string[] = []) =>
+    commit(async (client) => {
+      const after = [...others]
+      for (const i of range(3)) after.push((await outbox.add(client, 'g', 't/child', `${name} ${i}`)).id)
+      await outbox.add(client, 'g', 'parents', name, { after, unique: 'n' })
+    })
+  await flow('first')
+  // A round has 1,000 rows, so it would end among the next children.
+  await commit((client) => Promise.all(range(994).map((i) => outbox.publish(client, 'other', i))))
+  await flow('second')
+  const own = await commit((client) => outbox.add(client, 'g', 't/child', 'own'))
+  await flow('third', [own.id])
+  relay()
+  expect(await values()).toEqual(['first 0', 'first 1', 'first 2', 'own'])
+})
