@@ -155,3 +155,61 @@ test('a typed topic checks the value of a job, and its messages have the methods
   })
   expect(await parent.result()).toBe(11)
 })
+
+test('a job for a topic whose workers are being deployed waits for them', async () => {
+  const { mq, group, work } = await startJobWorld()
+  const old = mq.worker(['t', 'u'], { group: 'g' }, () => 'old')
+  await old.ready
+  await old.close()
+  await work(() => 'of t').ready
+  const job = await group.add('u', 'a')
+  expect(await codeOf(group.add('typo', 'a'))).toBe('INVALID_ARGUMENT')
+  mq.worker('u', { group: 'g' }, () => 'of u')
+  expect(await job.result()).toBe('of u')
+})
+
+test('a transaction takes thousands of jobs of alternating kinds, in the order of each topic and key', async () => {
+  const { mq } = await startJobWorld()
+  const tx = mq.transaction()
+  const added = Array.from({ length: 3_000 }, (_, n) => ({
+    n,
+    topic: `t/${n % 3}`,
+    key: `${Math.floor((n + 1) / 30)}`,
+  }))
+  const keyed = added.map((each) => (each.n < 300 ? each : { ...each, key: `own ${each.n}` }))
+  const jobs = keyed.map(({ n, topic, key }) => tx.add('g', topic, { n }, { key, timestamp: 5_000 - n }))
+  const parent = tx.add('g', 't/0', 'parent', { after: jobs })
+  await tx.commit()
+  const stored: typeof added = []
+  for await (const { value, topic, key, timestamp } of await mq.subscribe<{ n: number }>('t/#', { from: 'earliest' })) {
+    expect(timestamp).toBe(5_000 - value.n)
+    if (stored.push({ n: value.n, topic, key: key as string }) === added.length) break
+  }
+  for (const field of ['topic', 'key'] as const) {
+    const sorted = (list: typeof added) => list.toSorted((a, b) => a[field].localeCompare(b[field]))
+    expect(sorted(stored)).toEqual(sorted(keyed))
+  }
+  expect(await jobs[2_999]!.status()).toMatchObject({ state: 'queued', topic: 't/2' })
+  expect((await parent.status()).state).toBe('blocked')
+})
+
+test.each([{ unique: 'n' }, { dedupeId: 'd' }])(
+  'a flow that repeats %j is the earlier one, job for job',
+  async (same) => {
+    const { mq, work } = await startJobWorld()
+    const addFlow = async (run: string) => {
+      const tx = mq.transaction()
+      const leaves = ['a', 'b'].map((text) => tx.add('g', 't', text + run, { dedupeId: text + run }))
+      const middle = tx.add('g', 't', `middle${run}`, { after: leaves })
+      const root = tx.add('g', 't', `root${run}`, { after: [middle], ...same })
+      await tx.commit()
+      return [...leaves, middle, root]
+    }
+    const [first, second] = [await addFlow('1'), await addFlow('2')]
+    expect(second.map(({ id, isDuplicate }) => [id, isDuplicate])).toEqual(first.map(({ id }) => [id, true]))
+    const ran: string[] = []
+    work(({ text }) => ran.push(text))
+    await second.at(-1)!.result()
+    expect(ran).toEqual(['a1', 'b1', 'middle1', 'root1'])
+  },
+)

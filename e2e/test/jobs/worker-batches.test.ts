@@ -1,6 +1,8 @@
-import { expect, expectTypeOf, test, vi } from 'vitest'
+import { connect as connectTcp, createServer, type Socket } from 'node:net'
+import { connect } from '@gomq/client'
+import { expect, expectTypeOf, onTestFinished, test, vi } from 'vitest'
 import { z } from 'zod'
-import { startJobWorld } from '../support/clients/job-world.js'
+import { gate, startJobWorld } from '../support/clients/job-world.js'
 
 const GROUP = { group: 'b', from: 'earliest' } as const
 const LONG_MS = 600_000
@@ -67,3 +69,97 @@ test('the time limit aborts all messages of a batch, and impossible options are 
   expect(() => mq.worker('b', { ...options, prefetch: { messages: 1 } }, () => {})).toThrow('no batch can fill')
   expect(() => mq.worker('b', options, new URL(import.meta.url))).toThrow('cannot get a batch')
 })
+
+test.each(['throws', 'hangs'])(
+  'a message for which the handler %s dies alone, and keys keep their order',
+  async (how) => {
+    const { mq } = await startJobWorld()
+    await Promise.all(Array.from({ length: 16 }, (_, n) => mq.publish('b', n, { key: `${n % 8}` })))
+    const [stored, dead]: [number[], number[]] = [[], []]
+    const settings = { ...GROUP, orderBy: 'key', maxAttempts: 2, retry: { delaysMs: [0] } } as const
+    const worker = mq.worker<number>(
+      'b',
+      { ...settings, timeoutMs: 50, batch: { size: 8, waitMs: 50 } },
+      (messages) => {
+        for (const { signal } of messages) signal.throwIfAborted()
+        if (!messages.some(({ value }) => value === 5)) return stored.push(...messages.map(({ value }) => value))
+        return how === 'throws' ? Promise.reject(new Error('bad row')) : new Promise(() => {})
+      },
+    )
+    worker.on('dead', ({ message }) => dead.push(message.value))
+    await until(() => expect(stored.length + dead.length).toBe(16))
+    expect(dead).toEqual([5])
+    for (const n of [0, 1, 2, 3, 4, 6, 7]) expect(stored.indexOf(n)).toBeLessThan(stored.indexOf(n + 8))
+  },
+)
+
+test('a worker that closes while it narrows a batch down gives the rest back with its attempt', async () => {
+  const { mq } = await startJobWorld()
+  await Promise.all(['a', 'b'].map((text) => mq.publish('b', text)))
+  const options = { ...GROUP, maxAttempts: 2, retry: { delaysMs: [0] } }
+  const worker = mq.worker('b', { ...options, batch: { size: 2, waitMs: LONG_MS } }, ([first]) => {
+    if (first!.attempt === 2) void worker.close()
+    throw new Error('down')
+  })
+  await worker.done
+  const seen: string[] = []
+  mq.worker('b', options, ({ text, attempt }) => void seen.push(`${text} ${attempt}`))
+  await until(() => expect(seen.toSorted()).toEqual(['a 2', 'b 2']))
+})
+
+test('after a crash a batch comes back as a batch, and a message that ends its process dies alone', async () => {
+  const { broker, mq } = await startJobWorld()
+  await Promise.all(Array.from({ length: 8 }, (_, n) => mq.publish('b', n)))
+  const calls: number[][] = []
+  const options = { ...GROUP, maxAttempts: 4, ackTimeoutMs: 300 }
+  for (let crash = 0; crash < 4; crash++) {
+    const doomed = await killableClient(broker.url)
+    await new Promise<void>((resolve) =>
+      doomed.mq.worker<number>('b', { ...options, batch: { size: 8, waitMs: LONG_MS } }, (messages) => {
+        calls.push(messages.map(({ value }) => value))
+        return calls.at(-1)!.includes(6) ? new Promise(() => resolve()) : undefined
+      }),
+    )
+    await doomed.kill()
+  }
+  mq.worker<number>('b', options, ({ value }) => void calls.push([value]))
+  await until(() =>
+    expect(calls.map((call) => call.join(''))).toEqual(['01234567', '01234567', '0123', '4567', '4', '5', '6', '7']),
+  )
+  expect((await (await mq.subscribe('dead/b', { from: 'earliest' })).next()).value!.value).toBe(6)
+})
+
+test('a busy batch worker is handed nothing in a group with a rate, so no delivery of the rate is lost', async () => {
+  const { mq } = await startJobWorld()
+  const [ran, free] = [[] as string[], gate()]
+  const tenants = { by: 'key', rate: { count: 1, perMs: LONG_MS } } as const
+  await mq.worker('b', { ...GROUP, tenants, batch: { size: 50, waitMs: 5 } }, (messages) => {
+    ran.push(...messages.map(({ text }) => text))
+    return free.opened
+  }).ready
+  await mq.publish('b', 'a', { key: 'a' })
+  await until(() => expect(ran).toEqual(['a']))
+  await mq.publish('b', 'b', { key: 'b' })
+  expect(await mq.group('b').inWork()).toHaveLength(1)
+  free.open()
+  await until(() => expect(ran).toEqual(['a', 'b']))
+})
+
+/** A client behind a relay. `kill` ends its connection without a word, after the broker has read all that it sent. */
+async function killableClient(url: string) {
+  const sockets: Socket[] = []
+  const relay = createServer((near) => {
+    const far = connectTcp(Number(new URL(url).port), '127.0.0.1')
+    for (const socket of [near, far]) sockets.push(socket.on('error', () => {}))
+    near.pipe(far).pipe(near)
+  })
+  await new Promise<void>((resolve) => relay.listen(0, '127.0.0.1', resolve))
+  const mq = await connect(`gomq://127.0.0.1:${(relay.address() as { port: number }).port}`)
+  onTestFinished(() => mq.close({ timeoutMs: 1 }).catch(() => {}))
+  const kill = async () => {
+    await mq.publish('sent', '')
+    relay.close()
+    for (const socket of sockets) socket.destroy()
+  }
+  return { mq, kill }
+}

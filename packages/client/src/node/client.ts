@@ -113,6 +113,7 @@ export class GomqClient {
   readonly #link: Link
   readonly #encoder: PublishEncoder
   readonly #requester: Requester
+  readonly #keepsOrder: boolean
   readonly #typedOrder: PublishOrder
   readonly #groupPort: GroupPort = {
     nowMs: () => this.#clock.nowMs(),
@@ -140,6 +141,7 @@ export class GomqClient {
       // Answers are for this process, so their subscription is never durable.
       subscribe: (filter, how) => this.#subscribe(subscribeRequest(filter, how, false), how),
     })
+    this.#keepsOrder = options.keepsOrder
     this.#typedOrder = new PublishOrder(options.keepsOrder)
     this.#encoder = new PublishEncoder(options.publishTimeoutMs)
     this.#adder = new JobAdder({
@@ -442,7 +444,8 @@ export class GomqClient {
 
   /**
    * Calls a function with arrays of up to `batch.size` messages of a consumer group. When the function returns, the
-   * messages that it has not settled are done. When it throws, they are tried again.
+   * messages that it has not settled are done. When it throws, they are tried again; from the second attempt on, the
+   * worker also calls it with halves of the batch, so that a bad message fails alone.
    *
    *     mq.worker('clicks', { group: 'store', batch: { size: 500 } }, (messages) => insertAll(messages))
    */
@@ -499,7 +502,8 @@ export class GomqClient {
   ): Worker<T> {
     this.#assertOpen()
     const hooks = this.#hookedDeliveries(filters, { group: options?.group, isWorker: true })
-    const join = (how: GroupOptions) => this.#join<T>(filters, how, undefined, 'worker')
+    const consumer = (options as { batch?: unknown })?.batch == null ? 'worker' : 'batchWorker'
+    const join = (how: GroupOptions) => this.#join<T>(filters, how, undefined, consumer)
     return new Worker(join, options, handler as WorkHandler<T> | HandlerFile, hooks)
   }
 
@@ -560,6 +564,7 @@ export class GomqClient {
     return new Transaction({
       crc32,
       random: systemRandom,
+      keepsOrder: this.#keepsOrder,
       jobs: this.#groupPort,
       encode: (topic, value, options, job) => {
         const { request, call } = this.#encodeHooked(topic, value, options, job)
@@ -711,7 +716,7 @@ export class GomqClient {
     filters: string | readonly string[],
     options: GroupOptions,
     hooks?: HookedDeliveries,
-    consumer: 'loop' | 'worker' = 'loop',
+    consumer: 'loop' | 'worker' | 'batchWorker' = 'loop',
   ): Promise<GroupSubscription<T>> {
     const request = { ...groupRequest(filters, options), consumer }
     this.#assertOpen()

@@ -431,6 +431,18 @@ export class GroupMessage<T = unknown> extends Message<T> {
     this.#settled = silent(Promise.reject(this.#givenUpBy))
   }
 
+  /**
+   * The same message for another call of the handler, with a new signal. The earlier call may still be running, and can
+   * no longer settle it.
+   *
+   * @internal
+   */
+  renewed(): GroupMessage<T> {
+    this.#givenUpBy = reassigned('its batch has failed')
+    this.#settled = silent(Promise.reject(this.#givenUpBy))
+    return new GroupMessage(...this.origin, this.#groupOwner, this.#held)
+  }
+
   /** Called when a transaction that acknowledges the message is committed. @internal */
   handleCommit(commit: WatchedCall<unknown>): void {
     this.#call = commit

@@ -235,6 +235,12 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     return new Promise((resolve) => ((held as HeldMessage).onAnswer = resolve))
   }
 
+  /** Must be called before readers that wait give up. See `Membership.recallCredit`. @internal */
+  recallCredit(then: () => void): void {
+    this.#membership.recallCredit(then)
+    this.#owner.flushSoon()
+  }
+
   /** Whether acknowledgements are sent in the next microtasks. @internal */
   get isFlushDue(): boolean {
     return this.#owner.isFlushDue()
@@ -298,7 +304,8 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
    */
   #advance(startingMax: number, nowMs: number = this.#owner.nowMs()): GroupMessage<T> | undefined {
     const membership = this.#membership
-    if (membership.request.consumer === 'worker') return this.#takeMessage(nowMs)
+    const { consumer = 'loop' } = membership.request
+    if (consumer !== 'loop') return this.#takeMessage(nowMs)
     const starting = this.#starting
     while (starting.length > 0) {
       const answer = this.begin(starting[0]!, false)

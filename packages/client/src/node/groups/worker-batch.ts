@@ -1,3 +1,4 @@
+import type { HeldMessage } from '../../session/groups/membership.js'
 import { GROUP_HELD_MAX_DEFAULT } from '../../session/limits.js'
 import { checkOptions, integer, optionRules, refuse } from '../option-rules.js'
 import { after } from '../timer.js'
@@ -44,7 +45,8 @@ export function prefetchFor(
 
 /**
  * Takes the messages of one batch, and begins none of them. Waiting readers are served in order, so one batch fills
- * before the next one gets a message.
+ * before the next one gets a message. A suspect on its last attempt ends the wait, because the broker sends nothing
+ * beside it.
  *
  * @returns no message only if the subscription has ended
  * @throws GomqError  the error that ended the subscription
@@ -57,15 +59,18 @@ export async function gather<T>(
   const loops = Array.from({ length: size }, () => subscription[Symbol.asyncIterator]())
   const messages: GroupMessage<T>[] = []
   let stopTimer: (() => void) | undefined
-  const endLoops = () => {
-    for (const loop of loops) void loop.return?.()
-  }
+  const end = () =>
+    subscription.recallCredit(() => {
+      for (const loop of loops) void loop.return?.()
+    })
   const read = async (loop: (typeof loops)[number]) => {
     const { value } = await loop.next()
     if (value === undefined) return
-    if (messages.push(value) > 1) return
-    onFirst()
-    stopTimer = after(waitMs ?? WAIT_MS_DEFAULT, endLoops)
+    if (messages.push(value) === 1) {
+      onFirst()
+      stopTimer = after(waitMs ?? WAIT_MS_DEFAULT, end)
+    }
+    if (isSuspect(value) && value.attempt >= subscription.settings!.maxAttempts) end()
   }
   try {
     await Promise.all(loops.map(read))
@@ -73,4 +78,27 @@ export async function gather<T>(
     stopTimer?.()
   }
   return messages
+}
+
+/**
+ * Divides gathered messages into the calls of the handler. Suspects of a crash come after the other messages. After one
+ * crash they stay together. With each further attempt their batches are half as large, and the last one is alone. Only
+ * the messages of the call that is running lose an attempt in the next crash.
+ */
+export function callsFor<T>(messages: GroupMessage<T>[], size: number, maxAttempts: number): GroupMessage<T>[][] {
+  if (!messages.some(isSuspect)) return [messages]
+  const calls = [messages.filter((message) => !isSuspect(message))]
+  for (const message of messages.filter(isSuspect).sort((a, b) => a.attempt - b.attempt)) {
+    const { attempt } = message
+    const countMax = attempt >= maxAttempts ? 1 : size / 2 ** (attempt - 2)
+    const last = calls.at(-1)!
+    if (calls.length > 1 && last[0]!.attempt === attempt && last.length < countMax) last.push(message)
+    else calls.push([message])
+  }
+  return calls
+}
+
+/** Whether a consumer was lost while it worked on the message. */
+function isSuspect({ held }: GroupMessage<unknown>): boolean {
+  return (held as HeldMessage).handout.afterCrash === 'begun'
 }

@@ -10,10 +10,11 @@ import { UnusableHandler } from '../threads/handler-thread.js'
 import { HandlerThreads } from '../threads/handler-threads.js'
 import { asError } from '../thrown-value.js'
 import { after, atMost, nextTurn } from '../timer.js'
+import { type FailedCall, narrowDown } from './batch-narrowing.js'
 import type { GroupMessage } from './group-message.js'
 import { GROUP_RULES, type GroupOptions } from './group-options.js'
 import type { GroupSubscription } from './group-subscription.js'
-import { type BatchOptions, gather, prefetchFor } from './worker-batch.js'
+import { type BatchOptions, callsFor, gather, prefetchFor } from './worker-batch.js'
 import { type WorkerEvents, WorkerListeners } from './worker-events.js'
 
 /** Options of `client.worker`: the group's name and settings, and how the handler runs. */
@@ -327,31 +328,60 @@ export class Worker<T = unknown> {
       if (gathered.length === 0) return
       this.#stopTimer?.()
       this.#runningCount++
-      const first = loop * batch.size
-      const begun = new Set<GroupMessage<T>>()
-      for (let open = gathered; open.length > 0; ) {
-        while (this.#turn !== undefined) await this.#turn
-        open = open.filter((message) => {
-          if (this.#isClosing && !message.isSettled) message.giveUp('returned', 'its worker ends')
-          const answer = subscription.begin(message, false)
-          if (answer === 'later' || answer === 'never') return answer === 'later'
-          this.#running[first + begun.size] = message
-          begun.add(message)
-          message.keep()
-          if (this.#listeners.has('lost')) this.#watch(message)
-          return false
-        })
-        if (open.length > 0) await Promise.all(open.map((message) => subscription.answerFor(message)))
-      }
-      const messages = gathered.filter((message) => begun.has(message))
-      if (messages.length > 0) await this.#handleBatch(messages, subscription.settings!.maxAttempts)
-      this.#running.fill(undefined, first, first + begun.size)
+      for (const call of callsFor(gathered, batch.size, subscription.settings!.maxAttempts))
+        await this.#workOnBatch(subscription, call, loop * batch.size)
       this.#runningCount--
       this.#expectDrained()
     }
   }
 
-  async #handleBatch(messages: readonly GroupMessage<T>[], maxAttempts: number): Promise<void> {
+  /** Makes one attempt for each of the messages. @param first  the first place of this loop in `#running` */
+  async #workOnBatch(subscription: GroupSubscription<T>, taken: GroupMessage<T>[], first: number): Promise<void> {
+    const places = new Map<GroupMessage<T>['held'], number>()
+    const run = (message: GroupMessage<T>) => {
+      if (!places.has(message.held)) places.set(message.held, first + places.size)
+      this.#running[places.get(message.held)!] = message
+      if (this.#listeners.has('lost')) this.#watch(message)
+      return message
+    }
+    for (let open = taken; open.length > 0; ) {
+      while (this.#turn !== undefined) await this.#turn
+      open = open.filter((message) => {
+        if (this.#isClosing && !message.isSettled) message.giveUp('returned', 'its worker ends')
+        const answer = subscription.begin(message, false)
+        if (answer === 'later' || answer === 'never') return answer === 'later'
+        run(message).keep()
+        return false
+      })
+      if (open.length > 0) await Promise.all(open.map((message) => subscription.answerFor(message)))
+    }
+    const { maxAttempts } = subscription.settings!
+    const fail = (message: GroupMessage<T>, error: unknown) => {
+      if (message.isSettled) void this.#finishInBatch(message, maxAttempts)
+      else this.#handleFailure(message, error, maxAttempts)
+    }
+    const call = async (messages: readonly GroupMessage<T>[], error: unknown) => {
+      while (this.#turn !== undefined) await this.#turn
+      const open: GroupMessage<T>[] = []
+      for (const message of messages)
+        if (message.isSettled || message.cancelledBy !== undefined) fail(message, error)
+        // It is not known to be bad, so it keeps its attempt.
+        else if (this.#isClosing) message.giveUp('returned', 'its worker ends')
+        else open.push(run(message.renewed()))
+      return this.#handleBatch(open, maxAttempts)
+    }
+    const begun = taken.filter(({ held }) => places.has(held))
+    const failed = await this.#handleBatch(begun, maxAttempts)
+    if (failed !== undefined) await narrowDown(failed, { maxAttempts, call, fail })
+    this.#running.fill(undefined, first, first + places.size)
+  }
+
+  /** Calls the handler, unless there is no message. @returns the messages that it has left open by throwing */
+  async #handleBatch(
+    messages: readonly GroupMessage<T>[],
+    maxAttempts: number,
+  ): Promise<FailedCall<GroupMessage<T>> | undefined> {
+    if (messages.length === 0) return undefined
     let thrown: { readonly error: unknown } | undefined
     // The handler may change its array.
     const handle = async () => this.#handle([...messages])
@@ -360,15 +390,23 @@ export class Worker<T = unknown> {
     } catch (error) {
       thrown = { error }
     }
+    const open: GroupMessage<T>[] = []
+    // An error does not concern the messages that the handler has settled before.
     for (const message of messages)
-      try {
-        // An error does not concern the messages that the handler has settled before.
-        if (thrown !== undefined && !message.isSettled) throw thrown.error
-        if (message.unheededCall !== undefined) await message.unheededCall
-        this.#handleSuccess(message, undefined, maxAttempts)
-      } catch (error) {
-        this.#handleFailure(message, error, maxAttempts)
-      }
+      if (thrown !== undefined && !message.isSettled) open.push(message)
+      else if (message.unheededCall === undefined) this.#handleSuccess(message, undefined, maxAttempts)
+      else await this.#finishInBatch(message, maxAttempts)
+    return open.length === 0 ? undefined : { messages: open, wasAlone: messages.length === 1, error: thrown!.error }
+  }
+
+  /** Ends the work on a message that has not failed with its batch. */
+  async #finishInBatch(message: GroupMessage<T>, maxAttempts: number): Promise<void> {
+    try {
+      await message.unheededCall
+      this.#handleSuccess(message, undefined, maxAttempts)
+    } catch (error) {
+      this.#handleFailure(message, error, maxAttempts)
+    }
   }
 
   #expectDrained(): void {

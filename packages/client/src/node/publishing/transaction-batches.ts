@@ -1,4 +1,14 @@
-import { Attribute, BATCH_RECORDS_MAX, BatchBuilder, type BatchIds, type Crc32, type Random } from '@gomq/protocol'
+import {
+  Attribute,
+  BATCH_RECORDS_MAX,
+  BatchBuilder,
+  type BatchIds,
+  type Crc32,
+  DeliveredRecords,
+  type Random,
+  type RecordInput,
+  TRANSACTION_BATCHES_MAX,
+} from '@gomq/protocol'
 import { type BatchJobs, NO_PRODUCER } from '@gomq/protocol/internal'
 import { fitsIds, newBatchIds } from '../../session/publishing/batch-ids.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
@@ -12,71 +22,134 @@ export interface TransactionContent {
   readonly jobs: TransactionJobs
 }
 
-/** Builds the batches of a transaction. Messages in a row with the same topic, options and group share a batch. */
-export class TransactionBatches {
-  readonly #tools: { readonly crc32: Crc32; readonly random: Random }
-  readonly #batches: Uint8Array[] = []
-  /** The ids and the jobs of each batch, the open one included. */
-  readonly #ids: (BatchIds | null)[] = []
-  readonly #jobs: (OpenJobs | null)[] = []
-  /** The batch that still takes messages. */
-  #builder: BatchBuilder | undefined
-  #baseTimestampMs = 0
+/** What {@link TransactionBatches} needs from the client. */
+interface Tools {
+  readonly crc32: Crc32
+  readonly random: Random
+  /** Whether messages of different topics must keep their order. */
+  readonly keepsOrder: boolean
+}
 
-  constructor(tools: { readonly crc32: Crc32; readonly random: Random }) {
+/** What decides in which batches a message may be. */
+type Shape = Pick<PublishRequest, 'topic' | 'attributes' | 'ttlMs' | 'delay' | 'dedupe' | 'timestampMs'>
+
+/** A batch that still takes messages. */
+interface OpenBatch {
+  readonly builder: BatchBuilder
+  readonly baseTimestampMs: number
+  readonly ids: BatchIds | null
+  readonly jobs: (Omit<BatchJobs, 'names'> & { names: BatchJobs['names'] }) | null
+}
+
+/**
+ * Builds the batches of a transaction. Messages in a row with the same topic, options and group share a batch. If that
+ * gives more batches than the broker takes, jobs also join earlier batches.
+ */
+export class TransactionBatches {
+  readonly #tools: Tools
+  #open: OpenBatch[] = []
+  /** The messages in their order, without their content. */
+  readonly #added: { readonly shape: Shape; readonly job: JobRequest | undefined }[] = []
+
+  constructor(tools: Tools) {
     this.#tools = tools
   }
 
   /** Copies a message into a batch. @param job  set if the message is a job */
   add(request: PublishRequest, job?: JobRequest): void {
-    const { topic, attributes, ttlMs, delay, dedupe, timestampMs } = request
-    if (
-      this.#builder === undefined ||
-      !takes(this.#builder, request) ||
-      !fitsIds(this.#ids.at(-1) ?? undefined, dedupe) ||
-      !fitsJobs(this.#jobs.at(-1) ?? undefined, job)
-    ) {
-      this.#finishBatch()
-      this.#builder = new BatchBuilder(topic, attributes, ttlMs, delay)
-      this.#baseTimestampMs = timestampMs
-      this.#ids.push(dedupe === undefined ? null : newBatchIds(dedupe, this.#tools.random))
-      this.#jobs.push(job ? { group: job.group, keepMs: job.keepMs, after: job.after, ids: [], names: null } : null)
-    }
-    request.timestampDeltaMs = timestampMs - this.#baseTimestampMs
-    this.#builder.append(request)
-    if (dedupe !== undefined) this.#ids.at(-1)!.ids.push(dedupe.dedupeId)
-    if (job === undefined) return
-    const jobs = this.#jobs.at(-1)!
-    if (job.name !== null) jobs.names ??= jobs.ids.map(() => null)
-    jobs.names?.push(job.name)
-    jobs.ids.push(job.id)
+    const { topic, attributes, ttlMs, delay = 0, dedupe, timestampMs } = request
+    const shape = { topic, attributes, ttlMs, delay, dedupe, timestampMs }
+    this.#put(this.#open.length - 1, shape, request, job)
+    this.#added.push({ shape, job })
   }
 
-  /** Closes the open batch, and returns all batches. */
+  /** Returns all batches. It must be called once, after the last {@link add}. */
   finish(): TransactionContent {
-    this.#finishBatch()
+    let batches = this.#finishAll()
+    if (batches.length > TRANSACTION_BATCHES_MAX && !this.#tools.keepsOrder) batches = this.#regroup(batches)
     const unlessEmpty = <T>(list: (T | null)[]) => (list.some((each) => each !== null) ? list : undefined)
-    return { batches: this.#batches, ids: unlessEmpty(this.#ids), jobs: unlessEmpty(this.#jobs) }
+    const [ids, jobs] = [this.#open.map(({ ids }) => ids), this.#open.map(({ jobs }) => jobs)]
+    return { batches, ids: unlessEmpty(ids), jobs: unlessEmpty(jobs) }
   }
 
-  /** The batch names no producer, because the transaction as a whole is stored once or not at all. */
-  #finishBatch(): void {
-    if (this.#builder === undefined) return
-    const baseTimestampMs = this.#baseTimestampMs
-    this.#batches.push(this.#builder.finish({ baseTimestampMs, ...NO_PRODUCER }, this.#tools.crc32))
-    this.#builder = undefined
+  /** Adds a message to the batch with this index if it fits, or else to a new one. @returns the index of its batch */
+  #put(
+    index: number,
+    shape: Shape,
+    record: Omit<RecordInput, 'timestampDeltaMs'>,
+    job: JobRequest | undefined,
+  ): number {
+    const { topic, attributes, ttlMs, delay, dedupe, timestampMs } = shape
+    const wanted = this.#open[index]
+    const fits =
+      wanted !== undefined &&
+      takes(wanted.builder, shape) &&
+      fitsIds(wanted.ids ?? undefined, dedupe) &&
+      fitsJobs(wanted.jobs ?? undefined, job)
+    if (!fits)
+      this.#open.push({
+        builder: new BatchBuilder(topic, attributes, ttlMs, delay),
+        baseTimestampMs: timestampMs,
+        ids: dedupe === undefined ? null : newBatchIds(dedupe, this.#tools.random),
+        jobs: job ? { group: job.group, keepMs: job.keepMs, after: job.after, ids: [], names: null } : null,
+      })
+    const at = fits ? index : this.#open.length - 1
+    const { builder, baseTimestampMs, ids, jobs } = this.#open[at]!
+    const { key, value, isText = false, headers } = record
+    builder.append({ timestampDeltaMs: timestampMs - baseTimestampMs, key, value, isText, headers })
+    if (dedupe !== undefined) ids!.ids.push(dedupe.dedupeId)
+    if (job === undefined) return at
+    if (job.name !== null) jobs!.names ??= jobs!.ids.map(() => null)
+    jobs!.names?.push(job.name)
+    jobs!.ids.push(job.id)
+    return at
+  }
+
+  /** The batches name no producer, because the transaction as a whole is stored once or not at all. */
+  #finishAll(): Uint8Array[] {
+    const { crc32 } = this.#tools
+    return this.#open.map(({ builder, baseTimestampMs }) => builder.finish({ baseTimestampMs, ...NO_PRODUCER }, crc32))
+  }
+
+  /**
+   * Builds the batches again, and lets each job join the last batch of its topic. No job passes a message with the same
+   * topic and delay, key, `dedupeId` or `unique` name. A parent has a batch of its own, so it stays behind its children.
+   */
+  #regroup(batches: readonly Uint8Array[]): Uint8Array[] {
+    this.#open = []
+    // By topic and delay, key, id or name: the last batch with such a message.
+    const lastOf = new Map<string, number>()
+    const added = this.#added.values()
+    for (const batch of batches) {
+      const records = DeliveredRecords.ofBatch(batch, this.#tools.crc32)
+      for (let i = 0; i < records.count; i++) {
+        const { shape, job } = added.next().value!
+        const record = records.record(i)
+        const lanes = lanesOf(shape, record.key, job)
+        const own = lastOf.get(lanes[0]!) ?? -1
+        const mayJoin = job !== undefined && lanes.every((lane) => (lastOf.get(lane) ?? -1) <= own)
+        const at = this.#put(mayJoin && own >= 0 ? own : this.#open.length - 1, shape, record, job)
+        for (const lane of lanes) lastOf.set(lane, at)
+      }
+    }
+    return this.#finishAll()
   }
 }
 
-interface OpenJobs extends BatchJobs {
-  names: BatchJobs['names']
+/** Names what a message has in common with those that it must not pass. The first name is that of its topic. */
+function lanesOf({ topic, delay = 0, dedupe }: Shape, key: RecordInput['key'], job: JobRequest | undefined): string[] {
+  const lanes = [`topic ${delay} ${topic}`]
+  if (key !== null) lanes.push(`key ${Buffer.from(key).toString('latin1')}`)
+  if (dedupe !== undefined) lanes.push(`id ${topic}\0${dedupe.dedupeId}`)
+  if (job?.name != null) lanes.push(`name ${job.group}\0${job.name}`)
+  return lanes
 }
 
 /**
  * Whether the message fits into the batch. A retained message needs a batch of its own, because the broker finds it by
  * the offset of its batch.
  */
-function takes(builder: BatchBuilder, { topic, attributes, ttlMs, delay = 0 }: PublishRequest): boolean {
+function takes(builder: BatchBuilder, { topic, attributes, ttlMs, delay = 0 }: Shape): boolean {
   return (
     builder.topic === topic &&
     builder.attributes === attributes &&

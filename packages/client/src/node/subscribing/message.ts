@@ -84,6 +84,11 @@ export class Message<T = unknown> {
     this.#owner = owner
   }
 
+  /** The arguments of the constructor. @internal */
+  get origin(): ConstructorParameters<typeof Message> {
+    return [this.#records, this.#index, this.#owner]
+  }
+
   /** The topic that the message was published to. */
   get topic(): string {
     return this.#records.topic

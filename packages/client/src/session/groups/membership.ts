@@ -46,7 +46,7 @@ export interface MembershipRequest {
   /** How many bytes of messages may be on their way to the client or queued in it. */
   readonly bytesMax: number
   /** How the program takes messages; in a loop by default. */
-  readonly consumer?: 'loop' | 'worker'
+  readonly consumer?: 'loop' | 'worker' | 'batchWorker'
 }
 
 /** Events of a membership. */
@@ -108,6 +108,8 @@ export class Membership {
   readonly request: MembershipRequest
   /** Whether the broker can pause a tenant or the group together with a postponed message. */
   canPause = false
+  /** Whether the broker lets a member take its credit back. */
+  canResetCredit = false
   /** Identifies this member to the broker on all its connections. */
   readonly #key: number
   readonly #listener: MembershipListener
@@ -131,6 +133,8 @@ export class Membership {
   /** Messages and bytes that the broker may still send. */
   #grantedMessages = 0
   #grantedBytes = 0
+  /** Set while the credit is being taken back. */
+  #recall: { isSent: boolean; readonly waiting: (() => void)[] } | undefined
   /** Number of loops that wait for a message. */
   #readers = 0
   readonly #speed = new WorkSpeed()
@@ -235,7 +239,8 @@ export class Membership {
       ...credit,
       ...member,
       filters,
-      consumer: this.request.consumer ?? 'loop',
+      // Like a loop, a batch worker collects messages before it settles any.
+      consumer: this.request.consumer === 'worker' ? 'worker' : 'loop',
     }
   }
 
@@ -295,8 +300,8 @@ export class Membership {
     this.#starts.doubt()
     this.#giveBackUnbegun()
     this.#queue = new DeliveryQueue()
-    this.#grantedMessages = 0
     this.#grantedBytes = 0
+    this.handleRecalled()
     this.#settlements.handleClosed(asked)
     if (!this.#isKept) this.#loseAll(reassigned('the connection to the broker was lost'))
   }
@@ -530,6 +535,32 @@ export class Membership {
     return { messages, bytes }
   }
 
+  /**
+   * Takes the unused credit back, in a group from which nothing may be fetched ahead. Calls `then` when no more message
+   * is on its way; at once in other groups.
+   */
+  recallCredit(then: () => void): void {
+    if (!this.canResetCredit || !this.#isExact || this.#grantedMessages === 0) return then()
+    this.#recall ??= { isSent: false, waiting: [] }
+    this.#recall.waiting.push(then)
+    this.#markDirty()
+  }
+
+  /** Whether the credit is to be reset now. {@link handleRecalled} must be called when the broker has done that. */
+  takeRecall(): boolean {
+    if (this.#recall === undefined || this.#recall.isSent) return false
+    this.#recall.isSent = true
+    return true
+  }
+
+  handleRecalled(): void {
+    const waiting = this.#recall?.waiting ?? []
+    this.#recall = undefined
+    this.#grantedMessages = 0
+    for (const then of waiting) then()
+    this.#markDirty()
+  }
+
   /** Called about every 100 ms. */
   handleTick(nowMs: number): void {
     this.#nowMs = nowMs
@@ -600,13 +631,20 @@ export class Membership {
   }
 
   /**
+   * Whether no message is fetched ahead. With tenants or a `rate`, a message that waited here would hold a place of its
+   * tenant, or begin at another time than the rate says.
+   */
+  get #isExact(): boolean {
+    return this.#settings?.tenants != null || this.#settings?.rate != null
+  }
+
+  /**
    * How many messages to ask for: one for each waiting loop, and as many more as the program finishes while the new
-   * messages are on their way. With tenants or a `rate`, a message that waited here would hold a place of its tenant,
-   * or begin at another time than the rate says. So then none is fetched ahead.
+   * messages are on their way.
    */
   #wantedMessages(): number {
-    if (this.isOver || this.#settings === undefined) return 0
-    const isExact = this.#settings.tenants != null || this.#settings.rate != null
+    if (this.isOver || this.#settings === undefined || this.#recall !== undefined) return 0
+    const isExact = this.#isExact
     const target = this.#readers + (isExact ? 0 : this.#speed.finishedWithin(GROUP_AHEAD_MS))
     const here = this.#grantedMessages + this.#queue.messages
     const wanted = Math.min(target - here, this.request.heldMax - here - this.#held.count)

@@ -11,7 +11,7 @@ import {
   type SettledPacket,
   type WindowPacket,
 } from '@gomq/protocol'
-import { JOBS_FEATURE, TENANTS_FEATURE } from '@gomq/protocol/internal'
+import { CREDIT_RESET_FEATURE, JOBS_FEATURE, TENANTS_FEATURE } from '@gomq/protocol/internal'
 import { NO_TENANTS } from '../inquiries.js'
 import { GROUP_LEAVING_MS_MAX, GROUP_PING_MS_MIN, GROUP_SIGN_MS } from '../limits.js'
 import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
@@ -60,6 +60,7 @@ interface Entry {
 type Asked =
   | { readonly what: 'join'; readonly entry: Entry; readonly isNew: boolean; readonly sentMs: number }
   | { readonly what: 'leave'; readonly entry: Entry }
+  | { readonly what: 'recall'; readonly entry: Entry }
   | { readonly what: 'settle'; readonly entry: Entry; readonly settlement: Settlement; readonly sentMs: number }
   | {
       readonly what: 'begin'
@@ -162,6 +163,7 @@ export class Memberships {
       for (const report of membership.takeProgress(this.#port.nowMs()))
         if (this.#port.hasFeature(JOBS_FEATURE))
           this.#port.send({ type: PacketType.PROGRESS, subscriptionId: membership.id, ...report })
+      if (membership.takeRecall()) this.#sendRecall(entry)
       const credit = membership.takeCredit()
       if (credit !== undefined) this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, ...credit })
     }
@@ -197,6 +199,7 @@ export class Memberships {
     entry.isStanding = true
     entry.nextSignMs = 0
     entry.membership.canPause = this.#port.hasFeature(TENANTS_FEATURE)
+    entry.membership.canResetCredit = this.#port.hasFeature(CREDIT_RESET_FEATURE)
     entry.membership.handleJoined(packet, isNew)
     if (packet.cancelled != null) entry.membership.handleCancelled(packet.cancelled, this.#sentBy(entry))
     if (asked?.what === 'join') entry.membership.handleAnswer(asked.sentMs)
@@ -228,11 +231,12 @@ export class Memberships {
     for (const { membership } of this.#entries.values()) membership.handleSlept()
   }
 
-  /** Called when the broker has answered SETTLE or BEGIN. Ignores unknown ids. */
+  /** Called when the broker has answered SETTLE, BEGIN or a reset of the credit. Ignores unknown ids. */
   handleSettled({ requestId, late }: SettledPacket): void {
     const asked = this.#asked.get(requestId)
-    if (asked?.what !== 'settle' && asked?.what !== 'begin') return
+    if (asked?.what !== 'settle' && asked?.what !== 'begin' && asked?.what !== 'recall') return
     this.#asked.delete(requestId)
+    if (asked.what === 'recall') return asked.entry.membership.handleRecalled()
     asked.entry.membership.handleAnswer(asked.sentMs)
     if (asked.what === 'begin') return asked.entry.membership.handleBegun(asked.report, late)
     const error = late === null ? null : reassigned('its time limit passed')
@@ -270,7 +274,8 @@ export class Memberships {
     if (asked.what === 'settle') {
       asked.settlement.finish(() => error)
       this.#sendLeave(asked.entry)
-    } else if (asked.what === 'begin') {
+    } else if (asked.what === 'recall') asked.entry.membership.handleRecalled()
+    else if (asked.what === 'begin') {
       for (const held of asked.report.asked) asked.entry.membership.putBack(held)
     } else if (asked.what === 'join' && !asked.isNew && code === 'NO_SUCH_GROUP') {
       // The group was removed while it had no consumer. The client creates it again, unless it takes no more messages.
@@ -340,6 +345,12 @@ export class Memberships {
       if (requestId !== 0) this.#asked.set(requestId, { what: 'begin', entry, report, sentMs: membership.knownMs })
       this.#port.send({ type: PacketType.BEGIN, requestId, subscriptionId: membership.id, messages, isStored })
     }
+  }
+
+  #sendRecall(entry: Entry): void {
+    const resetId = this.#port.nextRequestId()
+    this.#asked.set(resetId, { what: 'recall', entry })
+    this.#port.send({ type: PacketType.CREDIT, subscriptionId: entry.membership.id, messages: 0, bytes: 0, resetId })
   }
 
   /** Outcomes that were sent on this connection and have no answer. */
