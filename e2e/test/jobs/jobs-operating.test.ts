@@ -31,3 +31,9 @@ test('an operator cancels a plain message that the group has not begun', async (
   expect(await groups.cancel('plain', { offsets: [offset] })).toMatchObject({ cancelled: 1 })
   expect(await new Promise((resolve) => mq.worker('p', { group: 'plain' }, ({ text }) => resolve(text)))).toBe('second')
 })
+
+test('the time that an admin asks to wait for a job does not count towards its timeout', async () => {
+  const { mq, group } = await startJobWorld()
+  const { id } = await group.add('t', 'a')
+  expect(await admin(mq, { timeoutMs: 2_000 }).jobs.get(id, { waitMs: 2_100 })).toMatchObject({ state: 'queued' })
+})

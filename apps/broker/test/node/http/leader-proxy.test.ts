@@ -1,9 +1,10 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { type AddressInfo, Socket } from 'node:net'
 import { GomqError } from '@gomq/protocol'
+import { JOB_WAIT_MS_MAX, TAKE_WAIT_MS_MAX } from '@gomq/protocol/internal'
 import { pino } from 'pino'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import type { Broker } from '../../../src/broker.js'
 import { createHttpServer } from '../../../src/node/http/http-server.js'
 import { startBroker } from '../../harness/broker-process.js'
@@ -54,6 +55,17 @@ describe('HTTP at a broker that does not lead', () => {
     expect(await (await fetch(`${member}/v1/cluster`)).json()).toMatchObject({ id: leader.broker.id })
     expect(await (await fetch(`${member}/v1/cluster?local=true`)).json()).toMatchObject({ id: 'member' })
     expect((await fetch(`${member}/readyz`)).status).toBe(200)
+  })
+
+  test('keeps all three connections of a request open for longer than the request may ask to wait', async () => {
+    const leader = await startBroker()
+    const member = await startMember(() => `127.0.0.1:${leader.http!.port}`)
+    const spy = vi.spyOn(Socket.prototype, 'setTimeout')
+    onTestFinished(() => spy.mockRestore())
+    await (await fetch(`${member}/v1/groups`)).json()
+    const limitsMs = spy.mock.calls.map(([ms]) => ms).filter((ms) => ms > 0)
+    expect(limitsMs.length).toBeGreaterThanOrEqual(3)
+    expect(Math.min(...limitsMs)).toBeGreaterThan(Math.max(JOB_WAIT_MS_MAX, TAKE_WAIT_MS_MAX) + 5_000)
   })
 
   test('ends a request for messages at the leader when the worker hangs up, and lets it repeat a lost one', async () => {
