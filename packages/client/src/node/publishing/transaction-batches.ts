@@ -113,7 +113,7 @@ export class TransactionBatches {
 
   /**
    * Builds the batches again, and lets each job join the last batch of its topic. No job passes a message with the same
-   * topic and delay, key, `dedupeId` or `unique` name. A parent has a batch of its own, so it stays behind its children.
+   * topic and delay, key, `dedupeId` or `unique` name. A parent has its own batch, so it stays behind its children.
    */
   #regroup(batches: readonly Uint8Array[]): Uint8Array[] {
     this.#open = []

@@ -12,6 +12,7 @@ function begun(): { transaction: Transaction; committed: () => Promise<string[][
   let sent: readonly Uint8Array[] = []
   const transaction = new Transaction({
     crc32,
+    keepsOrder: false,
     random: new SeededRandom(1),
     encode: (topic, value, options) => encoder.encode(topic, value, options, nowMs++),
     jobs: { nowMs: () => 0, ask: () => expect.fail('nothing is asked') },
