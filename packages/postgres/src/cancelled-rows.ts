@@ -1,5 +1,4 @@
-import { handlesOf, type Sending } from './entry.js'
-import type { Row } from './sender.js'
+import { handlesOf, type Row, type Sending } from './entry.js'
 import { type Run, sql } from './statement.js'
 import type { Tables } from './tables.js'
 

@@ -30,6 +30,19 @@ export type Entry =
   | { readonly kind: 'cancelJob'; readonly group: string; readonly id: string }
   | { readonly kind: 'cancelDelayed'; readonly topic: string; readonly dedupeId: string }
 
+/** A row of the outbox. */
+export interface Row {
+  readonly seq: string
+  readonly target: string
+  /** Identifies the database transaction, or the savepoint, that has written the row. */
+  readonly transaction: string
+  readonly ageMs: number
+  /** An error if the row cannot be decoded. */
+  readonly entry: Entry | GomqError
+  /** Whether a later row cancels it. */
+  readonly isCancelled?: boolean
+}
+
 const KEPT = ['qos', 'retain', 'ttlMs', 'dedupeId', 'dedupeMs', 'replace', 'maxWaitMs', 'delayMs', 'deliverAt'] as const
 
 /**

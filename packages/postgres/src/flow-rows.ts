@@ -1,5 +1,4 @@
-import type { Sending } from './entry.js'
-import type { Row } from './sender.js'
+import type { Row, Sending } from './entry.js'
 
 /**
  * The places at which rows can be divided so that the jobs of each database transaction stay together. The broker can

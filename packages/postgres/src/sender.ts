@@ -1,20 +1,7 @@
 import type { GomqClient, GomqError } from '@gomq/client'
 import { withJobId } from '@gomq/client/internal'
-import type { Entry, Sending } from './entry.js'
+import type { Entry, Row, Sending } from './entry.js'
 import { apartFromOthersChildren, cutsBetweenFlows } from './flow-rows.js'
-
-/** A row of the outbox. */
-export interface Row {
-  readonly seq: string
-  readonly target: string
-  /** Identifies the database transaction, or the savepoint, that has written the row. */
-  readonly transaction: string
-  readonly ageMs: number
-  /** An error if the row cannot be decoded. */
-  readonly entry: Entry | GomqError
-  /** Whether a later row cancels it. */
-  readonly isCancelled?: boolean
-}
 
 /** The errors that are about one message. All others are about the broker, and the row is sent again. */
 const REFUSALS = /^(NOT_AUTHORIZED|INVALID_\w+|\w+_TOO_LARGE|LIMIT_EXCEEDED|NO_SUCH_\w+|BAD_RECORD|SCHEMA_\w+)$/

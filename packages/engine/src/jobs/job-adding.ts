@@ -35,13 +35,8 @@ import type { ControlRecord } from '../state/control-record.js'
 import type { Job } from '../state/jobs/job.js'
 import { JOBS_LEVEL, type JobsAddedRecord } from '../state/jobs/job-records.js'
 import { checkSeesJob } from './job-access.js'
-import { findDuplicates, type NewJob } from './job-duplicates.js'
+import { findDuplicates, type JobBatch, type NewJob } from './job-duplicates.js'
 import type { JobParents } from './job-parents.js'
-
-/** A batch of a transaction, with the jobs that its messages are. */
-export interface JobBatch extends IdentifiedBatch {
-  readonly jobs: BatchJobs | null
-}
 
 /** {@link Filtered} with the jobs that were duplicates, as in TRANSACTED. */
 export interface FilteredJobs extends Filtered {

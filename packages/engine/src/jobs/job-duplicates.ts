@@ -1,8 +1,12 @@
-import { isJobEnd, publishedTopicOf } from '@gomq/protocol/internal'
-import type { IdFilter } from '../dedupe/id-filter.js'
+import { type BatchJobs, isJobEnd, publishedTopicOf } from '@gomq/protocol/internal'
+import type { IdentifiedBatch, IdFilter } from '../dedupe/id-filter.js'
+import { type JobChanges, nameIn } from '../job-changes.js'
 import type { Job } from '../state/jobs/job.js'
-import type { JobBatch } from './job-adding.js'
-import { type JobChanges, nameIn } from './job-changes.js'
+
+/** A batch of a transaction, with the jobs that its messages are. */
+export interface JobBatch extends IdentifiedBatch {
+  readonly jobs: BatchJobs | null
+}
 
 /** A job of a transaction. */
 export interface NewJob {
