@@ -451,7 +451,7 @@ export class GomqClient {
    */
   worker<T = unknown, None extends never = never>(
     filters: string | readonly string[],
-    options: WorkerOptions & { readonly batch: BatchOptions },
+    options: (WorkerOptions | WithOwnFields<WorkerOptions>) & { readonly batch: BatchOptions },
     handler: ((messages: GroupMessage<T>[]) => unknown) | None,
   ): Worker<T>
   /**
