@@ -73,7 +73,7 @@ export const ACCEPTED_TYPE_CHANGES: readonly AcceptedTypeChange[] = [
     reason: 'Programs of 0.4.0 pass on the headers of a message, which may be null.',
     line: '`headers` of the type `PublishOptions` may be `null`',
     releases: ['0.1.0', '0.2.0', '0.3.0'],
-    declarations: [],
+    declarations: ['PublishOptions.headers'],
     wrappers: ['PublishOptions.headers'],
   },
   {
