@@ -169,13 +169,13 @@ consumers for messages that they still hold are ignored.
     .option('--dry-run', 'say how many messages that would be, and change nothing')
   addVerb(groups, 'purge', {
     operation: 'purgeGroup',
-    description: 'drop all unfinished messages of a group: its lag, its retries and those in progress',
+    description: 'drop all unfinished messages of a group: its lag, its retries, those in progress and all its open jobs',
     help: `
 Examples:
   gomqctl groups purge billing --dry-run                  how many there are
   gomqctl groups purge billing
 
-Dead letters stay, and so do delayed messages that are not due yet. The messages stay in their
+Dead letters stay, and so do delayed messages that are no jobs. The messages stay in their
 topics for other readers, and a seek brings back those that retention still keeps.
 `,
     action: async ({ call, report }, name: string, { dryRun }: DryRun) => {

@@ -288,7 +288,7 @@ export const purgeGroup: Operation<{ readonly name: string } & DryRunInput, Purg
   path: '/v1/groups/purge',
   right: 'manage',
   summary:
-    'Drops all unfinished messages of a consumer group: its lag, its retries, and the messages in progress. Its dead letters stay, and so do the messages in their topics. Answers when the change is committed.',
+    'Drops all unfinished messages of a consumer group: its lag, its retries, the messages in progress, and its delayed and blocked jobs. Its dead letters stay, and so do the messages in their topics. Answers when the change is committed.',
   input: { name: ONE_GROUP, dryRun: flag('Whether to say only how many messages there are, and change nothing.') },
   example: '{"name": "billing"}',
   answer: {
