@@ -529,6 +529,9 @@ importers:
       '@gomq/cluster':
         specifier: ^0.3.1
         version: link:../packages/cluster
+      '@gomq/engine':
+        specifier: ^0.4.0
+        version: link:../packages/engine
       '@gomq/protocol':
         specifier: ^0.4.0
         version: link:../packages/protocol

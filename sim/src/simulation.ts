@@ -169,6 +169,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
       ...work,
       ...(restores !== undefined && { restores }),
       jobs: office?.endedCount ?? 0,
+      rests: office?.restCount ?? 0,
       events,
       inspections,
       reigns,
@@ -196,7 +197,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
       ? new Eraser(world, site, new SeededRandom(seed + 10_000_019))
       : undefined
   if (isGoverned && !isUpgraded && plant === null && seed % JOBS_EVERY === 1)
-    office = new JobOffice(world, new SeededRandom(seed + 11_000_027))
+    office = new JobOffice(world, site, new SeededRandom(seed + 11_000_027))
   crew = hasGroups ? new Crew(world, site) : undefined
   const hurriedWork =
     hasGroups && !hasTenants ? new HurriedWork(world, site, new SeededRandom(seed + 7_000_003)) : undefined

@@ -30,6 +30,11 @@ it('a broker keeps its promises over crashes, cuts, stalls, full disks, restarts
   expect(hashes[1], 'another seed gives another run').not.toBe(hashes[0])
 })
 
+it('open jobs are checked whenever the engine is at rest', async () => {
+  const { violations, counts } = await simulate({ seed: 7, steps: 150, crc32, settle, isGoverned: true })
+  expect([violations, counts['jobs']! > 20, counts['rests']! > 100]).toEqual([[], true, true])
+})
+
 it('the will of a client is published even if the client never learned that the broker had accepted its connection', async () => {
   const faults = ['half-open', 'stall', 'disk-full', 'cut', 'slow-disk']
   const { violations } = await simulate({ seed: 9120, steps: 400, crc32, settle, faults })

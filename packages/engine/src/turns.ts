@@ -11,6 +11,11 @@ export class Turns {
     this.#outbox = outbox
   }
 
+  /** Whether a turn is still to come. */
+  get isAsked(): boolean {
+    return this.#isAsked
+  }
+
   wake(): void {
     if (this.#isAsked) return
     this.#isAsked = true

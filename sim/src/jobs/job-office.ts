@@ -4,7 +4,10 @@ import type { SeededRandom } from '@gomq/protocol/testing'
 import { ClientProcess } from '../clients/client-process.js'
 import { messageBatch } from '../clients/message-batch.js'
 import type { Delivered, Outcome } from '../history.js'
+import type { Served } from '../served.js'
 import type { World } from '../world.js'
+import { JobInspector } from './job-inspector.js'
+import { JobTaker } from './job-taker.js'
 import { jobIdIn, jobValue, OFFICE } from './job-value.js'
 import { JobWorker, type WorkLog } from './job-worker.js'
 
@@ -36,17 +39,23 @@ export class JobOffice implements WorkLog {
   readonly #random: SeededRandom
   readonly #jobs = new Map<string, Job>()
   readonly #workers: readonly JobWorker[]
+  readonly #taker: JobTaker
+  readonly #inspector: JobInspector
+  /** The jobs for which the broker has accepted a worker's report that they are done. */
+  readonly #confirmed = new Set<string>()
   readonly #caller: ClientProcess
   #isStopped = false
   #asking = 0
 
-  constructor(world: World, random: SeededRandom) {
+  constructor(world: World, site: Served, random: SeededRandom) {
     this.#world = world
     this.#random = random
     this.#caller = new ClientProcess('office', 'office', world, () =>
       world.report('service resumes', 'office is expelled'),
     )
-    this.#workers = ['clerk-1', 'clerk-2'].map((name) => new JobWorker(name, world, random, this))
+    this.#workers = ['clerk-1', 'clerk-2'].map((name, i) => new JobWorker(name, world, random, this, i === 1))
+    this.#taker = new JobTaker(world, site, random, this)
+    this.#inspector = new JobInspector(world, site, random)
     this.#actLater()
   }
 
@@ -61,6 +70,11 @@ export class JobOffice implements WorkLog {
     return [...this.#jobs.values()].filter(({ ends }) => ends.size > 0).length
   }
 
+  /** Number of times that the open jobs were checked with the engine at rest. */
+  get restCount(): number {
+    return this.#inspector.count
+  }
+
   /** Adds no more jobs. */
   stop(): void {
     this.#isStopped = true
@@ -73,6 +87,7 @@ export class JobOffice implements WorkLog {
 
   end(): void {
     for (const each of [this.#caller, ...this.#workers]) each.end()
+    for (const each of [this.#taker, this.#inspector]) each.stop()
   }
 
   handleBegun(id: string): void {
@@ -87,6 +102,10 @@ export class JobOffice implements WorkLog {
     this.#jobs.get(id)!.results.add(result)
   }
 
+  handleConfirmed(id: string): void {
+    this.#confirmed.add(id)
+  }
+
   check(stored: readonly Delivered[]): void {
     const { report } = this.#world
     const published = stored.flatMap(({ topic, value }) => (topic === OFFICE ? (jobIdIn(value) ?? []) : []))
@@ -97,6 +116,8 @@ export class JobOffice implements WorkLog {
       if (others.length > 0) report('each job has one end', `${id}: ${[...ends].join(' and ')}`)
       if (end.startsWith('done') && !results.has(end.slice('done '.length)))
         report('each job has one end', `${id} is ${end}, which no worker has said`)
+      if (this.#confirmed.has(id) && !end.startsWith('done'))
+        report('each job has one end', `${id} is ${end}, and its worker was told that it is done`)
       if (end === 'cancelled' ? cancelled !== 'ok' && cancelled !== 'info' : cancelled === 'ok')
         report('each job has one end', `${id} is ${end}, and its cancellation was ${cancelled}`)
       if (copies > 1 || (copies === 0 && end !== '' && end !== 'cancelled') || (copies > 0 && added === 'fail'))

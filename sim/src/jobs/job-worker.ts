@@ -1,5 +1,5 @@
 import type { HeldMessage, Membership } from '@gomq/client/testing'
-import { DeliveredRecords, decodeUtf8, PacketType } from '@gomq/protocol'
+import { DeliveredRecords, decodeUtf8, PacketType, type SettleOutcome } from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
 import { ClientProcess } from '../clients/client-process.js'
 import type { World } from '../world.js'
@@ -10,6 +10,8 @@ export interface WorkLog {
   handleBegun(id: string): void
   /** Called before the worker reports the job as done with this result. */
   handleResult(id: string, result: string): void
+  /** Called when the broker has accepted that report. */
+  handleConfirmed(id: string): void
 }
 
 /** A worker for jobs. It returns results, fails now and then, and its process dies at random. */
@@ -22,8 +24,12 @@ export class JobWorker {
   readonly #ids = new Map<number, string>()
   #process!: ClientProcess
   #count = 0
+  /** Whether it ends all jobs that it has begun together, and with one outcome. */
+  readonly #isBatch: boolean
+  #batch: HeldMessage[] = []
 
-  constructor(name: string, world: World, random: SeededRandom, log: WorkLog) {
+  constructor(name: string, world: World, random: SeededRandom, log: WorkLog, isBatch: boolean) {
+    this.#isBatch = isBatch
     this.#name = name
     this.#world = world
     this.#random = random
@@ -46,6 +52,7 @@ export class JobWorker {
         this.#ids.set(records.offsetAt(i), jobIdIn(decodeUtf8(records.record(i).value))!)
     }
     this.#process = process
+    this.#batch = []
     // The first jobs come before their group.
     process.schedule(this.#random.below(500), () => this.#join(process))
   }
@@ -61,7 +68,10 @@ export class JobWorker {
       consumer: 'worker',
     } as const
     const waiter = {
-      resolve: () => this.#workLater(process, membership),
+      resolve: () => {
+        this.#batch = []
+        this.#workLater(process, membership)
+      },
       reject: () => process.schedule(100, () => this.#join(process)),
     }
     const membership = process.session.join(request, { handleReadable: () => undefined }, waiter, process.nowMs())
@@ -95,14 +105,23 @@ export class JobWorker {
     const id = this.#ids.get(held.offset)!
     this.#log.handleBegun(id)
     held.deadlineMs = Number.POSITIVE_INFINITY
+    if (this.#isBatch && this.#batch.push(held) > 1) return
     process.schedule(this.#random.below(200), () => {
-      const outcome = this.#random.pick(['done', 'done', 'done', 'retry', 'retry', 'dead'] as const)
-      const result = `${process.name} at ${process.nowMs()}`
-      if (outcome === 'done') this.#log.handleResult(id, result)
-      const packed = { value: new TextEncoder().encode(result), code: null, error: null }
-      if (outcome === 'done') membership.settle(held, outcome, undefined, packed)
-      else membership.settle(held, outcome, { delayMs: null, reason: 'the simulator' })
+      const outcome = this.#random.pick(['done', 'done', 'done', 'retry', 'retry', 'dead', 'returned'] as const)
+      for (const each of this.#isBatch ? this.#batch.splice(0) : [held]) this.#settle(process, each, outcome)
       process.flush()
+    })
+  }
+
+  #settle(process: ClientProcess, held: HeldMessage, outcome: SettleOutcome): void {
+    const { membership } = held.handout
+    const delayMs = outcome === 'returned' ? this.#random.below(1_000) : null
+    if (outcome !== 'done') return void membership.settle(held, outcome, { delayMs, reason: 'the simulator' })
+    const [id, result] = [this.#ids.get(held.offset)!, `${process.name} at ${process.nowMs()}`]
+    this.#log.handleResult(id, result)
+    const packed = { value: new TextEncoder().encode(result), code: null, error: null }
+    membership.settle(held, outcome, undefined, packed)?.onFinished((errorOf) => {
+      if (errorOf(held.offset) === null) this.#log.handleConfirmed(id)
     })
   }
 }

@@ -132,6 +132,10 @@ export class ConsumerGroups {
     return this.#deadlines.nextMs
   }
 
+  get isReading(): boolean {
+    return this.#reads.size > 0
+  }
+
   /** The {@link GroupWork} of a group; undefined: this leader has not created it yet, see {@link begin}. */
   workOf(name: string): GroupWork | undefined {
     return this.#works.get(name)

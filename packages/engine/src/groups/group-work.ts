@@ -596,6 +596,22 @@ export class GroupWork {
     }
   }
 
+  /**
+   * Whether a member is free for a message that is new or ready, and nothing holds the message back. That is never so
+   * at rest. For tests and the simulator.
+   */
+  couldHandOut(topic: string, offset: number, nowMs: number): boolean {
+    const messages = this.#messages
+    const { inWorkMax, tenants } = this.#settings
+    if (this.#isPaused || nowMs < Math.max(this.#resumesMs, this.away.returnUntilMs)) return false
+    if (this.#window.isFull || this.#rate.leftAt(nowMs) < 1 || (inWorkMax > 0 && this.inWork >= inWorkMax)) return false
+    // Only the log knows the key and the tenant of the message. So any other message may be the one that it waits for.
+    if (messages.isOrdered && (this.inWork > 0 || this.#group.waiting.size > 0)) return false
+    const known = tenants && messages.ready.tenantQueues!.tenants
+    if (known && [...known.values()].some((tenant) => known.holdOf(tenant) !== undefined)) return false
+    return !messages.waitsForName(offset) && this.#nextFor(topic, messages.isSuspect(offset), nowMs) !== undefined
+  }
+
   #hasPlaceFor(offset: number, nowMs: number): boolean {
     const { inWorkMax, tenants } = this.#settings
     // Members of an earlier leader may still claim any place.

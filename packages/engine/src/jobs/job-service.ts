@@ -12,6 +12,7 @@ import { JobReports } from './job-reports.js'
 import { JobRequests } from './job-requests.js'
 import { JobUpkeep } from './job-upkeep.js'
 import { JobWaiters } from './job-waiters.js'
+import { strandedJobs } from './stranded-jobs.js'
 
 /** Joins the parts that handle jobs on the leader. */
 export class JobService {
@@ -19,6 +20,7 @@ export class JobService {
   readonly requests: JobRequests
   readonly timed: readonly Timed[]
   readonly #context: EngineContext
+  readonly #groups: ConsumerGroups
   readonly #upkeep: JobUpkeep
   readonly #waiters: JobWaiters
 
@@ -38,6 +40,7 @@ export class JobService {
       waiters.handleChanged(key)
     }
     this.#context = context
+    this.#groups = groups
     this.#waiters = waiters
     this.#upkeep = new JobUpkeep(context, { groups, delayed, cancelling, parents, handleChanged })
     this.adding = new JobAdding(context, groups.records, ids, parents)
@@ -54,6 +57,14 @@ export class JobService {
   work(nowMs: number): void {
     this.#waiters.answerDue()
     this.#upkeep.work(nowMs)
+  }
+
+  /** See {@link strandedJobs}. Undefined: the engine is not at rest. */
+  stranded(nowMs: number): string[] | undefined {
+    const { queue, turns } = this.#context
+    const isDue = [this.#groups, this.#upkeep].some(({ nextDeadlineMs }) => (nextDeadlineMs ?? nowMs + 1) <= nowMs)
+    if (isDue || !queue.isEmpty || turns.isAsked || this.#groups.isReading) return undefined
+    return strandedJobs(this.#context, this.#groups, (job) => this.#upkeep.hasDeadline(job), nowMs)
   }
 
   /** Called when this broker stops or no longer leads. @param error  for the callers that wait */

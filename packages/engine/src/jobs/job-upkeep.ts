@@ -54,6 +54,11 @@ export class JobUpkeep implements Timed {
     return Number.isFinite(nextMs) ? nextMs : undefined
   }
 
+  /** Whether the open job is looked at again at a certain time. */
+  hasDeadline({ key }: Job): boolean {
+    return this.#looks.dueMsOf(this.#context.state.jobs.rows.rowOfKey(key)) !== undefined
+  }
+
   /** Called when this broker becomes the leader. */
   start(): void {
     const { jobs } = this.#context.state

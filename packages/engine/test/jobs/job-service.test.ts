@@ -1,7 +1,9 @@
-import { baseOffsetOf, type Offset, PacketType } from '@gomq/protocol'
+import { baseOffsetOf, GomqError, type Offset, PacketType } from '@gomq/protocol'
 import { isJobEnd } from '@gomq/protocol/internal'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
+import { Principal } from '../../src/access/principal.js'
+import { allowAll } from '../../src/authorizer.js'
 import type { CommittedState } from '../../src/state/committed-state.js'
 import { eachSeed } from '../support/each-seed.js'
 import { restoredFrom } from '../support/engine-bench.js'
@@ -10,6 +12,7 @@ import { CALLER, idOf, JobBench, numberOf, textOf } from '../support/job-bench.j
 
 const TOPICS = ['jobs/a', 'jobs/b']
 const DAY_MS = 86_400_000
+const TAKER = { principal: new Principal(allowAll, { user: null }), remote: 'taker' }
 
 test('whatever happens, each job has one end for each run, each waiter settles, and each parent is published once', () => {
   eachSeed(process.env['GOMQ_LONG'] ? 5_000 : 60, (seed) => new Play(seed).run())
@@ -23,6 +26,12 @@ class Play {
   /** Whether operators also remove messages, so that jobs may end without a worker or a caller. */
   readonly #isRough: boolean
   #held = new Map<number, Handed[]>()
+  /** The offsets of the messages that were taken over HTTP, by receipt. They outlive a crash. */
+  readonly #receipts = new Map<string, number>()
+  /** The offsets that members have reported as done, by the id of the request. */
+  #reported = new Map<number, readonly number[]>()
+  /** The offsets for which the broker has accepted such a report. */
+  readonly #confirmed = new Set<number>()
   #waiters = new Map<number, number>()
   #joined = 10
   #count = 0
@@ -38,7 +47,7 @@ class Play {
     this.#isRough = random.chance(0.5)
     this.#settings = {
       ...{ filters: TOPICS, priorities: [0, random.pick([0, 5])], orderBy: random.pick(['key', 'none'] as const) },
-      ...{ maxAttempts: 2, retry: { delaysMs: [random.pick([0, 300])] } },
+      ...{ maxAttempts: 2, retry: { delaysMs: [random.pick([0, 300])] }, inWorkMax: random.pick([0, 0, 3]) },
     }
   }
 
@@ -46,12 +55,14 @@ class Play {
     const [random, bench] = [this.#random, this.#bench]
     const steps = [this.#add, this.#add, this.#add, this.#settle, this.#settle, this.#settle, this.#cancel, this.#wait]
     const rare = [this.#join, this.#join, this.#lose, this.#crash, this.#operate, this.#operate, this.#tick, this.#tick]
+    steps.push(this.#settleBatch, this.#take, this.#settleTaken)
     for (let step = 0; step < 120; step++) {
       random.pick(random.chance(0.75) ? steps : rare).call(this)
       if (random.chance(0.5)) bench.commit(bench.log.length - random.below(3))
       if (random.chance(0.5)) bench.answerRead()
       if (random.chance(0.5)) bench.wake()
       this.#hear()
+      if (random.chance(0.1)) this.#rest()
       this.#writeSnapshot()
     }
     this.#finish()
@@ -85,10 +96,67 @@ class Play {
     }
   }
 
+  /** A member begins all its messages, and ends them together. */
+  #settleBatch(): void {
+    const [connectionId, held] = [...this.#held].at(-1) ?? []
+    if (!held?.length) return
+    const batch = held.splice(0)
+    this.#bench.sendBegin(connectionId!, batch)
+    const outcome = this.#random.pick(['done', 'retry', 'returned'] as const)
+    if (outcome === 'done') for (const message of batch) this.#finishJob(connectionId!, message)
+    else this.#bench.sendSettle(connectionId!, batch, outcome, { delayMs: 200 })
+  }
+
+  #take(): void {
+    const { engine, state, nowMs } = this.#bench
+    if (state.groups.get('g') === undefined) return
+    const request = { ...TAKER, messagesMax: 2, bytesMax: 100_000, waitMs: 0, leaseMs: 1_000 }
+    engine.commands.taking.take('g', request, nowMs, (taken) => {
+      if (!(taken instanceof GomqError))
+        for (const [offset, { receipt }] of taken.messages) this.#receipts.set(receipt, offset)
+    })
+  }
+
+  /** Settles a receipt, whose lease may have ended. */
+  #settleTaken(): void {
+    const { engine, state, nowMs } = this.#bench
+    if (this.#receipts.size === 0) return
+    const [receipt, offset] = this.#random.pick([...this.#receipts])
+    this.#receipts.delete(receipt)
+    const outcome = this.#random.pick(['done', 'done', 'retry'] as const)
+    const number = Number.parseInt(state.jobs.idOf(state.jobs.keyAt(offset))!, 16)
+    const result = new TextEncoder().encode(this.#resultOf(number, receipt))
+    engine.commands.taking.settle(
+      TAKER,
+      [{ receipt, outcome, delayMs: null, reason: null, result }],
+      nowMs,
+      (errors) => {
+        if (outcome === 'done' && !(errors instanceof GomqError) && errors[0] === undefined) this.#confirmed.add(offset)
+      },
+    )
+  }
+
+  #resultOf(number: number, worker: string): string {
+    const result = `${number} by ${worker}`
+    this.#results.set(number, (this.#results.get(number) ?? new Set<string>()).add(result))
+    return result
+  }
+
   #finishJob(connectionId: number, message: Handed): void {
-    const result = `${numberOf(message)} by ${connectionId}.${message.handout}`
-    this.#results.set(numberOf(message), (this.#results.get(numberOf(message)) ?? new Set<string>()).add(result))
-    this.#bench.sendDone(connectionId, message, result)
+    const result = this.#resultOf(numberOf(message), `${connectionId}.${message.handout}`)
+    this.#reported.set(this.#bench.sendDone(connectionId, message, result), [message.offset])
+  }
+
+  /** Lets the engine come to rest, and checks what must hold then. */
+  #rest(): void {
+    const bench = this.#bench
+    bench.pass(1)
+    this.#hear()
+    expect(bench.engine.commands.strandedJobs!(bench.nowMs) ?? []).toEqual([])
+    const inWork = bench.engine.listing.inWorkOf('g', 0, 1_000)
+    const names = inWork.flatMap(({ offset }) => bench.state.jobs.nameAt('g', offset) ?? [])
+    expect(names).toEqual([...new Set(names)])
+    expect(inWork).toHaveLength(bench.engine.listing.group('g')?.inWork ?? 0)
   }
 
   #cancel(): void {
@@ -123,6 +191,7 @@ class Play {
     const [held] = this.#held.values()
     this.#held = new Map()
     this.#waiters = new Map()
+    this.#reported = new Map()
     this.#snapshot = undefined
     this.#bench.crash()
     if (held === undefined || this.#random.chance(0.3)) return
@@ -137,6 +206,7 @@ class Play {
     if (group === undefined) return
     const choice = this.#random.below(this.#isRough ? 4 : 2)
     if (choice < 2) groups.redrive('g', [...group.dead.keys()].slice(0, 1), nowMs)
+    else if (choice === 2 && this.#random.chance(0.5)) groups.purge('g', nowMs)
     else if (choice === 2) groups.seek('g', highWatermark as Offset, nowMs)
     else policies.deleteTopic('jobs/b', nowMs)
   }
@@ -151,7 +221,11 @@ class Play {
     const bench = this.#bench
     const jobOf = (number: number) => bench.state.jobs.get(bench.state.jobs.keyOfId(idOf(number)) ?? -1)
     for (let number = 1; number <= this.#count; number++) if (jobOf(number) !== undefined) this.#stored.add(number)
-    for (const [connectionId, held] of this.#held) held.push(...bench.takeHanded(connectionId))
+    for (const [connectionId, held] of this.#held) {
+      for (const { requestId, late } of bench.takeSettled(connectionId))
+        if (late === null) for (const offset of this.#reported.get(requestId) ?? []) this.#confirmed.add(offset)
+      held.push(...bench.takeHanded(connectionId))
+    }
     for (const packet of bench.take(CALLER)) {
       const number = 'requestId' in packet ? this.#waiters.get(packet.requestId) : undefined
       if (number === undefined || !this.#waiters.delete((packet as { requestId: number }).requestId)) continue
@@ -206,7 +280,7 @@ class Play {
     }
     const published = TOPICS.flatMap((topic) => this.#bench.stored(topic)).map(({ text }) => text)
     for (const number of this.#stored) {
-      const { key, stage, wait } = state.jobs.get(state.jobs.keyOfId(idOf(number))!)!
+      const { key, stage, wait, offset } = state.jobs.get(state.jobs.keyOfId(idOf(number))!)!
       // A redrive and the next end may share a record.
       expect(stages.get(key)!.join(' ')).toMatch(
         /^(blocked )?(delayed )?(queued )?(dead (queued )?)*(done|dead|cancelled)$/,
@@ -217,6 +291,7 @@ class Play {
       if (stage === 'done') expect(this.#results.get(number)).toContain(status.slice('done: '.length))
       if (stage === 'cancelled' && !this.#asked.has(number))
         expect(this.#isRough && status).toMatch(/time to live|topic was deleted|purged/)
+      if (this.#confirmed.has(offset)) expect(stage, `job ${number}, which its worker has finished`).toBe('done')
       expect(isJobEnd(stage)).toBe(true)
     }
     expect(this.#bench.take(CALLER).filter(({ type }) => type === PacketType.DISCONNECT)).toEqual([])

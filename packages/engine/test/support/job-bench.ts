@@ -90,13 +90,15 @@ export class JobBench extends GroupBench {
     return answer?.type === PacketType.JOBRESP && answer.isCancelled
   }
 
-  /** Reports a message as done, with a result. Nothing commits. */
-  sendDone(connectionId: number, { handout, offset }: Handed, result: string): void {
+  /** Reports a message as done, with a result. Nothing commits. @returns the request id */
+  sendDone(connectionId: number, { handout, offset }: Handed, result: string): number {
+    const requestId = this.requestId()
     this.packet(connectionId, {
-      ...{ type: PacketType.SETTLE, requestId: this.requestId(), subscriptionId: 1, outcome: 'done' },
+      ...{ type: PacketType.SETTLE, requestId, subscriptionId: 1, outcome: 'done' },
       ...{ messages: [handout, offset, offset + 1], delayMs: null, reason: null },
       results: [{ offset, value: new TextEncoder().encode(result), code: null, error: null }],
     })
+    return requestId
   }
 }
 

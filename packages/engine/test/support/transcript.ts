@@ -10,7 +10,8 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
-import { decodeControlBatch } from '../../src/state/control-record.js'
+import { type ControlRecord, decodeControlBatch } from '../../src/state/control-record.js'
+import { packedWait, waitFrom } from '../../src/state/groups/waits.js'
 import type { EngineBench } from './engine-bench.js'
 
 const NAMES = new Map<number, string>(Object.entries(PacketType).map(([name, type]) => [type, name]))
@@ -66,13 +67,30 @@ function describeBatch(batch: Uint8Array): string {
     const retain = attributesOf(batch) & Attribute.RETAIN ? ', retain' : ''
     return `${range} ${topicOf(batch)}${retain}: ${textsOf(DeliveredRecords.ofBatch(batch, crc32))}`
   }
-  return `${range} ${decodeControlBatch(batch)
-    .map(({ kind, ...fields }) => `${kind} ${describeFields(fields)}`)
-    .join('; ')}`
+  return `${range} ${decodeControlBatch(batch).map(describeRecord).join('; ')}`
+}
+
+function describeRecord(record: ControlRecord): string {
+  const { kind, ...fields } = record
+  if (record.kind === 'jobsChanged')
+    return record.changes.map(({ key, stage, attempt }) => `job ${key} is ${stage} after attempt ${attempt}`).join('; ')
+  if (record.kind !== 'groupProgress') return `${kind} ${describeFields(fields)}`
+  const { positions, opened, done, retries, reasons = [] } = record
+  const waits = reasons.map((code, i) => {
+    const { reason, failures, dueMs } = waitFrom(packedWait(retries[3 * i + 1]!, retries[3 * i + 2]!), code)
+    return `, ${retries[3 * i]} is ${reason} until ${dueMs} with ${failures} failed`
+  })
+  return `${kind} ${describeFields({ positions, opened, done })}${waits.join('')}`
 }
 
 function describePacket(packet: Packet): string {
   const name = NAMES.get(packet.type) ?? `type ${packet.type}`
+  if (packet.type === PacketType.JOINED)
+    return `${name} ${describeFields({ lost: packet.lost, cancelled: packet.cancelled })}`
+  if (packet.type === PacketType.HANDOUT)
+    return `${name} attempt ${packet.attempt}: ${textsOf(DeliveredRecords.ofPacket(packet, crc32))}`
+  if (packet.type === PacketType.JOBRESP)
+    return `${name} ${packet.jobs.map((job) => job?.state).join() || packet.isCancelled}`
   if (packet.type !== PacketType.DELIVER) return `${name} ${describeFields(packet)}`
   const records = DeliveredRecords.ofPacket(packet, crc32)
   return `${name} subscription ${packet.subscriptionId}, ${records.topic}: ${textsOf(records)}`

@@ -614,8 +614,12 @@ export class MessageStates {
   /** Whether it is known that the key and name of a free message are free, and that its tenant is below its limit. */
   hasPlaceFor(offset: number): boolean {
     if (this.#keys?.unknown.unread.min !== undefined || this.#keys?.order.isKeyInWork(offset)) return false
-    if (this.#names.isTaken(offset)) return false
-    return this.ready.tenantQueues?.hasPlaceFor(offset) ?? true
+    return !this.waitsForName(offset) && (this.ready.tenantQueues?.hasPlaceFor(offset) ?? true)
+  }
+
+  /** Whether a job with the `unique` name of this free message is in work. */
+  waitsForName(offset: number): boolean {
+    return this.#names.isTaken(offset)
   }
 
   /**

@@ -1,0 +1,83 @@
+import type { Broker } from '@gomq/broker'
+import { allowAll } from '@gomq/engine'
+import { Principal, type ReceiptErrors, type Taken } from '@gomq/engine/internal'
+import { DeliveredRecords, decodeUtf8, GomqError } from '@gomq/protocol'
+import type { SeededRandom } from '@gomq/protocol/testing'
+import { Caller } from '../clients/caller.js'
+import type { Served } from '../served.js'
+import type { World } from '../world.js'
+import { jobIdIn, OFFICE } from './job-value.js'
+import type { WorkLog } from './job-worker.js'
+
+const WORKER = { principal: new Principal(allowAll, { user: null }), remote: 'taker' }
+const REQUEST = { ...WORKER, messagesMax: 2, bytesMax: 65_536, waitMs: 50, leaseMs: 1_000 }
+
+/** A job that the taker has, with the outcome that it reports until it has an answer. */
+interface TakenJob {
+  readonly id: string
+  readonly receipt: string
+  readonly outcome: 'done' | 'retry'
+}
+
+/** A worker that takes jobs as over HTTP. It lets some leases lapse, and settles others late or twice. */
+export class JobTaker extends Caller {
+  readonly #log: WorkLog
+  #held: TakenJob[] = []
+
+  constructor(world: World, site: Served, random: SeededRandom, log: WorkLog) {
+    super(world, site, random)
+    this.#log = log
+  }
+
+  protected pauseMs(): number {
+    return this.random.chance(0.05) ? 1_500 : 20 + this.random.below(300)
+  }
+
+  protected call(broker: Broker): void {
+    if (this.#held.length > 0) return this.#settle(broker)
+    this.#ask<Taken>(
+      broker,
+      (then) => broker.command(({ taking }, nowMs) => void taking.take(OFFICE, REQUEST, nowMs, then)),
+      (taken) => this.#begin(taken),
+    )
+  }
+
+  #begin({ parts, messages }: Taken): void {
+    for (const records of parts.map((part) => DeliveredRecords.ofPacket(part, this.world.crc32)))
+      for (let i = 0; i < records.count; i++) {
+        const receipt = messages.get(records.offsetAt(i))?.receipt
+        if (receipt === undefined) continue
+        const id = jobIdIn(decodeUtf8(records.record(i).value))!
+        this.#log.handleBegun(id)
+        if (this.random.chance(0.9)) this.#held.push({ id, receipt, outcome: this.random.pick(['done', 'retry']) })
+      }
+  }
+
+  #settle(broker: Broker): void {
+    const held = this.#held
+    for (const { id, receipt, outcome } of held) if (outcome === 'done') this.#log.handleResult(id, receipt)
+    const items = held.map(({ receipt, outcome }) => ({
+      ...{ receipt, outcome, delayMs: null, reason: 'the simulator' },
+      result: new TextEncoder().encode(receipt),
+    }))
+    this.#ask<ReceiptErrors>(
+      broker,
+      (then) => broker.command(({ taking }, nowMs) => taking.settle(WORKER, items, nowMs, then)),
+      (errors) => {
+        for (const [i, { id, outcome }] of held.entries())
+          if (outcome === 'done' && errors[i] === undefined) this.#log.handleConfirmed(id)
+        if (this.random.chance(0.8)) this.#held = []
+      },
+    )
+  }
+
+  /** Makes one request, and then schedules the next. */
+  #ask<T>(broker: Broker, run: (then: (answer: T | GomqError) => void) => Promise<void>, then: (answer: T) => void) {
+    const answered = new Promise<T | GomqError>((resolve, reject) => void run(resolve).catch(reject))
+    const onAnswer = (answer: T | GomqError) => {
+      if (!(answer instanceof GomqError)) then(answer)
+      this.callLater()
+    }
+    this.watch(broker, answered, onAnswer, () => this.callLater())
+  }
+}
