@@ -136,7 +136,8 @@ export async function leaveUses(broker: BrokerProcess, connect: Connect): Promis
 /** Checks that a broker still has the state that {@link leaveUses} created, and continues to use all of it. */
 export async function expectUses(broker: BrokerProcess, { answers, token }: LeftUses): Promise<void> {
   const now = await answersTo(broker)
-  for (const path of STATES) expect(now[path], path).toMatchObject(answers[path] as object)
+  const then = JSON.parse(JSON.stringify(answers, withoutMoment))
+  for (const path of STATES) expect(now[path], path).toMatchObject(then[path])
   const read = await fetch(`${broker.httpUrl}/v1/messages?topic=results`, {
     headers: { authorization: `Bearer ${token}` },
   })
@@ -155,9 +156,6 @@ async function answersTo({ httpUrl }: BrokerProcess): Promise<Record<string, unk
 
 /** Omits fields that change over time or when consumers leave. */
 function withoutMoment(name: string, value: unknown): unknown {
-  return /^(connected|attached|members|consumers|inWork|waiting|lag|isLagExact|position|.*(At|AtMs|Sec|Since))$/.test(
-    name,
-  )
-    ? undefined
-    : value
+  const isOfConsumers = /^(connected|attached|members|consumers|inWork|waiting|failedInRow)$/.test(name)
+  return isOfConsumers || /^(lag|lagMin|isLagExact|position|.*(At|AtMs|Sec|Since))$/.test(name) ? undefined : value
 }
