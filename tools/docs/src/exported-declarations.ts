@@ -119,6 +119,7 @@ function codeOf(node: Node | undefined): string {
   return (node?.getText() ?? '')
     .replace(/\/\*\*.*?\*\//gs, '')
     .replace(/^\((.*)\) \| None$| \| WithOwnFields<\w+>/, '$1')
+    .replace(/^\((\w+)\) & /, '$1 & ')
     .replace(/^AnyKey$/, 'string | Uint8Array | null | undefined')
     .replace(/readonly (?=[\w']+\??:|\[|'~)/g, '')
     .replace(/(?<=[^{(|\s,])\n\s*(?=['\w])/g, '; ')
