@@ -169,7 +169,8 @@ consumers for messages that they still hold are ignored.
     .option('--dry-run', 'say how many messages that would be, and change nothing')
   addVerb(groups, 'purge', {
     operation: 'purgeGroup',
-    description: 'drop all unfinished messages of a group: its lag, its retries, those in progress and all its open jobs',
+    description:
+      'drop all unfinished messages of a group: its lag, its retries, those in progress and all its open jobs',
     help: `
 Examples:
   gomqctl groups purge billing --dry-run                  how many there are

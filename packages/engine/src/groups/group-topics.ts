@@ -6,6 +6,18 @@ import { floorOf, formerFilters, highestFloor, priorityLevels } from '../state/g
 /** Number of topics whose level is cached. */
 const REMEMBERED_MAX = 1024
 
+/** By the settings of a group: its topics, and the periods for which they hold. */
+const KNOWN = new WeakMap<Group['settings'], { readonly periods: Group['periods']; readonly topics: GroupTopics }>()
+
+/** The topics of a group as it is now. They are made once for each change, because they are asked for each job. */
+export function topicsOf({ settings, periods }: Pick<Group, 'settings' | 'periods'>): GroupTopics {
+  const known = KNOWN.get(settings)
+  if (known?.periods === periods) return known.topics
+  const topics = new GroupTopics({ settings, periods })
+  KNOWN.set(settings, { periods, topics })
+  return topics
+}
+
 /** Decides which topics belong to a group, to which of its priority levels, and from which offset on. */
 export class GroupTopics {
   readonly #filters: readonly string[]

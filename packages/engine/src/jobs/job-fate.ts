@@ -1,5 +1,5 @@
 import type { Offset } from '@gomq/protocol'
-import { GroupTopics } from '../groups/group-topics.js'
+import { type GroupTopics, topicsOf } from '../groups/group-topics.js'
 import { messageStanding } from '../groups/operating/message-standing.js'
 import { GROUP_TOPIC_AWAY_MS } from '../limits.js'
 import type { CommittedState } from '../state/committed-state.js'
@@ -32,7 +32,7 @@ export function fateOf(state: CommittedState, job: Job, nowMs: number): JobFate 
   const isUnfinished = group !== undefined && (group.open.has(offset) || group.waiting.has(offset))
   if (ttlMs > 0 && nowMs >= atMs + ttlMs && !isUnfinished) return 'expired'
   if (group === undefined) return 'open'
-  const topics = new GroupTopics(group)
+  const topics = topicsOf(group)
   if (nowMs >= topicDeadlineMs(group, topics, job)) return 'topicLeft'
   if (isUnfinished) return 'open'
   // It was published after the purge, before the leader had got to it.
@@ -52,7 +52,7 @@ export function nextFateMs(state: CommittedState, job: Job, nowMs: number): numb
   const group = state.groups.get(job.kind.group)
   const expiryMs =
     job.kind.ttlMs > 0 && job.atMs + job.kind.ttlMs > nowMs ? job.atMs + job.kind.ttlMs : Number.POSITIVE_INFINITY
-  return group === undefined ? expiryMs : Math.min(expiryMs, topicDeadlineMs(group, new GroupTopics(group), job))
+  return group === undefined ? expiryMs : Math.min(expiryMs, topicDeadlineMs(group, topicsOf(group), job))
 }
 
 /** Until when a job waits for its group to read its topic; infinity: the group reads it. */

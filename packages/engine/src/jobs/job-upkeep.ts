@@ -12,6 +12,9 @@ import { fateOf, nextFateMs } from './job-fate.js'
 import type { JobParents } from './job-parents.js'
 import { JobsToReview } from './jobs-to-review.js'
 
+/** The reasons that end a job although a worker has it, or may have it from an earlier leader. */
+const OPERATORS_REASONS: readonly CancelReason[] = ['erased', 'topicDeleted', 'groupDeleted', 'skipped']
+
 /** The parts with which {@link JobUpkeep} works. */
 export interface JobUpkeepParts {
   readonly groups: ConsumerGroups
@@ -186,19 +189,22 @@ export class JobUpkeep implements Timed {
     const ready = groups.ifReady(kind.group, nowMs)
     if (ready === undefined) return false
     const { work } = ready
-    // Only an operator's act ends a job that a worker has, or may have from an earlier leader.
-    const isForced = fate === 'erased' || fate === 'topicDeleted' || fate === 'groupDeleted' || fate === 'skipped'
-    if (work !== undefined && !isForced && (work.away.mayClaim(offset, nowMs) || work.holderOf(offset))) return false
     // The group has handed the message out since its last record.
     if (work?.messages.isUnrecorded(offset) && (fate === 'expired' || fate === 'overlooked')) return false
-    const isPublishedLate = fate === 'skipped' && offset !== key
     if (fate === 'overlooked' && !this.#handed.has(key)) {
       this.#handed.add(key)
       work!.messages.revive([offset])
       groups.handOutLater(work!)
-    } else if (fate === 'erased' || fate === 'topicDeleted' || fate === 'topicLeft' || isPublishedLate)
-      cancelling.cancelQueued(job, work, fate as CancelReason)
-    else this.#context.jobs.cancel(job, fate === 'overlooked' ? 'gone' : fate)
+      return true
+    }
+    const reason = fate === 'overlooked' ? 'gone' : fate
+    const isInWork = work !== undefined && (work.holderOf(offset) !== undefined || work.away.mayClaim(offset, nowMs))
+    if (isInWork && !OPERATORS_REASONS.includes(reason)) return false
+    // For the other reasons the group has passed the message, or will.
+    const isInGroup =
+      ['erased', 'topicDeleted', 'topicLeft'].includes(reason) || (reason === 'skipped' && offset !== key)
+    if (isInGroup) cancelling.cancelQueued(job, work, reason)
+    else this.#context.jobs.cancel(job, reason)
     return true
   }
 

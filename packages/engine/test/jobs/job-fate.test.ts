@@ -41,6 +41,18 @@ test('a worker that returns after its job has expired is refused', () => {
   expect(bench.takeSettled(1)).toMatchObject([{ late: [held[0]!.offset, held[0]!.offset + 1] }])
 })
 
+test('a worker keeps a job that its group had passed, although the crash took the record of that', () => {
+  const bench = new JobBench({ groupReturnMs: 2_000 })
+  bench.add({ number: 1 })
+  const { offset } = bench.stored('jobs/a')[0]!
+  bench.engine.commands.groups.put('g', { filters: ['jobs/#'] }, undefined, bench.nowMs)
+  bench.commit(bench.log.length)
+  bench.crash()
+  const held = { subscriptionId: 1, handout: 1, attempt: 1, topic: 'jobs/a', offset, text: 'job 1', headers: null }
+  bench.work(1, { settings: {}, claims: [held] })
+  expect(bench.take(1).find(({ type }) => type === PacketType.JOINED)).toMatchObject({ lost: null })
+})
+
 test.each([false, { by: 'key' }])(
   'a job runs although a policy has passed it before its group began: %j',
   (tenants) => {

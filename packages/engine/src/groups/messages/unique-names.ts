@@ -50,6 +50,7 @@ export class UniqueNames {
 
   /** The messages in [from, to) are not in work. They need not have been. */
   stop(from: number, to: number): void {
+    if (this.#inWork.size === 0) return
     if (to - from <= this.#inWork.size) for (let offset = from; offset < to; offset++) this.#stop(offset)
     else for (const offset of this.#inWork.keys()) if (offset >= from && offset < to) this.#stop(offset)
   }

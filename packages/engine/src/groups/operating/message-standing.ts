@@ -2,7 +2,7 @@ import { type Offset, topicMatches } from '@gomq/protocol'
 import { isWithin } from '../../flat-ranges.js'
 import { cancelReasonOf } from '../../state/jobs/job.js'
 import { firstNewIn } from '../backlogs/first-new.js'
-import { GroupTopics } from '../group-topics.js'
+import { topicsOf } from '../group-topics.js'
 import type { MessageKey } from '../messages/message-key.js'
 import { type GroupNow, messageState } from './message-state.js'
 import { consumerOf, type MessageInWork, type MessageWaiting, retryOf } from './message-views.js'
@@ -63,7 +63,7 @@ export function messageStanding(
   }
   if (unfinished?.state === 'waiting') return { state: 'waiting', ...retryOf(now, offset, unfinished) }
   if (unfinished !== undefined) return { state: 'returned', ...behindKey }
-  const topics = new GroupTopics(group)
+  const topics = topicsOf(group)
   const level = topics.levelOf(topic)
   if (level === -1) return undefined
   const isMissed = missed.get(group.name)?.spans.some(([filter, its, from, to]) => {
