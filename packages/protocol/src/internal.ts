@@ -18,7 +18,7 @@ export {
 export { storedGroupSettings, validateRetry } from './group-settings.js'
 export { BLOCKED_DUE_MS } from './limits.js'
 export { markedVariable, unmarkVariables } from './marked-variable.js'
-export { CREDIT_RESET_FEATURE } from './packets/deliver.js'
+export * from './packets/credit-reset.js'
 export {
   type BatchJobs,
   isJobEnd,

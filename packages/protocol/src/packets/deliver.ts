@@ -37,9 +37,6 @@ export interface AckedPacket {
   readonly requestId: number
 }
 
-/** The feature that a client asks for in CONNECT to take back the credit of a member of a group. */
-export const CREDIT_RESET_FEATURE = 'credit-reset'
-
 /** Gives a subscription more credit. */
 export interface CreditPacket {
   readonly type: typeof PacketType.CREDIT

@@ -27,7 +27,7 @@ interface Tools {
   readonly crc32: Crc32
   readonly random: Random
   /** Whether messages of different topics must keep their order. */
-  readonly keepsOrder: boolean
+  readonly keepsOrder?: boolean | undefined
 }
 
 /** What decides in which batches a message may be. */

@@ -44,7 +44,7 @@ export interface TransactionOwner {
   readonly crc32: Crc32
   readonly random: Random
   /** Whether messages of different topics keep their order. */
-  readonly keepsOrder: boolean
+  readonly keepsOrder?: boolean | undefined
   readonly jobs: JobPort
   /** @param job  set if the message is a job; then the options are checked already */
   encode(topic: string, value: unknown, options: PublishOptions, job?: JobRequest): PublishRequest

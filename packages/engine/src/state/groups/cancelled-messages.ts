@@ -55,7 +55,7 @@ export class CancelledMessages implements Feature {
   }
 
   /** Undefined: the group has none. */
-  of(group: string): Pick<CancelledRanges, 'has' | 'within' | 'forgottenBelow'> | undefined {
+  of(group: string): Pick<CancelledRanges, 'has' | 'countIn' | 'within' | 'forgottenBelow'> | undefined {
     return this.#byGroup.get(group)
   }
 

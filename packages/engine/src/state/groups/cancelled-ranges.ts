@@ -1,4 +1,4 @@
-import { pairsOf } from '../../flat-ranges.js'
+import { countOf, pairsOf } from '../../flat-ranges.js'
 import { GROUP_CANCELLED_RANGES_MAX, GROUP_MESSAGES_PER_TURN } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { Row, StateRows } from '../state-rows.js'
@@ -10,6 +10,11 @@ const NUMBERS_PER_ROW = 1024
 export class CancelledRanges extends ScatteredOffsets {
   /** A message below this offset may have been cancelled, although it is not here. */
   forgottenBelow = 0
+
+  /** Number of cancelled messages in [from, to). */
+  countIn(from: number, to: number): number {
+    return countOf(this.within(from, to))
+  }
 
   /**
    * Forgets the oldest ranges while there are too many, but none from `end` on.

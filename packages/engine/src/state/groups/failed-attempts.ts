@@ -35,6 +35,11 @@ export interface FailedDelivery extends FailedAttempt {
 export class FailedAttempts {
   readonly #byOffset: Map<number, readonly FailedAttempt[]> = new BoundedMap(GROUP_ERRORS_MAX)
 
+  /** Whether the failures of some messages may have been forgotten. */
+  get isFull(): boolean {
+    return this.#byOffset.size >= GROUP_ERRORS_MAX
+  }
+
   /** Failed attempts of a message, the oldest first. */
   of(offset: number): readonly FailedAttempt[] {
     return this.#byOffset.get(offset) ?? []

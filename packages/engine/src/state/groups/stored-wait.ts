@@ -41,6 +41,6 @@ function guessedReason(
   if (last?.error === LAPSE_ERROR) return 'lapsed'
   if (last !== undefined) return LOSS_ERRORS.some((start) => last.error.startsWith(start)) ? 'lost' : 'retry'
   // With so many waiting messages, the errors of most are forgotten.
-  const mayBeForgotten = waiting.size > GROUP_ERRORS_MAX
+  const mayBeForgotten = failed.isFull && waiting.size > GROUP_ERRORS_MAX
   return mayBeForgotten || dueMs > sinceMs + leaseMsFor(settings.ackTimeoutMs) ? 'retry' : 'running'
 }
