@@ -163,3 +163,19 @@ async function killableClient(url: string) {
   }
   return { mq, kill }
 }
+
+test('a call that has timed out cannot settle the messages that wait for their half', async () => {
+  const { mq } = await startJobWorld()
+  await Promise.all([0, 1, 2, 3].map((n) => mq.publish('b', n)))
+  const options = { ...GROUP, maxAttempts: 2, retry: { delaysMs: [0] }, timeoutMs: 200 }
+  const [late, halves]: [string[], number[][]] = [[], []]
+  let timedOut: readonly { fail(): Promise<void> }[] = []
+  mq.worker<number>('b', { ...options, batch: { size: 4, waitMs: LONG_MS } }, (messages) => {
+    if (messages.length === 4) return new Promise(() => (timedOut = messages))
+    halves.push(messages.map(({ value }) => value))
+    for (const message of halves.length === 1 ? timedOut : []) message.fail().catch(({ code }) => late.push(code))
+    return undefined
+  })
+  await until(() => expect(late).toEqual(Array(4).fill('MESSAGE_REASSIGNED')))
+  await until(() => expect(halves.flat()).toEqual([0, 1, 2, 3]))
+})

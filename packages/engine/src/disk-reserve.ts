@@ -18,6 +18,9 @@ export class DiskReserve {
   /** Why publishes are refused; undefined while the disk has room. */
   noRoom: GomqError | undefined = undefined
 
+  /** Bytes of dead letters that may still be stored. The others wait for room. */
+  letterBytes: number = Number.POSITIVE_INFINITY
+
   /** The result, or a note for the job's caller that it was not stored. */
   resultToStore(result: JobResult): JobResult {
     const bytes = result.value?.byteLength ?? 0

@@ -297,11 +297,15 @@ export class Engine extends DeprecatedEngineMethods {
    * Publishes that are already stored are still acknowledged. Acknowledgements, sessions, wills and unlogged messages
    * are not affected, but large results of jobs are left out.
    * @param spareBytes  with `noRoom`: how many bytes of due delayed messages may still be stored, until the next call.
-   *   They make room when consumers are done with them.
+   *   They make room when consumers are done with them. Dead letters may take half as many.
    */
   handleRoom(noRoom: GomqError | undefined, spareBytes: number = 0): void {
     this.#delayed.handleRoom(noRoom === undefined ? Number.POSITIVE_INFINITY : spareBytes)
-    this.#context.reserve.noRoom = noRoom
+    const { reserve } = this.#context
+    const didLettersWait = reserve.letterBytes <= 0
+    reserve.noRoom = noRoom
+    reserve.letterBytes = noRoom === undefined ? Number.POSITIVE_INFINITY : spareBytes / 2
+    if (didLettersWait && reserve.letterBytes > 0) this.#consumerGroups.handleRoom()
     if (noRoom === undefined) this.#scheduling.handleRoom()
   }
 

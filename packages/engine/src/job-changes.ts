@@ -42,6 +42,8 @@ export class JobChanges {
   #noted = new Map<number, Coming>()
   #results: { readonly job: Job; readonly result: JobResult }[] = []
   #resultBytes = 0
+  /** By the key of an open job, the functions to call at its end. */
+  readonly #endListeners = new Map<number, (() => void)[]>()
 
   constructor(jobs: Jobs, crc32: Crc32, nowMs: () => number) {
     this.#jobs = jobs
@@ -96,6 +98,20 @@ export class JobChanges {
   ofMessage(group: string, offset: number): Job | undefined {
     const job = this.at(offset)
     return job?.kind.group === group && job.offset === offset ? job : undefined
+  }
+
+  /** A child of the group's job at this offset that is open, or whose end has not committed. */
+  openChildOf(group: string, offset: number): number | undefined {
+    const isOpen = (job: Job | undefined) => job !== undefined && !isJobEnd(job.stage)
+    // Children mostly end in their order, so few of them are waited for.
+    return this.ofMessage(group, offset)?.wait?.after.findLast(
+      (key) => isOpen(this.get(key)) || isOpen(this.#jobs.get(key)),
+    )
+  }
+
+  /** Calls `then` when the end of the open job with this key has committed. */
+  whenEnded(key: number, then: () => void): void {
+    if (!this.#endListeners.get(key)?.push(then)) this.#endListeners.set(key, [then])
   }
 
   /** Whether a job, committed or pending, may name the group. */
@@ -209,13 +225,15 @@ export class JobChanges {
     if (keys.length > 0) records.push({ kind: 'jobsForgotten', keys })
     const handleCommitted = () => {
       for (const [key, coming] of noted) this.#settle(key, coming)
+      if (this.#endListeners.size > 0)
+        for (const [key, { job }] of noted) if (isJobEnd(job?.stage ?? 'done')) this.#tellEnded(key)
     }
     return { batches, records, handleCommitted }
   }
 
   /** Called when this broker is no longer the leader. */
   clear(): void {
-    for (const map of [this.#coming, this.#comingIds, this.#comingNames, this.#noted]) map.clear()
+    for (const map of [this.#coming, this.#comingIds, this.#comingNames, this.#noted, this.#endListeners]) map.clear()
     this.#results = []
   }
 
@@ -233,6 +251,12 @@ export class JobChanges {
   #put(key: number, coming: Coming): void {
     this.#coming.set(key, coming)
     this.#noted.set(key, coming)
+  }
+
+  #tellEnded(key: number): void {
+    const listeners = this.#endListeners.get(key) ?? []
+    this.#endListeners.delete(key)
+    for (const then of listeners) then()
   }
 
   #settle(key: number, coming: Coming): void {

@@ -515,6 +515,12 @@ export const FORMER_TOPIC_FLOORS_MAX = 10_000
 /** The most jobs that are open or kept. Every broker has them in memory. Beyond it, ended jobs are forgotten early. */
 export const JOBS_MAX = 1_000_000
 
+/**
+ * Milliseconds after a start in which no job ends because its group does not read its topic: a day. The broker may have
+ * been off for all the time in which a worker could have brought the topic.
+ */
+export const JOB_TOPIC_RETURN_MS: number = 24 * 60 * 60 * 1000
+
 /** The most callers that wait for jobs at one time. The leader has each in memory. */
 export const JOB_WAITERS_MAX = 200_000
 

@@ -15,7 +15,7 @@ export function GroupStep(props: {
   const { group, state, attempts, since, dueAt, clientId, isPaused, members, mayChange, failures = [] } = props.group
   const input = { name: group, offsets: [offset] }
   const nowMs = Date.now()
-  const { tenant, pausedUntil, waitsFor } = props.group
+  const { tenant, pausedUntil, waitsFor, waitsForJob } = props.group
   const hold = tenant && tenantHoldText(tenant, (at) => momentText(at, nowMs))
   const link = <a href={pageUrl('groups', group)}>{group}</a>
   switch (state) {
@@ -118,6 +118,8 @@ export function GroupStep(props: {
             <>
               {link} has not {state === 'returned' ? 'finished' : 'reached'} it yet
               {waitsFor !== undefined && `, as message ${waitsFor} has the same key`}
+              {waitsForJob &&
+                (waitsForJob === 'name' ? ', as a job with its unique name runs' : ', as a child was redriven')}
               {isPaused || pausedUntil
                 ? ': the group is paused'
                 : hold

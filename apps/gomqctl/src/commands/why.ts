@@ -137,6 +137,10 @@ function* aboutGroup(group: MessageInGroup, { offset, gone }: MessageHistory, no
       else yield `${command('redrive', `${offset}`)}   delivers it again`
       break
     default:
+      if (gone === null && group.waitsForJob !== undefined) {
+        yield `group ${name}: waits for ${group.waitsForJob === 'name' ? 'a running job with its unique name' : 'a child that was redriven'}`
+        break
+      }
       if (gone === null && group.waitsFor !== undefined) {
         yield `group ${name}: waits for the earlier message ${group.waitsFor}, which has the same key`
         break

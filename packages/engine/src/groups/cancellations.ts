@@ -25,17 +25,6 @@ export class Cancellations {
     return this.#pending.count === 0 ? committed : [...committed, ...this.#pending.within(from, to)]
   }
 
-  /** Whether a message in [from, to) is cancelled. The range must not be longer than a batch. */
-  hasAny(from: number, to: number): boolean {
-    if (this.within(from, to).length > 0) return true
-    // A group that was deleted has taken its cancellations with it, but its jobs may still be kept.
-    const { state, jobs } = this.#context
-    const end = Math.min(to, state.jobs.ofGroup(this.#name)?.deletedBefore ?? 0)
-    for (let offset = from; offset < end; offset++)
-      if (jobs.ofMessage(this.#name, offset)?.stage === 'cancelled') return true
-    return false
-  }
-
   /**
    * Must be called with the messages of a record `cancelled` that is about to be appended.
    * @returns a function to call at its commit

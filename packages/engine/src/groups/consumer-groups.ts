@@ -355,6 +355,11 @@ export class ConsumerGroups {
     for (const work of this.#works.values()) if (work.messages.ready.backlogs.table.size > 0) this.#filled.add(work)
   }
 
+  /** Called when the disk has room for dead letters again. */
+  handleRoom(): void {
+    for (const work of this.#works.values()) if (work.messages.dying.unread.count > 0) this.#port.wake(work)
+  }
+
   /** Hands out a batch that is not stored. */
   handleUnlogged(batch: Uint8Array, topic: string): void {
     for (const work of this.#matching(topic)) work.handleUnlogged(batch)

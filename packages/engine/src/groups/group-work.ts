@@ -208,7 +208,7 @@ export class GroupWork {
         this.wants(topic) ||
         [...this.members].every(({ connection }) => mayRead(context.authorizer, connection.identity, [topic])),
       inheritedEnd: inherited?.offset ?? 0,
-      hasCancelled: (from, to) => this.#cancellations.hasAny(from, to),
+      hasCancelled: (from, to) => this.#cancellations.within(from, to).length > 0,
       isWindowFull: () => this.#checkWindow(),
       bufferBytes: () => this.#bufferBytes,
       handleProgress: () => port.handleProgress(this),
@@ -609,7 +609,7 @@ export class GroupWork {
     if (messages.isOrdered && (this.inWork > 0 || this.#group.waiting.size > 0)) return false
     const known = tenants && messages.ready.tenantQueues!.tenants
     if (known && [...known.values()].some((tenant) => known.holdOf(tenant) !== undefined)) return false
-    return !messages.waitsForName(offset) && this.#nextFor(topic, messages.isSuspect(offset), nowMs) !== undefined
+    return !messages.otherJobOf(offset) && this.#nextFor(topic, messages.isSuspect(offset), nowMs) !== undefined
   }
 
   #hasPlaceFor(offset: number, nowMs: number): boolean {

@@ -1,7 +1,7 @@
 import type { Offset } from '@gomq/protocol'
 import { type GroupTopics, topicsOf } from '../groups/group-topics.js'
 import { messageStanding } from '../groups/operating/message-standing.js'
-import { GROUP_TOPIC_AWAY_MS } from '../limits.js'
+import { GROUP_TOPIC_AWAY_MS, JOB_TOPIC_RETURN_MS } from '../limits.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { Group } from '../state/groups/groups.js'
 import type { CancelReason, Job } from '../state/jobs/job.js'
@@ -15,8 +15,9 @@ export type JobFate = 'open' | 'overlooked' | CancelReason
 /**
  * Finds the fate of an open job from the committed state alone. So a feature that removes messages need not know of
  * jobs: whatever it does, the job ends or runs.
+ * @param ledSinceMs  when this broker began to lead
  */
-export function fateOf(state: CommittedState, job: Job, nowMs: number): JobFate {
+export function fateOf(state: CommittedState, job: Job, ledSinceMs: number, nowMs: number): JobFate {
   const { key, offset, stage, atMs } = job
   const { group: name, topic, ttlMs } = job.kind
   const { skippedBefore, purgedBefore, deletedBefore } = state.jobs.ofGroup(name)!
@@ -33,7 +34,7 @@ export function fateOf(state: CommittedState, job: Job, nowMs: number): JobFate 
   if (ttlMs > 0 && nowMs >= atMs + ttlMs && !isUnfinished) return 'expired'
   if (group === undefined) return 'open'
   const topics = topicsOf(group)
-  if (nowMs >= topicDeadlineMs(group, topics, job)) return 'topicLeft'
+  if (nowMs >= topicDeadlineMs(group, topics, job, ledSinceMs)) return 'topicLeft'
   if (isUnfinished) return 'open'
   // It was published after the purge, before the leader had got to it.
   if (key < purgedBefore && offset >= purgedBefore) return 'skipped'
@@ -48,16 +49,22 @@ export function fateOf(state: CommittedState, job: Job, nowMs: number): JobFate 
 }
 
 /** The first time after `nowMs` at which the fate of a queued job changes without a record; infinity: never. */
-export function nextFateMs(state: CommittedState, job: Job, nowMs: number): number {
+export function nextFateMs(state: CommittedState, job: Job, ledSinceMs: number, nowMs: number): number {
   const group = state.groups.get(job.kind.group)
   const expiryMs =
     job.kind.ttlMs > 0 && job.atMs + job.kind.ttlMs > nowMs ? job.atMs + job.kind.ttlMs : Number.POSITIVE_INFINITY
-  return group === undefined ? expiryMs : Math.min(expiryMs, topicDeadlineMs(group, topicsOf(group), job))
+  return group === undefined ? expiryMs : Math.min(expiryMs, topicDeadlineMs(group, topicsOf(group), job, ledSinceMs))
 }
 
 /** Until when a job waits for its group to read its topic; infinity: the group reads it. */
-function topicDeadlineMs(group: Group, topics: GroupTopics, { atMs, kind: { topic } }: Job): number {
+function topicDeadlineMs(
+  group: Group,
+  topics: GroupTopics,
+  { atMs, kind: { topic } }: Job,
+  ledSinceMs: number,
+): number {
   if (topics.levelOf(topic) >= 0) return Number.POSITIVE_INFINITY
   // If the group never had the topic, its next worker may bring it.
-  return Math.max(atMs, topics.leftAtMsOf(topic) ?? group.history?.changedAtMs ?? 0) + GROUP_TOPIC_AWAY_MS
+  const sinceMs = Math.max(atMs, topics.leftAtMsOf(topic) ?? group.history?.changedAtMs ?? 0)
+  return Math.max(sinceMs + GROUP_TOPIC_AWAY_MS, ledSinceMs + JOB_TOPIC_RETURN_MS)
 }

@@ -2,6 +2,7 @@ import { isJobEnd } from '@gomq/protocol/internal'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import { messageState } from '../groups/operating/message-state.js'
 import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS, JOBS_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { DueOffsets } from '../state/delays/due-offsets.js'
@@ -44,6 +45,7 @@ export class JobUpkeep implements Timed {
   /** Number of jobs whose forgetting has not committed. */
   #leaving = 0
   #isLeading = false
+  #ledSinceMs = 0
   #hasUnblocked = false
 
   constructor(context: EngineContext, parts: JobUpkeepParts) {
@@ -66,6 +68,7 @@ export class JobUpkeep implements Timed {
   start(): void {
     const { jobs } = this.#context.state
     this.#isLeading = true
+    this.#ledSinceMs = this.#context.delivery.nowMs
     jobs.watcher = (record) => this.#handleRecord(record as ControlRecord)
     // First, so that no child is forgotten before its parent is looked at.
     for (const key of jobs.parents)
@@ -133,8 +136,8 @@ export class JobUpkeep implements Timed {
     this.#kept.delete(row)
     this.#looks.delete(row)
     this.#dead.delete(row)
-    if (isJobEnd(job.stage)) return this.#lookAtEnded(job, row)
-    const fate = fateOf(state, job, nowMs)
+    if (isJobEnd(job.stage)) return this.#lookAtEnded(job, row, nowMs)
+    const fate = fateOf(state, job, this.#ledSinceMs, nowMs)
     if (fate === 'open' && job.stage === 'queued') return this.#lookAgain(job, row, nowMs)
     // A parent whose children have ended is due now, and the next tick may come only a tenth of a second later.
     if (fate === 'open' && job.stage === 'delayed') return void (this.#hasUnblocked ||= job.wait !== undefined)
@@ -142,7 +145,7 @@ export class JobUpkeep implements Timed {
     if (!isDone) this.#looks.set(row, nowMs + JOB_LOOK_MS)
   }
 
-  #lookAtEnded(job: Job, row: number): void {
+  #lookAtEnded(job: Job, row: number, nowMs: number): void {
     const { key, offset, atMs, kind } = job
     const { erasures, groups } = this.#context.state
     const { parents } = this.#parts
@@ -152,13 +155,19 @@ export class JobUpkeep implements Timed {
     // The name and the result may quote the message.
     if (erasures.has(offset) || erasures.has(key)) return this.#forget(key)
     if (parents.isHeld(key)) return
-    if (job.stage === 'dead' && groups.get(kind.group)?.dead.has(offset)) this.#dead.set(row, atMs)
+    // The next leader finds the name of a cancelled job whose handler still runs only in its row.
+    const group = groups.get(kind.group)
+    if (job.name !== undefined && job.stage === 'cancelled' && group !== undefined) {
+      const now = { state: this.#context.state, group, work: this.#parts.groups.workOf(kind.group), nowMs }
+      if (messageState(now, offset)?.state === 'inWork') return this.#looks.set(row, nowMs + 10 * JOB_LOOK_MS)
+    }
+    if (job.stage === 'dead' && group?.dead.has(offset)) this.#dead.set(row, atMs)
     // The time is rounded up, so that many jobs share a record.
     else this.#kept.set(row, JOB_LOOK_MS * Math.ceil((atMs + kind.keepMs) / JOB_LOOK_MS))
   }
 
   #lookAgain(job: Job, row: number, nowMs: number): void {
-    const nextMs = nextFateMs(this.#context.state, job, nowMs)
+    const nextMs = nextFateMs(this.#context.state, job, this.#ledSinceMs, nowMs)
     if (Number.isFinite(nextMs)) this.#looks.set(row, nextMs)
   }
 

@@ -95,3 +95,26 @@ test('beyond the limit of cancellations the history is unknown, and those ahead 
   expect(bench.engine.listing.standingIn('g', 'jobs/a', done!.offset as Offset)).toEqual({ state: 'unknown' })
   expect(bench.state.cancelled.of('g')!.has(ahead[0]!)).toBe(true)
 })
+
+test.each(['its group was deleted', 'its dead letter was discarded', 'another attempt has finished it'])(
+  'a worker that returns late is not told that its job is done if %s',
+  (what) => {
+    const bench = new JobBench()
+    bench.work(1)
+    bench.add({ number: 1, keepMs: what.startsWith('another') ? 600_000 : 1_000 })
+    const held = bench.takeHanded(1)
+    bench.sendBegin(1, held)
+    bench.lose(1)
+    if (what.includes('deleted')) bench.command(({ groups }, nowMs) => groups.remove('g', nowMs))
+    else {
+      bench.work(2)
+      bench.pass(9_000)
+      bench.settle(2, bench.takeHanded(2), what.includes('dead') ? 'dead' : 'done')
+      bench.command(({ groups }, nowMs) => groups.discard('g', [held[0]!.offset], nowMs))
+    }
+    bench.pass(2_000)
+    bench.work(3, { member: 1, claims: [], done: held, from: { kind: 'new' } })
+    bench.settle(3, held)
+    expect(bench.takeSettled(3)).toMatchObject([{ late: [held[0]!.offset, held[0]!.offset + 1] }])
+  },
+)

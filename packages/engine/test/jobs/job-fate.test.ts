@@ -166,3 +166,27 @@ test('dead jobs make room in a full table, after all other ended jobs', () => {
   bench.add({ number: 4 })
   expect([1, 3].map((number) => bench.status(number))).toEqual(['NO_SUCH_JOB', 'dead: no'])
 })
+
+test('a job whose topic its group never read is not cancelled when a broker starts after a month', () => {
+  const bench = new JobBench()
+  bench.add({ number: 1 })
+  put(bench, ['jobs/b'])
+  bench.nowMs += 30 * 24 * HOUR_MS
+  bench.crash()
+  bench.pass(60_000)
+  bench.work(1, { from: { kind: 'new' } })
+  expect(texts(bench.takeHanded(1))).toEqual(['job 1'])
+})
+
+test('a purge drops a delayed job that is published before the leader has got to it', () => {
+  const bench = new JobBench()
+  put(bench, ['jobs/#'])
+  bench.add({ number: 1, delay: 100 })
+  bench.engine.commands.groups.purge('g', bench.nowMs)
+  bench.nowMs += 300
+  bench.engine.handleTick(bench.nowMs)
+  while (bench.reads.length > 0) bench.answerRead()
+  bench.commitAll()
+  expect(bench.stored('jobs/a')).toHaveLength(1)
+  expect(bench.status(1)).toBe('cancelled: its group was purged, or moved past it')
+})

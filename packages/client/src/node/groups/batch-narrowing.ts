@@ -10,6 +10,8 @@ export interface FailedCall<M> {
 /** What {@link narrowDown} needs from the worker. */
 export interface NarrowingPort<M> {
   readonly maxAttempts: number
+  /** Takes the message from the call that has failed, which may still run. @returns it for the next call */
+  renew(message: M): M
   /** Calls the handler again, in the same attempt. @returns undefined if no message is left to narrow down */
   call(messages: readonly M[], error: unknown): Promise<FailedCall<M> | undefined>
   /** Ends the attempt of a message as failed. */
@@ -30,16 +32,17 @@ const LONE_FAILURES_MAX = 2
  */
 export async function narrowDown<M extends { readonly attempt: number }>(
   first: FailedCall<M>,
-  { maxAttempts, call, fail }: NarrowingPort<M>,
+  { maxAttempts, renew, call, fail }: NarrowingPort<M>,
 ): Promise<void> {
   let loneFailures = 0
   const search = async (failed: FailedCall<M> | undefined): Promise<void> => {
     if (failed === undefined) return void (loneFailures = 0)
-    const { messages, wasAlone, error } = failed
+    const { wasAlone, error } = failed
     if (wasAlone) {
       loneFailures++
-      return fail(messages[0]!, error)
+      return fail(failed.messages[0]!, error)
     }
+    const messages = failed.messages.map(renew)
     const middle = Math.ceil(messages.length / 2)
     for (const half of [messages.slice(0, middle), messages.slice(middle)]) {
       if (loneFailures >= LONE_FAILURES_MAX) await giveUp(half, error)

@@ -367,12 +367,13 @@ export class Worker<T = unknown> {
         if (message.isSettled || message.cancelledBy !== undefined) fail(message, error)
         // It is not known to be bad, so it keeps its attempt.
         else if (this.#isClosing) message.giveUp('returned', 'its worker ends')
-        else open.push(run(message.renewed()))
+        else open.push(message)
       return this.#handleBatch(open, maxAttempts)
     }
+    const renew = (message: GroupMessage<T>) => (message.isSettled ? message : run(message.renewed()))
     const begun = taken.filter(({ held }) => places.has(held))
     const failed = await this.#handleBatch(begun, maxAttempts)
-    if (failed !== undefined) await narrowDown(failed, { maxAttempts, call, fail })
+    if (failed !== undefined) await narrowDown(failed, { maxAttempts, renew, call, fail })
     this.#running.fill(undefined, first, first + places.size)
   }
 

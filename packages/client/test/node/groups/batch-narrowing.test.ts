@@ -12,6 +12,7 @@ async function narrowed(attempts: readonly number[], isBad: (n: number) => boole
     { messages, wasAlone: messages.length === 1, error: 'no' },
     {
       maxAttempts: MAX_ATTEMPTS,
+      renew: (message) => message,
       call: async (some) => {
         calls.push(some.map(({ n }) => n))
         return calls.at(-1)!.some(isBad) ? { messages: some, wasAlone: some.length === 1, error: 'no' } : undefined

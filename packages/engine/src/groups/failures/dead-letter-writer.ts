@@ -34,10 +34,11 @@ export class DeadLetterWriter {
   resume(messages: MessageStates): void {
     const { dying } = messages
     const port = this.#port
-    const { state } = port.context
+    const { state, reserve } = port.context
+    if (reserve.letterBytes <= 0) return
     const own = { wants: (topic: string) => port.wants(topic), isKnown: () => true }
     port.reads.readAgain(dying, SPARSE_READ_BYTES_MAX, own, (batches, from, nextOffset) => {
-      if (port.isChanging()) return
+      if (port.isChanging() || reserve.letterBytes <= 0) return
       const kept = batches.filter(({ batch, topic }) => !state.isDeleted(topic, batch))
       const { dead, gone } = dying.take(kept, from, nextOffset, (offset) => messages.attempts.failuresOf(offset))
       if (gone.length > 0) messages.finish(gone)
@@ -73,7 +74,9 @@ export class DeadLetterWriter {
     const [{ topic, batch, index, attempts, cause }] = dead as [DeadMessage]
     const first = { topic, offset: baseOffsetOf(batch) + index, attempts, cause }
     options.outbox.messagesDied?.(name, { messages: dead.length, first })
-    post(deadLetterTopic, deadLetterBatches(deadLetterTopic, name, [...others], nowMs, options.crc32), nowMs)
+    const letters = deadLetterBatches(deadLetterTopic, name, [...others], nowMs, options.crc32)
+    for (const { byteLength } of letters) context.reserve.letterBytes -= byteLength
+    post(deadLetterTopic, letters, nowMs)
   }
 
   #isLetter(message: DeadMessage): boolean {

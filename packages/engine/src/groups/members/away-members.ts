@@ -246,10 +246,10 @@ export class AwayMembers {
       if ((wait?.reason === 'postponed' && wait.dueMs > nowMs) || attempts.isReported(offset, attempt))
         return 'answered'
     }
-    const state = this.#claim(offset, attempt, nowMs)
+    const state = this.#claim(offset, attempt, what === 'done', nowMs)
     if (state === 'held') return state
     // The member is told of the cancellation instead, and its report is refused.
-    if (state === 'done' && member.reportsStarts && messages.isCancelled(offset)) return 'answered'
+    if (member.reportsStarts && messages.isCancelled(offset)) return 'answered'
     if (what === 'given up') return attempts.counts(offset, attempt, state === 'done') ? 'answered' : 'lost'
     // If a message in work is done, another member has settled it.
     return state === 'done' && what === 'done' ? 'answered' : 'lost'
@@ -259,9 +259,9 @@ export class AwayMembers {
    * Like {@link MessageStates.claim}. But if another member has claimed the message only to report that it gave up,
    * takes the message from that member.
    */
-  #claim(offset: number, attempt: number, nowMs: number): 'held' | 'done' | 'lost' {
+  #claim(offset: number, attempt: number, isDone: boolean, nowMs: number): 'held' | 'done' | 'lost' {
     const messages = this.#messages()
-    const state = messages.claim(offset, attempt)
+    const state = messages.claim(offset, attempt, isDone)
     if (state !== 'lost') return state
     for (const other of [...this.#memberSet.members, ...this.members])
       for (const [handout, otherAttempt, from, to] of other.givenUp) {

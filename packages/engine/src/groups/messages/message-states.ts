@@ -45,6 +45,7 @@ import { RepeatedKeys } from './repeated-keys.js'
 import { SetAside } from './set-aside.js'
 import { UniqueNames } from './unique-names.js'
 import { UnknownKeys } from './unknown-keys.js'
+import { WaitingParents } from './waiting-parents.js'
 
 /** Most characters of an error text that the log keeps for a failed delivery. A dead letter has the whole text. */
 const ERROR_LENGTH_MAX = 256
@@ -104,7 +105,8 @@ export interface MessageStatesPort {
  *
  * - _new_: never handed out. In a _backlog_, if the group has read past it ({@link ReadyQueue.backlogs}).
  * - _ready_: the next free member gets it ({@link ready}).
- * - _parked_: it waits for another message with its key or `unique` name ({@link KeyOrder}, {@link UniqueNames}).
+ * - _parked_: it waits for another message with its key or `unique` name, or for a redriven child ({@link KeyOrder},
+ *   {@link UniqueNames}, {@link WaitingParents}).
  * - _set aside_: no member that is fit for it was free ({@link SetAside}).
  * - _in work_: a member holds it. After a moment it gets a lease ({@link Leases}). A message with a lease of an
  *   earlier leader is in work, too ({@link inherited}).
@@ -133,6 +135,7 @@ export class MessageStates {
   readonly #leases: Leases
   readonly #deleted: DeletedRetries
   readonly #names: UniqueNames
+  readonly #parents: WaitingParents
   readonly #repeated: RepeatedKeys
   /** The messages that wait as `returned` or `redriven`, so that they can be counted. The values are not used. */
   readonly #givenBack = new OffsetNumbers()
@@ -154,12 +157,15 @@ export class MessageStates {
     this.#group = group
     this.attempts = new Attempts(context.state, group, delivery.nowMs)
     this.#repeated = new RepeatedKeys(port.inheritedEnd)
-    this.#names = new UniqueNames({
-      nameAt: (offset) => context.state.jobs.nameAt(group.name, offset),
-      handleFree: (offset) => {
-        this.ready.addAgain(offset, offset + 1)
-        port.wake()
-      },
+    const handleFree = (offset: number) => {
+      this.ready.addAgain(offset, offset + 1)
+      port.wake()
+    }
+    this.#names = new UniqueNames({ nameAt: (offset) => context.state.jobs.nameAt(group.name, offset), handleFree })
+    this.#parents = new WaitingParents({
+      openChildOf: (offset) => context.jobs.openChildOf(group.name, offset),
+      whenEnded: (key, then) => context.jobs.whenEnded(key, then),
+      handleFree,
     })
     this.#leases = new Leases({
       attempts: this.attempts,
@@ -402,25 +408,29 @@ export class MessageStates {
     }
     const left = this.#hasCancelled(batch) ? this.#finishCancelled(base, taken) : taken
     const inOrder = this.#keys?.order.admit(batch, left) ?? left
-    return this.#hasNames ? this.#admitByName(base, inOrder) : inOrder
+    return this.#hasJobsThatMayWait(batch) ? this.#admitJobs(base, inOrder) : inOrder
   }
 
-  get #hasNames(): boolean {
-    return Boolean(this.#port.context.state.jobs.ofGroup(this.#group.name)?.byName.size)
+  #hasJobsThatMayWait(batch: Uint8Array): boolean {
+    const { jobs } = this.#port.context.state
+    return (
+      jobs.ofGroup(this.#group.name) !== undefined && jobs.hasNamesOrChildren(baseOffsetOf(batch), nextOffsetOf(batch))
+    )
   }
 
-  /** A message that waits for its name stays the first of its key. */
-  #admitByName(base: number, positions: readonly number[]): number[] {
+  /** A job that waits for its name or a child stays the first of its key. */
+  #admitJobs(base: number, positions: readonly number[]): number[] {
     const admitted = new OffsetRanges()
     for (const position of offsetsOf(positions))
-      if (this.#names.admit(base + position)) admitted.add(position, position + 1)
+      if (this.#parents.admit(base + position) && this.#names.admit(base + position))
+        admitted.add(position, position + 1)
       else this.#keys?.order.stop(base + position, base + position + 1)
     return admitted.toArray()
   }
 
   /** Whether {@link take} may leave out messages of the batch. Then it is not handed out as a whole. */
   mayLeaveOut(batch: Uint8Array): boolean {
-    return this.isOrdered || this.#hasNames || this.#hasCancelled(batch)
+    return this.isOrdered || this.#hasJobsThatMayWait(batch) || this.#hasCancelled(batch)
   }
 
   isCancelled(offset: number): boolean {
@@ -614,22 +624,23 @@ export class MessageStates {
   /** Whether it is known that the key and name of a free message are free, and that its tenant is below its limit. */
   hasPlaceFor(offset: number): boolean {
     if (this.#keys?.unknown.unread.min !== undefined || this.#keys?.order.isKeyInWork(offset)) return false
-    return !this.waitsForName(offset) && (this.ready.tenantQueues?.hasPlaceFor(offset) ?? true)
+    return !this.#names.isTaken(offset) && (this.ready.tenantQueues?.hasPlaceFor(offset) ?? true)
   }
 
-  /** Whether a job with the `unique` name of this free message is in work. */
-  waitsForName(offset: number): boolean {
-    return this.#names.isTaken(offset)
+  /** For which other job this free message waits: one with its `unique` name that is in work, or a redriven child. */
+  otherJobOf(offset: number): 'name' | 'child' | undefined {
+    return this.#parents.has(offset) ? 'child' : this.#names.isTaken(offset) ? 'name' : undefined
   }
 
   /**
    * Waiting, ready, parked or set aside -> in work. Gives a message back to a member that got it from an earlier
    * leader, or that was away for so long that the message was taken back.
    * @param attempt  the attempt that the member processes
+   * @param isDone   whether the member has reported that attempt as done
    * @returns `held`: the member has the message again. `done`: the message is done. `lost`: another member has it or
    *   will get it
    */
-  claim(offset: number, attempt: number): 'held' | 'done' | 'lost' {
+  claim(offset: number, attempt: number, isDone = false): 'held' | 'done' | 'lost' {
     const { attempts } = this
     this.#leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
     // If a record lists the message, then the earlier ones of its key are recorded as finished.
@@ -646,12 +657,14 @@ export class MessageStates {
       this.#leases.handleClaimed(offset)
       return 'held'
     }
-    const { name, open, dead } = this.#group
+    const { name, open, dead, cancelled } = this.#group
     // Perhaps no committed record lists the message yet, because a member has just got it, or it has just failed.
     const isKnown = this.#leases.has(offset) || attempts.has(offset) || dead.has(offset) || open.has(offset)
-    const stage = this.#port.context.jobs.ofMessage(name, offset)?.stage
-    if (stage === 'done' || stage === 'cancelled') return isKnown ? 'lost' : 'done'
-    return isKnown || stage !== undefined || this.ready.mayBeNew(offset) ? 'lost' : 'done'
+    if (isKnown || cancelled.has(offset)) return 'lost'
+    const job = this.#port.context.jobs.ofMessage(name, offset)
+    // A job has the result of the attempt that has ended it.
+    if (job !== undefined) return job.stage === 'done' && (job.attempt === attempt || !isDone) ? 'done' : 'lost'
+    return this.ready.mayBeNew(offset) ? 'lost' : 'done'
   }
 
   /** Whether the log says that the message was handed out and is not done. */
@@ -842,6 +855,7 @@ export class MessageStates {
       this.#aside.delete(offset) ||
       this.#suspectsAside.delete(offset) ||
       this.#names.delete(offset) ||
+      this.#parents.delete(offset) ||
       (this.#keys?.order.unpark(offset) ?? false)
     )
   }

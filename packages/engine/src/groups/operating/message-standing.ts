@@ -10,6 +10,8 @@ import { consumerOf, type MessageInWork, type MessageWaiting, retryOf } from './
 interface BehindKey {
   /** The earlier message with the same key for which this one waits. */
   readonly waitsFor?: number
+  /** The job waits for a running one with its `unique` name, or for a child that was redriven. */
+  readonly waitsForJob?: 'name' | 'child'
 }
 
 /** The state of a message in a group. */
@@ -55,7 +57,8 @@ export function messageStanding(
   }
   if (barred?.has(offset)) return cancelled()
   const waitsFor = key === undefined ? undefined : work?.messages.blockerOf(topic, key, offset)
-  const behindKey = waitsFor !== undefined && { waitsFor }
+  const waitsForJob = job && work?.messages.otherJobOf(offset)
+  const behindKey = waitsFor !== undefined ? { waitsFor } : waitsForJob && { waitsForJob }
   const unfinished = messageState(now, offset)
   if (unfinished?.state === 'inWork') {
     const sinceMs = unfinished.member?.heldFrom(offset, 1)[0]?.sinceMs ?? Math.max(0, work?.inheritedMs ?? 0)

@@ -1,4 +1,5 @@
 import { offsetsOf } from '../../flat-ranges.js'
+import { GROUPS_MAX } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { JOBS_LEVEL } from '../jobs/job-records.js'
 import type { Row, StateRows } from '../state-rows.js'
@@ -19,7 +20,8 @@ export interface CancelledRecord {
 
 /**
  * The messages that a group must never hand out, not even after a seek: its cancelled jobs, and the messages that were
- * cancelled before it had reached them or while a member held them. The group need not exist yet. Committed state.
+ * cancelled before it had reached them or while a member held them. The group need not exist yet. Its
+ * cancellations outlive it, for a later group of that name, unless {@link GROUPS_MAX} names have some. Committed state.
  */
 export class CancelledMessages implements Feature {
   readonly records: RecordFormats<CancelledRecord> = {
@@ -65,8 +67,9 @@ export class CancelledMessages implements Feature {
 
   apply(record: CancelledRecord | GroupRecord): void {
     if (record.kind === 'cancelled') this.add(record.name, record.offsets)
-    else if (record.kind === 'forgetGroup') this.#byGroup.delete(record.name)
-    else if (record.kind === 'groupProgress') {
+    else if (record.kind === 'forgetGroup') {
+      if (this.#byGroup.size > GROUPS_MAX) this.#byGroup.delete(record.name)
+    } else if (record.kind === 'groupProgress') {
       const [known, group] = [this.#byGroup.get(record.name), this.#groups.get(record.name)]
       if (group !== undefined) known?.trim(Math.min(...group.positions), (from, to) => isAnyUnfinished(group, from, to))
     }

@@ -4,7 +4,7 @@ import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { OffsetNumbers } from '../offset-numbers.js'
 import { NO_ROW } from '../producers/row-index.js'
 import type { Row, StateRows } from '../state-rows.js'
-import { cancelReasonOf, type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL, STAGES } from './job.js'
+import { type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL, STAGES } from './job.js'
 import { JOB_RECORDS, JOBS_LEVEL, type JobRecord, type JobsAddedRecord } from './job-records.js'
 import { JobRows } from './job-rows.js'
 
@@ -105,6 +105,16 @@ export class Jobs implements Feature {
     return job?.kind.group === group && job.offset === offset ? job : undefined
   }
 
+  /** Whether a job with a message in [from, to) has a `unique` name or children. */
+  hasNamesOrChildren(from: number, to: number): boolean {
+    if (this.#names.size + this.#waits.size === 0) return false
+    for (let offset = from; offset < to; offset++) {
+      const key = this.keyAt(offset)
+      if (this.#names.has(key) || this.#waits.has(key)) return true
+    }
+    return false
+  }
+
   /** The `unique` name of the group's job whose message is at this offset. */
   nameAt(group: string, offset: number): string | undefined {
     return this.#names.has(this.keyAt(offset)) ? this.ofMessage(group, offset)?.name : undefined
@@ -194,8 +204,7 @@ export class Jobs implements Feature {
     const group = this.#groups.get(groupName)!
     this.rows.setStep(row, step)
     if (stage === 'delayed' || stage === 'blocked') group.unpublishedCount++
-    // Nothing would ever remove the cancellations of a group that does not come back.
-    if (stage === 'cancelled' && cancelReasonOf(step) !== 'groupDeleted') this.#onCancelled(groupName, offset)
+    if (stage === 'cancelled') this.#onCancelled(groupName, offset)
     if (offset !== key) this.#moved.set(offset, key)
     if (stage === 'done' && detail !== NO_DETAIL) this.#results.set(detail, 0)
     if (!isJobEnd(stage)) {

@@ -65,6 +65,8 @@ export interface MessageInGroup {
   readonly tenant?: TenantInfo
   /** The offset of an earlier message with the same key, for which this one waits. */
   readonly waitsFor?: number
+  /** The job waits for a running one with its `unique` name, or for a child that was redriven. */
+  readonly waitsForJob?: 'name' | 'child'
   /** Number of the group's consumers. */
   readonly members: number
   readonly attempts?: number | null
@@ -112,6 +114,12 @@ const IN_GROUP = object<MessageInGroup>({
   pausedUntil: optional(count('When the pause ends that a consumer has asked for, ms since 1970. Missing: none.')),
   tenant: optional(TENANT),
   waitsFor: optional(count('Offset of an earlier message with the same key, for which this one waits.')),
+  waitsForJob: optional(
+    literal(
+      ['name', 'child'],
+      'The job waits for a running one with its `unique` name, or for a child that was redriven.',
+    ),
+  ),
   members: count('Consumers of the group that are connected.'),
   attempts: optional(
     nullable(count('How often it was delivered, this time included. Missing here and below: it does not apply.')),

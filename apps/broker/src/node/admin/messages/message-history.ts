@@ -163,10 +163,10 @@ function detailsOf(
   letter: DeadLetterInfo | undefined,
   isShown: boolean,
   seesErrors: boolean,
-): Pick<MessageInGroup, 'attempts' | 'since' | 'dueAt' | 'error' | 'clientId' | 'waitsFor'> {
+): Pick<MessageInGroup, 'attempts' | 'since' | 'dueAt' | 'error' | 'clientId' | 'waitsFor' | 'waitsForJob'> {
   switch (standing.state) {
     case 'inWork':
-      return { attempts: standing.attempt, since: standing.sinceMs, clientId: isShown ? standing.clientId : null }
+      return { attempts: standing.attempt, since: standing.sinceMs, clientId: (isShown && standing.clientId) || null }
     case 'waiting':
       return { attempts: standing.attempts, dueAt: standing.dueMs, error: seesErrors ? standing.error : null }
     case 'dead': {
@@ -175,6 +175,7 @@ function detailsOf(
     }
     case 'ahead':
     case 'returned':
+      if (standing.waitsForJob !== undefined) return { waitsForJob: standing.waitsForJob }
       return standing.waitsFor === undefined ? {} : { waitsFor: standing.waitsFor }
     case 'cancelled':
       return { since: standing.atMs }
