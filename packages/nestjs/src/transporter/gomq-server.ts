@@ -108,8 +108,10 @@ export class GomqServer extends Server implements CustomTransportStrategy {
         `two handlers, ${other.label} and ${label}, have the group '${group}'; give one a group of its own: ${decorator}('${route}', { group: '${group}-2' })`,
       )
     this.messageHandlers.set(group, Object.assign(handler, { isEventHandler, extras }))
-    this.#jobs.set(group, {
+    const job: Job = {
       label,
+      // Nest gives each transporter of an application the same handlers.
+      identity: label,
       owner: this.#owner,
       filters: filter,
       // A request expires when its sender stops waiting, so `from: 'earliest'` never delivers an outdated one.
@@ -120,7 +122,9 @@ export class GomqServer extends Server implements CustomTransportStrategy {
             ? this.#handleEvent(handler, context)
             : this.#handleRequest(handler, context, options.client),
         ),
-    })
+    }
+    this.#jobs.set(group, job)
+    this.#workers.announce(job)
   }
 
   /** Starts the handlers. In an application that is not initialised yet, they start when it is. */

@@ -16,6 +16,14 @@ export interface Handler {
   readonly schedule?: { readonly name: string; readonly when: ScheduleOptions }
 }
 
+/** A handler of a certain method. */
+export interface NamedHandler extends Handler {
+  /** Names the method in the log. Two classes may have one name. */
+  readonly label: string
+  /** The same for all handlers of one method: it may have several decorators, and its class several instances. */
+  readonly identity: unknown
+}
+
 /** What a method with {@link OnGomqWorkerEvent} listens to. */
 export interface Listener {
   readonly event: keyof WorkerEvents

@@ -4,16 +4,14 @@ import { DiscoveryService, ExternalContextCreator, MetadataScanner, ModuleRef, M
 import type { GomqModuleOptions } from '../module-options.js'
 import { getGomqToken, optionsToken } from '../tokens.js'
 import { CloseTime } from './close-time.js'
-import type { GomqWorkerOptions, Handler } from './decorators.js'
+import type { GomqWorkerOptions, NamedHandler } from './decorators.js'
 import { type FoundMethod, findMethods, type Host } from './discovery.js'
 import { GroupMethods } from './group-methods.js'
 import { Scopes } from './scopes.js'
 import { StartChecks } from './start-checks.js'
 
 /** A handler and the function that handles its messages. @internal */
-export interface Job extends Handler {
-  /** Names the handler in the log. */
-  readonly label: string
+export interface Job extends NamedHandler {
   readonly handle: WorkHandler
   /** The object that has the decorated method. */
   readonly host?: Host
@@ -101,6 +99,11 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     return this.#run({ filters, options, handle: handler })
   }
 
+  /** Makes a job of a transporter known before {@link add}: another worker of its group may start earlier. @internal */
+  announce(job: Job): void {
+    this.#groupMethods.add(job)
+  }
+
   /** Starts the jobs of a transporter when the decorated methods start, or now if they have started. @internal */
   async add(jobs: readonly Job[]): Promise<void> {
     this.#enqueue(jobs)
@@ -133,12 +136,14 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
         )
       if (handlers.length === 0) continue
       const handle = await this.#scopes.handlerOf(method)
-      this.#enqueue(handlers.map((handler) => ({ ...handler, label, host, handle })))
+      const identity = this.#methods.find((each) => each.prototype === method.prototype && each.name === method.name)
+      this.#enqueue(handlers.map((handler) => ({ ...handler, label, identity, host, handle })))
     }
   }
 
   #enqueue(jobs: readonly Job[]): void {
-    for (const job of jobs) this.#checks.check(job.label, job)
+    for (const job of jobs) this.#checks.check(job)
+    for (const job of jobs) this.#groupMethods.add(job)
     this.#waiting.push(...jobs)
   }
 
@@ -151,14 +156,12 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   async #start(job: Job): Promise<void> {
-    const worker = await this.#run({ ...job, handle: this.#groupMethods.add(job) })
-    const forget = () => this.#groupMethods.delete(job)
-    worker.done.then(forget, forget)
+    await this.#run({ ...job, ...this.#groupMethods.workerOf(job) })
     const { filters, options, schedule } = job
     if (schedule) await this.clientOf(options.client).schedule(schedule.name, schedule.when, String(filters), null)
   }
 
-  async #run({ filters, options, handle, host, owner }: Omit<Job, 'label'>): Promise<Worker> {
+  async #run({ filters, options, handle, host, owner }: Omit<Job, 'label' | 'identity'>): Promise<Worker> {
     const { client, ...rest } = options
     const worker = this.clientOf(client).worker(filters, rest, handle)
     this.#running.push({ owner, worker, module: this.#optionsOf(client) })

@@ -1,53 +1,55 @@
 import type { GroupMessage, WorkHandler } from '@gomq/client'
-import type { Handler } from './decorators.js'
-import { overlap, shareTopic } from './start-checks.js'
+import type { Handler, NamedHandler } from './decorators.js'
+import { MethodLimits } from './method-limits.js'
+import { areRivals, overlap, shareTopic } from './start-checks.js'
 
 /** A handler and the function that handles its messages. */
-interface Method extends Handler {
-  readonly label: string
+interface Method extends NamedHandler {
   readonly handle: WorkHandler
 }
 
 /**
- * The running methods of an application. A group gives each message to one worker. So if several methods of a group
- * name the message's topic, the worker that gets the message calls them all, in the order in which they were found.
+ * The methods of an application. A group gives each message to one worker. So if several methods of a group name the
+ * message's topic, the worker that gets the message calls them all, in the order in which they were found. It does so
+ * also if their own workers have not begun or have ended, because its acknowledgement counts for them all.
  */
 export class GroupMethods {
-  /** For each method, those that may want the same messages, including itself. */
-  readonly #sharing = new Map<Method, Method[]>()
+  /** `sharing` has the methods that may want the same messages, including the method itself. */
+  readonly #methods = new Map<Method, { readonly sharing: Method[]; readonly limits: MethodLimits }>()
 
-  /** @returns the handler for the method's worker */
-  add(method: Method): WorkHandler {
-    const sharing: Method[] = []
-    for (const [other, ofOther] of this.#sharing) {
-      const isOfGroup = other.options.group === method.options.group && other.options.client === method.options.client
-      if (!isOfGroup || other.label === method.label || !shareTopic(other, method)) continue
-      sharing.push(other)
-      ofOther.push(method)
-    }
-    sharing.push(method)
-    this.#sharing.set(method, sharing)
-    return (work) => (sharing.length === 1 ? method.handle(work) : this.#callAll(method, sharing, work))
+  /** Adds a method for good. Adding it again does nothing. */
+  add(method: Method): void {
+    if (this.#methods.has(method)) return
+    const sharing = [...this.#methods.keys()].filter((other) => areRivals(other, method) && shareTopic(other, method))
+    for (const other of sharing) this.#methods.get(other)!.sharing.push(method)
+    this.#methods.set(method, {
+      sharing: [...sharing, method],
+      limits: new MethodLimits(method.options, method.handle),
+    })
   }
 
-  delete(method: Method): void {
-    this.#sharing.delete(method)
+  /** The options and the handler for the worker of a method that was added. */
+  workerOf(method: Method): Pick<Method, 'options' | 'handle'> {
+    const { sharing, limits } = this.#methods.get(method)!
+    // The worker's time limit would include the other methods, and the wait for them.
+    const { timeoutMs: _, ...untimed } = method.options
+    return {
+      options: sharing.length > 1 && limits.timeoutMs !== undefined ? untimed : method.options,
+      handle: (work) => (sharing.length === 1 ? method.handle(work) : this.#callAll(method, sharing, work)),
+    }
   }
 
   /** @returns the first result of a method that takes the work in the form in which it came */
   async #callAll(own: Method, sharing: readonly Method[], work: GroupMessage | GroupMessage[]): Promise<unknown> {
-    const called = new Map<string, GroupMessage[]>()
+    const called = new Map<unknown, GroupMessage[]>()
     let result: unknown
     for (const method of sharing) {
-      if (method !== own && !this.#sharing.has(method)) continue
-      // A method may have several decorators, and its class several instances.
-      const before = called.get(method.label) ?? []
+      const before = called.get(method.identity) ?? []
       const messages = [work].flat().filter((each) => !before.includes(each) && (method === own || names(method, each)))
-      called.set(method.label, [...before, ...messages])
-      const isBatch = typeof method.options.batch === 'object' && method.options.batch !== null
-      for (const each of isBatch && messages.length > 0 ? [messages] : messages) {
-        const returned = await method.handle(each as GroupMessage)
-        if (isBatch === Array.isArray(work)) result ??= returned
+      called.set(method.identity, [...before, ...messages])
+      for (const each of callsOf(method, messages)) {
+        const returned = await this.#methods.get(method)!.limits.call(each)
+        if (Array.isArray(each) === Array.isArray(work)) result ??= returned
       }
     }
     return result
@@ -56,4 +58,10 @@ export class GroupMethods {
 
 function names({ filters }: Handler, { topic }: GroupMessage): boolean {
   return [filters].flat().some((filter) => overlap(String(filter), topic))
+}
+
+/** What each call of the method gets: a message, or a batch of at most its own size. */
+function callsOf({ options: { batch } }: Handler, messages: GroupMessage[]): (GroupMessage | GroupMessage[])[] {
+  if (typeof batch !== 'object' || batch === null) return messages
+  return messages.flatMap((_, index) => (index % batch.size === 0 ? [messages.slice(index, index + batch.size)] : []))
 }

@@ -1,4 +1,4 @@
-import type { GomqWorkerOptions, Handler } from './decorators.js'
+import type { GomqWorkerOptions, Handler, NamedHandler } from './decorators.js'
 
 /** The options in which the workers of one group may differ. */
 const OWN_OPTIONS = new Set(['concurrency', 'timeoutMs', 'prefetch', 'parseJson', 'from'])
@@ -6,7 +6,7 @@ const OWN_OPTIONS = new Set(['concurrency', 'timeoutMs', 'prefetch', 'parseJson'
 /** Tells at the start which handlers of an application cannot work as they are written. */
 export class StartChecks {
   readonly #warn: (text: string) => void
-  readonly #checked: (Handler & { readonly label: string })[] = []
+  readonly #checked: NamedHandler[] = []
 
   constructor(warn: (text: string) => void) {
     this.#warn = warn
@@ -15,11 +15,10 @@ export class StartChecks {
   /**
    * Checks a handler, by itself and against the earlier ones.
    *
-   * @param label  names the handler in the log
    * @throws Error  an earlier schedule has the same name and other times
    */
-  check(label: string, handler: Handler): void {
-    const { options, schedule } = handler
+  check(handler: NamedHandler): void {
+    const { label, options, schedule } = handler
     const filters = [handler.filters].flat()
     if (schedule === undefined) for (const filter of filters) this.#checkFilter(label, String(filter))
     for (const other of this.#checked) {
@@ -29,7 +28,7 @@ export class StartChecks {
         throw new Error(
           `${both} give the schedule '${schedule.name}' different times, and the broker keeps one schedule for each name; rename one`,
         )
-      if (other.options.group !== options.group || other.label === label) continue
+      if (!areRivals(other, handler)) continue
       if (shareTopic(other, handler))
         this.#warn(
           `${both} share the group '${options.group}' and a topic, so they run one after the other, and if one fails, both are retried; give each a group of its own`,
@@ -39,7 +38,7 @@ export class StartChecks {
           `${both} give the group '${options.group}' different settings, and a group has only one set; give each a group of its own`,
         )
     }
-    this.#checked.push({ ...handler, label })
+    this.#checked.push(handler)
   }
 
   #checkFilter(label: string, filter: string): void {
@@ -51,6 +50,15 @@ export class StartChecks {
         `${label} gets only messages whose topic is exactly '${filter}', because '*' and '>' are not wildcards in GoMQ; separate levels with '/', and write '+' for one level or '#' for the rest, as in 'orders/+'`,
       )
   }
+}
+
+/** Whether the handlers belong to different methods, and have the same group on the same client. */
+export function areRivals(one: NamedHandler, other: NamedHandler): boolean {
+  return (
+    one.identity !== other.identity &&
+    one.options.group === other.options.group &&
+    one.options.client === other.options.client
+  )
 }
 
 /** Whether some topic matches a filter of both handlers. */

@@ -1,0 +1,54 @@
+import { GomqError, type GroupMessage, type WorkHandler } from '@gomq/client'
+import type { GomqWorkerOptions } from './decorators.js'
+
+/** The longest delay of a timer, in milliseconds. */
+const TIMER_MS_MAX = 2 ** 31 - 1
+
+/** Keeps the `concurrency` and `timeoutMs` of a method that several workers call. */
+export class MethodLimits {
+  /** The time limit of a call. `undefined` if the option is missing, or has a value that only a worker can judge. */
+  readonly timeoutMs: number | undefined
+  readonly #handle: WorkHandler
+  readonly #waiting: (() => void)[] = []
+  #freeCount: number
+
+  constructor({ concurrency, timeoutMs }: GomqWorkerOptions, handle: WorkHandler) {
+    this.timeoutMs = typeof timeoutMs === 'number' && timeoutMs > 0 && timeoutMs <= TIMER_MS_MAX ? timeoutMs : undefined
+    this.#freeCount = concurrency ?? 1
+    this.#handle = handle
+  }
+
+  /**
+   * Calls the method when it has a free place, in the order of these calls. The wait is no part of `timeoutMs`.
+   *
+   * @throws GomqError TIMEOUT  the method took too long. Its place is free then, even if it still runs
+   */
+  async call(work: GroupMessage | GroupMessage[]): Promise<unknown> {
+    if (this.#freeCount > 0) this.#freeCount--
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve))
+    let timer: ReturnType<typeof setTimeout> | undefined
+    try {
+      const messages = [work].flat()
+      // The worker has given the work up, so another process may have it by now.
+      if (messages.every(({ signal }) => signal.aborted)) throw messages[0]!.signal.reason
+      const timeUp = new Promise<never>((_, reject) => {
+        if (this.timeoutMs !== undefined)
+          timer = setTimeout(() => reject(abort(messages, this.timeoutMs!)), this.timeoutMs)
+      })
+      return await Promise.race([this.#handle(work as GroupMessage), timeUp])
+    } finally {
+      clearTimeout(timer)
+      const next = this.#waiting.shift()
+      if (next === undefined) this.#freeCount++
+      else next()
+    }
+  }
+}
+
+/** Aborts `message.signal`, as a worker does when its `timeoutMs` is up. */
+function abort(messages: readonly GroupMessage[], timeoutMs: number): GomqError {
+  const error = new GomqError('TIMEOUT', `the handler did not end within ${timeoutMs} ms`)
+  // The client's types leave this method out.
+  for (const message of messages) (message as unknown as { cancel(reason: unknown): void }).cancel(error)
+  return error
+}
