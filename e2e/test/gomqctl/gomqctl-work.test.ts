@@ -209,6 +209,19 @@ test.each(['a second SIGTERM', 'a SIGTERM to all processes'])(
   },
 )
 
+test('with one attempt, a SIGTERM to all processes makes the job a dead letter', async () => {
+  const { name, group, work } = await openShop({ maxAttempts: 1 })
+  const job = await group.add(name, 'x')
+  const running = work('echo $$ >&2; exec sleep 600')
+  await running.printed(({ stderr }) => stderr.endsWith('\n'))
+  const pid = Number(running.stderr)
+  running.signal('SIGTERM')
+  await running.printed(({ stderr }) => stderr.includes('waiting for the running programs'))
+  process.kill(pid, 'SIGTERM')
+  expect((await running.finished).code).toBe(143)
+  expect(await job.status()).toMatchObject({ state: 'dead' })
+})
+
 test('a byte order mark before a JSON result is left out', async () => {
   const { name, group, work } = await openShop()
   const job = await group.add(name, '\ufeff{"total": 12}\r\n')

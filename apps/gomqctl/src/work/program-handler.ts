@@ -74,10 +74,10 @@ export class ProgramHandler implements Disposable {
       clearTimeout(timer)
       this.#runs.delete(run)
     }
-    if (end.isOutputLost) return this.#giveBackAndStop(message)
+    if (end.isOutputLost) this.#abandon(new Error('the output of the program could not be printed'))
     // A supervisor may send its SIGTERM to all processes. That is no failure of the program.
     const isTerminated = end.signal === 'SIGTERM' || end.exitCode === 128 + constants.signals.SIGTERM
-    if (isTerminated && this.closing.aborted && lateness === undefined) return void message.release()
+    if (isTerminated && this.closing.aborted && lateness === undefined) this.#abandon(failureOf(end, undefined))
     if (end.exitCode !== 0 || lateness !== undefined) throw failureOf(end, lateness)
     return this.#parsed(resultOf(end), message)
   }
@@ -94,12 +94,17 @@ export class ProgramHandler implements Disposable {
     if (unusable === undefined) throw error
     if (this.exitCode === undefined) this.#notes.warn(unusable.text)
     this.exitCode ??= unusable.exitCode
-    this.#giveBackAndStop(message)
-  }
-
-  #giveBackAndStop(message: GroupMessage): void {
     void message.release()
     this.#stop.abort()
+  }
+
+  /**
+   * Gives up a message whose program has begun. A stopped worker counts no attempt for what its handler throws, unless
+   * the message must not run twice: then it becomes a dead letter.
+   */
+  #abandon(cause: Error): never {
+    this.#stop.abort()
+    throw cause
   }
 
   /** The work is done, so output that is not JSON stays the result. */
