@@ -114,7 +114,7 @@ describe.each(RELEASED)('release %s', (version) => {
 
   if (version === '0.3.0')
     test.each([
-      ...[10, true, 'nightly', [1], { max: 5 }, () => 1].flatMap((value) =>
+      ...[10, true, 'nightly', [1], { euros: 5 }, () => 1].flatMap((value) =>
         ['batch', 'rate', 'tenants', 'mqttErrors'].map((name) => [name, value] as const),
       ),
       ['parseJson', JSON.parse] as const,

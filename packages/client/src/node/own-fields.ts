@@ -1,4 +1,4 @@
-import { isRecord, type OptionRule } from './option-rules.js'
+import { isRecord, type OptionRule, oneOf } from './option-rules.js'
 import type { PublishOptions as CheckedPublishOptions } from './options.js'
 
 /**
@@ -28,7 +28,19 @@ export function laterOption(expected: string, hasShape: (value: unknown) => bool
   return { expected, accepts: hasShape, meaning: () => [undefined] }
 }
 
-/** Whether a value is an object with all of these fields. */
-export function hasFields(value: unknown, ...names: readonly string[]): boolean {
-  return isRecord(value) && names.every((name) => name in (value as object))
+/** Like {@link laterOption}, for a choice of words. One of them in another case is a mistake, and is refused. */
+export function laterChoice(choices: readonly string[]): OptionRule {
+  const isMeant = (value: unknown) => typeof value === 'string' && isAmong(value, choices)
+  return { ...oneOf(...choices), meaning: (value) => (isMeant(value) ? undefined : [undefined]) }
+}
+
+/** Whether a value is an object with one of these fields, in any case. It is then meant as the option. */
+export function hasAnyField(value: unknown, ...names: readonly string[]): boolean {
+  if (!isRecord(value)) return false
+  const fields = Object.keys(value as object)
+  return names.some((name) => name in (value as object) || isAmong(name, fields))
+}
+
+function isAmong(word: string, words: readonly string[]): boolean {
+  return words.some((each) => each.toLowerCase() === word.toLowerCase())
 }

@@ -116,6 +116,17 @@ test('an option of another queue is ignored with advice, and other unknown optio
   warn.mockRestore()
 })
 
+test.each([
+  ['limiter', 'give rate:'],
+  ['lifo', 'priorities'],
+  ['opts', 'into the message itself'],
+])("BullMQ's %s gets the advice '%s'", (name, advice) => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  checkOptions({ [name]: {} }, rules)
+  expect(warn.mock.calls.map(([message]) => message)).toEqual([expect.stringContaining(advice)])
+  warn.mockRestore()
+})
+
 test('an option of another call is left out, with one warning for each call that says where it belongs', () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
   const paint = optionRules<{ colour?: string }>({ colour: text(5) }, 'paint')

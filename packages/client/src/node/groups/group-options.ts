@@ -31,7 +31,7 @@ import {
   unchecked,
 } from '../option-rules.js'
 import { SUBSCRIBE_RULES, type SubscribeFrom, type SubscribeOptions, startPosition } from '../options.js'
-import { hasFields, laterOption } from '../own-fields.js'
+import { hasAnyField, laterChoice, laterOption } from '../own-fields.js'
 import { filterList } from '../subscribing/subscribe-request.js'
 
 /**
@@ -133,17 +133,19 @@ function ruleOf(setting: GroupSetting): OptionRule {
     case 'count':
     case 'duration':
       return integer(0, Number.MAX_SAFE_INTEGER)
-    case 'choice': {
-      const rule = oneOf(...setting.choices)
-      return setting.level === undefined ? rule : laterOption(rule.expected, rule.accepts)
-    }
+    case 'choice':
+      return setting.level === undefined ? oneOf(...setting.choices) : laterChoice(setting.choices)
     case 'rate':
+      // `max` and `duration` are the fields of BullMQ's limiter.
       return laterOption(
         '{ count: 30, perMs: 60_000 }',
-        (value) => value === false || hasFields(value, 'count', 'perMs'),
+        (value) => value === false || hasAnyField(value, 'count', 'perMs', 'max', 'duration'),
       )
     case 'tenants':
-      return laterOption("an object such as { by: 'key' }", (value) => value === false || hasFields(value, 'by'))
+      return laterOption(
+        "an object such as { by: 'key' }",
+        (value) => value === false || hasAnyField(value, 'by', 'inWorkMax', 'rate'),
+      )
     case 'priorities':
       return { expected: 'an object with a priority for each filter', accepts: isRecord }
     case 'filters':

@@ -4,7 +4,7 @@ import { onAbort } from '../abort.js'
 import { CLOSE_RULES, type CloseOptions } from '../close-options.js'
 import type { HookedDeliveries } from '../hooks.js'
 import { callback, checkOptions, duration, integer, optionRules, type RulesOf, refuse } from '../option-rules.js'
-import { hasFields, laterOption } from '../own-fields.js'
+import { hasAnyField, laterOption } from '../own-fields.js'
 import { CheckedFile, HANDLER_EXPECTED, type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { UnusableHandler } from '../threads/handler-thread.js'
 import { HandlerThreads } from '../threads/handler-threads.js'
@@ -64,7 +64,7 @@ const LAST_WORD_MS = 250
 const workerRules: RulesOf<WorkerOptions> = optionRules<WorkerOptions & { batch?: BatchOptions }>(
   {
     ...GROUP_RULES,
-    batch: laterOption('an object such as { size: 100, waitMs: 50 }', (value) => hasFields(value, 'size')),
+    batch: laterOption('an object such as { size: 100, waitMs: 50 }', (value) => hasAnyField(value, 'size', 'waitMs')),
     concurrency: integer(1, 10_000),
     timeoutMs: duration,
   },
