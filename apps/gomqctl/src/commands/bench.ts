@@ -48,7 +48,7 @@ measurements so far.
 `,
   })
   const add = (kind: BenchKind, about: About) => {
-    const command = addCommand(parent, kind, about).action((flags: BenchFlags) => {
+    const command = addCommand(parent, kind, { ...about, topicOption: 'used' }).action((flags: BenchFlags) => {
       const globals = globalsOf(program)
       // A measurement without acknowledgements is rarely wanted, so the default here is QoS 1.
       const qos = program.getOptionValueSource('qos') === 'default' ? 1 : globals.qos

@@ -39,6 +39,7 @@ context with --context. gomqctl sends the user and password of a context only to
     notes().report(text)
   }
   addCommand(context, 'add', {
+    topicOption: 'used',
     description: 'store the given options as a context, also a password; only you can read the file',
     needs: null,
     help: `

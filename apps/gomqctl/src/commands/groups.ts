@@ -168,6 +168,7 @@ consumers for messages that they still hold are ignored.
     .argument('<start>', FROM_HELP, parseFrom)
     .option('--dry-run', 'say how many messages that would be, and change nothing')
   addVerb(groups, 'purge', {
+    topicOption: 'refused',
     operation: 'purgeGroup',
     description:
       'drop all unfinished messages of a group: its lag, its retries, those in progress and all its open jobs',
@@ -266,6 +267,7 @@ The dead-letter topic keeps its copies.
     },
   })
   addMessageVerb(groups, 'discard', {
+    topicOption: 'refused',
     operation: 'discard',
     description: 'discard dead letters permanently; all of them without offsets',
     help: `

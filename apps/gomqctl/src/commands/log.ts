@@ -66,6 +66,7 @@ description.
       ),
     )
   addCommand(log, 'dump', {
+    topicOption: 'used',
     description: 'print the messages in the files of a log, or its batches or control records',
     needs: null,
     help: `
@@ -93,6 +94,7 @@ attributes, producer, file, position, topic.
       run(READ_BESIDE, (options, notes) => dump({ directory, topics: topics(), ...flags }, options, notes)),
     )
   addCommand(log, 'export', {
+    topicOption: 'used',
     description: 'print messages of a data directory, a backup or an archive, for import',
     needs: null,
     help: `
@@ -124,6 +126,7 @@ An archive also has what cleaning has removed, but gives delayed messages only o
       ),
     )
   addCommand(log, 'import', {
+    topicOption: 'used',
     description: 'publish the messages that export has printed',
     needs: 'publish to the topics',
     help: `

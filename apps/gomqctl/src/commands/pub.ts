@@ -49,6 +49,7 @@ interface PubOptions {
 /** Adds `pub`. */
 export function addPub(program: Command): void {
   addCommand(program, 'pub', {
+    topicOption: 'used',
     aliases: ['publish'],
     description: 'publish a message; without words, each line of standard input is one',
     summary: 'publish messages',

@@ -37,6 +37,7 @@ const COLUMNS: Columns<FoundMessage> = [
 /** Adds `search`. */
 export function addSearch(program: Command): void {
   addAdminCommand(program, 'search', {
+    topicOption: 'used',
     operation: 'searchMessages',
     aliases: ['find'],
     description: 'print stored messages with a text, key or header, the newest first; of all topics without --topic',

@@ -29,6 +29,7 @@ interface WorkOptions extends ProgramOptions {
 /** Adds `work`. */
 export function addWork(program: Command): void {
   addCommand(program, 'work', {
+    topicOption: 'used',
     description: 'run a program for each message of a group',
     needs: 'subscribe to the topics',
     advice: ([first]) => (first === undefined ? undefined : 'The options of gomqctl go before the program.'),

@@ -27,6 +27,8 @@ export interface About {
   readonly help?: string
   /** The right that it needs at a broker with users. Null: it uses only files, or only has subcommands. */
   readonly needs: string | null
+  /** What it does with `--topic` on the command line. By default it ignores the option, with a warning. */
+  readonly topicOption?: 'used' | 'refused'
   /** Advice for an error in these arguments, as a sentence. */
   readonly advice?: (words: readonly string[]) => string | undefined
 }

@@ -36,6 +36,7 @@ import { refuseNearMiss } from './near-miss.js'
 import { setProgramHelp } from './program-help.js'
 import { warnOfUnits, watchUnit } from './unit-warnings.js'
 import { adviceOnOption } from './unknown-option.js'
+import { checkTopicIsUsed } from './unused-topic.js'
 
 /** What adds the commands, in the order of the help. */
 const COMMANDS: readonly ((program: Command) => void)[] = [
@@ -77,7 +78,7 @@ export function buildProgram(): Command {
     .helpOption('-h, --help', 'print help; after a command, the help of that command')
     .helpCommand('help [command]', 'print all options, or the help of a command')
     .showHelpAfterError("Try 'gomqctl help'.")
-  program.hook('preAction', warnOfUnits)
+  program.hook('preAction', warnOfUnits).hook('preAction', checkTopicIsUsed)
   addGlobalOptions(program)
   for (const add of COMMANDS) add(program)
   setProgramHelp(program, 'full')
