@@ -32,9 +32,31 @@ export function addressesOf<Parsed extends Address>(
 function split(text: string): string[] {
   if (typeof text !== 'string') return [text]
   return text.split(/,(?=\s*\w+:\/\/)/).flatMap((part) => {
-    const [, scheme = '', user = '', hosts] = /^(\w+:\/\/)?(.*@)?([^?#]*)$/s.exec(part.trim()) ?? []
-    return hosts?.split(',').map((host) => scheme + user + host.trim()) ?? [part]
+    const [, scheme = '', rest = ''] = /^(\w+:\/\/)?(.*)$/s.exec(part.trim())!
+    return splitBeforeUsers(rest).flatMap((each) => {
+      const [, user = '', hosts] = /^(.*@)?([^?#]*)$/s.exec(each) ?? []
+      return hosts?.split(',').map((host) => scheme + user + host.trim()) ?? [scheme + each]
+    })
   })
+}
+
+/** Complete addresses without a scheme. Captures the user, and the port of the last one. */
+const ADDRESSES = /^(?:([^:@]*)(?::.*)?@)?(?:(?:[\w.-]+|\[[\w:.]+\])(:\d{1,5})?\/?\s*(?:,\s*|$))+$/s
+
+/**
+ * Splits a text without a scheme at each comma between a complete address and a user. A password may look like that
+ * too. So the user must be the same as before, or have a password and follow a port or an address without a user.
+ */
+function splitBeforeUsers(text: string): string[] {
+  for (const { index } of text.matchAll(/,/g)) {
+    const [before, after] = [text.slice(0, index), text.slice(index + 1).trimStart()]
+    const [addresses, user, port] = ADDRESSES.exec(before) ?? []
+    const [, nextUser, password] = /^([^,:@]+)(:.*)?@/s.exec(after) ?? []
+    if (addresses === undefined || nextUser === undefined) continue
+    if (nextUser === user || (password !== undefined && (user === undefined || port !== undefined)))
+      return [before, ...splitBeforeUsers(after)]
+  }
+  return [text]
 }
 
 /** The program has read its variables before it calls the client, so it is too late to correct the name. */

@@ -13,6 +13,13 @@ test.each<[string | string[], string[]]>([
   ['gomq://ann:x,y@a:1', ['x,y a:1']],
   ['gomq://ann:x,y@a:1,b:2', ['x,y a:1', 'x,y b:2']],
   ['gomq://ann:x,y@a:1/,gomq://ann:x,y@b:2/', ['x,y a:1', 'x,y b:2']],
+  ['ann:pw@a:1,ann:pw@b:2', ['pw a:1', 'pw b:2']],
+  ['a:1,b, ann:pw@c:3', ['a:1', 'b:9000', 'pw c:3']],
+  ['gomqs://ann:x,y@a,ann:x,y@[::1]:2,c:3', ['tls x,y a:9000', 'tls x,y ::1:2', 'tls x,y c:3']],
+  ['ann:pw@a:1,bob:other@b:2', ['pw a:1', 'other b:2']],
+  ['ann:12,y@a:1', ['12,y a:1']],
+  ['ann:x,y:z@a:1', ['x,y:z a:1']],
+  ['ann:p@ss,w:d@a:1', ['p@ss,w:d a:1']],
   ['gomq://a:1/?tags=x,y', ['a:1']],
 ])('%j names %j', (urls, expected) => {
   const shown = addressesOf('connect', urls, {}, parseAddress).map(({ isTls, credentials, host, port }) =>
