@@ -91,6 +91,11 @@ export class KeepAlive {
     this.#waitingSinceMs ??= nowMs
   }
 
+  /** Whether the broker has probably closed the connection, because the client was frozen or asleep. */
+  isStale(nowMs: number): boolean {
+    return this.#staleMs !== Number.POSITIVE_INFINITY || this.#isTooLong(nowMs - this.#lastSentMs)
+  }
+
   /** Milliseconds since data last arrived from the broker. */
   silenceMs(nowMs: number): number {
     return nowMs - this.#lastHeardMs

@@ -164,7 +164,8 @@ export class ClientSession {
         if (packet.type === PacketType.PUBLISH && packet.requestId === 0) this.#isUnheard = true
         this.#send(packet)
       },
-      isWritable: () => this.#state === 'established' && !this.#isBlocked,
+      // A message with QoS 0 is sent only once, so publishes wait until a stale connection is replaced.
+      isWritable: () => this.#state === 'established' && !this.#isBlocked && !this.#keepAlive.isStale(this.#nowMs),
     })
   }
 

@@ -58,7 +58,7 @@ export interface ProducerPort {
   wallMs?(nowMs: number): number
   nextRequestId(): number
   send(packet: Packet): void
-  /** Whether the connection accepts packets: it is established, and its output is not blocked. */
+  /** Whether the connection accepts packets: it is established, not stale, and its output is not blocked. */
   isWritable(): boolean
   /** The session's time. Only needed for messages with an id. */
   nowMs?(): number
