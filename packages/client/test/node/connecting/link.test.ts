@@ -169,3 +169,16 @@ test('a client resets a connection that it gives up, so that no pending bytes ar
   await expect(link.connect()).rejects.toMatchObject({ code: 'UNAVAILABLE' })
   await expect.poll(() => ends).toEqual([expect.stringContaining('ECONNRESET')])
 })
+
+test.each([true, false])('a client returns to its broker only if it was itself the silent one: %s', async (isStale) => {
+  const [leader, member] = [await listen(), await listen()]
+  const { link, log } = linkTo([leader, member], 60_000, (to, opens) => {
+    if (opens === 2) to.disconnect(new GomqError('NOT_LEADER', ''), leader)
+    else to.handleEstablished(1000)
+  })
+  onTestFinished(() => link.close(new GomqError('CLOSED', '')))
+  await link.connect()
+  link.disconnect(new GomqError('KEEP_ALIVE_TIMEOUT', ''), undefined, isStale)
+  await expect.poll(() => log.filter((line) => line === 'open').length).toBe(3)
+  expect(`${link.address.host}:${link.address.port}`).toBe(isStale ? leader : member)
+})
