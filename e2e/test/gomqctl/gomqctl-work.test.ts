@@ -139,13 +139,23 @@ test('a group keeps its topics, and the options of a program are its own also wi
 })
 
 test('when nobody reads its output any more, the worker ends and costs no attempt', async () => {
-  const { mq, name, work } = await openShop({ maxAttempts: 1 })
+  const { mq, name, work } = await openShop()
   await mq.publish(name, 'x')
   const running = work('yes')
   await running.printed(({ stdout }) => stdout !== '')
   running.closeOutput()
   expect((await running.finished).code).toBe(0)
   expect((await (await mq.subscribe(name, { group: name })).next()).value).toMatchObject({ attempt: 1 })
+})
+
+test('with one attempt, a message whose output nobody reads becomes a dead letter', async () => {
+  const { mq, name, work } = await openShop({ maxAttempts: 1 })
+  await mq.publish(name, 'x')
+  const running = work('yes')
+  await running.printed(({ stdout }) => stdout !== '')
+  running.closeOutput()
+  await running.finished
+  expect(await admin(mq).groups.get(name)).toMatchObject({ dead: 1 })
 })
 
 test('a signal is passed on: a program that finishes counts, and the attempt of one that it ends does not', async () => {
