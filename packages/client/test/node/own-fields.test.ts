@@ -15,7 +15,7 @@ test.each<object>([
 
 test('a batch without a size is refused', () => {
   const options = { group: 'g', batch: { waitMs: 50 } as never }
-  expect(() => new Worker(vi.fn(), options, vi.fn())).toThrow('batch.size')
+  expect(() => new Worker(vi.fn(), options, () => {})).toThrow('batch.size')
 })
 
 test.each<object>([{ rate: 5 }, { rate: { euros: 5 } }, { tenants: ['acme'] }, { mqttErrors: 'log' }])(
