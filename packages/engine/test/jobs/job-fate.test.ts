@@ -1,5 +1,7 @@
 import { type Offset, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
+import { Principal } from '../../src/access/principal.js'
+import { allowAll } from '../../src/authorizer.js'
 import { GROUP_TOPIC_AWAY_MS } from '../../src/limits.js'
 import { restoredFrom } from '../support/engine-bench.js'
 import { texts } from '../support/group-bench.js'
@@ -189,4 +191,21 @@ test('a purge drops a delayed job that is published before the leader has got to
   bench.commitAll()
   expect(bench.stored('jobs/a')).toHaveLength(1)
   expect(bench.status(1)).toBe('cancelled: its group was purged, or moved past it')
+})
+
+test('a job that ends while a change of its group is pending does not hold its key afterwards', () => {
+  const bench = new JobBench()
+  put(bench, ['jobs/#'], { orderBy: 'key' })
+  bench.add({ number: 1, keys: ['a'] }, { number: 2, keys: ['a'] })
+  const { taking, groups } = bench.engine.commands
+  const taker = { principal: new Principal(allowAll, { user: null }), remote: 'taker' }
+  taking.take('g', { ...taker, messagesMax: 1, bytesMax: 1_000, waitMs: 0, leaseMs: 1_000 }, bench.nowMs, () => {})
+  while (bench.answerRead());
+  // Job 1 ends when its lease commits. By then the change is pending, so no record says that it has ended.
+  bench.sendAsk(1, 'cancel')
+  groups.put('g', { priorities: [1] }, undefined, bench.nowMs)
+  bench.commitAll()
+  bench.work(1, { settings: {} })
+  bench.pass(100)
+  expect(texts(bench.takeHanded(1))).toEqual(['job 2'])
 })

@@ -56,9 +56,11 @@ class Play {
     const steps = [this.#add, this.#add, this.#add, this.#settle, this.#settle, this.#settle, this.#cancel, this.#wait]
     const rare = [this.#join, this.#join, this.#lose, this.#crash, this.#operate, this.#operate, this.#tick, this.#tick]
     steps.push(this.#settleBatch, this.#take, this.#settleTaken)
+    rare.push(this.#change, this.#change)
+    const commitChance = random.pick([0.1, 0.5])
     for (let step = 0; step < 120; step++) {
       random.pick(random.chance(0.75) ? steps : rare).call(this)
-      if (random.chance(0.5)) bench.commit(bench.log.length - random.below(3))
+      if (random.chance(commitChance)) bench.commit(bench.log.length - random.below(3))
       if (random.chance(0.5)) bench.answerRead()
       if (random.chance(0.5)) bench.wake()
       this.#hear()
@@ -209,6 +211,16 @@ class Play {
     else if (choice === 2 && this.#random.chance(0.5)) groups.purge('g', nowMs)
     else if (choice === 2) groups.seek('g', highWatermark as Offset, nowMs)
     else policies.deleteTopic('jobs/b', nowMs)
+  }
+
+  #change(): void {
+    const { engine, state, nowMs } = this.#bench
+    if (state.groups.get('g') === undefined) return
+    const random = this.#random
+    const tenants = random.pick([false, { by: { topicLevel: 2 }, inWorkMax: 2 }] as const)
+    const filters = random.pick([TOPICS, ['jobs/+', random.pick(TOPICS)]])
+    const change = { filters, priorities: [0, random.pick([0, 5])], tenants }
+    engine.commands.groups.put('g', change, undefined, nowMs)
   }
 
   #tick(): void {

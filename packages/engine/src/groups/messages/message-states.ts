@@ -337,9 +337,12 @@ export class MessageStates {
         },
       })
       for (const [from, to] of pairsOf(inWork)) order.start(from, to)
-      this.#keys = { order, backlogs, unknown: new UnknownKeys(this.#port.readable) }
+      const unknown = new UnknownKeys(this.#port.readable)
+      // No progress is recorded while a change is pending, so the group still lists what has ended meanwhile.
+      for (const [from, to] of pairsOf(this.#notes.finished)) unknown.finish(from, to)
+      this.#keys = { order, backlogs, unknown }
       const isDying = (offset: number) => this.attempts.waitOf(offset)?.reason === 'dying'
-      this.#loading.push(this.#keys.unknown.load(this.#group, isDying))
+      this.#loading.push(unknown.load(this.#group, isDying))
     }
     this.#loadMore()
   }

@@ -42,6 +42,11 @@ export class ProgressNotes {
     return this.#retries.size
   }
 
+  /** Half-open ranges of the messages that are done or dead, and that an earlier record may list as unfinished. */
+  get finished(): number[] {
+    return [...this.#done.toArray(), ...[...this.#dead.keys()].flatMap((offset) => [offset, offset + 1])]
+  }
+
   /** Whether the message was handed out for the first time since the last record, and is not done. */
   isOpened(offset: number): boolean {
     return this.#opened.has(offset)

@@ -14,7 +14,7 @@ export class UnknownKeys {
   /** Offsets that are not read yet. */
   readonly unread: ScatteredOffsets = new ScatteredOffsets()
   readonly #readable: ReadableBatches | undefined
-  /** Messages that were finished during {@link load}. The committed group may still list them. */
+  /** Messages that were finished before {@link load} ended. The committed group may still list them. */
   #finished: ScatteredOffsets | undefined = new ScatteredOffsets()
 
   constructor(readable: ReadableBatches | undefined) {
