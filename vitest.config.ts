@@ -145,7 +145,7 @@ export default defineConfig(({ mode }) => ({
           ...shared,
           name: 'unit',
           ...filesOf(mode, ['{packages,apps,tools}/*/test/**/*.test.ts', 'bench/test/**/*.test.ts'], 'full', FULL_UNIT),
-          setupFiles: ['tools/test-support/src/quick-scrypt.ts'],
+          setupFiles: ['tools/test-support/src/quick-scrypt.ts', 'tools/test-support/src/real-paths.ts'],
         },
       },
       {
