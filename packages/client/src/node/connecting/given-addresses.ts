@@ -45,16 +45,15 @@ const ADDRESSES = /^(?:([^:@]*)(?::.*)?@)?(?:(?:[\w.-]+|\[[\w:.]+\])(:\d{1,5})?\
 
 /**
  * Splits a text without a scheme at each comma between a complete address and a user. A password may look like that
- * too. So the user must be the same as before, or have a password and follow a port or an address without a user.
+ * too. So the address must have a user, and the next user must be the same, or have a password and follow a port.
  */
 function splitBeforeUsers(text: string): string[] {
   for (const { index } of text.matchAll(/,/g)) {
     const [before, after] = [text.slice(0, index), text.slice(index + 1).trimStart()]
-    const [addresses, user, port] = ADDRESSES.exec(before) ?? []
+    const [, user, port] = ADDRESSES.exec(before) ?? []
     const [, nextUser, password] = /^([^,:@]+)(:.*)?@/s.exec(after) ?? []
-    if (addresses === undefined || nextUser === undefined) continue
-    if (nextUser === user || (password !== undefined && (user === undefined || port !== undefined)))
-      return [before, ...splitBeforeUsers(after)]
+    if (user === undefined || nextUser === undefined) continue
+    if (nextUser === user || (password !== undefined && port !== undefined)) return [before, ...splitBeforeUsers(after)]
   }
   return [text]
 }
