@@ -28,13 +28,19 @@ export default defineConfig([
     input: {
       'node/index': 'src/node/index.ts',
       'node/admin/index': 'src/node/admin/index.ts',
-      'node/otel': 'src/node/otel.ts',
       'node/internal': 'src/node/internal.ts',
       'testing/index': 'src/testing/index.ts',
     },
-    external: [/^@gomq\/protocol/, '@opentelemetry/api', '#thread-program'],
+    external: [/^@gomq\/protocol/, '#thread-program'],
     platform: 'node',
     output: { dir: 'dist', format: 'esm', chunkFileNames: 'node/[name].js', sourcemap: true },
+  },
+  // An install from the git address has this file without the others.
+  {
+    input: { 'node/otel': 'src/node/otel.ts' },
+    external: ['@opentelemetry/api'],
+    platform: 'node',
+    output: { dir: 'dist', format: 'esm', sourcemap: true },
   },
   // For `require`, for Jest, and for TypeScript's older ways of looking for types: the client with all its dependencies.
   // Both entry points take `GomqError` from one shared file.
