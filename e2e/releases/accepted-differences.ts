@@ -457,6 +457,17 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ],
     ],
   ),
+  ...withoutCalls(
+    ['0.4.0'],
+    [
+      ['unsafe', 'A deployment broke off programs in the middle of a job.', '`gomqctl work` no longer passes SIGTERM'],
+      ['unsafe', 'The messages of other topics were dropped, too.', '`groups discard` refuse `--topic`'],
+      ['wrong', 'A job ran after its caller was told that it would not.', 'A cancelled job is never delivered again'],
+      ['wrong', 'Purged jobs ran later, and others stayed queued for ever.', 'A purge also cancels the delayed and'],
+      ['wrong', 'A redriven job had lost its state and its children.', 'A dead job is kept as long as its dead letter'],
+      ['wrong', 'A cancelled message was shown as done.', 'The state of a message in its history may be `unknown`'],
+    ],
+  ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
 ]
 
