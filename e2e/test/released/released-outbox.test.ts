@@ -67,6 +67,10 @@ test.for(RELEASED.filter((version) => levelOf(version) >= 4))(
         `insert into ${table} overriding system value select * from json_populate_recordset(null::${table}, $1)`,
         [JSON.stringify(left.rows[table])],
       )
+    // A delay counts from the time of its row, by the clock of the database.
+    await pool.query('update gomq.gomq_outbox set created_at = created_at + (now() - $1::timestamptz)', [
+      new Date(left.writtenAtMs),
+    ])
 
     await using broker = await BrokerProcess.start({ nodeArgs: soonAfter(left) })
     await using mq = await connect(broker.url)
