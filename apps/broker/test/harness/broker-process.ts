@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Logger, pino } from 'pino'
 import { onTestFinished } from 'vitest'
-import { BrokerProcess } from '../../src/node/broker-process.js'
+import { type BrokerParts, BrokerProcess } from '../../src/node/broker-process.js'
 import { parseCommandLine } from '../../src/node/configuration/command-line.js'
 import type { Configuration } from '../../src/node/configuration/configuration.js'
 import { loadConfiguration } from '../../src/node/configuration/load-configuration.js'
@@ -29,10 +29,16 @@ export async function startBroker(
   args: string[] = [],
   dataDir?: string,
   log: Logger = pino({ level: 'silent' }),
+  parts: BrokerParts = {},
 ): Promise<BrokerProcess> {
   const directory = dataDir ?? (await temporaryDirectory())
   const failures: Error[] = []
-  const started = await BrokerProcess.start(configurationOf(directory, args), log, (error) => failures.push(error))
+  const started = await BrokerProcess.start(
+    configurationOf(directory, args),
+    log,
+    (error) => failures.push(error),
+    parts,
+  )
   onTestFinished(async () => {
     await started.stop()
     if (failures.length > 0) throw failures[0]

@@ -4,6 +4,7 @@ import type { Broker } from '../../../../src/broker.js'
 import { httpRoutes } from '../../../../src/node/http/http-server.js'
 import { startBroker } from '../../../harness/broker-process.js'
 import { basic, call, get, type HttpTarget, itemsOf, put } from '../../../harness/http-client.js'
+import { startStillBroker } from '../../../harness/still-broker.js'
 
 const ROUTES = httpRoutes({
   broker: {} as Broker,
@@ -132,7 +133,7 @@ async function addUser(broker: HttpTarget, user: object, as?: Record<string, str
 }
 
 test('every route refuses unknown users and users without its right and changes nothing, and works with the right', async () => {
-  const broker = await startBroker()
+  const { broker, settled } = await startStillBroker()
   const root = await addUser(broker, { name: 'root', ...ALL })
   const weak = await addUser(
     broker,
@@ -162,13 +163,13 @@ test('every route refuses unknown users and users without its right and changes 
       const [needed, where, what] = before()
       expect(await ask(needed, where, what, root), `before ${name}`).toBe(200)
     }
-    const end = broker.broker.highWatermark
+    const end = await settled()
     expect(await ask(method, path + query, body, {}), `${name} of a stranger`).toBe(right === 'open' ? 200 : 401)
     const isRefused = !(right === 'open' || right === 'user') || OF_ANOTHER.test(name) || HIDDEN.test(name)
     expect(await ask(method, path + query, body, weak), `${name} without ${right}`).toBe(
       !isRefused || BY_ITEM.test(name) ? 200 : HIDDEN.test(name) ? 404 : 403,
     )
-    expect(broker.broker.highWatermark, `${name} changes nothing`).toBe(end)
+    expect(await settled(), `${name} changes nothing`).toBe(end)
     const expected = NOTHING_THERE.test(name) ? 404 : 200
     expect(await ask(method, path + query, body, root), `${name} with ${right}`).toBe(expected)
   }
