@@ -92,7 +92,9 @@ export function GroupStep(props: {
           {attempts != null && ` after ${attempts === 1 ? 'one attempt' : `${countText(attempts)} attempts`}`}
           .
           <Attempts failures={failures} last={props.group} />
-          {mayChange ? (
+          {props.group.isDiscarded ? (
+            <p>The dead letter was discarded.</p>
+          ) : mayChange ? (
             <div class="buttons">
               <Change
                 isMain

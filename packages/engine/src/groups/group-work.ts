@@ -4,7 +4,7 @@ import type { Connection } from '../connection.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
 import { tryFeatureLevel } from '../feature-gate.js'
-import { countOf, pairsOf } from '../flat-ranges.js'
+import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
 import {
   GROUP_AWAY_MS,
   GROUP_MESSAGES_PER_TURN,
@@ -15,6 +15,7 @@ import {
 } from '../limits.js'
 import { type BacklogPlaces, changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
 import { type Group, unfinished } from '../state/groups/groups.js'
+import type { Job } from '../state/jobs/job.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import { Cancellations } from './cancellations.js'
 import { Dispatcher } from './dispatcher.js'
@@ -362,6 +363,16 @@ export class GroupWork {
     return { count: done.length + marked.length, marked, handleCommitted }
   }
 
+  /** The open jobs below `position` that a worker has begun, if that worker can be told of a cancellation. */
+  runningJobsBelow(position: number): Job[] {
+    const { jobs } = this.#port.context
+    if (!jobs.mayName(this.name)) return []
+    return this.holders
+      .flatMap((member) => (member.reportsStarts || member.isRequest ? [...offsetsOf(member.heldByStart.begun)] : []))
+      .flatMap((offset) => (offset < position && jobs.ofMessage(this.name, offset)) || [])
+      .filter(({ stage }) => stage === 'queued')
+  }
+
   wants(topic: string): boolean {
     return this.#topics.levelOf(topic) >= 0
   }
@@ -495,23 +506,34 @@ export class GroupWork {
     this.#rate.setRate(...rateOf(group.settings))
     this.#partial.clear()
     for (const member of this.members) if (this.#isPartial(member)) this.#partial.add(member)
-    if (hasMoved) this.away.handleMoved()
-    for (const member of this.away.members) if (hasMoved) this.#memberSet.takeBack(member)
-    for (const member of this.members) {
-      member.servedMs = this.#port.context.delivery.nowMs
-      this.#tell(member, hasMoved ? this.#memberSet.takeBack(member) : [])
-    }
-    if (hasMoved) {
-      this.taken.handleMoved()
-      this.takes.handleMoved()
-      this.#reads.forget()
-      this.#messages.close()
-      this.#messages = new MessageStates(this.#messagesPort, group)
-      return
-    }
+    for (const member of this.members) member.servedMs = this.#port.context.delivery.nowMs
+    if (hasMoved) return this.#handleMoved()
+    for (const member of this.members) this.#tell(member, [])
     if (mustRestart) return this.#messages.restart(this.held.toArray())
     this.#messages.ready.forgetRead()
     this.#messages.ready.tenantQueues?.reviewAll()
+  }
+
+  /**
+   * Members lose their messages. But the handler of a cancelled one may still run, so it keeps the place of its key, its
+   * name and its tenant until its member reports its end.
+   */
+  #handleMoved(): void {
+    const position = Math.min(...this.#group.positions)
+    const kept = new OffsetRanges()
+    for (const member of [...this.members, ...this.away.members])
+      for (const [from, to] of pairsOf(member.reportsStarts ? member.heldByStart.begun : []))
+        for (const [at, end] of pairsOf(this.#cancellations.within(from, to)))
+          if (at < position) kept.add(at, Math.min(end, position))
+    this.away.handleMoved()
+    for (const member of this.away.members) this.#memberSet.takeBack(member, kept)
+    for (const member of this.members) this.#tell(member, this.#memberSet.takeBack(member, kept))
+    this.taken.handleMoved()
+    this.takes.handleMoved()
+    this.#reads.forget()
+    this.#messages.close()
+    this.#messages = new MessageStates(this.#messagesPort, this.#group)
+    this.#messages.adopt(kept.toArray())
   }
 
   /** Called when the change has committed. Messages are handed out again. */

@@ -9,7 +9,7 @@ import { DueOffsets } from '../state/delays/due-offsets.js'
 import { type CancelReason, type Job, needsChildren } from '../state/jobs/job.js'
 import type { Timed } from '../timed.js'
 import type { JobCancelling } from './job-cancelling.js'
-import { fateOf, nextFateMs } from './job-fate.js'
+import { fateOf, hasSkippedChild, nextFateMs } from './job-fate.js'
 import type { JobParents } from './job-parents.js'
 import { JobsToReview } from './jobs-to-review.js'
 
@@ -177,6 +177,7 @@ export class JobUpkeep implements Timed {
     const { key, wait } = job
     if (this.#parts.parents.watch(key, (child) => !isJobEnd(state.jobs.get(child)?.stage ?? 'done'))) return true
     if (this.#parts.delayed.isLeaving(key)) return false
+    if (hasSkippedChild(state, job)) return this.#settle(job, 'skipped', records, nowMs)
     jobs.unblock(job)
     records.push({ kind: 'delays', due: [key, key + 1, Math.max(nowMs, wait!.dueMs)] })
     return true

@@ -121,6 +121,56 @@ test('a seek leaves delayed jobs alone', () => {
   expect(texts(bench.takeHanded(1))).toEqual(['job 1'])
 })
 
+test('a seek forward starts no parent of the jobs that it passes', () => {
+  const bench = new JobBench()
+  put(bench, ['jobs/#'])
+  bench.add({ number: 1 }, { number: 2, after: [1] }, { number: 3, after: [2] })
+  bench.command(({ groups }, nowMs) => groups.seek('g', bench.highWatermark as Offset, nowMs))
+  bench.work(1)
+  bench.pass(1_000)
+  expect(bench.takeHanded(1)).toEqual([])
+  for (const number of [1, 2, 3]) expect(bench.status(number)).toBe('cancelled: its group was purged, or moved past it')
+})
+
+test.each([
+  ['name', {}, { name: 'n' }],
+  ['key', { orderBy: 'key' }, { keys: ['a'] }],
+  ['place in the group', { inWorkMax: 1 }, {}],
+  ['place in its tenant', { tenants: { by: 'key', inWorkMax: 1 } }, { keys: ['a'] }],
+])('a job that runs during a purge keeps its %s until its handler ends', (_, settings, job) => {
+  const bench = new JobBench()
+  put(bench, ['jobs/#'], settings)
+  bench.work(1, { settings: {} })
+  bench.add({ number: 1, ...job })
+  const running = bench.takeHanded(1)
+  const range = [running[0]!.offset, running[0]!.offset + 1]
+  bench.sendBegin(1, running)
+  bench.command(({ groups }, nowMs) => groups.purge('g', nowMs))
+  const told = bench.take(1).flatMap((packet) => (packet.type === PacketType.JOINED ? [packet] : []))
+  expect([told.flatMap(({ cancelled }) => cancelled ?? []), told.flatMap(({ lost }) => lost ?? [])]).toEqual([
+    range,
+    [],
+  ])
+  expect(bench.status(1)).toBe('cancelled: its group was purged, or moved past it')
+  bench.add({ number: 2, ...job })
+  bench.pass(1_000)
+  expect(bench.takeHanded(1)).toEqual([])
+  bench.settle(1, running)
+  bench.pass(100)
+  expect([texts(bench.takeHanded(1)), bench.status(1)]).toEqual([['job 2'], expect.stringMatching(/^cancelled/)])
+})
+
+test('a job whose dead letter is discarded is still dead in its history', () => {
+  const bench = new JobBench()
+  bench.work(1)
+  bench.add({ number: 1 })
+  const [dead] = bench.takeHanded(1)
+  bench.settle(1, [dead!], 'dead', { reason: 'down' })
+  bench.command(({ groups }, nowMs) => groups.discard('g', [dead!.offset], nowMs))
+  const standing = bench.engine.listing.standingIn('g', 'jobs/a', dead!.offset as Offset)
+  expect([bench.status(1), standing]).toMatchObject(['dead: down', { state: 'dead', isDiscarded: true, attempts: 1 }])
+})
+
 /** Job 2 is dead. It is the parent of job 1, which is done. */
 function withDeadParent(init?: ConstructorParameters<typeof JobBench>[0]) {
   const bench = new JobBench(init)

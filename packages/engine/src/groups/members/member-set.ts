@@ -1,3 +1,4 @@
+import type { OffsetRanges } from '@gomq/protocol'
 import { countOf } from '../../flat-ranges.js'
 import { Ranking } from '../../ranking.js'
 import type { Member } from './member.js'
@@ -111,10 +112,10 @@ export class MemberSet {
     this.inWork += countOf(ranges)
   }
 
-  /** Takes all messages from a member before its client knows. @returns half-open ranges, ascending */
-  takeBack(member: Member): number[] {
-    this.inWork -= member.heldCount
-    const lost = member.forgetAll()
+  /** Takes messages from a member before its client knows. @returns as {@link Member.forgetAll} */
+  takeBack(member: Member, kept: OffsetRanges): number[] {
+    const lost = member.forgetAll(kept)
+    this.inWork -= countOf(lost)
     this.update(member)
     return lost
   }

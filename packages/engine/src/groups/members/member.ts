@@ -305,11 +305,23 @@ export class Member {
     return ranges
   }
 
-  /** Takes all messages from the member before its client knows. @returns half-open ranges, ascending */
-  forgetAll(): number[] {
+  /**
+   * Takes all messages from the member before its client knows.
+   * @param kept  those that it keeps, if it holds them
+   * @returns half-open ranges, ascending
+   */
+  forgetAll(kept?: OffsetRanges): number[] {
     if (this.heldCount === 0) return []
-    this.handleLost(this.#held)
-    return this.releaseAll()
+    if (kept === undefined || kept.isEmpty) {
+      this.handleLost(this.#held)
+      return this.releaseAll()
+    }
+    const lost = new HeldMessages()
+    for (const { number, offsets } of [...this.#held])
+      for (const [from, to] of pairsOf(offsets.toArray()))
+        for (const [at, end] of pairsOf(kept.gaps(from, to))) lost.add(number, this.release(number, at, end))
+    this.handleLost(lost)
+    return lost.rangesFrom(0)
   }
 
   /** Remembers messages that the member has lost, so that a later claim does not count as a repeated report. */

@@ -670,6 +670,15 @@ export class MessageStates {
     return this.ready.mayBeNew(offset) ? 'lost' : 'done'
   }
 
+  /** -> in work, for messages below the positions that members have kept over a seek. */
+  adopt(ranges: readonly number[]): void {
+    for (const [from, to] of pairsOf(ranges)) {
+      this.#notes.open(from, to)
+      this.#keys?.unknown.unread.add(from, to)
+    }
+    for (const offset of offsetsOf(ranges)) this.#start(offset)
+  }
+
   /** Whether the log says that the message was handed out and is not done. */
   isNoted(offset: number): boolean {
     return this.#group.open.has(offset) || this.#group.waiting.has(offset)

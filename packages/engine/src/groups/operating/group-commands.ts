@@ -74,7 +74,8 @@ export class GroupCommands {
   }
 
   /**
-   * Moves the group to `position`. The group forgets its retries, and its members lose their current messages.
+   * Moves the group to `position`. The group forgets its retries, and its members lose their current messages. The
+   * jobs below `position` are cancelled.
    * @throws GomqError NO_SUCH_GROUP, OFFSET_OUT_OF_RANGE
    */
   seek(name: string, position: Offset, nowMs: number, onCommitted?: Reply<undefined>): void {
@@ -85,6 +86,7 @@ export class GroupCommands {
         'OFFSET_OUT_OF_RANGE',
         `offset ${position} is outside the log, ${logStartOffset} to ${highWatermark}`,
       )
+    this.#cancelRunningJobs(name, position, nowMs)
     this.#consumerGroups.records.change(name, [{ kind: 'seekGroup', name, position }], nowMs, onCommitted)
   }
 
@@ -99,6 +101,7 @@ export class GroupCommands {
     const records: ControlRecord[] = [{ kind: 'seekGroup', name, position }]
     if (jobs.mayName(name))
       records.push({ kind: 'jobsDropped', group: name, before: position, isDeleted: false, isPurged: true })
+    this.#cancelRunningJobs(name, position, nowMs)
     this.#consumerGroups.records.change(name, records, nowMs, onCommitted)
   }
 
@@ -163,6 +166,17 @@ export class GroupCommands {
   cancelUnbegun(name: string, offsets: readonly number[], onCommitted: Reply<number>): void {
     this.#of(name)
     this.#unbegun.cancel(name, offsets, onCommitted)
+  }
+
+  /** Cancels the running jobs that a seek will pass. So their workers hear the same end as their callers. */
+  #cancelRunningJobs(name: string, position: number, nowMs: number): void {
+    const work = this.#consumerGroups.workOf(name)
+    const running = work?.runningJobsBelow(position) ?? []
+    if (work === undefined || running.length === 0) return
+    for (const job of running) this.#context.jobs.cancel(job, 'skipped', work.messages.attempts.attemptOf(job.offset))
+    const offsets = running.map(({ offset }) => offset)
+    const { marked, handleCommitted } = work.cancel(offsets, nowMs)
+    this.#consumerGroups.records.write([], nowMs, handleCommitted, [{ kind: 'cancelled', name, offsets: marked }])
   }
 
   #changeMessages(

@@ -26,6 +26,8 @@ export type MessageStanding =
   /** A consumer has given the message back, or was lost. The next free consumer gets it. */
   | ({ readonly state: 'returned' } & BehindKey)
   | { readonly state: 'dead' }
+  /** A job whose dead letter was discarded. That does not change its end. */
+  | { readonly state: 'dead'; readonly isDiscarded: true; readonly attempts: number; readonly atMs: number }
   /** The message or its job was cancelled, or a seek has dropped it unfinished. Null: the time is not known. */
   | { readonly state: 'cancelled'; readonly atMs: number | null }
   /** A policy has removed the message before the group delivered it. */
@@ -76,6 +78,7 @@ export function messageStanding(
   if (offset >= firstNewIn(state, group, work)(topic, key))
     return isMissed && offset < policies.floorOf(topic) ? { state: 'missed' } : { state: 'ahead', ...behindKey }
   const hadOtherTopics = group.formerTopics.find(([to]) => offset < to)?.[1].every((each) => !topicMatches(each, topic))
+  if (job?.stage === 'dead') return { state: 'dead', isDiscarded: true, attempts: job.attempt, atMs: job.atMs }
   if (group.cancelled.has(offset)) return cancelled()
   // A job runs although its group began after it.
   if (job?.stage === 'done') return { state: 'done' }

@@ -67,6 +67,8 @@ export interface MessageInGroup {
   readonly waitsFor?: number
   /** The job waits for a running one with its `unique` name, or for a child that was redriven. */
   readonly waitsForJob?: 'name' | 'child'
+  /** The job is dead, and its dead letter was discarded. So it cannot be redriven. */
+  readonly isDiscarded?: boolean
   /** Number of the group's consumers. */
   readonly members: number
   readonly attempts?: number | null
@@ -108,7 +110,7 @@ const IN_GROUP = object<MessageInGroup>({
   group: string(),
   state: literal(
     ['ahead', 'inWork', 'waiting', 'returned', 'dead', 'cancelled', 'done', 'passedOver', 'missed', 'unknown'],
-    '`ahead`: the group has not reached the message. `inWork`: a consumer has it. `waiting`: it comes again at `dueAt`, because it failed, or was postponed if `attempts` is 0. `returned`: the next free consumer gets it. `cancelled`: it or its job was cancelled, an operator has discarded it, or a seek or a purge has dropped it unfinished. `done`: no consumer gets it again; if it has expired, perhaps none ever got it. `passedOver`: the group started after the message, or a seek skipped it. `missed`: a retention policy removed it before the group delivered it. `unknown`: it is done or cancelled; a group remembers its last 100,000 ranges of cancelled messages, and 10,000 of those that one seek drops.',
+    '`ahead`: the group has not reached the message. `inWork`: a consumer has it. `waiting`: it comes again at `dueAt`, because it failed, or was postponed if `attempts` is 0. `returned`: the next free consumer gets it. `cancelled`: it or its job was cancelled, an operator has discarded it and it is no job, or a seek or a purge has dropped it unfinished. `done`: no consumer gets it again; if it has expired, perhaps none ever got it. `passedOver`: the group started after the message, or a seek skipped it. `missed`: a retention policy removed it before the group delivered it. `unknown`: it is done or cancelled; a group remembers its last 100,000 ranges of cancelled messages, and 10,000 of those that one seek drops.',
   ),
   isPaused: boolean('Whether the group delivers nothing.'),
   pausedUntil: optional(count('When the pause ends that a consumer has asked for, ms since 1970. Missing: none.')),
@@ -120,6 +122,7 @@ const IN_GROUP = object<MessageInGroup>({
       'The job waits for a running one with its `unique` name, or for a child that was redriven.',
     ),
   ),
+  isDiscarded: optional(boolean('The job is dead, and its dead letter was discarded. So it cannot be redriven.')),
   members: count('Consumers of the group that are connected.'),
   attempts: optional(
     nullable(count('How often it was delivered, this time included. Missing here and below: it does not apply.')),

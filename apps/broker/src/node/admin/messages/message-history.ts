@@ -133,7 +133,7 @@ async function groupsOf(
     const mayChange = requester.mayManage(view.settings.filters)
     const common = { group: name, state: standing!.state, isPaused, members: members.length, mayChange }
     const isShown = maySeeConsumers(requester, view)
-    const [dead] = standing!.state === 'dead' ? listing.deadOf(name, offset, 1) : []
+    const [dead] = standing!.state === 'dead' && !('isDiscarded' in standing!) ? listing.deadOf(name, offset, 1) : []
     const letter = dead && (await letters.describe(dead))
     const seesErrors = maySeeMessage(requester, isStored ? topic : (letter?.topic ?? undefined))
     const failures = (seesErrors ? listing.failedOf(name, offset) : []).map(
@@ -163,13 +163,14 @@ function detailsOf(
   letter: DeadLetterInfo | undefined,
   isShown: boolean,
   seesErrors: boolean,
-): Pick<MessageInGroup, 'attempts' | 'since' | 'dueAt' | 'error' | 'clientId' | 'waitsFor' | 'waitsForJob'> {
+): Partial<MessageInGroup> {
   switch (standing.state) {
     case 'inWork':
       return { attempts: standing.attempt, since: standing.sinceMs, clientId: (isShown && standing.clientId) || null }
     case 'waiting':
       return { attempts: standing.attempts, dueAt: standing.dueMs, error: seesErrors ? standing.error : null }
     case 'dead': {
+      if ('isDiscarded' in standing) return { attempts: standing.attempts, since: standing.atMs, isDiscarded: true }
       const { attempts = null, cause = null, diedAt = null } = letter ?? {}
       return { attempts, since: diedAt, error: cause }
     }
