@@ -190,7 +190,7 @@ test('an erasure that cannot reach the archive says so, also when it is sent aga
   await scrub(broker)
   await expect.poll(() => statusOf(broker)).toMatchObject({ lagSec: 0 })
   blockFolder(parent)
-  for (const code of ['UNAVAILABLE', 'OUTCOME_UNKNOWN']) {
+  for (const _ of [1, 2]) {
     const { json } = await call(
       broker,
       'POST',
@@ -198,8 +198,12 @@ test('an erasure that cannot reach the archive says so, also when it is sent aga
       { filter: 'a', key: 'ann' },
       { 'idempotency-key': 'k' },
     )
-    expect(json).toMatchObject({ code, detail: expect.stringContaining('the archive could not be searched') })
+    expect(json).toMatchObject({
+      code: 'UNAVAILABLE',
+      detail: expect.stringContaining('the archive could not be searched'),
+    })
   }
+  await store(broker, { topic: 'a', body: 'text-late' })
   await broker.stop()
   expect(warnings.join('')).toContain('stops before the archive has all messages')
 })

@@ -1,4 +1,5 @@
 import { OffsetRanges } from '@gomq/protocol'
+import { type Reply, recordsOf } from '../calls/reply.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
@@ -31,7 +32,7 @@ export class Erasing {
    * such copies afterwards, and ends with a call without messages: a scrub removes the errors below the last call.
    * @throws GomqError UNSUPPORTED_FEATURE
    */
-  erase(messages: readonly ErasedMessage[], nowMs: number): void {
+  erase(messages: readonly ErasedMessage[], nowMs: number, onCommitted?: Reply<undefined>): void {
     const { state, queue, needFeatureLevel } = this.#context
     needFeatureLevel(ERASURES_LEVEL, 'erasing messages', nowMs)
     const offsets = messages.map(({ offset }) => offset).sort((a, b) => a - b)
@@ -51,7 +52,7 @@ export class Erasing {
     // Also before the record, so that a crash after it leaves no dead letter without a message.
     this.#takeFromGroups(offsets, nowMs)
     this.#consumerGroups.records.flush(nowMs)
-    queue.appendControl(records, nowMs, () => {
+    queue.appendControl([...records, ...recordsOf(onCommitted, undefined)], nowMs, () => {
       for (const release of releases) release()
       this.#delayed.forgetRead(offsets)
       const committedMs = this.#context.delivery.nowMs
@@ -65,6 +66,7 @@ export class Erasing {
       this.#takeFromGroups(offsets, committedMs)
       this.#consumerGroups.pendingErasures--
       for (const work of works) work.handOut(committedMs)
+      onCommitted?.(undefined)
     })
   }
 

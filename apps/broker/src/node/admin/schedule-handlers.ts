@@ -11,6 +11,7 @@ import { checkPublisher, parsePublish, toBatch } from './messages/publish-reques
 import { storedRecords } from './messages/stored-records.js'
 import type { Requester } from './requester.js'
 import { editedMessage, editedSettings } from './schedule-edit.js'
+import { storedChange } from './stored-change.js'
 
 /** The operations on schedules. */
 export function scheduleHandlers(
@@ -18,11 +19,16 @@ export function scheduleHandlers(
   messageBytesMax: number,
 ): Pick<Handlers, 'listSchedules' | `${'set' | 'edit' | 'delete' | 'pause' | 'resume' | 'run'}Schedule`> {
   const change =
-    (action: 'pause' | 'resume' | 'run'): Handlers['runSchedule'] =>
-    async ({ name }, { requester }) => {
+    (action: 'pause' | 'resume' | 'run' | 'remove'): Handlers['runSchedule'] =>
+    async ({ name }, { requester, memory }) => {
       await passedRuns(broker)
-      await broker.command(({ schedules }, nowMs) => schedules[action](name, scheduleGuard(requester, name), nowMs))
-      return scheduleJson(broker, scheduleOf(broker, name), requester)
+      const { answer } = await storedChange(
+        broker,
+        memory,
+        (schedule: Schedule) => ({ answer: scheduleJson(broker, schedule, requester) }),
+        ({ schedules }, nowMs, reply) => schedules[action](name, scheduleGuard(requester, name), nowMs, reply),
+      )
+      return answer
     }
   return {
     listSchedules: ({ name: only, message, after, limit }, { requester, hold }) =>
@@ -67,13 +73,7 @@ export function scheduleHandlers(
       return scheduleJson(broker, scheduleOf(broker, name), requester)
     },
 
-    deleteSchedule: async ({ name }, { requester }) => {
-      await passedRuns(broker)
-      const removed = scheduleJson(broker, scheduleOf(broker, name), requester)
-      await broker.command(({ schedules }, nowMs) => schedules.remove(name, scheduleGuard(requester, name), nowMs))
-      return removed
-    },
-
+    deleteSchedule: change('remove'),
     pauseSchedule: change('pause'),
     resumeSchedule: change('resume'),
     runSchedule: change('run'),

@@ -19,6 +19,11 @@ export const STORED_CHANGES: ReadonlySet<OperationName> = new Set<OperationName>
   'deleteTopic',
   'cancelDelayed',
   'deliverDelayed',
+  'runSchedule',
+  'pauseSchedule',
+  'resumeSchedule',
+  'deleteSchedule',
+  'eraseMessages',
 ])
 
 /** What is stored with a change: the answer to its request, or how far the request has come. Both are JSON values. */

@@ -24,13 +24,7 @@ const CHANGE_KEY: Field<string> = {
 const SECRET_PATHS: readonly string[] = ['/v1/users', '/v1/tokens']
 
 /** After these errors the change may have been made. */
-const UNSURE_CODES: readonly ErrorCode[] = [
-  'OUTCOME_UNKNOWN',
-  'NOT_LEADER',
-  'NO_LEADER',
-  'SHUTTING_DOWN',
-  'UNAVAILABLE',
-]
+const UNSURE_CODES: readonly ErrorCode[] = ['OUTCOME_UNKNOWN', 'NOT_LEADER', 'NO_LEADER', 'SHUTTING_DOWN']
 
 /** What is stored for a key, as JSON. It is empty after a refusal, and has no answer while the request runs. */
 interface Remembered {
@@ -39,8 +33,6 @@ interface Remembered {
   readonly answer?: unknown
   /** How far a request has come that makes its change in steps. */
   readonly progress?: unknown
-  /** The message of an error after which the change may have been made. */
-  readonly failure?: string
   /** The rights that the answer was made with. */
   readonly grants?: readonly Grant[]
 }
@@ -71,8 +63,8 @@ function hasChangeKey({ headers }: Route): boolean {
 }
 
 /**
- * Runs a request with an `Idempotency-Key` once, and repeats its answer. Routes that change jobs store the answer with
- * their change. For the others a mark is stored before the request runs, so that not even a crash lets it run twice.
+ * Runs a request with an `Idempotency-Key` once, and repeats its answer. The routes of `STORED_CHANGES` store the answer
+ * with their change. For the others a mark is stored first, so that not even a crash lets the request run twice.
  */
 export class RepeatedRequests {
   readonly #broker: Broker
@@ -138,8 +130,6 @@ export class RepeatedRequests {
     const grants = requester.noteGrants()
     const answer = await new Promise((resolve) => resolve(handle())).catch(async (error: unknown) => {
       if (error instanceof GomqError && !UNSURE_CODES.includes(error.code)) await this.#store(key, {})
-      else if (error instanceof GomqError && error.code === 'UNAVAILABLE')
-        await this.#store(key, { request, failure: error.message })
       throw error
     })
     // A route that has sent a problem itself returns nothing.
@@ -167,9 +157,7 @@ function answerOf(known: Remembered, request: string, requester: Requester): unk
   if (known.answer !== undefined) return known.answer
   throw new GomqError(
     'OUTCOME_UNKNOWN',
-    known.failure === undefined
-      ? 'the broker stopped while it handled the first request with this idempotency key; check whether the change was made, and if not, send it with a new key'
-      : `the first request with this idempotency key has failed, so send it with a new key: ${known.failure}`,
+    'the broker stopped while it handled the first request with this idempotency key; check whether the change was made, and if not, send it with a new key',
   )
 }
 

@@ -1,6 +1,7 @@
 import { GomqError, PacketType } from '@gomq/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Broker } from '../../../src/broker.js'
+import { ErasureSearch } from '../../../src/node/admin/erasing/erasure-search.js'
 import { startBroker, temporaryDirectory } from '../../harness/broker-process.js'
 import { GroupConsumer } from '../../harness/group-consumer.js'
 import { call, get, type HttpTarget, itemsOf, publish, put } from '../../harness/http-client.js'
@@ -10,13 +11,20 @@ type Request = readonly [method: string, path: string, body?: object]
 const send = (broker: HttpTarget, [method, path, body]: Request) =>
   call(broker, method, path, body, { 'idempotency-key': 'k' })
 
-/** Sends a request that ends when its first change has committed, as it does if the broker is killed then. */
-async function interrupt(broker: HttpTarget, request: Request): Promise<void> {
+const messagesOf = async (broker: HttpTarget, topic: string) =>
+  (await get(broker, `/messages?topic=${topic}`)).json['message_list']
+
+/** Ends a request when its next change has committed, as if the broker were killed then. */
+function stopAfterNextChange(): void {
   const spy = vi.spyOn(Broker.prototype, 'whileServing').mockImplementationOnce(async (answer) => {
     await answer
     throw new GomqError('NOT_LEADER', 'it has stopped')
   })
   onTestFinished(() => spy.mockRestore())
+}
+
+async function interrupt(broker: HttpTarget, request: Request): Promise<void> {
+  stopAfterNextChange()
   expect((await send(broker, request)).json['code']).toBe('NOT_LEADER')
 }
 
@@ -66,4 +74,59 @@ test('a redrive that was interrupted between two steps goes on, and counts each 
   await interrupt(broker, redrive)
   expect(await itemsOf(broker, '/v1/groups/dead?name=g')).toHaveLength(2)
   for (const _ of [1, 2]) expect((await send(broker, redrive)).json).toEqual({ name: 'g', redriven: 1_002 })
+})
+
+test('a schedule that was run, paused or deleted just before a crash answers as at first, and runs once', async () => {
+  const directory = await temporaryDirectory()
+  const broker = await startBroker([], directory)
+  await put(broker, '/v1/schedules', { name: 's', everyMs: '1h', topic: 'reports', body: 'go' })
+  const requests: Request[] = [
+    ['POST', '/v1/schedules/run', { name: 's' }],
+    ['PUT', '/v1/schedules/pause', { name: 's' }],
+    ['PUT', '/v1/schedules/resume', { name: 's' }],
+    ['DELETE', '/v1/schedules?name=s'],
+  ]
+  const states: unknown[] = []
+  for (const request of requests) {
+    await interrupt(broker, request)
+    states.push((await itemsOf(broker, '/v1/schedules'))[0] ?? states.at(-1))
+  }
+  await broker.stop()
+  const next = await startBroker([], directory)
+  for (const [i, request] of requests.entries()) expect((await send(next, request)).json).toEqual(states[i])
+  expect(await messagesOf(next, 'reports')).toHaveLength(1)
+})
+
+test('an interrupted erasure by key goes on at the next broker, counts each message once, and leaves later ones', async () => {
+  const directory = await temporaryDirectory()
+  const broker = await startBroker([], directory)
+  const messages = Array.from({ length: 501 }, () => ({ key: 'ann', body: 'x' }))
+  for (const _ of [1, 2]) await call(broker, 'POST', '/v1/publish/batch', { topic: 'orders', messages })
+  const erase: Request = ['POST', '/v1/messages/erase', { filter: 'orders', key: 'ann' }]
+  await interrupt(broker, erase)
+  expect(await messagesOf(broker, 'orders')).toHaveLength(2)
+  await broker.stop()
+  const next = await startBroker([], directory)
+  const { json: later } = await publish(next, { topic: 'orders', key: 'ann', body: 'later' })
+  for (const _ of [1, 2]) expect((await send(next, erase)).json).toEqual({ messages: 1_002, copies: 0, missing: [] })
+  expect(await messagesOf(next, 'orders')).toMatchObject([{ offset: later['offset'] }])
+})
+
+test.each(['key', 'offsets'])('an interrupted erasure by %s finds a message that became due meanwhile', async (by) => {
+  const broker = await startBroker()
+  const { offset } = (await publish(broker, { topic: 'a', key: 'ann', body: 'x', delayMs: 3_600_000 })).json
+  const { json: kept } = await publish(broker, { topic: 'a', key: 'bob', body: 'x' })
+  const { begin } = ErasureSearch.prototype
+  vi.spyOn(ErasureSearch.prototype, 'begin').mockImplementationOnce(async function (this: ErasureSearch) {
+    await begin.call(this)
+    await put(broker, `/v1/delayed/deliver?topic=a&offset=${offset}`, {})
+    await expect.poll(() => messagesOf(broker, 'a')).toHaveLength(2)
+    stopAfterNextChange()
+  })
+  const query = by === 'key' ? { key: 'ann' } : { offsets: [offset, 999] }
+  const erase: Request = ['POST', '/v1/messages/erase', { filter: 'a', ...query }]
+  expect((await send(broker, erase)).json['code']).toBe('NOT_LEADER')
+  expect(await messagesOf(broker, 'a')).toHaveLength(2)
+  expect((await send(broker, erase)).json).toEqual({ messages: 1, copies: 1, missing: by === 'key' ? [] : [999] })
+  expect(await messagesOf(broker, 'a')).toMatchObject([{ offset: kept['offset'] }])
 })

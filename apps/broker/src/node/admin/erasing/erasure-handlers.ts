@@ -4,20 +4,21 @@ import type { Broker } from '../../../broker.js'
 import { ERASED_PER_STEP } from '../../../limits.js'
 import { printable } from '../../../printable.js'
 import type { Handlers } from '../handler.js'
-import { ErasureSearch } from './erasure-search.js'
+import { type RequestMemory, storedChange } from '../stored-change.js'
+import { type ErasureProgress, ErasureSearch } from './erasure-search.js'
 
 /** The operations that erase messages, and that get them out of the files. */
 export function erasureHandlers(broker: Broker): Pick<Handlers, 'eraseMessages' | 'startScrub' | 'getScrub'> {
   return {
-    eraseMessages: async ({ dryRun, ...query }, { requester }) => {
+    eraseMessages: async ({ dryRun, ...query }, { requester, memory }) => {
       const { filter, offsets, key } = query
       requester.manages(filter)
       if ((offsets === undefined) === (key === undefined))
         throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by a key')
-      const search = new ErasureSearch(broker, query, requester)
+      const search = new ErasureSearch(broker, query, requester, memory?.progress as ErasureProgress | undefined)
       await search.begin()
       if (dryRun) return { ...resultOf(search, 'nothing is changed'), dryRun }
-      await erase(broker, search)
+      await erase(broker, search, memory)
       const { messages, copies } = search.result
       const by = { user: printable(requester.user ?? ''), filter: printable(filter) }
       broker.brokerLog.info({ ...by, offsets, isByKey: key !== undefined, messages, copies }, 'messages were erased')
@@ -43,17 +44,26 @@ function resultOf({ result, archiveError }: ErasureSearch, done: string): Erasur
 }
 
 /** Erases what was found, and then the copies that the broker has made of it in the meantime. */
-async function erase(broker: Broker, search: ErasureSearch): Promise<void> {
-  for (let found = search.takeFound(); found.length > 0; found = search.takeFound()) {
-    // The newest go first, because copies are found through their originals: after a crash, a second request finds the
+async function erase(broker: Broker, search: ErasureSearch, memory: RequestMemory | undefined): Promise<void> {
+  // An earlier run of the request may have stopped before the call without messages, so that call is made anyway.
+  let found = search.takeFound()
+  for (let isDue = found.length > 0 || memory?.progress !== undefined; isDue; isDue = found.length > 0) {
+    // The newest go first, because copies are found through their originals: after a crash, a resent request finds the
     // rest.
     for (let end = found.length; end > 0; end -= ERASED_PER_STEP) {
       const some = found.slice(Math.max(0, end - ERASED_PER_STEP), end)
-      await broker.command(({ erasing }, nowMs) => erasing.erase(some, nowMs))
+      const progress = search.progressAfter(some)
+      await storedChange(
+        broker,
+        memory,
+        (_: undefined) => ({ progress }),
+        ({ erasing }, nowMs, reply) => erasing.erase(some, nowMs, reply),
+      )
     }
     // When this has committed, so has every copy and error that was appended while the erasure was pending.
     await broker.command(({ erasing }, nowMs) => erasing.erase([], nowMs))
     await search.findLateCopies()
+    found = search.takeFound()
   }
 }
 

@@ -1,5 +1,6 @@
 import { DEAD_LETTER_HEADERS, endOfWaitIn, resultsIn } from '@gomq/engine/internal'
 import {
+  baseOffsetOf,
   continuesUnit,
   DELAYED_PREFIX,
   type DecodedRecord,
@@ -28,6 +29,24 @@ import { HistoryReader, messagesOf, type StoredMessage } from './history-reader.
 interface Found {
   readonly offset: number
   readonly topic: string
+  readonly isCopy: boolean
+}
+
+/** What identifies the message that a delayed message becomes. */
+interface DelayedMessage {
+  readonly offset: number
+  readonly topic: string
+  readonly publishedAtMs: number | undefined
+}
+
+/** What an erasure has erased so far. It is stored with each step, so that a resent request goes on from there. */
+export interface ErasureProgress extends ErasureResult {
+  /** The log's end when the request first searched it. From there on only the broker's own copies are erased. */
+  readonly end: number
+  /** When that was, ms since 1970. */
+  readonly atMs: number
+  /** The delayed messages at the given offsets. One may become due before its erasure has committed. */
+  readonly delayed: readonly DelayedMessage[]
 }
 
 /**
@@ -55,8 +74,20 @@ export class ErasureSearch {
   readonly #died = new Set<number>()
   #searchedTo = 0
   readonly #reader: HistoryReader
+  readonly #earlier: ErasureProgress | undefined
+  #progress: ErasureProgress
 
-  constructor(broker: Broker, query: ErasureQuery, requester: Requester) {
+  /** @param earlier  how far an interrupted run of the same request has come */
+  constructor(broker: Broker, query: ErasureQuery, requester: Requester, earlier?: ErasureProgress) {
+    this.#earlier = earlier
+    this.#progress = earlier ?? {
+      messages: 0,
+      copies: 0,
+      missing: [],
+      delayed: [],
+      end: broker.highWatermark,
+      atMs: broker.nowMs(),
+    }
     this.#requester = requester
     this.#broker = broker
     this.#query = query
@@ -70,7 +101,24 @@ export class ErasureSearch {
   }
 
   get result(): ErasureResult {
-    return { messages: this.#seen.size - this.#copies, copies: this.#copies, missing: this.#missing }
+    const { messages = 0, copies = 0, missing } = this.#earlier ?? {}
+    // The messages that an earlier run has erased look missing now.
+    const wasMissing = new Set(missing ?? this.#missing)
+    return {
+      messages: messages + this.#seen.size - this.#copies,
+      copies: copies + this.#copies,
+      missing: this.#missing.filter((offset) => wasMissing.has(offset)),
+    }
+  }
+
+  /** Counts messages as erased. Must be called once for each step. */
+  progressAfter(step: readonly Found[]): ErasureProgress {
+    const { messages, copies } = this.#progress
+    const more = step.filter(({ isCopy }) => isCopy).length
+    const counts = { messages: messages + step.length - more, copies: copies + more }
+    const delayed = this.#earlier?.delayed ?? this.#delayedMessages()
+    this.#progress = { ...this.#progress, ...counts, missing: this.result.missing, delayed }
+    return this.#progress
   }
 
   /**
@@ -83,8 +131,9 @@ export class ErasureSearch {
     await this.#findInArchive()
     if (this.#released.size > 0) await this.#findDelayed()
     const [first = 0] = this.#asked
+    if (this.#earlier !== undefined) await this.#findDueSince(this.#earlier)
     await this.#findArchivedCopies(first)
-    await this.#search(first, false)
+    await this.#search(first)
     for (const { offset } of [...this.#found]) this.#addResult(this.#broker.listing.resultOf(offset))
     await this.#findErrors([...this.#missing, ...this.#died] as Offset[])
   }
@@ -92,7 +141,7 @@ export class ErasureSearch {
   /** Searches what has committed since the last search. Messages that were published meanwhile are left alone. */
   async findLateCopies(): Promise<void> {
     for (const [offset, batch] of this.#delayed) await this.#findReleased(batch, offset)
-    await this.#search(this.#searchedTo, true)
+    await this.#search(this.#searchedTo)
   }
 
   /** What was found since the last call, by offset. */
@@ -155,7 +204,8 @@ export class ErasureSearch {
    * removed those from the disk.
    */
   async #findArchivedCopies(first: number): Promise<void> {
-    const dueTopics = new Set([...this.#delayed.values()].map((batch) => publishedTopicOf(batch)))
+    const delayed = this.#delayedMessages()
+    const dueTopics = new Set(delayed.map(({ topic }) => topic))
     const isOfCopies = ({ topic }: { topic: string }) => topic.startsWith(RESULTS_PREFIX) || dueTopics.has(topic)
     /** The batches of the current atomic unit. */
     let unit: Uint8Array[] = []
@@ -165,7 +215,7 @@ export class ErasureSearch {
       (batch) => {
         if (!isControl(batch)) unit.push(batch)
         else {
-          if (unit.length > 0) this.#findDue(batch, unit)
+          if (unit.length > 0) this.#findDue(delayed, batch, unit)
           this.#findResults(batch)
         }
         if (!continuesUnit(batch)) unit = []
@@ -174,15 +224,33 @@ export class ErasureSearch {
   }
 
   /** Finds the delayed messages that were published in one atomic unit with a control batch. */
-  #findDue(control: Uint8Array, unit: readonly Uint8Array[]): void {
-    for (const [offset, delayed] of this.#delayed) {
+  #findDue(delayed: readonly DelayedMessage[], control: Uint8Array, unit: readonly Uint8Array[]): void {
+    for (const { offset, topic, publishedAtMs } of delayed) {
       const copyOffset = endOfWaitIn(control, offset)
       if (copyOffset === undefined || this.#broker.isErased(copyOffset)) continue
-      const { publishedAtMs } = messagesOf(delayed).find((one) => one.offset === offset) ?? {}
       const isCopy = (one: StoredMessage) => one.offset === copyOffset && one.publishedAtMs === publishedAtMs
-      const copy = unit.find((batch) => topicOf(batch) === publishedTopicOf(delayed) && messagesOf(batch).some(isCopy))
+      const copy = unit.find((batch) => topicOf(batch) === topic && messagesOf(batch).some(isCopy))
       if (copy !== undefined) this.#add(copy, copyOffset, true)
     }
+  }
+
+  /** Finds what the delayed messages at the given offsets became while an earlier run erased them. */
+  async #findDueSince({ end, delayed }: ErasureProgress): Promise<void> {
+    if (delayed.length === 0) return
+    let unit: Uint8Array[] = []
+    await this.#reader.read(end, this.#broker.highWatermark, undefined, (batch) => {
+      if (!isControl(batch)) unit.push(batch)
+      else if (unit.length > 0) this.#findDue(delayed, batch, unit)
+      if (!continuesUnit(batch)) unit = []
+    })
+  }
+
+  /** The delayed messages at the given offsets that this run has found. */
+  #delayedMessages(): DelayedMessage[] {
+    return [...this.#delayed].map(([offset, batch]) => {
+      const { publishedAtMs } = messagesOf(batch).find((one) => one.offset === offset) ?? {}
+      return { offset, topic: publishedTopicOf(batch), publishedAtMs }
+    })
   }
 
   /** Jobs that were erased earlier count too: that request may not have reached the archive. */
@@ -241,11 +309,11 @@ export class ErasureSearch {
     await this.#reader.read(0, this.#broker.highWatermark, wants, visit)
   }
 
-  /** @param isLate  whether only the broker's own copies are wanted */
-  async #search(from: number, isLate: boolean): Promise<void> {
+  async #search(from: number): Promise<void> {
     const { filter, key } = this.#query
     this.#searchedTo = this.#broker.highWatermark
     await this.#reader.read(from, this.#searchedTo, undefined, (batch) => {
+      const isLate = baseOffsetOf(batch) >= this.#progress.end
       if (isControl(batch)) return this.#findResults(batch)
       const mayHaveKey = key !== undefined && topicMatches(filter, publishedTopicOf(batch))
       const mayHaveLetters = isOwn(batch) && asBuffer(batch).includes(DEAD_LETTER_HEADERS.offset)
@@ -255,32 +323,38 @@ export class ErasureSearch {
         if (isNamed && !isLate && isDelayed(batch)) this.#delayedAtMs.add(publishedAtMs)
         if (isNamed && !isLate)
           this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
-        else if (isNamed && isOwn(batch) && this.#delayedAtMs.has(publishedAtMs)) this.#add(batch, offset, true)
-        else if (mayHaveLetters && this.#isLetter(record, !isLate && this.#hasKey(record)))
-          this.#add(batch, offset, true)
+        else if (isNamed && isOwn(batch) && this.#wasDelayed(publishedAtMs)) this.#add(batch, offset, true)
+        else if (mayHaveLetters && this.#isLetter(record, isLate)) this.#add(batch, offset, true)
         const died = mayHaveLetters && this.#seen.has(offset) ? record.headers?.[DEAD_LETTER_HEADERS.offset] : null
         if (typeof died === 'string') this.#died.add(Number(died))
       }
     })
   }
 
+  /** An earlier run has left no delayed message to compare with. Then the time says whether the request covers it. */
+  #wasDelayed(publishedAtMs: number): boolean {
+    return this.#delayedAtMs.has(publishedAtMs) || (this.#earlier !== undefined && publishedAtMs <= this.#earlier.atMs)
+  }
+
   /** Whether the record is the dead letter of a message to erase. That message may be gone from the log already. */
-  #isLetter({ headers }: DecodedRecord, hasKey: boolean): boolean {
+  #isLetter(record: DecodedRecord, isLate: boolean): boolean {
+    const { headers } = record
     const [topic, offset] = [headers?.[DEAD_LETTER_HEADERS.topic], headers?.[DEAD_LETTER_HEADERS.offset]]
     if (typeof topic !== 'string' || typeof offset !== 'string') return false
     if (this.#seen.has(Number(offset))) return true
-    return (hasKey || this.#asked.has(Number(offset))) && topicMatches(this.#query.filter, topic)
+    const isMeant = isLate ? this.#broker.isErased(Number(offset)) : this.#hasKey(record)
+    return (isMeant || this.#asked.has(Number(offset))) && topicMatches(this.#query.filter, topic)
   }
 
   #add(batch: Uint8Array | undefined, offset: Offset, isCopy: boolean): void {
-    if (this.#seen.has(offset)) return
+    if (this.#seen.has(offset) || (this.#earlier !== undefined && this.#broker.isErased(offset))) return
     if (this.#seen.size === ERASED_AT_ONCE_MAX)
       throw new GomqError(
         'LIMIT_EXCEEDED',
         `more than ${ERASED_AT_ONCE_MAX} messages would be erased, the limit; use a narrower filter, or delete the topic`,
       )
     this.#seen.add(offset)
-    this.#found.push({ offset, topic: batch === undefined ? '' : topicOf(batch) })
+    this.#found.push({ offset, topic: batch === undefined ? '' : topicOf(batch), isCopy })
     if (isCopy) this.#copies++
   }
 }
