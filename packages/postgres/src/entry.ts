@@ -34,7 +34,10 @@ export type Entry =
 export interface Row {
   readonly seq: string
   readonly target: string
-  /** Identifies the database transaction, or the savepoint, that has written the row. */
+  /**
+   * Identifies the database transaction that has written the row. A row of release 0.4.0 has no mark for it. Then this
+   * is `x` and the row's `xmin`, which is different for each savepoint.
+   */
   readonly transaction: string
   readonly ageMs: number
   /** An error if the row cannot be decoded. */

@@ -180,14 +180,13 @@ export class Outbox {
   async #insert(run: Run, target: string, entry: Entry): Promise<void> {
     const { outbox, channel } = this.#tables
     const packed = packEntry(entry)
-    const cancels = entry.kind === 'send' ? '' : handlesOf(entry)[0]!
-    await run(
-      this.#notifies
-        ? sql`insert into ${outbox} (target, entry, cancels)
-          select ${target}, decode(${packed}, 'base64'), nullif(${cancels}::text, '') from pg_notify(${channel}, '')`
-        : sql`insert into ${outbox} (target, entry, cancels)
-          values (${target}, decode(${packed}, 'base64'), nullif(${cancels}::text, ''))`,
-    )
+    const cancels =
+      entry.kind === 'send'
+        ? sql`${entry.options.after === undefined ? 'row' : 'parent'} || ' ' || txid_current()`
+        : sql`${handlesOf(entry)[0]!}`
+    const notifying = this.#notifies ? sql`from pg_notify(${channel}, '')` : sql``
+    await run(sql`insert into ${outbox} (target, entry, cancels)
+      select ${target}, decode(${packed}, 'base64'), ${cancels} ${notifying}`)
   }
 }
 

@@ -2,12 +2,12 @@ import type { GomqClient } from '@gomq/client'
 import { DEDUPE_MS_MAX, GomqError } from '@gomq/protocol'
 import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
 import { markCancelled } from './cancelled-rows.js'
-import { type Row, unpackEntry } from './entry.js'
-import { cutsBetweenFlows, jobOf } from './flow-rows.js'
+import type { Block } from './flow-rows.js'
 import { type Database, type Foreign, isPgPool, TRANSACTION_MS_MAX, transactorOf } from './libraries.js'
 import { Listener } from './listener.js'
+import { nextRound } from './next-round.js'
 import { positive } from './positive.js'
-import { isCancelling, sendRows } from './sender.js'
+import { sendRows } from './sender.js'
 import { type Run, sql } from './statement.js'
 import type { Tables } from './tables.js'
 import { watched } from './watchdog.js'
@@ -39,10 +39,6 @@ export interface Relay {
   close(): Promise<void>
 }
 
-/** The most rows of one round, and the bytes after which no further row is taken. */
-const ROWS_MAX = 1000
-const BYTES_MAX = 512 * 1024
-
 const RETRY_MS = 1000
 
 /** Starts a relay. */
@@ -72,7 +68,7 @@ export function startRelay(tables: Tables, pool: Database, mq: GomqClient, optio
     })
   const oneRound = () =>
     watched(async (excused) => {
-      const send = (rows: Row[]) => excused(() => sendRows(mq, rows, dedupeMs))
+      const send = (blocks: Block[]) => excused(() => sendRows(mq, blocks, dedupeMs))
       // A round that was given up may get its connection after the relay has closed.
       const round = await transact(async (inside) => (isClosed ? IDLE : relayRound(inside, tables, send)))
       for (const refused of round.refused) onRefused(refused)
@@ -109,67 +105,30 @@ export function startRelay(tables: Tables, pool: Database, mq: GomqClient, optio
 
 const IDLE = { hasMore: false, refused: [] as RefusedMessage[] }
 
-/** Sends the oldest rows and deletes them. There is no cursor, so a transaction that commits late is not missed. */
+/** Sends the oldest rows and deletes them. */
 async function relayRound(
   run: Run,
   tables: Tables,
-  send: (rows: Row[]) => ReturnType<typeof sendRows>,
+  send: (blocks: Block[]) => ReturnType<typeof sendRows>,
 ): Promise<typeof IDLE> {
   const { outbox, relayLock } = tables
   // The timeout frees the lock of a relay that hangs.
   const [lock] = await run<{ held: string }>(sql`select pg_try_advisory_xact_lock(${relayLock}::bigint)::text as held,
     set_config('idle_in_transaction_session_timeout', ${TRANSACTION_MS_MAX}, true) as timeout`)
   if (lock!.held !== 'true') return IDLE
-  const found = await run<Record<'id' | 'target' | 'age' | 'entry' | 'total' | 'writer', string>>(sql`
-    select seq::text as id, target, encode(entry, 'base64') as entry, total::text, writer,
-      extract(epoch from clock_timestamp() - created_at)::text as age
-    from (select *, sum(length(entry)) over (order by seq) as total
-      from (select *, xmin::text as writer from ${outbox}
-        where error is null order by seq limit ${ROWS_MAX}::int) oldest) summed
-    where total - length(entry) < ${BYTES_MAX}::int order by seq`)
-  if (found.length === 0) return IDLE
-  const all = found.map(({ id, target, age, entry, writer }): Row => {
-    return {
-      seq: id,
-      target,
-      transaction: writer,
-      ageMs: Math.max(0, Math.floor(Number(age) * 1000)),
-      entry: tryUnpack(entry),
-    }
-  })
-  // A cancellation that is sent again must not hit a later message, so the two kinds never share a round.
-  const end = all.findIndex((row) => isCancelling(row) !== isCancelling(all[0]!))
-  const hasMore = end !== -1 || found.length === ROWS_MAX || Number(found.at(-1)!.total) >= BYTES_MAX
-  const next = end === -1 ? all : all.slice(0, end)
-  const rows = await markCancelled(run, tables, hasMore ? await withWholeFlows(run, tables, next) : next)
-  const errors = await send(rows)
+  const { blocks, refused: unsent = [], hasMore } = await nextRound(run, tables)
+  if (blocks.length === 0 && !hasMore) return IDLE
+  const marked = await markCancelled(run, tables, blocks)
+  const errors = new Map([...unsent, ...(await send(marked))])
   const refused = [...errors].map(([{ seq, target }, error]) => ({ seq, target, error }))
-  for (const { seq, error } of refused) {
+  for (const error of new Set(errors.values())) {
     const text = `${error.code}: ${error.message}`.replaceAll('\0', '')
-    await run(sql`update ${outbox} set error = ${text} where seq = ${seq}::bigint`)
+    const seqs = refused.filter((each) => each.error === error).map(({ seq }) => seq)
+    await run(sql`update ${outbox} set error = ${text} where seq = any(${`{${seqs}}`}::bigint[])`)
   }
-  const sent = rows.filter((row) => !errors.has(row)).map(({ seq }) => seq)
+  const sent = marked.flatMap((block) => block.filter((row) => !errors.has(row)).map(({ seq }) => seq))
   await run(sql`delete from ${outbox} where seq = any(${`{${sent}}`}::bigint[])`)
   return { hasMore, refused }
-}
-
-/** Leaves the jobs of a database transaction that has more rows to the next round, unless nothing would be left. */
-async function withWholeFlows(run: Run, { outbox }: Tables, rows: Row[]): Promise<Row[]> {
-  if (!rows.some(jobOf)) return rows
-  const later = await run<{ writer: string }>(sql`select xmin::text as writer from ${outbox}
-    where error is null and seq > ${rows.at(-1)!.seq}::bigint order by seq limit ${ROWS_MAX}::int`)
-  const writers = later.map(({ writer }) => writer)
-  return rows.slice(0, cutsBetweenFlows(rows, writers).at(-1))
-}
-
-function tryUnpack(base64: string): Row['entry'] {
-  try {
-    const entry = unpackEntry(base64)
-    if (['send', 'cancelJob', 'cancelDelayed'].includes(entry.kind)) return entry
-  } catch {
-    // Reported below.
-  }
-  return new GomqError('BAD_RECORD', 'the row was not written by this version of the outbox')
 }
 
 function warnOfRefusal({ seq, target, error }: RefusedMessage): void {

@@ -1,42 +1,42 @@
-import type { GomqClient, GomqError } from '@gomq/client'
+import type { GomqClient } from '@gomq/client'
 import { withJobId } from '@gomq/client/internal'
+import { GomqError } from '@gomq/protocol'
 import type { Entry, Row, Sending } from './entry.js'
-import { apartFromOthersChildren, cutsBetweenFlows } from './flow-rows.js'
+import { apartFromOthersChildren, type Block, flowsOf, isCancelling } from './flow-rows.js'
 
 /** The errors that are about one message. All others are about the broker, and the row is sent again. */
 const REFUSALS = /^(NOT_AUTHORIZED|INVALID_\w+|\w+_TOO_LARGE|LIMIT_EXCEEDED|NO_SUCH_\w+|BAD_RECORD|SCHEMA_\w+)$/
 
 const YEAR_MS = 365 * 86_400_000
 
-/** Whether the row cancels something. */
-export function isCancelling({ entry }: Row): boolean {
-  return !(entry instanceof Error) && entry.kind !== 'send'
-}
-
 /**
  * Sends rows in their order: all of them cancellations, or none. It may be repeated, because each message has an id.
  *
- * @returns the rows that the broker has refused
+ * @returns the rows that the broker has refused; of a flow all or none
  */
-export async function sendRows(mq: GomqClient, rows: Row[], dedupeMs: number): Promise<Map<Row, GomqError>> {
+export async function sendRows(mq: GomqClient, blocks: Block[], dedupeMs: number): Promise<Map<Row, GomqError>> {
   const refused = new Map<Row, GomqError>()
-  const send = async (some: Row[]): Promise<void> => {
+  const send = async (some: readonly Block[]): Promise<void> => {
+    const rows = some.flat()
     try {
-      await (isCancelling(some[0]!) ? cancel(mq, some[0]!.entry as Entry) : publish(mq, some, dedupeMs))
+      await (isCancelling(rows[0]!) ? cancel(mq, rows[0]!.entry as Entry) : publish(mq, rows, dedupeMs))
     } catch (thrown) {
       const error = thrown as GomqError
       // A full table of ids would refuse every row, and empties by itself.
       const isFull = error.code === 'LIMIT_EXCEEDED' && error.message.includes('dedupe-ids-max')
-      if (!REFUSALS.test(error.code) || !mq.isConnected || (isFull && some.length === 1)) throw error
-      if (some.length === 1) return void refused.set(some[0]!, error)
-      const cuts = cutsBetweenFlows(some).slice(0, -1)
-      const middle = cuts[cuts.length >> 1] ?? some.length >> 1
-      await send(some.slice(0, middle))
-      await send(some.slice(middle))
+      const parts = some.length > 1 ? some : flowsOf(rows)
+      if (!REFUSALS.test(error.code) || !mq.isConnected || (isFull && parts.length === 1)) throw error
+      if (parts.length > 1) {
+        await send(parts.slice(0, parts.length >> 1))
+        return send(parts.slice(parts.length >> 1))
+      }
+      const whole = `the flow of ${rows.length} jobs is refused as a whole: ${error.message}`
+      const reason = rows.length === 1 ? error : new GomqError(error.code, whole, { cause: error })
+      for (const row of rows) refused.set(row, reason)
     }
   }
-  if (isCancelling(rows[0]!)) await Promise.all(rows.map((row) => send([row])))
-  else for (const part of apartFromOthersChildren(rows)) await send(part)
+  if (blocks.every(([row]) => isCancelling(row!))) await Promise.all(blocks.map((block) => send([block])))
+  else for (const part of apartFromOthersChildren(blocks)) await send(part)
   return refused
 }
 

@@ -12,13 +12,17 @@ export interface Statement {
 /** Runs a statement. Ours select only text, for the same reason. */
 export type Run = <Row = Record<string, string>>(statement: Statement) => Promise<Row[]>
 
-/** Makes a statement, in which names are SQL and all other values are parameters. */
-export function sql(strings: TemplateStringsArray, ...given: (Name | string | number)[]): Statement {
+/** Makes a statement, in which names and statements are SQL and all other values are parameters. */
+export function sql(strings: TemplateStringsArray, ...given: (Name | Statement | string | number)[]): Statement {
   const parts = [strings[0]!]
   const values: string[] = []
   for (const [i, each] of given.entries()) {
-    if (typeof each === 'object') parts.push(parts.pop()! + each.quoted + strings[i + 1])
-    else {
+    if (typeof each === 'object') {
+      const inner = 'quoted' in each ? { parts: [each.quoted], values: [] } : each
+      parts.push(parts.pop()! + inner.parts[0], ...inner.parts.slice(1))
+      parts.push(parts.pop()! + strings[i + 1])
+      values.push(...inner.values)
+    } else {
       values.push(String(each))
       parts.push(`::text${strings[i + 1]}`)
     }

@@ -2,7 +2,12 @@ import { createHash } from 'node:crypto'
 import { GomqError } from '@gomq/protocol'
 import { type Name, nameOf, type Run, type Statement, sql } from './statement.js'
 
-/** The tables of one outbox. */
+/**
+ * The tables of one outbox.
+ *
+ * The indexed column `cancels` has the handle of what a row cancels. In all other rows it has a mark with the id of the
+ * transaction: `parent 812` for a job with `after`, and else `row 812`. So the relay finds the end of a flow.
+ */
 export class Tables {
   readonly outbox: Name
   readonly handled: Name

@@ -2,7 +2,7 @@ import type { GroupMessage } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import pg from 'pg'
 import { expect, test, vi } from 'vitest'
-import { createOutbox, provideOutbox, type RefusedMessage } from '../src/index.js'
+import { createOutbox, type Outbox, provideOutbox, type RefusedMessage } from '../src/index.js'
 import { usePostgres } from './harness/setting.js'
 
 const setUp = usePostgres()
@@ -274,4 +274,82 @@ test('a repeated flow is dropped as a whole, also at the end of a round, but a c
   await flow('third', [own.id])
   relay()
   expect(await values()).toEqual(['first 0', 'first 1', 'first 2', 'own'])
+})
+
+/** Adds children with this value, and a parent with the name `n`. `between` runs after each child. */
+async function addFlow(
+  outbox: Outbox,
+  client: pg.Client,
+  values: readonly unknown[],
+  between: (i: number) => unknown = () => {},
+): Promise<void> {
+  const after: string[] = []
+  for (const [i, value] of values.entries()) {
+    after.push((await outbox.add(client, 'g', 't/child', value)).id)
+    await between(i)
+  }
+  await outbox.add(client, 'g', 'parents', '', { after, unique: 'n' })
+}
+
+test.each([
+  ['more rows than a round', range(2100), false],
+  ['more bytes than a round', range(4).map((i) => `${i}`.repeat(200_000)), false],
+  ['more rows than a round, written without marks as by release 0.4.0', range(2100), true],
+])('a repeated flow is dropped as a whole with %s', async (_, children, isUnmarked) => {
+  const { outbox, schema, commit, relay, values } = await setUp()
+  for (const _ of range(2))
+    await commit(async (client) => {
+      await addFlow(outbox, client, children)
+      const unmark = `update ${pg.escapeIdentifier(schema)}.gomq_outbox set cancels = null where cancels is not null`
+      if (isUnmarked) await client.query(unmark)
+    })
+  relay()
+  expect(await values()).toEqual(children)
+})
+
+test('a repeated flow is dropped as a whole with savepoints, cancellations and other transactions between its jobs', async () => {
+  const { outbox, mq, commit, relay, values } = await setUp()
+  const old = await mq.group('g').add('old', '')
+  await commit((client) => addFlow(outbox, client, ['a', 'b', 'c']))
+  await commit((client) =>
+    addFlow(outbox, client, ['x', 'y', 'z'], async (i) => {
+      await client.query('savepoint s')
+      await outbox.publish(client, 't/own', i)
+      await outbox.cancel(client, i === 0 ? { group: 'g', id: old.id } : await outbox.add(client, 'g', 'own', ''))
+      await commit(async (other) => {
+        for (const j of range(1100)) await outbox.publish(other, 'other', j)
+      })
+    }),
+  )
+  relay()
+  expect(await values()).toEqual(['a', 'b', 'c', 0, 1, 2])
+  expect(await old.status()).toMatchObject({ state: 'cancelled' })
+})
+
+test('a cancellation inside a flow does not hit the next message with its id', async () => {
+  const { outbox, mq, commit, relay, values } = await setUp()
+  const later = { delayMs: 3_600_000, dedupeId: 'd' }
+  await commit((client) =>
+    addFlow(outbox, client, ['a'], async () => {
+      await outbox.cancel(client, await outbox.publish(client, 'reminders', 'old', later))
+      await outbox.publish(client, 'reminders', 'new', later)
+    }),
+  )
+  relay()
+  expect(await values()).toEqual(['a'])
+  expect(await mq.delayed('reminders').list()).toHaveLength(1)
+})
+
+test.each([
+  ['the broker takes', 12, /^the flow of 13 jobs is refused as a whole: the transaction has \d+ bytes/],
+  ['the relay reads', 72, /^the flow of this job is spread over more than 128000 rows or 64 MiB/],
+])('a flow that is larger than %s is set aside as a whole, and the rows among it go on', async (_, count, message) => {
+  const { outbox, pool, commit, relay, values } = await setUp()
+  const children = range(count).map(() => 'x'.repeat(1_000_000))
+  await commit((client) => addFlow(outbox, client, children, (i) => outbox.publish(client, 't/own', i)))
+  const refused: RefusedMessage[] = []
+  relay({ onRefused: (each) => refused.push(each) })
+  expect(await values()).toEqual(range(count))
+  expect(await outbox.status(pool)).toMatchObject({ refused: count + 1 })
+  expect(refused[0]!.error).toMatchObject({ code: 'LIMIT_EXCEEDED', message: expect.stringMatching(message) })
 })
