@@ -63,8 +63,8 @@ function hasChangeKey({ headers }: Route): boolean {
 }
 
 /**
- * Runs a request with an `Idempotency-Key` once, and repeats its answer. The routes of `STORED_CHANGES` store the answer
- * with their change. For the others a mark is stored first, so that not even a crash lets the request run twice.
+ * Runs a request with an `Idempotency-Key` once, and repeats its answer. The routes of `STORED_CHANGES` store the
+ * answer with their change. For the others a mark is stored first, so that not even a crash lets the request run twice.
  */
 export class RepeatedRequests {
   readonly #broker: Broker
