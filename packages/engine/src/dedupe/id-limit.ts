@@ -19,6 +19,7 @@ export class IdLimit implements Timed {
   readonly #context: EngineContext
   #sweepAtMs = 0
   #warnAtMs = 0
+  #fullSweepAtMs = 0
 
   constructor(context: EngineContext) {
     this.#context = context
@@ -38,12 +39,8 @@ export class IdLimit implements Timed {
 
   /** Whether {@link check} would do nothing for this many more ids. */
   isFarFrom(coming: number): boolean {
-    const { state, queue } = this.#context
-    const count = state.dedupeIds.count + coming
-    return (
-      count < DEDUPE_WARNING_SHARE * this.idsMax &&
-      (queue.featureLevel >= HASHED_IDS_LEVEL || !this.#needsHashes(count))
-    )
+    const count = this.#context.state.dedupeIds.count + coming
+    return count < DEDUPE_WARNING_SHARE * this.idsMax && !this.#needsHashes(coming)
   }
 
   /**
@@ -58,6 +55,7 @@ export class IdLimit implements Timed {
     const { idsMax } = this
     const coming = pending + added
     if (dedupeIds.count + coming > idsMax) this.handleTick(nowMs)
+    if (this.#needsHashes(coming)) this.#sweepFully(nowMs)
     const count = dedupeIds.count + coming
     if (count >= DEDUPE_WARNING_SHARE * idsMax && nowMs >= this.#warnAtMs) {
       this.#warnAtMs = nowMs + DEDUPE_WARNING_MS
@@ -68,10 +66,24 @@ export class IdLimit implements Timed {
         'LIMIT_EXCEEDED',
         `the broker would keep ${count} ids of messages with ${added === 1 ? 'this new one' : `these ${added} new ones`}, and ${idsMax} is the limit; it keeps each id until five minutes after its window; publish with a shorter dedupeMs, or start the broker with a higher --dedupe-ids-max`,
       )
-    if (this.#needsHashes(count)) needFeatureLevel(HASHED_IDS_LEVEL, 'keeping this many ids of messages', nowMs)
+    if (this.#needsHashes(coming)) needFeatureLevel(HASHED_IDS_LEVEL, 'keeping this many ids of messages', nowMs)
   }
 
-  #needsHashes(count: number): boolean {
-    return count > DEDUPE_TEXTS_MAX || this.#context.state.dedupeIds.textLength >= DEDUPE_TEXT_MAX
+  /** Whether the log must get {@link HASHED_IDS_LEVEL} for this many more ids. */
+  #needsHashes(coming: number): boolean {
+    const { state, queue } = this.#context
+    const { dedupeIds, delays } = state
+    // The ids of delayed messages outlast their windows, and a broker of level 3 does not count them then.
+    const isFull = dedupeIds.count + coming > DEDUPE_TEXTS_MAX + delays.count || dedupeIds.textLength >= DEDUPE_TEXT_MAX
+    return isFull && queue.featureLevel < HASHED_IDS_LEVEL
+  }
+
+  /** Removes all expired ids at once, because they must not raise the feature level. */
+  #sweepFully(nowMs: number): void {
+    if (nowMs < this.#fullSweepAtMs) return
+    this.#fullSweepAtMs = nowMs + DEDUPE_SWEEP_MS
+    const { dedupeIds } = this.#context.state
+    // The first call may only finish a round that has begun earlier.
+    for (let round = 0; round < 2; round++) dedupeIds.forget(nowMs, dedupeIds.count)
   }
 }
