@@ -130,6 +130,8 @@ test('the compiler checks the value of a job, also if the call names the type of
   expectTypeOf(group.add<string>).toExtend<Takes<Right>>()
   expectTypeOf(group.add<string>).not.toExtend<Takes<{ kidn: 'a'; range: [1, 2] }>>()
   expectTypeOf(group.add<string>).not.toExtend<Takes<{ kind: 'c'; range: [1, 2] }, [{ keepMs: 1000 }]>>()
+  expectTypeOf(group.add<string>).not.toExtend<Takes<Record<never, never>>>()
+  expectTypeOf(group.add<string>).not.toExtend<Takes<undefined>>()
   type TakesInTransaction<Value> = (name: string, typed: typeof topic, value: Value) => unknown
   expectTypeOf(mq.transaction().add<string>).toExtend<TakesInTransaction<Right>>()
   expectTypeOf(mq.transaction().add<string>).not.toExtend<TakesInTransaction<{ kind: 'a' }>>()

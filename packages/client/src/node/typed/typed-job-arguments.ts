@@ -2,6 +2,9 @@ import type { JobOptions } from '../jobs/job-options.js'
 import type { SchemaInput, StandardSchema } from './standard-schema.js'
 import type { TypedTopic } from './typed-topic.js'
 
+/** The arguments of `add<Result>`. Without options, a value cannot pass for them, as `{}` would. */
+export type TypedJobArguments<Topic> = Arguments<Topic, 2, never> | Arguments<Topic, 3, JobOptions | undefined>
+
 // biome-ignore-start lint/suspicious/noExplicitAny: a typed topic of one schema is no typed topic of `StandardSchema`
 /**
  * The arguments of `add<Result>(topic, value, options)`, with a value that matches the topic's schema.
@@ -12,16 +15,13 @@ import type { TypedTopic } from './typed-topic.js'
  *
  * @typeParam Topic  inferred only in a call without type arguments, for which the next overload has the exact check
  */
-export interface TypedJobArguments<Topic> extends ReadonlyArray<any> {
+interface Arguments<Topic, Length extends number, Options> extends ReadonlyArray<any> {
   readonly 0: Topic & TypedTopic<any>
   readonly 1: unknown extends Topic ? Literal : never
   readonly 2?: JobOptions | undefined
-  readonly length: 2 | 3
+  readonly length: Length
   forEach(
-    visit: <S extends StandardSchema>(
-      argument: TypedTopic<S> | SchemaInput<S> | JobOptions | undefined,
-      ...rest: any[]
-    ) => void,
+    visit: <S extends StandardSchema>(argument: TypedTopic<S> | SchemaInput<S> | Options, ...rest: any[]) => void,
   ): void
 }
 // biome-ignore-end lint/suspicious/noExplicitAny: see above
