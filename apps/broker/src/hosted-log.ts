@@ -88,10 +88,14 @@ export class HostedLog {
     return this.#archiver
   }
 
-  /** The highest feature level to which this broker lets the log be raised. */
+  /** The highest feature level of a log that this broker can read. */
   get featureLevelMax(): number {
-    const { featureLevelMax = FEATURE_LEVEL_MAX, featureLevelHeld = featureLevelMax } = this.#options
-    return Math.min(featureLevelMax, featureLevelHeld)
+    return this.#options.featureLevelMax ?? FEATURE_LEVEL_MAX
+  }
+
+  /** The highest feature level to which this broker lets the log be raised. */
+  get #featureLevelAllowed(): number {
+    return Math.min(this.featureLevelMax, this.#options.featureLevelHeld ?? FEATURE_LEVEL_MAX)
   }
 
   get stats(): Readonly<Record<string, number>> {
@@ -154,8 +158,8 @@ export class HostedLog {
       )
     const ownOutage = () => this.#disk.outage
     const parts = { log, handler: roles, appliedOffset: () => roles.appliedOffset, ownOutage, quietly, skipOffsets }
-    const { featureLevelMax } = this
-    const about = { brokerId, version: this.#options.brokerVersion, featureLevelMax, startedAtMs: scheduler.nowMs() }
+    const levels = { featureLevelMax: this.featureLevelMax, featureLevelAllowed: this.#featureLevelAllowed }
+    const about = { brokerId, version: this.#options.brokerVersion, ...levels, startedAtMs: scheduler.nowMs() }
     this.#replication =
       cluster?.replicate({ ...parts, scrubbedTo: () => this.#cleaning?.scrubs.scrubbedTo ?? 0 }) ??
       new SoloReplication({ ...parts, ...about })
@@ -278,18 +282,18 @@ export class HostedLog {
   }
 
   #makeState(): CommittedState {
-    const { scheduler, featureLevelMax = FEATURE_LEVEL_MAX } = this.#options
+    const { scheduler } = this.#options
     const state: CommittedState = new CommittedState({
-      featureLevelMax,
+      featureLevelMax: this.featureLevelMax,
       dedupeKey: this.#options.dedupeKey,
       wake: () => void scheduler.schedule(0, () => state.handleTurn()),
       onFeatureLevel: (featureLevel, release) => {
         if (featureLevel <= this.#loggedLevel) return
         this.#loggedLevel = featureLevel
         this.#options.log.info({ featureLevel, release }, 'versions before this release cannot read the log')
-        if (featureLevel > this.featureLevelMax)
+        if (featureLevel > this.#featureLevelAllowed)
           this.#options.log.warn(
-            { featureLevel, featureLevelMax: this.featureLevelMax },
+            { featureLevel, featureLevelHeld: this.#featureLevelAllowed },
             'the log is above --feature-level-max already, and a level never goes down; it is held where it is',
           )
       },

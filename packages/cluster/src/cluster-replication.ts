@@ -34,6 +34,8 @@ export interface ClusterReplicationOptions {
   readonly version: string
   /** The highest feature level that this broker can read; `FEATURE_LEVEL_MAX` by default. */
   readonly featureLevelMax?: number | undefined
+  /** The level of the log is not raised above this one. The broker still reads a log that has a higher level. */
+  readonly featureLevelHeld?: number | undefined
   /** Number of brokers in the cluster. Used only when the cluster is formed. */
   readonly replicas: number
   /** Start time of the process, ms since 1970. Only shown to operators. */
@@ -98,9 +100,8 @@ export class ClusterReplication implements Replication {
   /** The cluster as this broker sees it. */
   get status(): ClusterStatus {
     const { addresses, version, startedAtMs } = this.#options
-    const featureLevelMax = this.#featureLevelMax
     return statusOf(
-      { ...this.#outageFacts, addresses, version, featureLevelMax, startedAtMs, scrubbedTo: this.#scrubbedTo },
+      { ...this.#outageFacts, addresses, version, ...this.#levels, startedAtMs, scrubbedTo: this.#scrubbedTo },
       this.#nowMs(),
     )
   }
@@ -216,7 +217,7 @@ export class ClusterReplication implements Replication {
         ...replica.self,
         addresses: this.#options.addresses,
         version: this.#options.version,
-        featureLevelMax: this.#featureLevelMax,
+        ...this.#levels,
         startedAtMs: this.#options.startedAtMs,
         isEmpty: replica.isEmpty,
       }),
@@ -227,8 +228,10 @@ export class ClusterReplication implements Replication {
     this.#tick = clock.schedule(TICK_MS, () => this.#handleTick())
   }
 
-  get #featureLevelMax(): number {
-    return this.#options.featureLevelMax ?? FEATURE_LEVEL_MAX
+  /** The feature levels as the broker registers them. */
+  get #levels(): { readonly featureLevelMax: number; readonly featureLevelReadable?: number } {
+    const { featureLevelMax: readable = FEATURE_LEVEL_MAX, featureLevelHeld: held = readable } = this.#options
+    return held < readable ? { featureLevelMax: held, featureLevelReadable: readable } : { featureLevelMax: readable }
   }
 
   async #recover(): Promise<void> {

@@ -1,16 +1,17 @@
 import { type Epoch, FEATURE_LEVEL_MIN, type Offset } from '@gomq/protocol'
-import type { BrokerAddresses, ClusterView, Replica as Copy } from './cluster-view.js'
+import type { BrokerAddresses, ClusterView, Replica as Copy, RegisteredBroker } from './cluster-view.js'
 import type { LinkId } from './core/ready.js'
 import type { Replica } from './core/replica.js'
 import { includesReplica, isSameReplica } from './core/same-replica.js'
 import { coordinatorTroubleOf, type OutageFacts, outageOf } from './outage.js'
 import type { BrokerStatus, ClusterStatus } from './replication.js'
 
+type RegisteredLevels = Pick<RegisteredBroker, 'featureLevelMax' | 'featureLevelReadable'>
+
 /** The facts from which a status is computed. */
-export interface StatusFacts extends OutageFacts {
+export interface StatusFacts extends OutageFacts, RegisteredLevels {
   readonly addresses: BrokerAddresses
   readonly version: string
-  readonly featureLevelMax: number
   readonly startedAtMs: number | undefined
   /** What the member at each link has said of its scrubs. */
   readonly scrubbedTo?: ReadonlyMap<LinkId, number>
@@ -58,13 +59,19 @@ function brokersOf(facts: StatusFacts, view: ClusterView | undefined): BrokerSta
       role: isSelf ? (replica?.role ?? 'joining') : isLeading ? 'leader' : hasLeft ? 'gone' : 'member',
       addresses: isSelf ? facts.addresses : registered?.addresses,
       version: isSelf ? facts.version : (registered?.version ?? ''),
-      featureLevelMax: isSelf ? facts.featureLevelMax : registered && (registered.featureLevelMax ?? FEATURE_LEVEL_MIN),
+      ...levelsOf(isSelf ? facts : registered),
       startedAtMs: isSelf ? facts.startedAtMs : registered?.startedAtMs,
       isInSync: includesReplica(view?.inSync?.members ?? [], copy),
       logEndOffset,
       lag: replica?.leadership === undefined || logEndOffset === undefined ? undefined : end - logEndOffset,
     }
   })
+}
+
+function levelsOf(stated: RegisteredLevels | undefined): Pick<BrokerStatus, 'featureLevelMax' | 'featureLevelHeld'> {
+  if (stated === undefined) return { featureLevelMax: undefined }
+  const { featureLevelMax: allowed = FEATURE_LEVEL_MIN, featureLevelReadable: readable = allowed } = stated
+  return { featureLevelMax: readable, ...(allowed < readable && { featureLevelHeld: allowed }) }
 }
 
 /**

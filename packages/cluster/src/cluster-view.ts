@@ -30,10 +30,12 @@ export interface RegisteredBroker extends Replica {
   /** Version of the software. */
   readonly version: string
   /**
-   * The highest feature level that the broker can read. Undefined for the first release, which does not publish it and
-   * reads level 1.
+   * The highest feature level to which the broker lets the log be raised; leaders of all releases obey this field.
+   * Undefined for the first release, which does not publish it and reads level 1.
    */
   readonly featureLevelMax?: number | undefined
+  /** The highest feature level that the broker can read; undefined: `featureLevelMax`, because it is not held. */
+  readonly featureLevelReadable?: number | undefined
   /**
    * Start time of the broker's process by its own clock, ms since 1970; undefined if the broker does not publish it.
    */

@@ -2,7 +2,7 @@ import { FEATURE_LEVEL_MIN, type ReadableLevel } from '@gomq/protocol'
 import type { ClusterStatus } from './replication.js'
 
 /**
- * The highest feature level that all brokers of a cluster can read, including those that are not in sync. A broker that
+ * The highest feature level that all brokers of a cluster allow, including those that are not in sync. A broker that
  * is not running may return with any version, so it counts as a broker of the first release.
  */
 export function readableLevelOf({ brokers, replicas }: ClusterStatus): ReadableLevel {
@@ -14,7 +14,7 @@ export function readableLevelOf({ brokers, replicas }: ClusterStatus): ReadableL
     }
   if (brokers.length < replicas)
     return { level: FEATURE_LEVEL_MIN, reason: `only ${brokers.length} of ${replicas} brokers are there` }
-  const levels = brokers.map(({ featureLevelMax = FEATURE_LEVEL_MIN }) => featureLevelMax)
+  const levels = brokers.map((each) => each.featureLevelHeld ?? each.featureLevelMax ?? FEATURE_LEVEL_MIN)
   const level = Math.min(...levels)
   const oldest = brokers
     .filter((_, i) => levels[i] === level)

@@ -15,6 +15,8 @@ export interface BrokerStatus extends Replica {
   readonly version: string
   /** The highest feature level that it can read; undefined if it is gone. */
   readonly featureLevelMax?: number | undefined
+  /** The lower level above which it does not let the log be raised; undefined if it is not held. */
+  readonly featureLevelHeld?: number | undefined
   /** Start time by its own clock, ms since 1970; undefined if unknown. */
   readonly startedAtMs: number | undefined
   readonly isInSync: boolean

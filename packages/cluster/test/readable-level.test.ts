@@ -20,6 +20,9 @@ test('a cluster can read the feature level that all its brokers can read, which 
     level: 1,
     reason: `${back.node.id} (@gomq/broker 0.0.0) reads up to 1, or is held there by --feature-level-max`,
   })
+  expect(leader.node.replication.status.brokers).toContainEqual(
+    expect.objectContaining({ id: back.node.id, featureLevelMax: FEATURE_LEVEL_MAX, featureLevelHeld: 1 }),
+  )
   start(older!.node.id, back.crash())
   await clock.run(10_000)
   expect(readable().level).toBe(FEATURE_LEVEL_MAX)

@@ -81,7 +81,7 @@ export async function joinCluster(
         id,
         addresses: addressesOf(configuration),
         version: GOMQ_VERSION,
-        featureLevelMax: configuration.featureLevelMax,
+        featureLevelHeld: configuration.featureLevelMax,
         startedAtMs: Math.round(performance.timeOrigin),
         replicas: configuration.replicas,
         leaseMs,

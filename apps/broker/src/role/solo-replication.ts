@@ -13,6 +13,7 @@ export class SoloReplication implements Replication {
   readonly #brokerId: string
   readonly #version: string
   readonly #featureLevelMax: number
+  readonly #featureLevelAllowed: number
   readonly #startedAtMs: number
   readonly #epoch: Epoch
   readonly #ownOutage: () => Outage | undefined
@@ -24,6 +25,8 @@ export class SoloReplication implements Replication {
     brokerId: string
     version: string
     featureLevelMax: number
+    /** Below `featureLevelMax` if the level is held. */
+    featureLevelAllowed: number
     startedAtMs: number
     ownOutage(): Outage | undefined
   }) {
@@ -32,6 +35,7 @@ export class SoloReplication implements Replication {
     this.#brokerId = parts.brokerId
     this.#version = parts.version
     this.#featureLevelMax = parts.featureLevelMax
+    this.#featureLevelAllowed = parts.featureLevelAllowed
     this.#startedAtMs = parts.startedAtMs
     this.#ownOutage = parts.ownOutage
     this.#epoch = epoch((parts.log.epochStarts.at(-1)?.epoch ?? 0) + 1)
@@ -56,6 +60,7 @@ export class SoloReplication implements Replication {
           addresses: undefined,
           version: this.#version,
           featureLevelMax: this.#featureLevelMax,
+          ...(this.#featureLevelAllowed < this.#featureLevelMax && { featureLevelHeld: this.#featureLevelAllowed }),
           startedAtMs: this.#startedAtMs,
           isInSync: true,
           logEndOffset,
@@ -68,7 +73,7 @@ export class SoloReplication implements Replication {
   }
 
   get readableLevel(): ReadableLevel {
-    const level = this.#featureLevelMax
+    const level = this.#featureLevelAllowed
     return { level, reason: `this broker is held at ${level} by --feature-level-max` }
   }
 

@@ -1,4 +1,5 @@
 import type { ClusterReplication } from '@gomq/cluster'
+import { FEATURE_LEVEL_MAX } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { silentLog } from '../../src/broker-log.js'
 import { joinCluster } from '../../src/node/cluster.js'
@@ -16,5 +17,7 @@ test('a member announces its --feature-level-max', async () => {
   const { membership } = await joinCluster(configuration, memoryDisk().mount(), silentLog, undefined)
   // It is not started, so it connects to nothing and needs no real log.
   const replication = membership.replicate({ log: { storeId: 's' } } as never) as ClusterReplication
-  expect(replication.status.brokers).toMatchObject([{ id: 'a', featureLevelMax: 3 }])
+  expect(replication.status.brokers).toMatchObject([
+    { id: 'a', featureLevelMax: FEATURE_LEVEL_MAX, featureLevelHeld: 3 },
+  ])
 })

@@ -2,6 +2,7 @@ import { FEATURE_LEVEL_MAX, type GroupSettingsPart } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { Broker } from '../../src/broker.js'
 import { type BrokerLog, silentLog } from '../../src/broker-log.js'
+import { brokerHandlers } from '../../src/node/admin/broker-handlers.js'
 import { memoryDisk, openBroker } from '../harness/memory-broker.js'
 import { MemoryClient } from '../harness/memory-client.js'
 import { openPair } from '../harness/memory-replication.js'
@@ -60,6 +61,10 @@ test('a broker that holds the level refuses what needs a higher one, and still s
   await need(late, 3)
   await expect(need(late, 4)).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
   expect(warnings).toEqual([expect.stringContaining('above --feature-level-max')])
+  expect(await brokerHandlers(late).getCluster({}, undefined as never)).toMatchObject({
+    featureLevel: 3,
+    brokers: [{ featureLevelMax: FEATURE_LEVEL_MAX, featureLevelHeld: 2 }],
+  })
 })
 
 test('a leader raises the level when all brokers can read it, and a member that was downgraded meanwhile stops there', async () => {

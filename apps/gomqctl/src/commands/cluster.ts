@@ -87,8 +87,10 @@ function columnsOf({ epoch, highWatermark, featureLevel }: ClusterInfo): Columns
     ['VERSION', ({ version }) => version],
     [
       'FEATURE LEVEL',
-      ({ featureLevelMax }) =>
-        featureLevel == null ? undefined : cellOf(featureLevelMax, (max) => `${featureLevel} of ${max}`),
+      ({ featureLevelMax, featureLevelHeld }) => {
+        const held = featureLevelHeld === undefined ? '' : ` (held at ${featureLevelHeld})`
+        return featureLevel == null ? undefined : cellOf(featureLevelMax, (max) => `${featureLevel} of ${max}${held}`)
+      },
     ],
   ]
 }

@@ -35,6 +35,12 @@ test('the brokers are shown with their positions; unknown values are dashes, and
   )
 })
 
+test('a broker that holds the feature level says so, beside the level that it reads', async () => {
+  const brokers = [{ ...CLUSTER.brokers[0], featureLevelMax: 4, featureLevelHeld: 3 }]
+  const { stdout } = await against('cluster', [{ ...CLUSTER, featureLevel: 4, brokers }])
+  expect(stdout).toMatch(/\t4 of 4 \(held at 3\)\n$/)
+})
+
 test('a single broker of the first release has no feature level, and no addresses on a terminal', async () => {
   const answer = { ...CLUSTER, featureLevel: undefined, brokers: [{ id: 'b1', role: 'leader', version: '0.1.0' }] }
   expect((await against('cluster', [answer])).stdout).toBe('b1\tleader\t3\t\t12\t\tno\t\t\t\t\t0.1.0\t\n')

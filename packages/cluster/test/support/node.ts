@@ -34,7 +34,7 @@ export interface NodeOptions {
   readonly disk: Disk
   readonly onFailure: (error: Error) => void
   readonly recovery?: Omit<ClusterRecovery, 'skipOffsets'> | undefined
-  readonly featureLevelMax?: number | undefined
+  readonly featureLevelHeld?: number | undefined
 }
 
 /**
@@ -85,7 +85,7 @@ export class Node implements ReplicationHandler {
       id,
       addresses: { tcp: `${id}:9000`, http: `${id}:8000`, replication: id },
       version: '0.0.0',
-      featureLevelMax: options.featureLevelMax,
+      featureLevelHeld: options.featureLevelHeld,
       replicas: options.replicas,
       leaseMs: 5000,
       lagMs: 3000,

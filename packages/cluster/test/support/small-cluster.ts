@@ -23,7 +23,7 @@ export function world() {
     id: string,
     disk?: Disk,
     recovery?: NodeOptions['recovery'],
-    featureLevelMax?: number,
+    featureLevelHeld?: number,
     /** Changes the messages that the broker receives. */
     received: MessageChange = sameMessage,
   ) => {
@@ -37,7 +37,7 @@ export function world() {
       coordinator: client,
       transport: received === sameMessage ? transport : changedTransport(transport, received),
     }
-    const node = new Node({ id, replicas: 3, ...ports, disk: made, onFailure, recovery, featureLevelMax })
+    const node = new Node({ id, replicas: 3, ...ports, disk: made, onFailure, recovery, featureLevelHeld })
     node.replication.start()
     let isOver = false
     const crash = () => {

@@ -51,6 +51,7 @@ function brokerJson(status: BrokerStatus): BrokerInfo {
     addresses: addresses ?? null,
     version,
     featureLevelMax: featureLevelMax ?? null,
+    ...(status.featureLevelHeld !== undefined && { featureLevelHeld: status.featureLevelHeld }),
     startedAtMs: startedAtMs ?? null,
     isInSync,
     logEndOffset: logEndOffset ?? null,

@@ -1,7 +1,7 @@
 import { digits, flag, oneOf, required, wholeNumber } from '../field.js'
 import type { NoInput, Operation } from '../operation.js'
 import { REPLICAS_MAX } from '../parts/replicas.js'
-import { boolean, count, integer, list, literal, nullable, object, series, string } from '../shape.js'
+import { boolean, count, integer, list, literal, nullable, object, optional, series, string } from '../shape.js'
 
 /** The version of a broker, and that of the gomqctl released with it. */
 export interface Versions {
@@ -30,6 +30,8 @@ export interface BrokerInfo {
   readonly version: string
   /** The highest feature level of a log that it reads. */
   readonly featureLevelMax: number | null
+  /** Its `--feature-level-max`, if that is lower: the level of the log is not raised above it. */
+  readonly featureLevelHeld?: number
   readonly startedAtMs: number | null
   /** Whether it has everything that is acknowledged, and may be elected. */
   readonly isInSync: boolean
@@ -69,6 +71,9 @@ const BROKER = object<BrokerInfo>({
   ),
   version: string(),
   featureLevelMax: nullable(count('The highest feature level of a log that it reads; null for a broker that is gone.')),
+  featureLevelHeld: optional(
+    count('Its `--feature-level-max`, if that is lower: the level of the log is not raised above it.'),
+  ),
   startedAtMs: nullable(
     count('When its process started, ms since 1970 by its clock; null where this broker does not know.'),
   ),
