@@ -30,6 +30,13 @@ const OTHER_WORDS = 'Texts for people may have other words: what `gomqctl` write
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
     ground: 'wrong',
+    reason: 'The message was still delivered, and the count said that it had begun or was done.',
+    line: '`group.cancel()` throws `UNSUPPORTED_FEATURE` for a message that is new to its group',
+    releases: ['0.4.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'wrong',
     reason: 'A setting was dropped in silence, and a correct request was called a mistake.',
     line: "A consumer with `mqttErrors: 'retry'` is refused by a broker before 0.4.0",
     releases: ['0.4.0'],

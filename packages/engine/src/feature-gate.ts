@@ -1,6 +1,8 @@
 import { FEATURE_LEVEL_MAX, GomqError, type ReadableLevel } from '@gomq/protocol'
 import type { EngineContext } from './engine-context.js'
 
+type GateContext = Pick<EngineContext, 'queue' | 'options'>
+
 /** A broker without a cluster can read everything that it writes itself. */
 const OWN: ReadableLevel = { level: FEATURE_LEVEL_MAX, reason: 'this version reads no higher level' }
 
@@ -9,20 +11,21 @@ const OWN: ReadableLevel = { level: FEATURE_LEVEL_MAX, reason: 'this version rea
  * raised only when a feature needs it. So an operator who has only upgraded can still go back to the older version
  * (docs/decisions/0031).
  */
-export function needFeatureLevel(
-  { queue, options }: Pick<EngineContext, 'queue' | 'options'>,
-  level: number,
-  what: string,
-  nowMs: number,
-): void {
-  if (queue.featureLevel >= level) return
+export function needFeatureLevel(context: GateContext, level: number, what: string, nowMs: number): void {
+  const refusal = levelRefusal(context, level, what)
+  if (refusal !== undefined) throw refusal
+  if (context.queue.featureLevel < level) context.queue.raiseFeatureLevel(level, nowMs)
+}
+
+/** The error that {@link needFeatureLevel} would throw; undefined: the log has the level, or can get it. */
+export function levelRefusal({ queue, options }: GateContext, level: number, what: string): GomqError | undefined {
+  if (queue.featureLevel >= level) return undefined
   const readable = options.readableLevel?.() ?? OWN
-  if (readable.level < level)
-    throw new GomqError(
-      'UNSUPPORTED_FEATURE',
-      `${what} needs feature level ${level}, and not every broker is known to allow it: ${readable.reason}; 'gomqctl cluster' shows what each one allows`,
-    )
-  queue.raiseFeatureLevel(level, nowMs)
+  if (readable.level >= level) return undefined
+  return new GomqError(
+    'UNSUPPORTED_FEATURE',
+    `${what} needs feature level ${level}, and not every broker is known to allow it: ${readable.reason}; 'gomqctl cluster' shows what each one allows`,
+  )
 }
 
 /** Like {@link needFeatureLevel}, for what the broker can do without. @returns whether the log has the level now */

@@ -243,9 +243,11 @@ Examples:
 For the group they are done: they are not delivered again, and do not become dead letters.
 --dry-run counts only those that wait for a retry.
 `,
-    action: async ({ call, report }, selection: MessageSelection) => {
+    action: async ({ call, report, notes }, selection: MessageSelection) => {
       const answer = await call(selection)
       await report(countText(selection, answer.cancelled, 'cancelled'), answer)
+      if (answer.unsupported !== undefined)
+        notes.warn(`some messages are not cancelled: ${printable(answer.unsupported)}`)
     },
   })
   addMessageVerb(groups, 'redrive', {

@@ -1,4 +1,4 @@
-import { PacketType } from '@gomq/protocol'
+import { type Offset, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { GroupBench, texts } from '../support/group-bench.js'
 
@@ -36,5 +36,25 @@ test.each(CLIENTS)(
     bench.commitAll()
     expect(bench.take(1)).toContainEqual(expect.objectContaining({ requestId: 99, count: level === 4 ? 2 : 1 }))
     expect(bench.state.featureLevel).toBe(level)
+  },
+)
+
+test.each(CLIENTS)(
+  'while the level is held, only a client that can mean a new message is refused: %s',
+  (_, features, level) => {
+    const bench = new GroupBench({ readableLevel: () => ({ level: 3, reason: 'b2 is held' }) })
+    bench.features = [...features]
+    bench.join(1, 'g', { messages: 1 })
+    for (const text of ['retried', 'held', 'new']) bench.publishFrom('jobs/a', [text])
+    bench.settle(1, bench.takeHanded(1), 'retry', { delayMs: 60_000 })
+    const [retried, , fresh] = bench.stored('jobs/a').map(({ offset }) => offset as Offset)
+    const cancel = (...offsets: Offset[]) => {
+      bench.packet(1, { type: PacketType.RETRYREQ, requestId: 99, group: 'g', isCancelled: true, offsets })
+      bench.commitAll()
+      return bench.take(1).filter((packet) => 'requestId' in packet && packet.requestId === 99)
+    }
+    const refusal = { code: 'UNSUPPORTED_FEATURE', message: expect.stringMatching(/new message needs.*b2 is held/) }
+    expect(cancel(fresh!, retried!)).toMatchObject([level === 4 ? refusal : { count: 1 }])
+    expect(cancel(retried!)).toMatchObject([{ count: level === 4 ? 1 : 0 }])
   },
 )

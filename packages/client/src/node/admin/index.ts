@@ -2,6 +2,7 @@ export type {
   AddedJob,
   ArchiveStatus,
   BrokerInfo,
+  CancelResult,
   ClientInfo,
   ClusterInfo,
   ConsumerInfo,

@@ -94,7 +94,11 @@ export class GroupQueries {
 
   /** Handles RETRYREQ. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
   retry(connection: Connection, packet: RetryreqPacket, nowMs: number): void {
-    const answerOf = (count: number) => ({ type: PacketType.RETRYRESP, requestId: packet.requestId, count })
+    const { requestId } = packet
+    const answerOf = (result: number | GomqError) =>
+      result instanceof GomqError
+        ? { type: PacketType.ERROR, requestId, code: result.code, message: result.message }
+        : { type: PacketType.RETRYRESP, requestId, count: result }
     this.#context.calls.once(connection, packet, answerOf, (reply) => this.#retry(connection, packet, nowMs, reply))
   }
 
@@ -102,11 +106,16 @@ export class GroupQueries {
     connection: Connection,
     { group: name, isCancelled, offsets }: RetryreqPacket,
     nowMs: number,
-    reply: Reply<number>,
+    reply: Reply<number | GomqError>,
   ): void {
     checkManagesGroup(new Principal(this.#context.authorizer, connection.identity), this.#groupOf(name))
-    if (isCancelled && (connection.knowsLevel4 || this.#context.queue.featureLevel >= JOBS_LEVEL))
-      return this.#commands.cancelUnbegun(name, offsets, reply)
+    if (isCancelled && (connection.knowsLevel4 || this.#context.queue.featureLevel >= JOBS_LEVEL)) {
+      const handleUnsupported = (error: GomqError) => {
+        reply(error)
+        return false
+      }
+      return this.#commands.cancelUnbegun(name, offsets, Object.assign(reply, { handleUnsupported }))
+    }
     const waiting = this.#listing.waitingAmong(name, [...new Set(offsets)] as Offset[])
     this.#commands[isCancelled ? 'cancel' : 'retryNow'](name, waiting, nowMs, reply)
   }

@@ -1,14 +1,26 @@
-import { baseOffsetOf, isExpired, isHole, nextOffsetOf, topicOf } from '@gomq/protocol'
+import { baseOffsetOf, type GomqError, isExpired, isHole, nextOffsetOf, topicOf } from '@gomq/protocol'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
-import { tryFeatureLevel } from '../../feature-gate.js'
+import { levelRefusal, tryFeatureLevel } from '../../feature-gate.js'
 import type { LogReads } from '../../log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
+import { storedWaitOf } from '../../state/groups/stored-wait.js'
 import { JOBS_LEVEL } from '../../state/jobs/job-records.js'
 import { firstNewIn } from '../backlogs/first-new.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupWork } from '../group-work.js'
 import type { MessageKey } from '../messages/message-key.js'
+
+const FEATURE = 'cancelling a new message'
+
+/** Gets the number of cancelled messages. */
+export interface CancelReply extends Reply<number> {
+  /**
+   * Called before any change if some of the messages need a feature level that the log cannot get.
+   * @returns whether the other messages are still cancelled. If not, the reply itself is not called
+   */
+  readonly handleUnsupported?: (error: GomqError) => boolean
+}
 
 /** What the log says about a stored batch. */
 interface Stored {
@@ -30,7 +42,7 @@ export class UnbegunCancelling {
   }
 
   /** @param reply  gets the number of cancelled messages when that has committed. Other offsets are ignored */
-  cancel(name: string, given: readonly number[], reply: Reply<number>): void {
+  cancel(name: string, given: readonly number[], reply: CancelReply): void {
     const { state, delivery, queue } = this.#context
     const offsets = [...new Set(given)].filter((offset) => offset < delivery.highWatermark)
     // Only the log knows whether an offset that the group has not reached is one of its messages.
@@ -51,6 +63,9 @@ export class UnbegunCancelling {
             const stored = kept.get(offset)
             return stored?.keys.has(offset) && offset >= firstNew(stored.topic, stored.keys.get(offset))
           }
+          const refusal = levelRefusal(this.#context, JOBS_LEVEL, FEATURE)
+          const isRefused = refusal !== undefined && this.#hasNew(work, offsets, isNew)
+          if (isRefused && reply.handleUnsupported?.(refusal) === false) return
           const { count, marked, handleCommitted } = this.#cancel(work, offsets, isNew, nowMs)
           if (count === 0) return queue.whenCommitted(() => reply(0))
           const records: ControlRecord[] = marked.length === 0 ? [] : [{ kind: 'cancelled', name, offsets: marked }]
@@ -71,11 +86,24 @@ export class UnbegunCancelling {
     })
   }
 
+  /**
+   * Whether a message waits for its first attempt where only a mark can cancel it. A retry that has just reached a
+   * client does not count, because a program that cancels what it has listed as waiting must not fail by that race.
+   */
+  #hasNew(work: GroupWork, offsets: readonly number[], isNew: (offset: number) => unknown): boolean {
+    const { state } = this.#context
+    const { unbegun } = work
+    const isFirst = (offset: number) => {
+      const wait = storedWaitOf(state, state.groups.get(work.name)!, offset, work.inheritedMs)
+      return wait === undefined || (wait.reason === 'reserved' && wait.failures === 0)
+    }
+    return offsets.some((offset) => isNew(offset) || (unbegun.has(offset) && isFirst(offset)))
+  }
+
   #cancel(work: GroupWork, offsets: readonly number[], isNew: (offset: number) => unknown, nowMs: number) {
     const { unbegun } = work
     const { inherited } = work.messages
-    // While a broker of the cluster is too old, only those messages are cancelled that were before.
-    const mayMark = () => tryFeatureLevel(this.#context, JOBS_LEVEL, 'cancelling a new message', nowMs)
+    const mayMark = () => tryFeatureLevel(this.#context, JOBS_LEVEL, FEATURE, nowMs)
     const isMarked = (offset: number) =>
       !work.messages.isCancelled(offset) && (unbegun.has(offset) || inherited.has(offset) || isNew(offset)) && mayMark()
     const left = offsets.filter((offset) => !inherited.hasBegun(offset))

@@ -269,12 +269,25 @@ export const retryNow: Operation<MessageSelection, MessageCount<'retried'>> = me
   { name: string(), retried: count('Messages that are retried, or would be.'), dryRun: DRY_RUN },
 )
 
-export const cancelRetries: Operation<MessageSelection, MessageCount<'cancelled'>> = messageChange<
-  MessageCount<'cancelled'>
->(
+/** The answer to a cancellation. */
+export interface CancelResult extends MessageCount<'cancelled'> {
+  /** Why new messages among the offsets are not cancelled; missing if none was left out. */
+  readonly unsupported?: string
+}
+
+export const cancelRetries: Operation<MessageSelection, CancelResult> = messageChange<CancelResult>(
   '/v1/groups/cancel',
   'Cancels the given messages that a consumer group has not begun, or else all that wait for a retry. They are not delivered again, and do not become dead letters. A dry run counts only retries.',
-  { name: string(), cancelled: count('Messages that are cancelled, or would be.'), dryRun: DRY_RUN },
+  {
+    name: string(),
+    cancelled: count('Messages that are cancelled, or would be.'),
+    unsupported: optional(
+      string(
+        'New messages among the offsets are not cancelled, because the feature level cannot rise. This text says why.',
+      ),
+    ),
+    dryRun: DRY_RUN,
+  },
 )
 
 /** The answer to a purge. */

@@ -1,6 +1,7 @@
 import { isDate } from 'node:util/types'
 import type { TenantChange, TenantInfo } from '@gomq/protocol'
 import type {
+  CancelResult,
   ConsumerInfo,
   DeadLetterInfo,
   GroupInfo,
@@ -143,7 +144,7 @@ export class GroupsAdmin {
    * Cancels the messages at `offsets` that the group has not begun, or else all that wait for a retry. They are not
    * delivered again, and do not become dead letters. A dry run counts only those that wait for a retry.
    */
-  cancel(name: string, options?: MessageSelectionOptions): Promise<MessageCount<'cancelled'>> {
+  cancel(name: string, options?: MessageSelectionOptions): Promise<CancelResult> {
     return this.#calls.call('cancelRetries', { name }, options)
   }
 }
