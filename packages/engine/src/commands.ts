@@ -45,6 +45,8 @@ export interface Commands {
   readonly schedules: Pick<Scheduling, 'afterPassedRuns' | 'put' | 'pause' | 'resume' | 'run' | 'remove'>
   /** Jobs. Each method checks the rights of its caller, but `add` not the right to publish. */
   readonly jobs: Pick<JobRequests, 'ask' | 'cancel' | 'idAt'> & { readonly add: Transacting['addJobs'] }
+  /** @internal Calls `then` when the jobs that committed changes have dropped, such as a purge, are cancelled. */
+  whenJobsReviewed?(then: () => void): void
   /** @internal For tests and the simulator: the open jobs that nothing will move; undefined: not at rest. */
   strandedJobs?(nowMs: number): string[] | undefined
   /** Delayed messages that are not due yet. */

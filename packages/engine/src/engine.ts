@@ -223,6 +223,7 @@ export class Engine extends DeprecatedEngineMethods {
         cancel: (...given) => requests.cancel(...given),
         idAt: (offset) => requests.idAt(offset),
       },
+      whenJobsReviewed: (then) => this.#jobs.whenReviewed(then),
       strandedJobs: (nowMs) => this.#jobs.stranded(nowMs),
       needFeatureLevel: this.#context.needFeatureLevel,
     }

@@ -93,7 +93,7 @@ export function GroupStep(props: {
           .
           <Attempts failures={failures} last={props.group} />
           {props.group.isDiscarded ? (
-            <p>The dead letter was discarded.</p>
+            <p>It cannot be redriven: its dead letter was discarded, or a seek has dropped it.</p>
           ) : mayChange ? (
             <div class="buttons">
               <Change

@@ -133,7 +133,7 @@ function* aboutGroup(group: MessageInGroup, { offset, gone }: MessageHistory, no
       yield `group ${name}: dead letter${since == null ? '' : ` since ${momentText(since, nowMs)}`}${attempts == null ? '' : ` after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}`}${because}`
       yield* detailLines(failures.at(-1)?.details)
       yield* failureLines(earlier, nowMs)
-      if (group.isDiscarded) yield '  the dead letter was discarded'
+      if (group.isDiscarded) yield '  it cannot be redriven: its dead letter was discarded, or a seek has dropped it'
       else if (gone === 'unknown' || gone === 'expired') yield `${command('discard', `${offset}`)}   discards it`
       else yield `${command('redrive', `${offset}`)}   delivers it again`
       break

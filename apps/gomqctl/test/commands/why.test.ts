@@ -58,7 +58,7 @@ test('the name of a group is quoted for the shell in the commands', () => {
   const dead = { ...GROUP, group: "it's $&", state: 'dead' as const }
   expect(textOf({ groups: [dead] }).at(-1)).toBe("  gomqctl groups redrive 'it'\\''s $&' 812   delivers it again")
   expect(textOf({ gone: 'unknown', groups: [dead] }).at(-1)).toMatch(/groups discard .* 812 {3}discards it$/)
-  expect(textOf({ groups: [{ ...dead, isDiscarded: true }] }).at(-1)).toBe('  the dead letter was discarded')
+  expect(textOf({ groups: [{ ...dead, isDiscarded: true }] }).at(-1)).toMatch(/^ {2}it cannot be redriven/)
 })
 
 test('a delayed message is shown with the time when consumers get it', () => {

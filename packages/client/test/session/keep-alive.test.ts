@@ -74,6 +74,15 @@ test.each([
   expect(keepAlive.handleTick(nowMs + 300, false)).toBe('nothing')
 })
 
+test('a pause of the process does not use up the second in which the broker may answer after a sleep', () => {
+  const keepAlive = new KeepAlive(15_000)
+  keepAlive.start(10, 0)
+  keepAlive.doubt(100, 30_000)
+  expect(keepAlive.handleTick(100, true)).toBe('ping')
+  keepAlive.handleStoodStill(2_000)
+  expect([3_000, 3_100].map((nowMs) => keepAlive.handleTick(nowMs, true))).toEqual(['ping', 'stale'])
+})
+
 test.each([
   [2_000, false, 'nothing'],
   [30_000, false, 'stale'],

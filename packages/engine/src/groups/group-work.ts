@@ -367,8 +367,9 @@ export class GroupWork {
   runningJobsBelow(position: number): Job[] {
     const { jobs } = this.#port.context
     if (!jobs.mayName(this.name)) return []
-    return this.holders
-      .flatMap((member) => (member.reportsStarts || member.isRequest ? [...offsetsOf(member.heldByStart.begun)] : []))
+    const told = this.holders.filter((member) => member.reportsStarts || member.isRequest)
+    return [this.#messages.inherited.begun, ...told.map(({ heldByStart }) => heldByStart.begun)]
+      .flatMap((ranges) => [...offsetsOf(ranges)])
       .flatMap((offset) => (offset < position && jobs.ofMessage(this.name, offset)) || [])
       .filter(({ stage }) => stage === 'queued')
   }
@@ -520,11 +521,16 @@ export class GroupWork {
    */
   #handleMoved(): void {
     const position = Math.min(...this.#group.positions)
-    const kept = new OffsetRanges()
-    for (const member of [...this.members, ...this.away.members])
-      for (const [from, to] of pairsOf(member.reportsStarts ? member.heldByStart.begun : []))
+    const cancelledOf = (lists: readonly (readonly number[])[]) => {
+      const found = new OffsetRanges()
+      for (const [from, to] of pairsOf(lists.flat()))
         for (const [at, end] of pairsOf(this.#cancellations.within(from, to)))
-          if (at < position) kept.add(at, Math.min(end, position))
+          if (at < position) found.add(at, Math.min(end, position))
+      return found
+    }
+    const told = [...this.members, ...this.away.members].filter(({ reportsStarts }) => reportsStarts)
+    const kept = cancelledOf(told.map(({ heldByStart }) => heldByStart.begun))
+    const inherited = cancelledOf([this.#messages.inherited.begun])
     this.away.handleMoved()
     for (const member of this.away.members) this.#memberSet.takeBack(member, kept)
     for (const member of this.members) this.#tell(member, this.#memberSet.takeBack(member, kept))
@@ -533,7 +539,8 @@ export class GroupWork {
     this.#reads.forget()
     this.#messages.close()
     this.#messages = new MessageStates(this.#messagesPort, this.#group)
-    this.#messages.adopt(kept.toArray())
+    const untilMs = this.#port.context.delivery.nowMs + leaseMsFor(this.#settings.ackTimeoutMs)
+    this.#messages.adopt(kept.toArray(), inherited.toArray(), untilMs)
   }
 
   /** Called when the change has committed. Messages are handed out again. */

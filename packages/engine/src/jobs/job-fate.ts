@@ -4,7 +4,7 @@ import { messageStanding } from '../groups/operating/message-standing.js'
 import { GROUP_TOPIC_AWAY_MS, JOB_TOPIC_RETURN_MS } from '../limits.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { Group } from '../state/groups/groups.js'
-import { type CancelReason, cancelReasonOf, type Job } from '../state/jobs/job.js'
+import type { CancelReason, Job } from '../state/jobs/job.js'
 
 /**
  * What has become of an open job. `open`: it can still run, or its group will report its end. `overlooked`: its group
@@ -46,14 +46,6 @@ export function fateOf(state: CommittedState, job: Job, ledSinceMs: number, nowM
   const now = { state, group, work: undefined, nowMs }
   if (isRemoved && messageStanding(now, topic, offset as Offset)?.state === 'missed') return 'missed'
   return isAhead ? 'open' : 'overlooked'
-}
-
-/** Whether a purge or a seek of the job's own group has dropped one of its children. */
-export function hasSkippedChild({ jobs }: CommittedState, { kind, wait }: Job): boolean {
-  return (wait?.after ?? []).some((key) => {
-    const child = jobs.get(key)
-    return child?.stage === 'cancelled' && child.kind.group === kind.group && cancelReasonOf(child) === 'skipped'
-  })
 }
 
 /** The first time after `nowMs` at which the fate of a queued job changes without a record; infinity: never. */

@@ -59,6 +59,11 @@ export class JobService {
     this.#upkeep.work(nowMs)
   }
 
+  /** See {@link JobUpkeep.whenReviewed}. */
+  whenReviewed(then: () => void): void {
+    this.#upkeep.whenReviewed(then)
+  }
+
   /** See {@link strandedJobs}. Undefined: the engine is not at rest. */
   stranded(nowMs: number): string[] | undefined {
     const { queue, turns } = this.#context

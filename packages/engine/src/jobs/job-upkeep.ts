@@ -6,10 +6,10 @@ import { messageState } from '../groups/operating/message-state.js'
 import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS, JOBS_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { DueOffsets } from '../state/delays/due-offsets.js'
-import { type CancelReason, type Job, needsChildren } from '../state/jobs/job.js'
+import { type CancelReason, cancelReasonOf, type Job, needsChildren } from '../state/jobs/job.js'
 import type { Timed } from '../timed.js'
 import type { JobCancelling } from './job-cancelling.js'
-import { fateOf, hasSkippedChild, nextFateMs } from './job-fate.js'
+import { fateOf, nextFateMs } from './job-fate.js'
 import type { JobParents } from './job-parents.js'
 import { JobsToReview } from './jobs-to-review.js'
 
@@ -42,6 +42,12 @@ export class JobUpkeep implements Timed {
   readonly #dead = new DueOffsets()
   /** Overlooked jobs that this leader has handed to their group. If the group passes one again, its message is gone. */
   readonly #handed = new Set<number>()
+  /** Jobs that an operator has dropped, and that could not be cancelled yet. */
+  readonly #overdue = new Set<number>()
+  /** By blocked job, the position of the last seek for which its children were checked. */
+  readonly #checkedSeeks = new Map<number, number>()
+  /** The callers of {@link whenReviewed}. */
+  readonly #waiting: (() => void)[] = []
   /** Number of jobs whose forgetting has not committed. */
   #leaving = 0
   #isLeading = false
@@ -64,6 +70,12 @@ export class JobUpkeep implements Timed {
     return this.#looks.dueMsOf(this.#context.state.jobs.rows.rowOfKey(key)) !== undefined
   }
 
+  /** Calls `then` when the jobs that committed records have dropped are cancelled, and that has committed too. */
+  whenReviewed(then: () => void): void {
+    this.#waiting.push(then)
+    this.#tellReviewed()
+  }
+
   /** Called when this broker becomes the leader. */
   start(): void {
     const { jobs } = this.#context.state
@@ -79,6 +91,7 @@ export class JobUpkeep implements Timed {
   /** Called when this broker is no longer the leader. */
   clear(): void {
     this.#isLeading = false
+    this.#waiting.length = 0
     this.#context.state.jobs.watcher = undefined
   }
 
@@ -104,6 +117,12 @@ export class JobUpkeep implements Timed {
     if (this.#hasUnblocked) this.#parts.delayed.handleTick(nowMs)
     this.#hasUnblocked = false
     if (!this.#toReview.isEmpty) turns.wake()
+    this.#tellReviewed()
+  }
+
+  #tellReviewed(): void {
+    if (this.#waiting.length === 0 || !this.#toReview.isEmpty || this.#overdue.size > 0) return
+    for (const then of this.#waiting.splice(0)) this.#context.queue.whenCommitted(then)
   }
 
   get #perTurn(): number {
@@ -129,6 +148,7 @@ export class JobUpkeep implements Timed {
 
   #look(key: number, records: ControlRecord[], nowMs: number): void {
     const { state, jobs } = this.#context
+    this.#overdue.delete(key)
     // A job with a pending change is looked at when that has committed.
     const job = jobs.isPending(key) ? undefined : state.jobs.get(key)
     if (job === undefined) return
@@ -142,7 +162,9 @@ export class JobUpkeep implements Timed {
     // A parent whose children have ended is due now, and the next tick may come only a tenth of a second later.
     if (fate === 'open' && job.stage === 'delayed') return void (this.#hasUnblocked ||= job.wait !== undefined)
     const isDone = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate, records, nowMs)
-    if (!isDone) this.#looks.set(row, nowMs + JOB_LOOK_MS)
+    if (isDone) return
+    this.#looks.set(row, nowMs + JOB_LOOK_MS)
+    if (OPERATORS_REASONS.some((reason) => reason === fate)) this.#overdue.add(key)
   }
 
   #lookAtEnded(job: Job, row: number, nowMs: number): void {
@@ -150,6 +172,7 @@ export class JobUpkeep implements Timed {
     const { erasures, groups } = this.#context.state
     const { parents } = this.#parts
     this.#handed.delete(key)
+    this.#checkedSeeks.delete(key)
     for (const parent of parents.takeWatchers(key)) this.#toReview.add(parent)
     if (!needsChildren(job)) this.#release(key)
     // The name and the result may quote the message.
@@ -175,12 +198,31 @@ export class JobUpkeep implements Timed {
   #unblock(job: Job, records: ControlRecord[], nowMs: number): boolean {
     const { state, jobs } = this.#context
     const { key, wait } = job
-    if (this.#parts.parents.watch(key, (child) => !isJobEnd(state.jobs.get(child)?.stage ?? 'done'))) return true
+    const waits = this.#parts.parents.watch(key, (child) => !isJobEnd(state.jobs.get(child)?.stage ?? 'done'))
+    const isSkipped = this.#hasSkippedChild(job, waits, nowMs)
+    if (waits && !isSkipped) return true
     if (this.#parts.delayed.isLeaving(key)) return false
-    if (hasSkippedChild(state, job)) return this.#settle(job, 'skipped', records, nowMs)
+    if (isSkipped) return this.#settle(job, 'skipped', records, nowMs)
     jobs.unblock(job)
     records.push({ kind: 'delays', due: [key, key + 1, Math.max(nowMs, wait!.dueMs)] })
     return true
+  }
+
+  /**
+   * Whether a seek has passed both the blocked job and one of its children in the same group.
+   * @param waits  whether a child is open. Then the children are checked once for each seek, as there may be thousands
+   */
+  #hasSkippedChild({ key, kind, wait }: Job, waits: boolean, nowMs: number): boolean {
+    const { state, jobs } = this.#context
+    const { skippedBefore } = state.jobs.ofGroup(kind.group)!
+    if (key >= skippedBefore || (waits && this.#checkedSeeks.get(key) === skippedBefore)) return false
+    this.#checkedSeeks.set(key, skippedBefore)
+    return wait!.after.some((childKey) => {
+      const child = jobs.get(childKey)
+      if (child?.kind.group !== kind.group) return false
+      if (child.stage === 'cancelled') return cancelReasonOf(child) === 'skipped'
+      return child.stage === 'queued' && fateOf(state, child, this.#ledSinceMs, nowMs) === 'skipped'
+    })
   }
 
   /** Ends a job that cannot run any more, or hands it to its group. @returns false if that must be tried again */

@@ -1,5 +1,5 @@
 import { type Offset, PacketType } from '@gomq/protocol'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { Principal } from '../../src/access/principal.js'
 import { allowAll } from '../../src/authorizer.js'
 import { GROUP_TOPIC_AWAY_MS } from '../../src/limits.js'
@@ -11,6 +11,16 @@ const HOUR_MS = 3_600_000
 
 function put(bench: JobBench, filters: string[], more = {}): void {
   bench.command(({ groups }, nowMs) => groups.put('g', { filters, ...more }, undefined, nowMs))
+}
+
+const SKIPPED = 'cancelled: its group was purged, or moved past it'
+
+function purge(bench: JobBench): void {
+  bench.command(({ groups }, nowMs) => groups.purge('g', nowMs))
+}
+
+function seek(bench: JobBench, position: number): void {
+  bench.command(({ groups }, nowMs) => groups.seek('g', position as Offset, nowMs))
 }
 
 /** The broker has crashed just after it handed out job 1, whose time to live has ended since. */
@@ -109,14 +119,14 @@ test('a purge drops delayed and blocked jobs, also under the next leader, and ke
   bench.work(1)
   bench.pass(1_000)
   expect(texts(bench.takeHanded(1))).toEqual(['job 4'])
-  for (const number of [1, 2, 3]) expect(bench.status(number)).toBe('cancelled: its group was purged, or moved past it')
+  for (const number of [1, 2, 3]) expect(bench.status(number)).toBe(SKIPPED)
 })
 
 test('a seek leaves delayed jobs alone', () => {
   const bench = new JobBench()
   bench.work(1)
   bench.add({ number: 1, delay: 500 })
-  bench.command(({ groups }, nowMs) => groups.seek('g', bench.highWatermark as Offset, nowMs))
+  seek(bench, bench.highWatermark)
   bench.pass(1_000)
   expect(texts(bench.takeHanded(1))).toEqual(['job 1'])
 })
@@ -125,39 +135,104 @@ test('a seek forward starts no parent of the jobs that it passes', () => {
   const bench = new JobBench()
   put(bench, ['jobs/#'])
   bench.add({ number: 1 }, { number: 2, after: [1] }, { number: 3, after: [2] })
-  bench.command(({ groups }, nowMs) => groups.seek('g', bench.highWatermark as Offset, nowMs))
+  seek(bench, bench.highWatermark)
   bench.work(1)
   bench.pass(1_000)
   expect(bench.takeHanded(1)).toEqual([])
-  for (const number of [1, 2, 3]) expect(bench.status(number)).toBe('cancelled: its group was purged, or moved past it')
+  for (const number of [1, 2, 3]) expect(bench.status(number)).toBe(SKIPPED)
 })
 
+test('a seek cancels a parent at once, although another child is open', () => {
+  const bench = new JobBench()
+  put(bench, ['jobs/#'])
+  bench.add({ number: 1, delay: HOUR_MS }, { number: 2 }, { number: 3, after: [1, 2] })
+  seek(bench, bench.highWatermark)
+  expect([bench.status(1), bench.status(3)]).toEqual(['delayed', SKIPPED])
+})
+
+test('a parent that is added after a purge runs, and sees its cancelled child', () => {
+  const bench = new JobBench()
+  put(bench, ['jobs/#'])
+  bench.add({ number: 1 })
+  purge(bench)
+  bench.add({ number: 2, after: [1] })
+  bench.work(1)
+  bench.pass(1_000)
+  expect(texts(bench.takeHanded(1))).toEqual(['job 2'])
+})
+
+test('the review after a purge ends when the last of many jobs is cancelled', () => {
+  const bench = new JobBench({ groupMessagesPerTurn: 2 })
+  put(bench, ['jobs/#'])
+  for (let number = 1; number <= 9; number++) bench.add({ number })
+  let open: number | undefined
+  const { groups, whenJobsReviewed } = bench.engine.commands
+  const count = () => void (open = bench.state.jobs.ofGroup('g')!.open.size)
+  groups.purge('g', bench.nowMs, () => whenJobsReviewed!(count))
+  bench.commitAll()
+  expect(open).toBe(0)
+})
+
+/** Worker 1 has begun job 1, and has a lease. */
+function withRunningJob(settings = {}, job = {}) {
+  const bench = new JobBench({ groupReturnMs: 2_000 })
+  put(bench, ['jobs/#'], settings)
+  bench.work(1, { settings: {} })
+  bench.add({ number: 1, ...job })
+  const running = bench.takeHanded(1)
+  bench.sendBegin(1, running)
+  bench.pass(3_000)
+  return { bench, running, range: [running[0]!.offset, running[0]!.offset + 1] }
+}
+
 test.each([
+  ['purge', purge, 'cancelled'],
+  ['seek past it', (bench: JobBench) => seek(bench, bench.highWatermark), 'cancelled'],
+  ['seek back', (bench: JobBench) => seek(bench, 0), 'lost'],
+] as const)('after a %s the worker of a running job is told what its caller is', (_, move, end) => {
+  const { bench, range } = withRunningJob()
+  move(bench)
+  const told = { cancelled: [] as number[], lost: [] as number[] }
+  for (const packet of bench.take(1))
+    if (packet.type === PacketType.JOINED)
+      for (const list of ['cancelled', 'lost'] as const) told[list].push(...(packet[list] ?? []))
+  expect(told).toEqual({ cancelled: [], lost: [], [end]: range })
+  expect(bench.status(1) === SKIPPED).toBe(end === 'cancelled')
+})
+
+describe.each([
   ['name', {}, { name: 'n' }],
   ['key', { orderBy: 'key' }, { keys: ['a'] }],
   ['place in the group', { inWorkMax: 1 }, {}],
   ['place in its tenant', { tenants: { by: 'key', inWorkMax: 1 } }, { keys: ['a'] }],
 ])('a job that runs during a purge keeps its %s until its handler ends', (_, settings, job) => {
-  const bench = new JobBench()
-  put(bench, ['jobs/#'], settings)
-  bench.work(1, { settings: {} })
-  bench.add({ number: 1, ...job })
-  const running = bench.takeHanded(1)
-  const range = [running[0]!.offset, running[0]!.offset + 1]
-  bench.sendBegin(1, running)
-  bench.command(({ groups }, nowMs) => groups.purge('g', nowMs))
-  const told = bench.take(1).flatMap((packet) => (packet.type === PacketType.JOINED ? [packet] : []))
-  expect([told.flatMap(({ cancelled }) => cancelled ?? []), told.flatMap(({ lost }) => lost ?? [])]).toEqual([
-    range,
-    [],
-  ])
-  expect(bench.status(1)).toBe('cancelled: its group was purged, or moved past it')
-  bench.add({ number: 2, ...job })
-  bench.pass(1_000)
-  expect(bench.takeHanded(1)).toEqual([])
-  bench.settle(1, running)
-  bench.pass(100)
-  expect([texts(bench.takeHanded(1)), bench.status(1)]).toEqual([['job 2'], expect.stringMatching(/^cancelled/)])
+  test.each(['purge', 'purge, crash', 'crash, purge', 'crash, purge, crash'])('%s', (steps) => {
+    const { bench, running } = withRunningJob(settings, job)
+    for (const step of steps.split(', '))
+      if (step === 'purge') purge(bench)
+      else bench.crash()
+    expect(bench.status(1)).toBe(SKIPPED)
+    bench.work(2, { settings: {} })
+    bench.add({ number: 2, ...job })
+    bench.pass(3_000)
+    if (steps !== 'purge') bench.work(1, { settings: {}, claims: running })
+    bench.pass(1_000)
+    const handed = () => texts([...bench.takeHanded(1), ...bench.takeHanded(2)])
+    expect(handed()).toEqual([])
+    bench.settle(1, running)
+    bench.pass(100)
+    expect([handed(), bench.status(1)]).toEqual([['job 2'], SKIPPED])
+  })
+
+  test('or until its lease ends, if its worker does not return', () => {
+    const { bench } = withRunningJob(settings, job)
+    bench.crash()
+    purge(bench)
+    bench.add({ number: 2, ...job })
+    bench.pass(120_000)
+    bench.work(2, { settings: {} })
+    expect(texts(bench.takeHanded(2))).toEqual(['job 2'])
+  })
 })
 
 test('a job whose dead letter is discarded is still dead in its history', () => {
@@ -240,7 +315,7 @@ test('a purge drops a delayed job that is published before the leader has got to
   while (bench.reads.length > 0) bench.answerRead()
   bench.commitAll()
   expect(bench.stored('jobs/a')).toHaveLength(1)
-  expect(bench.status(1)).toBe('cancelled: its group was purged, or moved past it')
+  expect(bench.status(1)).toBe(SKIPPED)
 })
 
 test('a job that ends while a change of its group is pending does not hold its key afterwards', () => {

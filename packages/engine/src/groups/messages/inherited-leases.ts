@@ -15,6 +15,11 @@ export class InheritedLeases {
     return this.#all.within(from, Number.POSITIVE_INFINITY)
   }
 
+  /** The messages whose start was reported, as ascending half-open ranges. */
+  get begun(): number[] {
+    return this.#begun.within(0, Number.POSITIVE_INFINITY)
+  }
+
   has(offset: number): boolean {
     return this.count > 0 && this.#all.has(offset)
   }

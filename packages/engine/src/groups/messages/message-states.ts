@@ -670,13 +670,23 @@ export class MessageStates {
     return this.ready.mayBeNew(offset) ? 'lost' : 'done'
   }
 
-  /** -> in work, for messages below the positions that members have kept over a seek. */
-  adopt(ranges: readonly number[]): void {
-    for (const [from, to] of pairsOf(ranges)) {
-      this.#notes.open(from, to)
-      this.#keys?.unknown.unread.add(from, to)
+  /**
+   * -> in work, for messages below the positions whose handlers still run after a seek. They get leases until `untilMs`.
+   * @param held       half-open ranges of those that members hold
+   * @param inherited  those of members that have not returned to this leader
+   */
+  adopt(held: readonly number[], inherited: readonly number[], untilMs: number): void {
+    for (const offset of offsetsOf([...held, ...inherited])) {
+      this.#notes.open(offset, offset + 1)
+      this.#keys?.unknown.unread.add(offset, offset + 1)
+      this.#start(offset)
     }
-    for (const offset of offsetsOf(ranges)) this.#start(offset)
+    this.lease(held, untilMs, 'begun')
+    for (const offset of offsetsOf(inherited)) {
+      this.#noteWait(offset, { reason: 'running', failures: 1, dueMs: untilMs, followsCrash: false })
+      this.#dueTimes.add(offset, untilMs)
+      this.inherited.add(offset, true)
+    }
   }
 
   /** Whether the log says that the message was handed out and is not done. */

@@ -67,7 +67,7 @@ export interface MessageInGroup {
   readonly waitsFor?: number
   /** The job waits for a running one with its `unique` name, or for a child that was redriven. */
   readonly waitsForJob?: 'name' | 'child'
-  /** The job is dead, and its dead letter was discarded. So it cannot be redriven. */
+  /** The job cannot be redriven: its dead letter was discarded, or a seek has dropped it. */
   readonly isDiscarded?: boolean
   /** Number of the group's consumers. */
   readonly members: number
@@ -122,7 +122,9 @@ const IN_GROUP = object<MessageInGroup>({
       'The job waits for a running one with its `unique` name, or for a child that was redriven.',
     ),
   ),
-  isDiscarded: optional(boolean('The job is dead, and its dead letter was discarded. So it cannot be redriven.')),
+  isDiscarded: optional(
+    boolean('The job cannot be redriven: its dead letter was discarded, or a seek has dropped it.'),
+  ),
   members: count('Consumers of the group that are connected.'),
   attempts: optional(
     nullable(count('How often it was delivered, this time included. Missing here and below: it does not apply.')),

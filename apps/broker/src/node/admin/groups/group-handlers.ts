@@ -4,6 +4,7 @@ import type { GroupInfo } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import { GroupHistories } from '../../../measuring/group-histories.js'
 import type { Handlers } from '../handler.js'
+import { jobsReviewed } from '../jobs-reviewed.js'
 import { LagCounter } from '../lag-counter.js'
 import { answerPage, nameOf, smallestAbove } from '../listing-page.js'
 import type { Requester } from '../requester.js'
@@ -73,6 +74,7 @@ export function groupHandlers(
         ({ groups }, nowMs, reply) => groups.remove(name, nowMs, reply),
       )
       histories.forget(name)
+      await jobsReviewed(broker)
       return removed
     },
 
@@ -81,6 +83,7 @@ export function groupHandlers(
       const movedTo = memory?.progress as Offset | undefined
       const position = movedTo ?? (await offsetOf(broker, to))
       if (movedTo === undefined && to !== 'new') await checkSeekLosesNothing(broker, name, position)
+      if (!dryRun) await jobsReviewed(broker)
       if (movedTo === undefined && !dryRun)
         await storedChange(
           broker,
@@ -88,6 +91,7 @@ export function groupHandlers(
           (_: undefined) => ({ progress: position }),
           ({ groups }, nowMs, reply) => groups.seek(name, position, nowMs, reply),
         )
+      if (!dryRun) await jobsReviewed(broker)
       const places = groupOf(broker, name).places.map((place) => ({ ...place, position }))
       const backlog = await new LagCounter(broker).backlogOf(places, Math.max(0, broker.highWatermark - position))
       return { name, position, ...backlog, ...(dryRun && { dryRun }) }

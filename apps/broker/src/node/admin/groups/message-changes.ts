@@ -3,6 +3,7 @@ import type { MessageSelection } from '@gomq/protocol/api/internal'
 import { immediate } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
 import type { Caller, Handlers } from '../handler.js'
+import { jobsReviewed } from '../jobs-reviewed.js'
 import { LagCounter } from '../lag-counter.js'
 import { StoredBatches } from '../messages/stored-batches.js'
 import { storedChange } from '../stored-change.js'
@@ -108,13 +109,14 @@ export function messageChangeHandlers(
         purged: lag + view.waiting + view.inWork + (view.unpublishedJobs ?? 0),
         isExact: isLagExact,
       })
-      if (!input.dryRun)
-        await storedChange(
-          broker,
-          caller.memory,
-          (_: undefined) => ({ answer: purged }),
-          ({ groups }, nowMs, reply) => groups.purge(input.name, nowMs, reply),
-        )
+      if (input.dryRun) return purged
+      await storedChange(
+        broker,
+        caller.memory,
+        (_: undefined) => ({ answer: purged }),
+        ({ groups }, nowMs, reply) => groups.purge(input.name, nowMs, reply),
+      )
+      await jobsReviewed(broker)
       return purged
     },
   }
