@@ -516,8 +516,8 @@ export class GroupWork {
   }
 
   /**
-   * Members lose their messages. But the handler of a cancelled one may still run, so it keeps the place of its key, its
-   * name and its tenant until its member reports its end.
+   * Members lose their messages. But the handler of a cancelled one may still run, so it keeps the place of its key,
+   * its name and its tenant until its member reports its end.
    */
   #handleMoved(): void {
     const position = Math.min(...this.#group.positions)

@@ -671,9 +671,10 @@ export class MessageStates {
   }
 
   /**
-   * -> in work, for messages below the positions whose handlers still run after a seek. They get leases until `untilMs`.
+   * -> in work, for messages below the positions whose handlers still run after a seek.
    * @param held       half-open ranges of those that members hold
    * @param inherited  those of members that have not returned to this leader
+   * @param untilMs    the end of their leases
    */
   adopt(held: readonly number[], inherited: readonly number[], untilMs: number): void {
     for (const offset of offsetsOf([...held, ...inherited])) {
