@@ -70,8 +70,9 @@ interface LaterClientEvents {
     readonly openMessages: number
   }) => void
   /**
-   * This client has created a group without the option `from`, and the group skips messages that its topics already
-   * had. The first skipped message is at `offset`.
+   * A group skips stored messages, because this client has created it without the option `from`, or has added their
+   * topic to it. The first skipped message is at `offset`. Without a listener, the process gets a warning. With
+   * `from: 'new'` there is neither.
    */
   passedOver: (info: { readonly subscription: GroupSubscription; readonly offset: number }) => void
 }
@@ -103,6 +104,16 @@ export class ClientListeners extends Listeners<ClientEvents> {
     warnOnce(
       `missed by ${who}`,
       `${who} may have missed messages between the offsets ${info.from} and ${info.to - 1}, because of retention or because it had expired; listen to the event 'missed' to handle this`,
+    )
+  }
+
+  /** Emits `passedOver`, or without a listener a warning of the process. */
+  tellPassedOver(info: Parameters<ClientEvents['passedOver']>[0], group: string): void {
+    if (this.has('passedOver')) return this.tell('passedOver', info)
+    const skips = `the group ${JSON.stringify(group)} skips messages from offset ${info.offset} on`
+    warnOnce(
+      skips,
+      `${skips}, because they were stored before it had their topic; 'gomqctl groups seek' to that offset delivers all messages from there. Set from: 'new' if they are to be skipped`,
     )
   }
 }

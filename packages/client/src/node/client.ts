@@ -743,9 +743,9 @@ export class GomqClient {
         // The released type of the event names only `Subscription`, and widening it would break programs.
         handleMissed: (group, from, to) =>
           this.#listeners.tellMissed({ subscription: group as never, from, to, group: options.group }, options.group),
-        // A program that sets `from` itself needs no event.
+        // A program that asks for new messages needs no event.
         handlePassedOver: (group, offset) => {
-          if (options.from === undefined) this.#listeners.tell('passedOver', { subscription: group, offset })
+          if (options.from !== 'new') this.#listeners.tellPassedOver({ subscription: group, offset }, options.group)
         },
       },
       options.ack === 'auto',

@@ -44,6 +44,10 @@ export class GroupTopics {
     return this.#periods.length > 0
   }
 
+  hasFilter(filter: string): boolean {
+    return this.#filters.includes(filter)
+  }
+
   /** Whether a group at these positions may still have to pass over messages below their floors. */
   isBehind(positions: readonly number[]): boolean {
     return positions.some((position) => position < this.#highestFloor)

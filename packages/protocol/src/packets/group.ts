@@ -133,8 +133,9 @@ export interface JoinedPacket {
    */
   readonly lost?: number[] | null | undefined
   /**
-   * Set if this JOIN created the group and its topics already had messages, which the group does not get: the offset of
-   * the first such message. Missing or null: the broker found none, or the client said where the group begins.
+   * The offset of the first stored message that the group does not get, because this member has created the group or
+   * added the topic after it. For an added topic it comes after the answer to JOIN. Missing or null: the broker found
+   * none, or the client said where a new group begins.
    */
   readonly passedOver?: Offset | null | undefined
   /** Whether the broker expects BEGIN from this member. Missing or null: it does not, and may not know the packet. */

@@ -28,8 +28,9 @@ import { TOPIC_FLOORS_LEVEL } from '../../state/groups/topic-periods.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { newGroupRecords } from '../group-records.js'
-import { GroupTopics } from '../group-topics.js'
+import { GroupTopics, topicsOf } from '../group-topics.js'
 import { joinedSettings, returnedSettings } from './joined-settings.js'
+import type { Member } from './member.js'
 
 /** The steps that a deferred JOIN has already completed. */
 interface JoinProgress {
@@ -37,6 +38,8 @@ interface JoinProgress {
   readonly passedOver?: number | null
   /** Whether the group has already adopted the program's settings. Another program may have changed them since. */
   readonly isAdopted?: boolean
+  /** The topics that the group had before it adopted these settings. */
+  readonly topicsBefore?: GroupTopics
 }
 
 /**
@@ -130,7 +133,7 @@ export class Joining {
     const older = work.connectionOf(packet.member)
     if (older !== undefined && older !== connection)
       this.#context.disconnect(older, 'CONNECTION_LOST', 'the client has connected again', nowMs)
-    if (!work.away.knowsClaimed(packet, this.#later(connection, packet, { isAdopted: true }))) return
+    if (!work.away.knowsClaimed(packet, this.#later(connection, packet, { ...progress, isAdopted: true }))) return
     this.#consumerGroups.idling.handleJoin(name, nowMs)
     const { member, lost } = work.away.admit(connection, packet, nowMs)
     this.#consumerGroups.enroll(connection, subscriptionId, { member, work })
@@ -146,6 +149,28 @@ export class Joining {
     })
     work.join(member, lost.slice(2 * ACK_RANGES_MAX), nowMs)
     this.#consumerGroups.losses.tell(name)
+    if (progress.topicsBefore !== undefined) this.#tellPassedOver(member, group, progress.topicsBefore)
+  }
+
+  /** Tells a member if the topics that it has added to its group begin after some of their stored messages. */
+  #tellPassedOver(member: Member, group: Group, before: GroupTopics): void {
+    const { connection, id: subscriptionId } = member
+    const after = topicsOf(group)
+    const starts = group.periods
+      .at(-1)
+      ?.spans.flatMap(([filter, , from]) => (before.hasFilter(filter) ? [] : from || []))
+    if (!starts?.length) return
+    const isAdded = (topic: string) =>
+      after.levelOf(topic) >= 0 && before.levelOf(topic) < 0 && before.leftAtMsOf(topic) === undefined
+    const [from, end] = [this.#context.delivery.logStartOffset as Offset, Math.min(...starts) as Offset]
+    this.#findStored(group.name, isAdded, from, end, (offset) => {
+      const membership = this.#consumerGroups.membershipOf(connection, subscriptionId)
+      if (offset === null || membership?.member !== member) return
+      this.#context.send(connection.id, {
+        ...{ type: PacketType.JOINED, requestId: 0, subscriptionId, settings: membership.work.settings },
+        ...{ isKept: member.key !== undefined, passedOver: offset as Offset },
+      })
+    })
   }
 
   /**
@@ -166,7 +191,7 @@ export class Joining {
     if (losesTopics && (work ?? this.#consumerGroups.begin(group, nowMs)).waitsForReturn(nowMs, again)) return true
     const isFirstStart = packet.from.kind === 'earliest' && this.#madeFromEarliest.get(connection)?.has(name)
     const how = { isOperator: false, newFrom: isFirstStart ? this.#context.delivery.logStartOffset : undefined }
-    const join = this.#later(connection, packet, { isAdopted: true })
+    const join = this.#later(connection, packet, { isAdopted: true, topicsBefore: topicsOf(group) })
     records.changeSettings(name, { settings: wanted, isPaused, history }, how, nowMs, join)
     return true
   }
