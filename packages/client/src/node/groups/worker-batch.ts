@@ -36,11 +36,16 @@ export function prefetchFor(
 ): NonNullable<GroupOptions['prefetch']> {
   const { size } = checkOptions(batch, BATCH_RULES, 'batch.')
   if (typeof size !== 'number') refuse('batch.size', size, BATCH_RULES.size.expected)
-  if (size * concurrency > GATHERED_MAX)
-    refuse('batch.size', size, `at most ${GATHERED_MAX} when multiplied by concurrency`)
+  checkGathered(size, concurrency)
   const messages = prefetch?.messages ?? Math.max(GROUP_HELD_MAX_DEFAULT, size * concurrency)
   if (messages < size) refuse('prefetch.messages', messages, `at least batch.size, ${size}, or no batch can fill`)
   return { ...prefetch, messages }
+}
+
+/** @throws GomqError INVALID_ARGUMENT  the batches of a worker would have too many messages together */
+export function checkGathered(size: number, concurrency: number): void {
+  if (size * concurrency > GATHERED_MAX)
+    refuse('batch.size', size, `at most ${GATHERED_MAX} when multiplied by concurrency`)
 }
 
 /**

@@ -14,8 +14,9 @@ import { type FailedCall, narrowDown } from './batch-narrowing.js'
 import type { GroupMessage } from './group-message.js'
 import { GROUP_RULES, type GroupOptions } from './group-options.js'
 import type { GroupSubscription } from './group-subscription.js'
-import { type BatchOptions, callsFor, gather, prefetchFor } from './worker-batch.js'
+import { type BatchOptions, callsFor, checkGathered, gather, prefetchFor } from './worker-batch.js'
 import { type WorkerEvents, WorkerListeners } from './worker-events.js'
+import { WorkerLoops } from './worker-loops.js'
 
 /** Options of `client.worker`: the group's name and settings, and how the handler runs. */
 export interface WorkerOptions extends Omit<GroupOptions, 'ack'> {
@@ -61,11 +62,13 @@ const COMPUTED_MS = 100
 /** Milliseconds allowed for notifying the broker about messages whose handlers did not end in time. */
 const LAST_WORD_MS = 250
 
+const CONCURRENCY = integer(1, 10_000)
+
 const workerRules: RulesOf<WorkerOptions> = optionRules<WorkerOptions & { batch?: BatchOptions }>(
   {
     ...GROUP_RULES,
     batch: laterOption('an object such as { size: 100, waitMs: 50 }', (value) => hasAnyField(value, 'size', 'waitMs')),
-    concurrency: integer(1, 10_000),
+    concurrency: CONCURRENCY,
     timeoutMs: duration,
   },
   'worker',
@@ -87,6 +90,7 @@ export class Worker<T = unknown> {
   /** The threads that run the handler, if it is in a file. */
   readonly #threads: HandlerThreads | undefined
   readonly #subscribing: Promise<GroupSubscription<T> | undefined>
+  readonly #loops: WorkerLoops
   readonly #listeners = new WorkerListeners<T>()
   /**
    * For each of the `concurrency` loops, the message that its handler is working on. An array, because with a `Set` a
@@ -135,7 +139,8 @@ export class Worker<T = unknown> {
     this.#left = new Promise((resolve) => (this.#leave = resolve))
     this.#isClosing = signal?.aborted === true
     this.#subscribing = this.#isClosing ? Promise.resolve(undefined) : this.#join(() => subscribe(options))
-    this.done = this.#run(concurrency ?? 1)
+    this.#loops = new WorkerLoops(concurrency ?? 1)
+    this.done = this.#run()
     if (signal) this.#forgetSignal = onAbort(signal, () => this.#cancel(signal.reason))
   }
 
@@ -153,6 +158,22 @@ export class Worker<T = unknown> {
         throw error
       },
     )
+  }
+
+  /**
+   * How many calls of the handler run at a time. It can be set while the worker runs. After a lower value the running
+   * calls go on, and no new one begins until fewer are left.
+   *
+   * @throws GomqError INVALID_ARGUMENT  the option `concurrency` could not have this value
+   */
+  get concurrency(): number {
+    return this.#loops.wanted
+  }
+
+  set concurrency(count: number) {
+    if (!CONCURRENCY.accepts(count)) refuse('concurrency', count, CONCURRENCY.expected)
+    if (this.#batch !== undefined) checkGathered(this.#batch.size, count)
+    this.#loops.wanted = count
   }
 
   /** Whether a handler is running. */
@@ -250,11 +271,10 @@ export class Worker<T = unknown> {
     return undefined
   }
 
-  async #run(concurrency: number): Promise<void> {
+  async #run(): Promise<void> {
     try {
       const working = this.#subscribing.then(
-        (subscription) =>
-          subscription && Promise.all(Array.from({ length: concurrency }, (_, loop) => this.#work(subscription, loop))),
+        (subscription) => subscription && this.#loops.run((loop) => this.#work(subscription, loop)),
       )
       await Promise.race([working, this.#left])
     } catch (cause) {
@@ -274,10 +294,10 @@ export class Worker<T = unknown> {
   /** @param loop  number of this loop, from 0 */
   async #work(subscription: GroupSubscription<T>, loop: number): Promise<void> {
     if (this.#batch !== undefined) return this.#workOnBatches(subscription, this.#batch, loop)
-    for (;;) {
+    while (!this.#loops.retires(loop)) {
       const waiting = subscription.takeNext()
       const message = waiting ?? (await this.#waitForNext(subscription))
-      if (message === undefined) return
+      if (message === undefined || (message !== waiting && this.#givesBack([message], loop))) return
       this.#stopTimer?.()
       this.#runningCount++
       const isReady = this.#turn === undefined && this.#threads === undefined
@@ -323,9 +343,9 @@ export class Worker<T = unknown> {
   }
 
   async #workOnBatches(subscription: GroupSubscription<T>, batch: BatchOptions, loop: number): Promise<void> {
-    for (;;) {
+    while (!this.#loops.retires(loop)) {
       const gathered = await gather(subscription, batch, () => this.#stopTimer?.())
-      if (gathered.length === 0) return
+      if (gathered.length === 0 || this.#givesBack(gathered, loop)) return
       this.#stopTimer?.()
       this.#runningCount++
       for (const call of callsFor(gathered, batch.size, subscription.settings!.maxAttempts))
@@ -333,6 +353,14 @@ export class Worker<T = unknown> {
       this.#runningCount--
       this.#expectDrained()
     }
+  }
+
+  /** Gives back the messages that a loop has waited for, if the concurrency was lowered meanwhile. */
+  #givesBack(messages: readonly GroupMessage<T>[], loop: number): boolean {
+    if (!this.#loops.retires(loop)) return false
+    for (const message of messages) if (!message.isSettled) message.giveUp('returned', 'its worker has no room')
+    this.#expectDrained()
+    return true
   }
 
   /** Makes one attempt for each of the messages. @param first  the first place of this loop in `#running` */
@@ -411,8 +439,9 @@ export class Worker<T = unknown> {
   }
 
   #expectDrained(): void {
-    if (this.#runningCount === 0 && this.#listeners.has('drained'))
-      this.#stopTimer = after(DRAINED_MS, () => this.#listeners.tell('drained', undefined))
+    if (this.#runningCount > 0 || !this.#listeners.has('drained')) return
+    this.#stopTimer?.()
+    this.#stopTimer = after(DRAINED_MS, () => this.#listeners.tell('drained', undefined))
   }
 
   async #waitForNext(subscription: GroupSubscription<T>): Promise<GroupMessage<T> | undefined> {
