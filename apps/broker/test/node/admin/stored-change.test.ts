@@ -24,6 +24,9 @@ function stopAfterNextChange(): void {
 }
 
 async function interrupt(broker: HttpTarget, request: Request): Promise<void> {
+  // Before its change, a seek waits for the jobs that earlier changes have dropped.
+  if (request[1].endsWith('/seek'))
+    vi.spyOn(Broker.prototype, 'whileServing').mockImplementationOnce((answer) => answer)
   stopAfterNextChange()
   expect((await send(broker, request)).json['code']).toBe('NOT_LEADER')
 }
