@@ -2,9 +2,10 @@ import type { ClientInfo, SessionInfo, SubscriptionInfo } from '@gomq/protocol/a
 import type { JSX } from 'preact'
 import { type Column, Heading, Paged, Table } from '../parts.js'
 import { countText, momentText } from '../words.js'
+import { CLIENT, LAG, TOPICS } from './columns.js'
 
 const CLIENT_COLUMNS: readonly Column<ClientInfo>[] = [
-  { head: 'Client', cell: ({ clientId }) => clientId },
+  CLIENT,
   { head: 'User', cell: ({ user }) => user ?? '–' },
   { head: 'Address', cell: ({ remote }) => <code>{remote}</code> },
   { head: 'Connected', cell: ({ connectedAt }) => `since ${momentText(connectedAt, Date.now())}` },
@@ -12,15 +13,15 @@ const CLIENT_COLUMNS: readonly Column<ClientInfo>[] = [
   { head: 'Subscriptions', isNumber: true, cell: ({ subscriptions }) => countText(subscriptions) },
 ]
 const SUBSCRIPTION_COLUMNS: readonly Column<SubscriptionInfo>[] = [
-  { head: 'Client', cell: ({ clientId }) => clientId },
+  CLIENT,
   { head: 'Name', cell: ({ name }) => name },
-  { head: 'Topics', cell: ({ filters }) => <code>{filters.join(' ')}</code> },
-  { head: 'Lag', isNumber: true, cell: ({ lag, isLagExact }) => `${isLagExact ? '' : '≤ '}${countText(lag)}` },
+  TOPICS,
+  LAG,
   { head: 'Not acknowledged', isNumber: true, cell: ({ unacked }) => countText(unacked) },
   { head: 'Connected', cell: ({ attached }) => (attached ? 'yes' : 'no') },
 ]
 const SESSION_COLUMNS: readonly Column<SessionInfo>[] = [
-  { head: 'Client', cell: ({ clientId }) => clientId },
+  CLIENT,
   { head: 'User', cell: ({ user }) => user ?? '–' },
   {
     head: 'Connected',

@@ -4,6 +4,7 @@ import { call } from '../broker.js'
 import { Change, Heading, Loaded, Moment, Paged, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { countText, messagesText, momentText, pageUrl, spanText, troubleOf } from '../words.js'
+import { CLIENT } from './columns.js'
 import { DeadMessages } from './dead-messages.js'
 import { GroupHistory } from './group-history.js'
 import { GroupSettings } from './group-settings.js'
@@ -190,7 +191,7 @@ function Consumers({ group }: { readonly group: GroupInfo }): JSX.Element {
         entries={memberList}
         keyOf={({ remote, clientId }) => `${remote} ${clientId}`}
         columns={[
-          { head: 'Client', cell: ({ clientId }) => clientId },
+          CLIENT,
           { head: 'Address', cell: ({ remote }) => <code>{remote}</code> },
           { head: 'In progress', isNumber: true, cell: ({ inWork }) => countText(inWork) },
         ]}

@@ -2,6 +2,7 @@ import type { GroupInfo } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
 import { Heading, Paged, Table } from '../parts.js'
 import { countText, pageUrl, spanText } from '../words.js'
+import { LAG, TOPICS } from './columns.js'
 
 /** All consumer groups, by name. */
 export function GroupsPage(): JSX.Element {
@@ -33,9 +34,9 @@ export function GroupTable({ groups }: { readonly groups: readonly GroupInfo[] }
             </>
           ),
         },
-        { head: 'Topics', cell: ({ filters }) => <code>{filters.join(' ')}</code> },
+        TOPICS,
         { head: 'Consumers', isNumber: true, cell: ({ members }) => countText(members) },
-        { head: 'Lag', isNumber: true, cell: ({ lag, isLagExact }) => `${isLagExact ? '' : '≤ '}${countText(lag)}` },
+        LAG,
         { head: 'Oldest', isNumber: true, cell: ({ lagSec, lag }) => (lag === 0 ? '–' : spanText(lagSec)) },
         { head: 'In progress', isNumber: true, cell: ({ inWork }) => countText(inWork) },
         { head: 'To retry', isNumber: true, cell: ({ waiting }) => countText(waiting) },

@@ -1,0 +1,18 @@
+import type { Column } from '../parts.js'
+import { countText } from '../words.js'
+
+/** The column of a client's id. */
+export const CLIENT: Column<{ readonly clientId: string | null }> = { head: 'Client', cell: ({ clientId }) => clientId }
+
+/** The column of a reader's topic filters. */
+export const TOPICS: Column<{ readonly filters: readonly string[] }> = {
+  head: 'Topics',
+  cell: ({ filters }) => <code>{filters.join(' ')}</code>,
+}
+
+/** The column of a reader's lag, which may be an upper bound. */
+export const LAG: Column<{ readonly lag: number; readonly isLagExact: boolean }> = {
+  head: 'Lag',
+  isNumber: true,
+  cell: ({ lag, isLagExact }) => `${isLagExact ? '' : '≤ '}${countText(lag)}`,
+}
