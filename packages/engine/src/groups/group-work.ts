@@ -520,12 +520,10 @@ export class GroupWork {
    * its name and its tenant until its member reports its end.
    */
   #handleMoved(): void {
-    const position = Math.min(...this.#group.positions)
     const cancelledOf = (lists: readonly (readonly number[])[]) => {
       const found = new OffsetRanges()
       for (const [from, to] of pairsOf(lists.flat()))
-        for (const [at, end] of pairsOf(this.#cancellations.within(from, to)))
-          if (at < position) found.add(at, Math.min(end, position))
+        for (const [at, end] of pairsOf(this.#cancellations.within(from, to))) found.add(at, end)
       return found
     }
     const told = [...this.members, ...this.away.members].filter(({ reportsStarts }) => reportsStarts)

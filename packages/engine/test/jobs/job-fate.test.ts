@@ -206,23 +206,27 @@ describe.each([
   ['place in the group', { inWorkMax: 1 }, {}],
   ['place in its tenant', { tenants: { by: 'key', inWorkMax: 1 } }, { keys: ['a'] }],
 ])('a job that runs during a purge keeps its %s until its handler ends', (_, settings, job) => {
-  test.each(['purge', 'purge, crash', 'crash, purge', 'crash, purge, crash'])('%s', (steps) => {
-    const { bench, running } = withRunningJob(settings, job)
-    for (const step of steps.split(', '))
-      if (step === 'purge') purge(bench)
-      else bench.crash()
-    expect(bench.status(1)).toBe(SKIPPED)
-    bench.work(2, { settings: {} })
-    bench.add({ number: 2, ...job })
-    bench.pass(3_000)
-    if (steps !== 'purge') bench.work(1, { settings: {}, claims: running })
-    bench.pass(1_000)
-    const handed = () => texts([...bench.takeHanded(1), ...bench.takeHanded(2)])
-    expect(handed()).toEqual([])
-    bench.settle(1, running)
-    bench.pass(100)
-    expect([handed(), bench.status(1)]).toEqual([['job 2'], SKIPPED])
-  })
+  test.each(['purge', 'purge, crash', 'crash, purge', 'crash, purge, crash', 'purge, back', 'purge, back, crash'])(
+    '%s',
+    (steps) => {
+      const { bench, running } = withRunningJob(settings, job)
+      for (const step of steps.split(', '))
+        if (step === 'purge') purge(bench)
+        else if (step === 'back') seek(bench, 0)
+        else bench.crash()
+      expect(bench.status(1)).toBe(SKIPPED)
+      bench.work(2, { settings: {} })
+      bench.add({ number: 2, ...job })
+      bench.pass(3_000)
+      if (steps.includes('crash')) bench.work(1, { settings: {}, claims: running })
+      bench.pass(1_000)
+      const handed = () => texts([...bench.takeHanded(1), ...bench.takeHanded(2)])
+      expect(handed()).toEqual([])
+      bench.settle(1, running)
+      bench.pass(100)
+      expect([handed(), bench.status(1)]).toEqual([['job 2'], SKIPPED])
+    },
+  )
 
   test('or until its lease ends, if its worker does not return', () => {
     const { bench } = withRunningJob(settings, job)

@@ -400,8 +400,9 @@ export class MessageStates {
   }
 
   /** @returns those of the record positions that can go to a member now */
-  #admit({ batch, topic }: TopicBatch, ranges: number[], isNew: boolean): number[] {
+  #admit({ batch, topic }: TopicBatch, given: number[], isNew: boolean): number[] {
     const base = baseOffsetOf(batch)
+    const ranges = isNew && this.#hasCancelled(batch) ? this.#withoutAdopted(base, given) : given
     const backlogs = isNew ? this.#keys?.backlogs : undefined
     const taken = backlogs?.divert(this.#port.topics().levelOf(topic), batch, ranges) ?? ranges
     for (const [from, to] of pairsOf(taken)) {
@@ -412,6 +413,14 @@ export class MessageStates {
     const left = this.#hasCancelled(batch) ? this.#finishCancelled(base, taken) : taken
     const inOrder = this.#keys?.order.admit(batch, left) ?? left
     return this.#hasJobsThatMayWait(batch) ? this.#admitJobs(base, inOrder) : inOrder
+  }
+
+  /** After a seek back the group comes to the messages that it has {@link adopt adopted}. Their members end them. */
+  #withoutAdopted(base: number, positions: readonly number[]): number[] {
+    const left = new OffsetRanges()
+    for (const position of offsetsOf(positions))
+      if (!this.attempts.has(base + position) || !this.isCancelled(base + position)) left.add(position, position + 1)
+    return left.toArray()
   }
 
   #hasJobsThatMayWait(batch: Uint8Array): boolean {
@@ -671,7 +680,7 @@ export class MessageStates {
   }
 
   /**
-   * -> in work, for messages below the positions whose handlers still run after a seek.
+   * -> in work, for cancelled messages whose handlers still run after a seek.
    * @param held       half-open ranges of those that members hold
    * @param inherited  those of members that have not returned to this leader
    * @param untilMs    the end of their leases
