@@ -45,6 +45,8 @@ async function main(): Promise<void> {
   const mq = await gomq.connect(plan.url, { ...patience, reconnect: { minMs: 20, maxMs: 100 } })
   mq.on('disconnected', () => note({ type: 'disconnected', process: name }))
   mq.on('connected', () => note({ type: 'connected', process: name }))
+  // A topic that joins the group begins there, and the model allows for that. The warning would count as a fault.
+  mq.on('passedOver', () => {})
 
   const runs = new WeakMap<object, { job: number; run: string }>()
   const workers: { close(): Promise<void> }[] = []
