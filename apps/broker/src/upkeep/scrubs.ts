@@ -5,7 +5,11 @@ import type { BrokerLog } from '../broker-log.js'
 import type { Scheduler } from '../scheduler.js'
 import type { SnapshotWriter } from './snapshot-writer.js'
 
-/** After a failure, the next attempt waits for this share of the deadline. */
+/**
+ * A change of the leader makes a scrub fail, so the first failure is tried again soon. The wait doubles with each
+ * further failure, up to this share of the deadline.
+ */
+const RETRY_FIRST_MS = 1_000
 const RETRY_SHARE = 1 / 24
 
 /** How long a scrub waits for the sealed batches to commit, and how often it looks. */
@@ -53,7 +57,7 @@ export class Scrubs {
   /** No file holds a message that was removed before this time, ms since 1970. */
   #cleanAsOfMs: number
   #scrubbedTo = 0
-  #failed: { readonly atMs: number; readonly requestAt: number } | undefined
+  #failed: { readonly atMs: number; readonly requestAt: number; readonly waitMs: number } | undefined
 
   constructor(options: ScrubsOptions) {
     const { log, scheduler } = options
@@ -91,8 +95,10 @@ export class Scrubs {
     // The clock may have been set back.
     const hasPassed = (sinceMs: number, waitMs: number) => Math.abs(nowMs - sinceMs) >= waitMs
     if (requestAt <= this.#scrubbedTo && !hasPassed(this.#cleanAsOfMs, withinMs / 2)) return
-    if (this.#failed?.requestAt === requestAt && !hasPassed(this.#failed.atMs, withinMs * RETRY_SHARE)) return
-    this.#failed = { atMs: nowMs, requestAt }
+    const failed = this.#failed?.requestAt === requestAt ? this.#failed : undefined
+    if (failed !== undefined && !hasPassed(failed.atMs, failed.waitMs)) return
+    const waitMs = Math.min(failed === undefined ? RETRY_FIRST_MS : 2 * failed.waitMs, withinMs * RETRY_SHARE)
+    this.#failed = { atMs: nowMs, requestAt, waitMs }
     const isUrgent = requestAt > this.#scrubbedTo || hasPassed(this.#cleanAsOfMs, withinMs * PUT_OFF_SHARE)
     const outcome = await this.#scrub(erasures.erasedAt, isUrgent)
     if (outcome !== 'failed') this.#failed = undefined

@@ -1,0 +1,52 @@
+import { expect, test } from 'vitest'
+import { silentLog } from '../../src/broker-log.js'
+import { Scrubs } from '../../src/upkeep/scrubs.js'
+
+const HOUR_MS = 3_600_000
+
+/** A requested scrub whose snapshots cannot be written until `world.isFailing` is false. */
+function requestedScrub() {
+  const world = { nowMs: 1, isFailing: true, attemptsAtMs: [] as number[] }
+  const snapshots = {
+    olderBeginOffset: 0,
+    replaceAll: async () => {
+      world.attemptsAtMs.push(world.nowMs)
+      if (!world.isFailing) snapshots.olderBeginOffset = 10
+    },
+  }
+  const log = { sealedSegments: [{ endOffset: 10 }], timeBefore: () => 0, seal: async () => undefined }
+  const scrubs = new Scrubs({
+    log: log as never,
+    snapshots: snapshots as never,
+    scheduler: { nowMs: () => world.nowMs } as never,
+    brokerLog: silentLog,
+    withinMs: 24 * HOUR_MS,
+    appliedOffset: () => 10 as never,
+    forgetExpired: async () => undefined,
+    hasRemoved: async () => true,
+    rewrite: async () => true,
+    isStopped: () => false,
+  })
+  /** Lets time pass, with a cleaning every ten seconds. */
+  const pass = async (ms: number) => {
+    for (const endMs = world.nowMs + ms; world.nowMs < endMs; world.nowMs += 10_000)
+      await scrubs.runIfDue({ erasures: { erasedAt: 5, scrubAt: 10 } } as never)
+  }
+  return { world, scrubs, pass }
+}
+
+test('a scrub that failed once, as when the broker became the leader meanwhile, is done by the next cleaning', async () => {
+  const { world, scrubs, pass } = requestedScrub()
+  await pass(10_000)
+  expect(scrubs.scrubbedTo).toBe(0)
+  world.isFailing = false
+  await pass(10_000)
+  expect(scrubs.scrubbedTo).toBe(10)
+})
+
+test('a scrub that keeps failing is tried ever more seldom, but at least once in a 24th of the deadline', async () => {
+  const { world, pass } = requestedScrub()
+  await pass(6 * HOUR_MS)
+  expect(world.attemptsAtMs.length).toBeLessThan(20)
+  expect(world.attemptsAtMs.at(-1)! - world.attemptsAtMs.at(-2)!).toBe(HOUR_MS)
+})
