@@ -22,22 +22,25 @@ test('the first consumer of a group that names no start learns which messages th
   expect(told).toEqual([['dead/late', offset]])
 })
 
-test('a program that listens to no event is warned when its new group, or its new topic, skips messages', async () => {
-  const started = await startTestBroker()
-  onTestFinished(() => started.stop())
-  const mq = await connect(started.url)
-  onTestFinished(() => mq.close({ timeoutMs: 100 }))
-  const warnings: string[] = []
-  const onWarning = ({ message }: Error) => void warnings.push(message.split(',')[0]!)
-  process.on('warning', onWarning)
-  onTestFinished(() => void process.off('warning', onWarning))
-  const welcome = await mq.publish('mails/welcome', 'early')
-  const reset = await mq.publish('mails/reset', 'early')
-  await (await mq.subscribe('mails/welcome', { group: 'mailer' })).close()
-  await mq.subscribe(['mails/welcome', 'mails/reset'], { group: 'mailer', from: 'earliest' })
-  const skips = ({ offset }: { offset: number }) => `the group "mailer" skips messages from offset ${offset} on`
-  await expect.poll(() => warnings).toEqual([skips(welcome), skips(reset)])
-})
+test.for(['one broker', 'the next broker'])(
+  'a program without listeners is warned when its new group, or its new topic, skips messages at %s',
+  async () => {
+    const started = await startTestBroker()
+    onTestFinished(() => started.stop())
+    const mq = await connect(started.url)
+    onTestFinished(() => mq.close({ timeoutMs: 100 }))
+    const warnings: string[] = []
+    const onWarning = ({ message }: Error) => void warnings.push(message.split(',')[0]!)
+    process.on('warning', onWarning)
+    onTestFinished(() => void process.off('warning', onWarning))
+    const welcome = await mq.publish('mails/welcome', 'early')
+    const reset = await mq.publish('mails/reset', 'early')
+    await (await mq.subscribe('mails/welcome', { group: 'mailer' })).close()
+    await mq.subscribe(['mails/welcome', 'mails/reset'], { group: 'mailer', from: 'earliest' })
+    const skips = ({ offset }: { offset: number }) => `the group "mailer" skips messages from offset ${offset} on`
+    await expect.poll(() => warnings).toEqual([skips(welcome), skips(reset)])
+  },
+)
 
 test('a program can see which messages of a group are in work or wait for a retry, and can retry or cancel them', async () => {
   const started = await startTestBroker()

@@ -2,7 +2,7 @@ import type { GomqError } from '@gomq/protocol'
 import type { GroupSubscription } from './groups/group-subscription.js'
 import type { LaterEvents } from './later-events.js'
 import { Listeners } from './listeners.js'
-import { warnOnce } from './option-rules.js'
+import { warn, warnOnce } from './option-rules.js'
 import type { Subscription } from './subscribing/subscription.js'
 
 /** The events of a client and the arguments of their listeners. */
@@ -110,10 +110,9 @@ export class ClientListeners extends Listeners<ClientEvents> {
   /** Emits `passedOver`, or without a listener a warning of the process. */
   tellPassedOver(info: Parameters<ClientEvents['passedOver']>[0], group: string): void {
     if (this.has('passedOver')) return this.tell('passedOver', info)
-    const skips = `the group ${JSON.stringify(group)} skips messages from offset ${info.offset} on`
-    warnOnce(
-      skips,
-      `${skips}, because they were stored before it had their topic; 'gomqctl groups seek' to that offset delivers all messages from there. Set from: 'new' if they are to be skipped`,
+    // The broker says this once. The same name and offset at another broker are other messages.
+    warn(
+      `the group ${JSON.stringify(group)} skips messages from offset ${info.offset} on, because they were stored before it had their topic; 'gomqctl groups seek' to that offset delivers all messages from there. Set from: 'new' if they are to be skipped`,
     )
   }
 }

@@ -283,7 +283,8 @@ export function warnOnce(name: string, message: string): void {
   warn(message)
 }
 
-function warn(message: string): void {
+/** Emits a process warning. */
+export function warn(message: string): void {
   process.emitWarning(message, 'GomqWarning')
 }
 
