@@ -232,6 +232,28 @@ test('with one attempt, a SIGTERM to all processes makes the job a dead letter',
   expect(await job.status()).toMatchObject({ state: 'dead' })
 })
 
+test('after SIGKILL of gomqctl its programs and their children end, also if they ignore SIGTERM', async () => {
+  const { name, group, work } = await openShop()
+  await Promise.all(['a', 'b'].map((value) => group.add(name, value)))
+  const running = work('trap "" TERM; sleep 600 & echo $$ $! >&2; wait', '--concurrency', '2')
+  await running.printed(({ stderr }) => /^(\d+ \d+\n){2}$/.test(stderr))
+  const pids = running.stderr.trim().split(/\s/)
+  onTestFinished(() => {
+    for (const pid of pids.filter(isRunning)) process.kill(Number(pid), 'SIGKILL')
+  })
+  expect(pids.filter(isRunning)).toHaveLength(4)
+  running.signal('SIGKILL')
+  await expect.poll(() => pids.filter(isRunning)).toEqual([])
+})
+
+test('a program runs also where no shell is found', async () => {
+  const { name, group, cwd } = await openShop()
+  const job = await group.add(name, 'x')
+  const args = ['work', '--group', name, '-n', '1', '--', process.execPath, '-p', '"done"']
+  expect(await gomqctlProcess(broker, args, { env: { PATH: cwd } })).toMatchObject({ code: 0 })
+  expect(await job.result()).toBe('done')
+})
+
 test('a byte order mark before a JSON result is left out', async () => {
   const { name, group, work } = await openShop()
   const job = await group.add(name, '\ufeff{"total": 12}\r\n')

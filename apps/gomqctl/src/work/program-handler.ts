@@ -3,6 +3,7 @@ import type { GroupMessage } from '@gomq/client'
 import { durationText } from '@gomq/protocol/api/internal'
 import { plainValueOf } from '../messages/plain-value.js'
 import type { Notes } from '../output/notes.js'
+import { OrphanWatcher } from './orphan-watcher.js'
 import { unusableBy } from './program-file.js'
 import { type ProgramEnd, ProgramRun } from './program-run.js'
 import { failureOf, inputOf, resultOf } from './program-values.js'
@@ -28,6 +29,7 @@ export class ProgramHandler implements Disposable {
   readonly #options: ProgramOptions
   readonly #notes: Notes
   readonly #runs = new Set<ProgramRun>()
+  readonly #watcher = new OrphanWatcher()
   readonly #stop = new AbortController()
   readonly #close = new AbortController()
   #isSignalled = false
@@ -55,6 +57,7 @@ export class ProgramHandler implements Disposable {
     const { timeout } = this.#options
     const run = new ProgramRun(inputOf(message, this.#words))
     this.#runs.add(run)
+    this.#watcher.watch(this.#runs)
     // Without this, a worker that is stopping gives the message away after `ackTimeoutMs`, while the program runs.
     void message.extend(Number.POSITIVE_INFINITY)
     message.signal.addEventListener('abort', () => {
@@ -73,6 +76,7 @@ export class ProgramHandler implements Disposable {
     } finally {
       clearTimeout(timer)
       this.#runs.delete(run)
+      this.#watcher.watch(this.#runs)
     }
     if (end.isOutputLost) this.#abandon(new Error('the output of the program could not be printed'))
     // A supervisor may send its SIGTERM to all processes. That is no failure of the program.
@@ -84,6 +88,7 @@ export class ProgramHandler implements Disposable {
 
   [Symbol.dispose](): void {
     this.#killAll()
+    this.#watcher[Symbol.dispose]()
     for (const signal of SIGNALS) process.off(signal, this.#handleSignal)
     process.off('exit', this.#killAll)
   }

@@ -14,7 +14,7 @@ const STOP_MS = 5_000
 const CHILDREN_MS = 1_000
 
 /** Windows has no process groups. */
-const HAS_GROUPS = process.platform !== 'win32'
+export const HAS_GROUPS: boolean = process.platform !== 'win32'
 
 /** What a program gets. */
 export interface ProgramInput {
@@ -72,9 +72,14 @@ export class ProgramRun {
     this.ended = this.#waitForEnd()
   }
 
+  /** The id of the program and of its process group; undefined: it could not be started. */
+  get pid(): number | undefined {
+    return this.#child.pid
+  }
+
   /** Sends a signal to the program and its children. */
   signal(signal: NodeJS.Signals): void {
-    const { pid } = this.#child
+    const { pid } = this
     try {
       if (pid !== undefined && HAS_GROUPS) process.kill(-pid, signal)
       else if (pid !== undefined) this.#child.kill(signal)
