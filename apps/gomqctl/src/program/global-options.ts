@@ -58,7 +58,7 @@ function connectionOptions(): readonly Option[] {
     ).argParser(userPath),
     new Option('--cert <file>', 'certificate of this client, for a broker that asks').argParser(userPath),
     new Option('--cert-key <file>', 'its key, if that is not in the same file').argParser(userPath),
-    new Option('--keep-alive <s>', 'seconds between signs of life; 0: none (default: 10)').argParser(parseKeepAlive),
+    new Option('--keep-alive <s>', 'seconds between signs of life; 0: an hour (default: 10)').argParser(parseKeepAlive),
     new Option(
       '--clean-session <0|1>',
       '1: discard the session of this client; 0: keep it, with the position of sub, with or without --name',

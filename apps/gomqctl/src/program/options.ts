@@ -176,7 +176,7 @@ export function parseCount(text: string): number {
   throw new InvalidArgumentError('Use a whole number from 1.')
 }
 
-/** Parses the seconds between keep-alive messages, 0 (none) to 65,535. */
+/** Parses the seconds between keep-alive messages, 0 (an hour) to 65,535. */
 export function parseKeepAlive(text: string): number {
   if (/^\d{1,5}$/.test(text) && Number(text) <= 65_535) return Number(text)
   throw new InvalidArgumentError('Use seconds, 0 to 65535.')

@@ -99,8 +99,9 @@ export interface ConnectOptions {
   /** A message that the broker publishes if this client is lost. None by default. */
   readonly will?: WillOptions
   /**
-   * The keep-alive interval in seconds, 0 to 65,535; 10 by default, and 0 turns it off. An idle client sends a ping
-   * after half of this time. If the broker is silent for 1.5 times this time, the client reconnects.
+   * The keep-alive interval in seconds, 0 to 65,535; 10 by default. The broker allows at most an hour, and 0 means an
+   * hour. An idle client sends a ping after half of this time. If the broker is silent for 1.5 times this time, the
+   * client reconnects.
    */
   readonly keepAliveSec?: number
   /** Milliseconds to wait for an address to answer, handshake included; 5,000 by default. */
