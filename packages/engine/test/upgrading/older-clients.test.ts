@@ -48,13 +48,28 @@ test.each(CLIENTS)(
     for (const text of ['retried', 'held', 'new']) bench.publishFrom('jobs/a', [text])
     bench.settle(1, bench.takeHanded(1), 'retry', { delayMs: 60_000 })
     const [retried, , fresh] = bench.stored('jobs/a').map(({ offset }) => offset as Offset)
-    const cancel = (...offsets: Offset[]) => {
-      bench.packet(1, { type: PacketType.RETRYREQ, requestId: 99, group: 'g', isCancelled: true, offsets })
-      bench.commitAll()
-      return bench.take(1).filter((packet) => 'requestId' in packet && packet.requestId === 99)
-    }
-    const refusal = { code: 'UNSUPPORTED_FEATURE', message: expect.stringMatching(/new message needs.*b2 is held/) }
-    expect(cancel(fresh!, retried!)).toMatchObject([level === 4 ? refusal : { count: 1 }])
-    expect(cancel(retried!)).toMatchObject([{ count: level === 4 ? 1 : 0 }])
+    const refusal = { code: 'UNSUPPORTED_FEATURE', message: expect.stringMatching(/that is new.*needs.*b2 is held/) }
+    expect(cancel(bench, fresh!, retried!)).toMatchObject([level === 4 ? refusal : { count: 1 }])
+    expect(cancel(bench, retried!)).toMatchObject([{ count: level === 4 ? 1 : 0 }])
   },
 )
+
+test('while the level is held, cancelling a retry is refused if it waits in a client, and ignored once it has begun', () => {
+  const bench = new GroupBench({ readableLevel: () => ({ level: 3, reason: 'b2 is held' }) })
+  bench.join(1, 'g', { consumer: 'worker' })
+  bench.publishFrom('jobs/a', ['retried'])
+  bench.settle(1, bench.takeHanded(1), 'retry', { delayMs: 0 })
+  const again = bench.takeHanded(1)
+  expect(again).toMatchObject([{ attempt: 2 }])
+  const offsets = again.map(({ offset }) => offset as Offset)
+  expect(cancel(bench, ...offsets)).toMatchObject([{ code: 'UNSUPPORTED_FEATURE' }])
+  bench.sendBegin(1, again)
+  expect(cancel(bench, ...offsets)).toMatchObject([{ count: 0 }])
+})
+
+/** Cancels messages of the group `g`. @returns the answers */
+function cancel(bench: GroupBench, ...offsets: Offset[]) {
+  bench.packet(1, { type: PacketType.RETRYREQ, requestId: 99, group: 'g', isCancelled: true, offsets })
+  bench.commitAll()
+  return bench.take(1).filter((packet) => 'requestId' in packet && packet.requestId === 99)
+}

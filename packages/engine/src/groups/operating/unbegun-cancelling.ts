@@ -4,14 +4,13 @@ import type { EngineContext } from '../../engine-context.js'
 import { levelRefusal, tryFeatureLevel } from '../../feature-gate.js'
 import type { LogReads } from '../../log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
-import { storedWaitOf } from '../../state/groups/stored-wait.js'
 import { JOBS_LEVEL } from '../../state/jobs/job-records.js'
 import { firstNewIn } from '../backlogs/first-new.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupWork } from '../group-work.js'
 import type { MessageKey } from '../messages/message-key.js'
 
-const FEATURE = 'cancelling a new message'
+const FEATURE = 'cancelling a message that is new or waits in a client'
 
 /** Gets the number of cancelled messages. */
 export interface CancelReply extends Reply<number> {
@@ -59,14 +58,17 @@ export class UnbegunCancelling {
           if (work === undefined) return reply(0)
           const { nowMs } = delivery
           const firstNew = firstNewIn(state, state.groups.get(name)!, work)
-          const isNew = (offset: number) => {
+          const { unbegun } = work
+          // The group cannot take out a message that is new or waits in a client.
+          const needsMark = (offset: number) => {
             const stored = kept.get(offset)
-            return stored?.keys.has(offset) && offset >= firstNew(stored.topic, stored.keys.get(offset))
+            const isNew = stored?.keys.has(offset) === true && offset >= firstNew(stored.topic, stored.keys.get(offset))
+            return isNew || unbegun.has(offset)
           }
           const refusal = levelRefusal(this.#context, JOBS_LEVEL, FEATURE)
-          const isRefused = refusal !== undefined && this.#hasNew(work, offsets, isNew)
+          const isRefused = refusal !== undefined && offsets.some(needsMark)
           if (isRefused && reply.handleUnsupported?.(refusal) === false) return
-          const { count, marked, handleCommitted } = this.#cancel(work, offsets, isNew, nowMs)
+          const { count, marked, handleCommitted } = this.#cancel(work, offsets, needsMark, nowMs)
           if (count === 0) return queue.whenCommitted(() => reply(0))
           const records: ControlRecord[] = marked.length === 0 ? [] : [{ kind: 'cancelled', name, offsets: marked }]
           const answer = () => {
@@ -86,28 +88,13 @@ export class UnbegunCancelling {
     })
   }
 
-  /**
-   * Whether a message waits for its first attempt where only a mark can cancel it. A retry that has just reached a
-   * client does not count, because a program that cancels what it has listed as waiting must not fail by that race.
-   */
-  #hasNew(work: GroupWork, offsets: readonly number[], isNew: (offset: number) => unknown): boolean {
-    const { state } = this.#context
-    const { unbegun } = work
-    const isFirst = (offset: number) => {
-      const wait = storedWaitOf(state, state.groups.get(work.name)!, offset, work.inheritedMs)
-      return wait === undefined || (wait.reason === 'reserved' && wait.failures === 0)
-    }
-    return offsets.some((offset) => isNew(offset) || (unbegun.has(offset) && isFirst(offset)))
-  }
-
-  #cancel(work: GroupWork, offsets: readonly number[], isNew: (offset: number) => unknown, nowMs: number) {
-    const { unbegun } = work
+  #cancel(work: GroupWork, offsets: readonly number[], needsMark: (offset: number) => boolean, nowMs: number) {
     const { inherited } = work.messages
     const mayMark = () => tryFeatureLevel(this.#context, JOBS_LEVEL, FEATURE, nowMs)
     const isMarked = (offset: number) =>
-      !work.messages.isCancelled(offset) && (unbegun.has(offset) || inherited.has(offset) || isNew(offset)) && mayMark()
+      !work.messages.isCancelled(offset) && (needsMark(offset) || inherited.has(offset)) && mayMark()
     const left = offsets.filter((offset) => !inherited.hasBegun(offset))
-    return work.cancel(left, nowMs, (offset) => Boolean(isMarked(offset)))
+    return work.cancel(left, nowMs, isMarked)
   }
 
   /** Keeps no reference to the batch, because there may be thousands. */

@@ -271,7 +271,7 @@ export const retryNow: Operation<MessageSelection, MessageCount<'retried'>> = me
 
 /** The answer to a cancellation. */
 export interface CancelResult extends MessageCount<'cancelled'> {
-  /** Why new messages among the offsets are not cancelled; missing if none was left out. */
+  /** Why messages that are new or wait in a client are not cancelled; missing if none was left out. */
   readonly unsupported?: string
 }
 
@@ -283,7 +283,7 @@ export const cancelRetries: Operation<MessageSelection, CancelResult> = messageC
     cancelled: count('Messages that are cancelled, or would be.'),
     unsupported: optional(
       string(
-        'New messages among the offsets are not cancelled, because the feature level cannot rise. This text says why.',
+        'Messages that are new or wait in a client are not cancelled, because the feature level cannot rise. This text says why.',
       ),
     ),
     dryRun: DRY_RUN,

@@ -50,6 +50,6 @@ test('while the feature level is held, a cancellation takes the retries, and say
   expect((await put(broker, '/v1/groups/cancel', { name: 'g', offsets })).json).toEqual({
     name: 'g',
     cancelled: 1,
-    unsupported: expect.stringMatching(/new message needs feature level 4.*held at 3/),
+    unsupported: expect.stringMatching(/that is new.*needs feature level 4.*held at 3/),
   })
 })
