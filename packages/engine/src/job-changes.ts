@@ -2,7 +2,14 @@ import { BatchBuilder, type Crc32 } from '@gomq/protocol'
 import { isJobEnd, type JobResult, NO_PRODUCER, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { offsetsOf } from './flat-ranges.js'
 import type { ControlRecord } from './state/control-record.js'
-import { type CancelReason, detailOfReason, type Job, type JobStep, NO_DETAIL } from './state/jobs/job.js'
+import {
+  type CancelReason,
+  detailOfReason,
+  type Job,
+  type JobStep,
+  KEYLESS_FINISHER,
+  NO_DETAIL,
+} from './state/jobs/job.js'
 import type { JobChange, JobsAddedRecord } from './state/jobs/job-records.js'
 import type { Jobs } from './state/jobs/jobs.js'
 
@@ -143,6 +150,7 @@ export class JobChanges {
   /** Called when a member has finished the messages in these half-open ranges. */
   handleDone(
     group: string,
+    memberKey: number | undefined,
     ranges: readonly number[],
     attemptOf: (offset: number) => number,
     results: ReadonlyMap<number, JobResult> | undefined,
@@ -151,7 +159,11 @@ export class JobChanges {
     for (const offset of offsetsOf(ranges)) {
       const job = this.#openAt(group, offset)
       if (job === undefined) continue
-      const done = this.#note(job, { stage: 'done', attempt: attemptOf(offset) })
+      const done = this.#note(job, {
+        stage: 'done',
+        attempt: attemptOf(offset),
+        finisher: memberKey ?? KEYLESS_FINISHER,
+      })
       const result = results?.get(offset)
       if (result === undefined) continue
       this.#results.push({ job: done, result })

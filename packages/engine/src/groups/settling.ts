@@ -128,7 +128,7 @@ export class Settling {
         counts.done += count
         if (count > 0) counts.failedBeforeDone = counts.failed
         counts.workMs += count * (nowMs - handedMs)
-        this.#port.context.jobs.handleDone(this.#port.name, ranges, attemptOf, results)
+        this.#port.context.jobs.handleDone(this.#port.name, member.key, ranges, attemptOf, results)
         groupMessages.finish(ranges)
       } else if (outcome === 'returned' && !isPostponed) groupMessages.giveBack(ranges, nowMs)
       else for (const bound of ranges) failed.push(bound)

@@ -53,6 +53,33 @@ test('a worker that returns after its job has expired is refused', () => {
   expect(bench.takeSettled(1)).toMatchObject([{ late: [held[0]!.offset, held[0]!.offset + 1] }])
 })
 
+test.each(['the same leader', 'the next leader'])(
+  'of two runs with one attempt number, %s confirms only the one that has ended the job',
+  (leader) => {
+    const bench = new JobBench({ groupReturnMs: 2_000 })
+    bench.work(1)
+    bench.add({ number: 1 })
+    const first = bench.takeHanded(1)[0]!
+    bench.crash()
+    bench.work(2)
+    bench.pass(2_500)
+    const second = bench.takeHanded(2)[0]!
+    expect(second.attempt).toBe(first.attempt)
+    bench.sendDone(2, second, 'second')
+    bench.commitAll()
+    if (leader === 'the next leader') bench.crash()
+    const lateOf = (member: number, run: typeof first) => {
+      bench.work(10 + member, { member, settings: {}, claims: [], done: [run] })
+      bench.sendDone(10 + member, run, 'again')
+      bench.commitAll()
+      return bench.takeSettled(10 + member).map(({ late }) => late)
+    }
+    expect([lateOf(1, first), lateOf(2, second)]).toEqual([[[first.offset, first.offset + 1]], [null]])
+    expect(bench.status(1)).toBe('done: second')
+    expect(restoredFrom(bench.state.entries(0)).jobs.get(first.offset)).toMatchObject({ finisher: 2 })
+  },
+)
+
 test('a worker keeps a job that its group had passed, although the crash took the record of that', () => {
   const bench = new JobBench({ groupReturnMs: 2_000 })
   bench.add({ number: 1 })

@@ -246,7 +246,7 @@ export class AwayMembers {
       if ((wait?.reason === 'postponed' && wait.dueMs > nowMs) || attempts.isReported(offset, attempt))
         return 'answered'
     }
-    const state = this.#claim(offset, attempt, what === 'done', nowMs)
+    const state = this.#claim(offset, attempt, what === 'done' ? member : undefined, nowMs)
     if (state === 'held') return state
     // The member is told of the cancellation instead, and its report is refused.
     if (member.reportsStarts && messages.isCancelled(offset)) return 'answered'
@@ -259,9 +259,9 @@ export class AwayMembers {
    * Like {@link MessageStates.claim}. But if another member has claimed the message only to report that it gave up,
    * takes the message from that member.
    */
-  #claim(offset: number, attempt: number, isDone: boolean, nowMs: number): 'held' | 'done' | 'lost' {
+  #claim(offset: number, attempt: number, doneBy: Member | undefined, nowMs: number): 'held' | 'done' | 'lost' {
     const messages = this.#messages()
-    const state = messages.claim(offset, attempt, isDone)
+    const state = messages.claim(offset, attempt, doneBy)
     if (state !== 'lost') return state
     for (const other of [...this.#memberSet.members, ...this.members])
       for (const [handout, otherAttempt, from, to] of other.givenUp) {

@@ -648,11 +648,11 @@ export class MessageStates {
    * Waiting, ready, parked or set aside -> in work. Gives a message back to a member that got it from an earlier
    * leader, or that was away for so long that the message was taken back.
    * @param attempt  the attempt that the member processes
-   * @param isDone   whether the member has reported that attempt as done
+   * @param doneBy   the member, if it has reported that attempt as done
    * @returns `held`: the member has the message again. `done`: the message is done. `lost`: another member has it or
    *   will get it
    */
-  claim(offset: number, attempt: number, isDone = false): 'held' | 'done' | 'lost' {
+  claim(offset: number, attempt: number, doneBy?: { readonly key: number | undefined }): 'held' | 'done' | 'lost' {
     const { attempts } = this
     this.#leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
     // If a record lists the message, then the earlier ones of its key are recorded as finished.
@@ -674,9 +674,10 @@ export class MessageStates {
     const isKnown = this.#leases.has(offset) || attempts.has(offset) || dead.has(offset) || open.has(offset)
     if (isKnown || cancelled.has(offset)) return 'lost'
     const job = this.#port.context.jobs.ofMessage(name, offset)
-    // A job has the result of the attempt that has ended it.
-    if (job !== undefined) return job.stage === 'done' && (job.attempt === attempt || !isDone) ? 'done' : 'lost'
-    return this.ready.mayBeNew(offset) ? 'lost' : 'done'
+    if (job === undefined) return this.ready.mayBeNew(offset) ? 'lost' : 'done'
+    // A job has the result of the run that has ended it. After a crash, two members can have the same attempt number.
+    const isOwnEnd = job.attempt === attempt && (job.finisher === undefined || job.finisher === doneBy?.key)
+    return job.stage === 'done' && (isOwnEnd || doneBy === undefined) ? 'done' : 'lost'
   }
 
   /**

@@ -66,10 +66,12 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
       const numbers: number[] = []
       for (const { key, stage, offset, atMs, attempt, detail } of changes)
         numbers.push(key, STAGES.indexOf(stage), offset, atMs, attempt, detail)
-      return [numbers]
+      const finishers = changes.map(({ finisher }) => finisher ?? 0)
+      return finishers.some(Boolean) ? [numbers, finishers] : [numbers]
     },
-    fromBody: ([body]) => {
+    fromBody: ([body, more]) => {
       const numbers: readonly number[] = body
+      const finishers: readonly number[] = more ?? []
       const changes: JobChange[] = []
       for (let i = 0; i < numbers.length; i += CHANGE_NUMBERS)
         changes.push({
@@ -79,6 +81,7 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
           atMs: numbers[i + 3]!,
           attempt: numbers[i + 4]!,
           detail: numbers[i + 5]!,
+          finisher: finishers[i / CHANGE_NUMBERS] || undefined,
         })
       return { kind: 'jobsChanged', changes }
     },

@@ -4,14 +4,14 @@ import { sipHash } from '../producers/sip-hash.js'
 import { type JobKind, type JobStep, STAGES } from './job.js'
 
 /** Places in a row, counted in numbers of 8 bytes. The id is stored as two halves of 48 bits. */
-const [ID_HIGH, ID_LOW, KEY, OFFSET, AT_MS, DETAIL] = [0, 1, 2, 3, 4, 5]
+const [ID_HIGH, ID_LOW, KEY, OFFSET, AT_MS, DETAIL, FINISHER] = [0, 1, 2, 3, 4, 5, 6]
 /** Places in the same row, counted in integers of 4 bytes. */
-const [ID_HASH, NEXT_BY_ID, NEXT_BY_KEY, ATTEMPT_AND_STAGE] = [12, 13, 14, 15]
-const NUMBERS_PER_ROW = 8
+const [ID_HASH, NEXT_BY_ID, NEXT_BY_KEY, ATTEMPT_AND_STAGE] = [14, 15, 16, 17]
+const NUMBERS_PER_ROW = 9
 const HALF_DIGITS = 12
 
 /**
- * The fields that every job has, in rows of 64 bytes outside the heap, with indexes by id and by key. A job keeps its
+ * The fields that every job has, in rows of 72 bytes outside the heap, with indexes by id and by key. A job keeps its
  * row until it is removed. Clients choose the ids, so their hashes have a secret key.
  */
 export class JobRows {
@@ -83,13 +83,15 @@ export class JobRows {
       atMs: this.#number(row, AT_MS),
       attempt: packed >> 3,
       detail: this.#number(row, DETAIL),
+      finisher: this.#number(row, FINISHER) || undefined,
     }
   }
 
-  setStep(row: number, { stage, offset, atMs, attempt, detail }: JobStep): void {
+  setStep(row: number, { stage, offset, atMs, attempt, detail, finisher }: JobStep): void {
     this.#setNumber(row, OFFSET, offset)
     this.#setNumber(row, AT_MS, atMs)
     this.#setNumber(row, DETAIL, detail)
+    this.#setNumber(row, FINISHER, finisher ?? 0)
     this.#setInteger(row, ATTEMPT_AND_STAGE, (attempt << 3) | STAGES.indexOf(stage))
   }
 

@@ -38,6 +38,9 @@ export function cancelReasonOf({ detail }: JobStep): CancelReason {
 /** The {@link Job.detail} of a job that has none. */
 export const NO_DETAIL = -1
 
+/** The {@link Job.finisher} for a member without a key, such as a worker over HTTP. Keys are positive. */
+export const KEYLESS_FINISHER = -1
+
 /** What the jobs of one batch have in common. Jobs share this object, so that each needs little memory. */
 export interface JobKind {
   readonly group: string
@@ -68,6 +71,11 @@ export interface JobStep {
   readonly attempt: number
   /** For `done` the offset of the result, for `dead` that of the dead letter, for `cancelled` a reason's number. */
   readonly detail: number
+  /**
+   * For `done`: the key of the member whose acknowledgement has ended the job, or {@link KEYLESS_FINISHER}. Undefined
+   * also if a broker before 0.5.0 has stored the end.
+   */
+  readonly finisher?: number | undefined
 }
 
 /** A copy of a job as it was at one moment. */

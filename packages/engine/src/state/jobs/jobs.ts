@@ -38,6 +38,7 @@ export class Jobs implements Feature {
     { kind: 62, level: JOBS_LEVEL, entries: () => this.#jobRows(), restore: (rows) => this.#restoreJob(rows) },
     { kind: 63, level: JOBS_LEVEL, entries: () => this.#groupRows(), restore: (rows) => this.#restoreGroup(rows) },
     { kind: 153, isSkippable: true, entries: () => this.#purgeRows(), restore: (rows) => this.#restorePurge(rows) },
+    { kind: 154, isSkippable: true, entries: () => this.#doneRows(), restore: (rows) => this.#restoreDone(rows) },
   ]
   readonly rows: JobRows = new JobRows()
   /** Gets every control record after it is applied, while there are jobs. Only a leader sets it. */
@@ -83,9 +84,9 @@ export class Jobs implements Feature {
   get(key: number): Job | undefined {
     const row = this.rows.rowOfKey(key)
     if (row === NO_ROW) return undefined
-    const { stage, offset, atMs, attempt, detail } = this.rows.stepAt(row)
+    const { stage, offset, atMs, attempt, detail, finisher } = this.rows.stepAt(row)
     const [name, wait] = [this.#names.get(key), this.#waits.get(key)]
-    return { key, kind: this.rows.kindAt(row), stage, offset, atMs, attempt, detail, name, wait }
+    return { key, kind: this.rows.kindAt(row), stage, offset, atMs, attempt, detail, finisher, name, wait }
   }
 
   /** @param id  any text */
@@ -263,6 +264,18 @@ export class Jobs implements Feature {
     const step = { stage, offset: rows.number(), atMs: rows.number(), attempt: rows.number(), detail: rows.number() }
     const [[name = null], after, dueMs] = [rows.texts(), rows.numbers(), rows.number()]
     this.#add(id, key, kind, step, name, after.length === 0 ? undefined : { after, dueMs })
+  }
+
+  *#doneRows(): Generator<Row> {
+    for (const row of this.rows.rows()) {
+      const { finisher } = this.rows.stepAt(row)
+      if (finisher !== undefined) yield [this.rows.keyAt(row), finisher]
+    }
+  }
+
+  #restoreDone(rows: StateRows): void {
+    const [row, finisher] = [this.rows.rowOfKey(rows.number()), rows.number()]
+    if (row !== NO_ROW) this.rows.setStep(row, { ...this.rows.stepAt(row), finisher })
   }
 
   *#groupRows(): Generator<Row> {
