@@ -13,18 +13,20 @@ export type Block = readonly Row[]
  *     child of A, row of B, message of A, parent of A   ->   [row of B] [child, message and parent of A]
  *
  * @param later  the parents that come after these rows
- * @returns the blocks that are complete
+ * @returns the blocks that can be sent now
  */
 export function blocksOf(rows: readonly Row[], later: readonly Row[] = []): Block[] {
   const all = [...rows, ...later]
   const places = new Map(all.map((row, i) => [row, i]))
   const flowEnds = new Map(flowsOf(all).flatMap((flow) => flow.map((row) => [row, places.get(flow.at(-1)!)!] as const)))
+  const lastUses = new Map(rows.flatMap((row, i) => namesOf(row).map((name) => [name, i] as const)))
   const blocks: Block[] = []
   /** By transaction: the block that still lacks rows, and the place of the last one. */
   const open = new Map<string, { readonly rows: Row[]; end: number }>()
   /** The rows that had to wait, by the handles with which they can be cancelled. */
   const held = new Map<string, { readonly row: Row; readonly block: Block }>()
-  const close = ({ transaction }: Row) => {
+  let lastUnmarked = ''
+  const close = (transaction: string) => {
     blocks.push(open.get(transaction)!.rows)
     open.delete(transaction)
   }
@@ -33,18 +35,24 @@ export function blocksOf(rows: readonly Row[], later: readonly Row[] = []): Bloc
     if (isCancelling(row)) {
       const target = held.get(handles[0]!)
       if (target !== undefined && open.get(target.row.transaction)?.rows === target.block) {
-        // A cancellation must not pass its target. If it frees a name, the later rows must not pass it either.
-        if (!isNamed(target.row)) continue
-        close(target.row)
+        // A cancellation must not pass its target, so it waits for a later round.
+        if (namesOf(target.row).every((name) => lastUses.get(name)! < i)) continue
+        // A later row needs the name that the cancellation frees, so the target leaves its block and goes first.
+        return [...blocks, withNamesakesAndChildren(target.row, target.block)]
       }
       blocks.push([row])
       continue
+    }
+    // Rows without a mark must not pass each other, because they may be from savepoints of one transaction.
+    if (row.transaction.startsWith('x') && row.transaction !== lastUnmarked) {
+      if (open.has(lastUnmarked)) close(lastUnmarked)
+      lastUnmarked = row.transaction
     }
     const block = open.get(row.transaction) ?? { rows: [], end: i }
     open.set(row.transaction, block)
     block.rows.push(row)
     block.end = Math.max(block.end, flowEnds.get(row)!)
-    if (block.end === i) close(row)
+    if (block.end === i) close(row.transaction)
     else for (const handle of handles) held.set(handle, { row, block: block.rows })
   }
   return blocks
@@ -113,16 +121,33 @@ export function jobOf({ entry }: Row): Sending | undefined {
   return entry instanceof Error || entry.kind !== 'send' || entry.job === null ? undefined : entry
 }
 
+/** The rows of a block that share a name with `target`, and all jobs in the block that these rows wait for. */
+function withNamesakesAndChildren(target: Row, block: Block): Block {
+  const names = namesOf(target)
+  const children = new Set<string | undefined>()
+  const taken: Row[] = []
+  for (const row of block.toReversed()) {
+    if (!children.has(jobOf(row)?.job?.id) && !namesOf(row).some((name) => names.includes(name))) continue
+    taken.push(row)
+    for (const id of childrenOf(row)) children.add(id)
+  }
+  return taken.reverse()
+}
+
 function childrenOf(row: Row): readonly string[] {
   return (jobOf(row)?.options.after ?? []) as string[]
 }
 
 function isNamedParent(row: Row): boolean {
-  return childrenOf(row).length > 0 && isNamed(row)
+  return childrenOf(row).length > 0 && namesOf(row).length > 0
 }
 
-/** Whether the user has given the row a name or id by which it can be a duplicate. */
-function isNamed({ entry }: Row): boolean {
-  if (entry instanceof Error || entry.kind !== 'send') return false
-  return (entry.options.unique ?? entry.options.dedupeId) !== undefined
+/** The `unique` name and the `dedupeId` by which the row can be a duplicate, each with its group or topic. */
+function namesOf({ entry }: Row): string[] {
+  if (entry instanceof Error || entry.kind !== 'send') return []
+  const { unique, dedupeId } = entry.options
+  return [
+    ...(unique === undefined ? [] : [`group ${entry.job?.group}\0${unique}`]),
+    ...(dedupeId === undefined ? [] : [`topic ${entry.topic}\0${dedupeId}`]),
+  ]
 }

@@ -2,7 +2,7 @@ import type { GroupMessage } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import pg from 'pg'
 import { expect, test, vi } from 'vitest'
-import { createOutbox, type Outbox, provideOutbox, type RefusedMessage } from '../src/index.js'
+import { createOutbox, type Outbox, type OutboxJob, provideOutbox, type RefusedMessage } from '../src/index.js'
 import { usePostgres } from './harness/setting.js'
 
 const setUp = usePostgres()
@@ -326,18 +326,98 @@ test('a repeated flow is dropped as a whole with savepoints, cancellations and o
   expect(await old.status()).toMatchObject({ state: 'cancelled' })
 })
 
-test('a cancellation inside a flow does not hit the next message with its id', async () => {
+test('a cancellation inside a repeated flow does not hit the next message with its id', async () => {
   const { outbox, mq, commit, relay, values } = await setUp()
   const later = { delayMs: 3_600_000, dedupeId: 'd' }
-  await commit((client) =>
-    addFlow(outbox, client, ['a'], async () => {
-      await outbox.cancel(client, await outbox.publish(client, 'reminders', 'old', later))
-      await outbox.publish(client, 'reminders', 'new', later)
-    }),
-  )
+  for (const child of ['a', 'b'])
+    await commit((client) =>
+      addFlow(outbox, client, [child], async () => {
+        await outbox.cancel(client, await outbox.publish(client, 'reminders', 'old', later))
+        await outbox.publish(client, 'reminders', 'new', later)
+      }),
+    )
   relay()
   expect(await values()).toEqual(['a'])
   expect(await mq.delayed('reminders').list()).toHaveLength(1)
+})
+
+test.each(['a message', 'a job', 'a child'])(
+  'a repeated flow is dropped as a whole if %s with a name is cancelled between its jobs',
+  async (what) => {
+    const { outbox, pool, mq, commit, relay, values } = await setUp()
+    await commit((client) => addFlow(outbox, client, ['first']))
+    await commit(async (client) => {
+      const add = (value: string, options = {}) => outbox.add(client, 'g', 't/child', value, options)
+      const after = [(await add('repeated')).id]
+      const named =
+        what === 'a message'
+          ? await outbox.publish(client, 'reminders', '', { delayMs: 3_600_000, dedupeId: 'd' })
+          : await add('cancelled', { unique: 'u' })
+      if (what === 'a child') after.push((named as OutboxJob).id)
+      await outbox.cancel(client, named)
+      await outbox.add(client, 'g', 'parents', '', { after, unique: 'n' })
+    })
+    relay()
+    expect(await values()).toEqual(['first'])
+    expect([await mq.delayed('reminders').list(), await mq.delayed('t/child').list()]).toEqual([[], []])
+    expect(await outbox.status(pool)).toMatchObject({ refused: 0 })
+  },
+)
+
+test('a child that is cancelled inside its flow frees its name for the next child', async () => {
+  const { outbox, pool, mq, commit, relay, values } = await setUp()
+  const flow = () =>
+    commit(async (client) => {
+      const add = (value: string, options = {}) => outbox.add(client, 'g', 't/child', value, options)
+      const children = [await add('a'), await add('old', { unique: 'u' })]
+      await outbox.cancel(client, children[1]!)
+      children.push(await add('new', { unique: 'u' }))
+      return outbox.add(client, 'g', 'parents', 'parent', { after: children.map(({ id }) => id), unique: 'n' })
+    })
+  const parent = await flow()
+  relay()
+  expect(await values()).toEqual(['a', 'new'])
+  expect(await outbox.status(pool)).toMatchObject({ refused: 0 })
+  mq.worker(['t/child', 'parents'], { group: 'g' }, ({ text }) => text)
+  expect(await mq.group('g').job(parent.id).result()).toBe('parent')
+})
+
+test('a flow that is cancelled inside another frees its name, and takes its children along', async () => {
+  const { outbox, pool, mq, commit, relay, values } = await setUp()
+  const jobs = await commit(async (client) => {
+    const add = async (value: string, options = {}) => (await outbox.add(client, 'g', 't/job', value, options)).id
+    const [a, b] = [await add('a'), await add('b')]
+    const old = await add('old', { after: [a], unique: 'n' })
+    await outbox.cancel(client, { group: 'g', id: old })
+    return [old, await add('new', { after: [b], unique: 'n' })]
+  })
+  relay()
+  expect(await values()).toEqual(['a', 'b'])
+  expect(await outbox.status(pool)).toMatchObject({ refused: 0 })
+  const states = jobs.map(async (id) => (await mq.group('g').job(id).status()).state)
+  expect(await Promise.all(states)).toEqual(['cancelled', 'blocked'])
+})
+
+test('rows of release 0.4.0 keep their order over savepoints, so no parent passes its child', async () => {
+  const { outbox, schema, pool, mq, commit, relay, values } = await setUp()
+  await pool.query(`create function unmark() returns trigger language plpgsql
+    as 'begin new.cancels = null; return new; end'`)
+  await pool.query(`create trigger unmark before insert on ${pg.escapeIdentifier(schema)}.gomq_outbox
+    for each row execute function unmark()`)
+  const top = await commit(async (client) => {
+    const child = await outbox.add(client, 'g', 't/child', 'child')
+    await outbox.publish(client, 't/own', 1)
+    await client.query('savepoint s')
+    await outbox.publish(client, 't/own', 2)
+    const middle = await outbox.add(client, 'g', 'parents', 'middle', { after: [child.id] })
+    await client.query('release s')
+    return outbox.add(client, 'g', 'parents', 'top', { after: [child.id, middle.id], unique: 'n' })
+  })
+  relay()
+  expect.soft(await values()).toEqual(['child', 1, 2])
+  expect(await outbox.status(pool)).toMatchObject({ refused: 0 })
+  mq.worker(['t/child', 'parents'], { group: 'g' }, ({ text }) => text)
+  expect(await mq.group('g').job(top.id).result()).toBe('top')
 })
 
 test.each([
