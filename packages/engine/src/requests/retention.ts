@@ -205,7 +205,7 @@ export class Retention {
    * @throws GomqError LIMIT_EXCEEDED                    there are too many policies
    * @throws GomqError UNSUPPORTED_FEATURE               a broker of the cluster is too old for `keepAckedMs`
    */
-  put(policy: RetentionPolicy, nowMs: number, onCommitted?: () => void): void {
+  put(policy: RetentionPolicy, nowMs: number, onCommitted?: Reply<undefined>): void {
     validatePolicy(policy)
     const filters = this.#filtersToBe()
     if (filters.get(policy.filter) !== 'set') checkPolicyLimit(filters)
@@ -215,22 +215,30 @@ export class Retention {
       ? []
       : [...filters.keys()].filter((other) => overrides(policy.filter, other))
     const former = losing.flatMap((other) => this.#formerFloor(other, filters))
-    this.#context.queue.appendControl([{ kind: 'policy', policy }, ...former], nowMs, onCommitted)
+    const answer = recordsOf(onCommitted, undefined)
+    this.#context.queue.appendControl([{ kind: 'policy', policy }, ...former, ...answer], nowMs, () =>
+      onCommitted?.(undefined),
+    )
   }
 
   /**
    * @param onCommitted  called when the policy was removed
    * @throws GomqError NO_SUCH_POLICY
    */
-  remove(filter: string, nowMs: number, onCommitted?: () => void): void {
+  remove(filter: string, nowMs: number, onCommitted?: Reply<undefined>): void {
     const filters = this.#filtersToBe()
     if (!filters.has(filter)) throw noSuchPolicy(filter)
     const known = this.#context.state.policies.get(filter)
     const delays = known === undefined ? [] : this.#deletedDelays(known)
     this.#append(
-      [{ kind: 'removePolicy', filter }, ...delays, ...this.#formerFloor(filter, filters)],
+      [
+        { kind: 'removePolicy', filter },
+        ...delays,
+        ...this.#formerFloor(filter, filters),
+        ...recordsOf(onCommitted, undefined),
+      ],
       nowMs,
-      onCommitted,
+      () => onCommitted?.(undefined),
     )
   }
 

@@ -1,4 +1,5 @@
 import { GomqError } from '@gomq/protocol'
+import { type Reply, recordsOf } from '../calls/reply.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { RECORDS_PER_BATCH } from '../limits.js'
@@ -52,7 +53,7 @@ export class UserKeeper {
    * @param by  the user who makes the change
    * @throws GomqError  nothing was changed
    */
-  change(change: UserChange, nowMs: number, by?: string): void {
+  change(change: UserChange, nowMs: number, by?: string, onCommitted?: Reply<undefined>): void {
     const { queue, needFeatureLevel, state } = this.#context
     const ahead = this.#usersAhead()
     // While a new password is pending, the old one must not be used for changes.
@@ -61,7 +62,7 @@ export class UserKeeper {
         'UNAVAILABLE',
         `the password of ${JSON.stringify(by)} is being changed; try again in a moment`,
       )
-    const records = recordsOf(change, ahead)
+    const records = userRecordsOf(change, ahead)
     // `ahead` is changed now. If a check below fails, it must be built again without this change.
     this.#ahead = undefined
     for (const [i, record] of records.entries()) ahead.apply(record, queue.logEndOffset + i)
@@ -76,7 +77,7 @@ export class UserKeeper {
     const level = Math.max(...records.map(levelOf))
     needFeatureLevel(level, level > USERS_FEATURE_LEVEL ? 'a rule that denies topics' : 'a user', nowMs)
     this.#ahead = ahead
-    queue.appendControl(records, nowMs)
+    queue.appendControl([...records, ...recordsOf(onCommitted, undefined)], nowMs, () => onCommitted?.(undefined))
     if (change.kind === 'removeUser') this.#forgetSessions(change.name, nowMs)
   }
 
@@ -126,7 +127,7 @@ export class UserKeeper {
 }
 
 /** The control records for a change, which are appended together. @throws GomqError  the change is not possible */
-function recordsOf(change: UserChange, users: Users): UserRecord[] {
+function userRecordsOf(change: UserChange, users: Users): UserRecord[] {
   const record = recordOf(change, users)
   if (change.kind !== 'addUser' || change.keepsAnonymous !== true) return [record]
   // The anonymous user comes first, so that there is no moment in which only other users exist.

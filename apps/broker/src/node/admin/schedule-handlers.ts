@@ -45,32 +45,36 @@ export function scheduleHandlers(
         })
       }),
 
-    setSchedule: async (input, { requester }) => {
+    setSchedule: async (input, { requester, memory }) => {
       const { name, cron, timeZone, everyMs, missed, skipWhileOpen, version, ...content } = input
       const settings = { cron, timeZone, everyMs, missed, skipWhileOpen, version }
       const publish = parsePublish(content, messageBytesMax)
       checkPublisher(requester, publish, broker.users)
       await passedRuns(broker)
       const message = toBatch(publish, NO_PRODUCER, broker.nowMs(), messageBytesMax)
-      await broker.command(({ schedules }, nowMs) =>
-        schedules.put({ name, settings, message }, undefined, scheduleGuard(requester, name), nowMs),
+      const outcomeOf = (schedule: Schedule) => {
+        const json = scheduleJson(broker, schedule, requester)
+        const ignored = ignoredChange(version ?? 0, json.version)
+        return { answer: ignored === undefined ? json : { ...json, isIgnored: true as const, warning: ignored } }
+      }
+      const { answer } = await storedChange(broker, memory, outcomeOf, ({ schedules }, nowMs, reply) =>
+        schedules.put({ name, settings, message }, undefined, scheduleGuard(requester, name), nowMs, reply),
       )
-      const json = scheduleJson(broker, scheduleOf(broker, name), requester)
-      const ignored = ignoredChange(version ?? 0, json.version)
-      return ignored === undefined ? json : { ...json, isIgnored: true, warning: ignored }
+      return answer
     },
 
-    editSchedule: async (edit, { requester }) => {
+    editSchedule: async (edit, { requester, memory }) => {
       const { name } = edit
       const guard = scheduleGuard(requester, name)
       await passedRuns(broker)
-      await broker.command(({ schedules }, nowMs) => {
+      const outcomeOf = (schedule: Schedule) => ({ answer: scheduleJson(broker, schedule, requester) })
+      const { answer } = await storedChange(broker, memory, outcomeOf, ({ schedules }, nowMs, reply) => {
         const known = scheduleOf(broker, name)
         guard(topicOf(known.message))
         const message = editedMessage(known, edit, { broker, requester, messageBytesMax })
-        schedules.put({ name, settings: editedSettings(known, edit), message }, undefined, guard, nowMs)
+        schedules.put({ name, settings: editedSettings(known, edit), message }, undefined, guard, nowMs, reply)
       })
-      return scheduleJson(broker, scheduleOf(broker, name), requester)
+      return answer
     },
 
     deleteSchedule: change('remove'),

@@ -24,6 +24,14 @@ export const STORED_CHANGES: ReadonlySet<OperationName> = new Set<OperationName>
   'resumeSchedule',
   'deleteSchedule',
   'eraseMessages',
+  'setPolicy',
+  'deletePolicy',
+  'setRole',
+  'deleteRole',
+  'setGroup',
+  'setTenant',
+  'setSchedule',
+  'editSchedule',
 ])
 
 /** What is stored with a change: the answer to its request, or how far the request has come. Both are JSON values. */
@@ -57,4 +65,16 @@ export async function storedChange<Result, Own extends Outcome>(
     run(commands, nowMs, Object.assign(then, { records }))
   })
   return outcomeOf(await broker.whileServing(changing))
+}
+
+/**
+ * Like {@link storedChange}, for a request that reads its answer from the state after the change. Does nothing if an
+ * earlier run of the request has made the change, so the caller must check rights outside of `run`, too.
+ */
+export async function changeOnce<Result>(
+  broker: Broker,
+  memory: RequestMemory | undefined,
+  run: (commands: Commands, nowMs: number, reply: Reply<NoInfer<Result>>) => void,
+): Promise<void> {
+  if (memory?.progress === undefined) await storedChange(broker, memory, (_: Result) => ({ progress: true }), run)
 }

@@ -14,6 +14,7 @@ import { generatedPassword, secretOfGenerated, secretOfToken } from '../users/se
 import type { Caller, Handlers } from './handler.js'
 import { answerPage, nameOf, sortedAbove } from './listing-page.js'
 import type { Requester } from './requester.js'
+import { storedChange } from './stored-change.js'
 
 /** Prefix of every token, by which secret scanners find tokens in source code. */
 const TOKEN_PREFIX = 'gomq_'
@@ -35,6 +36,16 @@ export function userHandlers(
   const change = async (requester: Requester, wanted: UserChange): Promise<void> => {
     requester.askAgain()
     await broker.command(({ users }, nowMs) => users.change(wanted, nowMs, requester.user))
+  }
+  const changeRole = async ({ requester, memory }: Caller, wanted: UserChange, answer: Role): Promise<Role> => {
+    requester.askAgain()
+    await storedChange(
+      broker,
+      memory,
+      (_: undefined) => ({ answer }),
+      ({ users }, nowMs, reply) => users.change(wanted, nowMs, requester.user, reply),
+    )
+    return answer
   }
   const list =
     <Entry>(entriesOf: (requester: Requester) => Iterable<Entry>, placeOf: (entry: NoInfer<Entry>) => string) =>
@@ -91,17 +102,12 @@ export function userHandlers(
       return userJson(user!, broker.nowMs())
     },
 
-    setRole: async (fields, { requester }) => {
+    setRole: (fields, caller) => {
       const role: Role = { ...NO_PERMISSIONS, ...permissionsIn(fields), name: fields.name }
-      await change(requester, { kind: 'putRole', role })
-      return role
+      return changeRole(caller, { kind: 'putRole', role }, role)
     },
 
-    deleteRole: async ({ name }, { requester }) => {
-      const role = usersOf(broker).role(name)
-      await change(requester, { kind: 'removeRole', name })
-      return role!
-    },
+    deleteRole: ({ name }, caller) => changeRole(caller, { kind: 'removeRole', name }, usersOf(broker).role(name)!),
 
     addToken: async ({ name, lifetimeMs, user: named }, { requester }) => {
       const user = named ?? requester.user

@@ -28,7 +28,7 @@ async function interrupt(broker: HttpTarget, request: Request): Promise<void> {
   if (request[1].endsWith('/seek'))
     vi.spyOn(Broker.prototype, 'whileServing').mockImplementationOnce((answer) => answer)
   stopAfterNextChange()
-  expect((await send(broker, request)).json['code']).toBe('NOT_LEADER')
+  expect((await send(broker, request)).json).toMatchObject({ code: 'NOT_LEADER' })
 }
 
 test('a request that changes jobs gets its answer from the next broker, if only the change had committed', async () => {
@@ -61,6 +61,47 @@ test('a request that changes jobs gets its answer from the next broker, if only 
   const { json: added } = await send(next, requests[0]![0])
   expect((await get(next, '/v1/jobs?group=added&name=n')).json['id']).toBe(added['id'])
   expect((await get(next, `/v1/jobs?id=${kept['id']}`)).json['state']).toBe('queued')
+})
+
+test('a change of a policy, a role or settings gets its answer from the next broker, and is not made again', async () => {
+  const directory = await temporaryDirectory()
+  const broker = await startBroker([], directory)
+  await put(broker, '/v1/policies', { filter: 'old', maxCount: 1 })
+  await put(broker, '/v1/roles', { name: 'old', publish: ['a'] })
+  const changesWith = (n: number): Request[] => [
+    ['PUT', '/v1/policies', { filter: 'a', maxCount: n }],
+    ['PUT', '/v1/roles', { name: 'r', publish: [`${n}`] }],
+    ['PUT', '/v1/groups', { name: 'g', filters: ['a'], tenants: { by: 'key' }, maxAttempts: n }],
+    ['PUT', '/v1/groups', { name: 'g', filters: [`${n}`] }],
+    ['PUT', '/v1/groups/tenants', { name: 'g', tenant: 't', inWorkMax: n }],
+    ['PUT', '/v1/schedules', { name: 's', everyMs: `${n}h`, topic: 'a', body: 'go' }],
+    ['PUT', '/v1/schedules/edit', { name: 's', everyMs: `${n}m` }],
+  ]
+  const requests: Request[] = [
+    ...changesWith(2),
+    ['DELETE', '/v1/policies?filter=old'],
+    ['DELETE', '/v1/roles?name=old'],
+  ]
+  for (const request of requests) await interrupt(broker, request)
+  await broker.stop()
+  const next = await startBroker([], directory)
+  for (const request of changesWith(3)) expect((await call(next, ...request)).status).toBe(200)
+  const answers = []
+  for (const request of requests) answers.push(await send(next, request))
+  expect(answers).toMatchObject(requests.map(() => ({ status: 200 })))
+  expect(answers.slice(-3).map(({ json }) => json)).toMatchObject([
+    { everyMs: 120_000 },
+    { maxCount: 1 },
+    { publish: ['a'] },
+  ])
+  const paths = ['policies', 'roles', 'groups', 'groups/tenants?name=g&tenant=t', 'schedules']
+  expect(await Promise.all(paths.map((path) => itemsOf(next, `/v1/${path}`)))).toMatchObject([
+    [{ maxCount: 3 }],
+    [{ publish: ['3'] }],
+    [{ maxAttempts: 3, filters: ['3'] }],
+    [{ inWorkMax: 3 }],
+    [{ everyMs: 180_000 }],
+  ])
 })
 
 test('a redrive that was interrupted between two steps goes on, and counts each message once', async () => {

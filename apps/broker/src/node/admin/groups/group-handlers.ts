@@ -8,7 +8,7 @@ import { jobsReviewed } from '../jobs-reviewed.js'
 import { LagCounter } from '../lag-counter.js'
 import { answerPage, nameOf, smallestAbove } from '../listing-page.js'
 import type { Requester } from '../requester.js'
-import { storedChange } from '../stored-change.js'
+import { changeOnce, storedChange } from '../stored-change.js'
 import { groupJson, wholeGroupJson } from './group-json.js'
 import { groupOf, managedGroupOf } from './group-lookup.js'
 import { checkSeekLosesNothing, firstStoredOf, offsetOf } from './group-start.js'
@@ -34,7 +34,7 @@ export function groupHandlers(
 
     getGroupStats: ({ name }, { requester }) => histories.of(groupOf(broker, name, requester).name),
 
-    setGroup: async ({ name, from, ...change }, { requester, remote }) => {
+    setGroup: async ({ name, from, ...change }, { requester, remote, memory }) => {
       const filters = textsOf(change.filters)
       const checkRights = () => {
         const known = broker.listing.group(name)
@@ -57,10 +57,10 @@ export function groupHandlers(
       const isNew = broker.listing.group(name) === undefined && (from ?? 'new') === 'new'
       const passedOver = isNew ? await firstStoredOf(broker, filters) : null
       const by = `${requester.user ?? 'a request'} over HTTP from ${remote}`
-      await broker.command(({ groups }, nowMs) => {
+      await changeOnce<void>(broker, memory, ({ groups }, nowMs, reply) => {
         // The group and the rights may have changed while the position was searched for.
         checkRights()
-        return groups.put(name, { ...change, by, passedOver }, position, nowMs)
+        groups.put(name, { ...change, by, passedOver }, position, nowMs, reply)
       })
       return groupJson(groupOf(broker, name), new LagCounter(broker), requester)
     },

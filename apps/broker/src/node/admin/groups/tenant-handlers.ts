@@ -4,6 +4,7 @@ import { refuse } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Handlers } from '../handler.js'
+import { changeOnce } from '../stored-change.js'
 import { groupOf, managedGroupOf } from './group-lookup.js'
 
 /** The operations on the tenants of a group. */
@@ -15,9 +16,11 @@ export function tenantHandlers(broker: Broker): Pick<Handlers, 'listTenants' | '
       return { items: await tenantsOf(broker, name, tenant, limit) }
     },
 
-    setTenant: async ({ name, tenant, ...change }, { requester }) => {
+    setTenant: async ({ name, tenant, ...change }, { requester, memory }) => {
       managedGroupOf(broker, name, requester)
-      await broker.command(({ groups }, nowMs) => groups.tenants.set(name, tenant, change, nowMs))
+      await changeOnce(broker, memory, ({ groups }, nowMs, reply) =>
+        groups.tenants.set(name, tenant, change, nowMs, reply),
+      )
       // Another request may have removed the tenants meanwhile.
       const [now] = await tenantsOf(broker, name, tenant, 1)
       return now ?? refuse(`the group ${JSON.stringify(name)} has no tenants any more`)

@@ -7,6 +7,7 @@ import type { PolicyDryRun } from '../../../upkeep/policy-dry-run.js'
 import { type Handlers, StatusError } from '../handler.js'
 import { answerPage, sortedAbove } from '../listing-page.js'
 import type { Requester } from '../requester.js'
+import { changeOnce, storedChange } from '../stored-change.js'
 
 /** The operations on retention policies. */
 export function policyHandlers(
@@ -20,11 +21,11 @@ export function policyHandlers(
         return found.map((policy) => ({ ...policy, mayChange: requester.mayManage([policy.filter]) }))
       }),
 
-    setPolicy: async (input, { requester }) => {
+    setPolicy: async (input, { requester, memory }) => {
       const policy = completePolicy(input)
       requester.manages(policy.filter)
       if (!input.dryRun) {
-        await broker.command(({ policies }, nowMs) => policies.put(policy, nowMs))
+        await changeOnce(broker, memory, ({ policies }, nowMs, reply) => policies.put(policy, nowMs, reply))
         return policyOf(broker, policy.filter, requester)
       }
       if (dryRun === undefined)
@@ -37,10 +38,15 @@ export function policyHandlers(
       return { dryRun: true, before, deadBytes, liveBytes }
     },
 
-    deletePolicy: async ({ filter }, { requester }) => {
+    deletePolicy: async ({ filter }, { requester, memory }) => {
       requester.manages(filter)
       const removed = policyOf(broker, filter, requester)
-      await broker.command(({ policies }, nowMs) => policies.remove(filter, nowMs))
+      await storedChange(
+        broker,
+        memory,
+        (_: undefined) => ({ answer: removed }),
+        ({ policies }, nowMs, reply) => policies.remove(filter, nowMs, reply),
+      )
       return removed
     },
   }
