@@ -1,5 +1,14 @@
+import type { OperationName } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../broker.js'
 import { commandAnswer } from './command-answer.js'
+
+/** The operations that drop jobs. They are answered after {@link jobsReviewed}, also if the answer is a stored one. */
+export const DROPPING_JOBS: ReadonlySet<OperationName> = new Set<OperationName>([
+  'purgeGroup',
+  'seekGroup',
+  'deleteGroup',
+  'deleteTopic',
+])
 
 /**
  * Resolves when the jobs that purges, seeks and deletions have dropped are cancelled. The leader does that in portions.

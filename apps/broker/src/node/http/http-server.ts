@@ -5,6 +5,7 @@ import type { BrokerLog } from '../../broker-log.js'
 import { HTTP_SILENCE_MS_MAX } from '../../limits.js'
 import { printable } from '../../printable.js'
 import { type AdminParts, adminHandlers } from '../admin/handlers.js'
+import { jobsReviewed } from '../admin/jobs-reviewed.js'
 import type { ServerCertificates } from '../tls/server-certificates.js'
 import { admit } from './access/access.js'
 import { AnonymousRequests } from './access/anonymous-requests.js'
@@ -157,9 +158,14 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
             )
           return answer
         }
-        return repeated.once(route, request, (memory) => {
+        const answered = repeated.once(route, request, (memory) => {
           const answer = route.handle(request, reply, memory)
           return answer instanceof Promise ? answer.then(checked) : checked(answer)
+        })
+        if (!route.dropsJobs) return answered
+        return Promise.resolve(answered).then(async (answer) => {
+          if (!isDryRun(answer)) await jobsReviewed(broker)
+          return answer
         })
       }
       if (route.method === 'GET') server.get(path, { exposeHeadRoute, config }, handler)

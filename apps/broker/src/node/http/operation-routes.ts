@@ -3,6 +3,7 @@ import type { Socket } from 'node:net'
 import { GomqError } from '@gomq/protocol'
 import { type FieldTable, isInQuery, OPERATIONS, type OperationName } from '@gomq/protocol/api/internal'
 import type { Caller, Handlers } from '../admin/handler.js'
+import { DROPPING_JOBS } from '../admin/jobs-reviewed.js'
 import { parseBody } from '../admin/request-body.js'
 import { STORED_CHANGES } from '../admin/stored-change.js'
 import { remoteOf } from '../origin/client-origin.js'
@@ -36,6 +37,7 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes): Route[] {
       answers: { 200: { description: answer.description, schema: answer.shape.schema } },
       problems: hasBody ? [...problems, ...BODY_PROBLEMS] : problems,
       usesMemory: STORED_CHANGES.has(name),
+      dropsJobs: DROPPING_JOBS.has(name),
       handle: (request, reply, memory) =>
         handler(
           {

@@ -4,7 +4,6 @@ import { decodeUtf8, type ErrorCode, encodeUtf8, GomqError } from '@gomq/protoco
 import { type Field, KEYED_METHODS_HEADER, KEYS_SINCE_HEADER } from '@gomq/protocol/api/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Broker } from '../../broker.js'
-import { jobsReviewed } from '../admin/jobs-reviewed.js'
 import type { Grant, Requester } from '../admin/requester.js'
 import type { RequestMemory } from '../admin/stored-change.js'
 import { requesterOf } from './access/requester.js'
@@ -95,11 +94,7 @@ export class RepeatedRequests {
     const run = async () => {
       const bytes = await this.#broker.command(({ answers }) => answers.get(key))
       const known: Remembered = bytes === undefined ? {} : JSON.parse(decodeUtf8(bytes))
-      if (known.request !== undefined && known.progress === undefined) {
-        // The broker may have stopped between the change and the end of the jobs that it drops.
-        if (route.usesMemory) await jobsReviewed(this.#broker)
-        return answerOf(known, hash, requester)
-      }
+      if (known.request !== undefined && known.progress === undefined) return answerOf(known, hash, requester)
       return route.usesMemory
         ? this.#runWithMemory(key, hash, known.progress, requester, handle)
         : this.#runAfterMark(key, hash, requester, handle)

@@ -31,5 +31,7 @@ export interface Route {
   storesAnswer?(request: FastifyRequest): boolean
   /** Whether the route stores its outcome with each change, in the `memory` that it gets. */
   readonly usesMemory?: boolean
+  /** Whether the answer waits until the jobs that the request has dropped are cancelled. */
+  readonly dropsJobs?: boolean
   handle(request: FastifyRequest, reply: FastifyReply, memory?: RequestMemory): unknown
 }

@@ -74,7 +74,6 @@ export function groupHandlers(
         ({ groups }, nowMs, reply) => groups.remove(name, nowMs, reply),
       )
       histories.forget(name)
-      await jobsReviewed(broker)
       return removed
     },
 
@@ -83,15 +82,15 @@ export function groupHandlers(
       const movedTo = memory?.progress as Offset | undefined
       const position = movedTo ?? (await offsetOf(broker, to))
       if (movedTo === undefined && to !== 'new') await checkSeekLosesNothing(broker, name, position)
-      if (!dryRun) await jobsReviewed(broker)
-      if (movedTo === undefined && !dryRun)
+      if (movedTo === undefined && !dryRun) {
+        await jobsReviewed(broker)
         await storedChange(
           broker,
           memory,
           (_: undefined) => ({ progress: position }),
           ({ groups }, nowMs, reply) => groups.seek(name, position, nowMs, reply),
         )
-      if (!dryRun) await jobsReviewed(broker)
+      }
       const places = groupOf(broker, name).places.map((place) => ({ ...place, position }))
       const backlog = await new LagCounter(broker).backlogOf(places, Math.max(0, broker.highWatermark - position))
       return { name, position, ...backlog, ...(dryRun && { dryRun }) }

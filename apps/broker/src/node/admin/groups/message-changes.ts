@@ -3,7 +3,6 @@ import type { MessageSelection } from '@gomq/protocol/api/internal'
 import { immediate } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
 import type { Caller, Handlers } from '../handler.js'
-import { jobsReviewed } from '../jobs-reviewed.js'
 import { LagCounter } from '../lag-counter.js'
 import { StoredBatches } from '../messages/stored-batches.js'
 import { storedChange } from '../stored-change.js'
@@ -116,7 +115,6 @@ export function messageChangeHandlers(
         (_: undefined) => ({ answer: purged }),
         ({ groups }, nowMs, reply) => groups.purge(input.name, nowMs, reply),
       )
-      await jobsReviewed(broker)
       return purged
     },
   }

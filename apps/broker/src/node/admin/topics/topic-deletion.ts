@@ -10,7 +10,6 @@ import {
 import type { Broker } from '../../../broker.js'
 import type { PolicyDryRun } from '../../../upkeep/policy-dry-run.js'
 import { type Handlers, StatusError } from '../handler.js'
-import { jobsReviewed } from '../jobs-reviewed.js'
 import { storedChange } from '../stored-change.js'
 
 /** Bytes read at a time while looking for a message of a topic. */
@@ -33,7 +32,6 @@ export function topicDeletion(broker: Broker, dryRun: PolicyDryRun | undefined):
       (before: number) => ({ answer: { topic, before: before as Offset } }),
       ({ policies }, nowMs, reply) => policies.deleteTopic(topic, nowMs, reply),
     )
-    await jobsReviewed(broker)
     return answer
   }
 }
