@@ -15,7 +15,7 @@ import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { newGroupRecords } from '../group-records.js'
-import { messageState } from './message-state.js'
+import { QueuedJobCancelling } from './queued-job-cancelling.js'
 import { TenantCommands } from './tenant-commands.js'
 import { UnbegunCancelling } from './unbegun-cancelling.js'
 
@@ -171,17 +171,10 @@ export class GroupCommands {
 
   /** Cancels the running jobs that a seek will pass. So their workers hear the same end as their callers. */
   #cancelRunningJobs(name: string, position: number, nowMs: number): void {
-    const { state, jobs } = this.#context
     const work = this.#consumerGroups.ifReady(name, nowMs)?.work ?? this.#consumerGroups.workOf(name)
-    const running = work?.runningJobsBelow(position) ?? []
-    if (work === undefined || running.length === 0) return
-    for (const job of running) {
-      const now = messageState({ state, group: this.#of(name), work, nowMs }, job.offset)
-      jobs.cancel(job, 'skipped', now?.state === 'inWork' ? now.attempt : 0)
-    }
-    const offsets = running.map(({ offset }) => offset)
-    const { marked, handleCommitted } = work.cancel(offsets, nowMs)
-    this.#consumerGroups.records.write([], nowMs, handleCommitted, [{ kind: 'cancelled', name, offsets: marked }])
+    const cancelling = new QueuedJobCancelling(this.#context, this.#consumerGroups)
+    for (const job of work?.runningJobsBelow(position) ?? []) cancelling.cancel(job, work, 'skipped')
+    cancelling.write([], nowMs)
   }
 
   #changeMessages(
