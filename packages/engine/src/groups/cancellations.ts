@@ -1,8 +1,9 @@
-import { ACK_RANGES_MAX, type GroupSettings, OffsetRanges, PacketType } from '@gomq/protocol'
+import { OffsetRanges } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
 import { pairsOf } from '../flat-ranges.js'
 import { ScatteredOffsets } from '../scattered-offsets.js'
 import type { Member } from './members/member.js'
+import type { Notices } from './members/notices.js'
 
 const NONE: readonly number[] = []
 
@@ -10,13 +11,13 @@ const NONE: readonly number[] = []
 export class Cancellations {
   readonly #context: EngineContext
   readonly #name: string
-  readonly #settings: () => GroupSettings
+  readonly #notices: Notices
   readonly #pending = new ScatteredOffsets()
 
-  constructor(context: EngineContext, name: string, settings: () => GroupSettings) {
+  constructor(context: EngineContext, name: string, notices: Notices) {
     this.#context = context
     this.#name = name
-    this.#settings = settings
+    this.#notices = notices
   }
 
   /** The cancelled messages in [from, to), as half-open ranges that may overlap. */
@@ -37,18 +38,13 @@ export class Cancellations {
   }
 
   /** Tells a member which of these messages have a committed cancellation. @param ranges  half-open */
-  tell({ connection, id, reportsStarts, key }: Member, ranges: readonly number[]): void {
+  tell(member: Member, ranges: readonly number[]): void {
     const committed = this.#context.state.cancelled.of(this.#name)
     // Members that report no starts are of a release that cannot be told.
-    if (committed === undefined || !reportsStarts) return
+    if (committed === undefined || !member.reportsStarts) return
     const cancelled = new OffsetRanges()
     for (const [from, to] of pairsOf(ranges))
       for (const [first, end] of pairsOf(committed.within(from, to))) cancelled.add(first, end)
-    const all = cancelled.toArray()
-    for (let at = 0; at < all.length; at += 2 * ACK_RANGES_MAX)
-      this.#context.send(connection.id, {
-        ...{ type: PacketType.JOINED, requestId: 0, subscriptionId: id, settings: this.#settings() },
-        ...{ isKept: key !== undefined, cancelled: all.slice(at, at + 2 * ACK_RANGES_MAX) },
-      })
+    this.#notices.sendRanges(member, 'cancelled', cancelled.toArray())
   }
 }

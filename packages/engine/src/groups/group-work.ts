@@ -1,4 +1,4 @@
-import { ACK_RANGES_MAX, type GroupSettings, OffsetRanges, PacketType, topicMatches } from '@gomq/protocol'
+import { type GroupSettings, OffsetRanges, PacketType, topicMatches } from '@gomq/protocol'
 import { mayRead } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
@@ -28,6 +28,7 @@ import { LeaseWatch } from './members/lease-watch.js'
 import type { HeldByStart, Member } from './members/member.js'
 import { MemberSet } from './members/member-set.js'
 import { MemberWatch } from './members/member-watch.js'
+import { Notices } from './members/notices.js'
 import { MessageStates, type MessageStatesPort } from './messages/message-states.js'
 import { RateLimiter, restMsOf } from './rate-limiter.js'
 import { Settling } from './settling.js'
@@ -117,6 +118,7 @@ export class GroupWork {
   /** When the last member left, moved forward by the time in which no broker has led since. */
   emptySinceMs: number
   readonly away: AwayMembers
+  readonly notices: Notices
   readonly settling: Settling
   readonly pauses: Pauses
   /** The messages that workers have taken over HTTP. */
@@ -182,7 +184,8 @@ export class GroupWork {
       },
     })
     const shared = { context, reads: this.#reads, settings: () => this.#settings }
-    this.#cancellations = new Cancellations(context, group.name, shared.settings)
+    this.notices = new Notices(context, shared.settings)
+    this.#cancellations = new Cancellations(context, group.name, this.notices)
     this.#deadLetterWriter = new DeadLetterWriter({
       ...shared,
       name: this.name,
@@ -391,7 +394,7 @@ export class GroupWork {
       if (this.#messages.isOrdered) this.#messages.resumeAll()
     }
     this.#watch.look(ackTimeoutMs, nowMs, (member, silentMs) => {
-      this.#tell(member, this.#takeBack(member, silenceCause(silentMs), nowMs))
+      this.notices.sendRanges(member, 'lost', this.#takeBack(member, silenceCause(silentMs), nowMs))
     })
     this.#leases.look(ackTimeoutMs, nowMs, (held) => this.#lease(held, leaseMsFor(ackTimeoutMs), nowMs))
     this.handOut(nowMs)
@@ -427,7 +430,7 @@ export class GroupWork {
    * @param lost  half-open ranges of lost messages that did not fit into that answer
    */
   join(member: Member, lost: readonly number[], nowMs: number): void {
-    if (lost.length > 0) this.#tell(member, lost)
+    this.notices.sendRanges(member, 'lost', lost)
     this.#cancellations.tell(member, [...member.held, ...member.answered])
     this.#memberSet.add(member)
     if (this.#isPartial(member)) this.#partial.add(member)
@@ -509,7 +512,7 @@ export class GroupWork {
     for (const member of this.members) if (this.#isPartial(member)) this.#partial.add(member)
     for (const member of this.members) member.servedMs = this.#port.context.delivery.nowMs
     if (hasMoved) return this.#handleMoved()
-    for (const member of this.members) this.#tell(member, [])
+    for (const member of this.members) this.notices.send(member)
     if (mustRestart) return this.#messages.restart(this.held.toArray())
     this.#messages.ready.forgetRead()
     this.#messages.ready.tenantQueues?.reviewAll()
@@ -531,7 +534,7 @@ export class GroupWork {
     const inherited = cancelledOf([this.#messages.inherited.begun])
     this.away.handleMoved()
     for (const member of this.away.members) this.#memberSet.takeBack(member, kept)
-    for (const member of this.members) this.#tell(member, this.#memberSet.takeBack(member, kept))
+    for (const member of this.members) this.notices.sendRanges(member, 'lost', this.#memberSet.takeBack(member, kept))
     this.taken.handleMoved()
     this.takes.handleMoved()
     this.#reads.forget()
@@ -732,22 +735,6 @@ export class GroupWork {
   #lease({ begun, unbegun }: HeldByStart, forMs: number, nowMs: number): void {
     this.#messages.lease(begun, nowMs + forMs, 'begun')
     this.#messages.lease(unbegun, nowMs + Math.min(forMs, GROUP_AWAY_MS), 'unbegun')
-  }
-
-  /** Sends a member the current settings, and the messages that it has lost. */
-  #tell({ connection, id, isSubscriber, isRequest, key }: Member, lost: readonly number[]): void {
-    if (isSubscriber || isRequest) return
-    const { outbox } = this.#port.context.options
-    const isKept = key !== undefined
-    for (let at = 0; at === 0 || at < lost.length; at += 2 * ACK_RANGES_MAX)
-      outbox.send(connection.id, {
-        type: PacketType.JOINED,
-        requestId: 0,
-        subscriptionId: id,
-        settings: this.#settings,
-        isKept,
-        lost: lost.length === 0 ? null : lost.slice(at, at + 2 * ACK_RANGES_MAX),
-      })
   }
 
   /**

@@ -165,11 +165,8 @@ export class Joining {
     const [from, end] = [this.#context.delivery.logStartOffset as Offset, Math.min(...starts) as Offset]
     this.#findStored(group.name, isAdded, from, end, (offset) => {
       const membership = this.#consumerGroups.membershipOf(connection, subscriptionId)
-      if (offset === null || membership?.member !== member) return
-      this.#context.send(connection.id, {
-        ...{ type: PacketType.JOINED, requestId: 0, subscriptionId, settings: membership.work.settings },
-        ...{ isKept: member.key !== undefined, passedOver: offset as Offset },
-      })
+      if (offset !== null && membership?.member === member)
+        membership.work.notices.send(member, { passedOver: offset as Offset })
     })
   }
 
