@@ -471,6 +471,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['unsafe', 'The messages of other topics were dropped, too.', '`groups discard` refuse `--topic`'],
       ['wrong', 'A job ran after its caller was told that it would not.', 'A cancelled job is never delivered again'],
       ['wrong', 'Purged jobs ran later, and others stayed queued for ever.', 'A purge also cancels the delayed and'],
+      ['wrong', 'A message ran twice at once, or beside the next of its key.', 'A seek or a purge does not free the'],
       ['wrong', 'A redriven job had lost its state and its children.', 'A dead job is kept as long as its dead letter'],
       ['wrong', 'A cancelled message was shown as done.', 'The state of a message in its history may be `unknown`'],
     ],

@@ -78,6 +78,7 @@ const rejoin: JoinPacket = {
   givenUp: null,
   done: null,
   consumer: null,
+  returnsRevoked: null,
 }
 const part = partOfBatch(plainBatch(6), [0, 1, 3, 5])
 
@@ -239,6 +240,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       givenUp: null,
       done: null,
       consumer: null,
+      returnsRevoked: null,
     },
   ],
   ['join-again', { ...rejoin, requestId: 33, member: 0x1f_ffff_ffff_ffff, claims: [17, 2, 812, 813, 18, 1, 815, 817] }],
@@ -257,6 +259,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       passedOver: null,
       expectsBegin: null,
       cancelled: null,
+      revoked: null,
     },
   ],
   [
@@ -271,6 +274,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       passedOver: offset(812),
       expectsBegin: null,
       cancelled: null,
+      revoked: null,
     },
   ],
   [
@@ -285,6 +289,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       passedOver: null,
       expectsBegin: null,
       cancelled: null,
+      revoked: null,
     },
   ],
   ['handout', { type: PacketType.HANDOUT, subscriptionId: 4, handout: 17, attempt: 2, ...part, afterCrash: null }],

@@ -431,6 +431,7 @@ export class GroupWork {
    */
   join(member: Member, lost: readonly number[], nowMs: number): void {
     this.notices.sendRanges(member, 'lost', lost)
+    this.notices.sendRanges(member, 'revoked', this.#messages.revoked.among(member.held))
     this.#cancellations.tell(member, [...member.held, ...member.answered])
     this.#memberSet.add(member)
     if (this.#isPartial(member)) this.#partial.add(member)
@@ -519,8 +520,8 @@ export class GroupWork {
   }
 
   /**
-   * Members lose their messages. But the handler of a cancelled one may still run, so it keeps the place of its key,
-   * its name and its tenant until its member reports its end.
+   * Members lose their messages. But a handler may still run, so its message keeps the place of its key, its name and
+   * its tenant, if its member will report the end: the message is cancelled, or is revoked.
    */
   #handleMoved(): void {
     const cancelledOf = (lists: readonly (readonly number[])[]) => {
@@ -533,15 +534,19 @@ export class GroupWork {
     const kept = cancelledOf(told.map(({ heldByStart }) => heldByStart.begun))
     const inherited = cancelledOf([this.#messages.inherited.begun])
     this.away.handleMoved()
-    for (const member of this.away.members) this.#memberSet.takeBack(member, kept)
-    for (const member of this.members) this.notices.sendRanges(member, 'lost', this.#memberSet.takeBack(member, kept))
-    this.taken.handleMoved()
+    const revoked = [this.taken.handleMoved()]
+    for (const member of [...this.members, ...this.away.members]) {
+      const { returnsRevoked } = member
+      const taken = returnsRevoked ? member.revokeAll(kept) : this.#memberSet.takeBack(member, kept)
+      if (returnsRevoked) revoked.push(taken)
+      if (this.members.has(member)) this.notices.sendRanges(member, returnsRevoked ? 'revoked' : 'lost', taken)
+    }
     this.takes.handleMoved()
     this.#reads.forget()
     this.#messages.close()
     this.#messages = new MessageStates(this.#messagesPort, this.#group)
     const untilMs = this.#port.context.delivery.nowMs + leaseMsFor(this.#settings.ackTimeoutMs)
-    this.#messages.adopt(kept.toArray(), inherited.toArray(), untilMs)
+    this.#messages.adopt(kept.toArray(), inherited.toArray(), revoked.flat(), untilMs)
   }
 
   /** Called when the change has committed. Messages are handed out again. */

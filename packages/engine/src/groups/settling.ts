@@ -114,7 +114,7 @@ export class Settling {
       const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
       const handedMs = member.handedMsOf(handout)
       member.pace?.handleSettled(to - from, nowMs)
-      const ranges = memberSet.release(member, handout, from, to)
+      const ranges = groupMessages.endRevoked(memberSet.release(member, handout, from, to))
       if (outcome !== 'returned' || isPostponed) member.handleProcessed(handout, ranges)
       // Giving back a message that the member no longer holds is not an error, unless a delay is to hold.
       if (requestId !== 0 && (outcome !== 'returned' || (delayMs ?? 0) > 0)) {

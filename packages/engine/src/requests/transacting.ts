@@ -195,8 +195,12 @@ export class Transacting {
         'NO_SUCH_SUBSCRIPTION',
         `subscription ${subscriptionId} of the connection is not one of a group`,
       )
+    const { revoked } = membership.work.messages
     for (let i = 0; i < messages.length; i += 3)
-      if (!membership.member.holds(messages[i]!, messages[i + 1]!, messages[i + 2]!))
+      if (
+        !membership.member.holds(messages[i]!, messages[i + 1]!, messages[i + 2]!) ||
+        (!revoked.isEmpty && revoked.among(messages.slice(i + 1, i + 3)).length > 0)
+      )
         throw new GomqError(
           'MESSAGE_REASSIGNED',
           `the message at offset ${messages[i + 1]} is not with this consumer any more; nothing of the transaction is stored`,

@@ -53,6 +53,8 @@ export interface JoinOptions {
   filters?: string[]
   /** Given if the member reports its starts. */
   consumer?: 'loop' | 'worker'
+  /** Whether the member gives back the messages that a seek takes from it. */
+  returnsRevoked?: boolean
 }
 
 /** An {@link EngineBench} whose clients are members of groups. */
@@ -83,6 +85,7 @@ export class GroupBench extends EngineBench {
       done,
       filters,
       consumer,
+      returnsRevoked,
     }: JoinOptions = {},
   ): void {
     this.packet(connectionId, {
@@ -97,6 +100,7 @@ export class GroupBench extends EngineBench {
       member,
       filters,
       consumer,
+      returnsRevoked,
       claims: claims?.flatMap(claimOf),
       givenUp: givenUp?.flatMap(claimOf),
       done: done?.flatMap(claimOf),

@@ -111,6 +111,11 @@ export interface JoinPacket {
    * only on their last attempt. Missing or null: the member sends no BEGIN.
    */
   readonly consumer?: 'loop' | 'worker' | null | undefined
+  /**
+   * Whether the member understands `revoked` in JOINED. Missing or null: a seek takes its messages as `lost`, and frees
+   * their places at once.
+   */
+  readonly returnsRevoked?: boolean | null | undefined
 }
 
 /**
@@ -145,6 +150,12 @@ export interface JoinedPacket {
    * settles them in any way: they are not tried again. It is told again after each JOIN. Missing or null: none.
    */
   readonly cancelled?: number[] | null | undefined
+  /**
+   * Half-open ranges of offsets that a seek or a purge has taken from the member. It stops the work on them, and then
+   * settles them in any way: no outcome counts. Until then they keep their places, and are not handed out again. It is
+   * told again after each JOIN. Missing or null: none.
+   */
+  readonly revoked?: number[] | null | undefined
 }
 
 /** Messages for a member of a group, with their header, ranges and payload as in DELIVER. */
@@ -360,6 +371,7 @@ export const JOIN: PacketTable<JoinPacket> = {
     givenUp: addedLater(claims),
     done: addedLater(claims),
     consumer: addedLater(oneOf('loop', 'worker')),
+    returnsRevoked: addedLater(bool),
   },
 }
 
@@ -375,6 +387,7 @@ export const JOINED: PacketTable<JoinedPacket> = {
     passedOver: addedLater(offsetField<Offset>()),
     expectsBegin: addedLater(bool),
     cancelled: addedLater(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)),
+    revoked: addedLater(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)),
   },
 }
 

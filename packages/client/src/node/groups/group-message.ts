@@ -391,6 +391,11 @@ export class GroupMessage<T = unknown> extends Message<T> {
     this.#groupOwner.extend(this.#held, Number.POSITIVE_INFINITY)
   }
 
+  /** Called when the handler has ended. A message that a seek has taken from it kept its place until now. @internal */
+  handleEnded(): void {
+    if (this.#held.lostBy !== undefined) this.#groupOwner.acknowledge(this.#held)
+  }
+
   /** Tells the program to stop working on the message. @internal */
   cancel(reason: unknown): void {
     void this.signal

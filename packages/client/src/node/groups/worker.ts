@@ -329,6 +329,7 @@ export class Worker<T = unknown> {
           this.#handleFailure(message, error, maxAttempts)
           if (this.#isUnusable(error)) throw error
         }
+        message.handleEnded()
         this.#running[loop] = undefined
       }
       this.#runningCount--
@@ -402,6 +403,7 @@ export class Worker<T = unknown> {
     const begun = taken.filter(({ held }) => places.has(held))
     const failed = await this.#handleBatch(begun, maxAttempts)
     if (failed !== undefined) await narrowDown(failed, { maxAttempts, renew, call, fail })
+    for (const message of begun) message.handleEnded()
     this.#running.fill(undefined, first, first + places.size)
   }
 

@@ -119,6 +119,8 @@ export class Membership {
   readonly #held = new HeldMessages<HeldMessage>()
   /** Messages that a transaction without an answer acknowledges. */
   readonly #reserved = new Set<HeldMessage>()
+  /** Messages that a seek has taken while the program works on them. They keep their places until that work ends. */
+  readonly #revoked = new Set<HeldMessage>()
   readonly #progress = new ProgressReports()
   #queue = new DeliveryQueue()
   #handouts = new Map<DeliveredRecords, Handout>()
@@ -174,7 +176,7 @@ export class Membership {
 
   /** Whether the program is working on messages, so that the broker must hear from this client regularly. */
   get isWorking(): boolean {
-    return this.#held.count > 0
+    return this.#held.count > 0 || this.#revoked.size > 0
   }
 
   /** How long the broker may keep this member's messages after a lost connection, in ms; 0 for an old broker. */
@@ -241,6 +243,7 @@ export class Membership {
       filters,
       // Like a loop, a batch worker collects messages before it settles any.
       consumer: this.request.consumer === 'worker' ? 'worker' : 'loop',
+      returnsRevoked: true,
     }
   }
 
@@ -249,7 +252,7 @@ export class Membership {
    *
    * @param isNew  whether this is the first such packet on the connection
    */
-  handleJoined({ settings, isKept, lost, passedOver, expectsBegin }: JoinedPacket, isNew: boolean): void {
+  handleJoined({ settings, isKept, lost, revoked, passedOver, expectsBegin }: JoinedPacket, isNew: boolean): void {
     this.#settings = settings as GroupSettings
     if (passedOver != null) this.#listener.handlePassedOver?.(passedOver)
     if (isNew) {
@@ -264,7 +267,10 @@ export class Membership {
       this.#giveBack()
       const why = isNew ? 'the connection to the broker was lost for too long' : 'the group has taken it back'
       this.#loseAmong(this.#held.toArray(), lost, reassigned(why))
+      const offsets = rangesOf(lost)
+      for (const message of this.#revoked) if (offsets.has(message.offset)) this.#revoked.delete(message)
     }
+    if (revoked != null) this.#revoke(rangesOf(revoked))
     this.#markDirty()
   }
 
@@ -475,6 +481,7 @@ export class Membership {
     details?: SettleDetails,
     result?: PackedResult,
   ): Settlement | undefined {
+    if (message.lostBy !== undefined) this.#returnRevoked(message)
     if (message.isSettled) return undefined
     if (!this.#isHere(message)) {
       message.isSettled = true
@@ -574,6 +581,7 @@ export class Membership {
       this.settle(message, 'retry', { delayMs: null, reason })
       lose(message, reassigned(reason))
     }
+    for (const message of this.#revoked) if (nowMs >= message.deadlineMs) this.#returnRevoked(message)
     const hasWaited = this.#waitingSinceMs !== undefined && nowMs - this.#waitingSinceMs >= GROUP_WAIT_MS_MAX
     if (hasWaited || hasStoodStill || this.#mayHoldUpUrgent(nowMs)) this.#giveBack()
     if (this.#wantsCredit || !this.#starts.isEmpty || !this.#progress.isEmpty) this.#markDirty()
@@ -670,6 +678,29 @@ export class Membership {
     for (const message of this.#held.toArray()) if (message.start !== 'begun') this.putBack(message)
   }
 
+  /** The program loses these messages. Those that it has begun are given back when it has finished with them. */
+  #revoke(offsets: OffsetRanges): void {
+    this.#giveBack()
+    const error = reassigned('the group has taken it back')
+    const { consumer = 'loop' } = this.request
+    for (const message of this.#held.toArray()) {
+      if (!offsets.has(message.offset)) continue
+      this.#held.settle(message)
+      this.#revoked.add(message)
+      if (message.start !== 'begun') this.#returnRevoked(message)
+      // A loop need not settle a message that it has lost.
+      else if (consumer === 'loop' && message.deadlineMs === Number.POSITIVE_INFINITY)
+        message.deadlineMs = this.#nowMs + this.#settings!.ackTimeoutMs
+      lose(message, error)
+    }
+  }
+
+  #returnRevoked(message: HeldMessage): void {
+    if (!this.#revoked.delete(message)) return
+    this.#settlements.add(message.handout, message.offset, 'returned')
+    this.#markDirty()
+  }
+
   /** Marks those of the messages as lost whose offsets are in the half-open ranges. */
   #loseAmong(messages: readonly HeldMessage[], lost: readonly number[], error: GomqError): void {
     const ranges = rangesOf(lost)
@@ -692,6 +723,9 @@ export class Membership {
         (outcome === 'done' ? done : givenUp).push(
           ...[messages[3 * i]!, attempt, messages[3 * i + 1]!, messages[3 * i + 2]!],
         )
+    // A seek has reset the attempts of these messages.
+    for (const { handout, offset } of this.#revoked)
+      if (claims.length < CLAIMS_MAX) claims.push(handout.number, 1, offset, offset + 1)
     for (const message of this.#held.toArray()) {
       const { handout, offset, isInDoubt } = message
       const list = isInDoubt ? done : claims
@@ -709,6 +743,7 @@ export class Membership {
   /** Marks all held messages as lost, and fails all unsent outcomes. */
   #loseAll(error: GomqError): void {
     for (const settlement of this.#settlements.take()) settlement.finish(() => error)
+    this.#revoked.clear()
     for (const message of this.#held.clear()) lose(message, error)
   }
 

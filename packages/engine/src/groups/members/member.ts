@@ -31,6 +31,8 @@ export class Member {
   readonly isSubscriber: boolean
   /** Whether the member is an HTTP request, to which no packet can be sent. */
   readonly isRequest: boolean = false
+  /** Whether the member reports the end of its work on a message that a seek has taken from it. */
+  readonly returnsRevoked: boolean
   /** Undefined: only its credit limits the member. */
   readonly pace: Pace | undefined
   /**
@@ -97,6 +99,7 @@ export class Member {
       givenUp,
       done,
       consumer,
+      returnsRevoked,
     }: Pick<
       SessionJoinPacket,
       | 'subscriptionId'
@@ -111,12 +114,14 @@ export class Member {
       | 'givenUp'
       | 'done'
       | 'consumer'
+      | 'returnsRevoked'
     >,
   ) {
     this.connection = connection
     this.id = subscriptionId
     this.key = member ?? undefined
     this.isSubscriber = isSubscriber
+    this.returnsRevoked = returnsRevoked ?? false
     this.pace = isPaced ? new Pace() : undefined
     this.filters = filters ?? settings.filters ?? undefined
     this.givenUp = [...claimsOf(givenUp)]
@@ -316,12 +321,15 @@ export class Member {
       this.handleLost(this.#held)
       return this.releaseAll()
     }
-    const lost = new HeldMessages()
-    for (const { number, offsets } of [...this.#held])
-      for (const [from, to] of pairsOf(offsets.toArray()))
-        for (const [at, end] of pairsOf(kept.gaps(from, to))) lost.add(number, this.release(number, at, end))
-    this.handleLost(lost)
-    return lost.rangesFrom(0)
+    return this.#loseAll(kept, (handout, from, to) => this.release(handout, from, to))
+  }
+
+  /**
+   * Like {@link forgetAll}, but the member holds the messages until it returns them.
+   * @returns half-open ranges, ascending
+   */
+  revokeAll(kept: OffsetRanges): number[] {
+    return this.#loseAll(kept, (_, from, to) => [from, to])
   }
 
   /** Remembers messages that the member has lost, so that a later claim does not count as a repeated report. */
@@ -454,6 +462,15 @@ export class Member {
    */
   isAnswerSure(handout: number): boolean {
     return handout >= this.#sureFrom
+  }
+
+  #loseAll(kept: OffsetRanges, take: (handout: number, from: number, to: number) => number[]): number[] {
+    const lost = new HeldMessages()
+    for (const { number, offsets } of [...this.#held])
+      for (const [from, to] of pairsOf(offsets.toArray()))
+        for (const [at, end] of pairsOf(kept.gaps(from, to))) lost.add(number, take(number, at, end))
+    if (lost.count > 0) this.handleLost(lost)
+    return lost.rangesFrom(0)
   }
 
   /**

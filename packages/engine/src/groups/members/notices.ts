@@ -28,4 +28,4 @@ export class Notices {
   }
 }
 
-type RangeList = 'lost' | 'cancelled'
+type RangeList = 'lost' | 'cancelled' | 'revoked'

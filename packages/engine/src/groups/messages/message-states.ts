@@ -42,6 +42,7 @@ import { PriorityLevel } from './priority-level.js'
 import { ProgressNotes } from './progress-notes.js'
 import { ReadyQueue, type Source } from './ready-queue.js'
 import { RepeatedKeys } from './repeated-keys.js'
+import { RevokedMessages } from './revoked-messages.js'
 import { SetAside } from './set-aside.js'
 import { UniqueNames } from './unique-names.js'
 import { UnknownKeys } from './unknown-keys.js'
@@ -109,7 +110,8 @@ export interface MessageStatesPort {
  *   {@link UniqueNames}, {@link WaitingParents}).
  * - _set aside_: no member that is fit for it was free ({@link SetAside}).
  * - _in work_: a member holds it. After a moment it gets a lease ({@link Leases}). A message with a lease of an
- *   earlier leader is in work, too ({@link inherited}).
+ *   earlier leader is in work, too ({@link inherited}). So is one whose handler may still run after a seek
+ *   ({@link revoked}).
  * - _waiting_: it has failed or was postponed, and has a due time ({@link DueTimes}).
  * - _dying_: its dead letter is not written yet ({@link dying}).
  *
@@ -123,6 +125,7 @@ export class MessageStates {
   readonly dying: PendingDeadLetters
   readonly attempts: Attempts
   readonly inherited: InheritedLeases = new InheritedLeases()
+  readonly revoked: RevokedMessages = new RevokedMessages()
   readonly #port: MessageStatesPort
   readonly #group: Group
   readonly #dueTimes = new DueTimes()
@@ -338,6 +341,7 @@ export class MessageStates {
       })
       for (const [from, to] of pairsOf(inWork)) order.start(from, to)
       const unknown = new UnknownKeys(this.#port.readable)
+      for (const [from, to] of pairsOf(this.revoked.among(held))) unknown.unread.add(from, to)
       // No progress is recorded while a change is pending, so the group still lists what has ended meanwhile.
       for (const [from, to] of pairsOf(this.#notes.finished)) unknown.finish(from, to)
       this.#keys = { order, backlogs, unknown }
@@ -410,7 +414,8 @@ export class MessageStates {
       deleteOffsets(this.#givenBack, base + from, base + to)
       if (isNew) this.#notes.open(base + from, base + to)
     }
-    const left = this.#hasCancelled(batch) ? this.#finishCancelled(base, taken) : taken
+    const free = this.revoked.withhold(base, taken)
+    const left = this.#hasCancelled(batch) ? this.#finishCancelled(base, free) : free
     const inOrder = this.#keys?.order.admit(batch, left) ?? left
     return this.#hasJobsThatMayWait(batch) ? this.#admitJobs(base, inOrder) : inOrder
   }
@@ -442,7 +447,7 @@ export class MessageStates {
 
   /** Whether {@link take} may leave out messages of the batch. Then it is not handed out as a whole. */
   mayLeaveOut(batch: Uint8Array): boolean {
-    return this.isOrdered || this.#hasJobsThatMayWait(batch) || this.#hasCancelled(batch)
+    return this.isOrdered || !this.revoked.isEmpty || this.#hasJobsThatMayWait(batch) || this.#hasCancelled(batch)
   }
 
   isCancelled(offset: number): boolean {
@@ -502,12 +507,27 @@ export class MessageStates {
 
   /** Records a lease until `untilMs` for messages in work; see {@link Leases}. */
   lease(ranges: readonly number[], untilMs: number, kind: LeaseKind): void {
-    this.#leases.grant(ranges, untilMs, kind)
+    this.#leases.grant(this.revoked.without(ranges), untilMs, kind)
   }
 
   /** Whether the next record has so many entries that it should be written before more are added. */
   get areNotesFull(): boolean {
     return this.#notes.retryCount >= this.#port.perTurn
+  }
+
+  /**
+   * In work -> ready, for the revoked ones among messages that a member no longer holds. Those that the group has not
+   * reached again only leave their places.
+   * @returns the other messages
+   */
+  endRevoked(ranges: readonly number[]): readonly number[] {
+    if (this.revoked.isEmpty) return ranges
+    const others = this.revoked.without(ranges)
+    const { reached, unreached } = this.revoked.take(ranges)
+    for (const [from, to] of pairsOf([...reached, ...unreached])) this.#stop(from, to)
+    for (const [from, to] of pairsOf(reached)) this.#makeReady(from, to)
+    for (const [from, to] of pairsOf(unreached)) this.#forget(from, to)
+    return others
   }
 
   /** In work -> done. Also for messages that were taken out of another state. */
@@ -558,7 +578,8 @@ export class MessageStates {
    * In work -> waiting, ready or dying.
    * @param onNoted  called when the last of the failures is noted for the next record, or when {@link close} drops them
    */
-  fail(ranges: readonly number[], failure: Failure, onNoted?: () => void): void {
+  fail(given: readonly number[], failure: Failure, onNoted?: () => void): void {
+    const ranges = this.endRevoked(given)
     if (isSurvived(failure)) for (const [from, to] of pairsOf(ranges)) this.#suspects.remove(from, to)
     for (const [from, to] of pairsOf(ranges)) this.#stop(from, to)
     this.#failed.add(ranges, failure, onNoted)
@@ -681,14 +702,16 @@ export class MessageStates {
   }
 
   /**
-   * -> in work, for cancelled messages whose handlers still run after a seek.
-   * @param held       half-open ranges of those that members hold
-   * @param inherited  those of members that have not returned to this leader
-   * @param untilMs    the end of their leases
+   * -> in work, for messages whose handlers may still run after a seek.
+   * @param held       half-open ranges of the cancelled ones that members hold
+   * @param inherited  the cancelled ones of members that have not returned to this leader
+   * @param revoked    the others
+   * @param untilMs    the end of the leases of the cancelled ones
    */
-  adopt(held: readonly number[], inherited: readonly number[], untilMs: number): void {
-    for (const offset of offsetsOf([...held, ...inherited])) {
-      this.#notes.open(offset, offset + 1)
+  adopt(held: readonly number[], inherited: readonly number[], revoked: readonly number[], untilMs: number): void {
+    this.revoked.add(revoked)
+    for (const [from, to] of pairsOf([...held, ...inherited])) this.#notes.open(from, to)
+    for (const offset of offsetsOf([...held, ...inherited, ...revoked])) {
       this.#keys?.unknown.unread.add(offset, offset + 1)
       this.#start(offset)
     }
@@ -873,7 +896,7 @@ export class MessageStates {
   }
 
   #release(ranges: readonly number[]): void {
-    for (const [from, to] of pairsOf(ranges)) {
+    for (const [from, to] of pairsOf(this.endRevoked(ranges))) {
       this.#stop(from, to)
       this.#makeReady(from, to)
       this.#leases.release(from, to)

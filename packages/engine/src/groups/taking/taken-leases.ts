@@ -47,9 +47,11 @@ const RESTORED_HANDOUT = 1
 export class TakenLeases {
   readonly #port: TakingPort
   readonly #leases = new Map<number, Lease>()
+  /** The leases that a seek has ended. Each keeps its place until its worker settles it, or its time is over. */
+  readonly #revoked = new Map<number, Lease>()
   /** By the number of the delivery. Each holds at least one message. */
   readonly #takers = new Map<number, { readonly taker: Taker; readonly delivery: TakenDelivery }>()
-  #deadlines = new Deadlines<Lease>()
+  readonly #deadlines = new Deadlines<Lease>()
   readonly #notes = new LeaseNotes()
   #salt: number | undefined
   #lastDelivery: number
@@ -175,6 +177,8 @@ export class TakenLeases {
     onNoted: () => void,
   ): GomqError | undefined {
     const { offset, delivery } = receipt
+    const revoked = this.#revoked.get(offset)
+    if (revoked?.delivery.number === delivery) this.#endRevoked(revoked)
     const lease = this.#find(receipt, holder)
     if (lease !== undefined && !this.#port.messages().isCancelled(offset)) {
       const { taker, handout } = lease
@@ -216,6 +220,10 @@ export class TakenLeases {
       }
       const lease = this.#deadlines.takeDue(nowMs)!
       const { taker, handout, offset, untilMs: atMs } = lease
+      if (this.#revoked.has(offset)) {
+        this.#endRevoked(lease)
+        continue
+      }
       const { clientId } = partsOfSessionKey(taker.connection.clientId)
       const failure = {
         cause: CAUSES.notSettled,
@@ -246,13 +254,18 @@ export class TakenLeases {
     return { record, handleCommitted }
   }
 
-  /** Called when the group has another position. The record of that change has ended all leases. */
-  handleMoved(): void {
-    for (const taker of this.takers) this.#port.memberSet.releaseAll(taker)
+  /**
+   * Called when the group has another position. The record of that change has ended all leases.
+   * @returns half-open ranges of the messages on which workers may still work
+   */
+  handleMoved(): number[] {
+    for (const lease of this.#leases.values()) {
+      this.#revoked.set(lease.offset, lease)
+      this.#schedule(lease, lease.untilMs)
+    }
     this.#leases.clear()
-    this.#takers.clear()
     this.#notes.clear()
-    this.#deadlines = new Deadlines()
+    return this.takers.flatMap(({ held }) => held)
   }
 
   /** Holds the messages for which the log has a lease. Yields after each. */
@@ -300,6 +313,14 @@ export class TakenLeases {
     const { taker, handout, offset } = lease
     this.#port.messages().finish(this.#port.memberSet.release(taker, handout, offset, offset + 1))
     this.#end(lease, 'cancelled', this.#port.context.delivery.nowMs)
+  }
+
+  #endRevoked(lease: Lease): void {
+    const { offset, delivery, taker, handout } = lease
+    this.#port.messages().endRevoked(this.#port.memberSet.release(taker, handout, offset, offset + 1))
+    this.#revoked.delete(offset)
+    this.#deadlines.delete(lease)
+    if (taker.heldCount === 0) this.#takers.delete(delivery.number)
   }
 
   #end(lease: Lease, outcome: LeaseEnd['outcome'], nowMs: number): void {

@@ -336,7 +336,7 @@ describe('a receipt', () => {
   test('changes nothing after its group was moved', () => {
     const { bench, taken } = withTaken()
     bench.command(({ groups }, nowMs) => groups.seek('g', 0 as Offset, nowMs))
-    expect([bench.view.inWork, ...bench.finish(taken)]).toEqual([0, GONE])
+    expect([bench.view.inWork, ...bench.finish(taken)]).toEqual([1, GONE])
     expect(bench.takeNow()).toMatchObject([{ attempt: 1 }])
   })
 
