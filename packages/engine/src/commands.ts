@@ -3,6 +3,8 @@ import type { Deduplicating } from './dedupe/deduplicating.js'
 import type { DelayedMessages } from './delays/delayed-messages.js'
 import type { GroupCommands } from './groups/operating/group-commands.js'
 import type { Taking } from './groups/taking/taking.js'
+import type { JobCommands } from './jobs/job-commands.js'
+import type { JobQueries } from './jobs/job-queries.js'
 import type { JobRequests } from './jobs/job-requests.js'
 import type { Erasing } from './requests/erasing.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
@@ -45,6 +47,10 @@ export interface Commands {
   readonly schedules: Pick<Scheduling, 'afterPassedRuns' | 'put' | 'pause' | 'resume' | 'run' | 'remove'>
   /** Jobs. Each method checks the rights of its caller, but `add` not the right to publish. */
   readonly jobs: Pick<JobRequests, 'ask' | 'cancel' | 'idAt'> & { readonly add: Transacting['addJobs'] }
+  /** @internal Counts and lists of jobs. Each method checks the rights of its caller. */
+  readonly jobQueries?: Pick<JobQueries, 'counts' | 'list' | 'get'>
+  /** @internal Changes of jobs. Each method checks the rights of its caller. */
+  readonly jobCommands?: Pick<JobCommands, 'retry' | 'runNow' | 'remove' | 'removeAll'>
   /** @internal Calls `then` when the jobs that committed changes have dropped, such as a purge, are cancelled. */
   whenJobsReviewed?(then: () => void): void
   /** @internal For tests and the simulator: the open jobs that nothing will move; undefined: not at rest. */

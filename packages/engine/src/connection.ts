@@ -83,6 +83,8 @@ export class Connection {
    * it gets the behaviour of its own release until the log has that level.
    */
   knowsLevel4?: boolean = false
+  /** Whether the client is of release 0.5.0 or later. */
+  knowsLevel5?: boolean = false
   /** Whether the unsent output of the connection is above its limit. */
   isBlocked: boolean = false
   readonly subscriptions: Map<number, Subscription> = new Map()

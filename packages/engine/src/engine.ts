@@ -165,7 +165,8 @@ export class Engine extends DeprecatedEngineMethods {
     this.#retention = new Retention(this.#context, this.#acknowledging, this.#consumerGroups, this.#delayed)
     this.#idLimit = new IdLimit(this.#context)
     this.#idFilter = new IdFilter(this.#context, this.#delayed, this.#idLimit)
-    this.#jobs = new JobService(this.#context, this.#consumerGroups, this.#delayed, this.#idFilter, this.#reads)
+    const groups = new GroupCommands(this.#context, this.#consumerGroups, this.#reads)
+    this.#jobs = new JobService(this.#context, this.#consumerGroups, groups, this.#delayed, this.#idFilter, this.#reads)
     this.#transacting = new Transacting(
       this.#context,
       this.#publishing,
@@ -176,7 +177,6 @@ export class Engine extends DeprecatedEngineMethods {
       this.#jobs.adding,
     )
     this.listing = new Listing(this.#context, this.#naming, this.#consumerGroups)
-    const groups = new GroupCommands(this.#context, this.#consumerGroups, this.#reads)
     this.#groupQueries = new GroupQueries(this.#context, this.listing, groups, this.#reads)
     this.#users = new UserKeeper(this.#context, this.#consumerGroups)
     this.#producerSweep = new ProducerSweep(this.#context)
@@ -184,6 +184,7 @@ export class Engine extends DeprecatedEngineMethods {
     this.#sessionStore = new SessionStore(this.#context, this.#sessions, this.#publishing, this.#deduplicating)
     this.#scheduling = new Scheduling(this.#context, {
       publishing: this.#publishing,
+      jobs: this.#jobs.adding,
       openIn: (name, batch, offsets) => {
         const message = { topic: topicOf(batch), key: this.#consumerGroups.keyAt(batch, 0) }
         return openIn(state, state.groups.get(name), this.#consumerGroups.workOf(name), message, offsets)
@@ -223,6 +224,8 @@ export class Engine extends DeprecatedEngineMethods {
         cancel: (...given) => requests.cancel(...given),
         idAt: (offset) => requests.idAt(offset),
       },
+      jobQueries: this.#jobs.queries,
+      jobCommands: this.#jobs.commands,
       whenJobsReviewed: (then) => this.#jobs.whenReviewed(then),
       strandedJobs: (nowMs) => this.#jobs.stranded(nowMs),
       needFeatureLevel: this.#context.needFeatureLevel,
@@ -582,6 +585,8 @@ export class Engine extends DeprecatedEngineMethods {
         return this.#scheduleRequests.handle(connection, packet, nowMs)
       case PacketType.JOBREQ:
         return this.#jobs.requests.handle(connection, packet, nowMs)
+      case PacketType.QUEUEREQ:
+        return this.#jobs.queueRequests.handle(connection, packet, nowMs)
       case PacketType.PROGRESS:
         return this.#jobs.requests.handleProgress(connection, packet)
       case PacketType.BEGIN:

@@ -1,11 +1,13 @@
 import { BatchBuilder, type Crc32 } from '@gomq/protocol'
 import { isJobEnd, type JobResult, NO_PRODUCER, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { offsetsOf } from './flat-ranges.js'
+import { JobRunNotes } from './job-run-notes.js'
 import type { ControlRecord } from './state/control-record.js'
 import {
   type CancelReason,
   detailOfReason,
   type Job,
+  type JobRun,
   type JobStep,
   KEYLESS_FINISHER,
   NO_DETAIL,
@@ -31,6 +33,8 @@ interface Coming {
   readonly job: Job | undefined
   /** Only for a job whose adding has not committed. */
   readonly id?: string | undefined
+  /** For a job that will be forgotten: its last change, if no record has that yet. */
+  readonly last?: Job | undefined
 }
 
 /**
@@ -38,6 +42,7 @@ interface Coming {
  * and is refused if the job has ended. So a job has one end, and the first in the log counts.
  */
 export class JobChanges {
+  readonly runs: JobRunNotes
   readonly #jobs: Jobs
   readonly #crc32: Crc32
   readonly #nowMs: () => number
@@ -53,12 +58,13 @@ export class JobChanges {
   readonly #endListeners = new Map<number, (() => void)[]>()
 
   constructor(jobs: Jobs, crc32: Crc32, nowMs: () => number) {
+    this.runs = new JobRunNotes(jobs.runs)
     this.#jobs = jobs
     this.#crc32 = crc32
     this.#nowMs = nowMs
   }
 
-  /** Whether {@link take} has something. */
+  /** Whether changes wait for {@link take}. */
   get hasNotes(): boolean {
     return this.#noted.size > 0
   }
@@ -147,6 +153,23 @@ export class JobChanges {
     }
   }
 
+  /**
+   * Called when a worker has begun the messages in these half-open ranges, or has ended its attempts of them.
+   * @param begunMs  for an end: when the worker got them
+   */
+  handleRun(
+    event: 'handleBegun' | 'handleEnded',
+    group: string,
+    ranges: readonly number[],
+    { worker, begunMs }: Omit<JobRun, 'attempt'>,
+    attemptOf: (offset: number) => number,
+  ): void {
+    for (const offset of offsetsOf(ranges)) {
+      const job = this.ofMessage(group, offset)
+      if (job !== undefined) this.runs[event](job, { begunMs, worker, attempt: attemptOf(offset) })
+    }
+  }
+
   /** Called when a member has finished the messages in these half-open ranges. */
   handleDone(
     group: string,
@@ -190,6 +213,7 @@ export class JobChanges {
 
   /** Ends an open job. The caller must see to it that its message does not run. */
   cancel(job: Job, reason: CancelReason, attempt = 0): void {
+    this.runs.keepProgress(job.key)
     this.#note(job, { stage: 'cancelled', attempt, detail: detailOfReason(reason) })
   }
 
@@ -216,7 +240,7 @@ export class JobChanges {
   }
 
   forget(key: number): void {
-    this.#put(key, { job: undefined })
+    this.#put(key, { job: undefined, last: this.#noted.get(key)?.job })
   }
 
   /** Takes the noted changes. @param offset  where the first of the returned batches will be */
@@ -229,13 +253,17 @@ export class JobChanges {
     this.#resultBytes = 0
     const changes: JobChange[] = []
     const keys: number[] = []
-    for (const [key, { job }] of noted)
+    for (const [key, { job, last = job }] of noted) {
       if (job === undefined) keys.push(key)
-      else changes.push(resultOffsets.has(job) ? { ...job, detail: resultOffsets.get(job)! } : job)
-    const records: ControlRecord[] = []
+      if (last !== undefined)
+        changes.push(resultOffsets.has(last) ? { ...last, detail: resultOffsets.get(last)! } : last)
+    }
+    const runs = this.runs.hasNotes ? this.runs.take() : undefined
+    const records: ControlRecord[] = runs === undefined ? [] : [runs.record]
     if (changes.length > 0) records.push({ kind: 'jobsChanged', changes })
     if (keys.length > 0) records.push({ kind: 'jobsForgotten', keys })
     const handleCommitted = () => {
+      runs?.handleCommitted()
       for (const [key, coming] of noted) this.#settle(key, coming)
       if (this.#endListeners.size > 0)
         for (const [key, { job }] of noted) if (isJobEnd(job?.stage ?? 'done')) this.#tellEnded(key)

@@ -524,6 +524,16 @@ export const JOBS_MAX = 1_000_000
  */
 export const JOB_TOPIC_RETURN_MS: number = 24 * 60 * 60 * 1000
 
+/** Bytes of memory for the last progress of jobs. Beyond it the oldest values are forgotten. */
+export const KEPT_PROGRESS_BYTES_MAX: number = 32 * 1024 * 1024
+
+/** Bytes of messages and results that are read for one page of jobs, unless its first job alone has more. */
+export const JOB_PAGE_BYTES_MAX: number = 8 * 1024 * 1024
+
+/** Bounds for the milliseconds between two searches for dead letters that are older than `keep.dead.ms`. */
+export const DEAD_LOOK_MS_MIN = 250
+export const DEAD_LOOK_MS_MAX = 60_000
+
 /** The most callers that wait for jobs at one time. The leader has each in memory. */
 export const JOB_WAITERS_MAX = 200_000
 

@@ -66,6 +66,7 @@ export type ErrorCode =
   | 'NO_SUCH_JOB'
   | 'JOB_DEAD'
   | 'JOB_CANCELLED'
+  | 'WRONG_JOB_STATE'
   | 'CORRUPT_BATCH'
   | 'CORRUPT_LOG'
   | 'STORAGE_FAILED'
@@ -157,6 +158,7 @@ export const ERROR_TABLE: Readonly<Record<ErrorCode, ErrorEntry>> = {
   NO_SUCH_JOB: entry(67, false, 404, DATA, 'No job has this id or name, or it is no longer kept.'),
   JOB_DEAD: entry(68, false, 422, DATA, 'The job has failed for good, and is a dead letter.'),
   JOB_CANCELLED: entry(69, false, 409, DATA, 'The job or message was cancelled, or removed before it was done.'),
+  WRONG_JOB_STATE: entry(70, false, 409, DATA, 'The job is in a state in which this cannot be done with it.'),
 
   CORRUPT_BATCH: entry(80, false, 500, INTERNAL, 'A stored batch fails its checksum.'),
   CORRUPT_LOG: entry(81, false, 500, INTERNAL, 'The log is damaged; the broker refuses to serve it.'),

@@ -1,4 +1,6 @@
 import { invariant } from './errors.js'
+import { QUEUES_LEVEL } from './feature-level.js'
+import type { KeepSettings } from './keep.js'
 import {
   GROUP_ACK_TIMEOUT_MS_MAX,
   GROUP_ACK_TIMEOUT_MS_MIN,
@@ -52,6 +54,8 @@ export interface GroupSettings {
   readonly rate?: Rate
   /** Gives each tenant a fair share of the consumers, and perhaps limits. Missing: the group has no tenants. */
   readonly tenants?: TenantSettings
+  /** Limits for its ended jobs and its dead letters. Missing: each job has its `keepMs`, and dead letters stay. */
+  readonly keep?: KeepSettings
 }
 
 /** The kind of value of a setting. It decides the check, the JSON Schema, the client's rule and the flag's grammar. */
@@ -60,7 +64,7 @@ export type GroupSettingKind =
   /** A whole number of `unit`. */
   | { readonly kind: 'duration'; readonly unit: 'ms' | 'sec'; readonly min: number; readonly max: number }
   | { readonly kind: 'choice'; readonly choices: readonly string[] }
-  | { readonly kind: 'filters' | 'priorities' | 'retry' | 'topic' | 'rate' | 'tenants' }
+  | { readonly kind: 'filters' | 'priorities' | 'retry' | 'topic' | 'rate' | 'tenants' | 'keep' }
 
 /** The description of one setting. */
 export type GroupSetting<Value = unknown> = GroupSettingKind & {
@@ -77,7 +81,7 @@ export type GroupSetting<Value = unknown> = GroupSettingKind & {
 }
 
 /** The settings that have no fixed default. */
-type WithoutDefault = 'filters' | 'priorities' | 'deadLetterTopic' | 'rate' | 'tenants'
+type WithoutDefault = 'filters' | 'priorities' | 'deadLetterTopic' | 'rate' | 'tenants' | 'keep'
 
 /**
  * All settings of a group. A new setting needs a field in {@link GroupSettings} and a row here, with a slot that
@@ -193,6 +197,14 @@ export const GROUP_SETTINGS: {
     default: undefined,
     flag: 'tenants',
     text: 'what names the tenant of a message, and the limits of each tenant',
+  },
+  keep: {
+    slot: 17,
+    level: QUEUES_LEVEL,
+    kind: 'keep',
+    default: undefined,
+    flag: 'keep',
+    text: 'how many ended jobs and dead letters stay, and for how long',
   },
 }
 

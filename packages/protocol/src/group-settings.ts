@@ -6,6 +6,7 @@ import {
   mapGroupSettings,
   type RetryDelays,
 } from './group-setting-table.js'
+import { fromKeepField, type KeepSettings, keepField, QUEUE_KEEPS_DONE, validateKeep } from './keep.js'
 import {
   FILTERS_PER_SUBSCRIBE_MAX,
   GROUP_DELAY_MS_MAX,
@@ -13,6 +14,7 @@ import {
   GROUP_NAME_BYTES_MAX,
   GROUP_PRIORITY_MAX,
 } from './limits.js'
+import { isOfQueue, QUEUES_PREFIX, queueOf, queueTopics, tenantLevelOf, validateQueueName } from './queue-names.js'
 import { shown } from './shown-value.js'
 import {
   checkTenantsFit,
@@ -29,12 +31,13 @@ import { validateTopicFilter, validateTopicName } from './topic-name.js'
 import { utf8Bytes } from './utf8.js'
 
 /**
- * Some settings of a group. A missing, null or undefined setting is not specified. `false` removes a rate or tenants.
+ * Some settings of a group. A missing, null or undefined setting is not specified. `false` removes `rate`, `tenants`
+ * or `keep`.
  */
 export type GroupSettingsPart = {
   readonly [K in keyof GroupSettings]?:
     | GroupSettings[K]
-    | (K extends 'rate' | 'tenants' ? false : never)
+    | (K extends 'rate' | 'tenants' | 'keep' ? false : never)
     | null
     | undefined
 }
@@ -44,19 +47,20 @@ export const GROUP_DEFAULTS: Omit<GroupSettings, 'filters' | 'priorities' | 'dea
   mapGroupSettings((setting) => setting.default),
 ) as typeof GROUP_DEFAULTS
 
-/** Default topic for the dead letters of a group. */
+/** Default topic for the dead letters of a group. That of a queue is its own: no client can read it. */
 export function deadLetterTopicOf(name: string): string {
-  return `dead/${name}`
+  return isOfQueue(name) ? `${name}/$dead` : `dead/${name}`
 }
 
 /**
  * Checks the name of a group.
  * @throws GomqError INVALID_ARGUMENT  it is empty, longer than 256 bytes, or contains `/`, `+`, `#` or a control
- *   character
+ *   character. Only the group of a queue has `/` in its name
  */
 export function validateGroupName(name: string): void {
   if (typeof name !== 'string' || name.length === 0)
     throw new GomqError('INVALID_ARGUMENT', `a group needs a name, as in 'billing'; it is ${shown(name)}`)
+  if (isOfQueue(name)) return validateQueueName(name.slice(QUEUES_PREFIX.length))
   const bad = /[/+#\p{Cc}\p{Surrogate}]/u.exec(name)?.[0]
   if (bad !== undefined)
     throw new GomqError(
@@ -79,6 +83,7 @@ export function completeGroupSettings(name: string, part: GroupSettingsPart, kno
       ([, value]) => value !== null && value !== undefined,
     ),
   ) as Partial<GroupSettings>
+  if (isOfQueue(name)) Object.assign(said, queueSettings(name, part, known))
   if (said.filters === undefined && known === undefined)
     throw new GomqError('NO_SUCH_GROUP', `there is no group ${shown(name)} yet; give topic filters to make it`)
   const filters = said.filters ?? known!.filters
@@ -92,15 +97,42 @@ export function completeGroupSettings(name: string, part: GroupSettingsPart, kno
     filters,
     priorities: Array.isArray(priorities) && priorities.length === 0 ? Array(filters.length).fill(0) : priorities,
   }
-  for (const field of ['rate', 'tenants'] as const)
-    if (part[field] === false || settings[field] === undefined) delete settings[field]
-  for (const field of GROUP_SETTING_NAMES) validateGroupSetting(field, settings)
+  for (const field of ['rate', 'tenants', 'keep'] as const)
+    if ((settings[field] as unknown) === false || settings[field] === undefined) delete settings[field]
+  const isFixed = (field: keyof GroupSettings) =>
+    isOfQueue(name) && (field === 'filters' || settings[field] === deadLetterTopicOf(name))
+  for (const field of GROUP_SETTING_NAMES) if (!isFixed(field)) validateGroupSetting(field, settings)
   if (settings.rate !== undefined && settings.ratePerSec > 0)
     throw new GomqError(
       'INVALID_ARGUMENT',
       'a group has one rate, and ratePerSec is its short form; leave out one of the two',
     )
   return settings
+}
+
+/**
+ * The settings that the group of a queue gets, whatever `part` says.
+ * @throws GomqError INVALID_ARGUMENT  `part` has a setting that a queue cannot have
+ */
+function queueSettings(group: string, part: GroupSettingsPart, known?: GroupSettings): Partial<GroupSettings> {
+  const topics = queueTopics(group)
+  const { filters, priorities, idleExpirySec, tenants, keep = known?.keep, orderBy } = part
+  const wrong = differingSetting({ ...topics, idleExpirySec: 0 } as never, { filters, priorities, idleExpirySec })
+  if (wrong !== undefined)
+    throw new GomqError(
+      'INVALID_ARGUMENT',
+      `the queue ${shown(queueOf(group))} cannot have other ${wrong}: it has topics of its own, each job has its priority, and it never expires; leave that out`,
+    )
+  const limits = (keep === null ? known?.keep : keep) || {}
+  validateKeep(limits)
+  const { count = QUEUE_KEEPS_DONE.count, ms = QUEUE_KEEPS_DONE.ms } = limits.done ?? {}
+  return {
+    ...topics,
+    orderBy: orderBy ?? known?.orderBy ?? 'key',
+    keep: { ...limits, done: { count, ms } },
+    ...(tenants &&
+      typeof tenants === 'object' && { tenants: { ...tenants, by: { topicLevel: tenantLevelOf(group) } } }),
+  }
 }
 
 /** Each form of the rate replaces the other one. */
@@ -122,7 +154,7 @@ export function differingSetting(settings: GroupSettings, part: GroupSettingsPar
       const filters = Array.isArray(part.filters) ? part.filters : settings.filters
       return value.length > 0 && !isSame(paired(filters, value), paired(settings.filters, settings.priorities))
     }
-    if (field === 'rate' || field === 'tenants')
+    if (field === 'rate' || field === 'tenants' || field === 'keep')
       return !isSame(fieldOf(field, value), fieldOf(field, settings[field] ?? false))
     return !isSame(canonical(value), canonical(settings[field]))
   })
@@ -160,12 +192,15 @@ export function toGroupFields(part: GroupSettingsPart): unknown[] {
 function fieldOf(name: keyof GroupSettings, value: unknown): unknown {
   if (name === 'rate') return rateField(value as Rate | false)
   if (name === 'tenants') return tenantsField(value as TenantSettings | false)
+  if (name === 'keep') return keepField(value as KeepSettings | false)
   return name === 'retry' ? retryField(value as RetryDelays) : value
 }
 
 function retryField(retry: RetryDelays): number[] {
   return 'delaysMs' in retry ? [1, ...retry.delaysMs] : [0, retry.firstMs, retry.maxMs]
 }
+
+const FROM_FIELD = { rate: fromRateField, tenants: fromTenantsField, keep: fromKeepField }
 
 /**
  * Decodes the output of {@link toGroupFields} without checking it; {@link completeGroupSettings} does that. Additional
@@ -174,8 +209,8 @@ function retryField(retry: RetryDelays): number[] {
 export function fromGroupFields(values: readonly unknown[]): GroupSettingsPart {
   const part = mapGroupSettings(({ slot, kind }) => {
     const value = values[slot] ?? null
-    if (kind === 'rate' || kind === 'tenants')
-      return Array.isArray(value) ? (kind === 'rate' ? fromRateField : fromTenantsField)(value) : (value ?? undefined)
+    if (kind === 'rate' || kind === 'tenants' || kind === 'keep')
+      return Array.isArray(value) ? FROM_FIELD[kind](value) : (value ?? undefined)
     if (kind !== 'retry' || !Array.isArray(value)) return value
     return value[0] === 1 ? { delaysMs: value.slice(1) } : { firstMs: value[1], maxMs: value[2] }
   })
@@ -240,6 +275,9 @@ function expectedOf(name: keyof GroupSettings, settings: GroupSettings): string 
       if (value === undefined) return null
       validateTenants(value as TenantSettings)
       checkTenantsFit(value as TenantSettings, settings.filters, settings.orderBy)
+      return null
+    case 'keep':
+      if (value !== undefined) validateKeep(value as KeepSettings)
       return null
     case 'topic':
       if (typeof value !== 'string') return 'a topic name'

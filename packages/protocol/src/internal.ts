@@ -7,6 +7,7 @@ export { publishedTopicOf } from './batch/published-topic.js'
 export { checkHeaderCount } from './batch/record-writer.js'
 export { BoundedMap } from './bounded-map.js'
 export { errorMessage } from './error-message.js'
+export { QUEUES_LEVEL } from './feature-level.js'
 export { type FormerFloor, FormerFloors, isOfOneTopic } from './former-floor.js'
 export {
   GROUP_SETTING_NAMES,
@@ -16,6 +17,8 @@ export {
   mapGroupSettings,
 } from './group-setting-table.js'
 export { storedGroupSettings, validateRetry } from './group-settings.js'
+export { JOB_KIND_BYTES_MAX, type JobTraits, jobTopicOf, jobTraitsOf, validateJobTopic } from './job-topics.js'
+export { type KeepLimit, type KeepSettings, validateKeep } from './keep.js'
 export { BLOCKED_DUE_MS } from './limits.js'
 export { markedVariable, unmarkVariables } from './marked-variable.js'
 export * from './packets/credit-reset.js'
@@ -44,13 +47,22 @@ export {
   SETTLE_RESULTS_MAX,
   TRANSACTION_JOBS_MAX,
 } from './packets/job.js'
+export {
+  type DescribedJob,
+  type JobSelection,
+  QUEUES_FEATURE,
+  type QueuereqPacket,
+  type QueuerespPacket,
+} from './packets/queue.js'
 export { TENANTS_FEATURE, type TenantreqPacket, type TenantrespPacket } from './packets/tenant.js'
+export { groupOfQueue, isOfQueue, laneOf, queueOf, tenantLevelOf } from './queue-names.js'
 export { ignoredChange } from './schedule-settings.js'
 export { SESSION_NEVER_EXPIRES } from './session-expiry.js'
 export { shown } from './shown-value.js'
 export * from './take-limits.js'
 export {
   fromRateField,
+  hasBurst,
   rateField,
   shortTenant,
   TENANTS_LISTED_MAX,

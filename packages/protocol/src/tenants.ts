@@ -1,5 +1,6 @@
 import { GomqError } from './errors.js'
 import { GROUP_IN_WORK_MAX } from './limits.js'
+import { checkFields, checkWhole } from './setting-checks.js'
 import { shown } from './shown-value.js'
 import { decodeUtf8, encodeUtf8, isUtf8, utf8Bytes } from './utf8.js'
 
@@ -21,6 +22,11 @@ export interface Rate {
   readonly count: number
   /** 1 to 3,600,000, which is an hour. */
   readonly perMs: number
+  /**
+   * How many deliveries may follow each other at once, up to `count`. What is not used is saved up for the next burst.
+   * A restart or a new leader begins with none saved, but does not count the burst before it.
+   */
+  readonly burst?: number | undefined
 }
 
 /** What a tenant of a group is, and the limits of each tenant. */
@@ -89,11 +95,17 @@ export function shortTenant(name: string): string {
   return `${decodeUtf8(bytes.subarray(0, end))}~${(hash >>> 0).toString(16).padStart(8, '0')}`
 }
 
+/** Whether these settings or limits have a rate with a burst, which brokers before 0.5.0 do not know. */
+export function hasBurst({ rate, tenants }: Pick<TenantChange, 'rate'> & { readonly tenants?: unknown }): boolean {
+  return [rate, (tenants as TenantSettings | undefined)?.rate].some((each) => each && each.burst != null)
+}
+
 /** @throws GomqError INVALID_ARGUMENT */
 export function validateRate(name: string, rate: Rate): void {
-  checkFields(name, rate, ['count', 'perMs'], '{ count: 30, perMs: 60_000 }')
+  checkFields(name, rate, ['count', 'perMs', 'burst'], '{ count: 30, perMs: 60_000 }')
   checkWhole(`${name}.count`, rate.count, 1, GROUP_IN_WORK_MAX)
   checkWhole(`${name}.perMs`, rate.perMs, 1, RATE_PER_MS_MAX, ', which is an hour')
+  if (rate.burst != null) checkWhole(`${name}.burst`, rate.burst, 1, rate.count, ', which is its count')
 }
 
 /** Checks the setting `tenants` by itself. @throws GomqError INVALID_ARGUMENT */
@@ -145,12 +157,12 @@ export function checkTenantsFit({ by, inWorkMax }: TenantSettings, filters: read
 
 /** A rate on the wire and on disk. `false`, for no rate, is an empty array. */
 export function rateField(rate: Rate | false): number[] {
-  return rate === false ? [] : [rate.count, rate.perMs]
+  return rate === false ? [] : [rate.count, rate.perMs, ...(rate.burst == null ? [] : [rate.burst])]
 }
 
 /** The reverse of {@link rateField}. The values are not checked. */
-export function fromRateField([count, perMs]: readonly unknown[]): Rate | false {
-  return count === undefined ? false : ({ count, perMs } as Rate)
+export function fromRateField([count, perMs, burst]: readonly unknown[]): Rate | false {
+  return count === undefined ? false : ({ count, perMs, ...(burst !== undefined && { burst }) } as Rate)
 }
 
 /** Tenants on the wire and on disk: the topic level or 0 for the key, `inWorkMax`, and the rate. Empty: no tenants. */
@@ -166,20 +178,4 @@ export function fromTenantsField([topicLevel, inWorkMax, ...rest]: readonly unkn
   const rate = fromRateField(rest)
   const by = topicLevel === 0 ? 'key' : { topicLevel }
   return { by, ...(inWorkMax !== 0 && { inWorkMax }), ...(rate && { rate }) } as TenantSettings
-}
-
-function checkFields(name: string, value: unknown, fields: readonly string[], example: string): void {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new GomqError('INVALID_ARGUMENT', `${name} is ${shown(value)}; it must be an object such as ${example}`)
-  const unknown = Object.keys(value).find((field) => !fields.includes(field))
-  if (unknown !== undefined)
-    throw new GomqError('INVALID_ARGUMENT', `${name} has no field ${shown(unknown)}; it has ${fields.join(', ')}`)
-}
-
-function checkWhole(name: string, value: unknown, min: number, max: number, hint = ''): void {
-  if (Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max) return
-  throw new GomqError(
-    'INVALID_ARGUMENT',
-    `${name} is ${shown(value)}; it must be a whole number from ${min} to ${max}${hint}`,
-  )
 }

@@ -1,5 +1,6 @@
 import { GomqError } from './errors.js'
 import { TOPIC_BYTES_MAX, TOPIC_LEVELS_MAX } from './limits.js'
+import { isOfQueue } from './queue-names.js'
 import { shown } from './shown-value.js'
 import { utf8Bytes } from './utf8.js'
 
@@ -32,6 +33,11 @@ export function validateTopicFilter(filter: string): void {
     )
   if (filter.startsWith('$results/'))
     refuse('INVALID_FILTER', `${shown(filter)} holds the results of jobs; ask for a job by its id instead`)
+  if (isOfQueue(filter))
+    refuse(
+      'INVALID_FILTER',
+      `${shown(filter)} belongs to a queue; work on its jobs or list them through the queue, and limit them with its setting keep`,
+    )
   if (!filter.includes('+') && !filter.includes('#')) return
   const levels = filter.split('/')
   for (let i = 0; i < levels.length; i++) {

@@ -1,6 +1,8 @@
 import {
   durationText,
   type GroupInfo,
+  keepText,
+  parseKeep,
   parseRate,
   parseTenants,
   rateText,
@@ -44,65 +46,67 @@ function amountsOf(text: string, separator: RegExp, unit: Unit): number[] | unde
 }
 
 /** The compiler asks for a row when the protocol gets a new setting. */
-const SETTINGS: { readonly [N in Name]: Setting<N extends 'rate' | 'tenants' ? SomeGroupSettings[N] : GroupInfo[N]> } =
-  {
-    filters: {
-      label: 'Topics',
-      example: 'orders/#, mail',
-      // A list is ambiguous if a filter has a comma, so such a list is JSON.
-      textOf: (filters) => (/,|^\[|^\s|\s$/m.test(filters.join('\n')) ? JSON.stringify(filters) : filters.join(', ')),
-      parse: (text) => {
-        try {
-          return text.startsWith('[') ? JSON.parse(text) : text.split(/\s*,\s*/)
-        } catch {
-          return undefined
-        }
-      },
+const SETTINGS: {
+  readonly [N in Name]: Setting<N extends 'rate' | 'tenants' | 'keep' ? SomeGroupSettings[N] : GroupInfo[N]>
+} = {
+  filters: {
+    label: 'Topics',
+    example: 'orders/#, mail',
+    // A list is ambiguous if a filter has a comma, so such a list is JSON.
+    textOf: (filters) => (/,|^\[|^\s|\s$/m.test(filters.join('\n')) ? JSON.stringify(filters) : filters.join(', ')),
+    parse: (text) => {
+      try {
+        return text.startsWith('[') ? JSON.parse(text) : text.split(/\s*,\s*/)
+      } catch {
+        return undefined
+      }
     },
-    priorities: {
-      label: 'Their priorities',
-      example: '9, 0',
-      textOf: (priorities) => priorities.join(', '),
-      parse: (text) => amountsOf(text, /[\s,]+/, COUNT),
+  },
+  priorities: {
+    label: 'Their priorities',
+    example: '9, 0',
+    textOf: (priorities) => priorities.join(', '),
+    parse: (text) => amountsOf(text, /[\s,]+/, COUNT),
+  },
+  maxAttempts: amount('Attempts at most', COUNT),
+  retry: {
+    label: 'Retry after',
+    example: '1s to 10m, or 5s, 1m, 1h',
+    textOf: (retry) =>
+      'delaysMs' in retry
+        ? retry.delaysMs.map(durationText).join(', ')
+        : `${durationText(retry.firstMs)} to ${durationText(retry.maxMs)}`,
+    parse: (text) => {
+      const [range, delaysMs] = [amountsOf(text, / to |\.\./, DURATION), amountsOf(text, /,/, DURATION)]
+      return range?.length === 2 ? { firstMs: range[0]!, maxMs: range[1]! } : delaysMs && { delaysMs }
     },
-    maxAttempts: amount('Attempts at most', COUNT),
-    retry: {
-      label: 'Retry after',
-      example: '1s to 10m, or 5s, 1m, 1h',
-      textOf: (retry) =>
-        'delaysMs' in retry
-          ? retry.delaysMs.map(durationText).join(', ')
-          : `${durationText(retry.firstMs)} to ${durationText(retry.maxMs)}`,
-      parse: (text) => {
-        const [range, delaysMs] = [amountsOf(text, / to |\.\./, DURATION), amountsOf(text, /,/, DURATION)]
-        return range?.length === 2 ? { firstMs: range[0]!, maxMs: range[1]! } : delaysMs && { delaysMs }
-      },
-    },
-    ackTimeoutMs: amount('Ack timeout', DURATION),
-    deadLetterTopic: { label: 'Dead-letter topic', example: 'dead/mail', textOf: String, parse: String },
-    orderBy: {
-      label: 'Order by',
-      example: 'key, or none',
-      textOf: String,
-      parse: (text) => (text === 'key' || text === 'none' ? text : undefined),
-    },
-    inWorkMax: amount('In progress at most (0: any)', COUNT),
-    ratePerSec: amount('A second at most (0: any)', COUNT),
-    idleExpirySec: amount('Delete when idle for (0: never)', DURATION, 1000),
-    mqttErrors: {
-      label: 'Errors of MQTT consumers',
-      example: 'discard, or retry',
-      textOf: String,
-      parse: (text) => (text === 'discard' || text === 'retry' ? text : undefined),
-    },
-    rate: { label: 'Rate', example: '30/1m, or none', textOf: rateText, parse: parseRate },
-    tenants: {
-      label: 'Tenants',
-      example: 'key, topic-level=2,in-work-max=5,rate=30/1m, or none',
-      textOf: tenantsText,
-      parse: parseTenants,
-    },
-  }
+  },
+  ackTimeoutMs: amount('Ack timeout', DURATION),
+  deadLetterTopic: { label: 'Dead-letter topic', example: 'dead/mail', textOf: String, parse: String },
+  orderBy: {
+    label: 'Order by',
+    example: 'key, or none',
+    textOf: String,
+    parse: (text) => (text === 'key' || text === 'none' ? text : undefined),
+  },
+  inWorkMax: amount('In progress at most (0: any)', COUNT),
+  ratePerSec: amount('A second at most (0: any)', COUNT),
+  idleExpirySec: amount('Delete when idle for (0: never)', DURATION, 1000),
+  mqttErrors: {
+    label: 'Errors of MQTT consumers',
+    example: 'discard, or retry',
+    textOf: String,
+    parse: (text) => (text === 'discard' || text === 'retry' ? text : undefined),
+  },
+  rate: { label: 'Rate', example: '30/1m, or none', textOf: rateText, parse: parseRate },
+  tenants: {
+    label: 'Tenants',
+    example: 'key, topic-level=2,in-work-max=5,rate=30/1m, or none',
+    textOf: tenantsText,
+    parse: parseTenants,
+  },
+  keep: { label: 'Keep', example: 'done=1000,done=1h,dead=7d, or none', textOf: keepText, parse: parseKeep },
+}
 
 /** The settings of a group as a form. It sends only what was edited, so that it undoes no change by somebody else. */
 export function GroupSettings(props: { readonly group: GroupInfo; readonly onDone: () => void }): JSX.Element {

@@ -2,18 +2,22 @@ import type { Rate, RetryDelays, TenantSettings } from '@gomq/protocol'
 import {
   durationText,
   type GroupInfo,
+  keepText,
+  parseKeep,
   parseRate,
   parseTenants,
   rateText,
   type SomeGroupSettings,
   tenantsText,
 } from '@gomq/protocol/api/internal'
-import { GROUP_SETTINGS, type GroupSetting, mapGroupSettings } from '@gomq/protocol/internal'
+import { GROUP_SETTINGS, type GroupSetting, type KeepSettings, mapGroupSettings } from '@gomq/protocol/internal'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { durationWords } from '../output/units.js'
 import { parseAgeMs, parseCount, parseTopicName } from '../program/options.js'
 
 const TENANTS_EXAMPLES = 'key, or topic-level=2,in-work-max=5,rate=30/1m; or none'
+
+const KEEP_EXAMPLES = 'done=1000,done=1h,dead=7d, where a number is a count; or none'
 
 /** Adds an option for each setting of a group. */
 export function addSettingOptions(command: Command): void {
@@ -33,6 +37,7 @@ export function settingText(setting: GroupSetting, value: unknown): string {
   if (setting.kind === 'duration') return durationText(Number(value) * (setting.unit === 'sec' ? 1000 : 1))
   if (setting.kind === 'rate') return rateText(value as Rate)
   if (setting.kind === 'tenants') return tenantsText(value as TenantSettings)
+  if (setting.kind === 'keep') return keepText(value as KeepSettings)
   if (setting.kind !== 'retry') return String(value)
   const retry = value as RetryDelays
   return 'delaysMs' in retry
@@ -80,10 +85,14 @@ function optionOf(setting: GroupSetting): Option {
     case 'topic':
       return option('topic', ' (default: dead/<name>)').argParser(parseTopicName)
     case 'rate':
-      return option('rate', ', such as 30/1m; or none').argParser(parseRateOption)
+      return option('rate', ', such as 30/1m, or 100/1h+20 with a burst of 20; or none').argParser(parseRateOption)
     case 'tenants':
       return option('how', `, all in one, such as ${TENANTS_EXAMPLES}`).argParser(
         (text) => parseTenants(text) ?? refuse(`Use, for example, ${TENANTS_EXAMPLES}.`),
+      )
+    case 'keep':
+      return option('limits', `, such as ${KEEP_EXAMPLES}`).argParser(
+        (text) => parseKeep(text) ?? refuse(`Use, for example, ${KEEP_EXAMPLES}.`),
       )
     case 'filters':
       throw new Error('the filters of a group are arguments')

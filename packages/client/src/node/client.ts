@@ -67,6 +67,14 @@ import { Requester, type RequestOptions } from './publishing/requester.js'
 import { type Schedule, type ScheduledMessageOptions, type ScheduleOptions, Schedules } from './publishing/schedules.js'
 import { Transaction } from './publishing/transaction.js'
 import type { TransactionContent } from './publishing/transaction-batches.js'
+import { Queue } from './queues/queue.js'
+import {
+  type QueueJobOptions,
+  type QueueOptions,
+  type QueueTarget,
+  queueJobRequest,
+  queueTarget,
+} from './queues/queue-options.js'
 import { RunClock } from './run-clock.js'
 import { AckFlusher } from './subscribing/ack-flusher.js'
 import { Message } from './subscribing/message.js'
@@ -76,9 +84,9 @@ import { Subscription, type SubscriptionOwner } from './subscribing/subscription
 import type { HandlerFile } from './threads/handler-file.js'
 import { after } from './timer.js'
 import { PublishOrder } from './typed/publish-order.js'
-import type { StandardSchema } from './typed/standard-schema.js'
+import type { SchemaInput, SchemaOutput, StandardSchema } from './typed/standard-schema.js'
 import { TypedMessage } from './typed/typed-message.js'
-import { checkTyped, TypedTopic, type TypedTopicPort } from './typed/typed-topic.js'
+import { checkTyped, checkValue, TypedTopic, type TypedTopicPort } from './typed/typed-topic.js'
 
 /** Milliseconds between two checks of deadlines, and so the precision of timeouts. */
 const TICK_MS = 100
@@ -507,6 +515,33 @@ export class GomqClient {
     return new Worker(join, options, handler as WorkHandler<T> | HandlerFile, hooks)
   }
 
+  /** Returns a queue whose values are checked against a schema, which also gives them their type. */
+  queue<S extends StandardSchema, Result = unknown>(
+    name: string,
+    options: QueueOptions & { readonly schema: S },
+  ): Queue<SchemaOutput<S>, Result, SchemaInput<S>>
+  /**
+   * Returns a queue of jobs. Nothing has to be declared: the first `add` or `work` makes it in the broker.
+   *
+   *     const emails = mq.queue<{ to: string }, { messageId: string }>('emails', { maxAttempts: 5 })
+   *
+   * @param name  such as `emails` or `shop/emails`. Permissions for a topic of this name apply to the queue
+   * @throws GomqError INVALID_ARGUMENT  the name or an option is wrong; the message says what to write instead
+   */
+  queue<Value = unknown, Result = unknown>(name: string, options?: QueueOptions): Queue<Value, Result>
+  queue(name: string, options: QueueOptions = {}): Queue {
+    return new Queue(
+      {
+        ...this.#groupPort,
+        schedules: this.schedules,
+        addTo: (...given) => this.#addToQueue(...given),
+        transaction: () => this.transaction(),
+        worker: (how, handler) => this.worker([], how, handler as WorkHandler),
+      },
+      queueTarget(name, options),
+    )
+  }
+
   /**
    * Returns an object to add jobs to a consumer group, and to list and control its messages. This client need not be
    * in the group.
@@ -772,16 +807,24 @@ export class GomqClient {
     value: unknown,
     given: JobOptions,
   ): Promise<Job> {
-    const { job, options } = jobRequest(group, given)
+    const request = jobRequest(group, given)
     const { name, checking } = checkTyped(topic, value)
-    const add = () => {
-      const { signal } = options
-      if (signal?.aborted) throw abortError(signal, 'add')
-      const { request, call } = this.#encodeHooked(name, value, options, job)
-      const adding = withSignal(this.#adder.add(request, job), signal, 'add', () => {})
-      return call?.settle(adding, () => ({ count: 1, lastOffset: NO_OFFSET })) ?? adding
-    }
+    const add = () => this.#storeJob(name, value, request)
     return name === topic ? add() : this.#typedOrder.run(name, checking, add)
+  }
+
+  async #addToQueue(queue: QueueTarget, value: unknown, given: QueueJobOptions): Promise<Job> {
+    const request = queueJobRequest(queue, given)
+    const checking = queue.schema && checkValue(queue.name, queue.schema, value)
+    return this.#typedOrder.run(queue.group, checking, () => this.#storeJob(request.topic, value, request))
+  }
+
+  #storeJob(topic: string, value: unknown, { job, options }: ReturnType<typeof jobRequest>): Promise<Job> {
+    const { signal } = options
+    if (signal?.aborted) throw abortError(signal, 'add')
+    const { request, call } = this.#encodeHooked(topic, value, options, job)
+    const adding = withSignal(this.#adder.add(request, job), signal, 'add', () => {})
+    return call?.settle(adding, () => ({ count: 1, lastOffset: NO_OFFSET })) ?? adding
   }
 
   /** Commits a transaction of the program, after the jobs that it added before. */

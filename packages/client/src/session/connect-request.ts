@@ -16,7 +16,7 @@ import {
   randomIdentity,
   SCHEDULES_FEATURE,
 } from '@gomq/protocol'
-import { CREDIT_RESET_FEATURE, JOBS_FEATURE, TENANTS_FEATURE } from '@gomq/protocol/internal'
+import { CREDIT_RESET_FEATURE, JOBS_FEATURE, QUEUES_FEATURE, TENANTS_FEATURE } from '@gomq/protocol/internal'
 import type { PublishRequest } from './publishing/publish-request.js'
 
 /** A message that the broker publishes when the client is lost. */
@@ -91,6 +91,7 @@ export class ConnectRequest {
         JOBS_FEATURE,
         TENANTS_FEATURE,
         CREDIT_RESET_FEATURE,
+        QUEUES_FEATURE,
       ],
       clientId,
       authMethod,

@@ -19,9 +19,13 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import {
+  hasBurst,
   JOBS_FEATURE,
   type JobreqPacket,
   type JobrespPacket,
+  QUEUES_FEATURE,
+  type QueuereqPacket,
+  type QueuerespPacket,
   TENANTS_FEATURE,
   type TenantreqPacket,
   type TenantrespPacket,
@@ -44,6 +48,10 @@ export const NO_JOBS = 'the broker has no jobs; they came with @gomq/broker 0.4.
 export const NO_TENANTS =
   'the broker has no tenants, no settings rate and mqttErrors, and no pauses by handlers; they came with @gomq/broker 0.4.0; upgrade it'
 
+/** The refusal of a broker without queues. */
+export const NO_QUEUES =
+  'the broker has no queues, no lists and counts of jobs, and no keep, burst and uniqueWhile; they came with @gomq/broker 0.5.0; upgrade it'
+
 /** The feature that each request needs, and the error if the broker does not have it. */
 const NEEDS: { readonly [type in Inquiry['type']]: readonly [feature: string, refusal: string] } = {
   [PacketType.LISTREQ]: [GROUP_MESSAGES_FEATURE, NO_LISTS],
@@ -53,6 +61,7 @@ const NEEDS: { readonly [type in Inquiry['type']]: readonly [feature: string, re
   [PacketType.PUBID]: [DEDUPE_FEATURE, NO_IDS],
   [PacketType.JOBREQ]: [JOBS_FEATURE, NO_JOBS],
   [PacketType.TENANTREQ]: [TENANTS_FEATURE, NO_TENANTS],
+  [PacketType.QUEUEREQ]: [QUEUES_FEATURE, NO_QUEUES],
 }
 
 /** A request that can be repeated, without its request id. */
@@ -64,6 +73,7 @@ export type Inquiry =
   | Omit<PubidPacket, 'requestId'>
   | Omit<JobreqPacket, 'requestId'>
   | Omit<TenantreqPacket, 'requestId'>
+  | Omit<QueuereqPacket, 'requestId'>
 
 /** The broker's answer to an {@link Inquiry}. */
 export type InquiryAnswer =
@@ -73,6 +83,7 @@ export type InquiryAnswer =
   | PubidackPacket
   | JobrespPacket
   | TenantrespPacket
+  | QueuerespPacket
 
 /** What inquiries need from their session. */
 export interface InquiriesPort {
@@ -183,7 +194,8 @@ export class Inquiries {
    */
   handleRefused(requestId: number, error: GomqError): boolean {
     // The broker will close the connection, and the request is sent again on the next one.
-    if (PASSING_REFUSALS.has(error.code) && this.#asked.get(requestId)?.inquiry.type === PacketType.JOBREQ) return true
+    const type = this.#asked.get(requestId)?.inquiry.type
+    if (PASSING_REFUSALS.has(error.code) && (type === PacketType.JOBREQ || type === PacketType.QUEUEREQ)) return true
     const asked = this.#take(requestId)
     if (asked !== undefined) fail(asked, error)
     return asked !== undefined
@@ -210,7 +222,10 @@ export class Inquiries {
     const { isEstablished, hasFeature, nextRequestId, send } = this.#port
     const requestId = nextRequestId()
     const { inquiry } = asked
-    const [feature, refusal] = NEEDS[inquiry.type]
+    const [feature, refusal] =
+      NEEDS[
+        inquiry.type === PacketType.TENANTREQ && hasBurst(inquiry.change ?? {}) ? PacketType.QUEUEREQ : inquiry.type
+      ]
     if (isEstablished && !hasFeature(feature)) return fail(asked, new GomqError('UNSUPPORTED_FEATURE', refusal))
     if (!isEstablished) return void this.#asked.set(requestId, asked)
     asked.isResent = asked.sentMs !== undefined
@@ -237,6 +252,7 @@ export class Inquiries {
 function isCall(inquiry: Inquiry): boolean {
   if (inquiry.type === PacketType.SCHEDREQ) return inquiry.action !== 'list'
   if (inquiry.type === PacketType.JOBREQ) return inquiry.action === 'cancel'
+  if (inquiry.type === PacketType.QUEUEREQ) return !['counts', 'list', 'get', 'create'].includes(inquiry.action)
   if (inquiry.type === PacketType.TENANTREQ) return inquiry.change !== null
   return inquiry.type === PacketType.RETRYREQ || inquiry.type === PacketType.SCHEDULE
 }

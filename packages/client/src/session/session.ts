@@ -461,6 +461,7 @@ export class ClientSession {
       case PacketType.SCHEDRESP:
       case PacketType.PUBIDACK:
       case PacketType.JOBRESP:
+      case PacketType.QUEUERESP:
         return this.#inquiries.handleAnswer(packet)
       case PacketType.TRANSACTED:
         return this.#transactions.handleTransacted(packet)

@@ -12,7 +12,7 @@ import {
   REQUEST_IDS_TEXT_MAX,
   recordCountOf,
 } from '@gomq/protocol'
-import { batchOfRanges, publishedTopicOf } from '@gomq/protocol/internal'
+import { batchOfRanges, laneOf, publishedTopicOf } from '@gomq/protocol/internal'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -146,7 +146,7 @@ export class IdFilter {
   #reserve(given: IdentifiedBatch, batchIds: BatchIds, unit: Unit, sentMs: number, nowMs: number): number[] {
     const { ids, dedupeMs, isReplacing, callId } = batchIds
     const { dedupeIds } = this.#context.state
-    const topic = publishedTopicOf(given.batch, given.topic)
+    const topic = laneOf(publishedTopicOf(given.batch, given.topic))
     const dueMs = isDelayed(given.batch) ? dueMsOf(given.batch, nowMs) : undefined
     const duplicates: number[] = []
     let run: IdRunRecord | undefined
@@ -227,7 +227,7 @@ export class IdFilter {
   #countUnknown(batches: readonly IdentifiedBatch[]): number {
     const keys = new Set<string>()
     for (const each of batches) {
-      const topic = publishedTopicOf(each.batch, each.topic)
+      const topic = laneOf(publishedTopicOf(each.batch, each.topic))
       for (const id of each.ids?.ids ?? []) if (this.get(topic, id) === undefined) keys.add(keyOf(topic, id))
     }
     return keys.size

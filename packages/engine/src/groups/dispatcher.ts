@@ -36,19 +36,11 @@ export class Dispatcher {
 
   /**
    * Gives the member as many of the first messages in `source` as its credit allows, at most `messagesMax`.
-   * @param maxAttempts  of the group
    * @returns the number of messages that the member got
    */
-  give(
-    member: Member,
-    messages: MessageStates,
-    source: Source,
-    messagesMax: number,
-    maxAttempts: number,
-    nowMs: number,
-  ): number {
+  give(member: Member, messages: MessageStates, source: Source, messagesMax: number, nowMs: number): number {
     const slice = source.slices[0]!
-    const isLastAttempt = slice.attempt >= maxAttempts
+    const isLastAttempt = slice.afterCrash === 'begun' && slice.attempt >= messages.maxAttemptsOf(slice.firstOffset)
     const isSeparate = slice.afterCrash === 'begun' && member.separatesSuspects(isLastAttempt)
     const countMax = isSeparate ? 1 : Math.min(member.roomAt(nowMs), messagesMax)
     const isReadable = compressionOf(slice.batch) === Compression.NONE || member.connection.readsDeflate

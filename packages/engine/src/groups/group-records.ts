@@ -1,5 +1,5 @@
 import { differingSetting, type GroupSettings, type Offset, PacketType, recordCountOf } from '@gomq/protocol'
-import { GROUP_SETTINGS } from '@gomq/protocol/internal'
+import { GROUP_SETTINGS, hasBurst, isOfQueue, QUEUES_LEVEL } from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -71,7 +71,7 @@ export class GroupRecords {
     onCommitted?: () => void,
     more: readonly ControlRecord[] = [],
   ): Offset[] {
-    const { queue, send } = this.#context
+    const { queue, send, jobs: changes } = this.#context
     const answers: SettleAnswer[] = []
     const written: { readonly work: GroupWork; readonly record: ControlRecord & GroupProgress }[] = []
     const leases: NonNullable<ReturnType<GroupWork['taken']['takeNotes']>>[] = []
@@ -86,7 +86,7 @@ export class GroupRecords {
       if (noted !== undefined) leases.push(noted)
     }
     const end = batches.reduce((offset: number, { batch }) => offset + recordCountOf(batch), queue.logEndOffset)
-    const jobs = this.#context.jobs.hasNotes ? this.#context.jobs.take(end) : undefined
+    const jobs = changes.hasNotes || changes.runs.hasNotes ? changes.take(end) : undefined
     const answer = () => {
       jobs?.handleCommitted()
       for (const { work, record } of written) {
@@ -113,7 +113,7 @@ export class GroupRecords {
    * @throws GomqError UNSUPPORTED_FEATURE  a broker of the cluster does not know a setting; nothing was changed
    */
   change(name: string, records: readonly ControlRecord[], nowMs: number, onCommitted?: Reply<undefined>): void {
-    for (const record of records) if (record.kind === 'group') this.#needLevelOf(record.settings, nowMs)
+    for (const record of records) if (record.kind === 'group') this.#needLevelOf(name, record.settings, nowMs)
     const waiting = this.#hold(name, nowMs)
     const all = [...this.#droppedJobs(name, records), ...records, ...recordsOf(onCommitted, undefined)]
     this.#context.queue.appendControl(all, nowMs, () => {
@@ -174,7 +174,7 @@ export class GroupRecords {
       readonly more?: readonly ControlRecord[]
     },
     nowMs: number,
-    onCommitted?: () => void,
+    onCommitted?: Reply<undefined>,
   ): void {
     const record = { kind: 'group', name, ...changed } as const
     const known = this.coming(name)!
@@ -197,7 +197,9 @@ export class GroupRecords {
     this.change(name, [{ ...record, periods }, progress, ...last], nowMs, onCommitted)
   }
 
-  #needLevelOf(settings: GroupSettings, nowMs: number): void {
+  #needLevelOf(group: string, settings: GroupSettings, nowMs: number): void {
+    if (isOfQueue(group) || hasBurst(settings))
+      this.#context.needFeatureLevel(QUEUES_LEVEL, isOfQueue(group) ? 'a queue' : 'a rate with a burst', nowMs)
     for (const [name, { level, default: byDefault }] of Object.entries(GROUP_SETTINGS))
       if (level !== undefined && settings[name as keyof GroupSettings] !== byDefault)
         this.#context.needFeatureLevel(level, `the group setting ${name}`, nowMs)

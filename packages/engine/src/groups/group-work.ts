@@ -163,8 +163,9 @@ export class GroupWork {
     this.#isPaused = group.isPaused
     this.#topics = new GroupTopics(group)
     this.#keysFreeMs = this.#topics.keysFreeMsAfter(nowMs)
-    this.#rate = new RateLimiter(...rateOf(group.settings))
     this.inheritedMs = inherited?.atMs ?? Number.NEGATIVE_INFINITY
+    const [count, perMs, burst] = rateOf(group.settings)
+    this.#rate = new RateLimiter(count, perMs, burst === undefined ? 0 : this.inheritedMs, burst)
     this.#tenantRates = new TenantRates(this.inheritedMs)
     this.pauses = new Pauses(context, group.name)
     this.#watch = new MemberWatch(context, this.#memberSet, (atMs) => this.hasTakers(atMs))
@@ -299,6 +300,11 @@ export class GroupWork {
   /** The one of the {@link holders} that has the message. */
   holderOf(offset: number): Member | undefined {
     return this.#memberSet.inWork === 0 ? undefined : this.holders.find((member) => member.has(offset))
+  }
+
+  /** Whether the message is one of those that are {@link inWork}. */
+  isInWork(offset: number): boolean {
+    return this.#messages.inherited.has(offset) || this.holderOf(offset) !== undefined
   }
 
   /** The messages that are {@link inWork}. */
@@ -457,7 +463,8 @@ export class GroupWork {
   leave(member: Member, end: 'left' | 'lost' | 'stopped', nowMs: number): void {
     if (!this.#memberSet.delete(member)) return
     this.#partial.delete(member)
-    const { ackTimeoutMs, maxAttempts } = this.#settings
+    const { ackTimeoutMs } = this.#settings
+    const runsOnce = (offset: number) => this.#messages.maxAttemptsOf(offset) === 1
     // A member that has settled messages recently is kept, too. It may not have received the answer, and may report
     // them again.
     const isInDoubt = nowMs - member.settledMs < SETTLE_DOUBT_MS
@@ -465,7 +472,7 @@ export class GroupWork {
     if (end === 'lost' && isKept) this.away.add(member, this.#watch.silentMsOf(member, nowMs), ackTimeoutMs, nowMs)
     else if (end === 'lost') this.#takeBack(member, CAUSES.disconnected, nowMs)
     else if (end === 'stopped' && isKept) this.#lease(member.heldByStart, ackTimeoutMs, nowMs)
-    else if (maxAttempts === 1 && member.reportsStarts && member.heldByStart.begun.length > 0)
+    else if (member.reportsStarts && [...offsetsOf(member.heldByStart.begun)].some(runsOnce))
       this.#takeBack(member, CAUSES.left, nowMs)
     else this.#messages.takeBack(this.#memberSet.releaseAll(member), nowMs)
     if (this.members.size === 0) {
@@ -617,14 +624,7 @@ export class GroupWork {
       const fitting = count <= WHOLE_SHARE_MAX * share ? count : share
       // The number of messages that tenants may get is not known ahead, so several members take turns.
       const wanted = source instanceof TenantTurn ? (readyCount > 1 ? 1 : source.count) : fitting
-      const given = this.#dispatcher.give(
-        member,
-        messages,
-        source,
-        Math.min(quota, wanted),
-        this.#settings.maxAttempts,
-        nowMs,
-      )
+      const given = this.#dispatcher.give(member, messages, source, Math.min(quota, wanted), nowMs)
       this.#leases.handleServed(member, nowMs)
       this.counts.handedOut += given
       this.#rate.take(given, nowMs)
@@ -787,6 +787,6 @@ export class GroupWork {
   }
 }
 
-function rateOf({ rate, ratePerSec }: GroupSettings): [count: number, perMs: number] {
-  return rate === undefined ? [ratePerSec, 1000] : [rate.count, rate.perMs]
+function rateOf({ rate, ratePerSec }: GroupSettings): [count: number, perMs: number, burst?: number | undefined] {
+  return rate === undefined ? [ratePerSec, 1000] : [rate.count, rate.perMs, rate.burst]
 }

@@ -23,7 +23,10 @@ export function restMsOf({ count, perMs }: Rate): number {
 export class RateLimiter {
   #count = 0
   #perMs = SECOND_MS
-  /** Upper limit of `#left`: the quota for `BURST_MS`, plus 1 so that a late tick loses no fraction of a message. */
+  /**
+   * Upper limit of `#left`: the quota for `BURST_MS`, plus 1 so that a late tick loses no fraction of a message; or
+   * the burst of the rate.
+   */
   #burst = 1
   #left = 1
   #countedMs: number
@@ -34,17 +37,18 @@ export class RateLimiter {
   /**
    * @param count    messages in `perMs`; 0: no limit
    * @param startMs  the quota for a burst grows from this time on
+   * @param burst    how many messages may be handed out at once
    */
-  constructor(count: number, perMs: number = SECOND_MS, startMs = 0) {
+  constructor(count: number, perMs: number = SECOND_MS, startMs = 0, burst = 0) {
     this.#countedMs = startMs
-    this.setRate(count, perMs)
+    this.setRate(count, perMs, burst)
   }
 
   /** Changes the limit. What was handed out so far still counts. */
-  setRate(count: number, perMs: number = SECOND_MS): void {
+  setRate(count: number, perMs: number = SECOND_MS, burst = 0): void {
     this.#count = count
     this.#perMs = perMs
-    this.#burst = 1 + (count * BURST_MS) / perMs
+    this.#burst = Math.max(burst, 1 + (count * BURST_MS) / perMs)
   }
 
   /** Number of messages that may be handed out now. */

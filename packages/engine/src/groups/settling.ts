@@ -68,7 +68,10 @@ export class Settling {
     const held: number[] = []
     for (let i = 0; i < messages.length; i += 3) {
       const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
-      if (isStored || requestId === 0) member.begin(handout, from, to, nowMs)
+      if (isStored || requestId === 0) {
+        member.begin(handout, from, to, nowMs)
+        if (this.#hasJobs) this.#noteRun('handleBegun', member, member.heldWithin(handout, from, to), nowMs)
+      }
       if (isStored || requestId !== 0) for (const bound of member.heldWithin(handout, from, to)) held.push(bound)
     }
     leases.watch(member)
@@ -115,7 +118,10 @@ export class Settling {
       const handedMs = member.handedMsOf(handout)
       member.pace?.handleSettled(to - from, nowMs)
       const ranges = groupMessages.endRevoked(memberSet.release(member, handout, from, to))
-      if (outcome !== 'returned' || isPostponed) member.handleProcessed(handout, ranges)
+      if (outcome !== 'returned' || isPostponed) {
+        member.handleProcessed(handout, ranges)
+        if (this.#hasJobs) this.#noteRun('handleEnded', member, ranges, handedMs)
+      }
       // Giving back a message that the member no longer holds is not an error, unless a delay is to hold.
       if (requestId !== 0 && (outcome !== 'returned' || (delayMs ?? 0) > 0)) {
         late.add(from, to)
@@ -149,6 +155,16 @@ export class Settling {
       { cause: reason ?? CAUSES.noReason, details: reserve.detailsToStore(packet.details), letterCause, ...how },
       answerLater,
     )
+  }
+
+  get #hasJobs(): boolean {
+    return this.#port.context.state.jobs.ofGroup(this.#port.name) !== undefined
+  }
+
+  #noteRun(event: 'handleBegun' | 'handleEnded', member: Member, ranges: readonly number[], begunMs: number): void {
+    const { context, name, messages } = this.#port
+    const worker = partsOfSessionKey(member.connection.clientId).clientId
+    context.jobs.handleRun(event, name, ranges, { worker, begunMs }, (offset) => messages().attempts.attemptOf(offset))
   }
 
   /**

@@ -10,6 +10,7 @@ import {
   type Offset,
   OffsetRanges,
   recordCountOf,
+  topicOf,
   ttlMsOf,
   utf8Bytes,
   validateGroupName,
@@ -19,23 +20,28 @@ import {
   BLOCKED_DUE_MS,
   batchOfRanges,
   isJobEnd,
+  isOfQueue,
   JOB_ID_PATTERN,
+  JOB_KEEP_MS_MIN,
   JOB_NAME_BYTES_MAX,
+  laneOf,
   publishedTopicOf,
   shown,
   TRANSACTION_JOBS_MAX,
+  validateJobTopic,
 } from '@gomq/protocol/internal'
 import type { Principal } from '../access/principal.js'
 import type { Filtered, IdentifiedBatch, IdFilter } from '../dedupe/id-filter.js'
 import type { EngineContext } from '../engine-context.js'
-import type { GroupRecords } from '../groups/group-records.js'
+import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { GroupTopics } from '../groups/group-topics.js'
+import type { GroupCommands } from '../groups/operating/group-commands.js'
 import { JOBS_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Job } from '../state/jobs/job.js'
 import { JOBS_LEVEL, type JobsAddedRecord } from '../state/jobs/job-records.js'
 import { checkSeesJob } from './job-access.js'
-import { findDuplicates, type JobBatch, type NewJob } from './job-duplicates.js'
+import { findDuplicates, type JobBatch, type KnownJobs, type NewJob } from './job-duplicates.js'
 import type { JobParents } from './job-parents.js'
 
 /** {@link Filtered} with the jobs that were duplicates, as in TRANSACTED. */
@@ -57,19 +63,27 @@ interface Adding {
 /** Turns messages of a transaction into jobs, and takes out those that are duplicates. */
 export class JobAdding {
   readonly #context: EngineContext
-  readonly #groups: GroupRecords
+  readonly #groups: ConsumerGroups
+  readonly #commands: Pick<GroupCommands, 'makeQueue'>
   readonly #filter: IdFilter
   readonly #parents: JobParents
 
-  constructor(context: EngineContext, groups: GroupRecords, filter: IdFilter, parents: JobParents) {
+  constructor(
+    context: EngineContext,
+    groups: ConsumerGroups,
+    commands: Pick<GroupCommands, 'makeQueue'>,
+    filter: IdFilter,
+    parents: JobParents,
+  ) {
     this.#context = context
     this.#groups = groups
+    this.#commands = commands
     this.#filter = filter
     this.#parents = parents
   }
 
   /**
-   * Checks the jobs of one request, and raises the feature level for them.
+   * Checks the jobs of one request, raises the feature level for them, and makes their queues.
    * @param heldMs   how long ago the client first sent the request
    * @param hasAcks  whether the request acknowledges messages. That may free a name before {@link filter} is called
    * @throws GomqError INVALID_ARGUMENT, NO_SUCH_JOB, NOT_AUTHORIZED, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
@@ -99,22 +113,48 @@ export class JobAdding {
         `the transaction has ${earlier.size} jobs; the limit is ${TRANSACTION_JOBS_MAX}`,
       )
     const isEnding = ({ stage }: Job) => hasAcks && stage === 'queued'
-    const jobs = findDuplicates(given, {
-      jobs: this.#context.jobs,
-      ids: this.#filter,
-      sentMs: nowMs - heldMs,
-      isEnding,
-    })
+    const jobs = findDuplicates(given, { ...this.#known(heldMs, nowMs), isEnding })
     const stored = [...jobs.values()].filter((job) => job.earlier === undefined)
     for (const { after } of stored) for (const id of after) this.#checkNewChild(jobs.get(id))
     this.#checkRoom(stored.length)
+    for (const { jobs: each } of given)
+      if (each !== null && isOfQueue(each.group))
+        this.#commands.makeQueue(each.group, each.settings ?? {}, principal, nowMs)
     this.#context.needFeatureLevel(JOBS_LEVEL, 'a job', nowMs)
+  }
+
+  /**
+   * Makes a batch of one message, which the broker itself publishes to a queue, a job. The caller must append the batch
+   * at once, and then the record.
+   * @throws GomqError LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   */
+  addOwn(batch: Uint8Array, id: string, nowMs: number): { readonly record: ControlRecord; handleCommitted(): void } {
+    const topic = topicOf(batch)
+    const group = laneOf(topic)
+    this.#checkRoom(1)
+    this.#commands.makeQueue(group, {}, undefined, nowMs)
+    const record: JobsAddedRecord = {
+      ...{
+        kind: 'jobsAdded',
+        jobKind: { group, topic, user: null, keepMs: 0, ttlMs: ttlMsOf(batch) },
+        stage: 'queued',
+      },
+      ...{ offset: this.#context.queue.logEndOffset, atMs: nowMs, ids: [id], names: null, wait: undefined },
+    }
+    return { record, handleCommitted: this.#context.jobs.expect(record) }
+  }
+
+  #known(heldMs: number, nowMs: number): KnownJobs {
+    const mayRun = ({ stage, offset, kind }: Job) =>
+      stage === 'queued' &&
+      (this.#groups.awaitsMembers(nowMs) || (this.#groups.workOf(kind.group)?.isInWork(offset) ?? false))
+    return { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun }
   }
 
   /** Like {@link IdFilter.filter}, for batches that have also passed {@link check}. */
   filter(principal: Principal, given: readonly JobBatch[], heldMs: number, nowMs: number): FilteredJobs {
     if (given.every(({ jobs }) => jobs === null)) return { ...this.#filter.filter(given, heldMs, nowMs), knownJobs: [] }
-    const jobs = findDuplicates(given, { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs })
+    const jobs = findDuplicates(given, this.#known(heldMs, nowMs))
     const left = given.map((each) => this.#without(each, (id) => jobs.get(id)!.isLeftOut))
     const filtered = this.#filter.filter(
       left.flatMap((each) => each ?? []),
@@ -209,7 +249,9 @@ export class JobAdding {
 
   /** A topic that has left the group may be back in a moment: its workers are being deployed. */
   #checkGroup(name: string, topic: string, nowMs: number): void {
-    const group = this.#groups.changing.has(name) ? this.#groups.coming(name) : this.#context.state.groups.get(name)
+    if (isOfQueue(name) || isOfQueue(topic)) return validateJobTopic(name, topic)
+    const { records } = this.#groups
+    const group = records.changing.has(name) ? records.coming(name) : this.#context.state.groups.get(name)
     const topics = group && new GroupTopics(group)
     if (topics !== undefined && topics.levelOf(topic) < 0 && !topics.isAway(topic, nowMs))
       refuse(`the group ${shown(name)} does not read the topic ${shown(topic)}; add the job to one of its topics`)
@@ -248,17 +290,19 @@ export class JobAdding {
   #checkRoom(count: number): void {
     const { state, options, jobs } = this.#context
     const { jobsMax = JOBS_MAX } = options.limits
-    const needed = jobs.addedCount + Math.max(state.jobs.openCount, this.#parents.heldCount)
+    const needed = jobs.addedCount + Math.max(state.jobs.lastingCount, this.#parents.heldCount)
     if (count > 0 && needed + count > jobsMax)
       throw new GomqError(
         'LIMIT_EXCEEDED',
-        `${needed} jobs are open or kept for a parent, and the limit is ${jobsMax}; let workers finish some, or publish plain messages`,
+        `${needed} jobs are open, dead in a queue or kept for a parent, and the limit is ${jobsMax}; let workers finish some, remove dead ones, or publish plain messages`,
       )
   }
 }
 
-function checkForm({ batch, ids: dedupeIds }: JobBatch, { group, ids, names, after }: BatchJobs): void {
+function checkForm({ batch, ids: dedupeIds }: JobBatch, { group, ids, names, after, keepMs }: BatchJobs): void {
   validateGroupName(group)
+  if (keepMs < JOB_KEEP_MS_MIN && !(keepMs === 0 && isOfQueue(group)))
+    refuse(`a job is kept for at least ${JOB_KEEP_MS_MIN} ms`)
   if (ids.length !== recordCountOf(batch) || (names ?? ids).length !== ids.length || !ids.every(isId))
     refuse('each job of a batch needs an id of 24 hexadecimal digits, and a name or nil if any has a name')
   if (names?.some((name) => name !== null && (name === '' || utf8Bytes(name) > JOB_NAME_BYTES_MAX)))

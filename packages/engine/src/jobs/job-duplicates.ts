@@ -1,4 +1,4 @@
-import { type BatchJobs, isJobEnd, publishedTopicOf } from '@gomq/protocol/internal'
+import { type BatchJobs, isJobEnd, laneOf, publishedTopicOf } from '@gomq/protocol/internal'
 import type { IdentifiedBatch, IdFilter } from '../dedupe/id-filter.js'
 import { type JobChanges, nameIn } from '../job-changes.js'
 import type { Job } from '../state/jobs/job.js'
@@ -34,6 +34,8 @@ export interface KnownJobs {
   readonly sentMs: number
   /** Whether the transaction itself may end this job, which frees its name. */
   isEnding?(job: Job): boolean
+  /** Whether a worker may have begun this open job. */
+  mayRun(job: Job): boolean
 }
 
 /**
@@ -70,10 +72,10 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
   for (const { batch, topic: storedTopic, ids, jobs } of given) {
     const topic = publishedTopicOf(batch, storedTopic)
     const holderOf = (dedupeId: string, own: NewJob | -1) => {
-      const key = `${topic}\0${dedupeId}`
+      const key = `${laneOf(topic)}\0${dedupeId}`
       const holder = ids!.isReplacing
         ? undefined
-        : (byDedupeId.get(key) ?? known.ids.holderOf(topic, dedupeId, known.sentMs))
+        : (byDedupeId.get(key) ?? known.ids.holderOf(laneOf(topic), dedupeId, known.sentMs))
       if (holder === undefined) byDedupeId.set(key, own)
       return holder
     }
@@ -81,7 +83,7 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
       for (const dedupeId of ids?.ids ?? []) holderOf(dedupeId, -1)
       continue
     }
-    const { group, names, after } = jobs
+    const { group, names, after, isUniqueWhileWaiting } = jobs
     for (const [i, id] of jobs.ids.entries()) {
       const job: NewJob = {
         id,
@@ -96,7 +98,8 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
       if (job.earlier === undefined && name !== undefined) {
         const named = known.jobs.withName(group, name)
         const isOpen = named !== undefined && !isJobEnd(named.stage) && !known.isEnding?.(named)
-        job.earlier = isOpen ? named.key : byName.get(nameIn(group, name))
+        const isTaken = isOpen && !(isUniqueWhileWaiting && known.mayRun(named))
+        job.earlier = isTaken ? named.key : byName.get(nameIn(group, name))
         if (job.earlier === undefined) byName.set(nameIn(group, name), job)
       }
       job.isLeftOut = job.earlier !== undefined

@@ -1,17 +1,17 @@
-import { baseOffsetOf, type DecodedRecord, type GomqError, isHole } from '@gomq/protocol'
-import type { ListedJob } from '@gomq/protocol/internal'
+import { baseOffsetOf, type DecodedRecord, GomqError, isHole } from '@gomq/protocol'
+import { batchOfRanges, type DescribedJob, type JobState, type ListedJob } from '@gomq/protocol/internal'
+import type { Principal } from '../access/principal.js'
 import { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { DEAD_LETTER_HEADERS } from '../groups/failures/dead-letter.js'
+import type { Member } from '../groups/members/member.js'
 import { messageState } from '../groups/operating/message-state.js'
-import { READ_BYTES_MAX } from '../limits.js'
+import { consumerOf } from '../groups/operating/message-views.js'
+import { JOB_PAGE_BYTES_MAX, READ_BYTES_MAX } from '../limits.js'
 import type { LogReads } from '../log-reads.js'
 import { CANCEL_REASONS, cancelReasonOf, type Job, NO_DETAIL } from '../state/jobs/job.js'
 import { storedRecord } from '../stored-record.js'
-
-/** The fields of a {@link ListedJob} that depend on its state. */
-type Standing = Pick<ListedJob, 'state' | 'attempt' | 'atMs' | 'progress' | 'error' | 'code'>
 
 /** A job whose report needs a record from the log. */
 export interface Report {
@@ -20,11 +20,12 @@ export interface Report {
   readonly detail: number
 }
 
-/** The last progress of a job. */
-interface Progress {
+/** Where a job stands, without what is read from the log or from its errors. */
+export interface Phase {
+  readonly state: JobState
   readonly attempt: number
-  readonly value: Uint8Array
-  readonly number: number
+  /** When it is due, or has ended; null in the other states. */
+  readonly atMs: number | null
 }
 
 const NOTHING = { atMs: null, progress: null, error: null, code: null }
@@ -36,14 +37,12 @@ export const MISSING_CHILD: ListedJob = {
   version: '',
 }
 
-/** Describes committed jobs for their callers, and keeps their progress. */
+/** Describes committed jobs for their callers. */
 export class JobReports {
   readonly #context: EngineContext
   readonly #groups: ConsumerGroups
   readonly #reads: LogReads
   readonly #readable: ReadableBatches | undefined
-  readonly #progress = new Map<number, Progress>()
-  #progressCount = 0
 
   constructor(context: EngineContext, groups: ConsumerGroups, reads: LogReads) {
     const { inflate, crc32 } = context.options
@@ -53,32 +52,24 @@ export class JobReports {
     this.#readable = inflate && new ReadableBatches(inflate, crc32)
   }
 
-  /** @param value  is copied, because it is a view of a frame */
-  setProgress(key: number, attempt: number, value: Uint8Array): void {
-    this.#progress.set(key, { attempt, value: new Uint8Array(value), number: ++this.#progressCount })
-  }
-
-  forgetProgress(key: number): void {
-    this.#progress.delete(key)
-  }
-
   /** The job as it is now. {@link complete} adds what is in the log. */
   report(job: Job, wantsResult: boolean): Report {
     const { key, offset, stage, detail, kind } = job
-    const { state, attempt, atMs, progress, error, code } = this.#standingOf(job)
-    const step = progress === null ? '' : `${this.#context.options.epoch}.${this.#progress.get(key)!.number}`
+    const { state, attempt, atMs } = this.phaseOf(job)
+    const told = this.#context.jobs.runs.progressOf(key)
+    const progress = state === 'inWork' && told?.attempt === attempt ? told : undefined
+    const step = progress === undefined ? '' : `${this.#context.options.epoch}.${progress.number}`
     const listed = {
-      id: this.#context.state.jobs.idOf(key)!,
-      group: kind.group,
-      topic: kind.topic,
-      offset,
-      state,
-      attempt,
-      atMs,
-      progress,
-      result: null,
-      error,
-      code,
+      ...{
+        id: this.#context.state.jobs.idOf(key)!,
+        group: kind.group,
+        topic: kind.topic,
+        offset,
+        state,
+        attempt,
+        atMs,
+      },
+      ...{ progress: progress?.value ?? null, result: null, ...this.#errorOf(job, state, attempt) },
       children: job.wait?.after.length ?? 0,
       version: `${state} ${attempt} ${step}`,
     }
@@ -90,65 +81,120 @@ export class JobReports {
    * @param then  gets for each report the job, the error of its read, or undefined if it was not read
    */
   complete(reports: readonly Report[], then: (jobs: (ListedJob | GomqError | undefined)[]) => void): void {
-    const offsets = new Set(reports.map(({ detail }) => detail))
-    offsets.delete(NO_DETAIL)
+    const offsets = reports.map(({ detail }) => detail)
+    this.#read(offsets, READ_BYTES_MAX, (find) => then(reports.map((report) => completed(report, find))))
+  }
+
+  /**
+   * Reads all about the first of these jobs, and about as many more as fit into a page.
+   * @param then  gets them in their order, or why the first cannot be read
+   */
+  describe(principal: Principal, jobs: readonly Job[], then: (jobs: DescribedJob[] | GomqError) => void): void {
+    const reports = jobs.map((job) => ({ ...this.report(job, true), known: this.#knownOf(principal, job) }))
+    const readFirst = (count: number) => {
+      const some = reports.slice(0, count)
+      const offsets = some.flatMap(({ listed, detail }) => [listed.offset, detail])
+      this.#read(offsets, count > 1 ? JOB_PAGE_BYTES_MAX : Number.POSITIVE_INFINITY, (find) => {
+        const page: DescribedJob[] = []
+        for (const report of some) {
+          const [job, stored] = [completed(report, find), find(report.listed.offset)]
+          if (job === undefined || stored === undefined) break
+          if (job instanceof GomqError || stored instanceof GomqError)
+            return then(page.length > 0 ? page : job instanceof GomqError ? job : (stored as GomqError))
+          const { progress, ...known } = report.known
+          const message =
+            stored && batchOfRanges(stored.batch, [stored.index, stored.index + 1], this.#context.options.crc32)
+          page.push({ job: { ...job, progress }, ...known, message })
+        }
+        // The log is read in its own order, which may not be that of the page.
+        if (page.length === 0 && count > 1) readFirst(count >> 1)
+        else then(page)
+      })
+    }
+    readFirst(reports.length)
+  }
+
+  /**
+   * The state of a job. Its status, the lists and the counts all come from here.
+   * @param member  the one that holds its message, if the caller knows; null: none does
+   */
+  phaseOf(job: Job, member?: Member | null): Phase {
+    const { key, stage, offset, attempt, atMs, kind } = job
+    if (stage === 'blocked') return { state: stage, attempt, atMs: null }
+    const { state, jobs, delivery } = this.#context
+    const { nowMs } = delivery
+    if (stage === 'delayed') {
+      const dueMs = state.delays.dueMsOf(key) ?? nowMs
+      return dueMs > nowMs ? { state: stage, attempt, atMs: dueMs } : { state: 'queued', attempt, atMs: null }
+    }
+    if (stage !== 'queued') return { state: stage, attempt, atMs }
+    // A job that has just ended stays in work until its end has committed.
+    const coming = jobs.isPending(key) ? jobs.get(key) : undefined
+    if (coming?.stage === 'done' || coming?.stage === 'dead')
+      return { state: 'inWork', attempt: coming.attempt, atMs: null }
+    const group = state.groups.get(kind.group)
+    const now = group && messageState({ state, group, work: this.#groups.workOf(kind.group), nowMs }, offset, member)
+    if (now?.state === 'inWork' && now.isBegun) return { state: 'inWork', attempt: now.attempt, atMs: null }
+    const failures = now?.failures ?? 0
+    const dueMs = now?.state === 'waiting' && now.dueMs > nowMs ? now.dueMs : null
+    return { state: failures > 0 ? 'retrying' : dueMs === null ? 'queued' : 'delayed', attempt: failures, atMs: dueMs }
+  }
+
+  #errorOf(job: Job, state: JobState, attempt: number): Pick<ListedJob, 'error' | 'code'> {
+    if (state === 'cancelled') return { error: CANCEL_REASONS[cancelReasonOf(job)], code: null }
+    const hasFailed = state === 'dead' || state === 'retrying' || (state === 'inWork' && attempt > 1)
+    const failed = hasFailed ? this.#context.state.groups.get(job.kind.group)?.failed.of(job.offset) : undefined
+    const last = failed?.findLast(({ isCancelled }) => !isCancelled)
+    return { error: last?.error ?? null, code: last?.details?.code ?? null }
+  }
+
+  /** What {@link describe} knows without the log. */
+  #knownOf(principal: Principal, { key, offset, name, kind }: Job) {
+    const { state, jobs } = this.#context
+    const member = this.#groups.workOf(kind.group)?.holderOf(offset)
+    // A worker that reports no starts is known only while it has the job, and when it has settled it.
+    const taken = member !== undefined && !member.reportsStarts && member.heldFrom(offset, 1)[0]
+    const run = taken
+      ? { begunMs: taken.sinceMs, worker: consumerOf({ attempt: 0, member }).clientId }
+      : jobs.runs.of(key)
+    return {
+      name: name ?? null,
+      begunMs: run === undefined ? null : Math.floor(run.begunMs),
+      worker: run !== undefined && (principal.isMonitor || principal.mayManage([kind.topic])) ? run.worker : null,
+      progress: jobs.runs.progressOf(key)?.value ?? state.jobs.runs.progressOf(key) ?? null,
+    }
+  }
+
+  #read(offsets: readonly number[], bytesMax: number, then: (find: Find) => void): void {
+    const wanted = new Set(offsets)
+    wanted.delete(NO_DETAIL)
     const keep = (batch: Uint8Array) => this.#readable?.of(batch) ?? batch
     this.#reads.readEach(
-      [...offsets],
+      [...wanted],
       () => true,
-      READ_BYTES_MAX,
+      bytesMax,
       keep,
       ({ kept, gone, damaged, error }) => {
         const missing = new Set(gone)
-        then(
-          reports.map(({ listed, detail }) => {
-            if (detail === NO_DETAIL) return listed
-            const batch = kept.get(detail)
-            if (batch === undefined && !missing.has(detail)) return damaged.get(detail) ?? error
-            const index = batch && detail - baseOffsetOf(batch)
-            return withRecord(
-              listed,
-              batch === undefined || isHole(batch, index!) ? undefined : storedRecord(batch, index!),
-            )
-          }),
-        )
+        then((offset) => {
+          const batch = kept.get(offset)
+          if (batch === undefined) return missing.has(offset) ? null : (damaged.get(offset) ?? error)
+          const index = offset - baseOffsetOf(batch)
+          return isHole(batch, index) ? null : { batch, index }
+        })
       },
     )
   }
+}
 
-  #standingOf(job: Job): Standing {
-    const { key, stage, offset, attempt, atMs, kind } = job
-    if (stage === 'done') return { state: stage, attempt, atMs, progress: null, error: null, code: null }
-    const { groups, delays } = this.#context.state
-    const group = groups.get(kind.group)
-    const last = group?.failed.of(offset).findLast(({ isCancelled }) => !isCancelled)
-    const failure = last === undefined ? {} : { error: last.error, code: last.details?.code ?? null }
-    if (stage === 'cancelled')
-      return { ...NOTHING, state: stage, attempt, atMs, error: CANCEL_REASONS[cancelReasonOf(job)] }
-    if (stage === 'dead') return { ...NOTHING, state: stage, attempt, atMs, ...failure }
-    if (stage === 'blocked') return { ...NOTHING, state: stage, attempt }
-    const { nowMs } = this.#context.delivery
-    if (stage === 'delayed') {
-      const dueMs = delays.dueMsOf(key) ?? nowMs
-      return { ...NOTHING, attempt, ...(dueMs > nowMs ? { state: stage, atMs: dueMs } : { state: 'queued' }) }
-    }
-    const work = this.#groups.workOf(kind.group)
-    const now = group && messageState({ state: this.#context.state, group, work, nowMs }, offset)
-    const failures = now?.failures ?? 0
-    const known = { ...NOTHING, ...(failures > 0 && failure) }
-    // A job that has just ended stays in work until its end has committed.
-    const coming = this.#context.jobs.get(key)
-    const ending = coming?.stage === 'done' || coming?.stage === 'dead' ? coming.attempt : undefined
-    const running = ending ?? (now?.state === 'inWork' && now.isBegun ? now.attempt : undefined)
-    if (running !== undefined) {
-      const progress = this.#progress.get(key)
-      const value = progress?.attempt === running ? progress.value : null
-      return { ...known, state: 'inWork', attempt: running, progress: value }
-    }
-    const dueMs = now?.state === 'waiting' && now.dueMs > nowMs ? now.dueMs : null
-    const state = failures > 0 ? 'retrying' : dueMs === null ? 'queued' : 'delayed'
-    return { ...known, state, attempt: failures, atMs: dueMs }
-  }
+/** Finds a record that was to be read. Null: it is no longer in the log. Undefined: it was not read. */
+type Find = (offset: number) => { readonly batch: Uint8Array; readonly index: number } | null | GomqError | undefined
+
+function completed({ listed, detail }: Report, find: Find): ListedJob | GomqError | undefined {
+  if (detail === NO_DETAIL) return listed
+  const stored = find(detail)
+  if (stored === undefined || stored instanceof GomqError) return stored
+  return withRecord(listed, stored === null ? undefined : storedRecord(stored.batch, stored.index))
 }
 
 /** @param record  its result or its dead letter; undefined: it is no longer in the log */

@@ -6,7 +6,6 @@ import {
   LISTED_JOBS_MAX,
   type ListedJob,
   type ProgressPacket,
-  shown,
 } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
@@ -17,13 +16,11 @@ import type { GroupWork } from '../groups/group-work.js'
 import { READ_BYTES_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { type Job, needsChildren } from '../state/jobs/job.js'
-import { checkCancelsJob, checkSeesJob } from './job-access.js'
+import { checkChangesJob, checkSeesJob } from './job-access.js'
+import { findJob, type JobAddress } from './job-address.js'
 import type { JobCancelling } from './job-cancelling.js'
 import { type JobReports, MISSING_CHILD, type Report } from './job-reports.js'
 import type { JobWaiters } from './job-waiters.js'
-
-/** Names a job, as in JOBREQ. */
-export type JobAddress = Pick<JobreqPacket, 'group' | 'id' | 'name'>
 
 /** What a caller wants to know of a job, as in JOBREQ. */
 export interface JobQuestion extends JobAddress, Pick<JobreqPacket, 'waitMs' | 'seen' | 'from'> {
@@ -77,10 +74,10 @@ export class JobRequests {
 
   /** Keeps the progress of a message that is in work, if it is a job of the group. */
   setProgress(work: GroupWork, offset: number, value: Uint8Array): void {
-    const { reports, waiters } = this.#parts
+    const { waiters } = this.#parts
     const job = this.#context.jobs.at(offset)
     if (job?.stage !== 'queued' || job.kind.group !== work.name) return
-    reports.setProgress(job.key, work.messages.attempts.attemptOf(offset), value)
+    this.#context.jobs.runs.setProgress(job.key, work.messages.attempts.attemptOf(offset), value)
     waiters.handleChanged(job.key)
     waiters.answerDue()
   }
@@ -103,7 +100,7 @@ export class JobRequests {
     then: (jobs: (ListedJob | null)[] | GomqError) => void,
   ): void {
     const { action, waitMs, seen, from } = question
-    const found = this.#find(question)
+    const found = findJob(this.#context.jobs, question)
     const { key, kind, wait } = found
     checkSeesJob(principal, kind)
     const answer = (job: ListedJob | GomqError) => then(job instanceof GomqError ? job : [job])
@@ -131,8 +128,8 @@ export class JobRequests {
   cancel(principal: Principal, address: JobAddress, reply: Reply<boolean>): void {
     const { jobs, queue, delivery } = this.#context
     const { groups, cancelling } = this.#parts
-    const { key, kind } = this.#find(address)
-    checkCancelsJob(principal, kind)
+    const { key, kind } = findJob(jobs, address)
+    checkChangesJob(principal, kind, 'cancel')
     groups.whenReady(kind.group, (work) => {
       const job = jobs.get(key)
       if (job === undefined || isJobEnd(job.stage)) {
@@ -144,17 +141,6 @@ export class JobRequests {
       else cancelling.cancelUnpublished(job, 'asked', records, delivery.nowMs)
       cancelling.flush(records, delivery.nowMs, () => reply(true))
     })
-  }
-
-  #find({ group, id, name }: JobAddress): Job {
-    const { jobs } = this.#context
-    const job = id !== null ? jobs.withId(id) : jobs.withName(group, name ?? '')
-    if (job !== undefined && (group === '' || group === job.kind.group)) return job
-    const what = id === null ? `the name ${shown(name)}` : `the id ${shown(id)}`
-    throw new GomqError(
-      'NO_SUCH_JOB',
-      `no job${group === '' ? '' : ` of the group ${shown(group)}`} has ${what}; a job is forgotten when keepMs has passed after its end, or when it is erased`,
-    )
   }
 
   /** Answers with the first of these jobs, and as many more as were read and fit into one packet. */

@@ -3,30 +3,42 @@ import type { IdFilter } from '../dedupe/id-filter.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import { DeadLimits } from '../groups/failures/dead-limits.js'
+import type { GroupCommands } from '../groups/operating/group-commands.js'
 import type { LogReads } from '../log-reads.js'
+import type { ControlRecord } from '../state/control-record.js'
 import type { Timed } from '../timed.js'
 import { JobAdding } from './job-adding.js'
 import { JobCancelling } from './job-cancelling.js'
+import { JobCommands } from './job-commands.js'
+import { JobLists } from './job-lists.js'
 import { JobParents } from './job-parents.js'
+import { JobQueries } from './job-queries.js'
 import { JobReports } from './job-reports.js'
 import { JobRequests } from './job-requests.js'
 import { JobUpkeep } from './job-upkeep.js'
 import { JobWaiters } from './job-waiters.js'
+import { QueueRequests } from './queue-requests.js'
 import { strandedJobs } from './stranded-jobs.js'
 
 /** Joins the parts that handle jobs on the leader. */
 export class JobService {
   readonly adding: JobAdding
   readonly requests: JobRequests
+  readonly queries: JobQueries
+  readonly commands: JobCommands
+  readonly queueRequests: QueueRequests
   readonly timed: readonly Timed[]
   readonly #context: EngineContext
   readonly #groups: ConsumerGroups
   readonly #upkeep: JobUpkeep
   readonly #waiters: JobWaiters
+  readonly #deadLimits: DeadLimits
 
   constructor(
     context: EngineContext,
     groups: ConsumerGroups,
+    groupCommands: GroupCommands,
     delayed: DelayedMessages,
     ids: IdFilter,
     reads: LogReads,
@@ -36,27 +48,41 @@ export class JobService {
     const reports = new JobReports(context, groups, reads)
     const waiters = new JobWaiters(context, reports)
     const handleChanged = (key: number) => {
-      reports.forgetProgress(key)
+      context.jobs.runs.forgetProgress(key)
       waiters.handleChanged(key)
     }
     this.#context = context
     this.#groups = groups
     this.#waiters = waiters
-    this.#upkeep = new JobUpkeep(context, { groups, delayed, cancelling, parents, handleChanged })
-    this.adding = new JobAdding(context, groups.records, ids, parents)
+    const lists = new JobLists(context.state.jobs.rows)
+    const upkeep = new JobUpkeep(context, { groups, delayed, cancelling, parents, lists, reports, handleChanged })
+    const queries = new JobQueries(context, { groups, reports, lists, upkeep })
+    const commands = new JobCommands(context, { groups, delayed, cancelling, parents, queries, reports, upkeep })
+    this.#upkeep = upkeep
+    this.#deadLimits = new DeadLimits(context, groups)
+    this.adding = new JobAdding(context, groups, groupCommands, ids, parents)
     this.requests = new JobRequests(context, { groups, reports, waiters, cancelling })
-    this.timed = [this.#upkeep, waiters]
+    this.queries = queries
+    this.commands = commands
+    this.queueRequests = new QueueRequests(context, { queries, commands, groups: groupCommands })
+    this.timed = [upkeep, waiters, this.#deadLimits]
   }
 
   /** Called when this broker becomes the leader. */
   start(): void {
+    this.#context.state.jobs.watcher = (record) => {
+      this.#upkeep.handleRecord(record as ControlRecord)
+      this.#deadLimits.handleRecord(record as ControlRecord)
+    }
     this.#upkeep.start()
+    this.#deadLimits.start()
   }
 
   /** Must be called after each commit, and in each turn that the engine has asked for. */
   work(nowMs: number): void {
     this.#waiters.answerDue()
     this.#upkeep.work(nowMs)
+    this.#deadLimits.work(nowMs)
   }
 
   /** See {@link JobUpkeep.whenReviewed}. */
@@ -74,7 +100,9 @@ export class JobService {
 
   /** Called when this broker stops or no longer leads. @param error  for the callers that wait */
   stop(error: GomqError): void {
+    this.#context.state.jobs.watcher = undefined
     this.#upkeep.clear()
+    this.#deadLimits.clear()
     this.#waiters.clear(error)
   }
 

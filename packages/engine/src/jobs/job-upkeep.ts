@@ -10,8 +10,11 @@ import { type CancelReason, cancelReasonOf, type Job, needsChildren } from '../s
 import type { Timed } from '../timed.js'
 import type { JobCancelling } from './job-cancelling.js'
 import { fateOf, nextFateMs } from './job-fate.js'
+import type { JobLists } from './job-lists.js'
 import type { JobParents } from './job-parents.js'
+import type { JobReports, Phase } from './job-reports.js'
 import { JobsToReview } from './jobs-to-review.js'
+import { KeptJobs } from './kept-jobs.js'
 
 /** The reasons that end a job although a worker has it, or may have it from an earlier leader. */
 const OPERATORS_REASONS: readonly CancelReason[] = ['erased', 'topicDeleted', 'groupDeleted', 'skipped']
@@ -22,24 +25,26 @@ export interface JobUpkeepParts {
   readonly delayed: DelayedMessages
   readonly cancelling: JobCancelling
   readonly parents: JobParents
+  readonly lists: JobLists
+  readonly reports: JobReports
   /** Called when a change of the job has committed. */
   handleChanged(key: number): void
 }
 
 /**
  * Looks at each job that a committed record or the time may have affected, in portions, and takes the one step that it
- * needs: ends it, hands it to its group, unblocks it, or forgets it. It stores nothing of its own, so a new leader
- * simply looks at all jobs.
+ * needs: ends it, hands it to its group, unblocks it, or forgets it. It also files the job in the lists. It stores
+ * nothing of its own, so a new leader simply looks at all jobs.
  */
 export class JobUpkeep implements Timed {
   readonly #context: EngineContext
   readonly #parts: JobUpkeepParts
   readonly #toReview: JobsToReview
-  /** By row: when each ended job may be forgotten, and when to look at an open job again. */
-  readonly #kept = new DueOffsets()
+  readonly #kept: KeptJobs
+  /** By row: when to look at a job again. */
   readonly #looks = new DueOffsets()
-  /** By row: when each job died whose dead letter is still there. These go only if the table is full. */
-  readonly #dead = new DueOffsets()
+  /** The setting `keep` of each group that has one, as text. */
+  readonly #keeps = new Map<string, string>()
   /** Overlooked jobs that this leader has handed to their group. If the group passes one again, its message is gone. */
   readonly #handed = new Set<number>()
   /** Jobs that an operator has dropped, and that could not be cancelled yet. */
@@ -58,10 +63,14 @@ export class JobUpkeep implements Timed {
     this.#context = context
     this.#parts = parts
     this.#toReview = new JobsToReview(context.state.jobs)
+    this.#kept = new KeptJobs(context.state)
   }
 
   get nextDeadlineMs(): number | undefined {
-    const nextMs = Math.min(...[this.#kept, this.#looks].map(({ firstMs }) => firstMs ?? Number.POSITIVE_INFINITY))
+    const nextMs = Math.min(
+      this.#kept.nextMs ?? Number.POSITIVE_INFINITY,
+      this.#looks.firstMs ?? Number.POSITIVE_INFINITY,
+    )
     return Number.isFinite(nextMs) ? nextMs : undefined
   }
 
@@ -81,7 +90,7 @@ export class JobUpkeep implements Timed {
     const { jobs } = this.#context.state
     this.#isLeading = true
     this.#ledSinceMs = this.#context.delivery.nowMs
-    jobs.watcher = (record) => this.#handleRecord(record as ControlRecord)
+    for (const { name } of this.#context.state.groups.values()) this.#hasNewKeep(name)
     // First, so that no child is forgotten before its parent is looked at.
     for (const key of jobs.parents)
       if (needsChildren(jobs.get(key)!)) this.#parts.parents.hold(key, jobs.get(key)!.wait!.after)
@@ -92,27 +101,30 @@ export class JobUpkeep implements Timed {
   clear(): void {
     this.#isLeading = false
     this.#waiting.length = 0
-    this.#context.state.jobs.watcher = undefined
   }
 
   handleTick(nowMs: number): void {
     const { jobs } = this.#context.state
-    for (const row of this.#take(this.#looks, (dueMs) => dueMs <= nowMs)) this.#toReview.add(jobs.rows.keyAt(row))
+    for (let left = this.#perTurn; left > 0 && (this.#looks.firstMs ?? Number.POSITIVE_INFINITY) <= nowMs; left--) {
+      const [row] = this.#looks.earliest()
+      this.#looks.delete(row!)
+      this.#toReview.add(jobs.rows.keyAt(row!))
+    }
     this.work(nowMs)
   }
 
   /** Takes the next portion. Must be called after each commit, and in each turn that the engine has asked for. */
   work(nowMs: number): void {
     const { state, turns, options } = this.#context
-    if (!this.#isLeading || (this.#toReview.isEmpty && this.#kept.count + this.#dead.count === 0)) return
+    if (!this.#isLeading || (this.#toReview.isEmpty && this.#kept.isEmpty)) return
     const records: ControlRecord[] = []
     for (const key of this.#toReview.take(this.#perTurn)) this.#look(key, records, nowMs)
     const { jobsMax = JOBS_MAX } = options.limits
-    const isFull = () => state.jobs.count - this.#leaving > jobsMax
-    for (const row of this.#take(this.#kept, (dueMs) => dueMs <= nowMs || isFull()))
+    for (let left = this.#perTurn; left > 0; left--) {
+      const row = this.#kept.takeDue(nowMs, state.jobs.count - this.#leaving > jobsMax)
+      if (row === undefined) break
       this.#expire(state.jobs.rows.keyAt(row))
-    for (const row of this.#take(this.#dead, () => this.#kept.count === 0 && isFull()))
-      this.#expire(state.jobs.rows.keyAt(row))
+    }
     this.#parts.cancelling.flush(records, nowMs)
     if (this.#hasUnblocked) this.#parts.delayed.handleTick(nowMs)
     this.#hasUnblocked = false
@@ -129,36 +141,57 @@ export class JobUpkeep implements Timed {
     return this.#context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
   }
 
-  /** Takes rows from the front of a heap, as long as `isDue` says so, and as many as fit into a turn. */
-  *#take(heap: DueOffsets, isDue: (dueMs: number) => boolean): Generator<number> {
-    for (let left = this.#perTurn; left > 0 && heap.count > 0 && isDue(heap.firstMs!); left--) {
-      const row = heap.earliest().next().value as number
-      heap.delete(row)
-      yield row
-    }
-  }
-
-  #handleRecord(record: ControlRecord): void {
+  /** Called with each committed record. */
+  handleRecord(record: ControlRecord): void {
+    if (record.kind === 'jobsForgotten') this.#leaving -= record.keys.length
+    const hasNewKeep = (record.kind === 'group' || record.kind === 'forgetGroup') && this.#hasNewKeep(record.name)
+    const { jobs } = this.#context.state
+    if (jobs.count === 0) return
     this.#toReview.handleRecord(record)
     if (record.kind === 'jobsChanged') for (const { key } of record.changes) this.#parts.handleChanged(key)
     // These records may remove dead letters without naming them.
-    if ((record.kind === 'seekGroup' || record.kind === 'forgetGroup') && this.#dead.count > 0) this.#toReview.addAll()
-    if (record.kind === 'jobsForgotten') this.#leaving -= record.keys.length
+    const isMoved = record.kind === 'seekGroup' || record.kind === 'forgetGroup'
+    if ((isMoved || hasNewKeep) && jobs.ofGroup(record.name) !== undefined) this.#toReview.addAll()
+  }
+
+  /** Forgets a job that has ended, or whose end is noted. */
+  forget(job: Job): void {
+    const { state, jobs } = this.#context
+    const { key } = job
+    const row = state.jobs.rows.rowOfKey(key)
+    this.#kept.delete(job, row)
+    this.#looks.delete(row)
+    this.#parts.lists.set(job, undefined)
+    for (const keys of [this.#handed, this.#checkedSeeks, this.#overdue]) keys.delete(key)
+    jobs.forget(key)
+    this.#leaving++
+    this.#release(key)
+  }
+
+  /** Notes the setting `keep` of a group. @returns whether it has changed */
+  #hasNewKeep(name: string): boolean {
+    const [known, keep] = [this.#keeps.get(name), this.#context.state.groups.get(name)?.settings.keep]
+    if (keep === undefined) this.#keeps.delete(name)
+    else this.#keeps.set(name, JSON.stringify(keep))
+    return known !== this.#keeps.get(name)
   }
 
   #look(key: number, records: ControlRecord[], nowMs: number): void {
     const { state, jobs } = this.#context
     this.#overdue.delete(key)
-    // A job with a pending change is looked at when that has committed.
-    const job = jobs.isPending(key) ? undefined : state.jobs.get(key)
-    if (job === undefined) return
+    const job = state.jobs.get(key)
+    const isPending = jobs.isPending(key)
+    if (job === undefined || (isPending && jobs.get(key) === undefined)) return
+    const phase = this.#parts.reports.phaseOf(job, null)
+    this.#parts.lists.set(job, phase.state)
+    // A job with a pending change is looked at again when that has committed.
+    if (isPending) return
     const row = state.jobs.rows.rowOfKey(key)
-    this.#kept.delete(row)
+    this.#kept.delete(job, row)
     this.#looks.delete(row)
-    this.#dead.delete(row)
     if (isJobEnd(job.stage)) return this.#lookAtEnded(job, row, nowMs)
     const fate = fateOf(state, job, this.#ledSinceMs, nowMs)
-    if (fate === 'open' && job.stage === 'queued') return this.#lookAgain(job, row, nowMs)
+    if (fate === 'open' && job.stage === 'queued') return this.#lookAgain(job, row, phase, nowMs)
     // A parent whose children have ended is due now, and the next tick may come only a tenth of a second later.
     if (fate === 'open' && job.stage === 'delayed') return void (this.#hasUnblocked ||= job.wait !== undefined)
     const isDone = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate, records, nowMs)
@@ -168,7 +201,7 @@ export class JobUpkeep implements Timed {
   }
 
   #lookAtEnded(job: Job, row: number, nowMs: number): void {
-    const { key, offset, atMs, kind } = job
+    const { key, offset, kind } = job
     const { erasures, groups } = this.#context.state
     const { parents } = this.#parts
     this.#handed.delete(key)
@@ -176,7 +209,7 @@ export class JobUpkeep implements Timed {
     for (const parent of parents.takeWatchers(key)) this.#toReview.add(parent)
     if (!needsChildren(job)) this.#release(key)
     // The name and the result may quote the message.
-    if (erasures.has(offset) || erasures.has(key)) return this.#forget(key)
+    if (erasures.has(offset) || erasures.has(key)) return this.forget(job)
     if (parents.isHeld(key)) return
     // The next leader finds the name of a cancelled job whose handler still runs only in its row.
     const group = groups.get(kind.group)
@@ -184,13 +217,13 @@ export class JobUpkeep implements Timed {
       const now = { state: this.#context.state, group, work: this.#parts.groups.workOf(kind.group), nowMs }
       if (messageState(now, offset)?.state === 'inWork') return this.#looks.set(row, nowMs + 10 * JOB_LOOK_MS)
     }
-    if (job.stage === 'dead' && group?.dead.has(offset)) this.#dead.set(row, atMs)
-    // The time is rounded up, so that many jobs share a record.
-    else this.#kept.set(row, JOB_LOOK_MS * Math.ceil((atMs + kind.keepMs) / JOB_LOOK_MS))
+    this.#kept.add(job, row)
   }
 
-  #lookAgain(job: Job, row: number, nowMs: number): void {
-    const nextMs = nextFateMs(this.#context.state, job, this.#ledSinceMs, nowMs)
+  #lookAgain(job: Job, row: number, { state, atMs }: Phase, nowMs: number): void {
+    // A postponed job is queued again when it is due, also if no worker is free.
+    const dueMs = state === 'delayed' ? atMs! : Number.POSITIVE_INFINITY
+    const nextMs = Math.min(dueMs, nextFateMs(this.#context.state, job, this.#ledSinceMs, nowMs))
     if (Number.isFinite(nextMs)) this.#looks.set(row, nextMs)
   }
 
@@ -263,13 +296,8 @@ export class JobUpkeep implements Timed {
   /** Forgets an ended job whose time is over, unless it was redriven or has got a parent meanwhile. */
   #expire(key: number): void {
     const { jobs } = this.#context
-    if (!jobs.isPending(key) && isJobEnd(jobs.get(key)!.stage) && !this.#parts.parents.isHeld(key)) this.#forget(key)
-  }
-
-  #forget(key: number): void {
-    this.#context.jobs.forget(key)
-    this.#leaving++
-    this.#release(key)
+    const job = jobs.isPending(key) ? undefined : jobs.get(key)
+    if (job !== undefined && isJobEnd(job.stage) && !this.#parts.parents.isHeld(key)) this.forget(job)
   }
 
   #release(parent: number): void {

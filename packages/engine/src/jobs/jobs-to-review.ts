@@ -56,6 +56,8 @@ export class JobsToReview {
         return this.#addOffsets(record.ranges)
       case 'groupProgress':
         this.#addOffsets(record.cancelled ?? [])
+        if (this.#jobs.ofGroup(record.name) !== undefined)
+          for (let i = 0; i < record.retries.length; i += 3) this.add(this.#jobs.keyAt(record.retries[i]!))
         return this.#handleProgress(record.name, record.positions, record.done)
       case 'missed':
         return record.untold === null ? undefined : this.#addSpan(record.name, ...record.untold)

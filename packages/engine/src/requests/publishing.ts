@@ -24,7 +24,7 @@ import {
   stampUnlogged,
   topicOf,
 } from '@gomq/protocol'
-import { publishedTopicOf } from '@gomq/protocol/internal'
+import { isOfQueue, publishedTopicOf } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { refusalToAsk } from '../access/reply-access.js'
 import { checkUnitBytes } from '../commit-queue.js'
@@ -254,9 +254,10 @@ export class Publishing {
     connection: Connection | undefined,
     batches: readonly Uint8Array[],
     nowMs: number,
+    isJob: (index: number) => boolean = () => false,
   ): { readonly batch: Uint8Array; readonly topic: string }[] {
     const retained = new Set<string>()
-    const checked = batches.map((batch) => ({ batch, topic: this.check(connection, batch, retained) }))
+    const checked = batches.map((batch, i) => ({ batch, topic: this.check(connection, batch, retained, isJob(i)) }))
     checkUnitBytes(batches)
     this.#context.needFeatureLevel(ATOMIC_UNIT_LEVEL, 'storing messages atomically', nowMs)
     return checked
@@ -265,11 +266,12 @@ export class Publishing {
   /**
    * Checks a batch without a producer that will be stored.
    * @param connection  as in {@link checkTogether}
+   * @param isJob       whether its messages become jobs. Only those can be in the topic of a queue
    * @param retained    as in {@link fitsRetainedLimit}
    * @returns its topic
    * @throws GomqError  it must not be stored
    */
-  check(connection: Connection | undefined, batch: Uint8Array, retained?: Set<string>): string {
+  check(connection: Connection | undefined, batch: Uint8Array, retained?: Set<string>, isJob = false): string {
     const { options, delivery } = this.#context
     const topic = checkBatch(batch, options.limits, options.crc32)
     if (producerIdOf(batch) !== 0 || (attributesOf(batch) & Attribute.QOS_MASK) === 0)
@@ -280,7 +282,7 @@ export class Publishing {
     if (compressionOf(batch) !== Compression.NONE && connection?.readsDeflate === false)
       throw new GomqError('UNSUPPORTED_FEATURE', NOT_GRANTED)
     const refusal =
-      this.#refusal(connection, batch, topic, retained) ??
+      this.#refusal(connection, batch, topic, retained, isJob) ??
       this.#context.reserve.noRoom ??
       (isDelayed(batch) ? this.#refusalToDelay(batch, delivery.nowMs) : undefined)
     if (refusal !== undefined) throw refusal
@@ -431,12 +433,13 @@ export class Publishing {
     batch: Uint8Array,
     name: string,
     retained?: Set<string>,
+    isJob = false,
   ): GomqError | undefined {
     const { authorizer, options } = this.#context
     // The rights for a delayed message are those for the topic to which it will be published.
     const topic = publishedTopicOf(batch, name)
     const isOwn = connection !== undefined && isBridgeState(name, connection.clientId)
-    if (topic.startsWith('$') && !isOwn)
+    if (topic.startsWith('$') && !isOwn && !(isJob && isOfQueue(topic)))
       return new GomqError('NOT_AUTHORIZED', `topics that begin with '$' belong to the broker; publish to another`)
     const refusal =
       connection &&

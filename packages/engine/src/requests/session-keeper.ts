@@ -25,7 +25,13 @@ import {
   topicOf,
   utf8Bytes,
 } from '@gomq/protocol'
-import { CREDIT_RESET_FEATURE, JOBS_FEATURE, SESSION_NEVER_EXPIRES, TENANTS_FEATURE } from '@gomq/protocol/internal'
+import {
+  CREDIT_RESET_FEATURE,
+  JOBS_FEATURE,
+  QUEUES_FEATURE,
+  SESSION_NEVER_EXPIRES,
+  TENANTS_FEATURE,
+} from '@gomq/protocol/internal'
 import type { Connection } from '../connection.js'
 import { Deadlines } from '../deadlines.js'
 import type { EngineContext } from '../engine-context.js'
@@ -60,6 +66,7 @@ const OWN_FEATURES: readonly string[] = [
   JOBS_FEATURE,
   TENANTS_FEATURE,
   CREDIT_RESET_FEATURE,
+  QUEUES_FEATURE,
 ]
 
 /** Milliseconds after which a session is checked again, if its records are pending or its client is reconnecting. */
@@ -360,6 +367,7 @@ export class SessionKeeper {
     connection.state = 'established'
     connection.readsDeflate = options.inflate !== undefined && packet.features.includes(DEFLATE_FEATURE)
     connection.knowsLevel4 = packet.features.includes(JOBS_FEATURE)
+    connection.knowsLevel5 = packet.features.includes(QUEUES_FEATURE)
     connection.keepAliveMs = keepAliveSec * 1000
     connections.watch(connection)
     send(connection.id, {

@@ -110,7 +110,7 @@ export class Transacting {
           `the transaction has ${batches.length} batches and ${what} for ${list.length}`,
         )
     const given = this.#publishing
-      .checkTogether(connection, batches, nowMs)
+      .checkTogether(connection, batches, nowMs, (i) => jobs?.[i] != null)
       .map((each, i) => ({ ...each, ids: ids?.[i] ?? null, jobs: jobs?.[i] ?? null }))
     if (results != null && batches.length + results.length > 1)
       checkUnitBytes([...batches, ...results.map((result) => ({ byteLength: bytesOfResult(result) }))])

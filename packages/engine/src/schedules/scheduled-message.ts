@@ -15,7 +15,7 @@ import {
   topicOf,
   ttlMsOf,
 } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
+import { isOfQueue, JOB_HEADER, NO_PRODUCER } from '@gomq/protocol/internal'
 import { SCHEDULE_MESSAGE_BYTES_MAX } from '../limits.js'
 
 /** Names of the headers that are added to the message of a run. */
@@ -35,6 +35,8 @@ export interface Run {
   readonly dueMs: number
   /** Due time of the first run that this run replaces; equal to `dueMs` if it replaces none. */
   readonly firstMs: number
+  /** Only for the schedule of a queue: the id of the run's job. */
+  readonly jobId?: string | undefined
 }
 
 /**
@@ -56,20 +58,22 @@ export function scheduledMessage(batch: Uint8Array, crc32: Crc32): Uint8Array {
     )
   const record = recordOf(batch)
   const headers = Object.keys(record.headers ?? {}).length
-  if (headers > HEADERS_MAX)
+  const headersMax = HEADERS_MAX - Number(isOfQueue(topicOf(batch)))
+  if (headers > headersMax)
     throw new GomqError(
       'LIMIT_EXCEEDED',
-      `the message of a schedule has ${headers} headers, and ${HEADERS_MAX} is the limit`,
+      `the message of a schedule has ${headers} headers, and ${headersMax} is the limit`,
     )
   return pack(batch, record, 0, crc32)
 }
 
 /**
  * The message of a run. If it has no key, it gets the schedule's name as its key, so that groups can keep the order.
+ * A job does not, because its queue would let all later runs wait for its retries.
  */
 export function messageOfRun(
   message: Uint8Array,
-  { name, dueMs, firstMs }: Run,
+  { name, dueMs, firstMs, jobId }: Run,
   nowMs: number,
   crc32: Crc32,
 ): Uint8Array {
@@ -79,8 +83,9 @@ export function messageOfRun(
     [SCHEDULE_HEADERS.name]: name,
     [SCHEDULE_HEADERS.time]: new Date(dueMs).toISOString(),
     ...(firstMs < dueMs && { [SCHEDULE_HEADERS.missedSince]: new Date(firstMs).toISOString() }),
+    ...(jobId !== undefined && { [JOB_HEADER]: jobId }),
   }
-  return pack(message, { ...record, key: record.key ?? name, headers }, nowMs, crc32)
+  return pack(message, { ...record, key: record.key ?? (jobId === undefined ? name : null), headers }, nowMs, crc32)
 }
 
 function recordOf(batch: Uint8Array): DecodedRecord {

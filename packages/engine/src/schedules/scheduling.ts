@@ -2,15 +2,18 @@ import {
   completeScheduleSettings,
   GomqError,
   isDelayed,
+  type Random,
   type ScheduleSettings,
   type ScheduleSettingsPart,
   topicOf,
   validateScheduleName,
 } from '@gomq/protocol'
+import { isOfQueue, laneOf, QUEUES_LEVEL, validateJobTopic } from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
 import { Deadlines } from '../deadlines.js'
 import type { EngineContext } from '../engine-context.js'
+import type { JobAdding } from '../jobs/job-adding.js'
 import { RUN_RETRY_MS, SCHEDULES_MAX, SCHEDULES_PER_TURN } from '../limits.js'
 import type { Publishing } from '../requests/publishing.js'
 import {
@@ -38,6 +41,7 @@ export interface WantedSchedule {
 /** What {@link Scheduling} needs in addition to the context. */
 export interface SchedulingPort {
   readonly publishing: Publishing
+  readonly jobs: Pick<JobAdding, 'addOwn'>
   /** The offsets among `offsets` whose messages a group has not finished. */
   openIn(group: string, message: Uint8Array, offsets: readonly number[]): number[]
 }
@@ -132,12 +136,14 @@ export class Scheduling {
         'INVALID_ARGUMENT',
         'the message of a schedule cannot have a delay; choose the time with cron or everyMs',
       )
-    this.#port.publishing.check(connection, batch)
+    const topic = this.#port.publishing.check(connection, batch, undefined, true)
+    if (isOfQueue(topic)) validateJobTopic(laneOf(topic), topic)
     const message = scheduledMessage(batch, options.crc32)
     if (known !== undefined) mayPublish(topicOf(known.message))
     else this.#checkLimit()
     if (known !== undefined && (settings.version < known.settings.version || isLike(known, settings, message)))
       return this.#whenSettled(name, onCommitted)
+    if (isOfQueue(topic)) needFeatureLevel(QUEUES_LEVEL, 'a queue', nowMs)
     const level = levelOfSchedule(settings)
     needFeatureLevel(level, level === SCHEDULES_LEVEL ? 'a schedule' : 'a cron expression with seconds', nowMs)
     const { lastMs, nextMs, publishedMs, offset } = known ?? NEW_PROGRESS
@@ -248,7 +254,7 @@ export class Scheduling {
       else this.#publish(schedule, { name, dueMs, firstMs: settings.missed === 'skip' ? dueMs : firstMs }, next, nowMs)
     } catch (error) {
       if (!(error instanceof GomqError)) throw error
-      // The disk is full, or this broker does not know the time zone.
+      // The disk or the table of jobs is full, or this broker does not know the time zone.
       this.#due.set(name, nowMs + RUN_RETRY_MS)
       this.#catchUp.handleOutage(nowMs)
       if (!this.#failing.has(name)) this.#context.options.outbox.scheduleFailed?.(name, error)
@@ -294,13 +300,15 @@ export class Scheduling {
     onCommitted?: Reply<Schedule>,
   ): void {
     const { options, queue } = this.#context
-    const batch = messageOfRun(schedule.message, run, nowMs, options.crc32)
-    this.#port.publishing.check(undefined, batch)
+    const jobId = isOfQueue(topicOf(schedule.message)) ? newJobId(options.random) : undefined
+    const batch = messageOfRun(schedule.message, { ...run, jobId }, nowMs, options.crc32)
+    this.#port.publishing.check(undefined, batch, undefined, true)
+    const job = jobId === undefined ? undefined : this.#port.jobs.addOwn(batch, jobId, nowMs)
     const { name } = schedule
     const progress = { lastMs, nextMs, publishedMs: run.dueMs, offset: queue.logEndOffset }
     const openOffsets = this.#openRuns(schedule)
     const open = openOffsets.length > 0 && { openOffsets }
-    this.#append({ kind: 'scheduleRun', name, ...progress, ...open }, nowMs, onCommitted, batch)
+    this.#append({ kind: 'scheduleRun', name, ...progress, ...open }, nowMs, onCommitted, batch, job)
   }
 
   /**
@@ -321,7 +329,13 @@ export class Scheduling {
   }
 
   /** Appends a record of a schedule, after the message of its run if there is one. */
-  #append(record: ScheduleRecord, nowMs: number, onCommitted?: Reply<Schedule>, batch?: Uint8Array): void {
+  #append(
+    record: ScheduleRecord,
+    nowMs: number,
+    onCommitted?: Reply<Schedule>,
+    batch?: Uint8Array,
+    job?: ReturnType<JobAdding['addOwn']>,
+  ): void {
     const { queue, state } = this.#context
     const { kind, ...change } = record
     const { name } = change
@@ -331,6 +345,7 @@ export class Scheduling {
     this.#coming.set(name, coming)
     this.#due.delete(name)
     const handleCommitted = () => {
+      job?.handleCommitted()
       const schedule = state.schedules.get(name)
       if (this.#coming.get(name) === coming) {
         this.#coming.delete(name)
@@ -340,7 +355,12 @@ export class Scheduling {
       this.#runFollowers(this.#context.delivery.nowMs)
     }
     const batches = batch === undefined ? [] : [{ batch, topic: topicOf(batch) }]
-    queue.appendAtomic(batches, [record, ...recordsOf(onCommitted, changed)], nowMs, handleCommitted)
+    queue.appendAtomic(
+      batches,
+      [record, ...(job ? [job.record] : []), ...recordsOf(onCommitted, changed)],
+      nowMs,
+      handleCommitted,
+    )
   }
 
   #setDue({ name, lastMs, nextMs }: Schedule): void {
@@ -405,6 +425,14 @@ const NEW_PROGRESS = { publishedMs: null, offset: null, lastMs: 0, nextMs: 0 }
 
 const NO_CALENDAR: NextRun = () => {
   throw new GomqError('UNSUPPORTED_FEATURE', 'this broker has no calendar; give everyMs in place of cron')
+}
+
+function newJobId(random: Random): string {
+  return Array.from({ length: 6 }, () =>
+    Math.floor(random.next() * 0x1_0000)
+      .toString(16)
+      .padStart(4, '0'),
+  ).join('')
 }
 
 function progressOf({ lastMs, nextMs, publishedMs, offset }: ScheduleProgress): ScheduleProgress {

@@ -146,6 +146,10 @@ export class OffsetNumbers {
     for (const [offset] of this) yield offset
   }
 
+  *values(): Generator<number> {
+    for (const [, value] of this) yield value
+  }
+
   #delete(offset: number): boolean {
     const volumeNumber = Math.floor(offset / VOLUME_OFFSETS)
     const volume = this.#volumes.get(volumeNumber)

@@ -22,6 +22,7 @@ type ClientPacket = Exclude<
   | 'RETRYRESP'
   | 'TENANTRESP'
   | 'JOBRESP'
+  | 'QUEUERESP'
   | 'SCHEDRESP'
   | 'PUBIDACK'
 >
@@ -50,6 +51,7 @@ export const PACKET_RIGHTS: Readonly<Record<ClientPacket, 'publish' | 'subscribe
   TENANTREQ: 'subscribe',
   PROGRESS: 'own',
   JOBREQ: 'subscribe',
+  QUEUEREQ: 'subscribe',
   SCHEDULE: 'publish',
   SCHEDREQ: 'publish',
   PUBID: 'publish',

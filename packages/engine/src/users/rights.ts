@@ -1,4 +1,5 @@
 import { commonFilter, sharedParts } from '@gomq/protocol'
+import { isOfQueue, queueOf } from '@gomq/protocol/internal'
 import type { Readable } from '../authorizer.js'
 import { TopicTrie } from '../delivery/topic-trie.js'
 import type { Permissions } from '../state/users/user.js'
@@ -51,7 +52,8 @@ export class Rights {
     return this.#takenLevel
   }
 
-  mayPublish(topic: string): boolean {
+  mayPublish(given: string): boolean {
+    const topic = queueOf(given) ?? given
     let answer = this.#published.get(topic)
     if (answer === undefined) {
       answer = this.#publish.covers(topic) && !this.#deny.covers(topic)
@@ -62,7 +64,7 @@ export class Rights {
   }
 
   isDenied(topic: string): boolean {
-    return this.#deny.covers(topic)
+    return this.#deny.covers(queueOf(topic) ?? topic)
   }
 
   /**
@@ -70,7 +72,7 @@ export class Rights {
    * A user who may administer everything may also read the broker's status messages, which `#` does not match.
    */
   maySubscribe(filter: string): boolean {
-    const read = sharedParts(filter)?.filter ?? filter
+    const read = queueOf(filter) ?? sharedParts(filter)?.filter ?? filter
     return this.#isAllowed(read) && !this.#denied.some((denied) => commonFilter(denied, read) !== undefined)
   }
 
@@ -81,7 +83,7 @@ export class Rights {
    * @returns undefined if the user may read nothing, so that the subscription is refused
    */
   readableOf(filter: string, isPartial: boolean): Readable | undefined {
-    if (sharedParts(filter) !== undefined)
+    if (isOfQueue(filter) || sharedParts(filter) !== undefined)
       return this.maySubscribe(filter) ? { filters: [filter], denied: [] } : undefined
     const allowed = this.#isAllowed(filter) ? [filter] : isPartial ? this.#readable : []
     const common = allowed.flatMap((each) => commonFilter(each, filter) ?? [])
@@ -91,9 +93,14 @@ export class Rights {
     return { filters, denied }
   }
 
-  /** Whether the client may administer everything that the filter matches; `#` means everything. */
+  /**
+   * Whether the client may administer everything that the filter matches; `#` means everything. A client that may both
+   * add to a queue and work on it may also administer it.
+   */
   mayAdminister(filter: string): boolean {
-    return this.#administer.covers(filter)
+    const queue = queueOf(filter)
+    if (queue === undefined) return this.#administer.covers(filter)
+    return this.#administer.covers(queue) || (this.mayPublish(queue) && this.maySubscribe(queue))
   }
 
   /** Whether the permissions include the filter, without regard to denied topics. */

@@ -1,4 +1,5 @@
 import { GomqError } from '@gomq/protocol'
+import { isOfQueue, queueOf } from '@gomq/protocol/internal'
 import type { Authorizer, Credentials, Identity, Readable } from '../authorizer.js'
 import { ANONYMOUS, MONITOR_ROLE, type User } from '../state/users/user.js'
 import type { Users } from '../state/users/users.js'
@@ -188,8 +189,9 @@ export class UserAuthorizer implements Authorizer {
   }
 }
 
-function refusalOf(identity: Identity, what: string, filter: string): GomqError {
+function refusalOf(identity: Identity, what: string, given: string): GomqError {
   const { user } = identity
+  const filter = queueOf(given) ?? given
   const shown = JSON.stringify(filter.length > 80 ? `${filter.slice(0, 80)}…` : filter)
   const who = user === null ? 'a client without a user' : `the user ${JSON.stringify(user)}`
   const taken = identity instanceof KnownIdentity ? identity.rights?.takenLevel : undefined
@@ -197,5 +199,8 @@ function refusalOf(identity: Identity, what: string, filter: string): GomqError 
     taken !== undefined && filter.split('/', 1)[0] === taken
       ? `%c does not stand for ${JSON.stringify(taken)}, because these topics belong to others; choose another client id, or put %c after a level of its own, as in clients/%c/#`
       : 'an administrator can allow it with gomqctl users'
-  return new GomqError('NOT_AUTHORIZED', `${who} may not ${what} ${shown}; ${remedy}`)
+  return new GomqError(
+    'NOT_AUTHORIZED',
+    `${who} may not ${what} ${isOfQueue(given) ? 'the queue ' : ''}${shown}; ${remedy}`,
+  )
 }

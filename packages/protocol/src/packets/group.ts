@@ -1,4 +1,4 @@
-import { fromGroupFields, type GroupSettingsPart, toGroupFields } from '../group-settings.js'
+import type { GroupSettingsPart } from '../group-settings.js'
 import {
   ACK_RANGES_MAX,
   BATCH_RECORDS_MAX,
@@ -29,6 +29,7 @@ import {
   text,
   u32,
 } from './field.js'
+import { groupSettingsField } from './group-settings-field.js'
 import {
   type BatchJobs,
   batchJobsField,
@@ -313,17 +314,7 @@ const claims: Field<number[]> = {
   },
 }
 
-const settings: Field<GroupSettingsPart> = {
-  description: 'array of settings, nil for those that are not given',
-  encode: toGroupFields,
-  decode: (values, where) => {
-    const part = Array.isArray(values) ? fromGroupFields(values) : refuseField(where, settings.description, values)
-    const retry = Object(part.retry)
-    if (part.retry !== null && !('delaysMs' in retry || 'firstMs' in retry))
-      refuseField(`${where}.retry`, 'array of delays', part.retry)
-    return part
-  },
-}
+const settings = groupSettingsField
 
 const ack: Field<TransactionAck> = {
   description: '[subscription, flat array of offsets as in SETTLE or ACK]',

@@ -1,6 +1,8 @@
+import type { GroupSettingsPart } from '../group-settings.js'
 import { GROUP_NAME_BYTES_MAX, GROUP_REASON_LENGTH_MAX, TOPIC_BYTES_MAX } from '../limits.js'
 import { type Call, callField } from './call.js'
 import { addedLater, bool, bytes, type Field, integer, list, message, nullable, oneOf, text, u32 } from './field.js'
+import { groupSettingsField } from './group-settings-field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 import { tuple } from './tuple.js'
@@ -65,7 +67,7 @@ export interface BatchJobs {
   readonly group: string
   /** One id for each record. A job with an id that the broker knows is a duplicate. */
   readonly ids: string[]
-  /** For how long each job is kept after its end, in ms. */
+  /** For how long each job is kept after its end, in ms. 0, only for a queue: as its setting `keep` says. */
   readonly keepMs: number
   /**
    * A name or nil for each record; nil: none has a name. A job is a duplicate while another job of the group with its
@@ -77,6 +79,10 @@ export interface BatchJobs {
    * batch must have one record, and must be delayed; it is published when both waits are over. Nil: there are none.
    */
   readonly after: string[] | null
+  /** Whether a name is taken only by a job that no worker has. So it can have one running and one waiting job. */
+  readonly isUniqueWhileWaiting?: boolean | null | undefined
+  /** For a queue: the settings with which it is made if it does not exist. */
+  readonly settings?: GroupSettingsPart | null | undefined
 }
 
 /** What the handler of a job has returned. */
@@ -173,9 +179,11 @@ const error = nullable(message(GROUP_REASON_LENGTH_MAX))
 export const batchJobsField: Field<BatchJobs> = tuple<BatchJobs>({
   group,
   ids: list(word, TRANSACTION_JOBS_MAX),
-  keepMs: integer(JOB_KEEP_MS_MIN, JOB_KEEP_MS_MAX),
+  keepMs: integer(0, JOB_KEEP_MS_MAX),
   names: nullable(list(nullable(word), TRANSACTION_JOBS_MAX)),
   after: nullable(list(word, JOB_AFTER_MAX)),
+  isUniqueWhileWaiting: addedLater(bool),
+  settings: addedLater(groupSettingsField),
 })
 
 /** Pairs of ids in TRANSACTED. */
@@ -192,7 +200,8 @@ export const jobResultField: Field<JobResult> = tuple<JobResult>({
   error,
 })
 
-const listedJob = tuple<ListedJob>({
+/** {@link ListedJob} in a packet. */
+export const listedJobField: Field<ListedJob> = tuple<ListedJob>({
   id: word,
   group,
   topic: text(TOPIC_BYTES_MAX),
@@ -233,5 +242,5 @@ export const JOBREQ: PacketTable<JobreqPacket> = {
 /** Fields of JOBRESP, in their order on the wire. */
 export const JOBRESP: PacketTable<JobrespPacket> = {
   name: 'JOBRESP',
-  fields: { requestId: u32, jobs: list(nullable(listedJob), LISTED_JOBS_MAX), isCancelled: bool },
+  fields: { requestId: u32, jobs: list(nullable(listedJobField), LISTED_JOBS_MAX), isCancelled: bool },
 }

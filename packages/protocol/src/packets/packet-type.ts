@@ -45,4 +45,6 @@ export const PacketType = {
   PUBIDS: 45,
   TENANTREQ: 46,
   TENANTRESP: 47,
+  QUEUEREQ: 48,
+  QUEUERESP: 49,
 } as const

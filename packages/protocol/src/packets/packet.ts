@@ -67,6 +67,7 @@ import { JOBREQ, JOBRESP, type JobreqPacket, type JobrespPacket, PROGRESS, type 
 import type { PacketTable } from './packet-table.js'
 import { PacketType } from './packet-type.js'
 import { PUBACK, PUBLISH, type PubackPacket, type PublishPacket } from './publish.js'
+import { QUEUEREQ, QUEUERESP, type QueuereqPacket, type QueuerespPacket } from './queue.js'
 import {
   SCHEDREQ,
   SCHEDRESP,
@@ -124,6 +125,8 @@ export type Packet =
   | RetryrespPacket
   | TenantreqPacket
   | TenantrespPacket
+  | QueuereqPacket
+  | QueuerespPacket
   | ProgressPacket
   | JobreqPacket
   | JobrespPacket
@@ -170,6 +173,8 @@ export const PACKET_TABLES: { readonly [P in Packet as P['type']]: PacketTable<P
   [PacketType.RETRYRESP]: RETRYRESP,
   [PacketType.TENANTREQ]: TENANTREQ,
   [PacketType.TENANTRESP]: TENANTRESP,
+  [PacketType.QUEUEREQ]: QUEUEREQ,
+  [PacketType.QUEUERESP]: QUEUERESP,
   [PacketType.BEGIN]: BEGIN,
   [PacketType.PROGRESS]: PROGRESS,
   [PacketType.JOBREQ]: JOBREQ,

@@ -44,7 +44,7 @@ const name = text(TENANT_BYTES_MAX)
 const rate: Field<Rate | false> = {
   description: '[count, period in ms], or [] for none',
   encode: rateField,
-  decode: (value, where) => fromRateField(list(counter, 2).decode(value, where)),
+  decode: (value, where) => fromRateField(list(counter, 3).decode(value, where)),
 }
 
 /** A limit that a change leaves as it is (nil), takes from the group (true), or sets. */

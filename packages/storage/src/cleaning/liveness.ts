@@ -10,7 +10,7 @@ import {
   topicOf,
   ttlMsOf,
 } from '@gomq/protocol'
-import { RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { isOfQueue, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { EXPIRY_MARGIN_MS } from '../limits.js'
 import { NO_RULE, type RuleBook } from './rules.js'
 
@@ -53,11 +53,12 @@ export function factsOf(head: Uint8Array, book: RuleBook): BatchFacts {
 
 /**
  * When a batch expires, ms since 1970; 0: never. A delayed batch counts as expired. It stays only while its messages
- * are pinned, which is until they are published or cancelled. So does a batch with results of jobs.
+ * are pinned, which is until they are published or cancelled. So does a batch with results of jobs, or of a queue.
  */
 function expiresAtMsOf(head: Uint8Array, topic: string, former: { before: number; deletedBefore: number }): number {
   if (nextOffsetOf(head) <= former.deletedBefore) return DELETED
-  if (isDelayed(head) || topic.startsWith(RESULTS_PREFIX) || nextOffsetOf(head) <= former.before) return LONG_AGO
+  const isForPins = isDelayed(head) || topic.startsWith(RESULTS_PREFIX) || isOfQueue(topic)
+  if (isForPins || nextOffsetOf(head) <= former.before) return LONG_AGO
   return (attributesOf(head) & Attribute.EXPIRING) === 0 ? 0 : appendTimeMsOf(head) + ttlMsOf(head)
 }
 

@@ -9,7 +9,8 @@ export interface FailedCall<M> {
 
 /** What {@link narrowDown} needs from the worker. */
 export interface NarrowingPort<M> {
-  readonly maxAttempts: number
+  /** Whether the message is dead if this attempt fails. */
+  isLast(message: M): boolean
   /** Takes the message from the call that has failed, which may still run. @returns it for the next call */
   renew(message: M): M
   /** Calls the handler again, in the same attempt. @returns undefined if no message is left to narrow down */
@@ -32,7 +33,7 @@ const LONE_FAILURES_MAX = 2
  */
 export async function narrowDown<M extends { readonly attempt: number }>(
   first: FailedCall<M>,
-  { maxAttempts, renew, call, fail }: NarrowingPort<M>,
+  { isLast, renew, call, fail }: NarrowingPort<M>,
 ): Promise<void> {
   let loneFailures = 0
   const search = async (failed: FailedCall<M> | undefined): Promise<void> => {
@@ -50,9 +51,12 @@ export async function narrowDown<M extends { readonly attempt: number }>(
     }
   }
   const giveUp = async (messages: readonly M[], error: unknown): Promise<void> => {
-    for (const message of messages) if (message.attempt < maxAttempts) fail(message, error)
-    for (const message of messages) if (message.attempt >= maxAttempts) await search(await call([message], error))
+    for (const message of messages) if (!isLast(message)) fail(message, error)
+    for (const message of messages) if (isLast(message)) await search(await call([message], error))
   }
-  if (first.messages.some(({ attempt }) => attempt > 1)) await search(first)
-  else for (const message of first.messages) fail(message, first.error)
+  // A job with `maxAttempts: 1` may be in a batch with others.
+  const isOnce = (message: M) => message.attempt === 1 && isLast(message)
+  const isNarrowed = first.messages.some(({ attempt }) => attempt > 1)
+  for (const message of first.messages) if (!isNarrowed || isOnce(message)) fail(message, first.error)
+  if (isNarrowed) await search({ ...first, messages: first.messages.filter((message) => !isOnce(message)) })
 }

@@ -445,7 +445,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   renewed(): GroupMessage<T> {
     this.#givenUpBy = reassigned('its batch has failed')
     this.#settled = silent(Promise.reject(this.#givenUpBy))
-    return new GroupMessage(...this.origin, this.#groupOwner, this.#held)
+    return new (this.constructor as typeof GroupMessage)(...this.origin, this.#groupOwner, this.#held)
   }
 
   /** Called when a transaction that acknowledges the message is committed. @internal */

@@ -11,7 +11,9 @@ import {
 } from '@gomq/protocol'
 import {
   type GroupSetting,
+  type KeepSettings,
   mapGroupSettings,
+  validateKeep,
   validateRate,
   validateRetry,
   validateTenants,
@@ -35,7 +37,7 @@ import { hasAnyField, laterChoice, laterOption } from '../own-fields.js'
 import { filterList } from '../subscribing/subscribe-request.js'
 
 /**
- * Options of a consumer of a group. Settings of the group (from `ackTimeoutMs` to `tenants`) apply to all its
+ * Options of a consumer of a group. Settings of the group (from `ackTimeoutMs` to `keep`) apply to all its
  * consumers from now on, also to those that are connected. Settings that are left out stay as they are.
  */
 export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson' | 'signal'> {
@@ -100,6 +102,11 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
    */
   readonly tenants?: TenantSettings | false
   /**
+   * Limits the number and the age of ended jobs and of dead letters: `{ done: { count: 1000 }, dead: { ms } }`.
+   * In a group `done.ms` replaces the `keepMs` of its jobs. `false` removes the limits, or gives a queue its defaults.
+   */
+  readonly keep?: KeepSettings | false
+  /**
    * The most that this consumer may hold at a time; `messages` includes those that the program is working on. By
    * default 8,192 messages and 4,194,304 bytes (4 MiB).
    */
@@ -146,6 +153,11 @@ function ruleOf(setting: GroupSetting): OptionRule {
         "an object such as { by: 'key' }",
         (value) => value === false || hasAnyField(value, 'by', 'inWorkMax', 'rate'),
       )
+    case 'keep':
+      return laterOption(
+        'an object such as { done: { count: 1000 } }',
+        (value) => value === false || hasAnyField(value, 'done', 'dead'),
+      )
     case 'priorities':
       return { expected: 'an object with a priority for each filter', accepts: isRecord }
     case 'filters':
@@ -183,6 +195,7 @@ function settingsOf(filters: readonly string[], options: SettingOptions): GroupS
     if (value != null && kind === 'topic') validateTopicName(value as string)
     if (value != null && value !== false && kind === 'rate') validateRate('rate', value as Rate)
     if (value != null && value !== false && kind === 'tenants') validateTenants(value as TenantSettings)
+    if (value != null && value !== false && kind === 'keep') validateKeep(value as KeepSettings)
     return value
   }) as GroupSettingsPart
 }

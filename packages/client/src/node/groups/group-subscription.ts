@@ -9,12 +9,13 @@ import {
 import type { SettleAnswer, Settlement } from '../../session/groups/settlements.js'
 import type { HookedDeliveries } from '../hooks.js'
 import { askAboutJob, type JobPort } from '../jobs/job.js'
+import { messageClassOf } from '../queues/queue-job.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { BATCH_MESSAGES_MAX, MessageBatches } from '../subscribing/message-batches.js'
 import { MessageIterator, type MessageSource } from '../subscribing/message-iterator.js'
 import { ReaderQueue } from '../subscribing/reader-queue.js'
 import { silent } from '../subscribing/silent.js'
-import { GroupMessage, type GroupMessageOwner } from './group-message.js'
+import type { GroupMessage, GroupMessageOwner } from './group-message.js'
 
 /** What a subscription to a group needs from its client. */
 export interface GroupSubscriptionOwner extends JobPort {
@@ -326,6 +327,15 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   #takeMessage(nowMs: number): GroupMessage<T> | undefined {
     const membership = this.#membership
     const held = membership.take(nowMs)
-    return held && new GroupMessage(membership.records, membership.index, this.#messageOwner, this.#groupOwner, held)
+    return (
+      held &&
+      new (messageClassOf(membership.records.topic))(
+        membership.records,
+        membership.index,
+        this.#messageOwner,
+        this.#groupOwner,
+        held,
+      )
+    )
   }
 }

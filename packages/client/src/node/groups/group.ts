@@ -12,6 +12,15 @@ import {
 import { shortTenant, TENANTS_LISTED_MAX, type TenantrespPacket, validateTenantChange } from '@gomq/protocol/internal'
 import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import { askAboutJob, type FoundJob, foundJob, Job, type JobPort } from '../jobs/job.js'
+import type { JobDetails } from '../jobs/job-details.js'
+import {
+  countJobs,
+  type JobCounts,
+  type JobListOptions,
+  type JobRemoveOptions,
+  listJobs,
+  removeJobs,
+} from '../jobs/job-lists.js'
 import { type JobOptions, NAME_RULE } from '../jobs/job-options.js'
 import { checkOptions, integer, listOf, optionRules, refuse } from '../option-rules.js'
 import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
@@ -170,6 +179,40 @@ export class Group {
       return this.job<Result, Progress>(jobs[0]!.id)
     }
     return foundJob(find())
+  }
+
+  /**
+   * The exact number of the group's jobs in each state. Plain messages do not count.
+   *
+   * @throws GomqError NO_SUCH_GROUP        no group and no job has this name
+   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.5.0
+   */
+  counts(): Promise<JobCounts> {
+    return countJobs(this.#port, this.name)
+  }
+
+  /**
+   * Lists the group's jobs that your user may see, the oldest first. It reads them from the broker page by page.
+   *
+   * @throws GomqError  as {@link counts}
+   */
+  jobs<Value = unknown, Result = unknown>(
+    options: JobListOptions = {},
+  ): AsyncGenerator<JobDetails<Value, Result>, void, undefined> {
+    return listJobs(this.#port, this.name, options)
+  }
+
+  /**
+   * Removes the jobs in some states as `job.remove` does, and resolves with their number. It passes over running jobs,
+   * those that your user may not cancel, and ended ones that a parent still needs. It works in portions, the newest
+   * first; if it fails, some may be removed.
+   *
+   *     await reports.remove({ states: ['done', 'dead'] })
+   *
+   * @throws GomqError  as {@link counts}
+   */
+  remove(options: JobRemoveOptions): Promise<number> {
+    return removeJobs(this.#port, this.name, options)
   }
 
   /**

@@ -5,6 +5,7 @@ import { after } from '../timer.js'
 import type { GroupMessage } from './group-message.js'
 import type { GroupOptions } from './group-options.js'
 import type { GroupSubscription } from './group-subscription.js'
+import { isLastAttempt } from './last-attempt.js'
 
 /** The option `batch` of a worker, whose handler then gets an array of messages. */
 export interface BatchOptions {
@@ -75,7 +76,7 @@ export async function gather<T>(
       onFirst()
       stopTimer = after(waitMs ?? WAIT_MS_DEFAULT, end)
     }
-    if (isSuspect(value) && value.attempt >= subscription.settings!.maxAttempts) end()
+    if (isSuspect(value) && isLastAttempt(value)) end()
   }
   try {
     await Promise.all(loops.map(read))
@@ -90,12 +91,12 @@ export async function gather<T>(
  * crash they stay together. With each further attempt their batches are half as large, and the last one is alone. Only
  * the messages of the call that is running lose an attempt in the next crash.
  */
-export function callsFor<T>(messages: GroupMessage<T>[], size: number, maxAttempts: number): GroupMessage<T>[][] {
+export function callsFor<T>(messages: GroupMessage<T>[], size: number): GroupMessage<T>[][] {
   if (!messages.some(isSuspect)) return [messages]
   const calls = [messages.filter((message) => !isSuspect(message))]
   for (const message of messages.filter(isSuspect).sort((a, b) => a.attempt - b.attempt)) {
     const { attempt } = message
-    const countMax = attempt >= maxAttempts ? 1 : size / 2 ** (attempt - 2)
+    const countMax = isLastAttempt(message) ? 1 : size / 2 ** (attempt - 2)
     const last = calls.at(-1)!
     if (calls.length > 1 && last[0]!.attempt === attempt && last.length < countMax) last.push(message)
     else calls.push([message])

@@ -14,6 +14,7 @@ import { type FailedCall, narrowDown } from './batch-narrowing.js'
 import type { GroupMessage } from './group-message.js'
 import { GROUP_RULES, type GroupOptions } from './group-options.js'
 import type { GroupSubscription } from './group-subscription.js'
+import { isLastAttempt, maxAttemptsOf } from './last-attempt.js'
 import { type BatchOptions, callsFor, checkGathered, gather, prefetchFor } from './worker-batch.js'
 import { type WorkerEvents, WorkerListeners } from './worker-events.js'
 import { WorkerLoops } from './worker-loops.js'
@@ -317,16 +318,15 @@ export class Worker<T = unknown> {
         // Keeps the message while the handler runs. A process that stops responding still loses it.
         message.keep()
         if (this.#listeners.has('lost')) this.#watch(message)
-        const { maxAttempts } = subscription.settings!
         try {
           const result = await (this.#hooks === undefined
             ? this.#handle(message)
             : this.#hooks.handle([message], async () => this.#handle(message)))
           if (message.unheededCall !== undefined) await message.unheededCall
           // The next message need not wait for the broker's answer.
-          this.#handleSuccess(message, result, maxAttempts)
+          this.#handleSuccess(message, result)
         } catch (error) {
-          this.#handleFailure(message, error, maxAttempts)
+          this.#handleFailure(message, error)
           if (this.#isUnusable(error)) throw error
         }
         message.handleEnded()
@@ -349,8 +349,7 @@ export class Worker<T = unknown> {
       if (gathered.length === 0 || this.#givesBack(gathered, loop)) return
       this.#stopTimer?.()
       this.#runningCount++
-      for (const call of callsFor(gathered, batch.size, subscription.settings!.maxAttempts))
-        await this.#workOnBatch(subscription, call, loop * batch.size)
+      for (const call of callsFor(gathered, batch.size)) await this.#workOnBatch(subscription, call, loop * batch.size)
       this.#runningCount--
       this.#expectDrained()
     }
@@ -384,10 +383,9 @@ export class Worker<T = unknown> {
       })
       if (open.length > 0) await Promise.all(open.map((message) => subscription.answerFor(message)))
     }
-    const { maxAttempts } = subscription.settings!
     const fail = (message: GroupMessage<T>, error: unknown) => {
-      if (message.isSettled) void this.#finishInBatch(message, maxAttempts)
-      else this.#handleFailure(message, error, maxAttempts)
+      if (message.isSettled) void this.#finishInBatch(message)
+      else this.#handleFailure(message, error)
     }
     const call = async (messages: readonly GroupMessage<T>[], error: unknown) => {
       while (this.#turn !== undefined) await this.#turn
@@ -397,21 +395,18 @@ export class Worker<T = unknown> {
         // It is not known to be bad, so it keeps its attempt.
         else if (this.#isClosing) message.giveUp('returned', 'its worker ends')
         else open.push(message)
-      return this.#handleBatch(open, maxAttempts)
+      return this.#handleBatch(open)
     }
     const renew = (message: GroupMessage<T>) => (message.isSettled ? message : run(message.renewed()))
     const begun = taken.filter(({ held }) => places.has(held))
-    const failed = await this.#handleBatch(begun, maxAttempts)
-    if (failed !== undefined) await narrowDown(failed, { maxAttempts, renew, call, fail })
+    const failed = await this.#handleBatch(begun)
+    if (failed !== undefined) await narrowDown(failed, { isLast: isLastAttempt, renew, call, fail })
     for (const message of begun) message.handleEnded()
     this.#running.fill(undefined, first, first + places.size)
   }
 
   /** Calls the handler, unless there is no message. @returns the messages that it has left open by throwing */
-  async #handleBatch(
-    messages: readonly GroupMessage<T>[],
-    maxAttempts: number,
-  ): Promise<FailedCall<GroupMessage<T>> | undefined> {
+  async #handleBatch(messages: readonly GroupMessage<T>[]): Promise<FailedCall<GroupMessage<T>> | undefined> {
     if (messages.length === 0) return undefined
     let thrown: { readonly error: unknown } | undefined
     // The handler may change its array.
@@ -425,18 +420,18 @@ export class Worker<T = unknown> {
     // An error does not concern the messages that the handler has settled before.
     for (const message of messages)
       if (thrown !== undefined && !message.isSettled) open.push(message)
-      else if (message.unheededCall === undefined) this.#handleSuccess(message, undefined, maxAttempts)
-      else await this.#finishInBatch(message, maxAttempts)
+      else if (message.unheededCall === undefined) this.#handleSuccess(message, undefined)
+      else await this.#finishInBatch(message)
     return open.length === 0 ? undefined : { messages: open, wasAlone: messages.length === 1, error: thrown!.error }
   }
 
   /** Ends the work on a message that has not failed with its batch. */
-  async #finishInBatch(message: GroupMessage<T>, maxAttempts: number): Promise<void> {
+  async #finishInBatch(message: GroupMessage<T>): Promise<void> {
     try {
       await message.unheededCall
-      this.#handleSuccess(message, undefined, maxAttempts)
+      this.#handleSuccess(message, undefined)
     } catch (error) {
-      this.#handleFailure(message, error, maxAttempts)
+      this.#handleFailure(message, error)
     }
   }
 
@@ -478,9 +473,9 @@ export class Worker<T = unknown> {
    * @param error  for the listeners
    */
   #abandon(message: GroupMessage<T>, cause: unknown, error: unknown): void {
-    if (message.isSettled || this.#subscription!.settings!.maxAttempts > 1) return message.giveUp('returned', cause)
+    if (message.isSettled || maxAttemptsOf(message) > 1) return message.giveUp('returned', cause)
     message.giveUp('retry', cause)
-    this.#tell(message, 1, { error })
+    this.#tell(message, { error })
   }
 
   #handle(work: Work<T>): unknown {
@@ -521,7 +516,7 @@ export class Worker<T = unknown> {
   }
 
   /** Called when the handler has returned. A message that the handler settled itself stays as it is. */
-  #handleSuccess(message: GroupMessage<T>, result: unknown, maxAttempts: number): void {
+  #handleSuccess(message: GroupMessage<T>, result: unknown): void {
     if (message.cancelledBy !== undefined) return this.#handleCancelled(message)
     if (message.isGivenUp) return
     const listeners = this.#listeners
@@ -530,7 +525,7 @@ export class Worker<T = unknown> {
       // If the message is settled but has no outcome, a transaction has acknowledged it.
       if (message.outcome === undefined && message.lostBy === undefined)
         this.#listeners.tell('completed', { message, result })
-      else this.#tell(message, maxAttempts)
+      else this.#tell(message)
     } else if (!hasListener) message.acknowledge(result)
     else
       message.ack({ result }).then(
@@ -548,7 +543,7 @@ export class Worker<T = unknown> {
     this.#listeners.tell('cancelled', { message })
   }
 
-  #handleFailure(message: GroupMessage<T>, error: unknown, maxAttempts: number): void {
+  #handleFailure(message: GroupMessage<T>, error: unknown): void {
     if (message.cancelledBy !== undefined) return this.#handleCancelled(message)
     if (message.lostBy !== undefined) return
     // If the handler was told to stop, or could not start, the message has not failed.
@@ -559,19 +554,19 @@ export class Worker<T = unknown> {
     if (!message.isSettled) message.giveUp('retry', error)
     // A transaction has the message. If that fails too, the message is with this worker again.
     else message.unheededCall?.catch(() => message.giveUp('retry', error))
-    this.#tell(message, maxAttempts, { error })
+    this.#tell(message, { error })
   }
 
   /**
    * Notifies the listeners about a message that the handler settled, or for which it threw. An error that a handler
    * throws after it has acknowledged the message changes nothing for the message, but the listeners get it.
    */
-  #tell(message: GroupMessage<T>, maxAttempts: number, thrown?: { readonly error: unknown }): void {
+  #tell(message: GroupMessage<T>, thrown?: { readonly error: unknown }): void {
     if (message.cancelledBy !== undefined) return
-    const { outcome, attempt } = message
+    const { outcome } = message
     const error = thrown === undefined ? (message.failure ?? 'the handler gave no reason') : thrown.error
     const info = { message, error: asError(error) }
-    if (outcome === 'dead' || (outcome === 'retry' && attempt >= maxAttempts)) this.#listeners.tell('dead', info)
+    if (outcome === 'dead' || (outcome === 'retry' && isLastAttempt(message))) this.#listeners.tell('dead', info)
     else if (outcome === 'retry' || thrown !== undefined) this.#listeners.tell('failed', info)
   }
 

@@ -8,6 +8,7 @@ import {
   recordBytesBound,
   TRANSACTION_BATCHES_MAX,
 } from '@gomq/protocol'
+import { laneOf } from '@gomq/protocol/internal'
 import { queueMicrotask } from '@gomq/protocol/node/internal'
 import { BATCH_BYTES_MAX, BATCH_OPEN_SHARE, PARKED_BYTES_MAX, PARKED_PUBLISHES_MAX } from '../../session/limits.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
@@ -25,8 +26,9 @@ export interface JobAdderPort extends JobPort {
   commit(content: TransactionContent, timeoutMs: number): Promise<TransactedPacket>
 }
 
-/** Jobs of one group and topic that share a transaction. */
+/** Jobs of one group and topic, or of one queue, that share a transaction. */
 interface Gathering {
+  /** For a queue: the lane of its topics. */
   readonly topic: string
   readonly group: string
   readonly timeoutMs: number
@@ -80,7 +82,7 @@ export class JobAdder {
   sendBefore(topic: string): void {
     if (this.#open.size === 0) return
     if (this.#port.keepsOrder) return this.sendAll()
-    const gathering = this.#open.get(topic)
+    const gathering = this.#open.get(laneOf(topic))
     if (gathering !== undefined) this.#send(gathering)
   }
 
@@ -89,7 +91,8 @@ export class JobAdder {
     for (const gathering of this.#open.values()) this.#send(gathering)
   }
 
-  #gatheringFor({ topic, timeoutMs }: PublishRequest, group: string, bytes: number): Gathering {
+  #gatheringFor(request: PublishRequest, group: string, bytes: number): Gathering {
+    const [topic, { timeoutMs }] = [laneOf(request.topic), request]
     const nowMs = this.#port.nowMs()
     const isAlike = (other: Gathering | undefined): other is Gathering =>
       other?.group === group && other.timeoutMs === timeoutMs

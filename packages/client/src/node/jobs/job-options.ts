@@ -1,4 +1,4 @@
-import { GomqError } from '@gomq/protocol'
+import { GomqError, type GroupSettingsPart } from '@gomq/protocol'
 import {
   JOB_AFTER_MAX,
   JOB_ID_PATTERN,
@@ -22,7 +22,7 @@ import { PUBLISH_RULES, type PublishOptions } from '../options.js'
 import { Job, type JobCommit, noSuchJob } from './job.js'
 import { chosenJobId, newJobId } from './job-ids.js'
 
-/** Options of `group.add` and `transaction.add`: those of `publish`, except `retain` and QoS 0, and three more. */
+/** Options of `group.add` and `transaction.add`: those of `publish`, except `retain` and QoS 0, and four more. */
 export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
   /** As for `publish`. A job is always stored, so there is no QoS 0. */
   readonly qos?: 1 | 2 | undefined
@@ -31,6 +31,11 @@ export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
    * gives that job, with `isDuplicate`. `group.find` looks a job up by it. Not together with `dedupeId`.
    */
   readonly unique?: string | undefined
+  /**
+   * How long a job takes its `unique` name: while it is `'open'` (default), or only while it is `'waiting'`. Then a job
+   * that is added while another one runs is stored, and runs after it. So a name has one running and one waiting job.
+   */
+  readonly uniqueWhile?: 'open' | 'waiting' | undefined
   /**
    * Milliseconds for which the broker keeps the job and its result after its end: a second to 30 days; an hour by
    * default.
@@ -51,6 +56,9 @@ export interface JobRequest {
   readonly keepMs: number
   /** Null: the job waits for none. */
   readonly after: string[] | null
+  readonly isUniqueWhileWaiting?: boolean
+  /** Only for a queue: the settings with which it is made. */
+  readonly settings?: GroupSettingsPart | null
 }
 
 const nameText = text(JOB_NAME_BYTES_MAX)
@@ -67,11 +75,15 @@ const JOB_RULES = optionRules<JobOptions & Pick<PublishOptions, 'retain'>>(
     qos: { ...oneOf(1, 2), expected: '1 or 2, because a job is always stored' },
     retain: { expected: 'none: a job cannot be retained', accepts: (value) => !value },
     unique: NAME_RULE,
+    uniqueWhile: oneOf('open', 'waiting'),
     keepMs: integer(JOB_KEEP_MS_MIN, JOB_KEEP_MS_MAX),
     after: unchecked,
   },
   'add',
 )
+
+/** The names of {@link JobOptions}. */
+export const JOB_OPTION_NAMES: readonly string[] = Object.keys(JOB_RULES).filter((name) => name !== 'retain')
 
 /**
  * Checks the options of a job, and gives the job its id.
@@ -92,9 +104,11 @@ export function jobRequest(
       'INVALID_ARGUMENT',
       'a job has unique or dedupeId, not both: unique holds until the job has ended, and dedupeId for dedupeMs',
     )
+  if (name === null && options.uniqueWhile != null) refuse('unique', undefined, 'a name, because uniqueWhile is given')
   const id = chosenJobId(given) ?? newJobId()
   const after = options.after == null ? null : idsOf(options.after, commit)
-  return { job: { group, id, name, keepMs: options.keepMs ?? JOB_KEEP_MS_DEFAULT, after }, options }
+  const job = { group, id, name, keepMs: options.keepMs ?? JOB_KEEP_MS_DEFAULT, after }
+  return { job: options.uniqueWhile === 'waiting' ? { ...job, isUniqueWhileWaiting: true } : job, options }
 }
 
 function idsOf(after: Iterable<Job | string>, commit: JobCommit | undefined): string[] | null {

@@ -6,12 +6,14 @@ import {
   type JobrespPacket,
   type JobState,
   type ListedJob,
+  type QueuerespPacket,
   shown,
 } from '@gomq/protocol/internal'
 import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import { JOB_POLL_MS } from '../../session/limits.js'
 import { abortError, withSignal } from '../abort.js'
 import { abortSignal, checkOptions, duration, optionRules } from '../option-rules.js'
+import { askAboutQueue, detailsOf, type JobDetails } from './job-details.js'
 import { resultOf, unpacked } from './job-results.js'
 
 /** A job as the broker knows it now. */
@@ -77,16 +79,17 @@ interface Wait {
 }
 
 /**
- * A job of a consumer group: a message with a state, progress and a result. Created by `group.add`, `transaction.add`,
- * `group.job` and `group.find`. It holds no state of its own: each call asks the broker.
+ * A job of a queue or of a consumer group: a message with a state, progress and a result. Created by their methods
+ * `add`, `job` and `find`, and by `transaction.add`. It holds no state of its own: each call asks the broker.
  *
  *     const job = await mq.group('reports').add<Report>('reports/sales', { month: 1 })
  *     const report = await job.result({ timeoutMs: 30_000 })
  *
  * @typeParam Result    type of what the handler returns. The client does not check it
  * @typeParam Progress  type of what the handler passes to `message.progress`
+ * @typeParam Value     type of what was passed to `add`
  */
-export class Job<Result = unknown, Progress = unknown> {
+export class Job<Result = unknown, Progress = unknown, Value = unknown> {
   /** The name of the job's group. */
   readonly group: string
   readonly #port: JobPort
@@ -176,6 +179,46 @@ export class Job<Result = unknown, Progress = unknown> {
     return (await this.#ask({ action: 'cancel' })).isCancelled
   }
 
+  /**
+   * Asks the broker for all that it knows of the job, in any state: its value, times, worker, error and result.
+   *
+   * @throws GomqError NO_SUCH_JOB          the job is unknown, or no longer kept
+   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.5.0
+   */
+  async get(): Promise<JobDetails<Value, Result, Progress>> {
+    return detailsOf((await this.#do('get')).jobs[0]!)
+  }
+
+  /**
+   * Opens a dead job again, with all its attempts. Resolves when the broker has stored that.
+   *
+   * @throws GomqError WRONG_JOB_STATE  the job is not dead
+   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED  as {@link cancel}
+   */
+  async retry(): Promise<void> {
+    await this.#do('retry')
+  }
+
+  /**
+   * Ends the wait of a delayed or retrying job, so that the next free worker gets it.
+   *
+   * @throws GomqError WRONG_JOB_STATE  the job is in another state
+   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED  as {@link cancel}
+   */
+  async runNow(): Promise<void> {
+    await this.#do('runNow')
+  }
+
+  /**
+   * Removes the job with its result. An open job never runs, and those that wait for its result get JOB_CANCELLED.
+   *
+   * @throws GomqError WRONG_JOB_STATE  the job is running, or has ended and its parent still needs it
+   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED  as {@link cancel}
+   */
+  async remove(): Promise<void> {
+    await this.#do('remove')
+  }
+
   /** Whether the job belongs to another transaction, which is not stored. @internal */
   awaitsOtherThan(commit: JobCommit | undefined): boolean {
     return this.#commit !== undefined && this.#commit !== commit
@@ -217,13 +260,23 @@ export class Job<Result = unknown, Progress = unknown> {
 
   async #ask(question: JobQuestion, timeoutMs?: number): Promise<JobrespPacket> {
     if (this.#commit !== undefined) await whenCommitted(this.#commit)
+    return askAboutJob(this.#port, this.group, this.#storedId(), question, timeoutMs)
+  }
+
+  async #do(action: 'get' | 'retry' | 'runNow' | 'remove'): Promise<QueuerespPacket> {
+    if (this.#commit !== undefined) await whenCommitted(this.#commit)
+    return askAboutQueue(this.#port, this.group, { action, id: this.#storedId() })
+  }
+
+  /** @throws GomqError NO_SUCH_JOB  the broker cannot have a job with this id */
+  #storedId(): string {
     if (this.#repeatsNoJob)
       throw new GomqError(
         'NO_SUCH_JOB',
         'add stored nothing, because an earlier message has its dedupeId or its parent is a duplicate; the earlier one is no job of this group, or its keepMs has passed',
       )
     if (!JOB_ID_PATTERN.test(this.#id)) throw noSuchJob(this.#id)
-    return askAboutJob(this.#port, this.group, this.#id, question, timeoutMs)
+    return this.#id
   }
 }
 
@@ -231,9 +284,12 @@ export class Job<Result = unknown, Progress = unknown> {
  * What `group.find` returns: a promise of the job, which also has the job's methods. So `await group.find(name)` and
  * `await group.find(name).status()` both work.
  */
-export interface FoundJob<Result = unknown, Progress = unknown>
-  extends Promise<Job<Result, Progress>>,
-    Pick<Job<Result, Progress>, 'result' | 'status' | 'watch' | 'cancel'> {}
+export interface FoundJob<Result = unknown, Progress = unknown, Value = unknown>
+  extends Promise<Job<Result, Progress, Value>>,
+    Pick<
+      Job<Result, Progress, Value>,
+      'result' | 'status' | 'watch' | 'cancel' | 'get' | 'retry' | 'runNow' | 'remove'
+    > {}
 
 /** Adds the methods of a job to its promise. */
 export function foundJob<Result, Progress>(finding: Promise<Job<Result, Progress>>): FoundJob<Result, Progress> {
@@ -243,6 +299,10 @@ export function foundJob<Result, Progress>(finding: Promise<Job<Result, Progress
     result: async (options?: JobWaitOptions) => (await finding).result(options),
     status: async () => (await finding).status(),
     cancel: async () => (await finding).cancel(),
+    get: async () => (await finding).get(),
+    retry: async () => (await finding).retry(),
+    runNow: async () => (await finding).runNow(),
+    remove: async () => (await finding).remove(),
     async *watch(options?: JobWaitOptions) {
       yield* (await finding).watch(options)
     },

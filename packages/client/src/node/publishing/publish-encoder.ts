@@ -13,7 +13,7 @@ import {
   utf8Bytes,
   validateTopicName,
 } from '@gomq/protocol'
-import { checkHeaderCount, JOB_HEADER } from '@gomq/protocol/internal'
+import { checkHeaderCount, isOfQueue, JOB_HEADER } from '@gomq/protocol/internal'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { encodeValue } from '../../session/value-codec.js'
 import type { JobRequest } from '../jobs/job-options.js'
@@ -58,7 +58,7 @@ export class PublishEncoder {
     job?: JobRequest,
   ): PublishRequest {
     // Most messages have the same topic as the one before.
-    if (topic !== this.#lastTopic) {
+    if (topic !== this.#lastTopic && !(job !== undefined && isOfQueue(job.group) && isOfQueue(String(topic)))) {
       if (typeof topic !== 'string') refuse('topic', topic, 'the name of a topic')
       validateTopicName(topic)
       if (topic.startsWith('$'))

@@ -114,10 +114,19 @@ export interface SchedulesPort {
 /** Lists and controls the broker's schedules. Available as `client.schedules`. */
 export class Schedules {
   readonly #port: SchedulesPort
+  /** What the broker's names of a queue's schedules begin with; empty for all schedules. */
+  readonly #prefix: string
 
   /** @internal */
-  constructor(port: SchedulesPort) {
+  constructor(port: SchedulesPort, prefix = '') {
     this.#port = port
+    this.#prefix = prefix
+  }
+
+  /** The schedules of a queue. No queue has `#` in its name, so their names are apart. @internal */
+  ofQueue(queue: string): Schedules {
+    const encode: SchedulesPort['encode'] = (topic, ...rest) => ({ ...this.#port.encode(queue, ...rest), topic })
+    return new Schedules({ ...this.#port, encode }, `${queue}#`)
   }
 
   /** @internal See `GomqClient.schedule`. */
@@ -140,9 +149,11 @@ export class Schedules {
       'leave it out: each run is published once, and skipWhileOpen keeps runs from piling up',
     )
     const message = singleBatch(this.#port.encode(topic, value, options), this.#port.crc32)
-    const schedule = await this.#one({ type: PacketType.SCHEDULE, name, settings, message }).catch((error) => {
-      throw scheduleRefusal(error)
-    })
+    const schedule = await this.#one({ type: PacketType.SCHEDULE, name: this.#prefix + name, settings, message }).catch(
+      (error) => {
+        throw scheduleRefusal(error)
+      },
+    )
     const warning = ignoredChange(version, schedule.settings.version ?? 0) ?? schedule.warning
     if (warning === undefined) return schedule
     warnOnce(`schedule ${name} ${warning}`, `the schedule ${JSON.stringify(name)}: ${warning}`)
@@ -153,9 +164,14 @@ export class Schedules {
   async list(): Promise<Schedule[]> {
     const all: ListedSchedule[] = []
     for (;;) {
-      const schedules = await this.#ask({ type: PacketType.SCHEDREQ, action: 'list', name: all.at(-1)?.name ?? '' })
-      if (schedules.length === 0) return all.map(toSchedule)
-      all.push(...schedules)
+      const schedules = await this.#ask({
+        type: PacketType.SCHEDREQ,
+        action: 'list',
+        name: all.at(-1)?.name ?? this.#prefix,
+      })
+      const own = schedules.filter(({ name }) => name.startsWith(this.#prefix))
+      if (own.length === 0) return all.map((schedule) => toSchedule(schedule, this.#prefix))
+      all.push(...own)
     }
   }
 
@@ -192,12 +208,12 @@ export class Schedules {
 
   async #change(action: 'pause' | 'resume' | 'run' | 'remove', name: string): Promise<Schedule> {
     validateScheduleName(name)
-    return this.#one({ type: PacketType.SCHEDREQ, action, name })
+    return this.#one({ type: PacketType.SCHEDREQ, action, name: this.#prefix + name })
   }
 
   async #one(inquiry: Inquiry): Promise<Schedule> {
     const [schedule] = await this.#ask(inquiry)
-    return toSchedule(schedule!)
+    return toSchedule(schedule!, this.#prefix)
   }
 
   async #ask(inquiry: Inquiry): Promise<readonly ListedSchedule[]> {
@@ -205,10 +221,14 @@ export class Schedules {
   }
 }
 
-function toSchedule({ settings, isPaused, nextMs, publishedMs, offset, ...rest }: ListedSchedule): Schedule {
+function toSchedule(
+  { settings, isPaused, nextMs, publishedMs, offset, ...rest }: ListedSchedule,
+  prefix: string,
+): Schedule {
   const said = Object.entries(settings).filter(([, value]) => value !== null)
   return {
     ...rest,
+    name: rest.name.slice(prefix.length),
     settings: Object.fromEntries(said) as ScheduleOptions,
     isPaused,
     nextRun: isPaused ? null : new Date(nextMs),

@@ -9,7 +9,7 @@ import {
   type RecordInput,
   TRANSACTION_BATCHES_MAX,
 } from '@gomq/protocol'
-import { type BatchJobs, NO_PRODUCER } from '@gomq/protocol/internal'
+import { type BatchJobs, laneOf, NO_PRODUCER } from '@gomq/protocol/internal'
 import { fitsIds, newBatchIds } from '../../session/publishing/batch-ids.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import type { TransactionIds, TransactionJobs } from '../../session/publishing/transactions.js'
@@ -91,7 +91,7 @@ export class TransactionBatches {
         builder: new BatchBuilder(topic, attributes, ttlMs, delay),
         baseTimestampMs: timestampMs,
         ids: dedupe === undefined ? null : newBatchIds(dedupe, this.#tools.random),
-        jobs: job ? { group: job.group, keepMs: job.keepMs, after: job.after, ids: [], names: null } : null,
+        jobs: job ? newBatchJobs(job) : null,
       })
     const at = fits ? index : this.#open.length - 1
     const { builder, baseTimestampMs, ids, jobs } = this.#open[at]!
@@ -140,7 +140,7 @@ export class TransactionBatches {
 function lanesOf({ topic, delay = 0, dedupe }: Shape, key: RecordInput['key'], job: JobRequest | undefined): string[] {
   const lanes = [`topic ${delay} ${topic}`]
   if (key !== null) lanes.push(`key ${Buffer.from(key).toString('latin1')}`)
-  if (dedupe !== undefined) lanes.push(`id ${topic}\0${dedupe.dedupeId}`)
+  if (dedupe !== undefined) lanes.push(`id ${laneOf(topic)}\0${dedupe.dedupeId}`)
   if (job?.name != null) lanes.push(`name ${job.group}\0${job.name}`)
   return lanes
 }
@@ -160,8 +160,20 @@ function takes(builder: BatchBuilder, { topic, attributes, ttlMs, delay = 0 }: S
   )
 }
 
+function newBatchJobs({
+  group,
+  keepMs,
+  after,
+  isUniqueWhileWaiting,
+  settings,
+}: JobRequest): NonNullable<OpenBatch['jobs']> {
+  const later = { ...(isUniqueWhileWaiting && { isUniqueWhileWaiting }), ...(settings && { settings }) }
+  return { group, keepMs, after, ids: [], names: null, ...later }
+}
+
 /** Either all messages of a batch are jobs, or none. A job with `after` needs a batch of its own. */
 function fitsJobs(jobs: BatchJobs | undefined, job: JobRequest | undefined): boolean {
   if (jobs === undefined || job === undefined) return jobs === job
+  if (jobs.isUniqueWhileWaiting !== job.isUniqueWhileWaiting) return false
   return jobs.group === job.group && jobs.keepMs === job.keepMs && jobs.after === null && job.after === null
 }

@@ -18,11 +18,13 @@ import { WatchedCall } from '../groups/watched-call.js'
 import { Job, type JobCommit, type JobPort } from '../jobs/job.js'
 import { type JobOptions, type JobRequest, jobRequest } from '../jobs/job-options.js'
 import type { PublishOptions } from '../options.js'
+import type { Queue } from '../queues/queue.js'
+import { type QueueJobOptions, queueJobRequest } from '../queues/queue-options.js'
 import type { Message } from '../subscribing/message.js'
 import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 import type { TypedJobArguments, ValueMustMatchTheSchema } from '../typed/typed-job-arguments.js'
 import { TypedMessage } from '../typed/typed-message.js'
-import { checkTyped, type TypedTopic } from '../typed/typed-topic.js'
+import { checkTyped, checkValue, type TypedTopic } from '../typed/typed-topic.js'
 import { TransactionBatches, type TransactionContent } from './transaction-batches.js'
 
 /** What `transaction.commit()` resolves with. */
@@ -108,6 +110,20 @@ export class Transaction {
   }
 
   /**
+   * Adds a job to a queue, as `queue.add` does, and returns the job at once. So a later job of the transaction can name
+   * it in `after`. Its methods wait for a commit that is under way, and reject before `commit` is called.
+   *
+   *     const parts = pages.map((page) => tx.add(renderer, page))
+   *     const book = tx.add(binder, { title }, { after: parts })
+   *
+   * @throws GomqError  the job is invalid, see `queue.add`; the transaction stays as it was
+   */
+  add<Result, Input, Value = unknown>(
+    queue: Queue<Value, Result, Input>,
+    value: NoInfer<Input>,
+    options?: QueueJobOptions,
+  ): Job<Result, unknown, Input>
+  /**
    * Adds a job for a group, as `group.add` does, and returns the job at once. So a later job of the transaction can
    * name it in `after`. Its methods wait for a commit that is under way, and reject before `commit` is called.
    *
@@ -139,15 +155,16 @@ export class Transaction {
     value: SchemaInput<S>,
     options?: JobOptions,
   ): Job<Result, Progress>
-  add(group: Group | string, topic: string | TypedTopic<StandardSchema>, value: unknown, given: JobOptions = {}): Job {
+  // biome-ignore lint/suspicious/noExplicitAny: no other type fits the arguments of all overloads
+  add(to: Group | string | Pick<Queue, 'name'>, ...[second, third, fourth]: any): Job {
     this.#checkOpen()
-    const groupName = typeof group === 'string' ? group : group?.name
-    validateGroupName(groupName)
-    const { job, options } = jobRequest(groupName, given, this.#jobCommit)
-    const { name, checking } = checkTyped(topic, value)
+    const { job, options, name, value, checking } =
+      'target' in Object(to)
+        ? this.#forQueue(to as Queue, second, third)
+        : this.#forGroup(to as Group, second, third, fourth)
     this.#batches.add(this.#owner.encode(name, value, options, job), job)
     if (checking !== undefined) this.#checks.push(checking)
-    const added = new Job(this.#owner.jobs, groupName, job.id, this.#jobCommit)
+    const added = new Job(this.#owner.jobs, job.group, job.id, this.#jobCommit)
     this.#jobs.push(added)
     return added
   }
@@ -200,6 +217,18 @@ export class Transaction {
     if (this.#jobs.length > 0)
       await (this.#jobCommit.answer = committing.then((packet) => Job.handleStored(this.#jobs, packet)))
     return ackOf(await committing, content.ids)
+  }
+
+  #forQueue({ target }: Queue, value?: unknown, given: unknown = {}) {
+    const { topic, ...request } = queueJobRequest(target, given as QueueJobOptions, this.#jobCommit)
+    return { ...request, name: topic, value, checking: target.schema && checkValue(target.name, target.schema, value) }
+  }
+
+  #forGroup(group: Group | string, topic?: unknown, value?: unknown, given: unknown = {}) {
+    const groupName = typeof group === 'string' ? group : group?.name
+    validateGroupName(groupName)
+    const request = jobRequest(groupName, given as JobOptions, this.#jobCommit)
+    return { ...request, ...checkTyped(topic as string | TypedTopic<StandardSchema>, value), value }
   }
 
   #checkOpen(): void {

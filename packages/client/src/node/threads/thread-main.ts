@@ -2,7 +2,8 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { DeliveredRecords, GomqError } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import type { PackedResult } from '../../session/groups/settlements.js'
-import { GroupMessage, type GroupMessageOwner, type HeldPlace } from '../groups/group-message.js'
+import type { GroupMessage, GroupMessageOwner, HeldPlace } from '../groups/group-message.js'
+import { messageClassOf, QueueJob } from '../queues/queue-job.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { silent } from '../subscribing/silent.js'
 import { TypedGroupMessage } from '../typed/typed-message.js'
@@ -94,7 +95,8 @@ function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Extr
       throw new GomqError('INVALID_ARGUMENT', why)
     },
   }
-  const message: GroupMessage = new GroupMessage(DeliveredRecords.ofBatch(batch, crc32), 0, owner, groupOwner, held)
+  const records = DeliveredRecords.ofBatch(batch, crc32)
+  const message: GroupMessage = new (messageClassOf(records.topic))(records, 0, owner, groupOwner, held)
   return { id, held, message }
 }
 
@@ -108,7 +110,12 @@ async function load(): Promise<Handler> {
 
 async function run(handler: Handler, work: Work, { traceHeaders, checked }: WorkExtras): Promise<void> {
   const { id, message } = work
-  const given = checked === undefined ? message : new TypedGroupMessage(message, checked.value)
+  const given =
+    checked === undefined
+      ? message
+      : message instanceof QueueJob
+        ? message.withValue(checked.value)
+        : new TypedGroupMessage(message, checked.value)
   current = work
   Atomics.store(begunId, 0, id)
   try {

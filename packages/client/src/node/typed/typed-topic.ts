@@ -52,7 +52,7 @@ export interface TypedTopicPort {
 }
 
 /** The default `onInvalid` for groups: the message becomes a dead letter. */
-const toDeadLetters: OnInvalid<GroupMessage> = (error) => error.source.fail(error)
+export const toDeadLetters: OnInvalid<GroupMessage> = (error) => error.source.fail(error)
 
 /**
  * A topic, or a topic filter to subscribe to, whose values are checked against a schema. Created by `client.topic`. The
@@ -177,31 +177,13 @@ export class TypedTopic<S extends StandardSchema> {
     options: TypedWorkerOptions & { readonly batch?: BatchOptions },
     handler: ((work: never) => unknown) | HandlerFile,
   ): Worker {
-    if (!callback.accepts(handler) && !isHandlerFile(handler)) refuse('the handler', handler, HANDLER_EXPECTED)
     const { onInvalid, ...rest } = optionsObject(options)
-    const checker = this.#groupChecker(onInvalid)
-    if (isHandlerFile(handler))
-      return this.#port.worker(this.name, rest, new CheckedFile(handler, (source) => checker.check(source)))
-    return this.#port.worker(this.name, rest, async (source: GroupMessage | GroupMessage[]) => {
-      if (!Array.isArray(source)) {
-        const message = await checker.check(source)
-        return message && handler(message as never)
-      }
-      const checked = await Promise.all(source.map((each) => checker.check(each)))
-      const messages = checked.filter((message) => message !== undefined)
-      return messages.length > 0 ? handler(messages as never) : undefined
-    })
+    return this.#port.worker(this.name, rest, checkedHandler(handler, this.#groupChecker(onInvalid)))
   }
 
   /** Checks a value. Returns a promise only if the schema is async. @throws InvalidValueError @internal */
   checkValue(value: unknown): Promise<void> | undefined {
-    const refuseIssues = ({ issues }: SchemaResult<unknown>) => {
-      if (issues !== undefined) throw new InvalidValueError(this.name, issues)
-    }
-    const answer = this.schema['~standard'].validate(value)
-    if (answer instanceof Promise) return answer.then(refuseIssues)
-    refuseIssues(answer)
-    return undefined
+    return checkValue(this.name, this.schema, value)
   }
 
   #groupChecker(
@@ -219,6 +201,38 @@ export class TypedTopic<S extends StandardSchema> {
   }
 }
 
+/** Wraps the handler of a worker, so that it gets only messages that match a schema. */
+export function checkedHandler<T>(
+  handler: ((work: never) => unknown) | HandlerFile,
+  checker: MessageChecker<T, GroupMessage, { readonly value: unknown }>,
+): CheckedFile | ((source: GroupMessage | GroupMessage[]) => Promise<unknown>) {
+  if (isHandlerFile(handler)) return new CheckedFile(handler, (source) => checker.check(source))
+  if (!callback.accepts(handler)) refuse('the handler', handler, HANDLER_EXPECTED)
+  return async (source) => {
+    if (!Array.isArray(source)) {
+      const message = await checker.check(source)
+      return message && handler(message as never)
+    }
+    const checked = await Promise.all(source.map((each) => checker.check(each)))
+    const messages = checked.filter((message) => message !== undefined)
+    return messages.length > 0 ? handler(messages as never) : undefined
+  }
+}
+
+/**
+ * Checks a value for a topic or a queue. Returns a promise only if the schema is async.
+ * @throws InvalidValueError
+ */
+export function checkValue(name: string, schema: StandardSchema, value: unknown): Promise<void> | undefined {
+  const refuseIssues = ({ issues }: SchemaResult<unknown>) => {
+    if (issues !== undefined) throw new InvalidValueError(name, issues)
+  }
+  const answer = schema['~standard'].validate(value)
+  if (answer instanceof Promise) return silent(answer.then(refuseIssues))
+  refuseIssues(answer)
+  return undefined
+}
+
 /**
  * The name of a topic that may be typed. Checks the value if it is; `checking` is set only if the schema is async.
  *
@@ -229,8 +243,7 @@ export function checkTyped(
   value: unknown,
 ): { readonly name: string; readonly checking?: Promise<void> | undefined } {
   if (typeof topic !== 'object' || typeof topic?.checkValue !== 'function') return { name: topic as string }
-  const checking = topic.checkValue(value)
-  return { name: topic.name, checking: checking && silent(checking) }
+  return { name: topic.name, checking: topic.checkValue(value) }
 }
 
 /**

@@ -14,6 +14,7 @@ import {
   type SettleOutcome,
   type StartPosition,
 } from '@gomq/protocol'
+import { jobTraitsOf } from '@gomq/protocol/internal'
 import { GROUP_AHEAD_MS, GROUP_QUEUED_MS_MAX, GROUP_SIGN_MS, GROUP_WAIT_MS_MAX } from '../limits.js'
 import type { TransactedMessage } from '../publishing/transacted-message.js'
 import { DeliveryQueue } from '../subscribing/delivery-queue.js'
@@ -95,6 +96,8 @@ export interface Handout extends NumberedHandout {
   readonly membership: Membership
   readonly afterCrash: CrashHint | undefined
   readonly arrivedMs: number
+  /** Set if its messages are jobs with a `maxAttempts` of their own. */
+  readonly maxAttempts?: number | undefined
 }
 
 /**
@@ -324,6 +327,7 @@ export class Membership {
       attempt,
       afterCrash: afterCrash ?? undefined,
       arrivedMs: nowMs,
+      maxAttempts: jobTraitsOf(records.topic).maxAttempts,
     })
     this.#queue.push(records, 0)
     if (this.#isLeaving) return this.#giveBack()
@@ -444,7 +448,8 @@ export class Membership {
     if (message.isSettled) return
     this.#held.settle(message)
     const settlement = this.#settlements.add(message.handout, message.offset, 'returned')
-    settlement.takesBackStart ||= message.handout.attempt >= this.#settings!.maxAttempts
+    settlement.takesBackStart ||=
+      message.handout.attempt >= (message.handout.maxAttempts ?? this.#settings!.maxAttempts)
     this.#markDirty()
     message.onAnswer?.()
   }

@@ -11,8 +11,15 @@ import {
   type SettledPacket,
   type WindowPacket,
 } from '@gomq/protocol'
-import { CREDIT_RESET_FEATURE, JOBS_FEATURE, TENANTS_FEATURE } from '@gomq/protocol/internal'
-import { NO_TENANTS } from '../inquiries.js'
+import {
+  CREDIT_RESET_FEATURE,
+  hasBurst,
+  isOfQueue,
+  JOBS_FEATURE,
+  QUEUES_FEATURE,
+  TENANTS_FEATURE,
+} from '@gomq/protocol/internal'
+import { NO_QUEUES, NO_TENANTS } from '../inquiries.js'
 import { GROUP_LEAVING_MS_MAX, GROUP_PING_MS_MIN, GROUP_SIGN_MS } from '../limits.js'
 import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
 import type { Waiter } from '../waiter.js'
@@ -318,7 +325,10 @@ export class Memberships {
 
   #sendJoin(entry: Entry, isNew: boolean = entry.membership.settings === undefined): void {
     if (!this.#port.hasGroups) return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_GROUPS))
-    const { rate, tenants, mqttErrors } = entry.membership.request.settings
+    const { group, settings } = entry.membership.request
+    const { rate, tenants, mqttErrors, keep } = settings
+    if ((isOfQueue(group) || keep || hasBurst(settings)) && !this.#port.hasFeature(QUEUES_FEATURE))
+      return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_QUEUES))
     // An older broker would ignore these settings.
     if ((rate || tenants || mqttErrors === 'retry') && !this.#port.hasFeature(TENANTS_FEATURE))
       return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_TENANTS))

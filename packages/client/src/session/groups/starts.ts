@@ -18,7 +18,11 @@ export type StartState = 'taken' | 'asked' | 'allowed' | 'begun'
 
 /** The part of a held message that concerns its start. */
 export interface Startable {
-  readonly handout: NumberedHandout & { readonly afterCrash: CrashHint | undefined; readonly arrivedMs: number }
+  readonly handout: NumberedHandout & {
+    readonly afterCrash: CrashHint | undefined
+    readonly arrivedMs: number
+    readonly maxAttempts?: number | undefined
+  }
   readonly offset: number
   readonly isSettled: boolean
   start: StartState
@@ -70,9 +74,16 @@ export class Starts<M extends Startable> {
   }
 
   /** Whether the program must wait for the broker before it starts on a message of this handout. */
-  mustAsk({ attempt }: NumberedHandout, isStored: boolean, settings: GroupSettings, nowMs: number): boolean {
+  mustAsk(
+    { attempt, maxAttempts }: NumberedHandout & Partial<Startable['handout']>,
+    isStored: boolean,
+    settings: GroupSettings,
+    nowMs: number,
+  ): boolean {
     const keptMs = Math.min(Math.max(settings.ackTimeoutMs, GROUP_KEPT_MS_MIN), GROUP_KEPT_MS_MAX)
-    return (attempt >= settings.maxAttempts && !isStored) || nowMs - this.#reachedMs >= SURE_SHARE * keptMs
+    return (
+      (attempt >= (maxAttempts ?? settings.maxAttempts) && !isStored) || nowMs - this.#reachedMs >= SURE_SHARE * keptMs
+    )
   }
 
   ask(message: M): void {
@@ -99,7 +110,7 @@ export class Starts<M extends Startable> {
    * @param heldCount  number of messages that the program has
    */
   take({ maxAttempts }: GroupSettings, heldCount: number, nowMs: number): StartReport<M>[] {
-    const isLast = ({ handout }: M) => handout.attempt >= maxAttempts
+    const isLast = ({ handout }: M) => handout.attempt >= (handout.maxAttempts ?? maxAttempts)
     // A suspect of a crash has its last attempt alone, so that it is not given up for what another message does.
     const waitsForOthers = (message: M) =>
       heldCount > 1 &&

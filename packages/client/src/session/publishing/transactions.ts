@@ -13,10 +13,18 @@ import {
   topicOf,
   utf8Bytes,
 } from '@gomq/protocol'
-import { type BatchJobs, JOBS_FEATURE, SETTLE_RESULTS_MAX, TRANSACTION_JOBS_MAX } from '@gomq/protocol/internal'
+import {
+  type BatchJobs,
+  isOfQueue,
+  JOBS_FEATURE,
+  laneOf,
+  QUEUES_FEATURE,
+  SETTLE_RESULTS_MAX,
+  TRANSACTION_JOBS_MAX,
+} from '@gomq/protocol/internal'
 import { reassigned } from '../groups/membership.js'
 import { resultBytes } from '../groups/settlements.js'
-import { NO_JOBS } from '../inquiries.js'
+import { NO_JOBS, NO_QUEUES } from '../inquiries.js'
 import type { OpenCall } from '../open-calls.js'
 import type { Waiter } from '../waiter.js'
 import type { TransactedMessage } from './transacted-message.js'
@@ -145,7 +153,16 @@ export class Transactions {
     if (refusal !== undefined) return waiter.reject(refusal)
     if (!reserveAll(done)) return waiter.reject(reassigned(NOT_HERE))
     const transaction: Pending = {
-      ...{ batches, ids, jobs, done, waiter, isTimed, topics: new Set(batches.map(topicOf)), isReserved: true },
+      ...{
+        batches,
+        ids,
+        jobs,
+        done,
+        waiter,
+        isTimed,
+        topics: new Set(batches.map((batch) => laneOf(topicOf(batch)))),
+        isReserved: true,
+      },
       ...{ endHold: undefined, call: undefined, requestId: undefined, isDoubted: false, deadlineMs: nowMs + waitMs },
     }
     this.#pending.add(transaction)
@@ -263,6 +280,11 @@ export class Transactions {
   #whyNotSent({ batches, ids, jobs, done }: Pick<Pending, 'batches' | 'ids' | 'jobs' | 'done'>): GomqError | undefined {
     const { hasGroups, frameBytesMax } = this.#port
     if (jobs !== undefined && !this.#port.hasFeature(JOBS_FEATURE)) return new GomqError('UNSUPPORTED_FEATURE', NO_JOBS)
+    if (
+      !this.#port.hasFeature(QUEUES_FEATURE) &&
+      jobs?.some((each) => each && (isOfQueue(each.group) || each.isUniqueWhileWaiting))
+    )
+      return new GomqError('UNSUPPORTED_FEATURE', NO_QUEUES)
     if (!hasGroups) return new GomqError('UNSUPPORTED_FEATURE', NO_TRANSACTIONS)
     if (ids !== undefined && !this.#port.hasFeature(BATCH_IDS_FEATURE))
       return new GomqError('UNSUPPORTED_FEATURE', NO_IDS)
@@ -323,9 +345,16 @@ function tooMany(count: number, what: string, countMax: number): GomqError {
 }
 
 /** The most bytes that the jobs of a batch take in the packet. */
-function bytesOfJobs({ group, ids, names, after }: BatchJobs): number {
+function bytesOfJobs({ group, ids, names, after, settings }: BatchJobs): number {
+  const settingsBytes = settings == null ? 0 : utf8Bytes(JSON.stringify(settings)) + ID_BYTES_MAX
   const namesBytes = names?.reduce((sum, name) => sum + utf8Bytes(name ?? '') + 3, 0) ?? 0
-  return utf8Bytes(group) + ID_BYTES_MAX + namesBytes + (ids.length + (after?.length ?? 0)) * JOB_ID_BYTES_MAX
+  return (
+    utf8Bytes(group) +
+    ID_BYTES_MAX +
+    settingsBytes +
+    namesBytes +
+    (ids.length + (after?.length ?? 0)) * JOB_ID_BYTES_MAX
+  )
 }
 
 /**

@@ -8,7 +8,7 @@ import {
   type Headers,
   RECORD_HEADERS_MAX,
 } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
+import { isOfQueue, NO_PRODUCER } from '@gomq/protocol/internal'
 import { storedRecord } from '../../stored-record.js'
 import type { Cause } from './causes.js'
 
@@ -41,7 +41,7 @@ const LETTER_HEADERS: ReadonlySet<string> = new Set(Object.values(DEAD_LETTER_HE
 
 /**
  * Makes dead letters for `messages`, in the same order. A letter has the value, key and headers of its message, and
- * headers that say where it comes from.
+ * headers that say where it comes from. In a queue's own topic, which no client can read, it has no value.
  */
 export function deadLetterBatches(
   deadLetterTopic: string,
@@ -71,7 +71,7 @@ export function deadLetterBatches(
     builder.append({
       timestampDeltaMs: 0,
       key: record.key,
-      value: record.isText ? decodeUtf8(record.value) : record.value,
+      value: isOfQueue(deadLetterTopic) ? '' : record.isText ? decodeUtf8(record.value) : record.value,
       headers: Object.fromEntries(headers.slice(0, RECORD_HEADERS_MAX)),
     })
   }

@@ -15,6 +15,7 @@ import {
   topicOf,
   validateGroupName,
 } from '@gomq/protocol'
+import { isOfQueue } from '@gomq/protocol/internal'
 import { checkReadsGroup } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
 import type { Connection } from '../../connection.js'
@@ -86,8 +87,10 @@ export class Joining {
   }
 
   #create(connection: Connection, packet: SessionJoinPacket, nowMs: number, progress: JoinProgress): void {
-    const { group: name, from, requestId, isSubscriber } = packet
+    const { group: name, requestId, isSubscriber } = packet
     const { state, delivery, needFeatureLevel } = this.#context
+    // A queue has no jobs before it exists.
+    const from = isOfQueue(name) ? ({ kind: 'offset', offset: delivery.highWatermark } as const) : packet.from
     const { records } = this.#consumerGroups
     const settings = completeGroupSettings(name, packet.settings)
     this.#checkRights(connection, settings, deadLetterTopicOf(name))

@@ -8,6 +8,7 @@ import {
   OffsetRanges,
   topicOf,
 } from '@gomq/protocol'
+import { isOfQueue, type JobTraits, jobTraitsOf } from '@gomq/protocol/internal'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import type { EngineContext } from '../../engine-context.js'
 import { countOf, offsetsOf, pairsOf } from '../../flat-ranges.js'
@@ -40,6 +41,7 @@ import { type LeaseKind, Leases } from './leases.js'
 import { keyAt, type MessageKey, orderNameOf } from './message-key.js'
 import { PriorityLevel } from './priority-level.js'
 import { ProgressNotes } from './progress-notes.js'
+import { queueLevels } from './queue-levels.js'
 import { ReadyQueue, type Source } from './ready-queue.js'
 import { RepeatedKeys } from './repeated-keys.js'
 import { RevokedMessages } from './revoked-messages.js'
@@ -223,6 +225,7 @@ export class MessageStates {
         handleGone: (ranges) => this.finish(ranges),
         isWindowFull: () => port.isWindowFull(),
         bufferBytes: () => port.bufferBytes(),
+        jobLevels: isOfQueue(group.name) ? queueLevels(context.state.jobs, group.name) : undefined,
       },
       group.positions,
       context.state.backlogs.of(group.name),
@@ -604,8 +607,16 @@ export class MessageStates {
     return this.#suspects.hintOf(offset) === 'begun'
   }
 
-  isLastAttempt(attempt: number): boolean {
-    return attempt >= this.#port.settings().maxAttempts
+  /** That of the group, unless the message is a job with one of its own. */
+  maxAttemptsOf(offset: number): number {
+    return this.#traitsOf(offset)?.maxAttempts ?? this.#port.settings().maxAttempts
+  }
+
+  /** Undefined: the message is no job of a queue. */
+  #traitsOf(offset: number): JobTraits | undefined {
+    const { name } = this.#group
+    const job = isOfQueue(name) ? this.#port.context.state.jobs.ofMessage(name, offset) : undefined
+    return job && jobTraitsOf(job.kind.topic)
   }
 
   /** Waiting -> ready, or dying if no attempt is left. */
@@ -876,7 +887,7 @@ export class MessageStates {
 
   /** @param cause  why its last attempt has failed; by default the recorded error */
   #handleDue(offset: number, cause?: Cause): void {
-    const [failures, { maxAttempts }] = [this.attempts.failuresOf(offset), this.#port.settings()]
+    const [failures, maxAttempts] = [this.attempts.failuresOf(offset), this.maxAttemptsOf(offset)]
     if (failures < maxAttempts) this.#makeReady(offset, offset + 1)
     else this.#giveUp(offset, cause ?? this.#lastCauseOf(offset) ?? { cause: attemptsCause(failures, maxAttempts) })
   }
@@ -951,7 +962,6 @@ export class MessageStates {
     if (this.#port.context.state.erasures.has(offset)) return this.finish([offset, offset + 1])
     if (this.isCancelled(offset)) return this.finish([offset, offset + 1])
     const { cause, details, letterCause, clientId, reason, isFinal, delayMs, atMs } = failure
-    const { maxAttempts, retry } = this.#port.settings()
     const isPostponed = reason === 'postponed'
     const count = this.attempts.failuresOf(offset) + (isPostponed ? 0 : 1)
     const followsCrash = !isSurvived(failure) && this.attempts.hasCrashed(offset)
@@ -962,8 +972,9 @@ export class MessageStates {
       const error = cause.slice(0, ERROR_LENGTH_MAX)
       this.#notes.fail({ offset, attempt: count, atMs, clientId, error, isWithheld, ...(details && { details }) })
     }
-    if (isFinal || (count >= maxAttempts && !isPostponed))
+    if (isFinal || (count >= this.maxAttemptsOf(offset) && !isPostponed))
       return this.#giveUp(offset, letterCause === undefined ? { cause, details } : { cause: letterCause }, count)
+    const retry = this.#traitsOf(offset)?.retry ?? this.#port.settings().retry
     const waitMs = delayMs ?? retryDelayMs(retry, count, this.#port.context.options.random)
     this.#noteWait(offset, { reason, failures: count, dueMs: atMs + waitMs, followsCrash })
     if (waitMs <= 0) return this.#makeReady(offset, offset + 1)

@@ -12,6 +12,7 @@ import { BacklogReader, type BacklogReaderPort } from '../backlogs/backlog-reade
 import { Backlogs } from '../backlogs/backlogs.js'
 import { type Demand, TenantQueues, type TenantQueuesPort, type TenantTurn } from '../tenants/tenant-queues.js'
 import { PriorityLevel } from './priority-level.js'
+import type { QueueLevels } from './queue-levels.js'
 import { Redeliveries } from './redeliveries.js'
 
 /** Where the next messages come from. The first slice has them. */
@@ -32,13 +33,15 @@ export interface ReadyQueuePort extends Omit<BacklogReaderPort, 'handleBatches' 
   waitsForRecord(): boolean
   isWindowFull(): boolean
   bufferBytes(): number
+  /** Only for a queue. */
+  readonly jobLevels?: QueueLevels | undefined
 }
 
 /**
  * The messages that a group can hand out: the highest priority first, and within a priority the redeliveries that
  * are read before new messages. Reads ahead for both.
  *
- * The priority of a redelivery is not stored. So it begins at the highest level, and moves one level down each time
+ * The priority of a redelivery is stored only in a queue. Elsewhere it begins at the highest level, and moves one level down each time
  * that a read of the level's topics does not find it.
  *
  * In a group with tenants all these messages go on to {@link TenantQueues} at once, which chooses among them.
@@ -90,7 +93,10 @@ export class ReadyQueue {
 
   /** Adds the messages in [from, to), which were handed out before. */
   addAgain(from: number, to: number): void {
-    this.#levels[0]!.redeliveries.add(from, to)
+    const { jobLevels } = this.#port
+    if (jobLevels === undefined) return this.#levels[0]!.redeliveries.add(from, to)
+    for (let offset = from; offset < to; offset++)
+      this.#levels[jobLevels.levelAt(offset)]!.redeliveries.add(offset, offset + 1)
   }
 
   /** Removes the redeliveries in [from, to). @returns those that were here, as half-open ranges */
@@ -239,6 +245,8 @@ export class ReadyQueue {
     this.#levels = (stored?.reach ?? positions).map(
       (position) => new PriorityLevel(position, port.highWatermark, new Redeliveries(port)),
     )
+    for (const [index, level] of this.#levels.entries())
+      if (port.jobLevels?.isEmpty(index)) level.advance(port.highWatermark, port.highWatermark)
     for (const ranges of [again, queued]) for (const [from, to] of pairsOf(ranges)) this.addAgain(from, to)
     this.#backlogs = new Backlogs(stored?.table.values() ?? [], positions, port.queueRangesMax)
     this.#reader = new BacklogReader(this.#backlogs, {

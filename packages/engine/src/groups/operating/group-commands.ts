@@ -1,10 +1,13 @@
 import {
   completeGroupSettings,
+  deadLetterTopicOf,
   GomqError,
   type GroupSettingsPart,
   type Offset,
   validateGroupName,
 } from '@gomq/protocol'
+import { isOfQueue, queueOf, shown } from '@gomq/protocol/internal'
+import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
 import { GROUPS_MAX } from '../../limits.js'
@@ -48,7 +51,13 @@ export class GroupCommands {
    * @param position  where a new group begins; the end of the log by default
    * @throws GomqError INVALID_ARGUMENT, INVALID_FILTER, INVALID_TOPIC, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
    */
-  put(name: string, change: GroupChange, position: Offset | undefined, nowMs: number, onCommitted?: () => void): void {
+  put(
+    name: string,
+    change: GroupChange,
+    position: Offset | undefined,
+    nowMs: number,
+    onCommitted?: Reply<undefined>,
+  ): void {
     validateGroupName(name)
     const { state, delivery, needFeatureLevel } = this.#context
     const { records } = this.#consumerGroups
@@ -63,11 +72,30 @@ export class GroupCommands {
     needFeatureLevel(GROUPS_LEVEL, 'a consumer group', nowMs)
     const more = change.isPaused === false ? records.endOfPause(name, null, nowMs) : []
     if (known !== undefined) records.changeSettings(name, group, { isOperator: true, more }, nowMs, onCommitted)
-    else records.change(name, newGroupRecords(name, group, position ?? delivery.highWatermark), nowMs, onCommitted)
+    else
+      records.change(
+        name,
+        newGroupRecords(name, group, (isOfQueue(name) ? undefined : position) ?? delivery.highWatermark),
+        nowMs,
+        onCommitted,
+      )
+  }
+
+  /**
+   * Makes the group of a queue unless it exists, for a user who may add jobs. It is in the log before what follows.
+   * @param principal  undefined: the broker itself
+   * @throws GomqError  as {@link put}; NOT_AUTHORIZED
+   */
+  makeQueue(name: string, settings: GroupSettingsPart, principal: Principal | undefined, nowMs: number): void {
+    const { records } = this.#consumerGroups
+    if ((records.changing.has(name) ? records.coming(name) : this.#context.state.groups.get(name)) !== undefined) return
+    const { deadLetterTopic } = completeGroupSettings(name, settings)
+    if (deadLetterTopic !== deadLetterTopicOf(name)) principal?.publishes(deadLetterTopic)
+    this.put(name, { ...settings, by: 'its first job' }, undefined, nowMs)
   }
 
   /** Pauses or resumes a group. Its consumers stay members. @throws GomqError NO_SUCH_GROUP */
-  pause(name: string, isPaused: boolean, nowMs: number, onCommitted?: () => void): void {
+  pause(name: string, isPaused: boolean, nowMs: number, onCommitted?: Reply<undefined>): void {
     const { settings } = this.#consumerGroups.records.coming(name) ?? this.#of(name)
     const { records } = this.#consumerGroups
     const more = isPaused ? [] : records.endOfPause(name, null, nowMs)
@@ -81,6 +109,11 @@ export class GroupCommands {
    */
   seek(name: string, position: Offset, nowMs: number, onCommitted?: Reply<undefined>): void {
     this.#of(name)
+    if (isOfQueue(name))
+      throw new GomqError(
+        'INVALID_ARGUMENT',
+        `the queue ${shown(queueOf(name))} has no position to move; retry or remove its jobs`,
+      )
     const { highWatermark, logStartOffset } = this.#context.delivery
     if (position > highWatermark)
       throw new GomqError(

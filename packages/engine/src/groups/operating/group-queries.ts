@@ -5,6 +5,7 @@ import {
   type Offset,
   PacketType,
   type RetryreqPacket,
+  type TenantInfo,
   topicOf,
 } from '@gomq/protocol'
 import type { TenantreqPacket } from '@gomq/protocol/internal'
@@ -129,7 +130,7 @@ export class GroupQueries {
     if (change === null) {
       checkReadsGroup(principal, this.#groupOf(name))
       return this.#commands.tenants.list(name, tenant ?? undefined, countMax, (tenants) =>
-        send(connection.id, { type, requestId, tenants }),
+        send(connection.id, { type, requestId, tenants: connection.knowsLevel5 ? tenants : tenants.map(withoutBurst) }),
       )
     }
     calls.once(
@@ -149,4 +150,9 @@ export class GroupQueries {
     if (group === undefined) throw noSuchGroup(name)
     return group
   }
+}
+
+/** Clients before 0.5.0 cannot decode a rate with a burst. */
+function withoutBurst(tenant: TenantInfo): TenantInfo {
+  return { ...tenant, rate: tenant.rate && { count: tenant.rate.count, perMs: tenant.rate.perMs } }
 }

@@ -1,5 +1,5 @@
 import { appendTimeMsOf, GomqError, type TenantChange, type TenantInfo } from '@gomq/protocol'
-import { shortTenant, validateTenantChange } from '@gomq/protocol/internal'
+import { hasBurst, QUEUES_LEVEL, shortTenant, validateTenantChange } from '@gomq/protocol/internal'
 import { noSuchGroup } from '../../access/group-access.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -64,6 +64,7 @@ export class TenantCommands {
         'LIMIT_EXCEEDED',
         `${TENANT_OWN_LIMITS_MAX} tenants of the group are paused or have limits of their own, the limit; give some the group's limits again`,
       )
+    if (hasBurst(change)) this.#context.needFeatureLevel(QUEUES_LEVEL, 'a rate with a burst', nowMs)
     const records: TenantRecord[] = [{ kind: 'tenantLimits', name, tenant, inWorkMax, rate, isPaused }]
     if (change.isPaused === false) records.push(...this.#groups.records.endOfPause(name, tenant, nowMs))
     this.#context.queue.appendControl([...records, ...recordsOf(onCommitted, 1)], nowMs, () => {

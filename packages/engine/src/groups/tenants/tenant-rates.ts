@@ -26,17 +26,19 @@ export class TenantRates {
   nextMsOf(tenant: string, rate: Rate, nowMs: number): number {
     const limiter = this.#limiters.get(tenant)
     if (limiter === undefined) return this.#inheritedMs + restMsOf(rate)
-    limiter.setRate(rate.count, rate.perMs)
+    limiter.setRate(rate.count, rate.perMs, rate.burst)
     return limiter.leftAt(nowMs) < 1 ? limiter.nextMsFrom(nowMs) : nowMs
   }
 
   /** Counts a delivery. */
   take(tenant: string, rate: Rate, nowMs: number): void {
     let limiter = this.#limiters.get(tenant)
-    if (limiter === undefined) this.#limiters.set(tenant, (limiter = new RateLimiter(rate.count, rate.perMs, nowMs)))
+    const { count, perMs, burst } = rate
+    const startMs = burst === undefined ? nowMs : this.#inheritedMs
+    if (limiter === undefined) this.#limiters.set(tenant, (limiter = new RateLimiter(count, perMs, startMs, burst)))
     limiter.leftAt(nowMs)
     limiter.take(1, nowMs)
-    this.#rested.set(tenant, nowMs + restMsOf(rate))
+    this.#rested.set(tenant, nowMs + (burst === undefined ? restMsOf(rate) : perMs))
   }
 
   handleTick(nowMs: number): void {

@@ -149,6 +149,11 @@ export class Groups implements Feature {
     for (const { open } of this.#byName.values()) yield* offsetsOf(open.toArray()) as Iterable<Offset>
   }
 
+  /** The dead letters of the messages that are still dead. Reads the state while it is iterated. */
+  *letterOffsets(): Generator<Offset> {
+    for (const { dead } of this.#byName.values()) yield* dead.values() as Iterable<Offset>
+  }
+
   apply(record: GroupRecord | ErasureRecord, offset: number): void {
     if (record.kind === 'erasure') this.#forgetErrors(record)
     else if (record.kind === 'group') this.#put(record, offset + 1)

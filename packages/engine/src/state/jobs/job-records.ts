@@ -1,5 +1,6 @@
+import { isOfQueue, QUEUES_LEVEL } from '@gomq/protocol/internal'
 import type { RecordFormats } from '../feature.js'
-import { type JobKind, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'
+import { type JobKind, type JobRun, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'
 
 /** Feature level of a log that may hold jobs, and cancellations of messages that their group has not reached. */
 export const JOBS_LEVEL = 4
@@ -22,9 +23,17 @@ export interface JobChange extends JobStep {
   readonly key: number
 }
 
+/** Attempts that have begun, and the last progress of attempts that have ended. Earlier versions skip it. */
+export interface JobRunsRecord {
+  readonly kind: 'jobRuns'
+  readonly runs: readonly (JobRun & { readonly keys: readonly number[] })[]
+  readonly progress: readonly (readonly [key: number, value: Uint8Array])[]
+}
+
 /** Records of jobs. Each assigns and counts nothing, so a part of the log may be applied twice. */
 export type JobRecord =
   | JobsAddedRecord
+  | JobRunsRecord
   | { readonly kind: 'jobsChanged'; readonly changes: readonly JobChange[] }
   | { readonly kind: 'jobsForgotten'; readonly keys: readonly number[] }
   /**
@@ -48,6 +57,7 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   jobsAdded: {
     type: 62,
     level: JOBS_LEVEL,
+    levelOf: ({ jobKind }) => (isOfQueue(jobKind.group) ? QUEUES_LEVEL : JOBS_LEVEL),
     toBody: ({ jobKind: { group, topic, user, keepMs, ttlMs }, offset, stage, atMs, ids, names, wait }) => [
       [group, topic, user, keepMs, ttlMs],
       ...[offset, STAGES.indexOf(stage), atMs, ids, names, wait?.after ?? null, wait?.dueMs ?? 0],
@@ -85,6 +95,20 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
         })
       return { kind: 'jobsChanged', changes }
     },
+  },
+  jobRuns: {
+    type: 144,
+    toBody: ({ runs, progress }) => [runs.map((run) => [run.begunMs, run.attempt, run.worker, run.keys]), progress],
+    fromBody: ([runs, progress]) => ({
+      kind: 'jobRuns',
+      runs: (runs as [number, number, string, number[]][]).map(([begunMs, attempt, worker, keys]) => ({
+        begunMs,
+        attempt,
+        worker,
+        keys,
+      })),
+      progress,
+    }),
   },
   jobsForgotten: {
     type: 64,

@@ -1,7 +1,7 @@
 import { readU32 } from '@gomq/protocol'
 import { CHUNK_BITS, CHUNK_MASK, NO_ROW, RowIndex } from '../producers/row-index.js'
 import { sipHash } from '../producers/sip-hash.js'
-import { type JobKind, type JobStep, STAGES } from './job.js'
+import { type JobKind, type JobRun, type JobStep, STAGES } from './job.js'
 
 /** Places in a row, counted in numbers of 8 bytes. The id is stored as two halves of 48 bits. */
 const [ID_HIGH, ID_LOW, KEY, OFFSET, AT_MS, DETAIL, FINISHER] = [0, 1, 2, 3, 4, 5, 6]
@@ -19,6 +19,7 @@ export class JobRows {
   readonly #integers: Int32Array[] = []
   /** Undefined for a free row. */
   readonly #kinds: (JobKind | undefined)[] = []
+  readonly #runs: (JobRun | undefined)[] = []
   readonly #free: number[] = []
   readonly #secret = new Int32Array(4)
   readonly #digest = new Int32Array(4)
@@ -75,6 +76,14 @@ export class JobRows {
     return this.#kinds[row]!
   }
 
+  runAt(row: number): JobRun | undefined {
+    return this.#runs[row]
+  }
+
+  setRun(row: number, run: JobRun): void {
+    this.#runs[row] = run
+  }
+
   stepAt(row: number): JobStep {
     const packed = this.#integer(row, ATTEMPT_AND_STAGE)
     return {
@@ -85,6 +94,10 @@ export class JobRows {
       detail: this.#number(row, DETAIL),
       finisher: this.#number(row, FINISHER) || undefined,
     }
+  }
+
+  offsetAt(row: number): number {
+    return this.#number(row, OFFSET)
   }
 
   setStep(row: number, { stage, offset, atMs, attempt, detail, finisher }: JobStep): void {
@@ -104,6 +117,7 @@ export class JobRows {
       this.#integers.push(new Int32Array(chunk.buffer))
     }
     this.#kinds[row] = kind
+    this.#runs[row] = undefined
     const [high, low] = halvesOf(id)
     this.#setNumber(row, ID_HIGH, high)
     this.#setNumber(row, ID_LOW, low)
@@ -118,6 +132,7 @@ export class JobRows {
 
   remove(row: number): void {
     this.#kinds[row] = undefined
+    this.#runs[row] = undefined
     this.#free.push(row)
     for (const index of [this.#byId, this.#byKey]) {
       index.unlink(row)

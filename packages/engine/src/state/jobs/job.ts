@@ -47,6 +47,7 @@ export interface JobKind {
   readonly topic: string
   /** Who added the job; null: no particular user. */
   readonly user: string | null
+  /** 0: as the setting `keep` of its queue says. */
   readonly keepMs: number
   /** 0: its message does not expire. */
   readonly ttlMs: number
@@ -76,6 +77,15 @@ export interface JobStep {
    * also if a broker before 0.5.0 has stored the end.
    */
   readonly finisher?: number | undefined
+}
+
+/** An attempt of a job. */
+export interface JobRun {
+  /** When its worker began, or got it if the start was not reported, ms since 1970. */
+  readonly begunMs: number
+  readonly attempt: number
+  /** The client id of the worker. */
+  readonly worker: string
 }
 
 /** A copy of a job as it was at one moment. */

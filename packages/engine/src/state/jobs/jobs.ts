@@ -1,5 +1,5 @@
 import type { Offset } from '@gomq/protocol'
-import { isJobEnd, JOB_ID_PATTERN } from '@gomq/protocol/internal'
+import { isJobEnd, isOfQueue, JOB_ID_PATTERN, jobTraitsOf } from '@gomq/protocol/internal'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { OffsetNumbers } from '../offset-numbers.js'
 import { NO_ROW } from '../producers/row-index.js'
@@ -7,6 +7,7 @@ import type { Row, StateRows } from '../state-rows.js'
 import { type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL, STAGES } from './job.js'
 import { JOB_RECORDS, JOBS_LEVEL, type JobRecord, type JobsAddedRecord } from './job-records.js'
 import { JobRows } from './job-rows.js'
+import { JobRuns } from './job-runs.js'
 
 /** Number of recent kinds that later jobs can share. */
 const KINDS_MAX = 1_024
@@ -17,6 +18,8 @@ export interface GroupJobs {
   count: number
   /** Number of delayed and blocked jobs. */
   unpublishedCount: number
+  /** Only for a queue: the number of its published open jobs with each priority. */
+  readonly queuedCounts: number[] | undefined
   /** The key of each open job, by the offset of its message. */
   readonly open: OffsetNumbers
   /** The key of the open job with each name, or else of the newest. */
@@ -34,14 +37,16 @@ export interface GroupJobs {
 /** The jobs that are open, or have ended and are still kept. Committed state. */
 export class Jobs implements Feature {
   readonly records: RecordFormats<JobRecord> = JOB_RECORDS
+  readonly rows: JobRows = new JobRows()
+  readonly runs: JobRuns = new JobRuns(this.rows)
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 62, level: JOBS_LEVEL, entries: () => this.#jobRows(), restore: (rows) => this.#restoreJob(rows) },
     { kind: 63, level: JOBS_LEVEL, entries: () => this.#groupRows(), restore: (rows) => this.#restoreGroup(rows) },
     { kind: 153, isSkippable: true, entries: () => this.#purgeRows(), restore: (rows) => this.#restorePurge(rows) },
     { kind: 154, isSkippable: true, entries: () => this.#doneRows(), restore: (rows) => this.#restoreDone(rows) },
+    this.runs.snapshot,
   ]
-  readonly rows: JobRows = new JobRows()
-  /** Gets every control record after it is applied, while there are jobs. Only a leader sets it. */
+  /** Gets every control record after it is applied. Only a leader sets it. */
   watcher: ((record: object) => void) | undefined
   readonly #groups = new Map<string, GroupJobs>()
   readonly #names = new Map<number, string>()
@@ -53,6 +58,8 @@ export class Jobs implements Feature {
   readonly #kinds = new Map<string, JobKind>()
   readonly #onCancelled: (group: string, offset: number) => void
   #openCount = 0
+  /** Number of jobs of queues, and of the dead ones among them. */
+  readonly #ofQueues = { all: 0, dead: 0 }
 
   /** @param onCancelled  gets the message of each cancelled job whose group must not hand it out */
   constructor(onCancelled: (group: string, offset: number) => void) {
@@ -65,6 +72,11 @@ export class Jobs implements Feature {
 
   get openCount(): number {
     return this.#openCount
+  }
+
+  /** Number of jobs that are never forgotten to make room: the open ones, and the dead ones of queues. */
+  get lastingCount(): number {
+    return this.#openCount + this.#ofQueues.dead
   }
 
   get groupNames(): Iterable<string> {
@@ -132,19 +144,23 @@ export class Jobs implements Feature {
   }
 
   get pinnedCount(): number {
-    return this.#openCount + this.#results.size
+    return this.#openCount + this.#ofQueues.all + this.#results.size
   }
 
-  /** The messages of open jobs, and the kept results. Reads the state while it is iterated. */
+  /** The messages of open jobs and of all jobs of queues, and the kept results. Reads the state while it is iterated. */
   *pinnedOffsets(): Generator<Offset> {
-    for (const { open } of this.#groups.values()) yield* open.keys() as Iterable<Offset>
+    for (const [name, { open }] of this.#groups) if (!isOfQueue(name)) yield* open.keys() as Iterable<Offset>
+    // A job keeps its row in every state, so none is missed while it ends or is retried.
+    if (this.#ofQueues.all > 0)
+      for (const row of this.rows.rows())
+        if (isOfQueue(this.rows.kindAt(row).group)) yield this.rows.offsetAt(row) as Offset
     yield* this.#results.keys() as Iterable<Offset>
   }
 
   apply(record: JobRecord): void {
     if (record.kind === 'jobsAdded') this.#addAll(record)
-    if (this.count === 0) return
-    if (record.kind === 'jobsChanged') for (const change of record.changes) this.#change(change.key, change)
+    else if (record.kind === 'jobRuns') this.runs.apply(record)
+    else if (record.kind === 'jobsChanged') for (const change of record.changes) this.#change(change.key, change)
     else if (record.kind === 'jobsForgotten') for (const key of record.keys) this.#forget(key)
     else if (record.kind === 'jobsDropped') {
       const group = this.#groups.get(record.group)
@@ -168,7 +184,8 @@ export class Jobs implements Feature {
     if (group === undefined) {
       const names = { byName: new Map(), namesakes: new Map() }
       const dropped = { skippedBefore: 0, purgedBefore: 0, deletedBefore: 0 }
-      group = { count: 0, unpublishedCount: 0, open: new OffsetNumbers(), ...names, ...dropped }
+      const queuedCounts = isOfQueue(kind.group) ? [] : undefined
+      group = { count: 0, unpublishedCount: 0, queuedCounts, open: new OffsetNumbers(), ...names, ...dropped }
       this.#groups.set(kind.group, group)
     }
     group.count++
@@ -194,6 +211,7 @@ export class Jobs implements Feature {
     this.#leave(row, key)
     this.#names.delete(key)
     this.#waits.delete(key)
+    this.runs.forget(key)
     this.rows.remove(row)
     if (--group.count === 0) this.#groups.delete(groupName)
   }
@@ -204,6 +222,7 @@ export class Jobs implements Feature {
     const { group: groupName } = this.rows.kindAt(row)
     const group = this.#groups.get(groupName)!
     this.rows.setStep(row, step)
+    this.#countForQueue(group, row, stage, 1)
     if (stage === 'delayed' || stage === 'blocked') group.unpublishedCount++
     if (stage === 'cancelled') this.#onCancelled(groupName, offset)
     if (offset !== key) this.#moved.set(offset, key)
@@ -235,6 +254,16 @@ export class Jobs implements Feature {
     const group = this.#groups.get(this.rows.kindAt(row).group)!
     if (stage === 'delayed' || stage === 'blocked') group.unpublishedCount--
     if (group.open.delete(offset)) this.#openCount--
+    this.#countForQueue(group, row, stage, -1)
+  }
+
+  #countForQueue({ queuedCounts }: GroupJobs, row: number, stage: JobStep['stage'], change: 1 | -1): void {
+    if (queuedCounts === undefined) return
+    this.#ofQueues.all += change
+    if (stage === 'dead') this.#ofQueues.dead += change
+    if (stage !== 'queued') return
+    const { priority = 0 } = jobTraitsOf(this.rows.kindAt(row).topic)
+    queuedCounts[priority] = (queuedCounts[priority] ?? 0) + change
   }
 
   #shared(kind: JobKind): JobKind {

@@ -1,6 +1,7 @@
 import { type GroupSetting, type GroupSettings, mapGroupSettings } from '../../group-setting-table.js'
 import type { GroupSettingsPart } from '../../group-settings.js'
 import { validateGroupName } from '../../group-settings.js'
+import { KEEP_COUNT_MAX } from '../../keep.js'
 import {
   FILTERS_PER_SUBSCRIBE_MAX,
   GROUP_DELAY_MS_MAX,
@@ -17,7 +18,7 @@ import type { Shapes } from '../shape.js'
 import { parseDuration } from '../units.js'
 import { DURATION_PATTERN } from './amount.js'
 
-/** Some settings of a group. `false` removes a rate or tenants. */
+/** Some settings of a group. `false` removes `rate`, `tenants` or `keep`. */
 export type SomeGroupSettings = { readonly [K in keyof GroupSettings]?: Exclude<GroupSettingsPart[K], null> }
 
 /** Shapes of the settings of a group. */
@@ -46,7 +47,7 @@ export const GROUP_SETTINGS_FIELDS: Fields<SomeGroupSettings> = mapGroupSettings
 export const RATE_FIELD: Field<Rate | false> = GROUP_SETTINGS_FIELDS.rate as Field<Rate | false>
 
 function isRemovable({ kind }: GroupSetting): boolean {
-  return kind === 'rate' || kind === 'tenants'
+  return kind === 'rate' || kind === 'tenants' || kind === 'keep'
 }
 
 function orFalse({ description, ...schema }: JsonSchema): JsonSchema {
@@ -65,6 +66,9 @@ function inNumbers(setting: GroupSetting, value: unknown): unknown {
   if (setting.kind === 'rate') return withNumber(value)
   if (setting.kind === 'tenants' && isObject(value) && 'rate' in value)
     return { ...value, rate: withNumber(value.rate) }
+  const withTime = (limit: unknown) => (isObject(limit) && 'ms' in limit ? { ...limit, ms: number(limit.ms) } : limit)
+  if (setting.kind === 'keep' && isObject(value) && !Array.isArray(value))
+    return Object.fromEntries(Object.entries(value).map(([end, limit]) => [end, withTime(limit)]))
   if (setting.kind !== 'retry' || typeof value !== 'object' || Array.isArray(value)) return value
   const delays = Object.entries(value!).map(([name, delay]) => [
     name,
@@ -79,7 +83,7 @@ function isObject(value: unknown): value is object {
 
 function rateSchema(time: JsonSchema): JsonSchema {
   const count: JsonSchema = { type: 'integer', minimum: 1, maximum: GROUP_IN_WORK_MAX }
-  return objectSchema({ count, perMs: { ...time, minimum: 1, maximum: RATE_PER_MS_MAX } })
+  return objectSchema({ count, perMs: { ...time, minimum: 1, maximum: RATE_PER_MS_MAX }, burst: count }, ['burst'])
 }
 
 function schemaOf(setting: GroupSetting, time: JsonSchema = { type: 'integer' }): JsonSchema {
@@ -113,6 +117,11 @@ function schemaOf(setting: GroupSetting, time: JsonSchema = { type: 'integer' })
       return { type: 'string', minLength: 1, description }
     case 'rate':
       return { ...rateSchema(time), description }
+    case 'keep': {
+      const count: JsonSchema = { type: 'integer', minimum: 0, maximum: KEEP_COUNT_MAX }
+      const limit = objectSchema({ count, ms: { ...time, minimum: 0, maximum: GROUP_DELAY_MS_MAX } }, ['count', 'ms'])
+      return { ...objectSchema({ done: limit, dead: limit }, ['done', 'dead']), description }
+    }
     case 'tenants': {
       const by: JsonSchema = {
         oneOf: [{ const: 'key' }, objectSchema({ topicLevel: { type: 'integer', minimum: 1 } })],
@@ -126,7 +135,13 @@ function schemaOf(setting: GroupSetting, time: JsonSchema = { type: 'integer' })
 /** The name of a group, checked by the rules of the protocol. */
 export function groupName(description: string): Field<string> {
   return {
-    schema: { type: 'string', minLength: 1, maxLength: GROUP_NAME_BYTES_MAX, pattern: '^[^/+#]+$', description },
+    schema: {
+      type: 'string',
+      minLength: 1,
+      maxLength: GROUP_NAME_BYTES_MAX,
+      pattern: '^([^/+#]+|\\$queues/[^+#]+)$',
+      description,
+    },
     parse: (value) => {
       validateGroupName(value as string)
       return value as string

@@ -1,17 +1,18 @@
 import type { Rate, TenantInfo, TenantSettings } from '../../tenants.js'
 import { durationText, parseDuration } from '../units.js'
 
-/** A rate as people write it: `30/1m`, or `none`. */
+/** A rate as people write it: `30/1m`, `100/1h+20` with a burst of 20, or `none`. */
 export function rateText(rate: Rate | false | undefined): string {
-  return rate ? `${rate.count}/${durationText(rate.perMs)}` : 'none'
+  return rate ? `${rate.count}/${durationText(rate.perMs)}${rate.burst ? `+${rate.burst}` : ''}` : 'none'
 }
 
 /** The reverse of {@link rateText}; `30/min` works too. Undefined: the text is no rate. Ranges are not checked. */
 export function parseRate(text: string): Rate | false | undefined {
   if (text.trim() === 'none') return false
-  const [, count, number = '1', unit] = /^\s*(\d{1,15})\s*\/\s*(\d)?(.+)$/.exec(text) ?? []
+  const [, count, number = '1', unit, burst] =
+    /^\s*(\d{1,15})\s*\/\s*(\d)?([^+]+)(?:\+\s*(\d{1,15})\s*)?$/.exec(text) ?? []
   const perMs = unit === undefined ? undefined : parseDuration(number + unit)
-  return perMs === undefined ? undefined : { count: Number(count), perMs }
+  return perMs === undefined ? undefined : { count: Number(count), perMs, ...(burst && { burst: Number(burst) }) }
 }
 
 /** Tenants as people write them: `key`, `topic-level=2,in-work-max=5,rate=30/1m`, or `none`. */

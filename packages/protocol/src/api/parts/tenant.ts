@@ -1,5 +1,5 @@
 import type { Rate, TenantInfo } from '../../tenants.js'
-import { boolean, count, literal, nullable, object, type Shape, string } from '../shape.js'
+import { boolean, count, literal, nullable, object, optional, type Shape, string } from '../shape.js'
 
 /** A tenant of a group. */
 export const TENANT: Shape<TenantInfo> = object<TenantInfo>({
@@ -15,7 +15,14 @@ export const TENANT: Shape<TenantInfo> = object<TenantInfo>({
   ),
   inWorkMax: count('The limit that applies to it; 0: none.'),
   rate: nullable(
-    object<Rate>({ count: count('Messages.'), perMs: count('In so many ms.') }, 'The rate that applies to it.'),
+    object<Rate>(
+      {
+        count: count('Messages.'),
+        perMs: count('In so many ms.'),
+        burst: optional(count('How many may follow each other at once.')),
+      },
+      'The rate that applies to it.',
+    ),
   ),
   hasOwnLimits: boolean('Whether one of the two was set for this tenant alone.'),
   isPaused: boolean('Whether it is paused until somebody resumes it.'),

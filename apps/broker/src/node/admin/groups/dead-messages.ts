@@ -12,12 +12,10 @@ const NO_LETTER = { topic: null, key: null, cause: null, attempts: null, diedAt:
 
 /** Reads the content of dead letters. */
 export class DeadLetters {
-  readonly #broker: Broker
   readonly #requester: Requester
   readonly #batches: StoredBatches
 
   constructor(broker: Broker, requester: Requester) {
-    this.#broker = broker
     this.#requester = requester
     this.#batches = new StoredBatches(broker)
   }
@@ -28,7 +26,10 @@ export class DeadLetters {
    */
   async describe({ offset, letterOffset, error, details }: DeadMessageView): Promise<DeadLetterInfo> {
     const batch = await this.#batches.at(letterOffset)
-    const letter = batch === undefined ? NO_LETTER : this.#letterOf(offset, letterOffset, batch)
+    let letter = batch === undefined ? NO_LETTER : this.#letterOf(offset, letterOffset, batch)
+    // The topic of the letter was deleted, or a policy removed it under an earlier release. The message is still kept.
+    const own = letter.topic === null ? await this.#batches.at(offset) : undefined
+    if (own !== undefined) letter = this.#letterOf(offset, offset, own)
     const isShown = letter.topic !== null && maySeeMessage(this.#requester, letter.topic)
     return {
       offset,
@@ -38,10 +39,10 @@ export class DeadLetters {
   }
 
   #letterOf(offset: Offset, letterOffset: Offset, batch: Uint8Array): Omit<DeadLetterInfo, 'offset' | 'letterOffset'> {
-    // The message is itself the dead letter of another group. Its cause, attempts and time of death belong to that
-    // group, so they are left out.
+    // If the message is itself the dead letter of another group, its cause, attempts and time of death belong to that
+    // group. So they are left out.
     if (letterOffset === offset) return { ...NO_LETTER, topic: topicOf(batch), key: letterIn(batch, offset).key }
-    return this.#broker.listing.isDead(topicOf(batch), batch) ? NO_LETTER : letterIn(batch, letterOffset)
+    return letterIn(batch, letterOffset)
   }
 }
 

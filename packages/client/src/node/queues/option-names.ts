@@ -1,0 +1,61 @@
+import { GomqError } from '@gomq/protocol'
+import { shown } from '@gomq/protocol/internal'
+import { closest, isRecord, refuse } from '../option-rules.js'
+
+const SETTING = 'give it to mq.queue(name, { … })'
+const WORKER = 'give it to queue.work(handler, { … })'
+const TRAIT = 'give it to queue.add(value, { … })'
+
+/** What to write in place of an option of BullMQ, of pg-boss, of a group, or of another call of a queue. */
+const ADVICE: ReadonlyMap<string, string> = new Map([
+  ['attempts', 'write maxAttempts, for the queue or for one job'],
+  ['retryLimit', 'write maxAttempts, which also counts the first attempt'],
+  ['backoff', 'write retry: { firstMs, maxMs } or retry: { delaysMs }, for the queue or for one job'],
+  ['retryDelay', 'write retry: { delaysMs }'],
+  ['jobId', 'give unique to add, and find the job with queue.find; dedupeId also holds after its end'],
+  ['singletonKey', 'give unique to add'],
+  ['deduplication', 'give unique or dedupeId to add'],
+  ['removeOnComplete', 'give keep: { done: { count, ms } } to mq.queue'],
+  ['removeOnFail', 'give keep: { dead: { count, ms } } to mq.queue'],
+  ['delay', 'give delayMs to add'],
+  ['startAfter', 'give delayMs or deliverAt to add'],
+  ['name', 'give kind to add'],
+  ['data', 'write value'],
+  ['opts', 'put options such as delayMs beside the value'],
+  ['parent', 'add the children first, and give after to the parent'],
+  ['repeat', 'use queue.schedule'],
+  ['lifo', 'the oldest job goes first; give urgent ones a priority'],
+  ['limiter', 'give rate: { count, perMs } to mq.queue'],
+  ['ratePerSec', 'give rate: { count, perMs: 1000 } to mq.queue'],
+  ['lockDuration', 'give ackTimeoutMs to mq.queue'],
+  ['defaultJobOptions', 'give maxAttempts, retry and keep to mq.queue itself'],
+  ['connection', 'the queue uses the connection of its client'],
+  ['from', 'a queue skips nothing, so leave it out'],
+  ['group', 'a queue has a group of its own, so leave it out'],
+  ['orderBy', 'jobs with the same key always keep their order, so leave it out'],
+  ['priorities', 'give priority to add'],
+  ...['maxAttempts', 'retry', 'ackTimeoutMs', 'inWorkMax', 'rate', 'keep', 'deadLetterTopic', 'tenants', 'schema'].map(
+    (name) => [name, SETTING] as const,
+  ),
+  ...['concurrency', 'batch', 'prefetch'].map((name) => [name, WORKER] as const),
+  ...['priority', 'unique', 'delayMs', 'keepMs'].map((name) => [name, TRAIT] as const),
+])
+
+/**
+ * Refuses the options that a call of a queue does not have. Older calls only warn, because released programs may pass
+ * fields of their own.
+ * @throws GomqError INVALID_ARGUMENT  says what to write instead
+ */
+export function checkNames<Options extends object>(call: string, options: Options, known: readonly string[]): Options {
+  if (!isRecord(options)) {
+    const hint = call === 'add' ? ', after the value; a name for the job is the option kind' : ''
+    refuse(`the last argument of ${call}`, options, `an object of options${hint}`)
+  }
+  for (const [name, value] of Object.entries(options)) {
+    if (value === undefined || known.includes(name)) continue
+    const meant = closest(name, known)
+    const advice = ADVICE.get(name) ?? (meant === undefined ? `it has ${known.join(', ')}` : `did you mean ${meant}?`)
+    throw new GomqError('INVALID_ARGUMENT', `${call} has no option ${shown(name)}; ${advice}`)
+  }
+  return options
+}

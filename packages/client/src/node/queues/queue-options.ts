@@ -1,0 +1,93 @@
+import { completeGroupSettings, type GroupSettingsPart, type TenantSettings } from '@gomq/protocol'
+import { groupOfQueue, type JobTraits, jobTopicOf, tenantLevelOf } from '@gomq/protocol/internal'
+import type { GroupOptions } from '../groups/group-options.js'
+import type { WorkerOptions } from '../groups/worker.js'
+import type { JobCommit } from '../jobs/job.js'
+import { JOB_OPTION_NAMES, type JobOptions, jobRequest } from '../jobs/job-options.js'
+import { isRecord, refuse } from '../option-rules.js'
+import type { StandardSchema } from '../typed/standard-schema.js'
+import { checkNames } from './option-names.js'
+
+/** The settings of a queue that a group has too. */
+type SharedSetting = 'ackTimeoutMs' | 'maxAttempts' | 'retry' | 'inWorkMax' | 'rate' | 'keep'
+
+/**
+ * The settings of a queue. The first `add` makes the queue with them. After that only a worker changes them, when it
+ * starts; those that it leaves out stay as they are.
+ */
+export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
+  /** A topic that gets a copy of each dead job. By default there is none: the job itself stays in the queue. */
+  readonly deadLetterTopic?: string
+  /**
+   * Gives the next free worker a job of the `tenant` that has the fewest in work. `true` sets no limits, and `false`
+   * ends the sharing.
+   */
+  readonly tenants?: Omit<TenantSettings, 'by'> | boolean
+  /** Checks each value when it is added and when a worker gets it. A job that does not match is dead at once. */
+  readonly schema?: StandardSchema
+}
+
+/** Options of `queue.add`. */
+export interface QueueJobOptions extends Omit<JobOptions, 'keepMs'>, JobTraits {
+  /** Replaces `keep.done.ms` of the queue for this job: a second to 30 days. */
+  readonly keepMs?: number | undefined
+}
+
+/** Options of `queue.work`. */
+export type QueueWorkerOptions = Pick<WorkerOptions, 'concurrency' | 'timeoutMs' | 'signal' | 'prefetch'>
+
+/** A queue whose options are checked. */
+export interface QueueTarget {
+  readonly name: string
+  readonly group: string
+  /** Null: the program names none. */
+  readonly settings: GroupSettingsPart | null
+  readonly schema: StandardSchema | undefined
+}
+
+/** The names of {@link JobTraits}. */
+export const TRAIT_NAMES: readonly string[] = ['kind', 'priority', 'tenant', 'maxAttempts', 'retry']
+
+const QUEUE_NAMES = [
+  'ackTimeoutMs',
+  'maxAttempts',
+  'retry',
+  'inWorkMax',
+  'rate',
+  'keep',
+  'deadLetterTopic',
+  'tenants',
+  'schema',
+]
+const ADD_NAMES = [...TRAIT_NAMES, ...JOB_OPTION_NAMES]
+
+/** @throws GomqError INVALID_ARGUMENT, INVALID_TOPIC */
+export function queueTarget(name: string, options: QueueOptions): QueueTarget {
+  const group = groupOfQueue(name)
+  if (Object(options)['~standard'] !== undefined) refuse('the last argument', 'a schema', 'options: write { schema }')
+  const { schema, tenants, ...rest } = checkNames('queue', options, QUEUE_NAMES)
+  if (schema != null && typeof schema['~standard']?.validate !== 'function')
+    refuse('schema', schema, 'one of zod, valibot or any library with Standard Schema')
+  if (tenants != null && typeof tenants !== 'boolean' && (!isRecord(tenants) || 'by' in tenants))
+    refuse('tenants', tenants, 'true, or limits such as { inWorkMax: 5 }; each job names its own tenant')
+  const by = { topicLevel: tenantLevelOf(group) }
+  const settings = { ...rest, tenants: tenants && { ...(tenants === true ? {} : tenants), by } }
+  completeGroupSettings(group, settings)
+  const isEmpty = Object.values(settings).every((value) => value == null)
+  return { name, group, settings: isEmpty ? null : settings, schema: schema ?? undefined }
+}
+
+/**
+ * Checks the options of a queue's job, as `jobRequest` does, and finds its topic.
+ * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED, NO_SUCH_JOB
+ */
+export function queueJobRequest(
+  { group, settings }: Pick<QueueTarget, 'group' | 'settings'>,
+  given: QueueJobOptions,
+  commit?: JobCommit,
+): ReturnType<typeof jobRequest> & { readonly topic: string } {
+  const { kind, priority, tenant, maxAttempts, retry, ...rest } = checkNames('add', given, ADD_NAMES)
+  const topic = jobTopicOf(group, { kind, priority, tenant, maxAttempts, retry })
+  const { job, options } = jobRequest(group, rest, commit)
+  return { topic, options, job: { ...job, keepMs: rest.keepMs ?? 0, settings } }
+}

@@ -1,0 +1,209 @@
+import { GomqError, type TenantChange, type TenantInfo } from '@gomq/protocol'
+import { type JobTraits, jobTopicOf } from '@gomq/protocol/internal'
+import { Group, type GroupPort, type TenantListOptions } from '../groups/group.js'
+import type { GroupMessage } from '../groups/group-message.js'
+import type { Worker, WorkerOptions } from '../groups/worker.js'
+import type { BatchOptions } from '../groups/worker-batch.js'
+import type { FoundJob, Job } from '../jobs/job.js'
+import { askAboutQueue, type JobDetails } from '../jobs/job-details.js'
+import type { JobCounts, JobListOptions, JobRemoveOptions } from '../jobs/job-lists.js'
+import { listOf, refuse } from '../option-rules.js'
+import type { Schedule, ScheduledMessageOptions, ScheduleOptions, Schedules } from '../publishing/schedules.js'
+import type { Transaction } from '../publishing/transaction.js'
+import type { HandlerFile } from '../threads/handler-file.js'
+import { MessageChecker } from '../typed/message-checker.js'
+import type { StandardSchema } from '../typed/standard-schema.js'
+import { checkedHandler, checkValue, toDeadLetters } from '../typed/typed-topic.js'
+import { checkNames } from './option-names.js'
+import type { QueueJob } from './queue-job.js'
+import { type QueueJobOptions, type QueueTarget, type QueueWorkerOptions, TRAIT_NAMES } from './queue-options.js'
+
+/** When the jobs of `queue.schedule` are added. Give either `cron` or `everyMs`. */
+export interface QueueScheduleOptions extends Omit<ScheduleOptions, 'skipWhileOpen'> {
+  /** Whether a run is skipped while the job of an earlier run has not ended. */
+  readonly skipWhileOpen?: boolean
+}
+
+/** What a queue needs from its client. */
+export interface QueuePort extends GroupPort {
+  readonly schedules: Schedules
+  addTo(queue: QueueTarget, value: unknown, options: QueueJobOptions): Promise<Job>
+  transaction(): Transaction
+  worker(options: WorkerOptions, handler: unknown): Worker
+}
+
+const WORK_NAMES = ['concurrency', 'timeoutMs', 'signal', 'prefetch', 'batch']
+const SCHEDULED_NAMES = [...TRAIT_NAMES, 'key', 'headers', 'ttlMs']
+
+/**
+ * A queue of jobs. Created by `client.queue`. The first `add` or `work` makes it in the broker, and its workers get
+ * every job, also those that were added before.
+ *
+ *     const emails = mq.queue<{ to: string }, { messageId: string }>('emails', { maxAttempts: 5 })
+ *     emails.work(async (job) => send(job.value), { concurrency: 10 })
+ *     const job = await emails.add({ to: 'ann@example.com' })
+ *
+ * @typeParam Value   type of what a handler gets. The client checks it only with the option `schema`
+ * @typeParam Result  type of what a handler returns
+ * @typeParam Input   type of what `add` takes, if a schema turns it into another
+ */
+export class Queue<Value = unknown, Result = unknown, Input = Value> {
+  /** The name that was passed to `client.queue`. */
+  readonly name: string
+  /** Lists and controls the schedules that {@link schedule} has made, by the names that it got. */
+  readonly schedules: Schedules
+  /** @internal */
+  readonly target: QueueTarget
+  readonly #port: QueuePort
+  readonly #group: Group
+
+  /** @internal */
+  constructor(port: QueuePort, target: QueueTarget) {
+    this.name = target.name
+    this.target = target
+    this.schedules = port.schedules.ofQueue(target.name)
+    this.#port = port
+    this.#group = new Group(target.group, port.ask, port)
+  }
+
+  /**
+   * Adds a job, and resolves with it when the broker has stored it. Calls keep their order, and calls that are not
+   * awaited one by one are stored together.
+   *
+   * @throws GomqError INVALID_ARGUMENT     an option is wrong, or the value does not match the schema
+   * @throws GomqError LIMIT_EXCEEDED       the broker has too many jobs, or too many queues and groups
+   * @throws GomqError UNSUPPORTED_FEATURE  a broker is older than @gomq/broker 0.5.0
+   * @throws GomqError  as `group.add`
+   */
+  add(value: Input, options: QueueJobOptions = {}): Promise<Job<Result, unknown, Input>> {
+    return this.#port.addTo(this.target, value, options) as Promise<Job<Result, unknown, Input>>
+  }
+
+  /**
+   * Adds all these jobs, or none: up to 20,000.
+   *
+   *     await emails.addAll([{ value: { to: 'bob@example.com' }, delayMs: 60_000 }])
+   *
+   * @throws GomqError  as {@link add} and `transaction.commit`
+   */
+  async addAll(jobs: Iterable<QueueJobOptions & { readonly value: Input }>): Promise<Job<Result, unknown, Input>[]> {
+    const transaction = this.#port.transaction()
+    const added = listOf('the jobs', jobs, 'an array of jobs, such as [{ value }]').map((job, i) => {
+      if (!('value' in Object(job))) refuse(`the job at index ${i}`, job, 'an object such as { value, delayMs }')
+      const { value, ...options } = job
+      return transaction.add(this, value, options)
+    })
+    if (added.length > 0) await transaction.commit()
+    return added
+  }
+
+  /** Calls a function with arrays of up to `batch.size` jobs. See `client.worker`. */
+  work(
+    handler: (jobs: QueueJob<Value>[]) => unknown,
+    options: QueueWorkerOptions & { readonly batch: BatchOptions },
+  ): Worker<Value>
+  /**
+   * Starts a worker, which calls a function with each job. When the function returns, the job is done, with the
+   * returned value as its result. When it throws, the job is tried again, and after `maxAttempts` it is dead. The queue
+   * gets the settings that were passed to `client.queue`.
+   *
+   * @param handler  a function, which may be async, or a file that exports one and runs in a thread
+   * @throws GomqError INVALID_ARGUMENT, CLOSED
+   */
+  work(
+    // biome-ignore lint/suspicious/noConfusingVoidType: a handler that settles its job itself returns nothing
+    handler: ((job: QueueJob<Value>) => Result | void | Promise<Result | void>) | HandlerFile,
+    options?: QueueWorkerOptions,
+  ): Worker<Value>
+  work(handler: ((work: never) => unknown) | HandlerFile, options: QueueWorkerOptions = {}): Worker<Value> {
+    const { group, settings, schema } = this.target
+    const all = {
+      ...(settings as object),
+      ...checkNames('work', options, WORK_NAMES),
+      group,
+      parseJson: true,
+    } as WorkerOptions
+    const withValue = (job: GroupMessage, value: unknown) => (job as QueueJob).withValue(value)
+    const checker = schema && new MessageChecker(schema as StandardSchema<unknown, unknown>, toDeadLetters, withValue)
+    return this.#port.worker(all, checker === undefined ? handler : checkedHandler(handler, checker)) as Worker<Value>
+  }
+
+  /**
+   * Creates or updates a schedule, each run of which adds a job. Every process of a deployment may make this call at
+   * startup. Its name belongs to this queue; elsewhere it is shown as `emails#digest`.
+   *
+   *     await emails.schedule('digest', { cron: '0 7 * * *' }, { to: 'all@example.com' })
+   *
+   * @throws GomqError  as `client.schedule`
+   */
+  async schedule(
+    name: string,
+    when: QueueScheduleOptions,
+    value: Input,
+    options: JobTraits & Omit<ScheduledMessageOptions, 'qos'> = {},
+  ): Promise<Schedule> {
+    const { group, settings, schema } = this.target
+    const { kind, priority, tenant, maxAttempts, retry, ...rest } = checkNames('schedule', options, SCHEDULED_NAMES)
+    const topic = jobTopicOf(group, { kind, priority, tenant, maxAttempts, retry })
+    const { skipWhileOpen, ...times } = when ?? refuse('the second argument', when, 'an object with cron or everyMs')
+    if (typeof (skipWhileOpen ?? false) !== 'boolean') refuse('skipWhileOpen', skipWhileOpen, 'true or false')
+    if (schema !== undefined) await checkValue(this.name, schema, value)
+    await askAboutQueue(this.#port, group, { action: 'create', settings })
+    return this.schedules.put(name, { ...times, ...(skipWhileOpen && { skipWhileOpen: group }) }, topic, value, rest)
+  }
+
+  /** Returns the job with this id. Whether it exists is checked only when you call one of its methods. */
+  job(id: string): Job<Result, unknown, Input> {
+    return this.#group.job(id) as Job<Result, unknown, Input>
+  }
+
+  /** Finds the newest job with this `unique` name, also after its end. See `group.find`. */
+  find(name: string): FoundJob<Result, unknown, Input> {
+    return this.#group.find(name) as FoundJob<Result, unknown, Input>
+  }
+
+  /** The exact number of jobs in each state. Ended jobs count while the setting `keep` keeps them. */
+  counts(): Promise<JobCounts> {
+    return this.#group.counts()
+  }
+
+  /**
+   * Lists jobs, the oldest first. It reads them from the broker page by page.
+   *
+   *     for await (const { id, error } of emails.jobs({ states: ['dead'] })) console.log(id, error)
+   *
+   * @throws GomqError INVALID_ARGUMENT, NOT_AUTHORIZED
+   */
+  jobs(options: JobListOptions = {}): AsyncGenerator<JobDetails<Input, Result>, void, undefined> {
+    return this.#group.jobs(options)
+  }
+
+  /** Removes the jobs in some states, and resolves with their number. See `group.remove`. */
+  remove(options: JobRemoveOptions): Promise<number> {
+    return this.#group.remove(options)
+  }
+
+  /** Lets no worker get a job until {@link resume}, also over restarts. Jobs can still be added. */
+  async pause(): Promise<void> {
+    await askAboutQueue(this.#port, this.target.group, { action: 'pause', settings: this.target.settings })
+  }
+
+  /** Ends a pause, also one that a handler has asked for. */
+  async resume(): Promise<void> {
+    await askAboutQueue(this.#port, this.target.group, { action: 'resume', settings: this.target.settings })
+  }
+
+  /** Lists the tenants of a queue with the option `tenants`. See `group.tenants`. */
+  async tenants(options: TenantListOptions = {}): Promise<TenantInfo[]> {
+    return this.#group.tenants(options).catch((error) => {
+      if (GomqError.from(error).code === 'NO_SUCH_GROUP') return []
+      throw error
+    })
+  }
+
+  /** Gives one tenant other limits than the queue's, or pauses it. See `group.setTenant`. */
+  async setTenant(tenant: string, change: TenantChange): Promise<void> {
+    await askAboutQueue(this.#port, this.target.group, { action: 'create', settings: this.target.settings })
+    return this.#group.setTenant(tenant, change)
+  }
+}

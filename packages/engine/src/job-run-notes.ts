@@ -1,0 +1,85 @@
+import type { Job, JobRun } from './state/jobs/job.js'
+import type { JobRunsRecord } from './state/jobs/job-records.js'
+import type { JobRuns } from './state/jobs/job-runs.js'
+
+/** The progress that the worker of a job has told last. */
+export interface Progress {
+  readonly attempt: number
+  /** msgpack. */
+  readonly value: Uint8Array
+  /** Grows with each progress that this leader gets. */
+  readonly number: number
+}
+
+/**
+ * Who has begun which job, and how far it is, as far as no record says so. This causes no write of its own: it goes
+ * into the next record of the groups. Progress does so only when its attempt ends, because it may be told very often.
+ */
+export class JobRunNotes {
+  readonly #committed: JobRuns
+  readonly #progress = new Map<number, Progress>()
+  #progressCount = 0
+  /** The runs that have not committed, by key. */
+  readonly #coming = new Map<number, JobRun>()
+  #noted: (JobRun & { readonly keys: number[] })[] = []
+  #notedProgress: (readonly [key: number, value: Uint8Array])[] = []
+
+  constructor(committed: JobRuns) {
+    this.#committed = committed
+  }
+
+  get hasNotes(): boolean {
+    return this.#noted.length + this.#notedProgress.length > 0
+  }
+
+  /** The running or last attempt of a job; undefined before the first. */
+  of(key: number): JobRun | undefined {
+    return this.#coming.get(key) ?? this.#committed.of(key)
+  }
+
+  /** Undefined: the job has told this leader none since its last stored change. */
+  progressOf(key: number): Progress | undefined {
+    return this.#progress.get(key)
+  }
+
+  /** @param value  is copied, because it is a view of a frame */
+  setProgress(key: number, attempt: number, value: Uint8Array): void {
+    this.#progress.set(key, { attempt, value: new Uint8Array(value), number: ++this.#progressCount })
+  }
+
+  /** Notes the job's progress for the next record, because its attempt ends. */
+  keepProgress(key: number): void {
+    const progress = this.#progress.get(key)
+    if (progress !== undefined) this.#notedProgress.push([key, progress.value])
+  }
+
+  forgetProgress(key: number): void {
+    this.#progress.delete(key)
+  }
+
+  handleBegun({ key }: Job, run: JobRun): void {
+    const last = this.#noted.at(-1)
+    if (last?.begunMs === run.begunMs && last.attempt === run.attempt && last.worker === run.worker) last.keys.push(key)
+    else this.#noted.push({ ...run, keys: [key] })
+    this.#coming.set(key, this.#noted.at(-1)!)
+  }
+
+  /** @param run  counts unless the start of this attempt was reported, which a quick handler leaves out */
+  handleEnded(job: Job, run: JobRun): void {
+    const known = this.of(job.key)
+    const isKnown = known?.attempt === run.attempt && known.worker === run.worker
+    // A job that was redriven counts its attempts from 1 again.
+    if (!isKnown || (job.stage === 'queued' && known.begunMs < job.atMs)) this.handleBegun(job, run)
+    this.keepProgress(job.key)
+  }
+
+  take(): { readonly record: JobRunsRecord; handleCommitted(): void } {
+    const [runs, progress] = [this.#noted, this.#notedProgress]
+    this.#noted = []
+    this.#notedProgress = []
+    const handleCommitted = () => {
+      for (const run of runs) for (const key of run.keys) if (this.#coming.get(key) === run) this.#coming.delete(key)
+    }
+    return { record: { kind: 'jobRuns', runs, progress }, handleCommitted }
+  }
+}

@@ -1,0 +1,21 @@
+import { GomqError } from '@gomq/protocol'
+import { type JobreqPacket, queueOf, shown } from '@gomq/protocol/internal'
+import type { JobChanges } from '../job-changes.js'
+import type { Job } from '../state/jobs/job.js'
+
+/** Names a job, as in JOBREQ. */
+export type JobAddress = Pick<JobreqPacket, 'group' | 'id' | 'name'>
+
+/** The job with its pending changes. @throws GomqError NO_SUCH_JOB */
+export function findJob(jobs: JobChanges, { group, id, name }: JobAddress): Job {
+  const job = id !== null ? jobs.withId(id) : jobs.withName(group, name ?? '')
+  if (job !== undefined && (group === '' || group === job.kind.group)) return job
+  const what = id === null ? `the name ${shown(name)}` : `the id ${shown(id)}`
+  const queue = queueOf(group)
+  throw new GomqError(
+    'NO_SUCH_JOB',
+    queue === undefined
+      ? `no job${group === '' ? '' : ` of the group ${shown(group)}`} has ${what}; a job is forgotten when keepMs has passed after its end, or when it is erased`
+      : `no job of the queue ${shown(queue)} has ${what}; a job is forgotten when it is removed, or as the queue's keep says`,
+  )
+}

@@ -1,0 +1,208 @@
+import { GomqError } from '@gomq/protocol'
+import { isJobEnd, type JobSelection, type JobState } from '@gomq/protocol/internal'
+import type { Principal } from '../access/principal.js'
+import { type Reply, recordsOf } from '../calls/reply.js'
+import type { DelayedMessages } from '../delays/delayed-messages.js'
+import type { EngineContext } from '../engine-context.js'
+import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import type { GroupWork } from '../groups/group-work.js'
+import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
+import type { ControlRecord } from '../state/control-record.js'
+import type { Job } from '../state/jobs/job.js'
+import { checkChangesJob, mayChangeJob } from './job-access.js'
+import { findJob, type JobAddress } from './job-address.js'
+import type { JobCancelling } from './job-cancelling.js'
+import type { JobParents } from './job-parents.js'
+import type { JobQueries } from './job-queries.js'
+import type { JobReports } from './job-reports.js'
+import type { JobUpkeep } from './job-upkeep.js'
+
+/** What a change of jobs has done. */
+export interface ChangedJobs {
+  readonly count: number
+  /** The `after` with which a removal goes on; null: it is complete. */
+  readonly next: number | null
+}
+
+/** Gets the outcome of a change when that has committed. */
+export type ChangeReply = Reply<ChangedJobs | GomqError>
+
+/** The parts with which {@link JobCommands} works. */
+export interface JobCommandParts {
+  readonly groups: ConsumerGroups
+  readonly delayed: DelayedMessages
+  readonly cancelling: JobCancelling
+  readonly parents: JobParents
+  readonly queries: JobQueries
+  readonly reports: JobReports
+  readonly upkeep: JobUpkeep
+}
+
+const ONE: ChangedJobs = { count: 1, next: null }
+
+/** What a caller can do with a job in each state. */
+const ADVICE: Readonly<Record<JobState, string>> = {
+  delayed: 'runNow ends its wait',
+  blocked: 'it runs when the jobs of its after have ended',
+  queued: 'it runs when a worker is free',
+  inWork: 'wait for its end, or cancel it',
+  retrying: 'runNow ends its wait',
+  done: 'add a new job to do the work again',
+  dead: 'retry opens it again',
+  cancelled: 'add a new job in its place',
+}
+
+/**
+ * Retries, hurries and removes jobs, for packets and for HTTP. It checks the rights of each caller. A job in the wrong
+ * state is answered with WRONG_JOB_STATE.
+ */
+export class JobCommands {
+  readonly #context: EngineContext
+  readonly #parts: JobCommandParts
+
+  constructor(context: EngineContext, parts: JobCommandParts) {
+    this.#context = context
+    this.#parts = parts
+  }
+
+  /** Opens a dead job again, with all its attempts. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
+  retry(principal: Principal, address: JobAddress, reply: ChangeReply): void {
+    const { state, delivery } = this.#context
+    this.#withJob(principal, 'retry', address, reply, (job, now) => {
+      const group = state.groups.get(job.kind.group)
+      if (now !== 'dead') return reply(wrongState('only a dead job can be retried', now))
+      if (!group?.dead.has(job.offset))
+        return reply(new GomqError('WRONG_JOB_STATE', 'the dead letter of the job was discarded; add a new job'))
+      this.#parts.groups.changeMessages(group, 'revive', [job.offset], delivery.nowMs, forOne(reply))
+    })
+  }
+
+  /** Ends the wait of a delayed or retrying job. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
+  runNow(principal: Principal, address: JobAddress, reply: ChangeReply): void {
+    const { state, delivery } = this.#context
+    const { groups, delayed } = this.#parts
+    this.#withJob(principal, 'run', address, reply, ({ key, stage, offset, kind }, now) => {
+      if (now !== 'delayed' && now !== 'retrying')
+        return reply(wrongState('only a delayed or retrying job can be run at once', now))
+      if (stage === 'delayed') delayed.settle(kind.topic, [key], false, forOne(reply))
+      else groups.changeMessages(state.groups.get(kind.group)!, 'retryNow', [offset], delivery.nowMs, forOne(reply))
+    })
+  }
+
+  /**
+   * Removes a job that is not running, with its result. An open one is cancelled for those that wait for it. If its
+   * parent still needs it, it stays as cancelled until the parent is done.
+   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED
+   */
+  remove(principal: Principal, address: JobAddress, reply: ChangeReply): void {
+    this.#withJob(principal, 'remove', address, reply, (job, now, work) => {
+      if (this.#isRunning(job, work)) return reply(wrongState('a running job cannot be removed', 'inWork'))
+      if (isJobEnd(now) && this.#parts.parents.isHeld(job.key))
+        return reply(
+          new GomqError('WRONG_JOB_STATE', 'a parent still needs the end of this job; remove that one first'),
+        )
+      this.#remove([job], work, null, reply)
+    })
+  }
+
+  /**
+   * Removes some of the selected jobs that the user may change, the newest first. So a removal that goes on ends,
+   * however fast jobs are added. It passes over running jobs, and over ended ones that a parent needs.
+   * @throws GomqError INVALID_ARGUMENT, NO_SUCH_GROUP, NOT_AUTHORIZED
+   */
+  removeAll(principal: Principal, group: string, given: JobSelection, reply: ChangeReply): void {
+    const { jobs, options } = this.#context
+    const { queries, reports } = this.#parts
+    const { states } = given
+    if (states.length === 0 || states.includes('inWork'))
+      throw new GomqError(
+        'INVALID_ARGUMENT',
+        "name the states of the jobs to remove, such as ['done', 'dead']; running jobs cannot be removed, but cancelled",
+      )
+    queries.checkMayAsk(principal, group)
+    const limit = options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
+    this.#whenSure(group, (work) => {
+      const keys = queries.keysOf(group, { ...given, isNewestFirst: true, limit }, (kind) =>
+        mayChangeJob(principal, kind),
+      )
+      const held = work?.held
+      const isSelected = (job: Job) =>
+        held?.has(job.offset)
+          ? !this.#isRunning(job, work) && states.includes(reports.phaseOf(job).state)
+          : states.includes(reports.phaseOf(job, null).state)
+      const selected = keys.flatMap((key) => jobs.get(key) ?? []).filter(isSelected)
+      this.#remove(selected, work, keys.length === limit ? keys.at(-1)! : null, reply)
+    })
+  }
+
+  /** Stores the end and the removal of the jobs in one atomic unit. */
+  #remove(selected: readonly Job[], work: GroupWork | undefined, next: number | null, reply: ChangeReply): void {
+    const { state, queue, delivery } = this.#context
+    const { cancelling, parents, upkeep } = this.#parts
+    const { nowMs } = delivery
+    const records: ControlRecord[] = []
+    const dead: number[] = []
+    let count = 0
+    for (const job of selected) {
+      const { key, stage, offset, kind } = job
+      if (isJobEnd(stage) && parents.isHeld(key)) continue
+      if (stage === 'queued') cancelling.cancelQueued(job, work, 'asked')
+      else if (!isJobEnd(stage)) cancelling.cancelUnpublished(job, 'asked', records, nowMs)
+      else if (stage === 'dead' && state.groups.get(kind.group)?.dead.has(offset)) dead.push(offset)
+      if (!parents.isHeld(key)) upkeep.forget(job)
+      count++
+    }
+    if (dead.length > 0) work!.messages.discard(dead, nowMs)
+    const result = { count, next }
+    if (count > 0) cancelling.flush([...records, ...recordsOf(reply, result)], nowMs)
+    queue.whenCommitted(() => reply(result))
+  }
+
+  /** The handler of a cancelled job may still run. */
+  #isRunning({ offset }: Job, work: GroupWork | undefined): boolean {
+    return work !== undefined && (work.holderOf(offset)?.hasBegun(offset) ?? work.messages.inherited.hasBegun(offset))
+  }
+
+  #withJob(
+    principal: Principal,
+    action: string,
+    address: JobAddress,
+    reply: ChangeReply,
+    then: (job: Job, state: JobState, work: GroupWork | undefined) => void,
+  ): void {
+    const { jobs } = this.#context
+    const { key, kind } = findJob(jobs, address)
+    checkChangesJob(principal, kind, action)
+    const look = (work: GroupWork | undefined) => {
+      if (jobs.isPending(key)) return this.#whenSure(kind.group, look)
+      const job = jobs.get(key)
+      if (job === undefined) reply(new GomqError('NO_SUCH_JOB', 'the job is no longer kept'))
+      else then(job, this.#parts.reports.phaseOf(job).state, work)
+    }
+    this.#whenSure(kind.group, look)
+  }
+
+  /** Calls `then` when the states of the group's jobs are known, also of those that an earlier leader handed out. */
+  #whenSure(group: string, then: (work: GroupWork | undefined) => void): void {
+    const { groups, queries } = this.#parts
+    const again = () => this.#whenSure(group, then)
+    groups.whenReady(group, (work) => {
+      if (work?.waitsForReturn(this.#context.delivery.nowMs, again)) return
+      queries.whenFiled(group, () => {
+        const ready = groups.ifReady(group, this.#context.delivery.nowMs)
+        if (ready === undefined) again()
+        else then(ready.work)
+      })
+    })
+  }
+}
+
+function wrongState(rule: string, state: JobState): GomqError {
+  return new GomqError('WRONG_JOB_STATE', `${rule}, and this one is ${state}; ${ADVICE[state]}`)
+}
+
+/** The reply for a command that counts messages. If it finds none, the job has moved on by itself just now. */
+function forOne(reply: ChangeReply): Reply<number | GomqError> {
+  const answer = (result: number | GomqError) => reply(result instanceof GomqError ? result : ONE)
+  return Object.assign(answer, { records: () => recordsOf(reply, ONE) })
+}

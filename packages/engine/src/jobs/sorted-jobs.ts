@@ -1,0 +1,95 @@
+import type { JobKind } from '../state/jobs/job.js'
+
+/** Most jobs in one chunk. Adding or deleting a job moves half as many on average. */
+const CHUNK_JOBS_MAX = 512
+
+interface Chunk {
+  readonly keys: number[]
+  readonly kinds: JobKind[]
+}
+
+/** The keys of jobs in ascending order, each with its kind, so that a list is filtered without looking at rows. */
+export class SortedJobs {
+  /** None is empty. */
+  readonly #chunks: Chunk[] = []
+  #count = 0
+
+  get count(): number {
+    return this.#count
+  }
+
+  /** @param key  must not be here yet */
+  add(key: number, kind: JobKind): void {
+    this.#count++
+    if (this.#chunks.length === 0) return void this.#chunks.push({ keys: [key], kinds: [kind] })
+    const index = this.#chunkIndexOf(key)
+    const { keys, kinds } = this.#chunks[index]!
+    if (key > keys.at(-1)!) {
+      keys.push(key)
+      kinds.push(kind)
+    } else {
+      const at = firstFrom(keys, key)
+      keys.splice(at, 0, key)
+      kinds.splice(at, 0, kind)
+    }
+    if (keys.length <= CHUNK_JOBS_MAX) return
+    const half = CHUNK_JOBS_MAX / 2
+    this.#chunks.splice(index + 1, 0, { keys: keys.splice(half), kinds: kinds.splice(half) })
+  }
+
+  /** @param key  must be here */
+  delete(key: number): void {
+    this.#count--
+    const index = this.#chunkIndexOf(key)
+    const { keys, kinds } = this.#chunks[index]!
+    if (keys.length === 1) return void this.#chunks.splice(index, 1)
+    const at = firstFrom(keys, key)
+    if (at === 0) {
+      keys.shift()
+      kinds.shift()
+    } else {
+      keys.splice(at, 1)
+      kinds.splice(at, 1)
+    }
+  }
+
+  /**
+   * The first `countMax` keys that follow `after` in a direction, and whose kinds are wanted.
+   * @param step  1: ascending; -1: descending
+   */
+  find(after: number, step: 1 | -1, countMax: number, isWanted: (kind: JobKind) => boolean): number[] {
+    const found: number[] = []
+    let [lastKind, isLastWanted] = [undefined as JobKind | undefined, false]
+    for (let index = this.#chunkIndexOf(after); this.#chunks[index] !== undefined; index += step) {
+      const { keys, kinds } = this.#chunks[index]!
+      const first = step === 1 ? firstFrom(keys, after + 1) : firstFrom(keys, after) - 1
+      for (let at = first; at >= 0 && at < keys.length; at += step) {
+        if (kinds[at] !== lastKind) isLastWanted = isWanted((lastKind = kinds[at]!))
+        if (isLastWanted && found.push(keys[at]!) === countMax) return found
+      }
+    }
+    return found
+  }
+
+  /** The last chunk that begins at or below the key, or else the first. */
+  #chunkIndexOf(key: number): number {
+    let [low, high] = [0, this.#chunks.length - 1]
+    while (low < high) {
+      const middle = (low + high + 1) >> 1
+      if (this.#chunks[middle]!.keys[0]! <= key) low = middle
+      else high = middle - 1
+    }
+    return low
+  }
+}
+
+/** The index of the first of these ascending keys that is not below `key`. */
+function firstFrom(keys: readonly number[], key: number): number {
+  let [low, high] = [0, keys.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if (keys[middle]! < key) low = middle + 1
+    else high = middle
+  }
+  return low
+}

@@ -1,0 +1,88 @@
+import { KEPT_PROGRESS_BYTES_MAX } from '../../limits.js'
+import type { SnapshotPart } from '../feature.js'
+import { NO_ROW } from '../producers/row-index.js'
+import type { Row, StateRows } from '../state-rows.js'
+import type { JobRun } from './job.js'
+import type { JobRunsRecord } from './job-records.js'
+import type { JobRows } from './job-rows.js'
+
+/** Bytes that a value of progress needs in memory besides its own. */
+const PROGRESS_OVERHEAD_BYTES = 200
+
+/** The last attempt and the last progress of each job. They are for people, and decide nothing. Committed state. */
+export class JobRuns {
+  readonly snapshot: SnapshotPart = {
+    kind: 155,
+    isSkippable: true,
+    entries: () => this.#snapshotRows(),
+    restore: (rows) => this.#restore(rows),
+  }
+  readonly #rows: JobRows
+  /** By key, the oldest first. */
+  readonly #progress = new Map<number, Uint8Array>()
+  #progressBytes = 0
+  /** Jobs that were handed out together share their run, and runs share the name of their worker. */
+  #last: JobRun | undefined
+
+  constructor(rows: JobRows) {
+    this.#rows = rows
+  }
+
+  of(key: number): JobRun | undefined {
+    const row = this.#rows.rowOfKey(key)
+    return row === NO_ROW ? undefined : this.#rows.runAt(row)
+  }
+
+  /** msgpack. Beyond {@link KEPT_PROGRESS_BYTES_MAX} in all, the oldest values are forgotten. */
+  progressOf(key: number): Uint8Array | undefined {
+    return this.#progress.get(key)
+  }
+
+  apply({ runs, progress }: JobRunsRecord): void {
+    for (const { keys, ...run } of runs) for (const key of keys) this.#setRun(key, run)
+    for (const [key, value] of progress) this.#setProgress(key, value)
+  }
+
+  forget(key: number): void {
+    const known = this.#progress.get(key)
+    if (known !== undefined) this.#progressBytes -= known.byteLength + PROGRESS_OVERHEAD_BYTES
+    this.#progress.delete(key)
+  }
+
+  #setRun(key: number, { begunMs, attempt, worker }: JobRun): void {
+    const row = this.#rows.rowOfKey(key)
+    if (row === NO_ROW) return
+    const last = this.#last
+    if (last?.worker !== worker) this.#last = { begunMs, attempt, worker }
+    else if (last.begunMs !== begunMs || last.attempt !== attempt)
+      this.#last = { begunMs, attempt, worker: last.worker }
+    this.#rows.setRun(row, this.#last!)
+  }
+
+  #setProgress(key: number, value: Uint8Array): void {
+    if (this.#rows.rowOfKey(key) === NO_ROW) return
+    this.forget(key)
+    this.#progress.set(key, Uint8Array.from(value))
+    this.#progressBytes += value.byteLength + PROGRESS_OVERHEAD_BYTES
+    if (this.#progressBytes <= KEPT_PROGRESS_BYTES_MAX) return
+    // Many go at once, because finding the first key of a map takes the longer the more were deleted.
+    for (const oldest of this.#progress.keys()) {
+      if (this.#progressBytes <= 0.98 * KEPT_PROGRESS_BYTES_MAX) return
+      this.forget(oldest)
+    }
+  }
+
+  *#snapshotRows(): Generator<Row> {
+    for (const row of this.#rows.rows()) {
+      const [key, run] = [this.#rows.keyAt(row), this.#rows.runAt(row)]
+      if (run !== undefined) yield [key, run.begunMs, run.attempt, run.worker, this.#progress.get(key) ?? null]
+    }
+  }
+
+  #restore(rows: StateRows): void {
+    const key = rows.number()
+    this.#setRun(key, { begunMs: rows.number(), attempt: rows.number(), worker: rows.text() })
+    const progress = rows.bytesOrNull()
+    if (progress !== null) this.#setProgress(key, progress)
+  }
+}
