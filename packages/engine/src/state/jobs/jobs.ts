@@ -12,6 +12,9 @@ import { JobRuns } from './job-runs.js'
 /** Number of recent kinds that later jobs can share. */
 const KINDS_MAX = 1_024
 
+/** Longest batch that is searched for names and children. It is asked about again for each part that is handed out. */
+const SEARCHED_MAX = 64
+
 /** The jobs that name one group, which need not exist. */
 export interface GroupJobs {
   /** Open and kept. */
@@ -118,9 +121,10 @@ export class Jobs implements Feature {
     return job?.kind.group === group && job.offset === offset ? job : undefined
   }
 
-  /** Whether a job with a message in [from, to) has a `unique` name or children. */
+  /** Whether a job with a message in [from, to) may have a `unique` name or children. */
   hasNamesOrChildren(from: number, to: number): boolean {
     if (this.#names.size + this.#waits.size === 0) return false
+    if (to - from > SEARCHED_MAX) return true
     for (let offset = from; offset < to; offset++) {
       const key = this.keyAt(offset)
       if (this.#names.has(key) || this.#waits.has(key)) return true
@@ -147,7 +151,7 @@ export class Jobs implements Feature {
     return this.#openCount + this.#ofQueues.all + this.#results.size
   }
 
-  /** The messages of open jobs and of all jobs of queues, and the kept results. Reads the state while it is iterated. */
+  /** The messages of open jobs and of queues, and the kept results. Reads the state while it is iterated. */
   *pinnedOffsets(): Generator<Offset> {
     for (const [name, { open }] of this.#groups) if (!isOfQueue(name)) yield* open.keys() as Iterable<Offset>
     // A job keeps its row in every state, so none is missed while it ends or is retried.
