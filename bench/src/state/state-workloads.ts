@@ -6,6 +6,7 @@ import { ids } from './ids.js'
 import { jobs } from './jobs.js'
 import { memory } from './memory.js'
 import { pauses } from './pauses.js'
+import { queueLists } from './queue-lists.js'
 import { restart } from './restart.js'
 import { sessions } from './sessions.js'
 import { snapshotPauses } from './snapshot-pauses.js'
@@ -25,6 +26,7 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   delayed,
   ids,
   jobs,
+  'queue-lists': queueLists,
   sessions,
   'http-workers': httpWorkers,
   'tenant-wait': tenantWait,
