@@ -1,6 +1,9 @@
+import { connect } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { expect, test } from 'vitest'
-import { gate, NO_JOBS, queueWorld, valuesOf } from '../support/clients/queue-world.js'
+import { gate } from '../support/clients/job-world.js'
+import { NO_JOBS, queueWorld, valuesOf } from '../support/clients/queue-world.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const HOUR_MS = 3_600_000
 const fail = () => Promise.reject(Object.assign(new Error('no answer'), { code: 'E_DOWN' }))
@@ -78,8 +81,13 @@ test('jobs in every state are counted, listed and read', async () => {
     ...{ priority: 3, attempt: 1, addedAt: at, dueAt: null, begunAt: at, endedAt: at, worker: 'shop' },
     ...{ progress: 'at done', error: null, code: null, result: 'result' },
   })
-  expect(await dead.get()).toMatchObject({ error: 'no answer', code: 'E_DOWN', progress: 'at dead', worker: 'shop' })
-  expect(await retrying.get()).toMatchObject({ error: 'no answer', dueAt: at, endedAt: null, attempt: 1 })
+  expect(await dead.get()).toMatchObject({
+    error: 'Error: no answer',
+    code: 'E_DOWN',
+    progress: 'at dead',
+    worker: 'shop',
+  })
+  expect(await retrying.get()).toMatchObject({ error: 'Error: no answer', dueAt: at, endedAt: null, attempt: 1 })
   expect(await inWork.get()).toMatchObject({ begunAt: at, progress: 'at inWork', worker: 'shop' })
   expect(await delayed.get()).toMatchObject({ value: 'delayed', dueAt: at, begunAt: null, worker: null })
   release.open()
@@ -197,6 +205,60 @@ test('keep removes the jobs that ended first, and never an open one', async () =
   for (const job of [lateDone!, lateDead!]) await job.runNow().then(() => job.result().catch(() => {}))
   await expect.poll(() => queue.counts()).toEqual({ ...NO_JOBS, delayed: 1, done: 2, dead: 1 })
   expect(await valuesOf(queue.jobs())).toEqual([100, -100, 7, 3])
+})
+
+test('a lower count takes effect on the jobs that are kept already', async () => {
+  const { mq } = await queueWorld()
+  const queue = mq.queue<number>('q')
+  queue.work(() => {})
+  for (let value = 0; value < 20; value++) await (await queue.add(value)).result()
+  await mq.queue('q', { keep: { done: { count: 0 } } }).work(() => 'result').ready
+  await expect.poll(() => queue.counts()).toEqual(NO_JOBS)
+})
+
+test('one permission covers the queues of a team, and tidying needs the rights to add and to work', async () => {
+  await using broker = await BrokerProcess.start()
+  const password = 'a-long-password'
+  await admin(broker.url).users.add('root', { password, administer: ['#'] })
+  const login = (user: string) => connect(broker.url.replace('//', `//${user}:${password}@`))
+  await using root = await login('root')
+  const rights = {
+    team: { publish: ['shop/#'], subscribe: ['shop/#'] },
+    adder: { publish: ['shop/#'] },
+    reader: { subscribe: ['shop/#'] },
+  }
+  for (const [user, permissions] of Object.entries(rights))
+    await admin(root).users.add(user, { password, ...permissions })
+  await using team = await login('team')
+  await using adder = await login('adder')
+  await using reader = await login('reader')
+  const refused = { code: 'NOT_AUTHORIZED' }
+  const { id } = await team.queue('shop/emails').add('of the team')
+  await adder.queue('shop/emails').add('of the adder')
+  await expect(team.queue('hr/pay').add(1)).rejects.toThrow('may not publish to the queue "hr/pay"')
+  await expect(team.queue('hr/pay').counts()).rejects.toMatchObject(refused)
+  await expect(team.queue('hr/pay').work(() => {}).ready).rejects.toMatchObject(refused)
+  await expect(team.queue('shop/other', { deadLetterTopic: 'hr/x' }).add(1)).rejects.toMatchObject(refused)
+  expect(await valuesOf(adder.queue('shop/emails').jobs())).toEqual(['of the adder'])
+  await expect(adder.queue('shop/emails').job(id).get()).rejects.toMatchObject(refused)
+  await expect(reader.queue('shop/emails').job(id).remove()).rejects.toMatchObject(refused)
+  await expect(reader.queue('shop/emails').pause()).rejects.toMatchObject(refused)
+  await expect(reader.queue('shop/emails').remove({ states: ['queued'] })).rejects.toMatchObject(refused)
+  await team.queue('shop/emails').pause()
+  expect(await team.queue('shop/emails').remove({ states: ['queued'] })).toBe(2)
+})
+
+test('a dead letter keeps its topic, key and cause when a policy has removed its copy', async () => {
+  const { mq, broker } = await queueWorld()
+  await admin(mq).policies.set('#', { maxAgeMs: HOUR_MS })
+  await mq.worker('t', { group: 'g', maxAttempts: 1 }, fail).ready
+  await mq.publish('t', 1, { key: 'k' })
+  await expect.poll(async () => (await admin(mq).groups.get('g')).dead).toBe(1)
+  broker.moveClock(2 * HOUR_MS)
+  await admin(mq).cluster.scrub()
+  await expect.poll(async () => (await admin(mq).cluster.scrubStatus()).isDone).toBe(true)
+  const letter = { topic: 't', key: 'k', cause: 'Error: no answer', attempts: 1 }
+  expect((await admin(mq).groups.deadLetters('g').next()).value).toMatchObject(letter)
 })
 
 test('by default a done job stays for a day, and a dead one until somebody acts', async () => {

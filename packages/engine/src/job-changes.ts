@@ -66,7 +66,7 @@ export class JobChanges {
 
   /** Whether changes wait for {@link take}. */
   get hasNotes(): boolean {
-    return this.#noted.size > 0
+    return this.#noted.size > 0 || this.runs.isFull
   }
 
   /** Upper bound for the size of the noted results. */

@@ -2,6 +2,9 @@ import type { Job, JobRun } from './state/jobs/job.js'
 import type { JobRunsRecord } from './state/jobs/job-records.js'
 import type { JobRuns } from './state/jobs/job-runs.js'
 
+/** Most runs, and most values of progress, in one record. So it fits into one atomic unit with other batches. */
+const NOTES_PER_RECORD = 500
+
 /** The progress that the worker of a job has told last. */
 export interface Progress {
   readonly attempt: number
@@ -21,8 +24,8 @@ export class JobRunNotes {
   #progressCount = 0
   /** The runs that have not committed, by key. */
   readonly #coming = new Map<number, JobRun>()
-  #noted: (JobRun & { readonly keys: number[] })[] = []
-  #notedProgress: (readonly [key: number, value: Uint8Array])[] = []
+  readonly #noted: (JobRun & { readonly keys: number[] })[] = []
+  readonly #notedProgress: (readonly [key: number, value: Uint8Array])[] = []
 
   constructor(committed: JobRuns) {
     this.#committed = committed
@@ -30,6 +33,11 @@ export class JobRunNotes {
 
   get hasNotes(): boolean {
     return this.#noted.length + this.#notedProgress.length > 0
+  }
+
+  /** Whether the notes need more than one record. */
+  get isFull(): boolean {
+    return Math.max(this.#noted.length, this.#notedProgress.length) > NOTES_PER_RECORD
   }
 
   /** The running or last attempt of a job; undefined before the first. */
@@ -74,9 +82,7 @@ export class JobRunNotes {
   }
 
   take(): { readonly record: JobRunsRecord; handleCommitted(): void } {
-    const [runs, progress] = [this.#noted, this.#notedProgress]
-    this.#noted = []
-    this.#notedProgress = []
+    const [runs, progress] = [this.#noted.splice(0, NOTES_PER_RECORD), this.#notedProgress.splice(0, NOTES_PER_RECORD)]
     const handleCommitted = () => {
       for (const run of runs) for (const key of run.keys) if (this.#coming.get(key) === run) this.#coming.delete(key)
     }

@@ -530,8 +530,10 @@ export const KEPT_PROGRESS_BYTES_MAX: number = 32 * 1024 * 1024
 /** Bytes of messages and results that are read for one page of jobs, unless its first job alone has more. */
 export const JOB_PAGE_BYTES_MAX: number = 8 * 1024 * 1024
 
-/** Bounds for the milliseconds between two searches for dead letters that are older than `keep.dead.ms`. */
+/** The fewest milliseconds between two searches for dead letters that are older than `keep.dead.ms`. */
 export const DEAD_LOOK_MS_MIN = 250
+
+/** The most milliseconds between two such searches. */
 export const DEAD_LOOK_MS_MAX = 60_000
 
 /** The most callers that wait for jobs at one time. The leader has each in memory. */

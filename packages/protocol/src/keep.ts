@@ -4,7 +4,7 @@ import { checkFields, checkWhole } from './setting-checks.js'
 /** Most ended jobs that a limit can name. The broker has room for this many jobs in all. */
 export const KEEP_COUNT_MAX = 1_000_000
 
-/** How many ended jobs stay, and for how long. Those that ended first go first, but not within a second of their end. */
+/** How many ended jobs stay, and for how long. The first to end go first, but not within a second of their end. */
 export interface KeepLimit {
   /** 0 to 1,000,000. */
   readonly count?: number | undefined

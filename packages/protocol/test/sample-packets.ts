@@ -404,6 +404,42 @@ export const samplePackets: [name: string, packet: Packet][] = [
     },
   ],
   [
+    'queuereq',
+    {
+      ...{
+        type: PacketType.QUEUEREQ,
+        requestId: 37,
+        action: 'list',
+        group: '$queues/emails',
+        id: null,
+        settings: null,
+      },
+      selection: { states: ['dead'], kind: 'welcome', tenant: null, isNewestFirst: true, after: 812, limit: 100 },
+      call: null,
+    },
+  ],
+  [
+    'queueresp',
+    {
+      ...{ type: PacketType.QUEUERESP, requestId: 37, counts: [], next: 640 },
+      jobs: [
+        {
+          job: {
+            ...{
+              id: '0123456789abcdef01234567',
+              group: '$queues/emails',
+              topic: '$queues/emails/$0//welcome',
+              offset: 640,
+            },
+            ...{ state: 'dead', attempt: 5, atMs: 1_767_225_600_000, progress: null, result: null },
+            ...{ error: 'no such mailbox', code: null, children: 0, version: 'dead 5 ' },
+          },
+          ...{ name: 'welcome-ann', begunMs: 1_767_225_599_000, worker: 'mailer-1', message: null },
+        },
+      ],
+    },
+  ],
+  [
     'tenantresp',
     {
       type: PacketType.TENANTRESP,

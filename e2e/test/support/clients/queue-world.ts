@@ -1,6 +1,6 @@
-import { startTestBroker } from '@gomq/broker/testing'
-import { connect, type JobCounts, type JobDetails } from '@gomq/client'
-import { onTestFinished } from 'vitest'
+import type { TestBrokerOptions } from '@gomq/broker/testing'
+import type { JobCounts, JobDetails } from '@gomq/client'
+import { allOf, type JobWorld, startJobWorld } from './job-world.js'
 
 /** The counts of a queue without jobs. */
 export const NO_JOBS: JobCounts = {
@@ -15,24 +15,11 @@ export const NO_JOBS: JobCounts = {
 }
 
 /** A test broker and a client, which end with the test. */
-export async function queueWorld() {
-  const broker = await startTestBroker()
-  onTestFinished(() => broker.stop())
-  const mq = await connect(broker.url, { clientId: 'shop' })
-  onTestFinished(() => mq.close({ timeoutMs: 100 }))
-  return { broker, mq }
+export function queueWorld(options?: TestBrokerOptions): Promise<JobWorld> {
+  return startJobWorld(options, { clientId: 'shop' })
 }
 
 /** The values of a list of jobs. */
 export async function valuesOf<Value>(jobs: AsyncIterable<JobDetails<Value>>): Promise<Value[]> {
-  const values: Value[] = []
-  for await (const { value } of jobs) values.push(value)
-  return values
-}
-
-/** A promise that the test resolves. */
-export function gate(): { readonly opened: Promise<void>; readonly open: () => void } {
-  let open!: () => void
-  const opened = new Promise<void>((resolve) => (open = resolve))
-  return { opened, open }
+  return (await allOf(jobs)).map(({ value }) => value)
 }

@@ -9,6 +9,7 @@ import {
   PacketType,
   type SettlePacket,
 } from '@gomq/protocol'
+import { JOB_NAME_BYTES_MAX } from '@gomq/protocol/internal'
 import type { Identity } from '../authorizer.js'
 import type { EngineContext } from '../engine-context.js'
 import { countOf, pairsOf } from '../flat-ranges.js'
@@ -163,7 +164,7 @@ export class Settling {
 
   #noteRun(event: 'handleBegun' | 'handleEnded', member: Member, ranges: readonly number[], begunMs: number): void {
     const { context, name, messages } = this.#port
-    const worker = partsOfSessionKey(member.connection.clientId).clientId
+    const worker = partsOfSessionKey(member.connection.clientId).clientId.slice(0, JOB_NAME_BYTES_MAX)
     context.jobs.handleRun(event, name, ranges, { worker, begunMs }, (offset) => messages().attempts.attemptOf(offset))
   }
 

@@ -26,6 +26,7 @@ import {
   JOB_NAME_BYTES_MAX,
   laneOf,
   publishedTopicOf,
+  QUEUES_LEVEL,
   shown,
   TRANSACTION_JOBS_MAX,
   validateJobTopic,
@@ -120,6 +121,8 @@ export class JobAdding {
     for (const { jobs: each } of given)
       if (each !== null && isOfQueue(each.group))
         this.#commands.makeQueue(each.group, each.settings ?? {}, principal, nowMs)
+    if (given.some(({ jobs: each }) => each?.isUniqueWhileWaiting))
+      this.#context.needFeatureLevel(QUEUES_LEVEL, "uniqueWhile: 'waiting'", nowMs)
     this.#context.needFeatureLevel(JOBS_LEVEL, 'a job', nowMs)
   }
 

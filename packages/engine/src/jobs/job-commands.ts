@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { isJobEnd, type JobSelection, type JobState } from '@gomq/protocol/internal'
+import { isJobEnd, isOfQueue, type JobSelection, type JobState } from '@gomq/protocol/internal'
 import type { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
@@ -120,6 +120,8 @@ export class JobCommands {
         "name the states of the jobs to remove, such as ['done', 'dead']; running jobs cannot be removed, but cancelled",
       )
     queries.checkMayAsk(principal, group)
+    // Such a user has no job of its own, and would always be told that there was nothing to remove.
+    if (isOfQueue(group) && !principal.mayPublish(group)) principal.manages(group)
     const limit = options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
     this.#whenSure(group, (work) => {
       const keys = queries.keysOf(group, { ...given, isNewestFirst: true, limit }, (kind) =>
@@ -137,7 +139,7 @@ export class JobCommands {
 
   /** Stores the end and the removal of the jobs in one atomic unit. */
   #remove(selected: readonly Job[], work: GroupWork | undefined, next: number | null, reply: ChangeReply): void {
-    const { state, queue, delivery } = this.#context
+    const { state, jobs, queue, delivery } = this.#context
     const { cancelling, parents, upkeep } = this.#parts
     const { nowMs } = delivery
     const records: ControlRecord[] = []
@@ -145,7 +147,8 @@ export class JobCommands {
     let count = 0
     for (const job of selected) {
       const { key, stage, offset, kind } = job
-      if (isJobEnd(stage) && parents.isHeld(key)) continue
+      // A job whose end has not committed was still open when the request came.
+      if (isJobEnd(stage) && (parents.isHeld(key) || jobs.isPending(key))) continue
       if (stage === 'queued') cancelling.cancelQueued(job, work, 'asked')
       else if (!isJobEnd(stage)) cancelling.cancelUnpublished(job, 'asked', records, nowMs)
       else if (stage === 'dead' && state.groups.get(kind.group)?.dead.has(offset)) dead.push(offset)

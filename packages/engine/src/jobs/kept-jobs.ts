@@ -40,10 +40,12 @@ export class KeptJobs {
     const counted = this.#counted.get(kind.group) ?? new DueOffsets()
     this.#counted.set(kind.group, counted)
     counted.set(row, atMs)
-    if (counted.count <= countMax) return
-    const [oldest] = counted.earliest()
-    this.#keep(oldest!, counted.firstMs!, 0)
-    counted.delete(oldest!)
+    // After a change of the count each job is added again. Two may go for each, so that a lower count is reached.
+    for (let left = 2; left > 0 && counted.count > countMax; left--) {
+      const [oldest] = counted.earliest()
+      this.#keep(oldest!, counted.firstMs!, 0)
+      counted.delete(oldest!)
+    }
   }
 
   /** Does nothing if the job is not kept. */

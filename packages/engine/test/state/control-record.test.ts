@@ -216,6 +216,11 @@ const RECORDS: ControlRecord[] = [
   },
   { kind: 'jobsForgotten', keys: [812, 5_000_000_000] },
   { kind: 'jobsDropped', group: 'billing', before: 5_000_000_000, isDeleted: true },
+  {
+    kind: 'jobRuns',
+    runs: [{ begunMs: 1_767_225_600_000, attempt: 2, worker: 'mailer-1', keys: [812, 813] }],
+    progress: [[812, Uint8Array.of(50)]],
+  },
 ]
 
 function batchWith(...values: unknown[]): Uint8Array {

@@ -74,6 +74,10 @@ function describeRecord(record: ControlRecord): string {
   const { kind, ...fields } = record
   if (record.kind === 'jobsChanged')
     return record.changes.map(({ key, stage, attempt }) => `job ${key} is ${stage} after attempt ${attempt}`).join('; ')
+  if (record.kind === 'jobRuns')
+    return record.runs
+      .map(({ keys, worker, attempt }) => `${worker} began attempt ${attempt} of job ${keys}`)
+      .join('; ')
   if (record.kind !== 'groupProgress') return `${kind} ${describeFields(fields)}`
   const { positions, opened, done, retries, reasons = [] } = record
   const waits = reasons.map((code, i) => {

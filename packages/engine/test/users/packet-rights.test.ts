@@ -64,9 +64,11 @@ const SAMPLES: { readonly [name: string]: Packet } = {
 
 const needy = Object.entries(PACKET_RIGHTS).filter(
   // Packets that ask about a group are tested in groups/operating/inquiring.test.ts, those that ask about schedules
-  // in schedules/schedule-requests.test.ts, and those that ask about jobs in jobs/job-requests.test.ts.
+  // in schedules/schedule-requests.test.ts, and those that ask about jobs in jobs/job-requests.test.ts. QUEUEREQ is
+  // tested in e2e/test/queues.
   ([name, right]) =>
-    (right === 'publish' || right === 'subscribe') && !['LISTREQ', 'SCHEDREQ', 'JOBREQ', 'TENANTREQ'].includes(name),
+    (right === 'publish' || right === 'subscribe') &&
+    !['LISTREQ', 'SCHEDREQ', 'JOBREQ', 'TENANTREQ', 'QUEUEREQ'].includes(name),
 )
 
 test.each(needy)('%s without the right to %s is refused and changes nothing, and succeeds with it', (name) => {

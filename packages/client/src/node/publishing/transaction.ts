@@ -18,8 +18,7 @@ import { WatchedCall } from '../groups/watched-call.js'
 import { Job, type JobCommit, type JobPort } from '../jobs/job.js'
 import { type JobOptions, type JobRequest, jobRequest } from '../jobs/job-options.js'
 import type { PublishOptions } from '../options.js'
-import type { Queue } from '../queues/queue.js'
-import { type QueueJobOptions, queueJobRequest } from '../queues/queue-options.js'
+import { type QueueJobOptions, type QueueOf, type QueueTarget, queueJobRequest } from '../queues/queue-options.js'
 import type { Message } from '../subscribing/message.js'
 import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 import type { TypedJobArguments, ValueMustMatchTheSchema } from '../typed/typed-job-arguments.js'
@@ -118,8 +117,8 @@ export class Transaction {
    *
    * @throws GomqError  the job is invalid, see `queue.add`; the transaction stays as it was
    */
-  add<Result, Input, Value = unknown>(
-    queue: Queue<Value, Result, Input>,
+  add<Result, Input>(
+    queue: QueueOf<Result, Input>,
     value: NoInfer<Input>,
     options?: QueueJobOptions,
   ): Job<Result, unknown, Input>
@@ -156,11 +155,11 @@ export class Transaction {
     options?: JobOptions,
   ): Job<Result, Progress>
   // biome-ignore lint/suspicious/noExplicitAny: no other type fits the arguments of all overloads
-  add(to: Group | string | Pick<Queue, 'name'>, ...[second, third, fourth]: any): Job {
+  add(to: Group | string | { readonly name: string }, ...[second, third, fourth]: any): Job {
     this.#checkOpen()
     const { job, options, name, value, checking } =
       'target' in Object(to)
-        ? this.#forQueue(to as Queue, second, third)
+        ? this.#forQueue((to as { readonly target?: QueueTarget }).target!, second, third)
         : this.#forGroup(to as Group, second, third, fourth)
     this.#batches.add(this.#owner.encode(name, value, options, job), job)
     if (checking !== undefined) this.#checks.push(checking)
@@ -219,7 +218,7 @@ export class Transaction {
     return ackOf(await committing, content.ids)
   }
 
-  #forQueue({ target }: Queue, value?: unknown, given: unknown = {}) {
+  #forQueue(target: QueueTarget, value?: unknown, given: unknown = {}) {
     const { topic, ...request } = queueJobRequest(target, given as QueueJobOptions, this.#jobCommit)
     return { ...request, name: topic, value, checking: target.schema && checkValue(target.name, target.schema, value) }
   }

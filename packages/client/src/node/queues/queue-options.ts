@@ -2,7 +2,7 @@ import { completeGroupSettings, type GroupSettingsPart, type TenantSettings } fr
 import { groupOfQueue, type JobTraits, jobTopicOf, tenantLevelOf } from '@gomq/protocol/internal'
 import type { GroupOptions } from '../groups/group-options.js'
 import type { WorkerOptions } from '../groups/worker.js'
-import type { JobCommit } from '../jobs/job.js'
+import type { Job, JobCommit } from '../jobs/job.js'
 import { JOB_OPTION_NAMES, type JobOptions, jobRequest } from '../jobs/job-options.js'
 import { isRecord, refuse } from '../option-rules.js'
 import type { StandardSchema } from '../typed/standard-schema.js'
@@ -35,6 +35,13 @@ export interface QueueJobOptions extends Omit<JobOptions, 'keepMs'>, JobTraits {
 
 /** Options of `queue.work`. */
 export type QueueWorkerOptions = Pick<WorkerOptions, 'concurrency' | 'timeoutMs' | 'signal' | 'prefetch'>
+
+/** A `Queue`, for the calls that add jobs to it in another way. */
+export interface QueueOf<Result, Input> {
+  readonly name: string
+  readonly work: unknown
+  add(value: Input): Promise<Job<Result, unknown, Input>>
+}
 
 /** A queue whose options are checked. */
 export interface QueueTarget {

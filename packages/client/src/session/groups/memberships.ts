@@ -157,7 +157,7 @@ export class Memberships {
     for (const { membership } of [...this.#entries.values()]) membership.leave()
   }
 
-  /** Sends outcomes, starts, progress and credit. */
+  /** Sends progress, outcomes, starts and credit. */
   flush(): void {
     if (this.#dirty.size === 0) return
     const dirty = [...this.#dirty]
@@ -165,11 +165,11 @@ export class Memberships {
     for (const membership of dirty) {
       const entry = this.#entries.get(membership.id)
       if (entry === undefined || !entry.isStanding) continue
-      this.#sendSettlements(entry)
-      this.#sendStarts(entry)
       for (const report of membership.takeProgress(this.#port.nowMs()))
         if (this.#port.hasFeature(JOBS_FEATURE))
           this.#port.send({ type: PacketType.PROGRESS, subscriptionId: membership.id, ...report })
+      this.#sendSettlements(entry)
+      this.#sendStarts(entry)
       if (membership.takeRecall()) this.#sendRecall(entry)
       const credit = membership.takeCredit()
       if (credit !== undefined) this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, ...credit })

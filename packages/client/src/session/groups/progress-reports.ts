@@ -14,7 +14,10 @@ interface Report {
   dueMs: number
 }
 
-/** The last progress of each job that a member works on. It is sent at most once in {@link JOB_PROGRESS_MS}. */
+/**
+ * The last progress of each job that a member works on. It is sent at most once in {@link JOB_PROGRESS_MS}, and before
+ * the job's outcome, because the broker keeps it.
+ */
 export class ProgressReports {
   readonly #reports = new Map<Reported, Report>()
 
@@ -48,7 +51,7 @@ export class ProgressReports {
     const due = []
     for (const [message, report] of this.#reports) {
       if (message.isSettled || message.lostBy !== undefined) this.#reports.delete(message)
-      else if (!report.isSent && nowMs >= report.dueMs) {
+      if (!report.isSent && message.lostBy === undefined && (message.isSettled || nowMs >= report.dueMs)) {
         due.push({ offset: message.offset, value: report.value })
         report.isSent = true
         report.dueMs = nowMs + JOB_PROGRESS_MS

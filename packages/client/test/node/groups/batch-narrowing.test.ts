@@ -11,7 +11,7 @@ async function narrowed(attempts: readonly number[], isBad: (n: number) => boole
   await narrowDown(
     { messages, wasAlone: messages.length === 1, error: 'no' },
     {
-      maxAttempts: MAX_ATTEMPTS,
+      isLast: ({ attempt }) => attempt >= MAX_ATTEMPTS,
       renew: (message) => message,
       call: async (some) => {
         calls.push(some.map(({ n }) => n))

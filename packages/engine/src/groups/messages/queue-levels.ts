@@ -2,7 +2,7 @@ import { GROUP_PRIORITY_MAX } from '@gomq/protocol'
 import { jobTraitsOf } from '@gomq/protocol/internal'
 import type { Jobs } from '../../state/jobs/jobs.js'
 
-/** What the table of jobs says about the priority levels of a queue. It spares the reads of levels that have nothing. */
+/** What the table of jobs says about the priority levels of a queue. It spares reads of the log. */
 export interface QueueLevels {
   /** Whether no open job is published to the level. */
   isEmpty(level: number): boolean

@@ -41,8 +41,8 @@ export interface ReadyQueuePort extends Omit<BacklogReaderPort, 'handleBatches' 
  * The messages that a group can hand out: the highest priority first, and within a priority the redeliveries that
  * are read before new messages. Reads ahead for both.
  *
- * The priority of a redelivery is stored only in a queue. Elsewhere it begins at the highest level, and moves one level down each time
- * that a read of the level's topics does not find it.
+ * The priority of a redelivery is stored only in a queue. Elsewhere it begins at the highest level, and moves one level
+ * down each time that a read of the level's topics does not find it.
  *
  * In a group with tenants all these messages go on to {@link TenantQueues} at once, which chooses among them.
  */

@@ -36,8 +36,8 @@ export interface PinnedOffsets {
 
 /**
  * Offsets of retained messages, delayed messages, messages that groups will read again, the letters of dead ones, and
- * jobs with their results. They may be iterated in several parts while the state changes. Every offset that is pinned during the whole iteration
- * is returned.
+ * jobs with their results. They may be iterated in several parts while the state changes. Every offset that is pinned
+ * during the whole iteration is returned.
  *
  * An offset that becomes pinned only after the iteration has started may be missing. That is safe:
  *

@@ -87,7 +87,8 @@ describe('a message of a group that its policy could remove', () => {
 
   test('is removed with its group', () => {
     const bench = overtaken((group, handed) => group.sendSettle(1, handed, 'dead'))
-    expect(pinnedIn(bench)).toBe(4)
+    // Each dead message has its letter.
+    expect(pinnedIn(bench)).toBe(8)
     bench.sendLeave(1)
     bench.command(({ groups }, nowMs) => groups.remove('g', nowMs))
     expect([left(bench), pinnedIn(bench)]).toEqual([[], 0])

@@ -1,0 +1,29 @@
+import { SeededRandom } from '@gomq/protocol/testing'
+import { expect, test } from 'vitest'
+import { SortedJobs } from '../../src/jobs/sorted-jobs.js'
+import type { JobKind } from '../../src/state/jobs/job.js'
+
+const KINDS = ['a', 'b', 'c'].map((topic) => ({ topic }) as JobKind)
+
+test.for([1, 2, 3])('sorted jobs find the same keys as a sorted array, with seed %i', (seed) => {
+  const random = new SeededRandom(seed)
+  const [jobs, twin] = [new SortedJobs(), new Set<number>()]
+  for (let step = 0; step < 20_000; step++) {
+    // It grows to several chunks, and then shrinks to a few keys.
+    const key = random.below(4_000)
+    if (twin.has(key) && step > 5_000) {
+      jobs.delete(key)
+      twin.delete(key)
+    } else if (!twin.has(key) && step < 10_000) {
+      jobs.add(key, KINDS[key % 3]!)
+      twin.add(key)
+    }
+    if (step % 100 > 0) continue
+    const [after, count, direction] = [random.below(4_100) - 50, 1 + random.below(700), random.pick([1, -1] as const)]
+    const expected = [...twin].filter((each) => each % 3 > 0 && direction * (each - after) > 0)
+    expect(jobs.find(after, direction, count, ({ topic }) => topic !== 'a')).toEqual(
+      expected.sort((a, b) => direction * (a - b)).slice(0, count),
+    )
+    expect(jobs.count).toBe(twin.size)
+  }
+})
