@@ -34,6 +34,16 @@ async function start(options?: OpenTelemetryOptions) {
   return mq
 }
 
+function startMeter(): MetricReader {
+  const reader = new (class extends MetricReader {
+    protected async onShutdown() {}
+    protected async onForceFlush() {}
+  })()
+  metrics.setGlobalMeterProvider(new MeterProvider({ readers: [reader] }))
+  onTestFinished(() => metrics.disable())
+  return reader
+}
+
 /** The finished spans by name, as soon as there are `count` of them. */
 async function spans(count: number): Promise<Map<string, ReadableSpan>> {
   await expect.poll(() => exporter.getFinishedSpans().length).toBe(count)
@@ -46,6 +56,24 @@ test('adding a job has a publish span, and its worker continues the trace', asyn
   expect(await (await mq.group('reports').add('reports', 'sales')).result()).toBe(7)
   const all = await spans(2)
   expect(all.get('process reports')!.parentSpanContext?.spanId).toBe(all.get('publish reports')!.spanContext().spanId)
+})
+
+test('spans and metrics of a queue have its name and no tenant, and the handler links to the add', async () => {
+  const mq = await start({ template: (topic) => topic })
+  const reader = startMeter()
+  const emails = mq.queue('emails-24')
+  emails.work(() => 7)
+  await (await emails.add('ann', { tenant: 'acme', kind: 'welcome', delayMs: 1 })).result()
+  const all = await spans(2)
+  const { spanId } = all.get('publish emails-24')!.spanContext()
+  expect(all.get('process emails-24')).toMatchObject({
+    parentSpanContext: { spanId },
+    links: [{ context: { spanId } }],
+  })
+  const recorded = (await reader.collect()).resourceMetrics.scopeMetrics[0]!.metrics
+  const sources = [...all.values(), ...recorded.map(({ dataPoints }) => dataPoints[0]!)]
+  expect(sources.map(({ attributes }) => attributes['messaging.destination.name'])).toEqual(Array(6).fill('emails-24'))
+  expect(JSON.stringify(sources.map(({ attributes }) => attributes))).not.toContain('acme')
 })
 
 test("one trace covers a publish, the worker that handles it, the worker's transaction and a second worker", async () => {
@@ -259,12 +287,7 @@ test('a handler in a thread runs in the span of its message, with its baggage', 
 test('a meter provider gets the client metrics without ids, also if it is registered after the hook', async () => {
   const mq = await start()
   await mq.publish('early', 'x')
-  const reader = new (class extends MetricReader {
-    protected async onShutdown() {}
-    protected async onForceFlush() {}
-  })()
-  metrics.setGlobalMeterProvider(new MeterProvider({ readers: [reader] }))
-  onTestFinished(() => metrics.disable())
+  const reader = startMeter()
   mq.worker('orders/+', { ...group, group: 'billing' }, (order) => order.text === 'bad' && order.fail('bad'))
   await mq.publishAll('orders/17', ['good', 'good'])
   await mq.publish('orders/18', 'bad')

@@ -1,4 +1,5 @@
 import type { Headers, Offset } from '@gomq/protocol'
+import { queueOf } from '@gomq/protocol/internal'
 import { queueMicrotask } from '@gomq/protocol/node/internal'
 import type { GroupMessage } from './groups/group-message.js'
 import { callback, isRecord, type OptionRule } from './option-rules.js'
@@ -74,6 +75,8 @@ export interface PublishCall {
   readonly request?: Message | undefined
   /** Undefined if each message of a `publishAll` names its own topic. */
   readonly topic: string | undefined
+  /** Set for a job of a queue: the name of the queue. Then `topic` is internal, and holds the job's tenant. */
+  readonly queue?: string
   /**
    * The headers that the program gave for all messages of the call. The hook may add others: all messages get them,
    * except those that have a header of that name already.
@@ -103,6 +106,8 @@ export interface Delivery {
   readonly filters: readonly string[]
   /** Name of the consumer group; undefined for a subscription without one. */
   readonly group: string | undefined
+  /** Set for the jobs of a queue: the name of the queue. Then `filters` is empty. */
+  readonly queue?: string
   /** Name of a durable subscription. */
   readonly subscription?: string | undefined
   /** Whether a worker's handler gets the message. False: a loop gets it. */
@@ -133,6 +138,7 @@ export class HookedPublish {
   constructor(hooks: readonly ClientHook[], source: Omit<PublishCall, 'headers'>, headers: unknown) {
     const call: PublishCall = {
       ...source,
+      ...queueField(source.topic),
       headers: isRecord(headers) ? { ...(headers as PublishCall['headers']) } : {},
     }
     this.headers = call.headers
@@ -207,7 +213,8 @@ export class HookedDeliveries {
 
   /** Runs `handle` inside all hooks. The first hook is the outermost. */
   async handle<Result>(messages: Delivery['messages'], handle: () => Promise<Result>): Promise<Result> {
-    const delivery: Delivery = { ...this.#source(), messages }
+    const source = this.#source()
+    const delivery: Delivery = { ...source, ...queueField(source.group), messages }
     let inner = handle
     for (const hook of this.#hooks.toReversed()) {
       const next = inner
@@ -250,4 +257,10 @@ export class HookedDeliveries {
     }
     return hooked
   }
+}
+
+/** The field `queue` for a topic or a group. A name that is no text fails later, with the client's own error. */
+function queueField(name: unknown): { readonly queue: string } | undefined {
+  const queue = typeof name === 'string' ? queueOf(name) : undefined
+  return queue === undefined ? undefined : { queue }
 }

@@ -21,7 +21,7 @@ export interface OpenTelemetryOptions {
   readonly baggage?: boolean
   /**
    * Maps a topic to the text in the names of spans and in metrics, which should have few distinct values. By default a
-   * level that looks like an id becomes `+`: `orders/17/paid` becomes `orders/+/paid`.
+   * level that looks like an id becomes `+`: `orders/17/paid` becomes `orders/+/paid`. Queues keep their names.
    */
   readonly template?: (topic: string) => string
 }
@@ -55,18 +55,17 @@ export function openTelemetry(options: OpenTelemetryOptions = {}): ClientHook {
   const names = new DestinationNames(options.template)
   // A topic that is no text fails later, with the client's own error.
   const templateOf = (topic: unknown) => (typeof topic === 'string' ? names.ofTopic(topic) : undefined)
+  // The topic of a queue's job holds its tenant, so it is never recorded.
+  const ofQueue = (queue: string) => ({ topic: queue, template: names.ofQueue(queue) })
   return {
-    publish({ clientId, server, topic, headers, request }) {
+    publish({ clientId, server, topic, queue, headers, request }) {
       const details = {
         ...conversationOf(headers),
         ...(request !== undefined && { 'messaging.destination.temporary': true }),
       }
       const parent = request === undefined ? context.active() : contextOf(request)
-      const operation = new Operation(
-        'publish',
-        { clientId, server, topic, template: templateOf(topic), details },
-        parent,
-      )
+      const destination = queue === undefined ? { topic, template: templateOf(topic) } : ofQueue(queue)
+      const operation = new Operation('publish', { clientId, server, ...destination, details }, parent)
       const carried = headersOf(operation.context)
       // If the program has set such headers itself, they must not be mixed with those of this span.
       for (const added of options.baggage === true ? [carried.trace, carried.baggage] : [carried.trace])
@@ -85,7 +84,7 @@ export function openTelemetry(options: OpenTelemetryOptions = {}): ClientHook {
     },
 
     handle(delivery, handle) {
-      const { messages, clientId, server, filters, group, subscription, isWorker } = delivery
+      const { messages, clientId, server, filters, group, queue, subscription, isWorker } = delivery
       const published = messages.map((message) => publishedIn(message))
       // The context in which a worker was started has nothing to do with its messages.
       const outer = isWorker ? propagation.deleteBaggage(trace.deleteSpan(context.active())) : context.active()
@@ -94,11 +93,11 @@ export function openTelemetry(options: OpenTelemetryOptions = {}): ClientHook {
         messages.length === 1 &&
         trace.getSpan(outer) === undefined &&
         Date.now() - timeOf(messages[0]!) < CONTINUED_MS_MAX
+      const template = () => (filters.length === 0 ? group && names.ofFilters([group]) : names.ofFilters(filters))
       const subject = {
         clientId,
         server,
-        template: filters.length === 0 ? group && names.ofFilters([group]) : names.ofFilters(filters),
-        topic: topicOf(messages),
+        ...(queue === undefined ? { topic: topicOf(messages), template: template() } : ofQueue(queue)),
         common: {
           ...(group !== undefined && { 'messaging.consumer.group.name': group }),
           ...(subscription !== undefined && { 'messaging.destination.subscription.name': subscription }),

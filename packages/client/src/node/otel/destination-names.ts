@@ -25,6 +25,11 @@ export class DestinationNames {
     return filters.map((filter) => this.#withoutIds(filter)).join(' ')
   }
 
+  /** The program chooses the name of a queue, so digits in it are no id. */
+  ofQueue(name: string): string {
+    return this.#admitted(name, 2 * NAMES_MAX) ?? '#'
+  }
+
   /** Some ids look like words, such as the names of users. They show only by their number. */
   #withoutIds(topic: string): string {
     const levels = topic.split('/').map((level) => (isId(level) ? '+' : level))
