@@ -1,17 +1,24 @@
 import { createHash, randomUUID } from 'node:crypto'
 import type { JobOptions, Message, PublishOptions } from '@gomq/client'
-import { jobRequest, type PublishEncoder } from '@gomq/client/internal'
+import type { jobRequest, PublishEncoder } from '@gomq/client/internal'
 import {
   DEDUPE_ID_LENGTH_MAX,
   GomqError,
+  type GroupSettingsPart,
   type Headers,
   packValue,
   unpackValue,
-  validateGroupName,
 } from '@gomq/protocol'
+import { isOfQueue } from '@gomq/protocol/internal'
 
 /** The header with the identity of a message, which stays the same if the broker stores the message again. */
 const ID_HEADER = 'gomq-outbox'
+
+/**
+ * The stored `kind` of a queue's job, and of a job with `uniqueWhile`. A relay of release 0.4.0 would ignore what it
+ * does not know of them. It sets a row of an unknown kind aside, and reports that.
+ */
+const NEWER_SEND = 'send2'
 
 /** A message or a job to store. Rows outlive a deployment, so later versions must read this form. */
 export interface Sending {
@@ -22,6 +29,16 @@ export interface Sending {
   readonly value: string | Uint8Array
   readonly options: PublishOptions & JobOptions
   readonly job: { readonly group: string; readonly id: string } | null
+  /** The settings with which the job makes its queue. Missing if the program names none. */
+  readonly settings?: GroupSettingsPart
+}
+
+/** What a program sends. For a job, the options are checked already. */
+export interface Outgoing {
+  readonly topic: string
+  readonly value: unknown
+  readonly options: PublishOptions
+  readonly job?: ReturnType<typeof jobRequest>['job']
 }
 
 /** What a row asks of the broker. */
@@ -52,19 +69,12 @@ const KEPT = ['qos', 'retain', 'ttlMs', 'dedupeId', 'dedupeMs', 'replace', 'maxW
  * Checks and encodes a message as the client does.
  *
  * @param added  the headers of hooks
- * @param group  set for a job
  */
 export function sendingOf(
   encoder: PublishEncoder,
-  { topic, value, options }: { topic: string; value: unknown; options: PublishOptions | JobOptions },
+  { topic, value, options: given, job }: Outgoing,
   added: Headers,
-  group?: string,
 ): Sending {
-  if (group !== undefined) validateGroupName(group)
-  const { job, options: given } =
-    group === undefined
-      ? { job: undefined, options: options as PublishOptions }
-      : jobRequest(group, options as JobOptions)
   if (given.qos === 0)
     throw new GomqError('INVALID_ARGUMENT', 'a message of the outbox must be stored; publish it with QoS 1 or 2')
   const { dedupeId } = given
@@ -75,14 +85,24 @@ export function sendingOf(
   const timestamp = request.timestampMs
   const all = {
     ...Object.fromEntries(KEPT.map((name) => [name, given[name]])),
-    ...(job && { unique: job.name, keepMs: job.keepMs, after: job.after }),
+    // A `keepMs` of 0 leaves the time to the job's queue.
+    ...(job && { unique: job.name, keepMs: job.keepMs || null, after: job.after }),
+    ...(job?.isUniqueWhileWaiting && { uniqueWhile: 'waiting' }),
     key: request.key,
     headers: { ...request.headers, [ID_HEADER]: `${id}@${timestamp}` },
     timestamp,
   }
   const kept = Object.fromEntries(Object.entries(all).filter(([, each]) => each !== undefined && each !== null))
   const ofJob = job === undefined ? null : { group: job.group, id: job.id }
-  return { kind: 'send', id, topic, value: request.value, options: kept, job: ofJob }
+  return {
+    kind: 'send',
+    id,
+    topic,
+    value: request.value,
+    options: kept,
+    job: ofJob,
+    ...(job?.settings && { settings: job.settings }),
+  }
 }
 
 /** The same hexadecimal text for a cancellation and for the entries that it cancels. */
@@ -97,12 +117,15 @@ export function handlesOf(entry: Entry): string[] {
 
 /** An entry as Base64. */
 export function packEntry(entry: Entry): string {
-  return Buffer.from(packValue(entry, { bytesMax: 2 ** 30 })).toString('base64')
+  const isNewer = entry.kind === 'send' && (isOfQueue(entry.topic) || entry.options.uniqueWhile !== undefined)
+  const stored = isNewer ? { ...entry, kind: NEWER_SEND } : entry
+  return Buffer.from(packValue(stored, { bytesMax: 2 ** 30 })).toString('base64')
 }
 
 /** Reverses {@link packEntry}. */
 export function unpackEntry(base64: string): Entry {
-  return unpackValue(Buffer.from(base64, 'base64')) as Entry
+  const stored = unpackValue(Buffer.from(base64, 'base64')) as { readonly kind: string }
+  return (stored.kind === NEWER_SEND ? { ...stored, kind: 'send' } : stored) as Entry
 }
 
 /**

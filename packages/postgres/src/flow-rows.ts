@@ -1,3 +1,4 @@
+import { laneOf } from '@gomq/protocol/internal'
 import { handlesOf, type Row, type Sending } from './entry.js'
 
 /**
@@ -142,12 +143,12 @@ function isNamedParent(row: Row): boolean {
   return childrenOf(row).length > 0 && namesOf(row).length > 0
 }
 
-/** The `unique` name and the `dedupeId` by which the row can be a duplicate, each with its group or topic. */
+/** The `unique` name and the `dedupeId` by which the row can be a duplicate, each with its group, topic or queue. */
 function namesOf({ entry }: Row): string[] {
   if (entry instanceof Error || entry.kind !== 'send') return []
   const { unique, dedupeId } = entry.options
   return [
     ...(unique === undefined ? [] : [`group ${entry.job?.group}\0${unique}`]),
-    ...(dedupeId === undefined ? [] : [`topic ${entry.topic}\0${dedupeId}`]),
+    ...(dedupeId === undefined ? [] : [`topic ${laneOf(entry.topic)}\0${dedupeId}`]),
   ]
 }

@@ -6,6 +6,7 @@ export {
   type OutboxJob,
   type OutboxMessage,
   type OutboxOptions,
+  type OutboxQueue,
   type OutboxStatus,
 } from './outbox.js'
 export type { RefusedMessage, Relay, RelayOptions } from './relay.js'

@@ -1,8 +1,27 @@
-import type { ClientHook, GomqClient, JobOptions, Message, PublishOptions } from '@gomq/client'
-import { HookedPublish, PublishEncoder } from '@gomq/client/internal'
+import type {
+  ClientHook,
+  GomqClient,
+  JobOptions,
+  Message,
+  PublishOptions,
+  Queue,
+  QueueJobOptions,
+  QueueOptions,
+  SchemaInput,
+  StandardSchema,
+} from '@gomq/client'
+import {
+  checkValue,
+  HookedPublish,
+  jobRequest,
+  PublishEncoder,
+  type QueueTarget,
+  queueJobRequest,
+  queueTarget,
+} from '@gomq/client/internal'
 import { dedupeFrom, GomqError, NO_OFFSET, validateGroupName, validateTopicName } from '@gomq/protocol'
-import { JOB_ID_PATTERN } from '@gomq/protocol/internal'
-import { type Entry, handlesOf, identityOf, packEntry, type Sending, sendingOf } from './entry.js'
+import { isOfQueue, JOB_ID_PATTERN, laneOf } from '@gomq/protocol/internal'
+import { type Entry, handlesOf, identityOf, type Outgoing, packEntry, type Sending, sendingOf } from './entry.js'
 import { type Database, runnerInside, runnerOf, transactorOf } from './libraries.js'
 import { positive } from './positive.js'
 import { type Relay, type RelayOptions, startRelay } from './relay.js'
@@ -30,7 +49,20 @@ export interface OutboxMessage {
   readonly dedupeId: string
 }
 
-/** A job in the outbox. Once the relay has sent it, it is `mq.group(group).job(id)`. */
+/** A queue by its name and its options, for a program that has no client: `{ queue: 'emails', maxAttempts: 5 }`. */
+export interface OutboxQueue extends QueueOptions {
+  readonly queue: string
+}
+
+/** The type of the values that a queue takes. */
+type InputOf<To> =
+  To extends Queue<infer _Value, infer _Result, infer Input>
+    ? Input
+    : To extends { readonly schema: infer S extends StandardSchema }
+      ? SchemaInput<S>
+      : unknown
+
+/** A job in the outbox. Once the relay has sent it, it is `queue.job(id)`, or `mq.group(group).job(id)`. */
 export interface OutboxJob {
   readonly group: string
   readonly id: string
@@ -95,16 +127,34 @@ export class Outbox {
     return { topic, dedupeId: options.dedupeId ?? id }
   }
 
-  /** Adds a job for a group if the transaction commits, as `group.add` does. Its id is known at once. */
-  async add(
+  /**
+   * Adds a job to a queue if the transaction commits, as `queue.add` does. Its id is known at once. If the queue does
+   * not exist, the job makes it with the settings of `queue`.
+   *
+   *     const { id } = await outbox.add(client, emails, { to: 'ann@example.com' }, { unique: 'welcome-ann' })
+   *
+   * @throws GomqError  the job is invalid, as for `queue.add`, or `transaction` is none
+   */
+  add<To extends Pick<Queue, 'name' | 'counts' | 'schedules'> | OutboxQueue>(
     transaction: Database,
-    group: string,
-    topic: string,
-    value: unknown,
-    options: JobOptions = {},
-  ): Promise<OutboxJob> {
-    validateGroupName(group)
-    return (await this.#send(runnerInside(transaction), { topic, value, options }, group)).job!
+    queue: To,
+    value: InputOf<To>,
+    options?: QueueJobOptions,
+  ): Promise<OutboxJob>
+  /** Adds a job for a group if the transaction commits, as `group.add` does. Its id is known at once. */
+  add(transaction: Database, group: string, topic: string, value: unknown, options?: JobOptions): Promise<OutboxJob>
+  async add(transaction: Database, to: object | string, ...given: unknown[]): Promise<OutboxJob> {
+    const run = runnerInside(transaction)
+    const target = targetOf(to)
+    if (target === undefined) {
+      const [topic, value, options = {}] = given as [string, unknown, JobOptions?]
+      return (await this.#send(run, { topic, value, ...jobRequest(to as string, options) })).job!
+    }
+    const [value, options = {}] = given as [unknown, QueueJobOptions?]
+    const request = queueJobRequest(target, options)
+    const checking = target.schema && checkValue(target.name, target.schema, value)
+    if (checking !== undefined) await checking
+    return (await this.#send(run, { ...request, value })).job!
   }
 
   /** Cancels a job or a delayed message if the transaction commits. If it is too late for that, nothing happens. */
@@ -128,7 +178,8 @@ export class Outbox {
    * Notes the message in the transaction. Resolves with false if a committed transaction has noted it for this group.
    * If another transaction has noted it and is still open, waits for its end.
    *
-   * @param options  `group` is needed for a message that is not from a group, and in a handler that runs in a thread
+   * @param options  `group` is needed for a message that is not from a group, and in a group's handler that runs in a
+   *   thread. A job of a queue never needs it
    */
   async once(
     transaction: Database,
@@ -138,7 +189,8 @@ export class Outbox {
     const run = runnerInside(transaction)
     if (!(message?.offset >= 0))
       throw new GomqError('INVALID_ARGUMENT', 'once takes a stored message: pass the message itself, not its value')
-    const group: unknown = options.group ?? (Object(message).source ?? message).group
+    const { topic, group: own } = Object(message).source ?? message
+    const group: unknown = options.group ?? (isOfQueue(String(topic)) ? laneOf(topic) : own)
     if (typeof group !== 'string')
       throw new GomqError('INVALID_ARGUMENT', 'the message does not tell its group; pass { group } as third argument')
     const { handled } = this.#tables
@@ -166,12 +218,12 @@ export class Outbox {
     return { waiting: Number(waiting), oldestMs: Math.ceil(Number(age) * 1000), refused: Number(refused) }
   }
 
-  async #send(run: Run, message: Parameters<typeof sendingOf>[1], group?: string): Promise<Sending> {
+  async #send(run: Run, message: Outgoing): Promise<Sending> {
     const { topic, options } = message
     const call = new HookedPublish(this.#hooks, { clientId: 'outbox', topic }, options.headers)
     const insert = async () => {
-      const sending = sendingOf(this.#encoder, message, call.headers, group)
-      await this.#insert(run, topic, sending)
+      const sending = sendingOf(this.#encoder, message, call.headers)
+      await this.#insert(run, laneOf(topic), sending)
       return sending
     }
     return call.settle(insert(), () => ({ count: 1, lastOffset: NO_OFFSET }))
@@ -188,6 +240,22 @@ export class Outbox {
     await run(sql`insert into ${outbox} (target, entry, cancels)
       select ${target}, decode(${packed}, 'base64'), ${cancels} ${notifying}`)
   }
+}
+
+/** The queue that the second argument of `add` names; undefined for a group. @throws GomqError INVALID_ARGUMENT */
+function targetOf(to: object | string): QueueTarget | undefined {
+  if ('target' in Object(to)) return (to as { readonly target: QueueTarget }).target
+  if ('queue' in Object(to)) {
+    const { queue, ...options } = to as OutboxQueue
+    return queueTarget(queue, options)
+  }
+  if (typeof to !== 'string' || isOfQueue(to))
+    throw new GomqError(
+      'INVALID_ARGUMENT',
+      "the second argument of add must be mq.queue('emails'), { queue: 'emails' }, or the name of a group",
+    )
+  validateGroupName(to)
+  return undefined
 }
 
 /**

@@ -28,7 +28,7 @@ export interface RelayOptions {
 export interface RefusedMessage {
   /** The row's column `seq`. */
   readonly seq: string
-  /** The topic, or for the cancellation of a job its group. */
+  /** The topic. For a job of a queue, and for the cancellation of a job, it is the group. */
   readonly target: string
   readonly error: Error & { readonly code: string }
 }

@@ -1,6 +1,7 @@
-import type { GomqClient } from '@gomq/client'
+import type { GomqClient, Queue } from '@gomq/client'
 import { withJobId } from '@gomq/client/internal'
 import { GomqError } from '@gomq/protocol'
+import { jobTraitsOf, queueOf } from '@gomq/protocol/internal'
 import type { Entry, Row, Sending } from './entry.js'
 import { apartFromOthersChildren, type Block, flowsOf, isCancelling } from './flow-rows.js'
 
@@ -44,7 +45,7 @@ async function publish(mq: GomqClient, rows: Row[], dedupeMs: number): Promise<v
   const transaction = mq.transaction()
   for (const { entry, ageMs, isCancelled } of rows) {
     if (entry instanceof Error) throw entry
-    const { id, topic, value, options: given, job } = entry as Sending
+    const { id, topic, value, options: given, job, settings = null } = entry as Sending
     const options = {
       ...given,
       ...(given.dedupeId === undefined && given.unique === undefined && { dedupeId: id, dedupeMs }),
@@ -52,8 +53,14 @@ async function publish(mq: GomqClient, rows: Row[], dedupeMs: number): Promise<v
       // It waits for its cancellation. To leave it out would fail those who await the job, or name it in `after`.
       ...(isCancelled && { delayMs: YEAR_MS, deliverAt: undefined, maxWaitMs: undefined }),
     }
+    const name = queueOf(topic)
     if (job === null) transaction.publish(topic, value, options)
-    else transaction.add(job.group, topic, value, withJobId(options, job.id))
+    else if (name === undefined) transaction.add(job.group, topic, value, withJobId(options, job.id))
+    else {
+      // A transaction reads only the target of a queue. It has no schema, because the value is checked and encoded.
+      const queue = { target: { name, group: job.group, settings } } as unknown as Queue
+      transaction.add(queue, value, withJobId({ ...options, ...jobTraitsOf(topic) }, job.id))
+    }
   }
   await transaction.commit()
 }
