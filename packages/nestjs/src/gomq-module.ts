@@ -10,8 +10,8 @@ import {
 } from '@nestjs/common'
 import { DiscoveryModule } from '@nestjs/core'
 import { GomqHealthIndicator } from './gomq-health.js'
-import type { GomqModuleExtras, GomqModuleOptions } from './module-options.js'
-import { getGomqToken, optionsToken, TEST_URL } from './tokens.js'
+import type { GomqModuleExtras, GomqModuleOptions, GomqQueueOptions } from './module-options.js'
+import { getGomqQueueToken, getGomqToken, optionsToken, queueOptionsToken, TEST_URL } from './tokens.js'
 import { CloseTime } from './workers/close-time.js'
 import { GomqWorkers } from './workers/gomq-workers.js'
 
@@ -26,6 +26,10 @@ const CLIENT = 'client of this GomqModule'
   exports: [GomqWorkers, GomqHealthIndicator],
 })
 class GomqSharedModule {}
+
+/** Provides one queue. */
+@Module({})
+class GomqQueueModule {}
 
 const Configurable: ConfigurableModuleCls<GomqModuleOptions, 'forRoot', 'createGomqOptions', GomqModuleExtras> =
   new ConfigurableModuleBuilder<GomqModuleOptions>({ optionsInjectionToken: OPTIONS })
@@ -69,8 +73,8 @@ async function open(options: GomqModuleOptions, testUrl?: string): Promise<GomqC
 
 /**
  * Connects the application to a broker. Every module may inject the client. The module also runs the methods with
- * `@GomqWorker` and `@GomqSchedule`. The application does not start if no broker answers; set `waitForBrokerMs` to wait
- * for a broker.
+ * `@GomqQueueWorker`, `@GomqWorker` and `@GomqSchedule`. The application does not start if no broker answers; set
+ * `waitForBrokerMs` to wait for a broker.
  *
  *     @Module({ imports: [GomqModule.forRoot({ url: 'gomq://127.0.0.1:9000', clientId: 'shop' })] })
  */
@@ -90,6 +94,24 @@ export class GomqModule extends Configurable implements OnApplicationShutdown {
     this.#workers = workers
     this.#client = client
     this.#options = options
+  }
+
+  /**
+   * Lets the importing module inject a queue with `@InjectGomqQueue(name)`. The options also apply to the methods with
+   * `@GomqQueueWorker(name)`, in any module.
+   *
+   *     @Module({ imports: [GomqModule.registerQueue('emails', { maxAttempts: 5 })] })
+   */
+  static registerQueue(name: string, { client, ...options }: GomqQueueOptions = {}): DynamicModule {
+    const provide = getGomqQueueToken(name, client)
+    return {
+      module: GomqQueueModule,
+      providers: [
+        { provide, inject: [getGomqToken(client)], useFactory: (mq: GomqClient) => mq.queue(name, options) },
+        { provide: queueOptionsToken(name, client), useValue: options },
+      ],
+      exports: [provide],
+    }
   }
 
   /** Closes the client. This is Nest's last shutdown hook, so providers can still publish in the earlier ones. */

@@ -1,8 +1,10 @@
 export { type GomqHealth, GomqHealthIndicator } from './gomq-health.js'
 export { GomqModule } from './gomq-module.js'
-export type { GomqModuleExtras, GomqModuleOptions, GomqOptionsFactory } from './module-options.js'
-export { getGomqToken, InjectGomq } from './tokens.js'
+export type { GomqModuleExtras, GomqModuleOptions, GomqOptionsFactory, GomqQueueOptions } from './module-options.js'
+export { getGomqQueueToken, getGomqToken, InjectGomq, InjectGomqQueue } from './tokens.js'
 export {
+  GomqQueueWorker,
+  type GomqQueueWorkerOptions,
   GomqSchedule,
   GomqWorker,
   type GomqWorkerOptions,

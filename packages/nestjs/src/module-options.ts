@@ -1,4 +1,4 @@
-import type { ConnectOptions } from '@gomq/client'
+import type { ConnectOptions, QueueOptions } from '@gomq/client'
 
 /** Options of a client, and of the workers that use it. */
 export interface GomqModuleOptions extends ConnectOptions {
@@ -23,6 +23,12 @@ export interface GomqModuleExtras {
    * it.
    */
   readonly name?: string
+}
+
+/** Options of `GomqModule.registerQueue`: those of `client.queue`, plus the client to use. */
+export interface GomqQueueOptions extends QueueOptions {
+  /** The name that the client's module was given; by default the client without a name. */
+  readonly client?: string
 }
 
 /** A class that makes the options, for `forRootAsync({ useClass })` and `useExisting`. */

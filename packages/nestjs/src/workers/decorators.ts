@@ -1,5 +1,6 @@
-import type { BatchOptions, ScheduleOptions, WorkerEvents, WorkerOptions } from '@gomq/client'
+import type { BatchOptions, QueueWorkerOptions, ScheduleOptions, WorkerEvents, WorkerOptions } from '@gomq/client'
 import { type ArgumentsHost, Body, createParamDecorator, type ExecutionContext } from '@nestjs/common'
+import type { GomqQueueOptions } from '../module-options.js'
 
 /** Options of {@link GomqWorker}: the options of `client.worker`, plus the client to use. */
 export interface GomqWorkerOptions extends Omit<WorkerOptions, 'signal'> {
@@ -9,10 +10,18 @@ export interface GomqWorkerOptions extends Omit<WorkerOptions, 'signal'> {
   readonly batch?: BatchOptions
 }
 
-/** What a decorated method handles: a group or a schedule. */
+/** Options of {@link GomqQueueWorker}: those of `queue.work` and of `client.queue`, plus the client to use. */
+export interface GomqQueueWorkerOptions extends GomqQueueOptions, Omit<QueueWorkerOptions, 'signal'> {
+  /** The method then gets two arrays: the values and their jobs. */
+  readonly batch?: BatchOptions
+}
+
+/** What a decorated method handles: a queue, a group or a schedule. */
 export interface Handler {
   readonly filters: string | readonly string[]
   readonly options: GomqWorkerOptions
+  /** For a queue, `filters` is empty and `options` has only the group of the queue and the client. */
+  readonly queue?: { readonly name: string; readonly options: Omit<GomqQueueWorkerOptions, 'client'> }
   readonly schedule?: { readonly name: string; readonly when: ScheduleOptions }
 }
 
@@ -43,6 +52,20 @@ const LISTENERS = 'gomq:listeners'
 export const decoratedMethods: Map<object, Set<string | symbol>> = new Map()
 
 const SourceMessage = createParamDecorator((_: unknown, context: ExecutionContext) => context.getArgByIndex(1))
+
+/**
+ * Calls the method for each job of a queue. The arguments are the value and the job, and the return value is the job's
+ * result. Failures are treated as for {@link GomqWorker}. The queue need not be registered.
+ *
+ *     @GomqQueueWorker('emails', { concurrency: 10 })
+ *     async send(email: EmailDto, job: QueueJob) {}
+ *
+ * @param options  settings of the queue among them replace those of `GomqModule.registerQueue`
+ */
+export function GomqQueueWorker(name: string, { client, ...options }: GomqQueueWorkerOptions = {}): MethodDecorator {
+  const worker = { group: groupOf(name), ...(client !== undefined && { client }) }
+  return handles({ filters: [], options: worker, queue: { name, options } })
+}
 
 /**
  * Calls the method for each message of a consumer group. The arguments are the value and the message. When the method
@@ -85,13 +108,15 @@ export function GomqSchedule(
  *     @OnGomqWorkerEvent('dead')
  *     alert({ message, error }: { message: GroupMessage; error: Error }) {}
  *
- * @param options  `group` selects the workers of that group instead, in any class, also those of `@EventPattern`
+ * @param options  `queue` or `group` selects the workers of that queue or group instead, in any class, also those of
+ *   `@EventPattern`
  */
 export function OnGomqWorkerEvent(
   event: keyof WorkerEvents,
-  options: { readonly group?: string } = {},
+  options: { readonly group?: string; readonly queue?: string } = {},
 ): MethodDecorator {
-  return (target, name, descriptor) => append(LISTENERS, { event, group: options.group }, target, name, descriptor)
+  const group = options.queue === undefined ? options.group : groupOf(options.queue)
+  return (target, name, descriptor) => append(LISTENERS, { event, group }, target, name, descriptor)
 }
 
 /** Whether a guard, interceptor or filter runs for a message of a worker, and not for a request. */
@@ -107,6 +132,10 @@ export function handlersOf(method: unknown): readonly Handler[] {
 /** The events that a method listens to; empty for most methods. */
 export function listenersOf(method: unknown): readonly Listener[] {
   return typeof method === 'function' ? (Reflect.getMetadata(LISTENERS, method) ?? []) : []
+}
+
+function groupOf(queue: string): string {
+  return `$queues/${queue}`
 }
 
 function handles(handler: Handler): MethodDecorator {

@@ -1,10 +1,18 @@
-import { type GomqClient, GomqError, type GroupMessage, type Worker, type WorkHandler } from '@gomq/client'
+import {
+  type GomqClient,
+  GomqError,
+  type GroupMessage,
+  type QueueJob,
+  type QueueWorkerOptions,
+  type Worker,
+  type WorkHandler,
+} from '@gomq/client'
 import { Inject, Injectable, Logger, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common'
 import { DiscoveryService, ExternalContextCreator, MetadataScanner, ModuleRef, ModulesContainer } from '@nestjs/core'
 import type { GomqModuleOptions } from '../module-options.js'
-import { getGomqToken, optionsToken } from '../tokens.js'
+import { getGomqToken, optionsToken, queueOptionsToken } from '../tokens.js'
 import { CloseTime } from './close-time.js'
-import type { GomqWorkerOptions, NamedHandler } from './decorators.js'
+import type { GomqWorkerOptions, Handler, NamedHandler } from './decorators.js'
 import { type FoundMethod, findMethods, type Host } from './discovery.js'
 import { GroupMethods } from './group-methods.js'
 import { Scopes } from './scopes.js'
@@ -26,8 +34,8 @@ export interface JobOwner {
 }
 
 /**
- * Runs the methods with `@GomqWorker` and `@GomqSchedule` and the handlers of `GomqServer`. They start after the
- * providers that they use, and at shutdown stop before them.
+ * Runs the methods with `@GomqQueueWorker`, `@GomqWorker` and `@GomqSchedule` and the handlers of `GomqServer`. They
+ * start after the providers that they use, and at shutdown stop before them.
  */
 @Injectable()
 export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
@@ -132,7 +140,7 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
       const hasWorkers = this.#methods.some((each) => each.host === host && each.handlers.length > 0)
       if (!hasWorkers && listeners.some(({ group }) => group === undefined))
         this.#logger.warn(
-          `${label} is never called, because its class has no @GomqWorker; name a group: @OnGomqWorkerEvent(event, { group })`,
+          `${label} is never called, because its class has no @GomqWorker; name a group or a queue: @OnGomqWorkerEvent(event, { group })`,
         )
       if (handlers.length === 0) continue
       const handle = await this.#scopes.handlerOf(method)
@@ -161,11 +169,11 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     if (schedule) await this.clientOf(options.client).schedule(schedule.name, schedule.when, String(filters), null)
   }
 
-  async #run({ filters, options, handle, host, owner }: Omit<Job, 'label' | 'identity'>): Promise<Worker> {
+  async #run({ filters, options, queue, handle, host, owner }: Omit<Job, 'label' | 'identity'>): Promise<Worker> {
     const { client, ...rest } = options
-    const worker = this.clientOf(client).worker(filters, rest, handle)
+    const worker = queue ? this.#work(queue, client, handle) : this.clientOf(client).worker(filters, rest, handle)
     this.#running.push({ owner, worker, module: this.#optionsOf(client) })
-    this.#listen(worker, options.group, host)
+    this.#listen(worker, options.group, queue?.name, host)
     let isStarting = true
     // If a worker fails after its start, the process ends, so that the failure is noticed.
     worker.done.catch((error) => {
@@ -176,15 +184,28 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     return worker
   }
 
-  #listen(worker: Worker, group: string, host: Host | undefined): void {
-    const nameOf = ({ offset, topic }: GroupMessage) => `the message at offset ${offset} of '${topic}'`
+  #work({ name, options }: NonNullable<Handler['queue']>, client: string | undefined, handle: WorkHandler): Worker {
+    const token = queueOptionsToken(name, client)
+    const registered = this.#discovery.getProviders().flatMap((each) => (each.token === token ? [each.instance] : []))
+    this.#checks.checkRegistrations(name, registered)
+    const { concurrency, timeoutMs, prefetch, batch, ...settings } = options
+    const queue = this.clientOf(client).queue(name, Object.assign({}, ...registered, settings))
+    return queue.work(handle, { concurrency, timeoutMs, prefetch, batch } as QueueWorkerOptions)
+  }
+
+  #listen(worker: Worker, group: string, queue: string | undefined, host: Host | undefined): void {
+    const consumer = queue === undefined ? `group '${group}'` : `queue '${queue}'`
+    const nameOf = (message: GroupMessage) =>
+      queue === undefined
+        ? `the message at offset ${message.offset} of '${message.topic}'`
+        : `the job ${(message as QueueJob).id}`
     worker.on('failed', ({ message, error }) =>
       this.#logger.warn(
-        `group '${group}' failed in attempt ${message.attempt} of ${nameOf(message)}: ${GomqError.from(error).message}`,
+        `${consumer} failed in attempt ${message.attempt} of ${nameOf(message)}: ${GomqError.from(error).message}`,
       ),
     )
     worker.on('dead', ({ message, error }) =>
-      this.#logger.error(`group '${group}' made a dead letter of ${nameOf(message)}: ${GomqError.from(error).message}`),
+      this.#logger.error(`${consumer} made a dead letter of ${nameOf(message)}: ${GomqError.from(error).message}`),
     )
     for (const method of this.#methods)
       for (const listener of method.listeners) {

@@ -1,7 +1,7 @@
-import type { GomqWorkerOptions, Handler, NamedHandler } from './decorators.js'
+import type { Handler, NamedHandler } from './decorators.js'
 
 /** The options in which the workers of one group may differ. */
-const OWN_OPTIONS = new Set(['concurrency', 'timeoutMs', 'prefetch', 'parseJson', 'from'])
+const OWN_OPTIONS = new Set(['concurrency', 'timeoutMs', 'prefetch', 'parseJson', 'from', 'schema'])
 
 /** Tells at the start which handlers of an application cannot work as they are written. */
 export class StartChecks {
@@ -18,7 +18,7 @@ export class StartChecks {
    * @throws Error  an earlier schedule has the same name and other times
    */
   check(handler: NamedHandler): void {
-    const { label, options, schedule } = handler
+    const { label, options, queue, schedule } = handler
     const filters = [handler.filters].flat()
     if (schedule === undefined) for (const filter of filters) this.#checkFilter(label, String(filter))
     for (const other of this.#checked) {
@@ -29,7 +29,11 @@ export class StartChecks {
           `${both} give the schedule '${schedule.name}' different times, and the broker keeps one schedule for each name; rename one`,
         )
       if (!areRivals(other, handler)) continue
-      if (shareTopic(other, handler))
+      if (queue !== undefined)
+        this.#warn(
+          `${both} work on the queue '${queue.name}', and each job goes to only one of them; write one method that looks at job.kind, or give each a queue of its own`,
+        )
+      else if (shareTopic(other, handler))
         this.#warn(
           `${both} share the group '${options.group}' and a topic, so they run one after the other, and if one fails, both are retried; give each a group of its own`,
         )
@@ -39,6 +43,14 @@ export class StartChecks {
         )
     }
     this.#checked.push(handler)
+  }
+
+  /** Checks the options of all registrations of a queue against each other. */
+  checkRegistrations(name: string, all: readonly object[]): void {
+    if (all.some((one) => all.some((other) => settingsDiffer(one, other))))
+      this.#warn(
+        `several calls of GomqModule.registerQueue give the queue '${name}' different settings, and a queue has only one set; give them in one place`,
+      )
   }
 
   #checkFilter(label: string, filter: string): void {
@@ -79,7 +91,7 @@ export function overlap(one: string, other: string): boolean {
   return true
 }
 
-function settingsDiffer(one: GomqWorkerOptions, other: GomqWorkerOptions): boolean {
+function settingsDiffer(one: object, other: object): boolean {
   const others = new Map(Object.entries(other))
   return Object.entries(one).some(
     ([name, value]) => !OWN_OPTIONS.has(name) && others.has(name) && !isSame(value, others.get(name)),

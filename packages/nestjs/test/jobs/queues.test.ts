@@ -1,0 +1,130 @@
+import { TestBroker } from '@gomq/broker/testing'
+import { GomqClient, type Queue, type QueueJob, type StandardSchema } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
+import { Body, Injectable, Module, ParseIntPipe, type Type } from '@nestjs/common'
+import { expect, test } from 'vitest'
+import { GomqModule } from '../../src/gomq-module.js'
+import type { GomqQueueOptions } from '../../src/module-options.js'
+import { getGomqQueueToken, getGomqToken, InjectGomqQueue } from '../../src/tokens.js'
+import { GomqQueueWorker, OnGomqWorkerEvent } from '../../src/workers/decorators.js'
+import { logged, startApp } from '../harness/start-app.js'
+
+function registering(name: string, options?: GomqQueueOptions): Type {
+  @Module({ imports: [GomqModule.registerQueue(name, options)] })
+  class Feature {}
+  return Feature
+}
+
+test('a provider injects a queue, and a method of another module works on it with the settings of both', async () => {
+  @Injectable()
+  class Accounts {
+    readonly emails: Queue<string, string>
+    constructor(@InjectGomqQueue('emails') emails: Queue<string, string>) {
+      this.emails = emails
+    }
+  }
+  @Module({
+    imports: [GomqModule.registerQueue('emails', { maxAttempts: 5, inWorkMax: 9 }), GomqModule.registerQueue('other')],
+    providers: [Accounts],
+  })
+  class AccountsModule {}
+  @Injectable()
+  class Mailer {
+    @GomqQueueWorker('emails', { concurrency: 2, inWorkMax: 3 })
+    send(to: string, job: QueueJob) {
+      return `${job.kind} for ${to}`
+    }
+  }
+  const app = await startApp([Mailer], {}, [], [AccountsModule, registering('emails')])
+  expect(await admin(app.get(GomqClient)).groups.get('$queues/emails')).toMatchObject({ maxAttempts: 5, inWorkMax: 3 })
+  expect(await (await app.get(Accounts).emails.add('ann', { kind: 'welcome' })).result()).toBe('welcome for ann')
+  expect(logged).toEqual([])
+})
+
+test('a method gets what the schema of its queue returns, also in batches and with a named client', async () => {
+  const schema: StandardSchema = {
+    '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value: Number(value) }) },
+  }
+  const calls: unknown[] = []
+  @Injectable()
+  class Store {
+    @GomqQueueWorker('clicks', { client: 'shop', batch: { size: 2, waitMs: 600_000 } })
+    insert(values: number[], jobs: QueueJob[]) {
+      calls.push([values, jobs.map(({ kind }) => kind)])
+    }
+  }
+  const app = await startApp([Store], { name: 'shop' }, [], [registering('clicks', { client: 'shop', schema })])
+  const clicks = app.get<Queue>(getGomqQueueToken('clicks', 'shop'))
+  await clicks.addAll(['1', '2'].map((value) => ({ value, kind: 'link' })))
+  await expect.poll(() => calls.flat(2)).toEqual([1, 2, 'link', 'link'])
+})
+
+test('a pipe ends a job at once; listeners hear of it, and the log names the queue and the job', async () => {
+  const heard: string[] = []
+  @Injectable()
+  class Counter {
+    @GomqQueueWorker('numbers')
+    count(@Body(ParseIntPipe) _value: number) {}
+    @OnGomqWorkerEvent('dead')
+    own() {
+      heard.push('own')
+    }
+  }
+  @Injectable()
+  class Alerts {
+    @OnGomqWorkerEvent('dead', { queue: 'numbers' })
+    named() {
+      heard.push('named')
+    }
+  }
+  const mq = (await startApp([Counter, Alerts])).get<GomqClient>(getGomqToken())
+  const { id } = await mq.queue('numbers').add('seven', { tenant: 'acme' })
+  await expect.poll(() => heard).toEqual(['own', 'named'])
+  expect(logged).toEqual([expect.stringContaining(`queue 'numbers' made a dead letter of the job ${id}: Validation`)])
+})
+
+test('the clock of the testing module makes a delayed job due', async () => {
+  @Injectable()
+  class Reminders {
+    @GomqQueueWorker('reminders')
+    remind(name: string) {
+      return name
+    }
+  }
+  const app = await startApp([Reminders])
+  const job = await app.get(GomqClient).queue('reminders').add('ann', { delayMs: 86_400_000 })
+  app.get(TestBroker).moveClock(86_400_000)
+  expect(await job.result()).toBe('ann')
+})
+
+test('the start warns of two methods for one queue, and of registrations that differ', async () => {
+  @Injectable()
+  class Mailer {
+    @GomqQueueWorker('emails')
+    welcome() {}
+    @GomqQueueWorker('emails')
+    digest() {}
+    @GomqQueueWorker('faxes')
+    fax() {}
+  }
+  const modules = [1, 2].map((maxAttempts) => registering('faxes', { maxAttempts }))
+  await startApp([Mailer], {}, [], modules)
+  expect(logged).toEqual([
+    expect.stringContaining("Mailer.welcome and Mailer.digest work on the queue 'emails'"),
+    expect.stringContaining("give the queue 'faxes' different settings"),
+  ])
+})
+
+test('a wrong option or a queue that is not registered ends the start, and says what to write', async () => {
+  @Injectable()
+  class Mailer {
+    @GomqQueueWorker('emails', { attempts: 3 } as never)
+    send() {}
+  }
+  await expect(startApp([Mailer])).rejects.toThrow('write maxAttempts')
+  @Injectable()
+  class Accounts {
+    @InjectGomqQueue('emails') emails!: Queue
+  }
+  await expect(startApp([Accounts])).rejects.toThrow("GomqModule.registerQueue('emails')")
+})
