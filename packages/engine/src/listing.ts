@@ -268,6 +268,19 @@ export class Listing {
     return names(this.#context.state.groups.values())
   }
 
+  /** The names that jobs have as their group, whether it exists or not. @internal */
+  groupNamesOfJobs(): Iterable<string> {
+    return this.#context.state.jobs.groupNames
+  }
+
+  /** The open jobs that wait for a group which does not exist; undefined if there are none. @internal */
+  jobsWithoutGroup(name: string): { readonly count: number; readonly someTopic: string } | undefined {
+    const { groups, jobs } = this.#context.state
+    const open = groups.get(name) === undefined ? jobs.ofGroup(name)?.open : undefined
+    const [someKey] = open?.values() ?? []
+    return someKey === undefined ? undefined : { count: open!.size, someTopic: jobs.get(someKey)!.kind.topic }
+  }
+
   group(name: string): GroupView | undefined {
     const group = this.#context.state.groups.get(name)
     return group && groupView(group, this.#workOf(name), this.#context)
@@ -444,7 +457,7 @@ export class Listing {
   *groupsBehind(): Generator<Pick<GroupView, 'places' | 'lag'>> {
     for (const group of this.#context.state.groups.values()) {
       if (group.isPaused) continue
-      const places = placesOf(group, this.#workOf(group.name))
+      const places = placesOf(this.#context.state, group, this.#workOf(group.name))
       const lag = this.#context.delivery.lagFrom(Math.min(...places.map(({ position }) => position)))
       if (lag > 0) yield { places, lag }
     }

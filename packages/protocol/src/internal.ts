@@ -55,7 +55,7 @@ export {
   type QueuerespPacket,
 } from './packets/queue.js'
 export { TENANTS_FEATURE, type TenantreqPacket, type TenantrespPacket } from './packets/tenant.js'
-export { groupOfQueue, isOfQueue, laneOf, queueOf, tenantLevelOf } from './queue-names.js'
+export { groupOfQueue, isOfQueue, laneOf, QUEUES_PREFIX, queueOf, queueTopics, tenantLevelOf } from './queue-names.js'
 export { ignoredChange } from './schedule-settings.js'
 export { SESSION_NEVER_EXPIRES } from './session-expiry.js'
 export { shown } from './shown-value.js'

@@ -1,6 +1,6 @@
 import { digits, text, withDefault } from './field.js'
 import type { Defaulted, Fields, Operation } from './operation.js'
-import { list, object, optional, type Shape, string } from './shape.js'
+import { list, object, optional, type Shape, type Shapes, string } from './shape.js'
 
 /** Largest number of entries of a page. */
 export const PAGE_ENTRIES_MAX = 1000
@@ -45,8 +45,13 @@ export const PAGE_BY_OFFSET: Fields<CheckedPage<number>> = {
 
 /** The shape of a page with these entries. */
 export function page<Entry>(entry: Shape<Entry>): Shape<Page<Entry>> {
-  return object<Page<Entry>>({
+  return object<Page<Entry>>(pageShapes(entry))
+}
+
+/** The fields of {@link page}, for a page that has more. */
+export function pageShapes<Entry>(entry: Shape<Entry>): Shapes<Page<Entry>> {
+  return {
     items: list(entry),
     next: optional(string('More follows: pass it as `after`. Missing: this page reached the end.')),
-  })
+  }
 }

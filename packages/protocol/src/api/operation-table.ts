@@ -10,6 +10,7 @@ import * as history from './operations/history.js'
 import * as jobs from './operations/jobs.js'
 import * as messages from './operations/messages.js'
 import * as policies from './operations/policies.js'
+import * as queues from './operations/queues.js'
 import * as roles from './operations/roles.js'
 import * as schedules from './operations/schedules.js'
 import * as tenants from './operations/tenants.js'
@@ -27,6 +28,7 @@ export type Operations = typeof messages &
   typeof schedules &
   typeof delayed &
   typeof jobs &
+  typeof queues &
   typeof groups &
   typeof groupMessages &
   typeof tenants &
@@ -48,6 +50,7 @@ export const OPERATIONS: Operations = {
   ...schedules,
   ...delayed,
   ...jobs,
+  ...queues,
   ...groups,
   ...groupMessages,
   ...tenants,

@@ -19,6 +19,7 @@ import { messageHistory } from './messages/message-history.js'
 import { messagePage } from './messages/message-page.js'
 import { messageSearch } from './messages/message-search.js'
 import { nextDelayed } from './messages/next-delayed.js'
+import { queueHandlers } from './messages/queue-handlers.js'
 import { scheduleHandlers } from './schedule-handlers.js'
 import { diskUsage } from './topics/disk-usage.js'
 import { policyHandlers } from './topics/policy-handlers.js'
@@ -58,6 +59,7 @@ export function adminHandlers({ broker, messageBytesMax, authentication, dryRun,
     ...scheduleHandlers(broker, messageBytesMax),
     ...delayedHandlers(broker),
     ...jobHandlers(broker, messageBytesMax),
+    ...queueHandlers(broker),
     ...tenantHandlers(broker),
     ...groupHandlers(broker, history?.groups),
     ...messageListHandlers(broker),

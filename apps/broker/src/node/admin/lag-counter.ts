@@ -16,6 +16,8 @@ export interface LagPlace {
   /** `wants` is false for every topic outside these filters. */
   readonly filters: readonly string[]
   wants(topic: string): boolean
+  /** Number of messages in [from, to) that the reader will pass over, although they are not erased. */
+  readonly cancelledWithin?: (from: number, to: number) => number
 }
 
 /**
@@ -61,13 +63,13 @@ export class LagCounter {
   async isAtRisk(places: readonly LagPlace[]): Promise<boolean> {
     const broker = this.#broker
     for (const { filter, before: to, governs } of broker.listing.risks())
-      for (const { position: from, filters, wants } of places) {
+      for (const { position: from, filters, wants, cancelledWithin } of places) {
         if (from >= to || !filters.some((own) => filtersOverlap(own, filter))) continue
         const floorOf = (topic: string) =>
           wants(topic) && governs(topic) ? broker.listing.floorOf(topic) : Number.POSITIVE_INFINITY
         const stepsMax = Math.max(STEPS_MIN, this.#stepsLeft)
         const request = { from, to, filters, floorOf, countMax: 1, stepsMax, nowMs: broker.nowMs() }
-        const { count, isExact, steps } = await this.#countFrom(request)
+        const { count, isExact, steps } = await this.#countFrom(request, cancelledWithin)
         this.#stepsLeft -= steps
         if (count > 0 || !isExact) return true
       }
@@ -79,11 +81,11 @@ export class LagCounter {
     const nowMs = broker.nowMs()
     let [count, isExact] = [0, true]
     let oldestMs = Number.POSITIVE_INFINITY
-    for (const { position, filters, wants } of places) {
+    for (const { position, filters, wants, cancelledWithin } of places) {
       const floorOf = (topic: string) => (wants(topic) ? broker.listing.floorOf(topic) : Number.POSITIVE_INFINITY)
       const stepsMax = Math.max(STEPS_MIN, this.#stepsLeft)
       const request = { from: position, filters, floorOf, countMax, stepsMax, nowMs }
-      const counted = await this.#countFrom(request)
+      const counted = await this.#countFrom(request, cancelledWithin)
       this.#stepsLeft -= counted.steps
       count += counted.count
       isExact &&= counted.isExact
@@ -95,9 +97,10 @@ export class LagCounter {
     return { count, isExact, lagSec }
   }
 
-  #countFrom(request: Parameters<Log['countFrom']>[0]) {
+  #countFrom(request: Parameters<Log['countFrom']>[0], cancelledWithin: LagPlace['cancelledWithin']) {
     const { listing } = this.#broker
-    const erasedWithin = (from: number, to: number) => listing.erasedWithin(from, to)
+    const erasedWithin = (from: number, to: number) =>
+      listing.erasedWithin(from, to) + (cancelledWithin?.(from, to) ?? 0)
     return this.#work.finish(this.#broker.countFrom({ ...request, erasedWithin }))
   }
 }

@@ -9,6 +9,10 @@ import { commandAnswer } from './command-answer.js'
 export const STORED_CHANGES: ReadonlySet<OperationName> = new Set<OperationName>([
   'addJob',
   'cancelJob',
+  'retryJob',
+  'runJob',
+  'removeJob',
+  'removeJobs',
   'redrive',
   'discard',
   'retryNow',

@@ -86,12 +86,18 @@ export class GroupCommands {
    * @param principal  undefined: the broker itself
    * @throws GomqError  as {@link put}; NOT_AUTHORIZED
    */
-  makeQueue(name: string, settings: GroupSettingsPart, principal: Principal | undefined, nowMs: number): void {
+  makeQueue(
+    name: string,
+    settings: GroupSettingsPart,
+    principal: Principal | undefined,
+    nowMs: number,
+    by = 'its first job',
+  ): void {
     const { records } = this.#consumerGroups
     if ((records.changing.has(name) ? records.coming(name) : this.#context.state.groups.get(name)) !== undefined) return
     const { deadLetterTopic } = completeGroupSettings(name, settings)
     if (deadLetterTopic !== deadLetterTopicOf(name)) principal?.publishes(deadLetterTopic)
-    this.put(name, { ...settings, by: 'its first job' }, undefined, nowMs)
+    this.put(name, { ...settings, by }, undefined, nowMs)
   }
 
   /** Pauses or resumes a group. Its consumers stay members. @throws GomqError NO_SUCH_GROUP */

@@ -1,5 +1,7 @@
 import type { GroupSettings, Offset } from '@gomq/protocol'
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
+import { pairsOf } from '../../flat-ranges.js'
 import type { GroupHistory } from '../../state/groups/group-history.js'
 import { type Group, unfinished } from '../../state/groups/groups.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
@@ -24,6 +26,8 @@ export interface GroupPlace {
   readonly filters: readonly string[]
   /** Whether this is the position for a topic. */
   wants(topic: string): boolean
+  /** Number of messages in [from, to) that are cancelled for the group, and not erased. */
+  readonly cancelledWithin?: (from: number, to: number) => number
 }
 
 /** A group, as operators see it. */
@@ -61,6 +65,8 @@ export interface GroupView {
   readonly returned: number
   /** Number of the group's jobs that are delayed or blocked; undefined: it has no jobs. */
   readonly unpublishedJobs?: number | undefined
+  /** Only for a queue: the number of its open jobs that are neither delayed nor blocked. */
+  readonly publishedJobs?: number | undefined
   /** Number of dead messages that can be handed out again. */
   readonly dead: number
   /** How many messages policies have removed before the group delivered them, and when last; undefined: none. */
@@ -78,11 +84,12 @@ export function groupView(
   work: GroupWork | undefined,
   { connections, delivery, state }: Pick<EngineContext, 'connections' | 'delivery' | 'state'>,
 ): GroupView {
-  const places = placesOf(group, work)
+  const places = placesOf(state, group, work)
   const position = Math.min(...places.map((place) => place.position)) as Offset
   const waiting = work?.waitingUnheld ?? group.waiting.size
   const returned = Math.max(0, (work?.unheld ?? unfinished(group)) - waiting)
   const pausedUntilMs = work?.pauses.untilMsOf(null) ?? state.tenantLimits.pausesOf(group.name).get(null) ?? 0
+  const jobs = state.jobs.ofGroup(group.name)
   return {
     name: group.name,
     settings: group.settings,
@@ -97,7 +104,8 @@ export function groupView(
     inWorkSinceMs: earliest((work?.holders ?? []).map((member) => member.heldSinceMs)),
     waiting,
     returned,
-    unpublishedJobs: state.jobs.ofGroup(group.name)?.unpublishedCount,
+    unpublishedJobs: jobs?.unpublishedCount,
+    publishedJobs: isOfQueue(group.name) ? (jobs?.open.size ?? 0) - (jobs?.unpublishedCount ?? 0) : undefined,
     dead: group.dead.size,
     missed: state.missed.get(group.name),
     isWindowFull: work?.isWindowFull ?? false,
@@ -107,7 +115,17 @@ export function groupView(
 }
 
 /** The positions of a group: one for each priority level, and one for each floor that a level has not reached. */
-export function placesOf(group: Group, work: Pick<GroupWork, 'positions'> | undefined): GroupPlace[] {
+export function placesOf(
+  { cancelled, erasures }: EngineContext['state'],
+  group: Group,
+  work: Pick<GroupWork, 'positions'> | undefined,
+): GroupPlace[] {
+  const cancelledWithin = (from: number, to: number) => {
+    let count = 0
+    for (const [first, end] of pairsOf(cancelled.of(group.name)?.within(from, to) ?? []))
+      count += end - first - erasures.countIn(first, end)
+    return count
+  }
   const topics = new GroupTopics(group)
   const floors = new Set(group.periods.flatMap(({ spans }) => spans.flatMap(([, , from, to]) => [from, to])))
   return (work?.positions ?? group.positions).flatMap((lowest, level) =>
@@ -115,6 +133,7 @@ export function placesOf(group: Group, work: Pick<GroupWork, 'positions'> | unde
       position: position as Offset,
       filters: group.settings.filters,
       wants: (topic: string) => topics.levelOf(topic) === level && topics.firstNewFrom(topic, lowest) === position,
+      cancelledWithin,
     })),
   )
 }
@@ -132,18 +151,15 @@ function membersOf(work: GroupWork, connections: EngineContext['connections']): 
   return [...views.values()]
 }
 
-function reachedOf(
-  { backlogs }: EngineContext['state'],
-  group: Group,
-  work: GroupWork | undefined,
-): GroupView['reached'] {
+function reachedOf(state: EngineContext['state'], group: Group, work: GroupWork | undefined): GroupView['reached'] {
+  const { backlogs } = state
   const current = work === undefined ? backlogs.of(group.name) : work.backlogPlaces
   const positions = [...(current?.reach ?? work?.positions ?? group.positions)]
   const isExact = backlogs.formerOf(group.name).every(({ reach }) => Math.max(...reach) <= Math.min(...positions))
   if (current === undefined && isExact) return undefined
   let queued = work?.messages.ready.backlogs.count ?? 0
   if (work === undefined) for (const { count } of current?.table.values() ?? []) queued += count
-  return { places: placesOf(group, { positions }), queued, isExact }
+  return { places: placesOf(state, group, { positions }), queued, isExact }
 }
 
 function earliest(times: readonly (number | undefined)[]): number | undefined {

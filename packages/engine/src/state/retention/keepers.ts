@@ -1,5 +1,5 @@
 import { DELAYED_PREFIX, type RetentionPolicy } from '@gomq/protocol'
-import { RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { isOfQueue, laneOf, queueTopics, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { TopicTrie } from '../../delivery/topic-trie.js'
 import type { CommittedState } from '../committed-state.js'
 import { partsOfSessionKey } from '../sessions/session-key.js'
@@ -17,6 +17,7 @@ export interface Reader {
 
 /** Why stored messages are still on the disk. Equal reasons are the same object. */
 export type Keeper =
+  /** The group of a queue keeps the messages of its jobs, in any state. */
   | Reader
   /** `name` is the filter of the policy, or for `noPolicy` the filter for which a limit would have to be set. */
   | { readonly kind: 'noPolicy' | 'policy'; readonly name: string }
@@ -95,6 +96,7 @@ export class Keepers {
   ofTopic(topic: string): TopicKeeping {
     if (topic.startsWith(DELAYED_PREFIX)) return OF_DELAYED
     if (topic.startsWith(RESULTS_PREFIX)) return OF_RESULTS
+    if (isOfQueue(topic)) return { ...OF_DELAYED, keeper: this.#ofQueue(laneOf(topic)) }
     const { policies, retained } = this.#state
     const entry = policies.for(topic)
     const slash = topic.indexOf('/')
@@ -116,9 +118,26 @@ export class Keepers {
     if (to > floor) return [slowest !== undefined && slowest.position < to ? slowest : keeper, left]
     if (to <= deletedBefore) return [REMOVED, 0]
     if (from <= retainedOffset && retainedOffset < to) return [RETAINED, 1]
+    if (keeper.kind === 'group') {
+      const kept = this.#jobsIn(keeper.name, from, to) || this.#state.pins.countIn(from, to)
+      return [kept === 0 ? REMOVED : keeper, kept]
+    }
     const pinned = (keeper === DELAYED ? this.#state.delays : this.#state.pins).countIn(from, to)
     if (pinned === 0) return [REMOVED, 0]
     return [keeper === DELAYED ? DELAYED : this.#pinnerOf(from, to), pinned]
+  }
+
+  #jobsIn(group: string, from: number, to: number): number {
+    let count = 0
+    for (let offset = from; offset < to; offset++) if (this.#state.jobs.ofMessage(group, offset) !== undefined) count++
+    return count
+  }
+
+  #ofQueue(name: string): Keeper {
+    let keeper = this.#byName.get(name)
+    if (keeper === undefined)
+      this.#byName.set(name, (keeper = { kind: 'group', name, filters: queueTopics(name).filters, position: 0 }))
+    return keeper
   }
 
   #pinnerOf(from: number, to: number): Keeper {

@@ -1,10 +1,12 @@
+import { isOfQueue } from '../../queue-names.js'
 import { type Field, flag, refuse, required, text, topicFilter } from '../field.js'
 import type { DryRunInput, NoInput, Operation } from '../operation.js'
+import { ONE_GROUP } from '../parts/group-fields.js'
 import { boolean, count, list, literal, object, optional, string } from '../shape.js'
 
 /** The messages to erase: those with these offsets, or all with this key. */
 export interface ErasureQuery {
-  /** The topics of the messages. */
+  /** The topics of the messages; `$queues/emails` for the jobs of the queue `emails`. */
   readonly filter: string
   /** Up to 1,000. */
   readonly offsets?: readonly number[] | undefined
@@ -43,6 +45,13 @@ const OFFSETS: Field<readonly number[]> = {
       : refuse(`${name} is not a list of 1 to ${OFFSETS_MAX} offsets`),
 }
 
+const TOPICS = topicFilter('The topics of the messages; `$queues/emails` for the jobs of the queue `emails`.')
+
+const FILTER: Field<string> = {
+  ...TOPICS,
+  parse: (value, name) => (typeof value === 'string' && isOfQueue(value) ? ONE_GROUP : TOPICS).parse(value, name),
+}
+
 export const eraseMessages: Operation<ErasureQuery & DryRunInput, ErasureResult> = {
   method: 'POST',
   path: '/v1/messages/erase',
@@ -50,7 +59,7 @@ export const eraseMessages: Operation<ErasureQuery & DryRunInput, ErasureResult>
   summary:
     'Erases messages with their dead letters, delayed copies and recorded errors. Answers when no reader gets them.',
   input: {
-    filter: required(topicFilter('The topics of the messages.')),
+    filter: required(FILTER),
     offsets: OFFSETS,
     key: text(KEY_LENGTH_MAX, 'Erases all messages with this key; bytes in base64.'),
     dryRun: flag('Whether to say only what would be erased.'),

@@ -1,6 +1,6 @@
 import type { GroupSettings } from '../../group-setting-table.js'
 import { flag, oneOf, required } from '../field.js'
-import { type Listing, PAGE_BY_NAME, page } from '../listing.js'
+import { type CheckedPage, PAGE_BY_NAME, type Page, type PageInput, pageShapes } from '../listing.js'
 import type { DryRunInput, Operation } from '../operation.js'
 import { BACKLOG, type Backlog } from '../parts/backlog.js'
 import { DRY_RUN } from '../parts/dry-run.js'
@@ -111,13 +111,39 @@ const GROUP = object<GroupInfo>({
   ),
 })
 
-export const listGroups: Listing<{ readonly name?: string | undefined }, GroupInfo> = {
+/** A name that open jobs have as their group, although no such group exists. */
+export interface MissingGroup {
+  readonly name: string
+  /** Number of its open jobs. */
+  readonly jobs: number
+}
+
+/** A page of groups. */
+export interface GroupPage extends Page<GroupInfo> {
+  /** Only on the first page, and only if there are any. */
+  readonly missing?: readonly MissingGroup[]
+}
+
+type GroupChoice = { readonly name?: string | undefined }
+
+export const listGroups: Operation<GroupChoice & PageInput, GroupPage, GroupChoice & CheckedPage> = {
   method: 'GET',
   path: '/v1/groups',
   right: 'user',
   summary: 'Consumer groups and how far each is, by name; or the one with a name.',
   input: { ...PAGE_BY_NAME, name: groupName('The group with exactly this name, with its consumers.') },
-  answer: { description: 'A page of groups.', shape: page(GROUP) },
+  answer: {
+    description: 'A page of groups.',
+    shape: object<GroupPage>({
+      ...pageShapes(GROUP),
+      missing: optional(
+        list(
+          object<MissingGroup>({ name: string(), jobs: count('Its open jobs.') }),
+          'On the first page: up to 100 names of groups that do not exist, and for which jobs wait. Missing: none.',
+        ),
+      ),
+    }),
+  },
   problems: [404],
 }
 

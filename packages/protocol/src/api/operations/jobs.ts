@@ -1,3 +1,5 @@
+import { JOB_KIND_BYTES_MAX, type JobTraits } from '../../job-topics.js'
+import { GROUP_ATTEMPTS_MAX, GROUP_PRIORITY_MAX } from '../../limits.js'
 import {
   JOB_AFTER_MAX,
   JOB_ID_PATTERN,
@@ -6,10 +8,12 @@ import {
   JOB_NAME_BYTES_MAX,
   JOB_WAIT_MS_MAX,
 } from '../../packets/job.js'
-import { digits, type Field, refuse, required, text } from '../field.js'
-import type { Operation } from '../operation.js'
+import { TENANT_BYTES_MAX } from '../../tenants.js'
+import { digits, type Field, oneOf, refuse, text, wholeNumber } from '../field.js'
+import type { Fields, Operation } from '../operation.js'
 import { milliseconds } from '../parts/amount.js'
-import { groupName } from '../parts/group-fields.js'
+import { GROUP_SETTINGS_FIELDS, groupName, queueName } from '../parts/group-fields.js'
+import { CHOICE_FIELDS, type JobChoice, type JobOwner } from '../parts/job-choice.js'
 import { JOB_SHAPE, type JobInfo } from '../parts/job-info.js'
 import { CONTENT_FIELDS, type MessageContent } from '../parts/message-fields.js'
 import { DEDUPE_FIELDS, TOPIC_FIELDS } from '../parts/publish-fields.js'
@@ -21,7 +25,9 @@ export interface NewJob extends MessageContent {
   readonly topic: string
   /** While a job of the group with this name has not ended, no second one is added. */
   readonly unique?: string | undefined
-  /** For how long the job and its result are kept after its end; an hour by default. */
+  /** With `waiting`, a job that runs does not hold its `unique` name; `open` by default. */
+  readonly uniqueWhile?: 'open' | 'waiting' | undefined
+  /** For how long the job and its result are kept after its end: an hour by default, or as its queue says. */
   readonly keepMs?: number | undefined
   /** The ids of the jobs that must end first. */
   readonly after?: readonly string[] | undefined
@@ -34,6 +40,11 @@ export interface NewJob extends MessageContent {
   readonly maxWaitMs?: number | undefined
 }
 
+/** A job to add to a queue. The first job makes the queue. */
+export interface NewQueueJob extends Omit<NewJob, 'group' | 'topic'>, JobTraits {
+  readonly queue: string
+}
+
 /** A job that is stored. */
 export interface AddedJob {
   readonly id: string
@@ -41,9 +52,23 @@ export interface AddedJob {
   readonly isDuplicate: boolean
 }
 
-type CheckedJob = Omit<NewJob, 'delayMs' | 'deliverAt'> & { readonly delayMs?: unknown; readonly deliverAt?: unknown }
+type AnyJob = Omit<NewQueueJob, 'queue'> & JobOwner & { readonly topic?: string | undefined }
 
-const { qos: _, ...target } = TOPIC_FIELDS
+type CheckedJob = Omit<AnyJob, 'delayMs' | 'deliverAt'> & { readonly delayMs?: unknown; readonly deliverAt?: unknown }
+
+const { qos: _, topic, ...times } = TOPIC_FIELDS
+const { default: __, ...retrySchema } = GROUP_SETTINGS_FIELDS.retry.schema
+
+const TRAIT_FIELDS: Fields<JobTraits> = {
+  kind: text(JOB_KIND_BYTES_MAX, 'With `queue`: what sort of job it is, for its worker and for lists.'),
+  priority: wholeNumber(0, GROUP_PRIORITY_MAX, 'With `queue`: a job with a higher one goes first; 0 by default.'),
+  tenant: text(TENANT_BYTES_MAX, 'With `queue`: whose job it is; without `/`, `+` and `#`.'),
+  maxAttempts: wholeNumber(1, GROUP_ATTEMPTS_MAX, "With `queue`: replaces the queue's `maxAttempts` for this job."),
+  retry: {
+    ...GROUP_SETTINGS_FIELDS.retry,
+    schema: { ...retrySchema, description: "With `queue`: replaces the queue's `retry` for this job." },
+  },
+}
 
 const after: Field<readonly string[]> = {
   schema: {
@@ -60,25 +85,29 @@ const after: Field<readonly string[]> = {
       : refuse(`${name} is not a list of at most ${JOB_AFTER_MAX} ids of jobs, each of 24 hexadecimal digits`),
 }
 
-export const addJob: Operation<NewJob, AddedJob, CheckedJob> = {
+export const addJob: Operation<AnyJob, AddedJob, CheckedJob> = {
   method: 'POST',
   path: '/v1/jobs',
   right: 'publish',
-  summary: 'Adds a job: a message for a group, with an id, a state and a result.',
+  summary: 'Adds a job to a queue or a group: a message with an id, a state and a result.',
   input: {
-    group: required(groupName('The group that works on it.')),
-    ...target,
+    queue: queueName('The queue, which is made if it is missing. Give this, or `group` and `topic`.'),
+    group: groupName('The group that works on it.'),
+    topic: { ...topic, isRequired: false, schema: { ...topic.schema, description: 'With `group`: a topic name.' } },
+    ...TRAIT_FIELDS,
+    ...times,
     ...CONTENT_FIELDS,
     ...DEDUPE_FIELDS,
     unique: text(JOB_NAME_BYTES_MAX, 'While a job of the group with this name has not ended, no second one is added.'),
+    uniqueWhile: oneOf(['open', 'waiting'], 'With `waiting`, a job that runs does not hold its `unique` name.', 'open'),
     keepMs: milliseconds(
       JOB_KEEP_MS_MIN,
       JOB_KEEP_MS_MAX,
-      'Milliseconds that it is kept after its end; an hour by default.',
+      'Milliseconds that it is kept after its end: an hour by default, or as its queue says.',
     ),
     after,
   },
-  example: '{"group": ..., "topic": ..., "body": ...}',
+  example: '{"queue": ..., "body": ...}',
   answer: {
     description: 'The job is safe.',
     shape: object<AddedJob>({
@@ -89,26 +118,13 @@ export const addJob: Operation<NewJob, AddedJob, CheckedJob> = {
   problems: [403, 404, 507],
 }
 
-/** Names a job: by its id, or by its group and its `unique` name. */
-export interface JobChoice {
-  readonly id?: string | undefined
-  readonly group?: string | undefined
-  readonly name?: string | undefined
-}
-
-const CHOICE = {
-  id: text(JOB_NAME_BYTES_MAX, 'The id of the job.'),
-  group: groupName('The group of the job; needed with `name`.'),
-  name: text(JOB_NAME_BYTES_MAX, 'In place of `id`: the newest job of the group with this `unique` name.'),
-}
-
 export const getJob: Operation<JobChoice & { readonly waitMs?: number | undefined }, JobInfo> = {
   method: 'GET',
   path: '/v1/jobs',
   right: 'user',
-  summary: 'The state, progress and result of a job that the user has added, or whose topic the user may read.',
+  summary: 'The state, value, progress and result of a job that the user has added, or whose topic the user may read.',
   input: {
-    ...CHOICE,
+    ...CHOICE_FIELDS,
     waitMs: digits(0, JOB_WAIT_MS_MAX, 'Milliseconds to wait for the end of the job. Then it is answered as it is.'),
   },
   answer: { description: 'The job.', shape: JOB_SHAPE },
@@ -120,7 +136,7 @@ export const cancelJob: Operation<JobChoice, { readonly isCancelled: boolean }> 
   path: '/v1/jobs',
   right: 'user',
   summary: 'Cancels a job that the user has added, or whose topic the user may administer.',
-  input: CHOICE,
+  input: CHOICE_FIELDS,
   answer: {
     description: 'The job has ended.',
     shape: object<{ readonly isCancelled: boolean }>({ isCancelled: boolean('False: it had ended before.') }),
@@ -141,7 +157,7 @@ export const getJobChildren: Operation<JobChoice & { readonly from?: number | un
   path: '/v1/jobs/children',
   right: 'user',
   summary: 'The jobs in the `after` of a job, with their results.',
-  input: { ...CHOICE, from: digits(0, JOB_AFTER_MAX, 'The index of the first child; 0 by default.') },
+  input: { ...CHOICE_FIELDS, from: digits(0, JOB_AFTER_MAX, 'The index of the first child; 0 by default.') },
   answer: {
     description: 'Some of the children.',
     shape: object<JobChildren>({

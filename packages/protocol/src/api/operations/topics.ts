@@ -174,7 +174,7 @@ const SHARE = object<DiskShare>({
       'retained',
       'removed',
     ],
-    'Why the bytes are kept: no policy removes them; they are within the limits of a policy; a group or a durable subscription is behind; a group has them as failed messages or as dead letters; they are delayed; they are retained; they are removed, and not cleaned yet.',
+    'Why the bytes are kept: no policy removes them; they are within the limits of a policy; a group or a durable subscription is behind, or the group of a queue has them as jobs; a group has them as failed messages or as dead letters; they are delayed; they are retained; they are removed, and not cleaned yet.',
   ),
   name: nullable(
     string(

@@ -23,14 +23,15 @@ import {
 import type { JsonSchema } from '../json-schema.js'
 import type { Defaulted, Fields, Operation } from '../operation.js'
 import { milliseconds } from '../parts/amount.js'
-import { groupName } from '../parts/group-fields.js'
+import { groupName, queueName } from '../parts/group-fields.js'
 import { MESSAGE_SHAPES, type MessageJson } from '../parts/stored-message.js'
 import { boolean, count, list, nullable, object, optional, type Shape, string } from '../shape.js'
 
 /** Which messages a worker wants, and for how long. */
 export interface TakeInput {
-  /** The group. */
-  readonly name: string
+  /** The group. Give this or `queue`. */
+  readonly name?: string | undefined
+  readonly queue?: string | undefined
   /** The most messages, 1 to 100; 1 by default. */
   readonly max?: number | undefined
   /** How long to wait for a first message, up to 20,000 ms; 0 by default. */
@@ -45,7 +46,11 @@ export interface TakenItem extends MessageJson {
   readonly receipt: string
   /** 1 for the first attempt. */
   readonly attempt: number
-  /** Present if the group has tenants. */
+  /** Present if the message is a job. */
+  readonly id?: string
+  /** Present if it is the job of a queue, and has a kind. */
+  readonly kind?: string
+  /** Present if the group has tenants, or if the job of a queue has one. */
   readonly tenant?: string
   /** After so many ms the attempt counts as failed, unless the message is settled or its lease is extended. */
   readonly leaseMs: number
@@ -168,9 +173,11 @@ export const takeMessages: Operation<
   method: 'POST',
   path: '/v1/groups/take',
   right: 'subscribe',
-  summary: 'Takes messages of a group for a time. No other consumer gets them until they are settled or the time ends.',
+  summary:
+    'Takes messages of a group, or jobs of a queue, for a time. No other consumer gets them until they are settled or the time ends.',
   input: {
-    name: required(groupName('The group.')),
+    name: groupName('The group. Give this or `queue`.'),
+    queue: queueName('The queue, which is made if it is missing.'),
     max: withDefault(wholeNumber(1, TAKE_MESSAGES_MAX, 'The most messages; they have 8 MiB at most.'), 1),
     waitMs: withDefault(milliseconds(0, TAKE_WAIT_MS_MAX, 'Milliseconds to wait for a first message.'), 0),
     leaseMs: leaseMs("the group's `ackTimeoutMs`"),
@@ -185,7 +192,13 @@ export const takeMessages: Operation<
           attempt: count('1 for the first attempt.'),
           leaseMs: count('Milliseconds until the lease ends.'),
           topic: string(),
-          tenant: optional(string('Present if the group has tenants; empty for a message without one.')),
+          id: optional(string('The id of the job. Missing: the message is no job.')),
+          kind: optional(string('The kind of the job of a queue. Missing: it has none.')),
+          tenant: optional(
+            string(
+              'Present if the job of a queue has one. With the setting `tenants` it is empty for a message without one.',
+            ),
+          ),
           ...MESSAGE_SHAPES,
         }),
       ),

@@ -10,6 +10,7 @@ import {
   GROUP_NAME_BYTES_MAX,
   GROUP_PRIORITY_MAX,
 } from '../../limits.js'
+import { QUEUE_NAME_BYTES_MAX, validateQueueName } from '../../queue-names.js'
 import { RATE_PER_MS_MAX, type Rate } from '../../tenants.js'
 import { type Field, type RequiredField, refuse, required } from '../field.js'
 import { type JsonSchema, objectSchema } from '../json-schema.js'
@@ -149,5 +150,18 @@ export function groupName(description: string): Field<string> {
   }
 }
 
+/** The name of a queue, checked by the rules of the protocol. */
+export function queueName(description: string): Field<string> {
+  return {
+    schema: { type: 'string', minLength: 1, maxLength: QUEUE_NAME_BYTES_MAX, description },
+    parse: (value) => {
+      validateQueueName(value as string)
+      return value as string
+    },
+  }
+}
+
 /** The name of the group that a request is about. */
-export const ONE_GROUP: RequiredField<string> = required(groupName('Name of the group.'))
+export const ONE_GROUP: RequiredField<string> = required(
+  groupName('Name of the group. That of the queue `emails` is `$queues/emails`.'),
+)

@@ -1,7 +1,8 @@
 import { JOB_STATES, type JobState } from '../../packets/job.js'
-import { count, literal, nullable, object, type Shape, string } from '../shape.js'
+import { count, integer, literal, nullable, object, optional, type Shape, string } from '../shape.js'
+import { MESSAGE_SHAPES, type MessageJson } from './stored-message.js'
 
-/** A job as the admin API shows it. */
+/** A job as the admin API shows it. The children of a job and the history of a message lack the optional fields. */
 export interface JobInfo {
   readonly id: string
   readonly group: string
@@ -23,6 +24,26 @@ export interface JobInfo {
   readonly code: string | null
   /** Number of the jobs in its `after`. */
   readonly children: number
+  /** Null: it is the job of another group. */
+  readonly queue?: string | null
+  readonly kind?: string | null
+  readonly tenant?: string | null
+  readonly priority?: number
+  /** Its `unique` name. */
+  readonly name?: string | null
+  /** As `encoding` says. This and the next four fields are missing if its message is no longer in the log. */
+  readonly value?: unknown
+  readonly encoding?: MessageJson['encoding']
+  readonly key?: string
+  readonly headers?: Readonly<Record<string, string>>
+  /** When it was added, ms since 1970. */
+  readonly addedAt?: number
+  /** When its running or last attempt began, ms since 1970. */
+  readonly begunAt?: number | null
+  /** The client id of that attempt's worker; null also if you may not administer the job. */
+  readonly worker?: string | null
+  /** What its handler has last reported, in any state. */
+  readonly lastProgress?: unknown
 }
 
 /** The shape of {@link JobInfo}. */
@@ -39,4 +60,19 @@ export const JOB_SHAPE: Shape<JobInfo> = object<JobInfo>({
   error: nullable(string('The last error, why it was cancelled, or why a job that is done has no result.')),
   code: nullable(string('The `code` of that error.')),
   children: count('Number of the jobs in its `after`.'),
+  queue: optional(
+    nullable(string('Null: it is the job of another group. This and the following fields are missing in a child.')),
+  ),
+  kind: optional(nullable(string())),
+  tenant: optional(nullable(string())),
+  priority: optional(count('0 to 9.')),
+  name: optional(nullable(string('Its `unique` name.'))),
+  value: optional<unknown>({ schema: { description: 'As `encoding` says. Missing: it is no longer in the log.' } }),
+  encoding: optional(MESSAGE_SHAPES.encoding),
+  key: MESSAGE_SHAPES.key,
+  headers: MESSAGE_SHAPES.headers,
+  addedAt: optional(integer('When it was added, ms since 1970.')),
+  begunAt: optional(nullable(count('When its running or last attempt began, ms since 1970.'))),
+  worker: optional(nullable(string("The client id of that attempt's worker, if you may administer the job."))),
+  lastProgress: optional<unknown>({ schema: { description: 'What its handler has last reported, in any state.' } }),
 })

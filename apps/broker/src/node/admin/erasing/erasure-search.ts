@@ -16,7 +16,7 @@ import {
   topicOfDelayed,
 } from '@gomq/protocol'
 import type { ErasureQuery, ErasureResult } from '@gomq/protocol/api/internal'
-import { NO_PRODUCER, publishedTopicOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { isOfQueue, laneOf, NO_PRODUCER, publishedTopicOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ERASED_AT_ONCE_MAX } from '../../../limits.js'
 import { LongWork } from '../long-work.js'
@@ -160,7 +160,7 @@ export class ErasureSearch {
         this.#missing.push(offset)
         continue
       }
-      if (!topicMatches(filter, publishedTopicOf(batch)))
+      if (!covers(filter, publishedTopicOf(batch)))
         throw new GomqError(
           'INVALID_ARGUMENT',
           `the message at offset ${offset} is not in ${JSON.stringify(filter)}; nothing is erased`,
@@ -184,7 +184,7 @@ export class ErasureSearch {
   async #findInArchive(): Promise<void> {
     const { filter, key } = this.#query
     const wantsTopic = (topic: string) =>
-      topic !== '' && topicMatches(filter, topic.startsWith(DELAYED_PREFIX) ? topicOfDelayed(topic) : topic)
+      topic !== '' && covers(filter, topic.startsWith(DELAYED_PREFIX) ? topicOfDelayed(topic) : topic)
     const wantsRange = (from: number, to: number) =>
       key !== undefined || this.#missing.some((offset) => from <= offset && offset < to)
     await this.#reader.readArchive(wantsTopic, wantsRange, async (batch) => {
@@ -274,7 +274,7 @@ export class ErasureSearch {
   async #findErrors(offsets: readonly Offset[]): Promise<void> {
     const stored = new StoredBatches(this.#broker)
     const isMeant = (filters: readonly string[]) =>
-      filters.some((own) => filtersOverlap(own, this.#query.filter)) && this.#requester.mayManage(filters)
+      filters.some((own) => filtersOverlap(laneOf(own), this.#query.filter)) && this.#requester.mayManage(filters)
     for (const offset of offsets) {
       if (this.#work.isPauseDue) await this.#work.pause()
       if (this.#seen.has(offset) || !this.#broker.listing.failedIn(offset).some(isMeant)) continue
@@ -315,7 +315,7 @@ export class ErasureSearch {
     await this.#reader.read(from, this.#searchedTo, undefined, (batch) => {
       const isLate = baseOffsetOf(batch) >= this.#progress.end
       if (isControl(batch)) return this.#findResults(batch)
-      const mayHaveKey = key !== undefined && topicMatches(filter, publishedTopicOf(batch))
+      const mayHaveKey = key !== undefined && covers(filter, publishedTopicOf(batch))
       const mayHaveLetters = isOwn(batch) && asBuffer(batch).includes(DEAD_LETTER_HEADERS.offset)
       if (!mayHaveKey && !mayHaveLetters) return
       for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
@@ -343,7 +343,7 @@ export class ErasureSearch {
     if (typeof topic !== 'string' || typeof offset !== 'string') return false
     if (this.#seen.has(Number(offset))) return true
     const isMeant = isLate ? this.#broker.isErased(Number(offset)) : this.#hasKey(record)
-    return (isMeant || this.#asked.has(Number(offset))) && topicMatches(this.#query.filter, topic)
+    return (isMeant || this.#asked.has(Number(offset))) && covers(this.#query.filter, topic)
   }
 
   #add(batch: Uint8Array | undefined, offset: Offset, isCopy: boolean): void {
@@ -357,6 +357,11 @@ export class ErasureSearch {
     this.#found.push({ offset, topic: batch === undefined ? '' : topicOf(batch), isCopy })
     if (isCopy) this.#copies++
   }
+}
+
+/** @param filter  a topic filter, or the group of a queue */
+function covers(filter: string, topic: string): boolean {
+  return isOfQueue(filter) ? laneOf(topic) === filter : topicMatches(filter, topic)
 }
 
 /** Whether the broker may have made the batch. */

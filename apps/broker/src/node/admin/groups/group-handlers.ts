@@ -1,17 +1,21 @@
 import { checkManagesGroup, maySeeGroup } from '@gomq/engine/internal'
 import { deadLetterTopicOf, type Offset } from '@gomq/protocol'
-import type { GroupInfo } from '@gomq/protocol/api/internal'
+import type { GroupInfo, MissingGroup } from '@gomq/protocol/api/internal'
+import { isOfQueue, queueTopics } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { GroupHistories } from '../../../measuring/group-histories.js'
 import type { Handlers } from '../handler.js'
 import { jobsReviewed } from '../jobs-reviewed.js'
 import { LagCounter } from '../lag-counter.js'
-import { answerPage, nameOf, smallestAbove } from '../listing-page.js'
+import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
 import type { Requester } from '../requester.js'
 import { changeOnce, storedChange } from '../stored-change.js'
 import { groupJson, wholeGroupJson } from './group-json.js'
-import { groupOf, managedGroupOf } from './group-lookup.js'
+import { groupOf, managedGroupOf, visibleGroupNames } from './group-lookup.js'
 import { checkSeekLosesNothing, firstStoredOf, offsetOf } from './group-start.js'
+
+/** Largest number of missing groups that a list names. */
+const MISSING_GROUPS_MAX = 100
 
 /** The operations on whole groups. */
 export function groupHandlers(
@@ -19,23 +23,26 @@ export function groupHandlers(
   histories: GroupHistories = new GroupHistories(),
 ): Pick<Handlers, 'listGroups' | 'getGroupStats' | 'setGroup' | 'deleteGroup' | 'seekGroup'> {
   return {
-    listGroups: ({ name: only, after, limit }, { requester, hold }) =>
-      answerPage(limit, hold, nameOf, async (countMax) => {
+    listGroups: async ({ name: only, after, limit }, { requester, hold }) => {
+      const page = await answerPage<GroupInfo>(limit, hold, nameOf, async (countMax) => {
         const lags = new LagCounter(broker)
         if (only !== undefined) return [await wholeGroupJson(groupOf(broker, only, requester), lags, requester)]
         const found: GroupInfo[] = []
-        for (const name of await smallestAbove(visibleNames(broker, requester), after, countMax)) {
+        for (const name of await smallestAbove(visibleGroupNames(broker, requester), after, countMax)) {
           // A group may have been removed since its name was found.
           const view = broker.listing.group(name)
           if (view !== undefined) found.push(await groupJson(view, lags, requester))
         }
         return found
-      }),
+      })
+      const missing = (only ?? after) === undefined ? await missingGroups(broker, requester) : []
+      return missing.length === 0 ? page : { ...page, missing }
+    },
 
     getGroupStats: ({ name }, { requester }) => histories.of(groupOf(broker, name, requester).name),
 
     setGroup: async ({ name, from, ...change }, { requester, remote, memory }) => {
-      const filters = textsOf(change.filters)
+      const filters = isOfQueue(name) ? queueTopics(name).filters : textsOf(change.filters)
       const checkRights = () => {
         const known = broker.listing.group(name)
         if (known !== undefined) checkManagesGroup(requester, known)
@@ -49,13 +56,13 @@ export function groupHandlers(
           filters.some((filter) => !known?.settings.filters.includes(filter))
         // Otherwise a user could read messages without the right, as dead letters in a topic of its own choice.
         if (isRerouted && isChosenToRead(requester, name, deadLetterTopic))
-          for (const filter of change.filters === undefined ? (known?.settings.filters ?? []) : filters)
+          for (const filter of change.filters === undefined ? (known?.settings.filters ?? filters) : filters)
             requester.reads(filter)
       }
       checkRights()
       const position = from === undefined ? undefined : await offsetOf(broker, from)
       const isNew = broker.listing.group(name) === undefined && (from ?? 'new') === 'new'
-      const passedOver = isNew ? await firstStoredOf(broker, filters) : null
+      const passedOver = isNew && !isOfQueue(name) ? await firstStoredOf(broker, filters) : null
       const by = `${requester.user ?? 'a request'} over HTTP from ${remote}`
       await changeOnce<void>(broker, memory, ({ groups }, nowMs, reply) => {
         // The group and the rights may have changed while the position was searched for.
@@ -111,10 +118,12 @@ function textsOf(filters: unknown): string[] {
   return Array.isArray(filters) ? filters.filter((filter) => typeof filter === 'string') : []
 }
 
-/** Yields the group names, and undefined in place of each group that the requester may not see. */
-function* visibleNames({ listing }: Broker, requester: Requester): Generator<string | undefined> {
-  for (const name of listing.groupNames()) {
-    const view = listing.group(name)
-    yield view !== undefined && maySeeGroup(requester, view.settings.filters) ? name : undefined
+/** The names that open jobs have as their group, and no group has. A misspelt name is found this way. */
+async function missingGroups({ listing }: Broker, requester: Requester): Promise<MissingGroup[]> {
+  const isShown = (name: string) => {
+    const topic = listing.jobsWithoutGroup(name)?.someTopic
+    return topic !== undefined && maySeeGroup(requester, [topic])
   }
+  const names = await smallestAbove(onlyIf(listing.groupNamesOfJobs(), isShown), undefined, MISSING_GROUPS_MAX)
+  return names.map((name) => ({ name, jobs: listing.jobsWithoutGroup(name)?.count ?? 0 }))
 }

@@ -37,8 +37,13 @@ export async function groupJson(view: GroupView, lags: LagCounter, requester: Re
 
 /** Messages that a group has yet to hand out, including those that a consumer has returned. */
 export async function groupBacklog(view: GroupView, lags: LagCounter): Promise<Backlog> {
-  const { returned } = view
+  const { returned, publishedJobs, inWork, waiting, reached } = view
   const backlog = await newBacklog(view, lags)
+  if (publishedJobs !== undefined && (!backlog.isLagExact || reached !== undefined)) {
+    // The log gives only a bound here, but each message of a queue is in the table of jobs.
+    const lag = Math.max(0, publishedJobs - inWork - waiting)
+    return { lag, lagMin: lag, lagSec: lag === 0 ? 0 : backlog.lagSec, isLagExact: true }
+  }
   return { ...backlog, lag: backlog.lag + returned, lagMin: backlog.lagMin + returned }
 }
 

@@ -24,3 +24,11 @@ export function managedGroupOf(broker: Broker, name: string, requester: Requeste
   checkManagesGroup(requester, view)
   return view
 }
+
+/** Yields the group names, and undefined in place of each group that the requester may not see. */
+export function* visibleGroupNames({ listing }: Broker, requester: Requester): Generator<string | undefined> {
+  for (const name of listing.groupNames()) {
+    const view = listing.group(name)
+    yield view !== undefined && maySeeGroup(requester, view.settings.filters) ? name : undefined
+  }
+}

@@ -2,10 +2,18 @@ import type { Commands } from '@gomq/engine'
 import type { ReceiptErrors, Settlement, Taken } from '@gomq/engine/internal'
 import { DeliveredRecords, GomqError, packValue } from '@gomq/protocol'
 import type { InvalidItem, ReceiptAnswers, SettleItem, TakenItem } from '@gomq/protocol/api/internal'
-import { JOB_PROGRESS_BYTES_MAX, TAKE_BYTES_MAX, tenantOf } from '@gomq/protocol/internal'
+import {
+  isOfQueue,
+  JOB_HEADER,
+  JOB_PROGRESS_BYTES_MAX,
+  jobTraitsOf,
+  TAKE_BYTES_MAX,
+  tenantOf,
+} from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Caller, Handlers } from '../handler.js'
+import { groupNamedBy } from '../messages/job-address.js'
 import { messageJson } from '../messages/message-json.js'
 import { storedRecords } from '../messages/stored-records.js'
 
@@ -17,7 +25,14 @@ export function workerHandlers(
   messageBytesMax: number,
 ): Pick<Handlers, 'takeMessages' | 'extendLeases' | 'settleMessages'> {
   return {
-    takeMessages: async ({ name, max, waitMs, leaseMs }, caller) => {
+    takeMessages: async ({ name: group, queue, max, waitMs, leaseMs }, caller) => {
+      const name = groupNamedBy({ queue, group }, 'name')
+      if (isOfQueue(name) && broker.listing.group(name) === undefined) {
+        caller.requester.reads(name)
+        await broker.command(({ groups }, nowMs) =>
+          groups.makeQueue(name, {}, caller.requester, nowMs, 'its first worker'),
+        )
+      }
       const request = { ...workerOf(caller), messagesMax: max, bytesMax: TAKE_BYTES_MAX, waitMs, leaseMs }
       let undo: ((nowMs: number) => void) | undefined
       // If this broker no longer leads, the leases end by their time.
@@ -70,9 +85,12 @@ function itemsOf({ parts, messages, leaseMs, tenants }: Taken, { hold }: Caller)
       const taken = messages.get(records.offsetAt(index))
       if (taken === undefined) continue
       const { receipt, attempt } = taken
-      const tenant = tenants && { tenant: tenantOf(tenants.by, records.topic, keyAt(records, index)) }
-      const item = { receipt, attempt, leaseMs, topic: records.topic }
-      items.push(Object.assign(item, tenant, messageJson(header ?? payload, records, index)))
+      const message = messageJson(header ?? payload, records, index)
+      const { kind, tenant: own } = jobTraitsOf(records.topic)
+      const tenant = tenants ? tenantOf(tenants.by, records.topic, keyAt(records, index)) : own
+      // JSON leaves out the fields that are undefined.
+      const item = { receipt, attempt, leaseMs, topic: records.topic, id: message.headers?.[JOB_HEADER], kind, tenant }
+      items.push(Object.assign(item, message) as TakenItem)
     }
   }
   return items

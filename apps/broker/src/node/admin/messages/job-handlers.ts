@@ -1,14 +1,25 @@
 import { randomBytes, randomInt } from 'node:crypto'
 import type { Commands } from '@gomq/engine'
-import { GomqError, jsonOf, RECORD_HEADERS_MAX, unpackValue } from '@gomq/protocol'
+import { GomqError, RECORD_HEADERS_MAX } from '@gomq/protocol'
 import { type JobChoice, type JobInfo, refuse } from '@gomq/protocol/api/internal'
-import { JOB_HEADER, JOB_KEEP_MS_DEFAULT, type ListedJob, NO_PRODUCER } from '@gomq/protocol/internal'
+import {
+  type DescribedJob,
+  isOfQueue,
+  JOB_HEADER,
+  JOB_KEEP_MS_DEFAULT,
+  type JobTraits,
+  jobTopicOf,
+  type ListedJob,
+  NO_PRODUCER,
+} from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { HTTP } from '../../../measuring/client-measures.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Handlers } from '../handler.js'
 import type { Requester } from '../requester.js'
 import { storedChange } from '../stored-change.js'
+import { addressOf, groupNamedBy } from './job-address.js'
+import { jobDetailsJson, jobJson } from './job-json.js'
 import { checkPublisher, markPublisher, publishRequestOf, toBatch } from './publish-request.js'
 
 type Question = Parameters<Commands['jobs']['ask']>[1]
@@ -21,15 +32,19 @@ export function jobHandlers(
   messageBytesMax: number,
 ): Pick<Handlers, 'addJob' | 'getJob' | 'cancelJob' | 'getJobChildren'> {
   return {
-    addJob: async (
-      { group, unique, keepMs = JOB_KEEP_MS_DEFAULT, after, ...fields },
-      { requester, traced, memory },
-    ) => {
+    addJob: async ({ kind, priority, tenant, maxAttempts, retry, ...fields }, { requester, traced, memory }) => {
+      const group = groupNamedBy(fields)
+      const topic = topicFor(group, fields.topic, { kind, priority, tenant, maxAttempts, retry })
+      const { unique, uniqueWhile, keepMs = isOfQueue(group) ? 0 : JOB_KEEP_MS_DEFAULT, after } = fields
+      if (uniqueWhile !== undefined && unique === undefined) refuse('uniqueWhile needs a name in unique')
       const id = randomBytes(12).toString('hex')
       const headers = { ...fields.headers, [JOB_HEADER]: id }
       if (Object.keys(headers).length > RECORD_HEADERS_MAX)
         refuse(`a job has at most ${RECORD_HEADERS_MAX - 1} headers, because its id is one more`)
-      const given = publishRequestOf({ ...fields, headers, qos: 1, retain: false } as PublishFields, messageBytesMax)
+      const given = publishRequestOf(
+        { ...fields, topic, headers, qos: 1, retain: false } as PublishFields,
+        messageBytesMax,
+      )
       checkPublisher(requester, given, broker.users)
       const children = after?.length ? [...after] : null
       // A job that waits for others is stored as a delayed message.
@@ -38,7 +53,14 @@ export function jobHandlers(
       markPublisher(broker, batch, requester.user)
       const { dedupe } = publish
       const ids = dedupe === undefined ? null : { ...dedupe, ids: [dedupe.dedupeId], callId: randomInt(1, 2 ** 48) }
-      const jobs = { group, ids: [id], keepMs, names: unique === undefined ? null : [unique], after: children }
+      const jobs = {
+        group,
+        ids: [id],
+        keepMs,
+        names: unique === undefined ? null : [unique],
+        after: children,
+        isUniqueWhileWaiting: uniqueWhile === 'waiting',
+      }
       const { answer } = await storedChange(
         broker,
         memory,
@@ -55,8 +77,9 @@ export function jobHandlers(
       const [job] = await (whenGone === undefined ? asking : Promise.race([asking, whenGone()]))
       // The user may have been removed during the wait.
       requester.askAgain()
-      hold(job!.result?.byteLength ?? 0)
-      return jobJson(job!)
+      const described = await describe(broker, requester, job!.id)
+      hold((job!.result?.byteLength ?? 0) + (described?.message?.byteLength ?? 0))
+      return { ...jobJson(job!), ...(described && jobDetailsJson(described)) }
     },
     cancelJob: async (choice, { requester, memory }) => {
       const { answer } = await storedChange(
@@ -104,22 +127,25 @@ function ask(
   return commandAnswer(broker, ({ jobs }, nowMs, then) => jobs.ask(requester, question, nowMs, then))
 }
 
-function addressOf({ id, group, name }: JobChoice): Pick<Question, 'group' | 'id' | 'name'> {
-  if (id === undefined ? group === undefined || name === undefined : name !== undefined)
-    refuse('name the job either by id, or by group and name')
-  return { group: group ?? '', id: id ?? null, name: name ?? null }
-}
-
-function jobJson({ atMs, version: _, progress, result, ...rest }: ListedJob): JobInfo {
-  return { ...rest, at: atMs, progress: valueJson(progress), result: valueJson(result) }
-}
-
-/** The broker does not check what a worker sends, so bytes that are no msgpack are shown in base64. */
-function valueJson(bytes: Uint8Array | null): unknown {
-  if (bytes === null) return null
+/** Undefined: the job has just been forgotten, or its message is damaged. Its state and result are known even so. */
+async function describe(broker: Broker, requester: Requester, id: string): Promise<DescribedJob | undefined> {
   try {
-    return jsonOf(unpackValue(bytes)) ?? null
-  } catch {
-    return Buffer.from(bytes).toString('base64')
+    return await broker.whileServing(
+      commandAnswer<DescribedJob>(broker, ({ jobQueries }, _, then) =>
+        jobQueries!.get(requester, addressOf({ id }), then),
+      ),
+    )
+  } catch (error) {
+    if (['NO_SUCH_JOB', 'CORRUPT_BATCH'].includes(GomqError.from(error).code)) return undefined
+    throw error
   }
+}
+
+/** The topic of a new job. @throws GomqError INVALID_ARGUMENT */
+function topicFor(group: string, topic: string | undefined, traits: JobTraits): string {
+  if (isOfQueue(group))
+    return topic === undefined ? jobTopicOf(group, traits) : refuse('a queue has topics of its own; leave topic out')
+  const [trait] = Object.entries(traits).find(([, value]) => value !== undefined) ?? []
+  if (trait !== undefined) refuse(`only the job of a queue has ${trait}; give queue in place of group and topic`)
+  return topic ?? refuse('the field topic is missing')
 }

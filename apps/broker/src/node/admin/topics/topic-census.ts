@@ -2,6 +2,7 @@ import { performance } from 'node:perf_hooks'
 import type { Listing } from '@gomq/engine'
 import { type Keeper, REMOVED, type TopicKeeping } from '@gomq/engine/internal'
 import { DELAYED_PREFIX, type Offset, topicOfDelayed } from '@gomq/protocol'
+import { laneOf } from '@gomq/protocol/internal'
 import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
 import { LongWork } from '../long-work.js'
@@ -35,7 +36,10 @@ export interface CountedTopic {
  * nothing has to be stored for a restart.
  */
 export class Census {
-  /** By the stored name, so delayed messages are below `$delayed/`. Grows until the count has ended. */
+  /**
+   * By the stored name, so delayed messages are below `$delayed/`. The topics of a queue count as one, with the name of
+   * its group. Grows until the count has ended.
+   */
   readonly topics: Map<string, CountedTopic> = new Map()
   readonly countedAtMs: number
   /** Bytes of control batches. */
@@ -78,7 +82,7 @@ export class Census {
         this.ownBytes += bytes
         continue
       }
-      if (topics[number] === undefined) topics[number] = this.#topicOf(index.names.at(number))
+      if (topics[number] === undefined) topics[number] = this.#topicOf(laneOf(index.names.at(number)))
       const topic = topics[number]
       if (topic === null) continue
       const [first, end, timeMs] = [index.offsetAt(entry), index.endAt(entry), index.timeAt(entry)]

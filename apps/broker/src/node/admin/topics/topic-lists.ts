@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks'
 import { DELAYED_PREFIX, type Offset } from '@gomq/protocol'
 import type { TopicInfo, TopicLevel } from '@gomq/protocol/api/internal'
-import { RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { isOfQueue, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
@@ -76,7 +76,7 @@ function* topicNames(broker: Broker, census: Census | undefined): Generator<stri
   const { listing } = broker
   // A topic whose messages count in the sums must be listed, even if they are delayed or only a group keeps them.
   for (const [topic, { messages }] of census?.topics ?? [])
-    yield messages > 0 && !topic.startsWith(RESULTS_PREFIX) ? publishedTopicOf(topic) : undefined
+    yield messages > 0 && !isInternal(publishedTopicOf(topic)) ? publishedTopicOf(topic) : undefined
   for (const [topic] of listing.retained()) yield topic
   const isGone = new Map<string, boolean>()
   for (const topic of broker.knownTopics()) {
@@ -84,9 +84,14 @@ function* topicNames(broker: Broker, census: Census | undefined): Generator<stri
     // creates a policy for exactly that topic, so only topics with their own policy are checked.
     const before = listing.policy(topic)?.before ?? 0
     if (before > 0 && !isGone.has(topic)) isGone.set(topic, !broker.knowsTopicFrom(topic, before as Offset))
-    const isOwn = topic.startsWith(DELAYED_PREFIX) || topic.startsWith(RESULTS_PREFIX)
+    const isOwn = topic.startsWith(DELAYED_PREFIX) || isInternal(topic)
     yield isOwn || isGone.get(topic) === true ? undefined : topic
   }
+}
+
+/** Results and the jobs of queues are reached through their jobs, not as topics. */
+function isInternal(topic: string): boolean {
+  return topic.startsWith(RESULTS_PREFIX) || isOfQueue(topic)
 }
 
 function* markedLevels(topics: Iterable<string | undefined>, under: string): Generator<string | undefined> {

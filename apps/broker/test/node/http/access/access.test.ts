@@ -27,6 +27,7 @@ const schedule = { name: 's', everyMs: '1h', topic: 'a', body: 'm' }
 const published = () => ['POST', '/pub', message] as const
 const scheduleMade = () => ['PUT', '/v1/schedules', schedule] as const
 const jobAdded = () => ['POST', '/v1/jobs', { group: 'other', topic: 'a', body: 'm', unique: 'n' }] as const
+const queueJobAdded = () => ['POST', '/v1/jobs', { queue: 'q', body: 'm', unique: 'n', delayMs: '1h' }] as const
 const groupMade = () => ['PUT', '/v1/groups', { name: 'g', filters: ['a'] }] as const
 const tenantsMade = () => ['PUT', '/v1/groups', { name: 't', tenants: { by: 'key' }, filters: ['a'] }] as const
 
@@ -49,6 +50,14 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'GET /v1/jobs': { query: '?group=other&name=n', before: jobAdded },
   'GET /v1/jobs/children': { query: '?group=other&name=n', before: jobAdded },
   'DELETE /v1/jobs': { query: '?group=other&name=n', before: jobAdded },
+  'GET /v1/jobs/counts': { query: '?queue=q' },
+  'GET /v1/jobs/list': { query: '?queue=q' },
+  'PUT /v1/jobs/run': { body: { queue: 'q', name: 'n' }, before: queueJobAdded },
+  // The job is not dead, but the broker checks the right first.
+  'PUT /v1/jobs/retry': { body: { queue: 'q', name: 'n' }, before: queueJobAdded },
+  'PUT /v1/jobs/remove': { body: { queue: 'q', name: 'n' }, before: queueJobAdded },
+  'PUT /v1/jobs/remove-all': { body: { queue: 'q', states: ['done'] } },
+  'GET /v1/queues': {},
   'GET /v1/topics': {},
   'GET /v1/topics/tree': {},
   'GET /v1/disk': {},
@@ -170,7 +179,7 @@ test('every route refuses unknown users and users without its right and changes 
       !isRefused || BY_ITEM.test(name) ? 200 : HIDDEN.test(name) ? 404 : 403,
     )
     expect(await settled(), `${name} changes nothing`).toBe(end)
-    const expected = NOTHING_THERE.test(name) ? 404 : 200
+    const expected = NOTHING_THERE.test(name) ? 404 : name === 'PUT /v1/jobs/retry' ? 409 : 200
     expect(await ask(method, path + query, body, root), `${name} with ${right}`).toBe(expected)
   }
   expect(Object.keys(SAMPLES).sort()).toEqual(ROUTES.map(({ name }) => name).sort())

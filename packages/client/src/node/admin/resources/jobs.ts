@@ -1,9 +1,24 @@
 import { isUint8Array } from 'node:util/types'
-import type { AddedJob, JobChildren, JobChoice, JobInfo, NewJob } from '@gomq/protocol/api/internal'
+import type {
+  AddedJob,
+  InputOf,
+  JobChildren,
+  JobChoice,
+  JobCounts,
+  JobInfo,
+  JobOwner,
+  JobQuery,
+  NewJob,
+  NewQueueJob,
+  QueueInfo,
+} from '@gomq/protocol/api/internal'
 import { type AdminCalls, optionsOf, signalOnly } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 
-/** Jobs. A job is named by its id, or by `{ group, name }`. A method throws `NO_SUCH_JOB` if there is no such job. */
+/**
+ * Jobs and queues. A job is named by its id, by `{ queue, name }` or by `{ group, name }`. A method throws `NO_SUCH_JOB`
+ * if there is no such job, and `WRONG_JOB_STATE` if its state does not allow the change.
+ */
 export class JobsAdmin {
   readonly #calls: AdminCalls
 
@@ -13,15 +28,24 @@ export class JobsAdmin {
   }
 
   /** Adds a job. It needs `group`, `topic` and `body`, which is text, bytes or a JSON value. */
-  async add(job: NewJob & CallOptions): Promise<AddedJob> {
+  add(job: NewJob & CallOptions): Promise<AddedJob> {
+    return this.#add(job)
+  }
+
+  /** Like {@link add}, with `queue` in place of `group` and `topic`. The queue is made if it is missing. */
+  addToQueue(job: NewQueueJob & CallOptions): Promise<AddedJob> {
+    return this.#add(job)
+  }
+
+  async #add(job: InputOf<'addJob'> & CallOptions): Promise<AddedJob> {
     const { body } = optionsOf(job)
     const bytes = isUint8Array(body) && ({ body: Buffer.from(body).toString('base64'), encoding: 'base64' } as const)
     return await this.#calls.call('addJob', {}, { ...job, ...bytes })
   }
 
   /**
-   * The state, progress and result of a job. With `waitMs` it first waits for the job's end, at most for so long. That
-   * time does not count towards the `timeoutMs` of `admin`.
+   * The state, value, progress and result of a job. With `waitMs` it first waits for the job's end, at most for so
+   * long. That time does not count towards the `timeoutMs` of `admin`.
    */
   get(job: string | JobChoice, options?: { readonly waitMs?: number } & CallOptions): Promise<JobInfo> {
     return this.#calls.call('getJob', choiceOf(job), options)
@@ -30,6 +54,45 @@ export class JobsAdmin {
   /** Cancels a job, unless it has ended. */
   cancel(job: string | JobChoice, options?: CallOptions): Promise<{ readonly isCancelled: boolean }> {
     return this.#calls.call('cancelJob', choiceOf(job), options)
+  }
+
+  /** Opens a dead job again, with all its attempts. */
+  async retry(job: string | JobChoice, options?: CallOptions): Promise<void> {
+    await this.#calls.call('retryJob', choiceOf(job), options)
+  }
+
+  /** Ends the wait of a delayed or retrying job. */
+  async runNow(job: string | JobChoice, options?: CallOptions): Promise<void> {
+    await this.#calls.call('runJob', choiceOf(job), options)
+  }
+
+  /** Removes a job that is not running, with its result. */
+  async remove(job: string | JobChoice, options?: CallOptions): Promise<void> {
+    await this.#calls.call('removeJob', choiceOf(job), options)
+  }
+
+  /** Removes the jobs of a queue or a group that are in some `states`. Running jobs stay. */
+  removeAll(
+    query: JobQuery & { readonly states: readonly JobInfo['state'][] } & CallOptions,
+  ): Promise<{ readonly removed: number }> {
+    return this.#calls.call('removeJobs', {}, query)
+  }
+
+  /** The jobs of a queue or a group, the oldest first by default. */
+  list(
+    query: JobQuery & { readonly order?: 'oldest' | 'newest' | undefined } & CallOptions,
+  ): AsyncIterableIterator<JobInfo> {
+    return this.#calls.list('listJobs', {}, query)
+  }
+
+  /** The exact number of jobs in each state, of a queue or a group. */
+  counts(owner: JobOwner & CallOptions): Promise<JobCounts> {
+    return this.#calls.call('countJobs', {}, owner)
+  }
+
+  /** The queues by name, with their counts. `groups` pauses, changes and deletes a queue by the name in its `group`. */
+  queues(options?: CallOptions): AsyncIterableIterator<QueueInfo> {
+    return this.#calls.list('listQueues', {}, options)
   }
 
   /** The jobs in the `after` of a job, in order; null stands for one that is no longer kept. */

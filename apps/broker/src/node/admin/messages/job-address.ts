@@ -1,0 +1,20 @@
+import { type JobChoice, type JobOwner, refuse } from '@gomq/protocol/api/internal'
+import { groupOfQueue, type JobreqPacket } from '@gomq/protocol/internal'
+
+/**
+ * The group that a request names, as a queue or as itself.
+ * @param field  the name of the request's field for a group
+ * @throws GomqError INVALID_ARGUMENT
+ */
+export function groupNamedBy({ queue, group }: JobOwner, field = 'group'): string {
+  if (queue === undefined) return group ?? refuse(`the field ${field} is missing; give it, or queue`)
+  return group === undefined ? groupOfQueue(queue) : refuse(`give queue or ${field}, not both`)
+}
+
+/** The job that a request names, as the engine takes it. @throws GomqError INVALID_ARGUMENT */
+export function addressOf({ id, name, ...owner }: JobChoice): Pick<JobreqPacket, 'group' | 'id' | 'name'> {
+  const hasOwner = (owner.queue ?? owner.group) !== undefined
+  if (id === undefined ? !hasOwner || name === undefined : name !== undefined)
+    refuse('name the job either by id, or by group and name, or by queue and name')
+  return { group: hasOwner ? groupNamedBy(owner) : '', id: id ?? null, name: name ?? null }
+}

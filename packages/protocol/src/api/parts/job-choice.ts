@@ -1,0 +1,32 @@
+import { JOB_NAME_BYTES_MAX } from '../../packets/job.js'
+import { text } from '../field.js'
+import type { Fields } from '../operation.js'
+import { groupName, queueName } from './group-fields.js'
+
+/** Names a queue, or a group. */
+export interface JobOwner {
+  readonly queue?: string | undefined
+  readonly group?: string | undefined
+}
+
+/** Fields of {@link JobOwner}. */
+export const OWNER_FIELDS: Fields<JobOwner> = {
+  queue: queueName('The queue. Give this or `group`.'),
+  group: groupName('The group, in place of `queue`.'),
+}
+
+/** Names a job: by its id, or by its queue or group and its `unique` name. */
+export interface JobChoice {
+  readonly id?: string | undefined
+  readonly queue?: string | undefined
+  readonly group?: string | undefined
+  readonly name?: string | undefined
+}
+
+/** Fields of {@link JobChoice}. */
+export const CHOICE_FIELDS: Fields<JobChoice> = {
+  id: text(JOB_NAME_BYTES_MAX, 'The id of the job.'),
+  queue: queueName('The queue of the job. `name` needs this or `group`.'),
+  group: OWNER_FIELDS.group,
+  name: text(JOB_NAME_BYTES_MAX, 'In place of `id`: the newest job of the queue or group with this `unique` name.'),
+}
