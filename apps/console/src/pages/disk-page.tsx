@@ -14,7 +14,7 @@ const KEEPERS: Readonly<Record<DiskShare['keeper'], readonly [string, string, st
   retries: ['Retries of', 'Retry or purge', 'groups'],
   deadLetters: ['Dead letters of', 'Redrive or discard', 'groups'],
   delayed: ['Delayed messages', 'Deliver or cancel', 'schedules'],
-  results: ['Results of jobs', 'Lower keepMs'],
+  results: ['Results of jobs', 'Remove done jobs with gomqctl jobs remove'],
   retained: ['Retained messages', 'Delete the topic', 'topics'],
   removed: ['Removed, not cleaned yet', 'Wait for the cleaner'],
 }
@@ -24,7 +24,8 @@ const KEEPER: Column<DiskShare> = {
   head: 'Kept by',
   cell: ({ keeper, name, clientId }) => (
     <>
-      {KEEPERS[keeper][0]} {name !== null ? <code>{name}</code> : !/^(delayed|retained|removed)/.test(keeper) && '…'}
+      {name?.startsWith('$queues/') ? 'The jobs of' : KEEPERS[keeper][0]}{' '}
+      {name !== null ? <code>{name}</code> : !/^(delayed|retained|removed)/.test(keeper) && '…'}
       {clientId && ` of ${clientId}`}
     </>
   ),

@@ -1,4 +1,5 @@
 import type { DiskShare } from '@gomq/protocol/api/internal'
+import { queueOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { printable, shellWord } from '../output/format.js'
 import { bytesCell, type Columns, pageText } from '../output/lists.js'
@@ -23,8 +24,12 @@ const KEEPERS: Readonly<Record<DiskShare['keeper'], string>> = {
 const COLUMNS: Columns<DiskShare> = [
   ['BYTES', ({ bytes }, isTable) => bytesCell(bytes, isTable)],
   ['TOPIC', ({ topic, topics }, isTable) => (isTable && topics > 1 ? `${topic} and ${topics - 1} more` : topic)],
-  ['KEPT BY', ({ keeper }) => KEEPERS[keeper] ?? keeper],
-  ['NAME', ({ name }) => name],
+  [
+    'KEPT BY',
+    ({ keeper, topic }) =>
+      keeper === 'group' && queueOf(topic) !== undefined ? 'jobs of queue' : (KEEPERS[keeper] ?? keeper),
+  ],
+  ['NAME', ({ name }) => name && (queueOf(name) ?? name)],
   ['TO FREE IT', remedyOf],
 ]
 
@@ -41,7 +46,7 @@ Examples:
   gomqctl disk --sum                                      summed for each policy, group and so on
 
 A topic has one line for each reason why its messages are kept. The commands in the last column
-only show what would be removed, where they can.
+only show what would be removed, where they can; 'jobs remove' removes at once.
 `,
     action: async ({ call, globals, notes }, { top, sum }: { top?: number; sum?: boolean }) => {
       const usage = await call({ top })
@@ -68,6 +73,9 @@ only show what would be removed, where they can.
 
 function remedyOf({ keeper, name, clientId, topic }: DiskShare): string | undefined {
   if (keeper === 'removed') return 'wait for the cleaner'
+  if (keeper === 'results') return `gomqctl jobs remove ${ownerOption(topic.slice(RESULTS_PREFIX.length))} --state done`
+  if (queueOf(topic) !== undefined)
+    return `gomqctl jobs list ${ownerOption(topic)}${keeper === 'delayed' ? ' --state delayed,blocked' : ''}, then remove`
   if (keeper === 'delayed') return `gomqctl delayed list ${shellWord(topic)}`
   if (keeper === 'retained') return `gomqctl topics delete ${shellWord(topic)} --dry-run`
   if (keeper === 'noPolicy') return `gomqctl policy set ${shellWord(name ?? topic)} --max-age 7d --dry-run`
@@ -76,4 +84,9 @@ function remedyOf({ keeper, name, clientId, topic }: DiskShare): string | undefi
   if (keeper === 'deadLetters') return `gomqctl groups discard ${shellWord(name)} --dry-run`
   if (keeper !== 'subscription') return `gomqctl groups purge ${shellWord(name)} --dry-run`
   return `gomqctl subscriptions delete ${shellWord(clientId ?? '')} ${shellWord(name)}`
+}
+
+function ownerOption(group: string): string {
+  const queue = queueOf(group)
+  return queue === undefined ? `--group ${shellWord(group)}` : `--queue ${shellWord(queue)}`
 }

@@ -1,10 +1,12 @@
 import { GomqError } from '@gomq/protocol'
 import type { ScrubStatus } from '@gomq/protocol/api/internal'
+import { groupOfQueue } from '@gomq/protocol/internal'
 import { sleep } from '@gomq/protocol/node/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'
+import { usageError } from '../output/exit.js'
 import { addAdminCommand } from '../program/command.js'
-import { type GlobalOptions, parseEach, parseFilter, parseOffset } from '../program/options.js'
+import { type GlobalOptions, parseEach, parseFilter, parseOffset, parseQueueName } from '../program/options.js'
 
 /** Milliseconds between two questions while `--wait` waits. */
 const LOOK_MS = 250
@@ -20,16 +22,20 @@ Examples:
   gomqctl topics erase 'orders/#' --key customer-7 --dry-run   count the messages with this key
   gomqctl topics erase 'orders/#' --key customer-7
   gomqctl topics erase orders/eu 812 815                       two messages, by offset
+  gomqctl topics erase --queue emails --key customer-7         jobs, with their results
 
 No reader gets the messages from then on. They leave the files of all brokers within a day, or at
 once with 'gomqctl cluster scrub --wait'. Backups keep them.
 `,
     action: async (
       { call, report },
-      filter: string,
+      topics: string | undefined,
       given: number[] | undefined,
-      { key, dryRun }: { key?: string; dryRun?: boolean },
+      { queue, key, dryRun }: { queue?: string; key?: string; dryRun?: boolean },
     ) => {
+      if ((topics === undefined) === (queue === undefined))
+        throw usageError('name either a filter, or a queue with --queue')
+      const filter = topics ?? groupOfQueue(queue!)
       const offsets = given?.length ? given : undefined
       if ((offsets === undefined) === (key === undefined))
         throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by --key')
@@ -41,8 +47,9 @@ once with 'gomqctl cluster scrub --wait'. Backups keep them.
       await report(`${dryRun ? `nothing is changed; ${what} would be erased` : `${what} are erased`}${absent}`, answer)
     },
   })
-    .argument('<filter>', 'the topics of the messages', parseFilter)
+    .argument('[filter]', 'the topics of the messages', parseFilter)
     .argument('[offsets...]', 'the offsets of the messages', parseEach(parseOffset))
+    .option('--queue <name>', 'in place of a filter: the jobs of this queue', parseQueueName)
     .option('--key <key>', 'erase all messages with this key; bytes in base64')
     .option('--dry-run', 'count the messages, and change nothing')
 }

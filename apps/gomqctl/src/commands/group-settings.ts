@@ -10,7 +10,14 @@ import {
   type SomeGroupSettings,
   tenantsText,
 } from '@gomq/protocol/api/internal'
-import { GROUP_SETTINGS, type GroupSetting, type KeepSettings, mapGroupSettings } from '@gomq/protocol/internal'
+import {
+  GROUP_SETTINGS,
+  type GroupSetting,
+  isOfQueue,
+  type KeepSettings,
+  mapGroupSettings,
+  queueOf,
+} from '@gomq/protocol/internal'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { durationWords } from '../output/units.js'
 import { parseAgeMs, parseCount, parseTopicName } from '../program/options.js'
@@ -22,6 +29,24 @@ const KEEP_EXAMPLES = 'done=1000,done=1h,dead=7d, where a number is a count; or 
 /** Adds an option for each setting of a group. */
 export function addSettingOptions(command: Command): void {
   for (const setting of Object.values(GROUP_SETTINGS)) if (setting.flag !== null) command.addOption(optionOf(setting))
+}
+
+/** Adds an option for each setting that `client.queue` has. */
+export function addQueueSettingOptions(command: Command): void {
+  const { ackTimeoutMs, maxAttempts, retry, inWorkMax, rate, keep } = GROUP_SETTINGS
+  for (const setting of [ackTimeoutMs, maxAttempts, retry, inWorkMax, rate, keep]) command.addOption(optionOf(setting))
+  const examples = 'on, or in-work-max=5,rate=30/1m; or none'
+  // The broker replaces `key` with the tenant of each job.
+  const parse = (text: string) =>
+    parseTenants(text === 'none' ? text : text === 'on' ? 'key' : `key,${text}`) ??
+    refuse(`Use, for example, ${examples}.`)
+  command
+    .option(
+      `--${GROUP_SETTINGS.deadLetterTopic.flag} <topic>`,
+      'a topic that gets a copy of each dead job',
+      parseTopicName,
+    )
+    .option('--tenants <how>', `share the workers fairly between tenants: ${examples}`, parse)
 }
 
 /** The settings that were given with the options of {@link addSettingOptions}, and as filters. */
@@ -53,9 +78,11 @@ export function groupWords(group: GroupInfo): string {
       ? `after ${retry.delaysMs.map(durationWords).join(', ')}`
       : `first after ${durationWords(retry.firstMs)}, later after up to ${durationWords(retry.maxMs)}`
   return [
-    `${name} shares the messages of ${filters.join(' ')}`,
-    `a consumer has ${durationWords(ackTimeoutMs)} for each`,
-    `what fails is tried ${maxAttempts === 1 ? 'once' : `${maxAttempts} times, ${delays}`}, and then goes to ${deadLetterTopic}`,
+    isOfQueue(name)
+      ? `the queue ${queueOf(name)} keeps ${keepText(group.keep!)}`
+      : `${name} shares the messages of ${filters.join(' ')}`,
+    `a consumer has ${durationWords(ackTimeoutMs)} for each${isOfQueue(name) ? ' job' : ''}`,
+    `what fails is tried ${maxAttempts === 1 ? 'once' : `${maxAttempts} times, ${delays}`}, and then ${isOfQueue(deadLetterTopic) ? 'is dead' : `goes to ${deadLetterTopic}`}`,
     ...(group.rate ? [`its rate is ${rateText(group.rate)}`] : []),
     ...(group.tenants ? [`its tenants are ${tenantsText(group.tenants)}`] : []),
     ...(isPaused ? ['it is paused'] : []),
@@ -100,7 +127,7 @@ function optionOf(setting: GroupSetting): Option {
 }
 
 /** Parses the delays between attempts: `1s..10m`, or `1s,1m,1h`. */
-function parseRetry(text: string): RetryDelays {
+export function parseRetry(text: string): RetryDelays {
   const [first, max, ...more] = text.split('..')
   if (max === undefined) return { delaysMs: text.split(',').map(parseDelayMs) }
   if (more.length > 0) throw new InvalidArgumentError('Use two delays, such as 1s..10m, or a list, such as 1s,1m,1h.')

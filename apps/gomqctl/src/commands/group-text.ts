@@ -1,6 +1,6 @@
 import type { GroupSettings } from '@gomq/protocol'
 import type { GroupInfo, MessageInProgress, WaitingMessageInfo } from '@gomq/protocol/api/internal'
-import { GROUP_SETTING_NAMES, GROUP_SETTINGS } from '@gomq/protocol/internal'
+import { GROUP_SETTING_NAMES, GROUP_SETTINGS, isOfQueue } from '@gomq/protocol/internal'
 import { printable, timeText } from '../output/format.js'
 import { lagCell } from '../output/lists.js'
 import { type Cell, cellText, filled, tableOf, yesOrNo } from '../output/table.js'
@@ -28,8 +28,12 @@ export function behindCell({ lagSec }: GroupInfo, isTable: boolean): Cell {
 /** Formats a group, without a newline at the end: tables on a terminal, tab-separated names and values in a pipe. */
 export function groupText(group: ShownGroup, isTable: boolean): string {
   const rows: Cell[][] = [
-    ['topics', group.filters],
-    ['priorities', group.priorities],
+    ...(isOfQueue(group.name)
+      ? []
+      : [
+          ['topics', group.filters],
+          ['priorities', group.priorities],
+        ]),
     ['paused', yesOrNo(group.isPaused)],
     ...(group.pausedUntil === undefined ? [] : [['paused until', timeText(group.pausedUntil)]]),
     ['lag', lagCell(group, isTable)],

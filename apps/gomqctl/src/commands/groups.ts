@@ -1,4 +1,5 @@
 import type { GroupInfo, LogPosition, MessageSelection, OperationName } from '@gomq/protocol/api/internal'
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask, pagesOf } from '../connecting/admin.js'
 import { printable } from '../output/format.js'
@@ -6,7 +7,7 @@ import { lagCell, printPages, timeCell } from '../output/lists.js'
 import { print } from '../output/output.js'
 import { messagesText } from '../output/units.js'
 import { noteWildcards } from '../output/wildcards.js'
-import { type AdminCommand, addAdminCommand, addListedNoun } from '../program/command.js'
+import { type AdminCommand, type AdminRun, addAdminCommand, addListedNoun } from '../program/command.js'
 import { FROM_HELP, parseEach, parseFilter, parseFrom, parseGroupName, parseOffset } from '../program/options.js'
 import { addSettingOptions, groupWords, settingsIn } from './group-settings.js'
 import { addTenants } from './group-tenants.js'
@@ -37,7 +38,7 @@ open, paused, or full: so many messages are unfinished that no new one is delive
 `,
     columns: [
       ['NAME', ({ name }) => name],
-      ['TOPICS', ({ filters }) => filters],
+      ['TOPICS', ({ name, filters }) => (isOfQueue(name) ? undefined : filters)],
       ['MEMBERS', ({ members }) => members],
       ['LAG', lagCell],
       ['BEHIND', behindCell],
@@ -51,6 +52,11 @@ open, paused, or full: so many messages are unfinished that no new one is delive
       ],
     ],
     hint: (group) => retentionHint(group) ?? skippedHint(group),
+    warnings: ({ missing = [] }) =>
+      missing.map(
+        ({ name, jobs }) =>
+          `${jobs} ${jobs === 1 ? 'job waits' : 'jobs wait'} for the group ${name}, which does not exist; start its worker, or see 'gomqctl jobs list --group ${name}'`,
+      ),
   })
   addSettings(groups)
   addSteering(groups)
@@ -71,6 +77,18 @@ Ends with 75 if it has consumers, and with 65 if there is no such group.
   })
 }
 
+/** Prints a group, which may be that of a queue. */
+export async function showGroup({ call, globals, notes }: AdminRun<'listGroups'>, name: string): Promise<void> {
+  const about = (await call({ name })).items[0]!
+  // An older broker does not have these lists, and a user who sees the group may not see its messages.
+  const inWork = await ask(globals, 'listInProgress', { name }).catch(() => undefined)
+  const waiting = await ask(globals, 'listWaiting', { name }).catch(() => undefined)
+  const group = { ...about, inWorkList: inWork?.items ?? [], waitingList: waiting?.items ?? [] }
+  await print(`${globals.json ? JSON.stringify(group) : groupText(group, process.stdout.isTTY)}\n`)
+  const hint = skippedHint(group)
+  if (hint !== undefined) notes.hint(printable(hint))
+}
+
 function addSettings(groups: Command): void {
   addVerb(groups, 'show', {
     operation: 'listGroups',
@@ -86,16 +104,7 @@ It lists the first 100 messages that consumers have, and the first 100 that wait
 
 Ends with 65 if there is none.
 `,
-    action: async ({ call, globals, notes }, name: string) => {
-      const about = (await call({ name })).items[0]!
-      // An older broker does not have these lists, and a user who sees the group may not see its messages.
-      const inWork = await ask(globals, 'listInProgress', { name }).catch(() => undefined)
-      const waiting = await ask(globals, 'listWaiting', { name }).catch(() => undefined)
-      const group = { ...about, inWorkList: inWork?.items ?? [], waitingList: waiting?.items ?? [] }
-      await print(`${globals.json ? JSON.stringify(group) : groupText(group, process.stdout.isTTY)}\n`)
-      const hint = skippedHint(group)
-      if (hint !== undefined) notes.hint(printable(hint))
-    },
+    action: showGroup,
   })
   const set = addVerb(groups, 'set', {
     operation: 'setGroup',

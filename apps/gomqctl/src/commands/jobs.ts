@@ -1,28 +1,35 @@
 import { GomqError, MSGPACK_HEADERS, packValue } from '@gomq/protocol'
-import type { JobChoice, JobInfo, MessageContent } from '@gomq/protocol/api/internal'
-import { isJobEnd } from '@gomq/protocol/internal'
-import type { Command } from 'commander'
+import type { JobInfo, JobOwner, MessageContent, NewJob } from '@gomq/protocol/api/internal'
+import { isJobEnd, type JobTraits, queueOf } from '@gomq/protocol/internal'
+import { type Command, Option } from 'commander'
+import { ask, pagesOf } from '../connecting/admin.js'
 import { groupsOf } from '../messages/payloads.js'
 import { type Payload, PlainValue } from '../messages/publisher.js'
+import { usageError } from '../output/exit.js'
 import { printable, timeText } from '../output/format.js'
+import { type Columns, printPages, timeCell } from '../output/lists.js'
 import type { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
 import { addAdminCommand, addCommand } from '../program/command.js'
 import {
   parseAgeMs,
+  parseCount,
   parseEach,
-  parseGroupName,
   parseHeader,
   parseMaxAgeMs,
-  parseTopicName,
+  parseQueueName,
   parseTtlMs,
 } from '../program/options.js'
+import { parseLimit, parseRetry } from './group-settings.js'
+import { addOwnerOptions, addQueryOptions, forJob, JOB_HELP, type QueryOptions, queryOf } from './job-choice.js'
 import { checkWords, messagesOf } from './pub.js'
 
 /** Milliseconds that one request of `wait` waits; less than the time limit of a request. */
 const WAIT_MS = 3_000
 
-interface AddOptions {
+interface AddOptions extends JobTraits {
+  readonly queue?: string
+  readonly uniqueWhile?: NewJob['uniqueWhile']
   readonly jsonValue?: boolean
   readonly header?: Readonly<Record<string, string>>
   readonly ttl?: number
@@ -34,49 +41,102 @@ interface AddOptions {
   readonly after?: string[]
 }
 
+/** Characters of a value that a list shows on a terminal. */
+const VALUE_LENGTH_MAX = 40
+
+const COLUMNS: Columns<JobInfo> = [
+  ['ID', ({ id }) => id],
+  ['STATE', ({ state }) => state],
+  ['KIND', ({ kind }) => kind],
+  ['NAME', ({ name }) => name],
+  ['ADDED', ({ addedAt }) => timeCell(addedAt)],
+  ['ATTEMPT', ({ attempt }) => attempt],
+  ['VALUE', (job, isTable) => valueText(job)?.slice(0, isTable ? VALUE_LENGTH_MAX : undefined)],
+  ['ERROR', ({ error }) => error],
+]
+
 /** Adds `jobs`. */
 export function addJobs(program: Command): void {
-  const jobs = addCommand(program, 'jobs', { description: 'add, show, wait for or cancel a job', needs: null })
+  const jobs = addCommand(program, 'jobs', {
+    description: 'add, list, show, retry, cancel or remove jobs',
+    needs: null,
+  })
   addAdminCommand(jobs, 'add', {
     operation: 'addJob',
     description: 'add a job, and print its id',
     help: `
 Examples:
+  gomqctl jobs add --queue emails --kind welcome --json-value '{"to": "ann@example.com"}'
   gomqctl jobs add reports reports/sales --json-value '{"month": 1}'
   gomqctl jobs add thumbs images/new - < photo.jpg
+
+Without --queue the first two words are the group that works on the job, and the topic.
 `,
-    action: async ({ call, globals, notes }, group: string, topic: string, words: string[], options: AddOptions) => {
+    action: async ({ call, globals, notes }, given: string[], options: AddOptions) => {
+      const { queue, kind, priority, tenant, maxAttempts, retry, uniqueWhile } = options
+      const words = queue === undefined ? given.slice(2) : given
+      if (words.length === 0) throw usageError('name the group, the topic and the value, or use --queue')
+      const target = queue === undefined ? { group: given[0], topic: given[1] } : { queue }
       const { key, unique, keep: keepMs, ttl: ttlMs, delay: delayMs, at: deliverAt, after } = options
       const content = await contentOf(words, options, notes)
-      const added = await call({ group, topic, ...content, key, unique, keepMs, ttlMs, delayMs, deliverAt, after })
+      const added = await call({
+        ...{ ...target, ...content, key, unique, uniqueWhile, keepMs, ttlMs, delayMs, deliverAt, after },
+        ...{ kind, priority, tenant, maxAttempts, retry },
+      })
       await print(`${globals.json ? JSON.stringify(added) : added.id}\n`)
     },
   })
-    .argument('<group>', 'the group that works on it', parseGroupName)
-    .argument('<topic>', 'the topic, no wildcards', parseTopicName)
+    .usage('[options] (--queue <name> | <group> <topic>) <words...>')
     .argument('<words...>', 'its value, with spaces between the words; -: all of standard input')
+    .option('--queue <name>', 'the queue, which is made if it is missing', parseQueueName)
+    .option('--kind <kind>', 'with --queue: what sort of job it is')
+    .option('--priority <n>', 'with --queue: 0 to 9; a higher one goes first', parseLimit)
+    .option('--tenant <tenant>', 'with --queue: whose job it is')
+    .option('--max-attempts <n>', "with --queue: in place of the queue's setting", parseCount)
+    .option('--retry <delays>', "with --queue: in place of the queue's setting: 1s..10m, or 1s,1m,1h", parseRetry)
     .option('--json-value', 'parse the value as JSON: an object, a number, ...')
     .option('-k, --key <key>', 'the key of its message')
     .option('-H, --header <name=value>', 'a header of its message, may be repeated', parseHeader)
     .option('--unique <name>', 'add none while a job with this name has not ended')
-    .option('--keep <duration>', 'how long it is kept after its end; 1h by default', parseAgeMs)
+    .addOption(
+      new Option('--unique-while <state>', 'waiting: a job that runs does not hold its name').choices([
+        'open',
+        'waiting',
+      ]),
+    )
+    .option('--keep <duration>', 'how long it is kept after its end: 1h, or as its queue says', parseAgeMs)
     .option('--ttl <time>', 'do not deliver it after this time: 500ms, 12h, 7d', parseTtlMs)
     .option('--delay <time>', 'deliver it after this time: 10m, 12h, 7d', parseMaxAgeMs)
     .option('--at <time>', 'deliver it at this time: 2027-03-01T09:00:00Z')
     .option('--after <id>', 'a job that must end first; can be repeated', parseEach(String))
+  const list = addAdminCommand(jobs, 'list', {
+    operation: 'listJobs',
+    aliases: ['ls'],
+    description: 'print the jobs of a queue or a group, the oldest first',
+    help: `
+Examples:
+  gomqctl jobs list --queue emails --state dead,retrying
+  gomqctl jobs list --group reports --newest --json | head
+`,
+    action: ({ globals }, options: QueryOptions & { newest?: boolean }) => {
+      const pages = pagesOf(globals, 'listJobs', { ...queryOf(options), order: options.newest ? 'newest' : 'oldest' })
+      return printPages(pages, { columns: COLUMNS, emptyHint: 'there are no such jobs' }, globals)
+    },
+  })
+  addQueryOptions(list).option('--newest', 'print the newest first')
   const show = addAdminCommand(jobs, 'show', {
     operation: 'getJob',
-    description: 'print the state, progress and result of a job',
-    action: async ({ call, globals }, job: string, { group }: { group?: string }) => {
-      const found = await call(choiceOf(job, group))
+    description: 'print the state, value, progress and result of a job',
+    action: async ({ call, globals }, job: string, owner: JobOwner) => {
+      const found = await forJob(job, owner, call)
       await print(`${globals.json ? JSON.stringify(found) : jobLines(found).map(printable).join('\n')}\n`)
     },
   })
   const wait = addAdminCommand(jobs, 'wait', {
     operation: 'getJob',
     description: 'wait for a job, and print its result; fails if it is dead or cancelled',
-    action: async ({ call, globals }, job: string, { group }: { group?: string }) => {
-      let found = await call(choiceOf(job, group))
+    action: async ({ call, globals }, job: string, owner: JobOwner) => {
+      let found = await forJob(job, owner, call)
       while (!isJobEnd(found.state)) found = await call({ id: found.id, waitMs: WAIT_MS })
       const { id, state, error, result } = found
       if (state !== 'done')
@@ -88,24 +148,67 @@ Examples:
   const cancel = addAdminCommand(jobs, 'cancel', {
     operation: 'cancelJob',
     description: 'cancel a job, also one that is in progress',
-    action: async ({ call, report }, job: string, { group }: { group?: string }) => {
-      const answer = await call(choiceOf(job, group))
+    action: async ({ call, report }, job: string, owner: JobOwner) => {
+      const answer = await forJob(job, owner, call)
       await report(answer.isCancelled ? 'the job is cancelled' : 'the job had ended before', answer)
     },
   })
-  for (const command of [show, wait, cancel])
-    command
-      .argument('<job>', 'its id; with --group, its unique name')
-      .option('--group <group>', 'find the job by its name in this group', parseGroupName)
+  const retry = addAdminCommand(jobs, 'retry', {
+    operation: 'retryJob',
+    description: 'open a dead job again, with all its attempts',
+    action: async ({ call, report }, job: string, owner: JobOwner) =>
+      report('the job is queued again', await forJob(job, owner, call)),
+  })
+  const run = addAdminCommand(jobs, 'run', {
+    operation: 'runJob',
+    description: 'end the wait of a delayed or retrying job',
+    action: async ({ call, report }, job: string, owner: JobOwner) =>
+      report('the job runs when a worker is free', await forJob(job, owner, call)),
+  })
+  for (const command of [show, wait, cancel, retry, run]) addOwnerOptions(command).argument('<job>', JOB_HELP)
+  addRemove(jobs)
+}
+
+function addRemove(jobs: Command): void {
+  const remove = addAdminCommand(jobs, 'remove', {
+    operation: 'removeJobs',
+    topicOption: 'refused',
+    aliases: ['rm'],
+    description: 'remove a job, or all jobs in some states, with their results; running jobs stay',
+    help: `
+Examples:
+  gomqctl jobs remove --queue emails welcome-ann
+  gomqctl jobs remove --queue emails --state queued,delayed --kind digest
+  gomqctl jobs remove --group reports --state done
+
+'gomqctl jobs list' with the same options shows what would be removed.
+`,
+    action: async ({ call, report, globals }, job: string | undefined, options: QueryOptions) => {
+      const { state: states, kind, tenant } = options
+      if (job === undefined ? states === undefined : (states ?? kind ?? tenant) !== undefined)
+        throw usageError('name either one job, or the states of the jobs with --state')
+      const answer =
+        job === undefined
+          ? await call({ ...queryOf(options), states: states! })
+          : await forJob(job, options, (choice) => ask(globals, 'removeJob', choice)).then(() => ({ removed: 1 }))
+      await report(`${answer.removed} ${answer.removed === 1 ? 'job is' : 'jobs are'} removed`, answer)
+    },
+  })
+  addQueryOptions(remove).argument('[job]', JOB_HELP)
 }
 
 /** A job in sentences. */
 export function jobLines({ id, group, topic, offset, state, attempt, at, ...job }: JobInfo): string[] {
   const words = { blocked: 'waits for other jobs', inWork: 'in progress' }[state as string] ?? state
   const time = at === null ? '' : `, ${isJobEnd(state) ? 'since' : 'due'} ${timeText(at)}`
+  const [queue, value] = [queueOf(group), valueText(job)]
   return [
-    `job ${id} of group ${group}: ${words}${attempt > 0 ? `, attempt ${attempt}` : ''}${time}`,
+    `job ${id} of ${queue === undefined ? `group ${group}` : `queue ${queue}`}: ${words}${attempt > 0 ? `, attempt ${attempt}` : ''}${time}`,
     `  message: ${topic} ${offset}`,
+    job.kind != null && `  kind: ${job.kind}`,
+    job.name != null && `  unique name: ${job.name}`,
+    value !== undefined && `  value: ${value}`,
+    job.worker != null && `  worker: ${job.worker}`,
     job.children > 0 && `  jobs before it: ${job.children}`,
     job.progress !== null && `  progress: ${JSON.stringify(job.progress)}`,
     job.result !== null && `  result: ${JSON.stringify(job.result)}`,
@@ -113,8 +216,9 @@ export function jobLines({ id, group, topic, offset, state, attempt, at, ...job 
   ].filter((line) => line !== false)
 }
 
-function choiceOf(job: string, group: string | undefined): JobChoice {
-  return group === undefined ? { id: job } : { group, name: job }
+/** Undefined: the answer has no value. */
+function valueText({ value, encoding }: Pick<JobInfo, 'value' | 'encoding'>): string | undefined {
+  return encoding === 'json' ? JSON.stringify(value) : ((value as string | null | undefined) ?? undefined)
 }
 
 /** The value of a job, read as `pub` reads one message. */

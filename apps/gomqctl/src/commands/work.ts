@@ -1,8 +1,8 @@
 import type { GroupMessage, SubscribeFrom, Worker } from '@gomq/client'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { withBroker } from '../connecting/connection.js'
 import { globalsOf } from '../connecting/globals.js'
-import { Exit } from '../output/exit.js'
+import { Exit, usageError } from '../output/exit.js'
 import { printable } from '../output/format.js'
 import { Notes } from '../output/notes.js'
 import { addCommand } from '../program/command.js'
@@ -13,6 +13,7 @@ import {
   parseDurationMs,
   parseFrom,
   parseGroupName,
+  parseQueueName,
 } from '../program/options.js'
 import { checkKeepsTopics } from '../work/kept-topics.js'
 import { checkProgram } from '../work/program-file.js'
@@ -20,7 +21,8 @@ import { ProgramHandler, type ProgramOptions } from '../work/program-handler.js'
 
 /** Options of `work`. */
 interface WorkOptions extends ProgramOptions {
-  readonly group: string
+  readonly queue?: string
+  readonly group?: string
   readonly concurrency: number
   readonly from: SubscribeFrom
   readonly count?: number
@@ -30,11 +32,12 @@ interface WorkOptions extends ProgramOptions {
 export function addWork(program: Command): void {
   addCommand(program, 'work', {
     topicOption: 'used',
-    description: 'run a program for each message of a group',
+    description: 'run a program for each job of a queue, or message of a group',
     needs: 'subscribe to the topics',
     advice: ([first]) => (first === undefined ? undefined : 'The options of gomqctl go before the program.'),
     help: `
 Examples:
+  gomqctl work --queue emails -- python3 send.py                 creates the queue if it is new
   gomqctl work --group thumbs --concurrency 4 -- ./make-thumb.sh
   gomqctl work --group mail -t 'mail/#' -- python3 send.py       creates the group if it is new
 
@@ -42,7 +45,7 @@ Examples:
 
 The program gets the value on standard input, an object as JSON. It gets these variables:
 GOMQ_MESSAGE_TOPIC, GOMQ_MESSAGE_KEY, GOMQ_MESSAGE_KEY_BASE64, GOMQ_MESSAGE_ATTEMPT,
-GOMQ_MESSAGE_OFFSET and GOMQ_JOB_ID. No shell reads its arguments.
+GOMQ_MESSAGE_OFFSET, GOMQ_JOB_ID and GOMQ_JOB_KIND. No shell reads its arguments.
 
 Exit code 0 finishes the message, and the standard output of a job is its result. Otherwise the
 attempt has failed, and the end of standard error is the cause. After SIGTERM gomqctl takes no more
@@ -50,7 +53,8 @@ messages and lets the programs finish. It passes Ctrl-C on to them. A second sig
 `,
   })
     .argument('<program...>', 'the program and its arguments, after --')
-    .requiredOption('--group <name>', 'the consumer group; --topic and --from create it if it is new', parseGroupName)
+    .addOption(new Option('--queue <name>', 'the queue').argParser(parseQueueName).conflicts(['group', 'from']))
+    .option('--group <name>', 'the consumer group; --topic and --from create it if it is new', parseGroupName)
     .option('--concurrency <n>', 'how many programs run at a time', parseCount, 1)
     .option('-f, --from <start>', FROM_HELP, parseFrom, 'new')
     .option('-n, --count <n>', 'end after this many runs', parseCount)
@@ -64,6 +68,10 @@ messages and lets the programs finish. It passes Ctrl-C on to them. A second sig
 }
 
 async function work(words: readonly string[], options: WorkOptions, globals: GlobalOptions): Promise<void> {
+  const { queue, group, from, concurrency, count } = options
+  if ((queue ?? group) === undefined) throw usageError('name what to work on, with --queue <name> or --group <name>')
+  if (queue !== undefined && globals.topic.length > 0)
+    throw usageError('a queue has topics of its own; leave --topic out')
   const notes = new Notes(process.stderr, globals.quiet)
   const unusable = checkProgram(words[0]!)
   if (unusable !== undefined) {
@@ -71,21 +79,22 @@ async function work(words: readonly string[], options: WorkOptions, globals: Glo
     throw new Exit(unusable.exitCode)
   }
   await withBroker(globals, notes, async (mq) => {
-    const { group, from, concurrency, count } = options
-    if (globals.topic.length > 0) await checkKeepsTopics(mq, group, globals.topic)
+    if (globals.topic.length > 0) await checkKeepsTopics(mq, group!, globals.topic)
     using handler = new ProgramHandler(words, options, notes)
     let runs = 0
-    const worker: Worker = mq.worker(
-      globals.topic,
-      { group, from, concurrency, signal: handler.stopped },
-      (message) => {
-        if (++runs === count) close()
-        return handler.handle(message)
-      },
-    )
+    const handle = (message: GroupMessage) => {
+      if (++runs === count) close()
+      return handler.handle(message)
+    }
+    const shared = { concurrency, signal: handler.stopped }
+    const worker: Worker =
+      queue === undefined
+        ? mq.worker(globals.topic, { group: group!, from, ...shared }, handle)
+        : mq.queue(queue).work(handle, shared)
     const close = () => void worker.close().catch(() => {})
     handler.closing.addEventListener('abort', close)
-    const tell = ({ topic, offset }: GroupMessage, what: string) => notes.warn(printable(`${topic} ${offset} ${what}`))
+    const tell = ({ topic, offset, jobId }: GroupMessage, what: string) =>
+      notes.warn(printable(`${queue === undefined ? `${topic} ${offset}` : `job ${jobId}`} ${what}`))
     worker.on('failed', ({ message, error }) =>
       tell(message, `has failed in attempt ${message.attempt}: ${error.name}`),
     )
@@ -93,7 +102,7 @@ async function work(words: readonly string[], options: WorkOptions, globals: Glo
     worker.on('lost', ({ message, error }) => tell(message, `is lost to this worker: ${error.message}`))
     worker.on('cancelled', ({ message }) => tell(message, 'is cancelled'))
     await worker.ready
-    notes.hint(`working for the group ${group}; Ctrl-C ends it`)
+    notes.hint(`working for the ${queue === undefined ? `group ${group}` : `queue ${queue}`}; Ctrl-C ends it`)
     await worker.done
     if (handler.exitCode !== undefined) throw new Exit(handler.exitCode)
   })

@@ -28,16 +28,22 @@ export async function ask<Name extends OperationName>(
   }
 }
 
-/** Reads a whole list, page by page. @throws GomqError  also PROTOCOL_ERROR: the server is not a broker */
+/**
+ * Reads a whole list, page by page.
+ * @param onPage  gets each whole answer
+ * @throws GomqError  also PROTOCOL_ERROR: the server is not a broker
+ */
 export async function* pagesOf<Name extends ListName>(
   globals: GlobalOptions,
   operation: Name,
   input: InputOf<Name>,
+  onPage?: (page: AnswerOf<Name>) => void,
 ): AsyncGenerator<readonly EntryOf<Name>[], void> {
   for (let after: string | undefined; ; ) {
     const page = (await ask(globals, operation, { ...input, limit: PAGE_ENTRIES_MAX, after })) as Page<EntryOf<Name>>
     const { items, next } = page ?? {}
     if (!isObjectList(items) || (next !== undefined && typeof next !== 'string')) throw noBroker(globals, 'status 200')
+    onPage?.(page as AnswerOf<Name>)
     yield items
     if (next === undefined) return
     if (next === after) throw noBroker(globals, 'it answers with the same page again')

@@ -1,3 +1,4 @@
+import { isOfQueue, publishedTopicOf } from '@gomq/protocol/internal'
 import { Exit, ExitCode } from '../output/exit.js'
 import type { Notes } from '../output/notes.js'
 import { Output } from '../output/output.js'
@@ -13,6 +14,7 @@ export class ExportWriter {
   readonly #output = new Output(process.stdout, () => (this.hasReader = false))
   #count = 0
   #delayedCount = 0
+  #hasMetQueue = false
   #isComplete = true
 
   constructor(notes: Notes) {
@@ -30,6 +32,8 @@ export class ExportWriter {
    * @returns a promise if the caller must wait before it writes more
    */
   write(batch: Uint8Array, record: StoredRecord | UnreadableRecord, dueMs?: number): Promise<void> | void {
+    // An import could not publish it: only its queue adds a job.
+    if (isOfQueue(publishedTopicOf(batch))) return void (this.#hasMetQueue = true)
     if ('reason' in record) return this.warn(`the record at offset ${record.offset} cannot be read: ${record.reason}`)
     this.#count++
     if (dueMs !== undefined) this.#delayedCount++
@@ -44,6 +48,7 @@ export class ExportWriter {
   report(): void {
     const delayed = this.#delayedCount > 0 ? `, ${this.#delayedCount} of them delayed` : ''
     this.#notes.report(`${messagesText(this.#count)} exported${delayed}`)
+    if (this.#hasMetQueue) this.#notes.report("the jobs of queues are left out; 'gomqctl log backup' keeps them")
     if (!this.#isComplete) throw new Exit(ExitCode.DATA)
   }
 }

@@ -107,19 +107,25 @@ export interface ListCommand<Name extends ListName> extends AboutOperation<Name>
   readonly columns: Columns<EntryOf<NoInfer<Name>>>
   /** Advice about an entry, which follows the list. */
   readonly hint?: (entry: EntryOf<NoInfer<Name>>) => string | undefined
+  /** What a page says beside its entries. It follows the list. */
+  readonly warnings?: (page: AnswerOf<NoInfer<Name>>) => string[]
 }
 
 /** Adds a command that prints a list. */
 export function addListCommand<Name extends ListName>(
   parent: Command,
   name: string,
-  { noun, columns, hint, ...about }: ListCommand<Name>,
+  { noun, columns, hint, warnings, ...about }: ListCommand<Name>,
 ): Command {
   return addAdminCommand<Name>(parent, name, {
     ...about,
-    action: ({ globals }) => {
-      const pages = pagesOf(globals, about.operation, {} as InputOf<Name>)
-      return printPages(pages, { columns, hint, emptyHint: `the broker has no ${noun}` }, globals)
+    action: async ({ globals, notes }) => {
+      const texts: string[] = []
+      const pages = pagesOf(globals, about.operation, {} as InputOf<Name>, (page) =>
+        texts.push(...(warnings?.(page) ?? [])),
+      )
+      await printPages(pages, { columns, hint, emptyHint: `the broker has no ${noun}` }, globals)
+      for (const text of texts) notes.warn(printable(text))
     },
   })
 }

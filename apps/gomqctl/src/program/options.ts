@@ -1,7 +1,7 @@
 import { type Compression, GomqError } from '@gomq/client'
 import { meansOff, meansOn, validateGroupName, validateTopicFilter, validateTopicName } from '@gomq/protocol'
 import { type LogPosition, parseDuration, parsePosition, parseSize } from '@gomq/protocol/api/internal'
-import { SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
+import { groupOfQueue, SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
 import { InvalidArgumentError } from 'commander'
 import { usageError } from '../output/exit.js'
 
@@ -140,6 +140,13 @@ export function parseTopicName(text: string): string {
 /** Checks the name of a group. */
 export function parseGroupName(text: string): string {
   const complaint = complaintOf(validateGroupName, text)
+  if (complaint !== undefined) throw new InvalidArgumentError(complaint)
+  return text
+}
+
+/** Checks the name of a queue. */
+export function parseQueueName(text: string): string {
+  const complaint = complaintOf(groupOfQueue, text)
   if (complaint !== undefined) throw new InvalidArgumentError(complaint)
   return text
 }

@@ -15,6 +15,7 @@ import { addList } from '../commands/list.js'
 import { addLog } from '../commands/log.js'
 import { addPolicy } from '../commands/policy.js'
 import { addPub } from '../commands/pub.js'
+import { addQueues } from '../commands/queues.js'
 import { addRoles } from '../commands/roles.js'
 import { addSchedules, withScheduleVersion } from '../commands/schedules.js'
 import { addSearch } from '../commands/search.js'
@@ -44,6 +45,7 @@ const COMMANDS: readonly ((program: Command) => void)[] = [
   addSub,
   addWork,
   addDelayed,
+  addQueues,
   addJobs,
   addList,
   addSearch,

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import type { GroupMessage } from '@gomq/client'
+import { jobTraitsOf } from '@gomq/protocol/internal'
 import { formatMessage } from '../output/format.js'
 import type { ProgramEnd, ProgramInput } from './program-run.js'
 
@@ -22,6 +23,7 @@ export function inputOf(message: GroupMessage, words: readonly string[]): Progra
       GOMQ_MESSAGE_OFFSET: String(offset),
       GOMQ_MESSAGE_TENANT: tenant?.includes('\0') ? undefined : tenant,
       GOMQ_JOB_ID: jobId,
+      GOMQ_JOB_KIND: jobTraitsOf(topic).kind,
     },
     stdin: formatMessage(message, 'text').subarray(0, -1),
     keepsOutput: jobId !== undefined,

@@ -1,0 +1,58 @@
+import { GomqError } from '@gomq/protocol'
+import type { JobChoice, JobOwner, JobQuery } from '@gomq/protocol/api/internal'
+import { JOB_ID_PATTERN, JOB_STATES, type JobState } from '@gomq/protocol/internal'
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import { usageError } from '../output/exit.js'
+import { parseGroupName, parseQueueName } from '../program/options.js'
+
+/** The values of {@link addOwnerOptions} and {@link addQueryOptions}. */
+export interface QueryOptions extends Omit<JobQuery, 'states'> {
+  readonly state?: JobState[]
+}
+
+/** The help for the argument that names one job. */
+export const JOB_HELP = 'its id; with --queue or --group, also its unique name'
+
+/** Adds `--queue` and `--group`. */
+export function addOwnerOptions(command: Command): Command {
+  return command
+    .option('--queue <name>', 'the queue', parseQueueName)
+    .addOption(
+      new Option('--group <group>', 'the group, in place of a queue').argParser(parseGroupName).conflicts('queue'),
+    )
+}
+
+/** Adds the options that select some jobs of a queue or a group. */
+export function addQueryOptions(command: Command): Command {
+  return addOwnerOptions(command)
+    .option('--state <states>', `only jobs in these states: ${JOB_STATES.join(', ')}`, parseStates)
+    .option('--kind <kind>', 'only jobs of this kind')
+    .option('--tenant <tenant>', 'only jobs of this tenant')
+}
+
+/** @throws GomqError  the options name no queue and no group */
+export function queryOf({ queue, group, state: states, kind, tenant }: QueryOptions): JobQuery {
+  if ((queue ?? group) === undefined) throw usageError('name the jobs with --queue or --group')
+  return { queue, group, states, kind, tenant }
+}
+
+/** Calls an operation for the job that an argument names. A name may look like an id, and then goes first. */
+export async function forJob<T>(
+  job: string,
+  { queue, group }: JobOwner,
+  call: (choice: JobChoice) => Promise<T>,
+): Promise<T> {
+  if ((queue ?? group) === undefined) return call({ id: job })
+  try {
+    return await call({ queue, group, name: job })
+  } catch (error) {
+    if (GomqError.from(error).code !== 'NO_SUCH_JOB' || !JOB_ID_PATTERN.test(job)) throw error
+    return call({ queue, group, id: job })
+  }
+}
+
+function parseStates(text: string, earlier: JobState[] = []): JobState[] {
+  const states = text.split(',') as JobState[]
+  if (states.every((state) => JOB_STATES.includes(state))) return [...earlier, ...states]
+  throw new InvalidArgumentError(`Use one or more of ${JOB_STATES.join(',')}.`)
+}

@@ -1,0 +1,104 @@
+import type { OperationName } from '@gomq/protocol/api/internal'
+import { groupOfQueue, queueOf } from '@gomq/protocol/internal'
+import type { Command } from 'commander'
+import { ask } from '../connecting/admin.js'
+import { type AdminCommand, addAdminCommand, addListedNoun } from '../program/command.js'
+import { parseQueueName } from '../program/options.js'
+import { addQueueSettingOptions, groupWords, settingsIn } from './group-settings.js'
+import { showGroup } from './groups.js'
+
+/** Adds `queues`. */
+export function addQueues(program: Command): void {
+  const queues = addListedNoun(program, {
+    noun: 'queues',
+    operation: 'listQueues',
+    description: 'print the queues, with the number of their jobs in each state',
+    summary: 'queues: counts, settings, pause and resume',
+    rightRemark: 'it shows those that you may read',
+    help: `
+Examples:
+  gomqctl queues
+  gomqctl queues --json | jq 'select(.workers == 0 and .counts.queued > 0) | .name'
+  gomqctl jobs list --queue emails --state dead
+
+The commands of 'gomqctl groups' know the queue emails as '$queues/emails'.
+`,
+    columns: [
+      ['NAME', ({ name }) => name],
+      ['WORKERS', ({ workers }) => workers],
+      ['DELAYED', ({ counts }) => counts.delayed],
+      ['BLOCKED', ({ counts }) => counts.blocked],
+      ['QUEUED', ({ counts }) => counts.queued],
+      ['IN WORK', ({ counts }) => counts.inWork],
+      ['RETRYING', ({ counts }) => counts.retrying],
+      ['DONE', ({ counts }) => counts.done],
+      ['DEAD', ({ counts }) => counts.dead],
+      ['CANCELLED', ({ counts }) => counts.cancelled],
+      ['STATE', ({ isPaused }) => (isPaused ? 'paused' : 'open')],
+    ],
+  })
+  addVerb(queues, 'show', {
+    operation: 'listGroups',
+    description: 'print the settings of a queue, its workers, and the jobs that run or wait for a retry',
+    help: `
+Example:
+  gomqctl queues show emails
+`,
+    action: showGroup,
+  })
+  const set = addVerb(queues, 'set', {
+    operation: 'setGroup',
+    aliases: ['create'],
+    description: 'make a queue, or change the given settings of a queue',
+    help: `
+Examples:
+  gomqctl queues set emails --max-attempts 3 --retry 10s,1m,1h
+  gomqctl queues set emails --keep done=1000,dead=7d
+
+Other settings do not change. A worker that starts and names other settings changes them again.
+`,
+    action: async ({ call, report }, name: string, options: object) => {
+      const group = await call({ name, ...settingsIn(options, []) })
+      await report(groupWords(group), group)
+    },
+  })
+  addQueueSettingOptions(set)
+  addPausing(queues, 'pause', 'let no worker get a job; running jobs finish, and jobs can still be added')
+  addPausing(queues, 'resume', 'end a pause, also one that a worker has asked for')
+  addVerb(queues, 'delete', {
+    operation: 'deleteGroup',
+    aliases: ['rm', 'remove'],
+    description: 'remove a queue that has no workers; its open jobs are cancelled',
+    help: `
+Example:
+  gomqctl queues delete emails
+
+Ends with 75 if it has workers, and with 65 if there is no such queue.
+`,
+    action: async ({ call, report }, name: string) =>
+      report(`the queue ${queueOf(name)} is removed, and its open jobs are cancelled`, await call({ name })),
+  })
+}
+
+function addPausing(queues: Command, verb: 'pause' | 'resume', description: string): void {
+  addVerb(queues, verb, {
+    operation: 'setGroup',
+    description,
+    help: `
+Example:
+  gomqctl queues ${verb} emails
+`,
+    action: async ({ call, report, globals }, name: string) => {
+      // Otherwise a misspelt name would make a new queue.
+      await ask(globals, 'listGroups', { name })
+      await report(`the queue ${queueOf(name)} is ${verb}d`, await call({ name, isPaused: verb === 'pause' }))
+    },
+  })
+}
+
+/** Adds a command whose argument is a queue. Its action gets the name of the queue's group. */
+function addVerb<Name extends OperationName>(queues: Command, verb: string, about: AdminCommand<Name>): Command {
+  return addAdminCommand(queues, verb, about).argument('<name>', 'name of the queue', (text) =>
+    groupOfQueue(parseQueueName(text)),
+  )
+}

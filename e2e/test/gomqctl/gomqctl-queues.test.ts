@@ -1,0 +1,73 @@
+import { connect } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
+import { expect, onTestFinished, test } from 'vitest'
+import { gomqctl, gomqctlProcess } from '../support/clients/gomqctl.js'
+import { NO_JOBS } from '../support/clients/queue-world.js'
+import { sharedBroker } from '../support/processes/shared-broker.js'
+
+const broker = sharedBroker()
+
+async function run(line: string): Promise<{ code: unknown; out: string; err: string }> {
+  const { code, stdout, stderr } = await gomqctl(broker, line.split(' '))
+  return { code, out: stdout.trim(), err: stderr }
+}
+
+const work = (queue: string, script: string) =>
+  gomqctlProcess(broker, ['work', '--queue', queue, '-n', '1', '--', 'sh', '-c', script])
+
+test('a program works on a queue, and learns the id and the kind of each job', async () => {
+  const { out: id } = await run('jobs add --queue emails --kind welcome --json-value {"to":"ann"}')
+  await work('emails', 'echo "$GOMQ_JOB_ID $GOMQ_JOB_KIND $(cat)"')
+  expect(JSON.parse((await run(`jobs wait ${id}`)).out)).toBe(`${id} welcome {"to":"ann"}`)
+  expect((await run(`jobs show --queue emails ${id}`)).out).toMatch(/of queue emails: done.*value: \{"to":"ann"\}/s)
+  const { out: disk } = await run('disk')
+  expect(disk).toMatch('$queues/emails\tjobs of queue\temails')
+  expect(disk).toMatch('gomqctl jobs remove --queue emails --state done')
+})
+
+test('an operator runs, lists, retries and removes jobs', async () => {
+  const { out: id } = await run('jobs add --queue bills --unique march --max-attempts 1 --delay 1h pay now')
+  await run('jobs run --queue bills march')
+  await work('bills', 'echo no paper >&2; exit 3')
+  const { out: dead } = await run('jobs list --queue bills --state dead,done')
+  expect(dead).toMatch(new RegExp(`^${id}\tdead\t\tmarch\t.*\t1\tpay now\t.*no paper`))
+  await run(`jobs retry ${id}`)
+  await run('jobs add --queue bills other')
+  expect((await run('queues')).out).toMatch('bills\t0\t0\t0\t2\t0\t0\t0\t0\t0\topen')
+  expect((await run('jobs remove --queue bills')).code).toBe(64)
+  expect((await run(`jobs remove ${id}`)).err).toMatch('1 job is removed')
+  expect((await run('jobs remove --queue bills --state queued --json')).out).toBe('{"removed":1}')
+})
+
+test('an operator sets, pauses and deletes a queue, and a misspelt name makes none', async () => {
+  const shown = async () => JSON.parse((await run('queues show shop/sms --json')).out)
+  await run('queues set shop/sms --max-attempts 3 --keep dead=7d --tenants in-work-max=2')
+  await run('queues pause shop/sms')
+  expect(await shown()).toMatchObject({ isPaused: true, maxAttempts: 3, tenants: { inWorkMax: 2 } })
+  await run('queues resume shop/sms')
+  expect(await shown()).toMatchObject({ isPaused: false })
+  expect((await run('queues pause shop/smss')).code).toBe(65)
+  await run('queues delete shop/sms')
+  expect((await run('queues')).out).not.toMatch('shop')
+})
+
+test('the list of groups warns of jobs whose group does not exist', async () => {
+  await run('jobs add mialer mail hello')
+  expect((await run('groups')).err).toMatch('1 job waits for the group mialer, which does not exist')
+})
+
+test('the admin client reaches the queue of a program', async () => {
+  const mq = await connect(broker.url)
+  onTestFinished(() => mq.close())
+  const { jobs } = admin(mq)
+  const queue = 'thumbs'
+  const { id } = await jobs.addToQueue({ queue, body: { n: 1 }, delayMs: '1h' })
+  await mq.queue(queue).add({ n: 2 })
+  await jobs.runNow(id)
+  const values = []
+  for await (const { value } of jobs.list({ queue, states: ['queued', 'dead'] })) values.push(value)
+  expect(values).toEqual([{ n: 1 }, { n: 2 }])
+  await jobs.remove(id)
+  expect(await jobs.counts({ queue })).toEqual({ ...NO_JOBS, queued: 1 })
+  expect(await jobs.removeAll({ queue, states: ['queued'] })).toEqual({ removed: 1 })
+})
