@@ -13,16 +13,21 @@ const compact = (css) =>
     .replace(/ ?([{};,]) ?|(:) /g, '$1$2')
     .replaceAll(';}', '}')
 
-/** Puts the page, its style and the bundled script into one module, which the broker imports. */
+/** Puts the page, its style and the bundled scripts into one module, which the broker imports. */
 function files() {
   return {
     name: 'files',
     generateBundle(_options, bundle) {
-      const script = Object.values(bundle).find(({ type }) => type === 'chunk')
+      const scripts = Object.values(bundle).filter(({ type }) => type === 'chunk')
       const all = [
         { path: '/', contentType: 'text/html; charset=utf-8', text: read('index.html').replace(/^ +/gm, '') },
         { path: '/console.css', contentType: 'text/css; charset=utf-8', text: compact(read('console.css')) },
-        { path: '/console.js', contentType: 'text/javascript; charset=utf-8', text: script.code },
+        ...scripts.map(({ fileName, code, isDynamicEntry }) => ({
+          path: `/${fileName}`,
+          contentType: 'text/javascript; charset=utf-8',
+          text: code,
+          isLoadedLater: isDynamicEntry,
+        })),
       ]
       const source = `export const CONSOLE_FILES = ${JSON.stringify(all)}\n`
       this.emitFile({ type: 'asset', fileName: 'files.js', source })
@@ -56,8 +61,10 @@ function endpointsOnly() {
 export default defineConfig({
   input: 'dist/modules/main.js',
   platform: 'browser',
+  // Keeps all that the scripts share in console.js.
+  preserveEntrySignatures: false,
   // From its source, only the modules of the protocol that the page uses come into the bundle.
   resolve: { conditionNames: ['@gomq/source', 'browser', 'import', 'default'] },
   plugins: [endpointsOnly(), licences(), files()],
-  output: { dir: 'dist', format: 'esm', entryFileNames: 'console.js', codeSplitting: false, minify: true },
+  output: { dir: 'dist', format: 'esm', entryFileNames: 'console.js', chunkFileNames: '[name].js', minify: true },
 })

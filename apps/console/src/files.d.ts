@@ -3,6 +3,8 @@ export interface ConsoleFile {
   readonly path: string
   readonly contentType: string
   readonly text: string
+  /** Whether the browser asks for it only when a page needs it. */
+  readonly isLoadedLater?: boolean
 }
 
 /** All files of the console. They load nothing from other servers. */

@@ -1,3 +1,4 @@
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { Column } from '../parts.js'
 import { countText } from '../words.js'
 
@@ -7,7 +8,7 @@ export const CLIENT: Column<{ readonly clientId: string | null }> = { head: 'Cli
 /** The column of a reader's topic filters. */
 export const TOPICS: Column<{ readonly filters: readonly string[] }> = {
   head: 'Topics',
-  cell: ({ filters }) => <code>{filters.join(' ')}</code>,
+  cell: ({ filters }) => <code>{topicsText(filters)}</code>,
 }
 
 /** The column of a reader's lag, which may be an upper bound. */
@@ -15,4 +16,9 @@ export const LAG: Column<{ readonly lag: number; readonly isLagExact: boolean }>
   head: 'Lag',
   isNumber: true,
   cell: ({ lag, isLagExact }) => `${isLagExact ? '' : '≤ '}${countText(lag)}`,
+}
+
+/** The filters of a reader. Those of a queue mean nothing to its users. */
+export function topicsText(filters: readonly string[]): string {
+  return filters.some(isOfQueue) ? 'queue' : filters.join(' ')
 }

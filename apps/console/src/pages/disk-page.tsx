@@ -1,4 +1,5 @@
 import type { DiskShare } from '@gomq/protocol/api/internal'
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { call } from '../broker.js'
 import { type Column, Heading, Loaded, Moment, Table } from '../parts.js'
@@ -24,7 +25,7 @@ const KEEPER: Column<DiskShare> = {
   head: 'Kept by',
   cell: ({ keeper, name, clientId }) => (
     <>
-      {name?.startsWith('$queues/') ? 'The jobs of' : KEEPERS[keeper][0]}{' '}
+      {isOfQueue(name ?? '') ? 'The jobs of' : KEEPERS[keeper][0]}{' '}
       {name !== null ? <code>{name}</code> : !/^(delayed|retained|removed)/.test(keeper) && '…'}
       {clientId && ` of ${clientId}`}
     </>
@@ -75,6 +76,7 @@ export function DiskPage(): JSX.Element {
 }
 
 function remedyOf({ keeper, name, topic }: DiskShare): JSX.Element | string {
+  if (keeper === 'group' && isOfQueue(topic)) return 'Remove jobs, or lower keep'
   const [, action, page] = KEEPERS[keeper]
   if (page === undefined) return action
   const part = page === 'groups' ? name : page === 'topics' ? topic : null

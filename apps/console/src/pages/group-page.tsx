@@ -1,13 +1,15 @@
 import type { GroupInfo } from '@gomq/protocol/api/internal'
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { ComponentChildren, JSX } from 'preact'
+import { useEffect, useState } from 'preact/hooks'
 import { call } from '../broker.js'
 import { Change, Heading, Loaded, Moment, Paged, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { countText, messagesText, momentText, pageUrl, spanText, troubleOf } from '../words.js'
-import { CLIENT } from './columns.js'
+import { CLIENT, topicsText } from './columns.js'
 import { DeadMessages } from './dead-messages.js'
 import { GroupHistory } from './group-history.js'
-import { GroupSettings } from './group-settings.js'
+import type { GroupSettings } from './group-settings.js'
 import { GroupTenants } from './group-tenants.js'
 import { MessageLink } from './message-link.js'
 import { MoveGroup } from './move-group.js'
@@ -29,7 +31,7 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
               {group.waiting > 0 && <Waiting group={group} onDone={groups.refresh} />}
               {group.inWork > 0 && <InWork name={name} />}
               <Consumers group={group} />
-              <GroupSettings group={group} onDone={groups.refresh} />
+              <LateSettings group={group} onDone={groups.refresh} />
             </>
           )
         }
@@ -38,15 +40,24 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
   )
 }
 
+/** Loads the form only here, so that the first page of the console stays small. */
+function LateSettings(props: Parameters<typeof GroupSettings>[0]): JSX.Element | null {
+  const [loaded, setLoaded] = useState<{ readonly GroupSettings: typeof GroupSettings } | 'failed'>()
+  useEffect(() => void import('./group-settings.js').then(setLoaded, () => setLoaded('failed')), [])
+  if (loaded === 'failed') return <p class="bad">The settings could not be loaded. Reload the page.</p>
+  return loaded === undefined ? null : <loaded.GroupSettings {...props} />
+}
+
 function About({ group, onDone }: { readonly group: GroupInfo; readonly onDone: () => void }): JSX.Element {
   const isPaused = group.isPaused || group.pausedUntil !== undefined
   const { name, filters, lag, lagSec, isLagExact, inWork, waiting, mayChange } = group
   const lagText = `${isLagExact ? '' : 'up to '}${messagesText(lag)}`
+  const isQueue = isOfQueue(name)
   const trouble = troubleOf(group, Date.now())
   return (
     <>
       <p class="sub">
-        <code>{filters.join(' ')}</code>: {lag === 0 ? 'no lag' : `a lag of ${lagText}`}
+        <code>{topicsText(filters)}</code>: {lag === 0 ? 'no lag' : `a lag of ${lagText}`}
         {lag > 0 && `, the oldest ${spanText(lagSec)} old`}
         {inWork > 0 && `; ${countText(inWork)} in progress`}
         {waiting > 0 && `; ${messagesText(waiting)} ${waiting === 1 ? 'waits' : 'wait'} for a retry`}.{' '}
@@ -75,7 +86,7 @@ function About({ group, onDone }: { readonly group: GroupInfo; readonly onDone: 
             done={() => `${name} ${isPaused ? 'is resumed' : 'is paused'}.`}
             onDone={onDone}
           />
-          <MoveGroup group={group} onDone={onDone} />
+          {!isQueue && <MoveGroup group={group} onDone={onDone} />}
           <Change
             label="Purge"
             question={{
@@ -89,7 +100,11 @@ function About({ group, onDone }: { readonly group: GroupInfo; readonly onDone: 
           />
           <Change
             label="Delete"
-            question={`Delete ${name}, with its position, all its retries and all its dead letters? The messages stay in their topics.`}
+            question={
+              isQueue
+                ? `Delete ${name}, with all its jobs?`
+                : `Delete ${name}, with its position, all its retries and all its dead letters? The messages stay in their topics.`
+            }
             operation="deleteGroup"
             input={{ name }}
             done={() => `${name} is deleted.`}

@@ -9,6 +9,7 @@ import {
   type SomeGroupSettings,
   tenantsText,
 } from '@gomq/protocol/api/internal'
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { COUNT, DURATION, typedOf, type Unit } from '../amounts.js'
@@ -108,16 +109,21 @@ const SETTINGS: {
   keep: { label: 'Keep', example: 'done=1000,done=1h,dead=7d, or none', textOf: keepText, parse: parseKeep },
 }
 
+const FIXED_IN_QUEUE: readonly Name[] = ['filters', 'priorities', 'idleExpirySec']
+
 /** The settings of a group as a form. It sends only what was edited, so that it undoes no change by somebody else. */
 export function GroupSettings(props: { readonly group: GroupInfo; readonly onDone: () => void }): JSX.Element {
   const { group, onDone } = props
   const [typed, setTyped] = useState<Partial<Record<Name, string>>>({})
-  const rows = (Object.entries(SETTINGS) as [Name, Setting<unknown>][]).map(([name, setting]) => {
-    const was = setting.textOf(group[name])
-    const text = typed[name] ?? was
-    const value = text.trim() === '' ? undefined : setting.parse(text.trim())
-    return { ...setting, name, was, text, value }
-  })
+  const all = Object.entries(SETTINGS) as [Name, Setting<unknown>][]
+  const rows = all
+    .filter(([name]) => !(isOfQueue(group.name) && FIXED_IN_QUEUE.includes(name)))
+    .map(([name, setting]) => {
+      const was = setting.textOf(group[name])
+      const text = typed[name] ?? was
+      const value = text.trim() === '' ? undefined : setting.parse(text.trim())
+      return { ...setting, name, was, text, value }
+    })
   const edited = rows.filter(({ text, was }) => text !== was)
   const changes = edited.map(({ label, was, text }) => `${label}: from ${was} to ${text}.`).join(' ')
   // Also fails if the group is gone, which the change would make again.

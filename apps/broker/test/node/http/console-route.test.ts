@@ -10,7 +10,7 @@ test('the console loads nothing from other sites, and only files that the broker
   expect(page.headers.get('content-security-policy')).toContain("default-src 'none'")
   const files = [...(await page.text()).matchAll(/(?:src|href)="(?!data:)([^"]*)"/g)].map(([, path]) => `/${path}`)
   expect(files.sort()).toEqual(['/console.css', '/console.js'])
-  for (const path of files) {
+  for (const path of [...files, '/group-settings.js']) {
     const file = await get(path)
     expect(file.status, path).toBe(200)
     const text = await file.text()
@@ -21,5 +21,6 @@ test('the console loads nothing from other sites, and only files that the broker
 })
 
 test('the first page of the console needs less than 100 kB', () => {
-  expect(CONSOLE_FILES.reduce((bytes, { text }) => bytes + Buffer.byteLength(text), 0)).toBeLessThan(100_000)
+  const first = CONSOLE_FILES.filter(({ isLoadedLater }) => !isLoadedLater)
+  expect(first.reduce((bytes, { text }) => bytes + Buffer.byteLength(text), 0)).toBeLessThan(100_000)
 })

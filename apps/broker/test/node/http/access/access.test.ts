@@ -107,6 +107,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'GET /': {},
   'GET /console.css': {},
   'GET /console.js': {},
+  'GET /group-settings.js': {},
   'GET /healthz': {},
   'GET /readyz': {},
   'GET /metrics': {},
