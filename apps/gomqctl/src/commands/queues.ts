@@ -68,7 +68,7 @@ Other settings do not change. A worker that starts and names other settings chan
   addVerb(queues, 'delete', {
     operation: 'deleteGroup',
     aliases: ['rm', 'remove'],
-    description: 'remove a queue that has no workers; its open jobs are cancelled',
+    description: 'remove a queue that has no workers, with its jobs',
     help: `
 Example:
   gomqctl queues delete emails
@@ -76,7 +76,7 @@ Example:
 Ends with 75 if it has workers, and with 65 if there is no such queue.
 `,
     action: async ({ call, report }, name: string) =>
-      report(`the queue ${queueOf(name)} is removed, and its open jobs are cancelled`, await call({ name })),
+      report(`the queue ${queueOf(name)} is removed, with its jobs`, await call({ name })),
   })
 }
 

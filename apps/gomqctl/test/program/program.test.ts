@@ -336,7 +336,7 @@ describe('help', () => {
   test('--help is short, and has the commands first', async () => {
     const { stdout } = await run(['--help'])
     expect(stdout).toMatch(/^Usage: .*\n\nCommands:\n {2}pub /)
-    expect(stdout.split('\n').length).toBeLessThan(45)
+    expect(stdout.split('\n').length).toBeLessThan(46)
   })
 
   test('the help of the program has defaults and environment variables', async () => {

@@ -1,6 +1,6 @@
 import { checkManagesGroup, maySeeGroup } from '@gomq/engine/internal'
 import { deadLetterTopicOf, type Offset } from '@gomq/protocol'
-import type { GroupInfo, MissingGroup } from '@gomq/protocol/api/internal'
+import { type GroupInfo, type MissingGroup, refuse } from '@gomq/protocol/api/internal'
 import { isOfQueue, queueTopics } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { GroupHistories } from '../../../measuring/group-histories.js'
@@ -86,6 +86,7 @@ export function groupHandlers(
 
     seekGroup: async ({ name, to, dryRun }, { requester, memory }) => {
       managedGroupOf(broker, name, requester)
+      if (isOfQueue(name)) refuse('a queue has no position to move; retry or remove its jobs')
       const movedTo = memory?.progress as Offset | undefined
       const position = movedTo ?? (await offsetOf(broker, to))
       if (movedTo === undefined && to !== 'new') await checkSeekLosesNothing(broker, name, position)

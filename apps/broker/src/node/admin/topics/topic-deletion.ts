@@ -7,6 +7,7 @@ import {
   RETENTION_DEFAULTS,
   topicOf,
 } from '@gomq/protocol'
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { PolicyDryRun } from '../../../upkeep/policy-dry-run.js'
 import { type Handlers, StatusError } from '../handler.js'
@@ -19,6 +20,8 @@ const LOOK_BYTES = 64 * 1024
 export function topicDeletion(broker: Broker, dryRun: PolicyDryRun | undefined): Handlers['deleteTopic'] {
   return async ({ topic, dryRun: isDry }, { requester, memory }) => {
     requester.manages(topic)
+    if (isOfQueue(topic))
+      throw new GomqError('INVALID_ARGUMENT', 'this topic belongs to a queue; remove its jobs, or delete the queue')
     if (!(await holdsMessages(broker, topic)))
       throw new StatusError(
         404,

@@ -134,6 +134,10 @@ test('a queue has no topics in the lists, and its jobs keep its bytes until they
   const { send, read, items, add } = await scene()
   await Promise.all([add({ kind: 'a' }), add({ kind: 'b' })])
   expect([await items('/v1/topics'), await items('/v1/topics/tree?numbers=true')]).toEqual([[], []])
+  expect((await send('DELETE', '/v1/topics?topic=$queues/q/$0//a'))['detail']).toMatch('belongs to a queue')
+  expect((await send('PUT', '/v1/groups/seek?dryRun=true', { name: '$queues/q', to: 'new' }))['detail']).toMatch(
+    'no position',
+  )
   const shares = async () => (await read('/v1/disk'))['topics']
   expect(await shares()).toMatchObject([{ keeper: 'group', name: '$queues/q', topic: '$queues/q' }])
   await send('PUT', '/v1/jobs/remove-all', { queue: 'q', states: ['queued'] })
