@@ -111,7 +111,7 @@ test('an option of another queue is ignored with advice, and other unknown optio
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
   checkOptions({ retryLimit: 3, customer: 'a' }, rules)
   expect(warn.mock.calls.map(([message]) => message)).toEqual([
-    'there is no option retryLimit, and it is ignored; give maxAttempts to the worker',
+    'there is no option retryLimit, and it is ignored; give maxAttempts to the worker, or to one job of mq.queue',
   ])
   warn.mockRestore()
 })
@@ -119,6 +119,8 @@ test('an option of another queue is ignored with advice, and other unknown optio
 test.each([
   ['limiter', 'give rate:'],
   ['lifo', 'priorities'],
+  ['priority', 'mq.queue'],
+  ['removeOnFail', 'keep: { dead'],
   ['opts', 'into the message itself'],
 ])("BullMQ's %s gets the advice '%s'", (name, advice) => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
