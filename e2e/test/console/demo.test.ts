@@ -29,7 +29,19 @@ test('the demo avoids a taken port, has a shop at work, and leaves nothing behin
 
   {
     await using mq = await connect(demo.url)
-    expect((await mq.schedules.list()).map(({ name }) => name)).toEqual(['sales-report'])
+    expect((await mq.schedules.list()).map(({ name }) => name)).toEqual(['shop/reports#sales-report'])
+    await expect
+      .poll(
+        async () =>
+          (
+            await mq
+              .queue('shop/parcels')
+              .jobs({ states: ['done'] })
+              .next()
+          ).value,
+      )
+      .toMatchObject({ result: { label: expect.stringMatching(/^parcel-\d+$/) } })
+    expect((await mq.queue('shop/reminders').counts()).delayed).toBeGreaterThan(0)
     const seen = new Set<string>()
     for await (const { topic, headers } of await mq.subscribe(['fridges/fish/+', 'dead/#'], { from: 'earliest' })) {
       seen.add(/\d{3}/.exec(String(headers?.['dead-cause']))?.[0] ?? topic)

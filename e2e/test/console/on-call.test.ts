@@ -65,7 +65,7 @@ test('the search finds words with exact matches first, names, filters and offset
   await find('Mailing')
   await link('Group mailing')
   await find('sales')
-  await link('Schedule sales-report')
+  await link('Schedule shop/reports#sales-report')
   await find('fridges/#')
   await link(/^fridges\/.* \d/)
   const printed = offset!.toLocaleString('en')

@@ -3,10 +3,12 @@ import { createServer, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { connect, type GomqClient, InvalidValueError, type Worker } from 'gomq'
+import { type Queues, queuesOf } from './queues.js'
 import { type Order, type Topics, topicsOf } from './topics.js'
 
 const WEEK_MS = 7 * 86_400_000
 const OWNER = 'owner@shop.example'
+const EXPRESS_TOTAL_MIN = 50
 const FRIDGE_CELSIUS_MAX = 8
 
 export interface ShopOptions {
@@ -18,8 +20,8 @@ export interface ShopOptions {
 }
 
 /**
- * Takes orders over HTTP, mails invoices, and reminds customers who have not paid after a week. Its owner gets a mail
- * with the sales every night, and one when a fridge is too warm.
+ * Takes orders over HTTP, mails invoices, packs parcels, and reminds customers who have not paid after a week. Its owner
+ * gets a mail with the sales every night, and one when a fridge is too warm. Events are in topics, and work in queues.
  */
 export class Shop {
   // A real shop would keep these three in a database.
@@ -34,28 +36,27 @@ export class Shop {
 
   static async start({ brokerUrl, port, sendMail }: ShopOptions): Promise<Shop> {
     const mq = await connect(brokerUrl, { clientId: 'shop' })
-    await mq.schedule('sales-report', { cron: '0 2 * * *', timeZone: 'Europe/Berlin' }, 'shop/reports', 'sales')
-    const shop = new Shop(mq, sendMail)
+    const queues = queuesOf(mq)
+    await queues.reports.schedule('sales-report', { cron: '0 2 * * *', timeZone: 'Europe/Berlin' }, 'sales')
+    const shop = new Shop(mq, queues, sendMail)
     await once(shop.#server.listen(port, '127.0.0.1'), 'listening')
     return shop
   }
 
-  private constructor(mq: GomqClient, sendMail: ShopOptions['sendMail']) {
+  private constructor(mq: GomqClient, { parcels, reminders, reports }: Queues, sendMail: ShopOptions['sendMail']) {
     this.#mq = mq
     this.#topics = topicsOf(mq)
-    const { orders, invoices, due } = this.#topics
+    const { orders, invoices } = this.#topics
     const from = 'earliest'
 
     const billing = orders.worker({ group: 'billing', from }, async (message) => {
       const { id, customer, total } = message.value
       const invoice = { order: id, customer, amount: total }
-      // All of this is stored or nothing, so after a crash each order still gets exactly one invoice.
-      await mq
-        .transaction()
-        .publish(invoices.name, invoice, { key: id })
-        .publish(due.name, invoice, { delayMs: WEEK_MS })
-        .ack(message)
-        .commit()
+      // All of this is stored or nothing, so after a crash each order still gets exactly one invoice and one parcel.
+      const tx = mq.transaction().publish(invoices.name, invoice, { key: id })
+      tx.add(parcels, { order: id }, { priority: total >= EXPRESS_TOTAL_MIN ? 1 : 0 })
+      tx.add(reminders, invoice, { delayMs: WEEK_MS })
+      await tx.ack(message).commit()
     })
     // Two groups read the invoices, and each of them gets every one.
     const mailing = invoices.worker({ group: 'mailing', from, concurrency: 10, maxAttempts: 3 }, ({ value }) =>
@@ -64,17 +65,17 @@ export class Shop {
     const bookkeeping = invoices.worker({ group: 'bookkeeping', from }, ({ value }) => {
       this.#sales += value.amount
     })
-    const reminding = due.worker({ group: 'reminding', from }, async ({ value }) => {
+    // What a handler returns is the result of its job.
+    const packing = parcels.work(({ value }) => ({ label: value.order.replace('order', 'parcel') }))
+    const reminding = reminders.work(async ({ value }) => {
       if (!this.#paid.has(value.order)) await sendMail(value.customer, `you still owe us ${value.amount}`)
     })
-    const reporting = mq.worker('shop/reports', { group: 'reporting', from }, () =>
-      sendMail(OWNER, `sales so far: ${this.#sales.toFixed(2)}`),
-    )
+    const reporting = reports.work(() => sendMail(OWNER, `sales so far: ${this.#sales.toFixed(2)}`))
     // The sensors publish over MQTT.
     const cooling = mq.worker('fridges/+/celsius', { group: 'cooling', from }, async ({ topic, text }) => {
       if (Number(text) > FRIDGE_CELSIUS_MAX) await sendMail(OWNER, `${topic} is ${text}`)
     })
-    this.#workers = [billing, mailing, bookkeeping, reminding, reporting, cooling]
+    this.#workers = [billing, mailing, bookkeeping, packing, reminding, reporting, cooling]
 
     this.#server = createServer(async (request, response) => {
       const [status, answer] = await this.#answer(request).catch((error) => [500, { error: String(error) }] as const)
