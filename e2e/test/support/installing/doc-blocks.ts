@@ -62,5 +62,5 @@ export function printsOf(module: string): string[] {
 
 /** Whether a module runs until it is ended from outside: it begins to consume, and does not close at its end. */
 export function isService(module: string): boolean {
-  return /^(\S.*)?(\.worker[(<]|for await |NestFactory\.)/m.test(module) && !/^await \w+\.close\(\)/m.test(module)
+  return /^(\S.*)?(\.work(er)?[(<]|for await |NestFactory\.)/m.test(module) && !/^await \w+\.close\(\)/m.test(module)
 }
