@@ -2,13 +2,16 @@ import { GomqError } from '@gomq/protocol'
 import { isJobEnd, isOfQueue, type JobSelection, type JobState } from '@gomq/protocol/internal'
 import type { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
+import { Deadlines } from '../deadlines.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
+import { pairsOf } from '../flat-ranges.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import type { GroupWork } from '../groups/group-work.js'
-import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
+import { FETCHED_WAIT_MS, GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Job } from '../state/jobs/job.js'
+import type { Timed } from '../timed.js'
 import { checkChangesJob, mayChangeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import type { JobCancelling } from './job-cancelling.js'
@@ -56,19 +59,29 @@ const ADVICE: Readonly<Record<JobState, string>> = {
  * Retries, hurries and removes jobs, for packets and for HTTP. It checks the rights of each caller. A job in the wrong
  * state is answered with WRONG_JOB_STATE.
  */
-export class JobCommands {
+export class JobCommands implements Timed {
   readonly #context: EngineContext
   readonly #parts: JobCommandParts
+  /** The removals that wait for jobs which workers have fetched ahead. */
+  readonly #waiting = new Deadlines<() => void>()
 
   constructor(context: EngineContext, parts: JobCommandParts) {
     this.#context = context
     this.#parts = parts
   }
 
+  get nextDeadlineMs(): number | undefined {
+    return this.#waiting.nextMs
+  }
+
+  handleTick(nowMs: number): void {
+    for (let look = this.#waiting.takeDue(nowMs); look !== undefined; look = this.#waiting.takeDue(nowMs)) look()
+  }
+
   /** Opens a dead job again, with all its attempts. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
   retry(principal: Principal, address: JobAddress, reply: ChangeReply): void {
     const { state, delivery } = this.#context
-    this.#withJob(principal, 'retry', address, reply, (job, now) => {
+    this.#withJob(this.#find(principal, 'retry', address), reply, (job, now) => {
       const group = state.groups.get(job.kind.group)
       if (now !== 'dead') return reply(wrongState('only a dead job can be retried', now))
       if (!group?.dead.has(job.offset))
@@ -81,7 +94,7 @@ export class JobCommands {
   runNow(principal: Principal, address: JobAddress, reply: ChangeReply): void {
     const { state, delivery } = this.#context
     const { groups, delayed } = this.#parts
-    this.#withJob(principal, 'run', address, reply, ({ key, stage, offset, kind }, now) => {
+    this.#withJob(this.#find(principal, 'run', address), reply, ({ key, stage, offset, kind }, now) => {
       if (now !== 'delayed' && now !== 'retrying')
         return reply(wrongState('only a delayed or retrying job can be run at once', now))
       if (stage === 'delayed') delayed.settle(kind.topic, [key], false, forOne(reply))
@@ -90,24 +103,29 @@ export class JobCommands {
   }
 
   /**
-   * Removes a job that is not running, with its result. An open one is cancelled for those that wait for it. If its
+   * Removes a job that no worker has, with its result. An open one is cancelled for those that wait for it. If its
    * parent still needs it, it stays as cancelled until the parent is done.
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED
    */
   remove(principal: Principal, address: JobAddress, reply: ChangeReply): void {
-    this.#withJob(principal, 'remove', address, reply, (job, now, work) => {
-      if (this.#isRunning(job, work)) return reply(wrongState('a running job cannot be removed', 'inWork'))
+    const { key, offset, kind } = this.#find(principal, 'remove', address)
+    const remove = (job: Job, now: JobState, work: GroupWork | undefined) => {
+      if (work?.isInWork(job.offset))
+        return reply(
+          new GomqError('WRONG_JOB_STATE', `a job cannot be removed while a worker has it; ${ADVICE.inWork}`),
+        )
       if (isJobEnd(now) && this.#parts.parents.isHeld(job.key))
         return reply(
           new GomqError('WRONG_JOB_STATE', 'a parent still needs the end of this job; remove that one first'),
         )
       this.#remove([job], work, null, reply)
-    })
+    }
+    this.#afterFetched(kind.group, [offset, offset + 1], () => this.#withJob({ key, kind }, reply, remove))
   }
 
   /**
    * Removes some of the selected jobs that the user may change, the newest first. So a removal that goes on ends,
-   * however fast jobs are added. It passes over running jobs, and over ended ones that a parent needs.
+   * however fast jobs are added. It passes over those that a worker has, and ended ones that a parent needs.
    * @throws GomqError INVALID_ARGUMENT, NO_SUCH_GROUP, NOT_AUTHORIZED
    */
   removeAll(principal: Principal, group: string, given: JobSelection, reply: ChangeReply): void {
@@ -123,18 +141,18 @@ export class JobCommands {
     // Such a user has no job of its own, and would always be told that there was nothing to remove.
     if (isOfQueue(group) && !principal.mayPublish(group)) principal.manages(group)
     const limit = options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
-    this.#whenSure(group, (work) => {
+    const remove = (work: GroupWork | undefined) => {
       const keys = queries.keysOf(group, { ...given, isNewestFirst: true, limit }, (kind) =>
         mayChangeJob(principal, kind),
       )
       const held = work?.held
-      const isSelected = (job: Job) =>
-        held?.has(job.offset)
-          ? !this.#isRunning(job, work) && states.includes(reports.phaseOf(job).state)
-          : states.includes(reports.phaseOf(job, null).state)
+      const isSelected = (job: Job) => !held?.has(job.offset) && states.includes(reports.phaseOf(job, null).state)
       const selected = keys.flatMap((key) => jobs.get(key) ?? []).filter(isSelected)
       this.#remove(selected, work, keys.length === limit ? keys.at(-1)! : null, reply)
-    })
+    }
+    const mayBeFetched = given.after === null && (states.includes('queued') || states.includes('retrying'))
+    const fetched = mayBeFetched ? this.#parts.groups.workOf(group)?.unbegun.toArray() : undefined
+    this.#afterFetched(group, fetched ?? [], () => this.#whenSure(group, remove))
   }
 
   /** Stores the end and the removal of the jobs in one atomic unit. */
@@ -161,21 +179,36 @@ export class JobCommands {
     queue.whenCommitted(() => reply(result))
   }
 
-  /** The handler of a cancelled job may still run. */
-  #isRunning({ offset }: Job, work: GroupWork | undefined): boolean {
-    return work !== undefined && (work.holderOf(offset)?.hasBegun(offset) ?? work.messages.inherited.hasBegun(offset))
+  /**
+   * Calls `then` when none of these messages waits in a worker's client, or after {@link FETCHED_WAIT_MS}. Only the
+   * client knows whether it has begun such a message. It soon says so, or gives the message back.
+   * @param ranges  half-open
+   */
+  #afterFetched(group: string, ranges: readonly number[], then: () => void): void {
+    const { delivery } = this.#context
+    const untilMs = delivery.nowMs + FETCHED_WAIT_MS
+    const look = () => {
+      const unbegun = ranges.length === 0 ? undefined : this.#parts.groups.workOf(group)?.unbegun
+      const waits =
+        unbegun !== undefined && [...pairsOf(ranges)].some(([from, to]) => unbegun.within(from, to).length > 0)
+      if (waits && delivery.nowMs < untilMs) this.#waiting.set(look, delivery.nowMs + JOB_LOOK_MS / 4)
+      else then()
+    }
+    look()
+  }
+
+  #find(principal: Principal, action: string, address: JobAddress): Job {
+    const job = findJob(this.#context.jobs, address)
+    checkChangesJob(principal, job.kind, action)
+    return job
   }
 
   #withJob(
-    principal: Principal,
-    action: string,
-    address: JobAddress,
+    { key, kind }: Pick<Job, 'key' | 'kind'>,
     reply: ChangeReply,
     then: (job: Job, state: JobState, work: GroupWork | undefined) => void,
   ): void {
     const { jobs } = this.#context
-    const { key, kind } = findJob(jobs, address)
-    checkChangesJob(principal, kind, action)
     const look = (work: GroupWork | undefined) => {
       if (jobs.isPending(key)) return this.#whenSure(kind.group, look)
       const job = jobs.get(key)

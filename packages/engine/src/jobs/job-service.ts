@@ -65,7 +65,7 @@ export class JobService {
     this.queries = queries
     this.commands = commands
     this.queueRequests = new QueueRequests(context, { queries, commands, groups: groupCommands })
-    this.timed = [upkeep, waiters, this.#deadLimits]
+    this.timed = [upkeep, waiters, commands, this.#deadLimits]
   }
 
   /** Called when this broker becomes the leader. */
