@@ -5,6 +5,7 @@ import {
   CONTENT_TYPE_HEADER,
   DELAYED_PREFIX,
   type DecodedRecord,
+  deadLetterTopicOf,
   delayedTopicOf,
   GomqError,
   isDelayed,
@@ -18,7 +19,7 @@ import {
   unpackValue,
 } from '@gomq/protocol'
 import type { FoundMessage } from '@gomq/protocol/api/internal'
-import { RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { QUEUES_PREFIX, queueOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'
@@ -194,7 +195,8 @@ class LogPart {
       const isOfDelayed = stored.startsWith(DELAYED_PREFIX)
       const topic = isOfDelayed ? topicOfDelayed(stored) : stored
       const isOfKind = isOfDelayed || !(isOnlyDelayed || stored.startsWith(RESULTS_PREFIX))
-      isWanted = isOfKind && topicMatches(filter, topic) && mayRead(topic)
+      isWanted =
+        isOfKind && (topicMatches(filter, topic) || (filter === '#' && hasJobsOfQueue(topic))) && mayRead(topic)
       this.#wanted.set(stored, isWanted)
     }
     return isWanted
@@ -279,4 +281,10 @@ function hasHeader({ headers }: DecodedRecord, header: string): boolean {
   const name = at < 0 ? header : header.slice(0, at)
   if (!Object.hasOwn(headers, name)) return false
   return at < 0 || textOrBase64(headers[name]!) === header.slice(at + 1)
+}
+
+/** No wildcard matches these topics, but a search of everything must find jobs too. */
+function hasJobsOfQueue(topic: string): boolean {
+  const queue = queueOf(topic)
+  return queue !== undefined && topic !== deadLetterTopicOf(QUEUES_PREFIX + queue)
 }
