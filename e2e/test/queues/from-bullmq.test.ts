@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { startTestBroker } from '@gomq/broker/testing'
 import { connect, type Job, type Queue, type QueueJob, type QueueJobOptions } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
 import { expect, onTestFinished, test } from 'vitest'
 import { gate } from '../support/clients/job-world.js'
 import { NO_JOBS, queueWorld, valuesOf } from '../support/clients/queue-world.js'
@@ -459,6 +460,12 @@ const MANY_JOBS: Record<string, Check> = {
     await handled(queue, fail, ONCE)
     await row.run({ queue })
     expect(await queue.counts()).toEqual({ ...NO_JOBS, dead: 1 })
+  },
+  'queue.obliterate()': async (row, { mq, queue }) => {
+    await handled(queue, fail, ONCE)
+    await Promise.all([queue.add(data), queue.add(data, LATER)])
+    await row.run({ admin, mq })
+    await untilCounts(queue, {})
   },
 }
 
