@@ -16,8 +16,8 @@ import { type AdminCalls, optionsOf, signalOnly } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 
 /**
- * Jobs and queues. A job is named by its id, by `{ queue, name }` or by `{ group, name }`. A method throws `NO_SUCH_JOB`
- * if there is no such job, and `WRONG_JOB_STATE` if its state does not allow the change.
+ * Jobs and queues. A job is named by its id, by `{ queue, name }` or by `{ group, name }`. A method throws
+ * `NO_SUCH_JOB` if there is no such job, and `WRONG_JOB_STATE` if its state does not allow the change.
  */
 export class JobsAdmin {
   readonly #calls: AdminCalls
