@@ -16,9 +16,6 @@ export const FEATURE_LEVEL_MAX: number = RELEASES.length
  */
 export const ATOMIC_UNIT_LEVEL = 2
 
-/** The lowest feature level at which a log may have queues, the group setting `keep`, and rates with a burst. */
-export const QUEUES_LEVEL = 5
-
 /** The first release that can read logs of a feature level from 1 to {@link FEATURE_LEVEL_MAX}. */
 export function releaseOfLevel(level: number): string {
   return RELEASES[level - FEATURE_LEVEL_MIN]!

@@ -1,5 +1,4 @@
 import { invariant } from './errors.js'
-import { QUEUES_LEVEL } from './feature-level.js'
 import type { KeepSettings } from './keep.js'
 import {
   GROUP_ACK_TIMEOUT_MS_MAX,
@@ -8,6 +7,7 @@ import {
   GROUP_DELAY_MS_MAX,
   GROUP_IN_WORK_MAX,
 } from './limits.js'
+import { QUEUES_LEVEL } from './queue-names.js'
 import type { Rate, TenantSettings } from './tenants.js'
 
 /**

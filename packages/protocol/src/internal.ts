@@ -7,7 +7,6 @@ export { publishedTopicOf } from './batch/published-topic.js'
 export { checkHeaderCount } from './batch/record-writer.js'
 export { BoundedMap } from './bounded-map.js'
 export { errorMessage } from './error-message.js'
-export { QUEUES_LEVEL } from './feature-level.js'
 export { type FormerFloor, FormerFloors, isOfOneTopic } from './former-floor.js'
 export {
   GROUP_SETTING_NAMES,
@@ -55,7 +54,16 @@ export {
   type QueuerespPacket,
 } from './packets/queue.js'
 export { TENANTS_FEATURE, type TenantreqPacket, type TenantrespPacket } from './packets/tenant.js'
-export { groupOfQueue, isOfQueue, laneOf, QUEUES_PREFIX, queueOf, queueTopics, tenantLevelOf } from './queue-names.js'
+export {
+  groupOfQueue,
+  isOfQueue,
+  laneOf,
+  QUEUES_LEVEL,
+  QUEUES_PREFIX,
+  queueOf,
+  queueTopics,
+  tenantLevelOf,
+} from './queue-names.js'
 export { ignoredChange } from './schedule-settings.js'
 export { SESSION_NEVER_EXPIRES } from './session-expiry.js'
 export { shown } from './shown-value.js'

@@ -14,6 +14,9 @@ import { utf8Bytes } from './utf8.js'
  */
 export const QUEUES_PREFIX = '$queues/'
 
+/** The lowest feature level at which a log may have queues, the group setting `keep`, and rates with a burst. */
+export const QUEUES_LEVEL = 5
+
 /** Longest name of a queue, in bytes of UTF-8. The name of its group is longer by the prefix. */
 export const QUEUE_NAME_BYTES_MAX = 200
 

@@ -59,14 +59,11 @@ test('a wrong queue, option or value is refused at once, and writes no row', asy
   const { outbox, commit, mq, pool } = await setUp()
   const names = mq.queue('names', { schema: text })
   await commit(async (tx) => {
-    // @ts-expect-error the schema takes text
-    await expect(outbox.add(tx, names, 1)).rejects.toThrow('it is no text')
-    // @ts-expect-error the schema takes text
-    await expect(outbox.add(tx, { queue: 'names', schema: text }, 1)).rejects.toThrow('it is no text')
+    await expect(outbox.add(tx, names, 1 as never)).rejects.toThrow('it is no text')
+    await expect(outbox.add(tx, { queue: 'names', schema: text }, 1 as never)).rejects.toThrow('it is no text')
     await expect(outbox.add(tx, names, 'a', { attempts: 2 } as never)).rejects.toThrow('write maxAttempts')
     await expect(outbox.add(tx, { queue: 'a/#' }, 'a')).rejects.toThrow('the queue name')
-    // @ts-expect-error a group is no queue
-    await expect(outbox.add(tx, mq.group('names'), 'a')).rejects.toThrow("{ queue: 'emails' }")
+    await expect(outbox.add(tx, mq.group('names') as never, 'a')).rejects.toThrow("{ queue: 'emails' }")
     await outbox.add(tx, names, 'ann')
   })
   expect(await outbox.status(pool)).toMatchObject({ waiting: 1 })
