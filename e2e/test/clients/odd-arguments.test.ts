@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { startTestBroker } from '@gomq/broker/testing'
 import * as client from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
@@ -56,6 +57,14 @@ const VALID: Readonly<Record<string, readonly (readonly unknown[])[]>> = {
   'TypedTopic.schedule': [['s', { everyMs: 1e9 }, 1, {}]],
   'TypedTopic.subscribe': [[{}], [{ group: 'typed' }]],
   'TypedTopic.worker': [[{ group: 'typed' }, nothing]],
+  'GomqClient.queue': [['q', { retry: { firstMs: 1, maxMs: 2 }, rate: { count: 1, perMs: 1 }, keep: { done: {} } }]],
+  'Queue.add': [[1, {}]],
+  'Queue.addAll': [[[{ value: 1 }]]],
+  'Queue.work': [[nothing, {}]],
+  'Queue.schedule': [['s', { everyMs: 1e9 }, 1, {}]],
+  'Queue.jobs': [[{}]],
+  'Queue.remove': [[{ states: ['done'] }]],
+  'Queue.setTenant': [['t', { inWorkMax: 1 }]],
   'Worker.on': [['failed', nothing]],
   reply: [[1, {}]],
   ...Object.fromEntries(
@@ -81,7 +90,16 @@ async function objectsOf(mq: client.GomqClient): Promise<object[]> {
   const worker = mq.worker(name, { group: `${name}-c` }, nothing)
   const others = [mq.group(`${name}-a`), mq.delayed('t'), mq.schedules, mq.transaction(), mq.topic('s', SCHEMA)]
   const job = await mq.group('jobs').add('jobs', 1)
-  return [mq, ...others, job, worker, ...messages, ...loops]
+  const queue = mq.queue(name)
+  await queue.add(1)
+  // The handler keeps its job until the client closes.
+  const queueJob = await new Promise<client.QueueJob>((resolve) =>
+    queue.work((held) => {
+      resolve(held)
+      return once(held.signal, 'abort')
+    }),
+  )
+  return [mq, ...others, job, worker, queue, queueJob, ...messages, ...loops]
 }
 
 /** A call with one odd part. */
@@ -156,6 +174,7 @@ async function make({ at, method, args, title }: OddCall, objects: readonly obje
     isThrown = false
     if (result instanceof client.Worker) await result.ready
     else if (result instanceof client.Transaction) await result.commit()
+    else if (method.name === 'jobs') await (result as AsyncGenerator).next()
     else await result
   } catch (error) {
     if (isThrown && method.isAsync) faults.push(`${title}: throws in place of a rejection`)
