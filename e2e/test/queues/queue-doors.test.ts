@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ClientHook, connect } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
 import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { NO_JOBS, queueWorld } from '../support/clients/queue-world.js'
@@ -147,4 +148,22 @@ test('the test broker refuses jobs on demand, and keeps the stored ones over a c
   queue.work(({ value }) => value)
   expect(await job.result()).toBe('stored')
   expect(await queue.counts()).toEqual({ ...NO_JOBS, done: 1 })
+})
+
+test.each(['kind', 'tenant'])('a %s that is null or empty does not select all jobs', async (name) => {
+  const { mq } = await queueWorld()
+  const queue = mq.queue('q', { tenants: {} })
+  await queue.add(1, { kind: 'k', tenant: 't' })
+  await queue.add(2)
+  const states = ['queued'] as const
+  const refused = { code: 'INVALID_ARGUMENT' }
+  await expect(queue.remove({ states, [name]: null })).rejects.toThrow(`Leave it out for every ${name}`)
+  for (const value of [null, '']) {
+    await expect(queue.remove({ states, [name]: value })).rejects.toMatchObject(refused)
+    await expect(queue.jobs({ [name]: value }).next()).rejects.toMatchObject(refused)
+  }
+  const { jobs } = admin(mq)
+  await expect(jobs.removeAll({ queue: 'q', states, [name]: null })).rejects.toMatchObject(refused)
+  expect(await jobs.removeAll({ queue: 'q', states, [name]: '' })).toEqual({ removed: 0 })
+  expect(await queue.counts()).toEqual({ ...NO_JOBS, queued: 2 })
 })

@@ -82,6 +82,14 @@ export async function removeJobs(port: JobPort, group: string, options: JobRemov
 }
 
 function selectionOf({ states, kind, tenant }: JobListOptions): JobSelection {
+  // A job without a kind or a tenant shows null, and in a selection null stands for all.
+  for (const [name, value] of Object.entries({ kind, tenant }))
+    if (value === null)
+      refuse(
+        name,
+        value,
+        `text. Leave it out for every ${name}; to find the jobs without one, list all and look at each`,
+      )
   // Refuses what no job can have.
   jobTopicOf('', { kind, tenant })
   const named = new Set(listOf('states', states ?? [], "an array such as ['dead']").map(checkState))
@@ -90,7 +98,7 @@ function selectionOf({ states, kind, tenant }: JobListOptions): JobSelection {
 
 function checkState(state: JobState): JobState {
   if (JOB_STATES.includes(state)) return state
-  const meant = FOREIGN_STATES.get(state) ?? closest(String(state), JOB_STATES)
+  const meant = FOREIGN_STATES.get(state) ?? (typeof state === 'string' ? closest(state, JOB_STATES) : undefined)
   const advice = meant === undefined ? `there are ${JOB_STATES.join(', ')}` : `write '${meant}'`
   throw new GomqError('INVALID_ARGUMENT', `there is no state ${shown(state)}; ${advice}`)
 }
