@@ -1,0 +1,86 @@
+import type { GroupSettingsPart, Offset } from '@gomq/protocol'
+import { groupOfQueue, JOB_KEEP_MS_MIN, jobTopicOf } from '@gomq/protocol/internal'
+import { expect, test } from 'vitest'
+import { JOB_LOOK_MS } from '../../src/limits.js'
+import { JobBench, type NewJob, textOf } from '../support/job-bench.js'
+
+const QUEUE = groupOfQueue('q')
+/** Within this time a job is forgotten that nothing keeps. */
+const FORGET_MS = JOB_KEEP_MS_MIN + 2 * JOB_LOOK_MS
+
+/** A job of the queue. With a `keepMs` of 0 the setting of the queue holds. */
+const job = (number: number, keepMs = 0): NewJob => ({ number, keepMs, group: QUEUE, topic: jobTopicOf(QUEUE, {}) })
+
+/** A queue with one worker, whose jobs die with their first failure. */
+function queue(settings: GroupSettingsPart, init?: ConstructorParameters<typeof JobBench>[0]): JobBench {
+  const bench = new JobBench(init)
+  bench.work(1, { settings: { maxAttempts: 1, ...settings } }, QUEUE)
+  return bench
+}
+
+function run(bench: JobBench, outcome: 'done' | 'failed', ...jobs: NewJob[]): void {
+  bench.add(...jobs)
+  bench.settle(1, bench.takeHanded(1), outcome)
+}
+
+function deleteQueue(bench: JobBench): void {
+  bench.leave(1)
+  bench.command(({ groups }, nowMs) => groups.remove(QUEUE, nowMs))
+  bench.pass(FORGET_MS)
+}
+
+test("a job's own keepMs holds in place of the queue's, whether it is shorter or longer", () => {
+  const bench = queue({ keep: { done: { ms: 10_000 } } })
+  run(bench, 'done', job(1, 5_000), job(2), job(3, 15_000))
+  for (const number of [1, 2, 3]) {
+    bench.pass(4_000)
+    expect(bench.status(number)).toBe('done')
+    bench.pass(1_000 + JOB_LOOK_MS)
+    expect(bench.status(number)).toBe('NO_SUCH_JOB')
+  }
+})
+
+test('the next leader removes a dead job when the time of keep.dead is over', () => {
+  const bench = queue({ keep: { dead: { ms: 10_000 } } })
+  run(bench, 'failed', job(1))
+  bench.crash()
+  bench.pass(10_000)
+  expect(bench.status(1)).toMatch(/^dead/)
+  // The log answers that all its messages are older.
+  for (const { token } of bench.searches)
+    bench.engine.handleOffset(token, { offset: bench.logEnd as Offset }, bench.nowMs)
+  bench.pass(FORGET_MS)
+  expect(bench.status(1)).toBe('NO_SUCH_JOB')
+})
+
+test('the next leader removes the dead jobs beyond the count of keep.dead', () => {
+  const bench = queue({ keep: { dead: { count: 1 } } })
+  run(bench, 'failed', job(1))
+  bench.crash()
+  bench.work(1, { settings: {} }, QUEUE)
+  run(bench, 'failed', job(2))
+  bench.pass(FORGET_MS)
+  expect(bench.status(1)).toBe('NO_SUCH_JOB')
+  expect(bench.status(2)).toMatch(/^dead/)
+})
+
+test('a dead job counts against the limit of jobs until it is gone', () => {
+  const bench = queue({}, { jobsMax: 1 })
+  run(bench, 'failed', job(1))
+  expect(textOf(bench.add(job(2)))).toBe('LIMIT_EXCEEDED')
+  deleteQueue(bench)
+  bench.add(job(3))
+  expect(bench.status(3)).toBe('queued')
+})
+
+test('the ended and the open jobs of a deleted queue are forgotten', () => {
+  const bench = queue({})
+  run(bench, 'done', job(1), job(2, 60_000))
+  run(bench, 'failed', job(3))
+  bench.add(job(4))
+  const states = () => [1, 2, 3, 4].map((number) => bench.status(number)?.split(':')[0])
+  bench.pass(FORGET_MS)
+  expect(states()).toEqual(['done', 'done', 'dead', 'queued'])
+  deleteQueue(bench)
+  expect(states()).toEqual(Array(4).fill('NO_SUCH_JOB'))
+})
