@@ -77,16 +77,14 @@ async function workUnderKills(
   const random = new SeededRandom(seed)
   const beganMs = Date.now()
   let isOver = false
-  const replaceMember = () => {
-    const crew = random.pick(crews)
-    crew.killOne(random)
-    return crew.add()
-  }
   const strikes = (async () => {
     for (let turn = 0; !isOver && turn < KILLS_MAX; turn++) {
       await delay(300 + random.below(isLong ? 4_000 : 500))
       // A strike may take longer than all the work. So the first one comes together with the death of a member.
-      await Promise.all([turn % 3 === 0 && strike(random), (turn === 0 || turn % 3 > 0) && replaceMember()])
+      const crew = turn === 0 || turn % 3 > 0 ? random.pick(crews) : undefined
+      crew?.killOne(random)
+      if (turn % 3 === 0) await strike(random)
+      await crew?.add()
     }
   })()
   await published
