@@ -24,6 +24,7 @@ export function openIn(
     // `work` is asked directly, because no record lists a message that has just failed.
     if ((work?.messages.attempts.failuresOf(offset) ?? 0) > 0) return true
     if (group.dead.has(offset)) return false
-    return offset >= aheadFrom || held?.has(offset) || group.open.has(offset) || group.waiting.has(offset)
+    if (held?.has(offset) || group.open.has(offset) || group.waiting.has(offset)) return true
+    return offset >= aheadFrom && !state.cancelled.of(group.name)?.has(offset) && !state.erasures.has(offset)
   })
 }
