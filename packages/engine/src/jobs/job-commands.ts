@@ -1,4 +1,4 @@
-import { GomqError } from '@gomq/protocol'
+import { GomqError, isExpired } from '@gomq/protocol'
 import { isJobEnd, isOfQueue, type JobSelection, type JobState } from '@gomq/protocol/internal'
 import type { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
@@ -9,6 +9,7 @@ import { pairsOf } from '../flat-ranges.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import type { GroupWork } from '../groups/group-work.js'
 import { FETCHED_WAIT_MS, GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS } from '../limits.js'
+import type { LogReads } from '../log-reads.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Job } from '../state/jobs/job.js'
 import type { Timed } from '../timed.js'
@@ -39,6 +40,7 @@ export interface JobCommandParts {
   readonly queries: JobQueries
   readonly reports: JobReports
   readonly upkeep: JobUpkeep
+  readonly reads: LogReads
 }
 
 const ONE: ChangedJobs = { count: 1, next: null }
@@ -62,7 +64,7 @@ const ADVICE: Readonly<Record<JobState, string>> = {
 export class JobCommands implements Timed {
   readonly #context: EngineContext
   readonly #parts: JobCommandParts
-  /** The removals that wait for jobs which workers have fetched ahead. */
+  /** The commands that wait in {@link #unless}. */
   readonly #waiting = new Deadlines<() => void>()
 
   constructor(context: EngineContext, parts: JobCommandParts) {
@@ -81,24 +83,40 @@ export class JobCommands implements Timed {
   /** Opens a dead job again, with all its attempts. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
   retry(principal: Principal, address: JobAddress, reply: ChangeReply): void {
     const { state, delivery } = this.#context
-    this.#withJob(this.#find(principal, 'retry', address), reply, (job, now) => {
-      const group = state.groups.get(job.kind.group)
-      if (now !== 'dead') return reply(wrongState('only a dead job can be retried', now))
-      if (!group?.dead.has(job.offset))
-        return reply(new GomqError('WRONG_JOB_STATE', 'the dead letter of the job was discarded; add a new job'))
-      this.#parts.groups.changeMessages(group, 'revive', [job.offset], delivery.nowMs, forOne(reply))
-    })
+    const found = this.#find(principal, 'retry', address)
+    const retry = (hasExpired: boolean) =>
+      this.#withJob(found, reply, (job, now) => {
+        const group = state.groups.get(job.kind.group)
+        if (now !== 'dead') return reply(wrongState('only a dead job can be retried', now))
+        if (hasExpired) return reply(new GomqError('WRONG_JOB_STATE', 'the ttlMs of the job has passed; add a new job'))
+        if (!group?.dead.has(job.offset))
+          return reply(new GomqError('WRONG_JOB_STATE', 'the dead letter of the job was discarded; add a new job'))
+        this.#parts.groups.changeMessages(group, 'revive', [job.offset], delivery.nowMs, forOne(reply))
+      })
+    if (found.kind.ttlMs === 0) return retry(false)
+    const { offset, kind } = found
+    const isOwn = (topic: string) => topic === kind.topic
+    const hasExpired = (batch: Uint8Array) => isExpired(batch, delivery.nowMs)
+    this.#parts.reads.readEach([offset], isOwn, Number.POSITIVE_INFINITY, hasExpired, ({ kept, gone, error }) =>
+      error === undefined ? retry(kept.get(offset) ?? gone.length > 0) : reply(error),
+    )
   }
 
-  /** Ends the wait of a delayed or retrying job. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
+  /**
+   * Ends the wait of a delayed or retrying job. It has its place in the queue before any job that follows the answer.
+   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED
+   */
   runNow(principal: Principal, address: JobAddress, reply: ChangeReply): void {
     const { state, delivery } = this.#context
     const { groups, delayed } = this.#parts
     this.#withJob(this.#find(principal, 'run', address), reply, ({ key, stage, offset, kind }, now) => {
       if (now !== 'delayed' && now !== 'retrying')
         return reply(wrongState('only a delayed or retrying job can be run at once', now))
-      if (stage === 'delayed') delayed.settle(kind.topic, [key], false, forOne(reply))
-      else groups.changeMessages(state.groups.get(kind.group)!, 'retryNow', [offset], delivery.nowMs, forOne(reply))
+      if (stage !== 'delayed')
+        return groups.changeMessages(state.groups.get(kind.group)!, 'retryNow', [offset], delivery.nowMs, forOne(reply))
+      const isUnpublished = () => state.jobs.get(key)?.stage === 'delayed'
+      const whenPublished = (answer: () => void) => this.#unless(isUnpublished, answer)
+      delayed.settle(kind.topic, [key], false, forOne(reply, whenPublished))
     })
   }
 
@@ -112,7 +130,10 @@ export class JobCommands implements Timed {
     const remove = (job: Job, now: JobState, work: GroupWork | undefined) => {
       if (work?.isInWork(job.offset))
         return reply(
-          new GomqError('WRONG_JOB_STATE', `a job cannot be removed while a worker has it; ${ADVICE.inWork}`),
+          new GomqError(
+            'WRONG_JOB_STATE',
+            `a job cannot be removed while a worker has it; ${now === 'cancelled' ? 'wait until its handler has stopped' : ADVICE.inWork}`,
+          ),
         )
       if (isJobEnd(now) && this.#parts.parents.isHeld(job.key))
         return reply(
@@ -152,7 +173,7 @@ export class JobCommands implements Timed {
     }
     const mayBeFetched = given.after === null && (states.includes('queued') || states.includes('retrying'))
     const fetched = mayBeFetched ? this.#parts.groups.workOf(group)?.unbegun.toArray() : undefined
-    this.#afterFetched(group, fetched ?? [], () => this.#whenSure(group, remove))
+    this.#afterFetched(group, fetched ?? [], () => this.#whenSure(group, states.some(mayBeHeld), remove))
   }
 
   /** Stores the end and the removal of the jobs in one atomic unit. */
@@ -185,13 +206,18 @@ export class JobCommands implements Timed {
    * @param ranges  half-open
    */
   #afterFetched(group: string, ranges: readonly number[], then: () => void): void {
+    this.#unless(() => {
+      const unbegun = ranges.length === 0 ? undefined : this.#parts.groups.workOf(group)?.unbegun
+      return unbegun !== undefined && [...pairsOf(ranges)].some(([from, to]) => unbegun.within(from, to).length > 0)
+    }, then)
+  }
+
+  /** Calls `then` as soon as `waits` returns false, and after {@link FETCHED_WAIT_MS} at the latest. */
+  #unless(waits: () => boolean, then: () => void): void {
     const { delivery } = this.#context
     const untilMs = delivery.nowMs + FETCHED_WAIT_MS
     const look = () => {
-      const unbegun = ranges.length === 0 ? undefined : this.#parts.groups.workOf(group)?.unbegun
-      const waits =
-        unbegun !== undefined && [...pairsOf(ranges)].some(([from, to]) => unbegun.within(from, to).length > 0)
-      if (waits && delivery.nowMs < untilMs) this.#waiting.set(look, delivery.nowMs + JOB_LOOK_MS / 4)
+      if (waits() && delivery.nowMs < untilMs) this.#waiting.set(look, delivery.nowMs + JOB_LOOK_MS / 4)
       else then()
     }
     look()
@@ -209,21 +235,25 @@ export class JobCommands implements Timed {
     then: (job: Job, state: JobState, work: GroupWork | undefined) => void,
   ): void {
     const { jobs } = this.#context
+    const ask = () => this.#whenSure(kind.group, mayBeHeld(jobs.get(key)?.stage), look)
     const look = (work: GroupWork | undefined) => {
-      if (jobs.isPending(key)) return this.#whenSure(kind.group, look)
+      if (jobs.isPending(key)) return ask()
       const job = jobs.get(key)
       if (job === undefined) reply(new GomqError('NO_SUCH_JOB', 'the job is no longer kept'))
       else then(job, this.#parts.reports.phaseOf(job).state, work)
     }
-    this.#whenSure(kind.group, look)
+    ask()
   }
 
-  /** Calls `then` when the states of the group's jobs are known, also of those that an earlier leader handed out. */
-  #whenSure(group: string, then: (work: GroupWork | undefined) => void): void {
+  /**
+   * Calls `then` when the states of the group's jobs are known.
+   * @param needsHeld  also of those that an earlier leader handed out
+   */
+  #whenSure(group: string, needsHeld: boolean, then: (work: GroupWork | undefined) => void): void {
     const { groups, queries } = this.#parts
-    const again = () => this.#whenSure(group, then)
+    const again = () => this.#whenSure(group, needsHeld, then)
     groups.whenReady(group, (work) => {
-      if (work?.waitsForReturn(this.#context.delivery.nowMs, again)) return
+      if (needsHeld && work?.waitsForReturn(this.#context.delivery.nowMs, again)) return
       queries.whenFiled(group, () => {
         const ready = groups.ifReady(group, this.#context.delivery.nowMs)
         if (ready === undefined) again()
@@ -233,12 +263,17 @@ export class JobCommands implements Timed {
   }
 }
 
+/** Whether a worker may have a job that is stored or listed in this state. */
+function mayBeHeld(state: JobState | undefined): boolean {
+  return state === 'queued' || state === 'retrying' || state === 'cancelled'
+}
+
 function wrongState(rule: string, state: JobState): GomqError {
   return new GomqError('WRONG_JOB_STATE', `${rule}, and this one is ${state}; ${ADVICE[state]}`)
 }
 
 /** The reply for a command that counts messages. If it finds none, the job has moved on by itself just now. */
-function forOne(reply: ChangeReply): Reply<number | GomqError> {
-  const answer = (result: number | GomqError) => reply(result instanceof GomqError ? result : ONE)
+function forOne(reply: ChangeReply, when = (then: () => void) => then()): Reply<number | GomqError> {
+  const answer = (result: number | GomqError) => (result instanceof GomqError ? reply(result) : when(() => reply(ONE)))
   return Object.assign(answer, { records: () => recordsOf(reply, ONE) })
 }

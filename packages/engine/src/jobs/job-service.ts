@@ -57,7 +57,7 @@ export class JobService {
     const lists = new JobLists(context.state.jobs.rows)
     const upkeep = new JobUpkeep(context, { groups, delayed, cancelling, parents, lists, reports, handleChanged })
     const queries = new JobQueries(context, { groups, reports, lists, upkeep })
-    const commands = new JobCommands(context, { groups, delayed, cancelling, parents, queries, reports, upkeep })
+    const commands = new JobCommands(context, { groups, delayed, cancelling, parents, queries, reports, upkeep, reads })
     this.#upkeep = upkeep
     this.#deadLimits = new DeadLimits(context, groups)
     this.adding = new JobAdding(context, groups, groupCommands, ids, parents)
