@@ -145,6 +145,34 @@ test('retry opens a dead job, runNow a delayed or retrying one, and other states
   expect(await queue.counts()).toEqual({ ...NO_JOBS, done: 1 })
 })
 
+test('a job that runs at once has its place before the next job of its key', async () => {
+  const { mq } = await queueWorld()
+  const queue = mq.queue<number>('q')
+  const ran: number[] = []
+  queue.work(({ value }) => ran.push(value))
+  for (let value = 0; value < 8; value += 2) {
+    await (await queue.add(value, { key: 'k', delayMs: HOUR_MS })).runNow()
+    await queue.add(value + 1, { key: 'k' })
+  }
+  await expect.poll(() => ran).toEqual([0, 1, 2, 3, 4, 5, 6, 7])
+})
+
+test('a dead job can be retried until its time to live has passed, and then keeps its error', async () => {
+  const { mq, broker } = await queueWorld()
+  const queue = mq.queue('q', { maxAttempts: 1 })
+  queue.work(fail)
+  const job = await queue.add(1, { ttlMs: HOUR_MS })
+  await expect(job.result()).rejects.toThrow('no answer')
+  await job.retry()
+  await expect(job.result()).rejects.toThrow('no answer')
+  broker.moveClock(HOUR_MS)
+  await expect(job.retry()).rejects.toMatchObject({
+    code: 'WRONG_JOB_STATE',
+    message: expect.stringContaining('ttlMs'),
+  })
+  await expect(job.result()).rejects.toThrow('no answer')
+})
+
 test('remove takes a job in any state but a running one, and a removed job never runs', async () => {
   const { mq } = await queueWorld()
   const queue = mq.queue<string>('q', { maxAttempts: 1 })
@@ -319,6 +347,20 @@ test('tenants get fair shares, and a dedupeId holds over kinds and priorities', 
   expect(await queue.add(1, { dedupeId: 'x', priority: 5 })).toMatchObject({ id: first.id, isDuplicate: true })
 })
 
+test('the tenants of a queue have no removed jobs', async () => {
+  const { mq } = await queueWorld()
+  const queue = mq.queue('q', { tenants: true })
+  const queued = async () => (await queue.tenants()).map(({ name, queued }) => [name, queued])
+  const [first] = await queue.addAll(['acme', 'acme', 'acme', 'globex'].map((tenant) => ({ value: 1, tenant })))
+  await expect.poll(queued).toEqual([
+    ['acme', 3],
+    ['globex', 1],
+  ])
+  await first!.remove()
+  await queue.remove({ states: ['queued'], tenant: 'globex' })
+  expect(await queued()).toEqual([['acme', 2]])
+})
+
 test("with uniqueWhile 'waiting' a name has one running and one waiting job", async () => {
   const { mq } = await queueWorld()
   const queue = mq.queue<number>('q')
@@ -366,6 +408,17 @@ test('each run of a schedule is a job, and two queues may use the same name', as
   await emails.schedules.remove('digest')
   expect(await emails.schedules.list()).toEqual([])
   expect(await texts.schedules.list()).toMatchObject([{ name: 'digest' }])
+})
+
+test('a run that was removed holds up no schedule with skipWhileOpen', async () => {
+  const { mq, broker } = await queueWorld()
+  const queue = mq.queue('q')
+  await queue.schedule('digest', { everyMs: HOUR_MS, skipWhileOpen: true }, 'text')
+  for (let hour = 0; hour < 2; hour++) {
+    broker.moveClock(HOUR_MS)
+    await expect.poll(() => queue.counts()).toEqual({ ...NO_JOBS, queued: 1 })
+    await queue.remove({ states: ['queued'] })
+  }
 })
 
 test('a paused queue takes jobs and hands out none, also if it did not exist before', async () => {

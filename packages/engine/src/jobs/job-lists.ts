@@ -44,6 +44,11 @@ export class JobLists {
     return JOB_STATES.map((_, i) => this.#byGroup.get(group)?.[i]?.count ?? 0)
   }
 
+  /** See {@link SortedJobs.byKind}. */
+  byKind(group: string, state: JobState): ReturnType<SortedJobs['byKind']> {
+    return this.#byGroup.get(group)?.[JOB_STATES.indexOf(state)]?.byKind() ?? new Map()
+  }
+
   /** The keys of a page of jobs, in the order of the selection. */
   find(
     group: string,

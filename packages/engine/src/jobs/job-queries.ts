@@ -6,6 +6,7 @@ import type { EngineContext } from '../engine-context.js'
 import { offsetsOf } from '../flat-ranges.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import type { Member } from '../groups/members/member.js'
+import type { QueuedOfTopic } from '../groups/operating/tenant-views.js'
 import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
 import type { JobKind } from '../state/jobs/job.js'
 import { checkSeesJob, maySeeJob } from './job-access.js'
@@ -80,6 +81,18 @@ export class JobQueries {
       if (job === undefined) return then(new GomqError('NO_SUCH_JOB', 'the job is no longer kept'))
       this.#parts.reports.describe(principal, [job], (found) => then(found instanceof GomqError ? found : found[0]!))
     })
+  }
+
+  /** Finds the queued jobs of a queue by their topics. The caller has checked the rights. */
+  queued(group: string, then: (queued: readonly QueuedOfTopic[]) => void): void {
+    const { jobs } = this.#context.state
+    this.whenFiled(group, () =>
+      then(
+        [...this.#parts.lists.byKind(group, 'queued')].map(([{ topic }, { count, first }]) => {
+          return { topic, count, first: jobs.get(first)?.offset ?? first }
+        }),
+      ),
+    )
   }
 
   /** Calls `then` when the lists of the group show all changes so far. */

@@ -71,6 +71,18 @@ export class SortedJobs {
     return found
   }
 
+  /** For each kind: the number of its jobs, and the lowest key. */
+  byKind(): Map<JobKind, { count: number; readonly first: number }> {
+    const found = new Map<JobKind, { count: number; readonly first: number }>()
+    for (const { keys, kinds } of this.#chunks)
+      kinds.forEach((kind, at) => {
+        const known = found.get(kind)
+        if (known === undefined) found.set(kind, { count: 1, first: keys[at]! })
+        else known.count++
+      })
+    return found
+  }
+
   /** The last chunk that begins at or below the key, or else the first. */
   #chunkIndexOf(key: number): number {
     let [low, high] = [0, this.#chunks.length - 1]

@@ -19,7 +19,7 @@ import type { Group } from '../../state/groups/groups.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { newGroupRecords } from '../group-records.js'
 import { QueuedJobCancelling } from './queued-job-cancelling.js'
-import { TenantCommands } from './tenant-commands.js'
+import { type FindQueued, TenantCommands } from './tenant-commands.js'
 import { UnbegunCancelling } from './unbegun-cancelling.js'
 
 /** Changes to a group. Missing fields stay as they are. */
@@ -39,8 +39,8 @@ export class GroupCommands {
   readonly #consumerGroups: ConsumerGroups
   readonly #unbegun: UnbegunCancelling
 
-  constructor(context: EngineContext, consumerGroups: ConsumerGroups, reads: LogReads) {
-    this.tenants = new TenantCommands(context, consumerGroups, reads)
+  constructor(context: EngineContext, consumerGroups: ConsumerGroups, reads: LogReads, findQueued: FindQueued) {
+    this.tenants = new TenantCommands(context, consumerGroups, reads, findQueued)
     this.#unbegun = new UnbegunCancelling(context, consumerGroups, reads)
     this.#context = context
     this.#consumerGroups = consumerGroups

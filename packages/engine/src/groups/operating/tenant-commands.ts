@@ -1,5 +1,5 @@
 import { appendTimeMsOf, GomqError, type TenantChange, type TenantInfo } from '@gomq/protocol'
-import { hasBurst, QUEUES_LEVEL, shortTenant, validateTenantChange } from '@gomq/protocol/internal'
+import { hasBurst, isOfQueue, QUEUES_LEVEL, shortTenant, validateTenantChange } from '@gomq/protocol/internal'
 import { noSuchGroup } from '../../access/group-access.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -8,18 +8,24 @@ import type { LogReads } from '../../log-reads.js'
 import { Ranking } from '../../ranking.js'
 import { NO_OWN_LIMITS, type OwnLimits, type TenantRecord } from '../../state/groups/tenant-limits.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
-import { type TenantView, tenantViews } from './tenant-views.js'
+import type { GroupWork } from '../group-work.js'
+import { type QueuedOfTopic, type TenantView, tenantViews } from './tenant-views.js'
+
+/** Finds the queued jobs of a queue. */
+export type FindQueued = (group: string, then: (queued: readonly QueuedOfTopic[]) => void) => void
 
 /** Lists the tenants of groups, and changes the limits of single ones. */
 export class TenantCommands {
   readonly #context: EngineContext
   readonly #groups: ConsumerGroups
   readonly #reads: LogReads
+  readonly #findQueued: FindQueued
 
-  constructor(context: EngineContext, groups: ConsumerGroups, reads: LogReads) {
+  constructor(context: EngineContext, groups: ConsumerGroups, reads: LogReads, findQueued: FindQueued) {
     this.#context = context
     this.#groups = groups
     this.#reads = reads
+    this.#findQueued = findQueued
   }
 
   /**
@@ -29,10 +35,10 @@ export class TenantCommands {
    */
   list(name: string, only: string | undefined, countMax: number, then: (tenants: TenantInfo[]) => void): void {
     this.#check(name)
-    this.#groups.whenReady(name, (work) => {
+    const list = (work: GroupWork | undefined, jobs?: readonly QueuedOfTopic[]) => {
       const { state, delivery } = this.#context
       const kept = new Ranking<TenantView>()
-      for (const view of work ? tenantViews(state, work, delivery.nowMs, only && shortTenant(only)) : []) {
+      for (const view of work ? tenantViews(state, work, delivery.nowMs, only && shortTenant(only), jobs) : []) {
         if (kept.count === countMax && loadOf(view) <= kept.lowest!) continue
         if (kept.count === countMax) kept.delete(kept.first!)
         kept.set(view, loadOf(view))
@@ -43,7 +49,9 @@ export class TenantCommands {
       this.#reads.readEach(offsets, all, Number.POSITIVE_INFINITY, appendTimeMsOf, ({ kept: times }) =>
         then(views.map(({ oldestOffset = -1, ...view }) => ({ ...view, oldestAt: times.get(oldestOffset) ?? null }))),
       )
-    })
+    }
+    if (isOfQueue(name)) this.#findQueued(name, (jobs) => this.#groups.whenReady(name, (work) => list(work, jobs)))
+    else this.#groups.whenReady(name, (work) => list(work))
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { TenantInfo } from '@gomq/protocol'
+import { tenantOf } from '@gomq/protocol/internal'
 import { countOf } from '../../flat-ranges.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { GroupWork } from '../group-work.js'
@@ -17,16 +18,23 @@ interface Queued {
   first: number
 }
 
+/** The queued jobs of a queue that have one topic. */
+export interface QueuedOfTopic extends Queued {
+  readonly topic: string
+}
+
 /**
  * The tenants of a group that have messages, limits of their own, or a pause, in no order. Empty if the group has no
  * tenants. Reads the state while it is iterated.
  * @param only  the one tenant that is wanted, also if nothing is known about it
+ * @param jobs  only for a queue. A backlog counts cancelled and removed jobs until their turn; these numbers do not
  */
 export function* tenantViews(
   { tenantLimits }: Pick<CommittedState, 'tenantLimits'>,
   work: GroupWork,
   nowMs: number,
-  only?: string,
+  only: string | undefined,
+  jobs: readonly QueuedOfTopic[] | undefined,
 ): Generator<TenantView> {
   const settings = work.settings.tenants
   const tenants = work.messages.ready.tenantQueues?.tenants
@@ -36,6 +44,11 @@ export function* tenantViews(
   for (const [orderName, count, first] of work.messages.behindKeys()) {
     const name = tenantOfOrderName(settings, orderName)
     behindKeys.set(name, add(behindKeys.get(name), count, first))
+  }
+  const queuedJobs = new Map<string, Queued>()
+  for (const { topic, count, first } of jobs ?? []) {
+    const name = tenantOf(settings.by, topic, null)
+    queuedJobs.set(name, add(queuedJobs.get(name), count, first))
   }
   const paused = [...tenantLimits.pausesOf(work.name)].flatMap(([name, untilMs]) =>
     untilMs > nowMs ? (name ?? []) : [],
@@ -49,7 +62,12 @@ export function* tenantViews(
       if (queue.again) free = add(free, countOf(queue.again.toArray()), queue.again.min!)
       if (queue.backlog) free = add(free, queue.backlog.count, queue.backlog.from)
     }
-    const all = free === undefined ? behindKeys.get(name) : add(behindKeys.get(name), free.count, free.first)
+    let all = free === undefined ? behindKeys.get(name) : add(behindKeys.get(name), free.count, free.first)
+    if (jobs !== undefined && (queuedJobs.get(name)?.count ?? 0) < (all?.count ?? 0)) {
+      all = queuedJobs.get(name)
+      if (all === undefined && only === undefined && !tenant?.inWork && !own.has(name) && !paused.includes(name))
+        continue
+    }
     const limits = own.get(name)
     const { inWorkMax, rate, isPaused } = limitsOf(settings, limits)
     const pausedUntilMs = work.pauses.untilMsOf(name)
@@ -58,7 +76,7 @@ export function* tenantViews(
       inWork: tenant?.inWork ?? 0,
       queued: all?.count ?? 0,
       oldestOffset: all?.first,
-      waitsFor: free === undefined ? (all ? 'key' : null) : (tenants.holdOf(tenant!)?.reason ?? 'consumer'),
+      waitsFor: all === undefined ? null : free === undefined ? 'key' : (tenants.holdOf(tenant!)?.reason ?? 'consumer'),
       inWorkMax,
       rate: rate ?? null,
       isPaused,
