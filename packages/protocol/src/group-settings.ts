@@ -6,7 +6,7 @@ import {
   mapGroupSettings,
   type RetryDelays,
 } from './group-setting-table.js'
-import { fromKeepField, type KeepSettings, keepField, QUEUE_KEEPS_DONE, validateKeep } from './keep.js'
+import { fromKeepField, type KeepSettings, keepField, queueKeep, validateKeep } from './keep.js'
 import {
   FILTERS_PER_SUBSCRIBE_MAX,
   GROUP_DELAY_MS_MAX,
@@ -116,20 +116,18 @@ export function completeGroupSettings(name: string, part: GroupSettingsPart, kno
  */
 function queueSettings(group: string, part: GroupSettingsPart, known?: GroupSettings): Partial<GroupSettings> {
   const topics = queueTopics(group)
-  const { filters, priorities, idleExpirySec, tenants, keep = known?.keep, orderBy } = part
+  const { filters, priorities, idleExpirySec, tenants, keep, orderBy } = part
   const wrong = differingSetting({ ...topics, idleExpirySec: 0 } as never, { filters, priorities, idleExpirySec })
   if (wrong !== undefined)
     throw new GomqError(
       'INVALID_ARGUMENT',
       `the queue ${shown(queueOf(group))} cannot have other ${wrong}: it has topics of its own, each job has its priority, and it never expires; leave that out`,
     )
-  const limits = (keep === null ? known?.keep : keep) || {}
-  validateKeep(limits)
-  const { count = QUEUE_KEEPS_DONE.count, ms = QUEUE_KEEPS_DONE.ms } = limits.done ?? {}
+  if (keep) validateKeep(keep)
   return {
     ...topics,
     orderBy: orderBy ?? known?.orderBy ?? 'key',
-    keep: { ...limits, done: { count, ms } },
+    keep: queueKeep(keep || {}, keep === false ? undefined : known?.keep),
     ...(tenants &&
       typeof tenants === 'object' && { tenants: { ...tenants, by: { topicLevel: tenantLevelOf(group) } } }),
   }

@@ -21,7 +21,7 @@ export interface KeepSettings {
 }
 
 /** The limits of a queue for jobs that are done or cancelled, as far as it names none. */
-export const QUEUE_KEEPS_DONE: { readonly count: number; readonly ms: number } = { count: 100_000, ms: 86_400_000 }
+const QUEUE_KEEPS_DONE: KeepLimit = { count: 100_000, ms: 86_400_000 }
 
 /** @throws GomqError INVALID_ARGUMENT */
 export function validateKeep(keep: KeepSettings): void {
@@ -32,6 +32,12 @@ export function validateKeep(keep: KeepSettings): void {
     if (limit.count != null) checkWhole(`keep.${end}.count`, limit.count, 0, KEEP_COUNT_MAX)
     if (limit.ms != null) checkWhole(`keep.${end}.ms`, limit.ms, 0, GROUP_DELAY_MS_MAX, ', which is 366 days')
   }
+}
+
+/** The limits of a queue after a change. Each limit that `given` leaves out stays as in `known`, or has its default. */
+export function queueKeep(given: KeepSettings, known: KeepSettings = {}): KeepSettings {
+  const [defaults, before] = [keepField({ done: QUEUE_KEEPS_DONE }), keepField(known)]
+  return fromKeepField(keepField(given).map((limit, i) => limit ?? before[i] ?? defaults[i])) as KeepSettings
 }
 
 /** The limits on the wire and on disk: count and time for done, and for dead; nil for none. Empty: no limits. */

@@ -104,6 +104,7 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
   /**
    * Limits the number and the age of ended jobs and of dead letters: `{ done: { count: 1000 }, dead: { ms } }`.
    * In a group `done.ms` replaces the `keepMs` of its jobs. `false` removes the limits, or gives a queue its defaults.
+   * In a queue, each limit that is left out stays as it is.
    */
   readonly keep?: KeepSettings | false
   /**
