@@ -165,8 +165,12 @@ export class Engine extends DeprecatedEngineMethods {
     this.#retention = new Retention(this.#context, this.#acknowledging, this.#consumerGroups, this.#delayed)
     this.#idLimit = new IdLimit(this.#context)
     this.#idFilter = new IdFilter(this.#context, this.#delayed, this.#idLimit)
-    const groups = new GroupCommands(this.#context, this.#consumerGroups, this.#reads, (name, then) =>
-      this.#jobs.queries.queued(name, then),
+    const groups = new GroupCommands(
+      this.#context,
+      this.#consumerGroups,
+      this.#reads,
+      (name, then) => this.#jobs.queries.queued(name, then),
+      (group) => this.#scheduling.removeOfQueue(group),
     )
     this.#jobs = new JobService(this.#context, this.#consumerGroups, groups, this.#delayed, this.#idFilter, this.#reads)
     this.#transacting = new Transacting(

@@ -102,7 +102,7 @@ function About({ group, onDone }: { readonly group: GroupInfo; readonly onDone: 
             label="Delete"
             question={
               isQueue
-                ? `Delete ${name}, with all its jobs?`
+                ? `Delete ${name}, with all its jobs and schedules?`
                 : `Delete ${name}, with its position, all its retries and all its dead letters? The messages stay in their topics.`
             }
             operation="deleteGroup"

@@ -38,6 +38,13 @@ export interface WantedSchedule {
   readonly message: Uint8Array
 }
 
+/** Records of schedules that are stored together with another change. */
+export interface ScheduleChanges {
+  readonly records: readonly ScheduleRecord[]
+  /** To call when the records have committed. */
+  handleCommitted(): void
+}
+
 /** What {@link Scheduling} needs in addition to the context. */
 export interface SchedulingPort {
   readonly publishing: Publishing
@@ -195,6 +202,24 @@ export class Scheduling {
     this.#append({ kind: 'removeSchedule', name }, nowMs, onCommitted)
   }
 
+  /** Removes the schedules that add jobs to a queue. The caller must append the records at once. */
+  removeOfQueue(group: string): ScheduleChanges {
+    const names = new Set(this.#coming.keys())
+    for (const { name } of this.#context.state.schedules.values()) names.add(name)
+    const records = [...names].flatMap((name): ScheduleRecord[] => {
+      const schedule = this.#find(name)
+      return schedule && laneOf(topicOf(schedule.message)) === group ? [{ kind: 'removeSchedule', name }] : []
+    })
+    const expected = records.map((record) => this.#expect(record))
+    return {
+      records,
+      handleCommitted: () => {
+        for (const { settle } of expected) settle()
+        this.#runFollowers(this.#context.delivery.nowMs)
+      },
+    }
+  }
+
   /** Called when the disk has room again. Retries the failed runs at once. */
   handleRoom(): void {
     for (const name of this.#failing) this.#due.set(name, 0)
@@ -336,7 +361,24 @@ export class Scheduling {
     batch?: Uint8Array,
     job?: ReturnType<JobAdding['addOwn']>,
   ): void {
-    const { queue, state } = this.#context
+    const { changed, settle } = this.#expect(record)
+    const handleCommitted = () => {
+      job?.handleCommitted()
+      settle()
+      onCommitted?.(changed)
+      this.#runFollowers(this.#context.delivery.nowMs)
+    }
+    const batches = batch === undefined ? [] : [{ batch, topic: topicOf(batch) }]
+    this.#context.queue.appendAtomic(
+      batches,
+      [record, ...(job ? [job.record] : []), ...recordsOf(onCommitted, changed)],
+      nowMs,
+      handleCommitted,
+    )
+  }
+
+  /** Notes a record that is about to be appended. Its schedule does not run until `settle` is called at its commit. */
+  #expect(record: ScheduleRecord): { readonly changed: Schedule; settle(): void } {
     const { kind, ...change } = record
     const { name } = change
     this.#failing.delete(name)
@@ -344,23 +386,13 @@ export class Scheduling {
     const coming = { schedule: kind === 'removeSchedule' ? undefined : changed }
     this.#coming.set(name, coming)
     this.#due.delete(name)
-    const handleCommitted = () => {
-      job?.handleCommitted()
-      const schedule = state.schedules.get(name)
-      if (this.#coming.get(name) === coming) {
-        this.#coming.delete(name)
-        if (schedule !== undefined && !schedule.isPaused) this.#setDue(schedule)
-      }
-      onCommitted?.(changed)
-      this.#runFollowers(this.#context.delivery.nowMs)
+    const settle = () => {
+      if (this.#coming.get(name) !== coming) return
+      this.#coming.delete(name)
+      const schedule = this.#context.state.schedules.get(name)
+      if (schedule !== undefined && !schedule.isPaused) this.#setDue(schedule)
     }
-    const batches = batch === undefined ? [] : [{ batch, topic: topicOf(batch) }]
-    queue.appendAtomic(
-      batches,
-      [record, ...(job ? [job.record] : []), ...recordsOf(onCommitted, changed)],
-      nowMs,
-      handleCommitted,
-    )
+    return { changed, settle }
   }
 
   #setDue({ name, lastMs, nextMs }: Schedule): void {

@@ -12,6 +12,7 @@ import type { Reply } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
 import { GROUPS_MAX } from '../../limits.js'
 import type { LogReads } from '../../log-reads.js'
+import type { ScheduleChanges } from '../../schedules/scheduling.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { historyOf } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
@@ -38,8 +39,16 @@ export class GroupCommands {
   readonly #context: EngineContext
   readonly #consumerGroups: ConsumerGroups
   readonly #unbegun: UnbegunCancelling
+  readonly #removeSchedules: (group: string) => ScheduleChanges
 
-  constructor(context: EngineContext, consumerGroups: ConsumerGroups, reads: LogReads, findQueued: FindQueued) {
+  constructor(
+    context: EngineContext,
+    consumerGroups: ConsumerGroups,
+    reads: LogReads,
+    findQueued: FindQueued,
+    removeSchedules: (group: string) => ScheduleChanges,
+  ) {
+    this.#removeSchedules = removeSchedules
     this.tenants = new TenantCommands(context, consumerGroups, reads, findQueued)
     this.#unbegun = new UnbegunCancelling(context, consumerGroups, reads)
     this.#context = context
@@ -145,7 +154,10 @@ export class GroupCommands {
     this.#consumerGroups.records.change(name, records, nowMs, onCommitted)
   }
 
-  /** Deletes a group. @throws GomqError NO_SUCH_GROUP; SUBSCRIPTION_IN_USE  it has consumers or leases */
+  /**
+   * Deletes a group. A queue's schedules go with it, because their next run would make it again.
+   * @throws GomqError NO_SUCH_GROUP; SUBSCRIPTION_IN_USE  it has consumers or leases
+   */
   remove(name: string, nowMs: number, onCommitted?: Reply<undefined>): void {
     this.#of(name)
     const work = this.#consumerGroups.workOf(name)
@@ -157,7 +169,11 @@ export class GroupCommands {
         'SUBSCRIPTION_IN_USE',
         'workers have taken messages of the group over HTTP; stop them and wait for their leases to end, or purge the group, then remove it',
       )
-    this.#consumerGroups.records.change(name, [{ kind: 'forgetGroup', name }], nowMs, onCommitted)
+    const { records } = this.#consumerGroups
+    const schedules = isOfQueue(name) ? this.#removeSchedules(name) : undefined
+    records.change(name, [{ kind: 'forgetGroup', name }, ...(schedules?.records ?? [])], nowMs, onCommitted)
+    if (schedules?.records.length)
+      this.#context.queue.waitFor(this.#context.queue.logEndOffset, schedules.handleCommitted)
   }
 
   /**

@@ -1,5 +1,7 @@
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { DelayRecord } from '../delays/delays.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import type { GroupRecord } from '../groups/group-records.js'
 import type { PolicyRecord } from '../retention/policy-records.js'
 import type { Row, StateRows } from '../state-rows.js'
 import { IdTable, type KnownId } from './id-table.js'
@@ -170,18 +172,15 @@ export class DedupeIds implements Feature {
     this.#expectExpiry(untilMs + KEPT_MS)
   }
 
-  /** Applies a control record. Ignores the records of other features, except delays and the deletion of topics. */
-  apply(record: IdRecord | DelayRecord | PolicyRecord): void {
+  /** Applies a control record. Ignores the records of other features, except delays and deleted topics and queues. */
+  apply(record: IdRecord | DelayRecord | PolicyRecord | GroupRecord, offset: number): void {
     if (record.kind === 'dedupe') this.put(record.topic, record.id, record, record.atMs)
     else if (record.kind === 'idRun') this.#putRun(record)
-    else if (record.kind === 'freeIds') for (const offset of record.offsets) this.endAt(offset, 0)
+    else if (record.kind === 'freeIds') for (const freed of record.offsets) this.endAt(freed, 0)
     else if (record.kind === 'delays' && this.count > 0) this.#endDebounces(record)
-    else if (record.kind === 'retentionTick' && record.isDeletion && this.count > 0) {
-      for (const [topic, before] of record.floors)
-        this.#deleted.set(this.#table.hashOfTopic(topic), { before, round: this.#round })
-      this.#expectExpiry(0)
-      this.forget(0, DELETION_LOOKS)
-    }
+    else if (record.kind === 'retentionTick' && record.isDeletion) this.#delete(record.floors)
+    // The ids of a queue's jobs are kept under the name of its group.
+    else if (record.kind === 'forgetGroup' && isOfQueue(record.name)) this.#delete([[record.name, offset]])
   }
 
   /** Called when the log has a higher feature level than before. */
@@ -224,6 +223,15 @@ export class DedupeIds implements Feature {
       const [topic, id] = [texts[2 * row]!, texts[2 * row + 1]!]
       return { kind: 'dedupe', topic, id, offset, atMs: nowMs, untilMs: 0, callId: this.ofMessage(offset)!.callId }
     })
+  }
+
+  /** Drops the ids of each topic's messages below an offset. */
+  #delete(floors: Iterable<readonly [topic: string, before: number]>): void {
+    if (this.count === 0) return
+    for (const [topic, before] of floors)
+      this.#deleted.set(this.#table.hashOfTopic(topic), { before, round: this.#round })
+    this.#expectExpiry(0)
+    this.forget(0, DELETION_LOOKS)
   }
 
   #putRun({ topic, ids, offset, atMs, untilMs, callId }: IdRunRecord): void {

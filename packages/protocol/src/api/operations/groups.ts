@@ -212,7 +212,8 @@ export const deleteGroup: Operation<{ readonly name: string }, GroupInfo> = {
   method: 'DELETE',
   path: '/v1/groups',
   right: 'manage',
-  summary: 'Removes a consumer group that has no consumers. Its messages stay in their topics.',
+  summary:
+    'Removes a consumer group that has no consumers. Its messages stay in their topics. A queue is removed with its jobs and its schedules.',
   input: { name: ONE_GROUP },
   answer: { description: 'The group as it was.', shape: GROUP },
   problems: [404, 409, 507],

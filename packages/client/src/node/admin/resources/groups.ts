@@ -93,7 +93,10 @@ export class GroupsAdmin {
     return this.#calls.call('purgeGroup', { name }, options)
   }
 
-  /** Removes a group that has no consumers, and returns it as it was. Its messages stay in their topics. */
+  /**
+   * Removes a group that has no consumers, and returns it as it was. Its messages stay in their topics. A queue is
+   * removed with its jobs and its schedules.
+   */
   delete(name: string, options?: CallOptions): Promise<GroupInfo> {
     return this.#calls.call('deleteGroup', { name }, options)
   }
