@@ -55,7 +55,8 @@ Examples:
   gomqctl queues set emails --max-attempts 3 --retry 10s,1m,1h
   gomqctl queues set emails --keep done=1000,dead=7d
 
-Other settings do not change. A worker that starts and names other settings changes them again.
+Other settings do not change, nor do the limits that --keep leaves out; '--keep none' resets them.
+A worker that starts and names other settings changes them again.
 `,
     action: async ({ call, report }, name: string, options: object) => {
       const group = await call({ name, ...settingsIn(options, []) })
@@ -68,7 +69,7 @@ Other settings do not change. A worker that starts and names other settings chan
   addVerb(queues, 'delete', {
     operation: 'deleteGroup',
     aliases: ['rm', 'remove'],
-    description: 'remove a queue that has no workers, with its jobs',
+    description: 'remove a queue that has no workers, with its jobs and its schedules',
     help: `
 Example:
   gomqctl queues delete emails
@@ -76,7 +77,7 @@ Example:
 Ends with 75 if it has workers, and with 65 if there is no such queue.
 `,
     action: async ({ call, report }, name: string) =>
-      report(`the queue ${queueOf(name)} is removed, with its jobs`, await call({ name })),
+      report(`the queue ${queueOf(name)} is removed, with its jobs and its schedules`, await call({ name })),
   })
 }
 
