@@ -1,4 +1,4 @@
-import type { GroupSettingsPart, Offset } from '@gomq/protocol'
+import type { GroupSettingsPart, Offset, SettleOutcome } from '@gomq/protocol'
 import { groupOfQueue, JOB_KEEP_MS_MIN, jobTopicOf } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { JOB_LOOK_MS } from '../../src/limits.js'
@@ -11,14 +11,14 @@ const FORGET_MS = JOB_KEEP_MS_MIN + 2 * JOB_LOOK_MS
 /** A job of the queue. With a `keepMs` of 0 the setting of the queue holds. */
 const job = (number: number, keepMs = 0): NewJob => ({ number, keepMs, group: QUEUE, topic: jobTopicOf(QUEUE, {}) })
 
-/** A queue with one worker, whose jobs die with their first failure. */
+/** A queue with one worker. */
 function queue(settings: GroupSettingsPart, init?: ConstructorParameters<typeof JobBench>[0]): JobBench {
   const bench = new JobBench(init)
-  bench.work(1, { settings: { maxAttempts: 1, ...settings } }, QUEUE)
+  bench.work(1, { settings }, QUEUE)
   return bench
 }
 
-function run(bench: JobBench, outcome: 'done' | 'failed', ...jobs: NewJob[]): void {
+function run(bench: JobBench, outcome: SettleOutcome, ...jobs: NewJob[]): void {
   bench.add(...jobs)
   bench.settle(1, bench.takeHanded(1), outcome)
 }
@@ -42,7 +42,7 @@ test("a job's own keepMs holds in place of the queue's, whether it is shorter or
 
 test('the next leader removes a dead job when the time of keep.dead is over', () => {
   const bench = queue({ keep: { dead: { ms: 10_000 } } })
-  run(bench, 'failed', job(1))
+  run(bench, 'dead', job(1))
   bench.crash()
   bench.pass(10_000)
   expect(bench.status(1)).toMatch(/^dead/)
@@ -55,10 +55,10 @@ test('the next leader removes a dead job when the time of keep.dead is over', ()
 
 test('the next leader removes the dead jobs beyond the count of keep.dead', () => {
   const bench = queue({ keep: { dead: { count: 1 } } })
-  run(bench, 'failed', job(1))
+  run(bench, 'dead', job(1))
   bench.crash()
   bench.work(1, { settings: {} }, QUEUE)
-  run(bench, 'failed', job(2))
+  run(bench, 'dead', job(2))
   bench.pass(FORGET_MS)
   expect(bench.status(1)).toBe('NO_SUCH_JOB')
   expect(bench.status(2)).toMatch(/^dead/)
@@ -66,7 +66,7 @@ test('the next leader removes the dead jobs beyond the count of keep.dead', () =
 
 test('a dead job counts against the limit of jobs until it is gone', () => {
   const bench = queue({}, { jobsMax: 1 })
-  run(bench, 'failed', job(1))
+  run(bench, 'dead', job(1))
   expect(textOf(bench.add(job(2)))).toBe('LIMIT_EXCEEDED')
   deleteQueue(bench)
   bench.add(job(3))
@@ -76,7 +76,7 @@ test('a dead job counts against the limit of jobs until it is gone', () => {
 test('the ended and the open jobs of a deleted queue are forgotten', () => {
   const bench = queue({})
   run(bench, 'done', job(1), job(2, 60_000))
-  run(bench, 'failed', job(3))
+  run(bench, 'dead', job(3))
   bench.add(job(4))
   const states = () => [1, 2, 3, 4].map((number) => bench.status(number)?.split(':')[0])
   bench.pass(FORGET_MS)
