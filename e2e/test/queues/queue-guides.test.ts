@@ -102,5 +102,8 @@ test('the steps of the tutorial find the dead job in the console, and run it aga
   hasTemplate = true
   await page.getByRole('button', { name: 'Redrive' }).click()
   await page.getByRole('button', { name: 'Yes' }).click()
-  await page.getByText(/is done with it/).first().waitFor()
+  await page
+    .getByText(/is done with it/)
+    .first()
+    .waitFor()
 })
