@@ -63,7 +63,7 @@ test('a wrong queue, option or value is refused at once, and writes no row', asy
     await expect(outbox.add(tx, { queue: 'names', schema: text }, 1 as never)).rejects.toThrow('it is no text')
     await expect(outbox.add(tx, names, 'a', { attempts: 2 } as never)).rejects.toThrow('write maxAttempts')
     await expect(outbox.add(tx, { queue: 'a/#' }, 'a')).rejects.toThrow('the queue name')
-    await expect(outbox.add(tx, mq.group('names') as never, 'a')).rejects.toThrow("{ queue: 'emails' }")
+    await expect(outbox.add(tx, mq.group('names') as never, 'a' as never)).rejects.toThrow("{ queue: 'emails' }")
     await outbox.add(tx, names, 'ann')
   })
   expect(await outbox.status(pool)).toMatchObject({ waiting: 1 })
