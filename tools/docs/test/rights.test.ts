@@ -23,6 +23,7 @@ interface Sample {
 const published = ['-t a -q 1 pub m']
 const group = ['groups set g a']
 const job = ['jobs add j j 1 --unique n', '-t j sub --group j -n 1']
+const queue = ['queues set q --max-attempts 1']
 const role = ['roles set r --publish a']
 const schedule = ['schedules set s a m --every 1h']
 const user = ['users add new --generate']
@@ -44,10 +45,23 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   'delayed list': { line: 'delayed list a' },
   'delayed cancel': { line: 'delayed cancel a 0' },
   'delayed deliver': { line: 'delayed deliver a 0' },
+  queues: { line: 'queues', before: queue, shown: '' },
+  'queues show': { line: 'queues show q' },
+  'queues set': { line: 'queues set q --max-attempts 2' },
+  'queues pause': { line: 'queues pause q' },
+  'queues resume': { line: 'queues resume q' },
+  'queues delete': { line: 'queues delete q' },
   'jobs add': { line: 'jobs add other j 1' },
+  'jobs list': { line: 'jobs list --queue q', before: queue },
   'jobs show': { line: 'jobs show n --group j', before: job },
   'jobs wait': { line: 'jobs wait n --group j', before: job },
   'jobs cancel': { line: 'jobs cancel n --group j', before: job },
+  'jobs retry': {
+    line: 'jobs retry dead --queue q',
+    before: ['jobs add --queue q 1 --unique dead', 'work --queue q -n 1 -- node -e process.exit(1)'],
+  },
+  'jobs run': { line: 'jobs run late --queue q', before: ['jobs add --queue q 1 --unique late --delay 1h'] },
+  'jobs remove': { line: 'jobs remove late --queue q' },
   list: { line: '-t a list', before: published },
   search: { line: 'search', before: published, shown: '' },
   why: { line: 'why a 0' },
