@@ -12,10 +12,12 @@ const NO_LETTER = { topic: null, key: null, cause: null, attempts: null, diedAt:
 
 /** Reads the content of dead letters. */
 export class DeadLetters {
+  readonly #broker: Broker
   readonly #requester: Requester
   readonly #batches: StoredBatches
 
   constructor(broker: Broker, requester: Requester) {
+    this.#broker = broker
     this.#requester = requester
     this.#batches = new StoredBatches(broker)
   }
@@ -29,7 +31,8 @@ export class DeadLetters {
     let letter = batch === undefined ? NO_LETTER : this.#letterOf(offset, letterOffset, batch)
     // The topic of the letter was deleted, or a policy removed it under an earlier release. The message is still kept.
     const own = letter.topic === null ? await this.#batches.at(offset) : undefined
-    if (own !== undefined) letter = this.#letterOf(offset, offset, own)
+    if (own !== undefined && !this.#broker.listing.isDeleted(topicOf(own), own))
+      letter = this.#letterOf(offset, offset, own)
     const isShown = letter.topic !== null && maySeeMessage(this.#requester, letter.topic)
     return {
       offset,
@@ -42,7 +45,7 @@ export class DeadLetters {
     // If the message is itself the dead letter of another group, its cause, attempts and time of death belong to that
     // group. So they are left out.
     if (letterOffset === offset) return { ...NO_LETTER, topic: topicOf(batch), key: letterIn(batch, offset).key }
-    return letterIn(batch, letterOffset)
+    return this.#broker.listing.isDeleted(topicOf(batch), batch) ? NO_LETTER : letterIn(batch, letterOffset)
   }
 }
 

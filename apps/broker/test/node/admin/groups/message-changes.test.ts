@@ -100,7 +100,7 @@ describe('dead messages', () => {
     const dead = async () => (await get(broker, '/v1/groups/dead?name=g')).json['items']
     await expect.poll(dead).toMatchObject([{ offset, topic: 'jobs', cause: 'the consumer gave no reason' }])
     expect(await call(broker, 'DELETE', '/v1/topics?topic=dead/g')).toMatchObject({ status: 200 })
-    const gone = { topic: null, key: null, cause: null, attempts: null, diedAt: null }
+    const gone = { topic: 'jobs', key: '1', cause: null, attempts: null, diedAt: null }
     expect(await dead()).toEqual([{ offset, letterOffset: expect.any(Number), ...gone }])
   })
 })
