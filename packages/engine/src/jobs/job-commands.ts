@@ -66,6 +66,8 @@ export class JobCommands implements Timed {
   readonly #parts: JobCommandParts
   /** The commands that wait in {@link #unless}. */
   readonly #waiting = new Deadlines<() => void>()
+  /** The same commands, for {@link work}. */
+  readonly #looks = new Set<() => void>()
 
   constructor(context: EngineContext, parts: JobCommandParts) {
     this.#context = context
@@ -78,6 +80,11 @@ export class JobCommands implements Timed {
 
   handleTick(nowMs: number): void {
     for (let look = this.#waiting.takeDue(nowMs); look !== undefined; look = this.#waiting.takeDue(nowMs)) look()
+  }
+
+  /** Must be called after each commit. */
+  work(): void {
+    for (const look of this.#looks) look()
   }
 
   /** Opens a dead job again, with all its attempts. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
@@ -115,7 +122,10 @@ export class JobCommands implements Timed {
       if (stage !== 'delayed')
         return groups.changeMessages(state.groups.get(kind.group)!, 'retryNow', [offset], delivery.nowMs, forOne(reply))
       const isUnpublished = () => state.jobs.get(key)?.stage === 'delayed'
-      const whenPublished = (answer: () => void) => this.#unless(isUnpublished, answer)
+      const whenPublished = (answer: () => void) => {
+        delayed.handleTick(delivery.nowMs)
+        this.#unless(isUnpublished, answer)
+      }
       delayed.settle(kind.topic, [key], false, forOne(reply, whenPublished))
     })
   }
@@ -217,9 +227,12 @@ export class JobCommands implements Timed {
     const { delivery } = this.#context
     const untilMs = delivery.nowMs + FETCHED_WAIT_MS
     const look = () => {
-      if (waits() && delivery.nowMs < untilMs) this.#waiting.set(look, delivery.nowMs + JOB_LOOK_MS / 4)
-      else then()
+      if (waits() && delivery.nowMs < untilMs) return this.#waiting.set(look, delivery.nowMs + JOB_LOOK_MS / 4)
+      this.#waiting.delete(look)
+      this.#looks.delete(look)
+      then()
     }
+    this.#looks.add(look)
     look()
   }
 

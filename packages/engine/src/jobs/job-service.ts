@@ -83,6 +83,7 @@ export class JobService {
     this.#waiters.answerDue()
     this.#upkeep.work(nowMs)
     this.#deadLimits.work(nowMs)
+    this.commands.work()
   }
 
   /** See {@link JobUpkeep.whenReviewed}. */
