@@ -59,7 +59,7 @@ function makeTurns(cleaner: Partial<Cleaner> = {}, options: Partial<CleaningTurn
         policies: { values: () => [{ policy, floor: { before, kept: [] } }], version: 3 },
         retained: { count: 2, offsets: () => [70, 50] },
         pins: { count: 2, offsets: () => [55, 80] },
-        groups: { count: 0, openOffsets: () => [] },
+        groups: { count: 0, openOffsets: () => [], letterOffsets: () => [] },
         erasures: { ranges: new Float64Array(0), erasedAt: 0, scrubAt: 0 },
         delays: { count: 0, offsets: () => [] },
         jobs: { pinnedCount: 0, pinnedOffsets: () => [] },

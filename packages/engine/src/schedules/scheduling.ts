@@ -13,6 +13,7 @@ import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
 import { Deadlines } from '../deadlines.js'
 import type { EngineContext } from '../engine-context.js'
+import type { ScheduleChanges } from '../groups/operating/group-commands.js'
 import type { JobAdding } from '../jobs/job-adding.js'
 import { RUN_RETRY_MS, SCHEDULES_MAX, SCHEDULES_PER_TURN } from '../limits.js'
 import type { Publishing } from '../requests/publishing.js'
@@ -36,13 +37,6 @@ export interface WantedSchedule {
   readonly settings: ScheduleSettingsPart
   /** A batch of one record. */
   readonly message: Uint8Array
-}
-
-/** Records of schedules that are stored together with another change. */
-export interface ScheduleChanges {
-  readonly records: readonly ScheduleRecord[]
-  /** To call when the records have committed. */
-  handleCommitted(): void
 }
 
 /** What {@link Scheduling} needs in addition to the context. */

@@ -203,7 +203,7 @@ export class Group {
   }
 
   /**
-   * Removes the jobs in some states as `job.remove` does, and resolves with their number. It passes over running jobs,
+   * Removes the jobs in some states as `job.remove` does, and resolves with their number. It skips running jobs,
    * those that your user may not cancel, and ended ones that a parent still needs. It works in portions, the newest
    * first; if it fails, some may be removed.
    *

@@ -19,7 +19,7 @@ export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
   /** A topic that gets a copy of each dead job. By default there is none: the job itself stays in the queue. */
   readonly deadLetterTopic?: string
   /**
-   * Gives the next free worker a job of the `tenant` that has the fewest in work. `true` sets no limits, and `false`
+   * Gives the next free worker a job of the `tenant` that has the fewest running. `true` sets no limits, and `false`
    * ends the sharing.
    */
   readonly tenants?: Omit<TenantSettings, 'by'> | boolean

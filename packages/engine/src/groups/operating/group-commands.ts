@@ -12,7 +12,6 @@ import type { Reply } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
 import { GROUPS_MAX } from '../../limits.js'
 import type { LogReads } from '../../log-reads.js'
-import type { ScheduleChanges } from '../../schedules/scheduling.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { historyOf } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
@@ -31,6 +30,13 @@ export interface GroupChange extends GroupSettingsPart {
   readonly by?: string | undefined
   /** Offset of a stored message that a new group will not get, because the group starts later; null: there is none. */
   readonly passedOver?: number | null
+}
+
+/** Records of schedules that are stored together with another change. */
+export interface ScheduleChanges {
+  readonly records: readonly ControlRecord[]
+  /** To call when the records have committed. */
+  handleCommitted(): void
 }
 
 /** The commands of operators for groups. Each takes effect when its record has committed. */
