@@ -45,10 +45,10 @@ export class ClientClock {
    *   was set
    */
   look(): boolean {
-    // The wall clock shows whole milliseconds, so the real difference is up to a millisecond greater.
-    const leastMs = this.#wallNowMs() - this.#monotonicNowMs()
+    // The process may be paused between two readings, and the wall clock shows only whole milliseconds.
+    const [firstMs, wallMs, lastMs] = [this.#monotonicNowMs(), this.#wallNowMs(), this.#monotonicNowMs()]
     const beforeMs = this.#aheadMs
-    this.#aheadMs = Math.min(Math.max(beforeMs, leastMs), leastMs + 0.999)
+    this.#aheadMs = Math.min(Math.max(beforeMs, wallMs - lastMs), wallMs + 0.999 - firstMs)
     return this.#aheadMs - beforeMs >= SLEPT_MS_MIN
   }
 }

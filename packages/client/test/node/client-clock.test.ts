@@ -31,6 +31,12 @@ test('when the wall clock is set, timestamps follow at the next reading, and dur
   expect([state.clock.look(), state.clock.nowMs(), state.clock.wallMs(0)]).toEqual([false, 0, state.wall])
 })
 
+test('a pause of the process between the readings of the two clocks shifts no timestamp', () => {
+  let nowMs = 0
+  const readAndPause = () => 1_000_000 + (nowMs += 8) - 8
+  expect(new ClientClock(readAndPause, () => nowMs, 1_000_000).wallMs(nowMs)).toBe(1_000_008)
+})
+
 test('timestamps are right if the wall clock was set after the process had started', () => {
   const { clock } = clocks(5_000)
   expect(clock.wallMs(0)).toBe(1_000_000)
