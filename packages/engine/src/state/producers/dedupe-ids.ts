@@ -173,7 +173,7 @@ export class DedupeIds implements Feature {
   }
 
   /** Applies a control record. Ignores the records of other features, except delays and deleted topics and queues. */
-  apply(record: IdRecord | DelayRecord | PolicyRecord | GroupRecord, offset: number): void {
+  apply(record: IdRecord | DelayRecord | PolicyRecord | GroupRecord, offset = 0): void {
     if (record.kind === 'dedupe') this.put(record.topic, record.id, record, record.atMs)
     else if (record.kind === 'idRun') this.#putRun(record)
     else if (record.kind === 'freeIds') for (const freed of record.offsets) this.endAt(freed, 0)
