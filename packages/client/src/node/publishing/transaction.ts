@@ -26,6 +26,9 @@ import { TypedMessage } from '../typed/typed-message.js'
 import { checkTyped, checkValue, type TypedTopic } from '../typed/typed-topic.js'
 import { TransactionBatches, type TransactionContent } from './transaction-batches.js'
 
+/** Like `NoInfer`, which TypeScript has only from version 5.4 on. */
+type NotInferred<T> = [T][T extends unknown ? 0 : never]
+
 /** What `transaction.commit()` resolves with. */
 export interface TransactionAck {
   /**
@@ -119,7 +122,7 @@ export class Transaction {
    */
   add<Result, Input>(
     queue: QueueOf<Result, Input>,
-    value: NoInfer<Input>,
+    value: NotInferred<Input>,
     options?: QueueJobOptions,
   ): Job<Result, unknown, Input>
   /**
