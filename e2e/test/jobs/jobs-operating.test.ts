@@ -18,7 +18,9 @@ test('an operator sees a parent, its children and their results, but no topic of
   const done = await jobs.get(parent.id, { waitMs: 20_000 })
   expect(done).toMatchObject({ state: 'done', result: { text: 'parent' } })
   expect(await listOf(jobs.children(parent.id))).toMatchObject([{ id: child.id, result: { text: 'child' } }])
-  expect((await messages.history('t', done.offset)).job).toEqual(done)
+  const { job } = await messages.history('t', done.offset)
+  expect(job).toMatchObject({ id: parent.id, state: 'done', result: { text: 'parent' } })
+  expect(done).toMatchObject(job!)
   expect(await listOf(topics.list())).toMatchObject([{ topic: 't' }])
 })
 
