@@ -5,8 +5,10 @@ import { chainOf, listLogs, listObjects, readBatches, restoreArchive } from '@go
 import { MemoryStore } from '@gomq/storage/internal'
 import { SimDisk } from '@gomq/storage/testing'
 import { brokerParts } from '../broker-parts.js'
+import { messageValue } from '../checker.js'
 import { ProcessClock } from '../cluster/process-clock.js'
 import { done, type Fault } from '../faults/fault-schedule.js'
+import { Losses } from '../losses.js'
 import type { Site } from '../site.js'
 import type { Bucket, World } from '../world.js'
 
@@ -56,8 +58,15 @@ export class ArchiveWatch {
     for (const moment of this.#moments) await this.#restore(moment, async () => undefined)
     await this.#restore(now, async (broker) => {
       const stored = await offsetsOf(broker)
-      for (const { offset, value } of history.readBack)
-        if (!stored.has(offset)) report('the archive restores', `${value} at offset ${offset} is not restored`)
+      // A policy may have removed a message from the running broker, too, since it was read back.
+      const kept = await offsetsOf(this.#site.serving!)
+      history.endMs = this.#world.clock.nowMs()
+      const losses = new Losses(history, ({ publisher, sequence }) => messageValue(publisher, sequence))
+      for (const message of history.readBack) {
+        const { offset, value } = message
+        if (!stored.has(offset) && (kept.has(offset) || !losses.mayBeGone(message)))
+          report('the archive restores', `${value} at offset ${offset} is not restored`)
+      }
       for (const [offset, outcome] of history.erasures)
         if (outcome === 'ok' && stored.has(offset)) report('erased stays erased', `offset ${offset} is restored`)
       for (const name of STATE_STATS.filter((name) => broker.stats[name] !== stats[name]))
