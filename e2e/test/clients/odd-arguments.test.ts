@@ -20,7 +20,7 @@ const HOOKS: client.ClientHook[] = [
   },
 ]
 /** The timeouts only guard against hanging. */
-const PATIENT = { clientId: 'c', requestTimeoutMs: 120_000, publishTimeoutMs: 120_000 }
+const PATIENT = { clientId: 'c', keepAliveSec: 0, requestTimeoutMs: 120_000, publishTimeoutMs: 120_000 }
 const nothing = () => {}
 
 type Methods = Record<string, (...args: unknown[]) => unknown>

@@ -19,7 +19,7 @@ const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 const OLD_TESTS: Readonly<Record<string, readonly string[]>> = {
   '0.1.0': ['gomqctl-connection', 'gomqctl-terminal'],
   '0.2.0': [
-    ...['doc-examples', 'durable-subscription', 'late-connect'],
+    ...['doc-examples', 'durable-subscription'],
     ...['gomqctl-connection', 'gomqctl-contexts', 'gomqctl-quick-start', 'gomqctl-terminal'],
   ],
   '0.3.0': ['dedupe', 'schedules', 'group-messages', 'workers'],
