@@ -36,7 +36,7 @@ test('an operator runs, lists, retries and removes jobs', async () => {
   expect((await run('queues')).out).toMatch('bills\t0\t0\t0\t2\t0\t0\t0\t0\t0\topen')
   expect((await run('jobs remove --queue bills')).code).toBe(64)
   expect((await run(`jobs remove ${id}`)).err).toMatch('1 job is removed')
-  expect((await run('jobs remove --queue bills --state queued --json')).out).toBe('{"removed":1}')
+  expect(JSON.parse((await run('jobs remove --queue bills --state queued --json')).out)).toMatchObject({ removed: 1 })
 })
 
 test('an operator sets, pauses and deletes a queue, and a misspelt name makes none', async () => {
@@ -69,5 +69,5 @@ test('the admin client reaches the queue of a program', async () => {
   expect(values).toEqual([{ n: 1 }, { n: 2 }])
   await jobs.remove(id)
   expect(await jobs.counts({ queue })).toEqual({ ...NO_JOBS, queued: 1 })
-  expect(await jobs.removeAll({ queue, states: ['queued'] })).toEqual({ removed: 1 })
+  expect(await jobs.removeAll({ queue, states: ['queued'] })).toMatchObject({ removed: 1 })
 })

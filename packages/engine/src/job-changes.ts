@@ -12,6 +12,7 @@ import {
   KEYLESS_FINISHER,
   NO_DETAIL,
 } from './state/jobs/job.js'
+import type { DropperRecord } from './state/jobs/job-droppers.js'
 import type { JobChange, JobsAddedRecord } from './state/jobs/job-records.js'
 import type { Jobs } from './state/jobs/jobs.js'
 
@@ -206,15 +207,15 @@ export class JobChanges {
   }
 
   /** Called when a message of the group is cancelled. */
-  handleCancelled(group: string, offset: number, attempt: number): void {
+  handleCancelled(group: string, offset: number, attempt: number, by: string | undefined): void {
     const job = this.#openAt(group, offset)
-    if (job !== undefined) this.cancel(job, 'asked', attempt)
+    if (job !== undefined) this.cancel(job, 'asked', by, attempt)
   }
 
-  /** Ends an open job. The caller must see to it that its message does not run. */
-  cancel(job: Job, reason: CancelReason, attempt = 0): void {
+  /** Ends an open job. The caller must see to it that its message does not run. @param by  who has asked for it */
+  cancel(job: Job, reason: CancelReason, by: string | undefined, attempt = 0): void {
     this.runs.keepProgress(job.key)
-    this.#note(job, { stage: 'cancelled', attempt, detail: detailOfReason(reason) })
+    this.#note(job, { stage: 'cancelled', attempt, detail: detailOfReason(reason), cancelledBy: by })
   }
 
   /** Called when the children of a blocked job have ended. */
@@ -227,16 +228,34 @@ export class JobChanges {
    * @returns what their atomic unit needs, so that the jobs among them keep their ids
    */
   release(delayedOffsets: readonly number[], offset: number): Omit<TakenChanges, 'batches'> {
-    const changes = delayedOffsets.flatMap((key, i) => {
-      const job = this.at(key)
-      return job === undefined ? [] : [{ ...job, stage: 'queued', offset: offset + i, atMs: this.#nowMs() } as const]
-    })
-    const coming = changes.map((job) => ({ job }))
-    for (const each of coming) this.#coming.set(each.job.key, each)
-    const handleCommitted = () => {
-      for (const each of coming) this.#settle(each.job.key, each)
-    }
-    return { records: changes.length === 0 ? [] : [{ kind: 'jobsChanged', changes }], handleCommitted }
+    return this.#beside(
+      delayedOffsets.flatMap((key, i) => {
+        const job = this.at(key)
+        return job === undefined ? [] : [{ ...job, stage: 'queued', offset: offset + i, atMs: this.#nowMs() } as const]
+      }),
+    )
+  }
+
+  /** Called when delayed messages are about to be cancelled. @returns the record that ends their jobs */
+  withdraw(delayedOffsets: readonly number[], cancelledBy: string | undefined): Omit<TakenChanges, 'batches'> {
+    const end = {
+      stage: 'cancelled',
+      atMs: this.#nowMs(),
+      detail: detailOfReason('notPublished'),
+      cancelledBy,
+    } as const
+    return this.#beside(
+      delayedOffsets.flatMap((key) => {
+        const job = this.at(key)
+        return job === undefined || isJobEnd(job.stage) ? [] : [{ ...job, ...end }]
+      }),
+    )
+  }
+
+  /** The record that says who drops the jobs of a group or a topic; none if there are no jobs. */
+  droppedBy(scope: DropperRecord['scope'], name: string, by: string | undefined): DropperRecord[] {
+    const hasJobs = scope === 'group' ? this.mayName(name) : this.#jobs.count + this.addedCount > 0
+    return hasJobs ? [{ kind: 'jobsDroppedBy', scope, name, by: by ?? null }] : []
   }
 
   forget(key: number): void {
@@ -275,6 +294,17 @@ export class JobChanges {
   clear(): void {
     for (const map of [this.#coming, this.#comingIds, this.#comingNames, this.#noted, this.#endListeners]) map.clear()
     this.#results = []
+  }
+
+  /** Changes that the caller stores, in place of {@link take}. */
+  #beside(changes: readonly Job[]): Omit<TakenChanges, 'batches'> {
+    const coming = changes.map((job) => ({ job }))
+    for (const each of coming) this.#coming.set(each.job.key, each)
+    const handleCommitted = () => {
+      for (const each of coming) this.#settle(each.job.key, each)
+      for (const { key, stage } of changes) if (isJobEnd(stage)) this.#tellEnded(key)
+    }
+    return { records: changes.length === 0 ? [] : [{ kind: 'jobsChanged', changes }], handleCommitted }
   }
 
   #openAt(group: string, offset: number): Job | undefined {

@@ -6,6 +6,7 @@ import {
   type RetentionPolicy,
   topicMatches,
 } from '@gomq/protocol'
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { Subscription } from './delivery/subscription.js'
 import type { EngineContext } from './engine-context.js'
 import { countOf, isWithin } from './flat-ranges.js'
@@ -21,6 +22,7 @@ import {
   messagesWaiting,
 } from './groups/operating/message-views.js'
 import { resultOffsetOf } from './jobs/job-results.js'
+import { GROUP_MESSAGES_PER_TURN } from './limits.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
 import { scheduleWarning } from './schedules/schedule-warning.js'
 import type { Schedule } from './state/delays/schedules.js'
@@ -91,6 +93,15 @@ export interface SubscriptionStanding {
   readonly state: 'ahead' | 'inWork' | 'done'
   /** Whether a connection uses the subscription. */
   readonly isAttached: boolean
+}
+
+/** What names a job. */
+interface JobPlace {
+  readonly id: string
+  readonly group: string
+  readonly topic: string
+  /** Of its dead letter, if it is dead. */
+  readonly letterOffset: number | undefined
 }
 
 /** The publisher of a message; null: not known. */
@@ -184,10 +195,16 @@ export class Listing {
     return this.#context.state.delays.dueMsOf(offset)
   }
 
-  /** Offsets of the delayed messages that are due first, in that order; at most `countMax`. */
+  /** Offsets of the delayed messages that are due first, in that order; at most `countMax`. No jobs of queues. */
   nextDelayed(countMax: number): Offset[] {
     const offsets: Offset[] = []
-    for (const offset of this.#context.state.delays.earliest()) if (offsets.push(offset as Offset) === countMax) break
+    const { delays, jobs } = this.#context.state
+    let left = GROUP_MESSAGES_PER_TURN
+    for (const offset of delays.earliest()) {
+      if (!isOfQueue(jobs.get(offset)?.kind.group ?? '')) offsets.push(offset as Offset)
+      else left--
+      if (offsets.length === countMax || left === 0) break
+    }
     return offsets
   }
 
@@ -229,6 +246,16 @@ export class Listing {
     const { jobs } = this.#context.state
     const job = jobs.get(jobs.keyAt(offset))
     return job && resultOffsetOf(job)
+  }
+
+  /** The job whose message is, or was, at `offset`; undefined if there is none. It checks no rights. @internal */
+  jobAt(offset: number): JobPlace | undefined {
+    const { jobs } = this.#context.state
+    const job = jobs.get(jobs.keyAt(offset))
+    if (job === undefined) return undefined
+    const { key, kind, stage, detail } = job
+    const letterOffset = stage === 'dead' && detail !== job.offset ? detail : undefined
+    return { id: jobs.idOf(key)!, group: kind.group, topic: kind.topic, letterOffset }
   }
 
   /** Number of erased messages in [from, to). */

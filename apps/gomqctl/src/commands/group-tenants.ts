@@ -10,6 +10,12 @@ import { parseLimit, parseRateOption } from './group-settings.js'
 /** Stands for the setting of the group. commander turns null into an empty text. */
 const AS_GROUP = 'group'
 
+interface ListOptions {
+  readonly contains?: string
+  readonly paused?: boolean
+  readonly limit?: number
+}
+
 interface TenantOptions {
   readonly inWorkMax?: number | typeof AS_GROUP
   readonly rate?: Rate | false | typeof AS_GROUP
@@ -26,18 +32,20 @@ export function addTenants(groups: Command): void {
 Examples:
   gomqctl groups tenants exporter
   gomqctl groups tenants exporter acme                    this one, also if it has no messages
+  gomqctl groups tenants '$queues/imports' --paused
   gomqctl groups tenants exporter --json | jq 'select(.waitsFor == "limit") | .name'
 
 QUEUED counts messages that wait for their turn, without those that wait for the time of a retry.
 `,
-    action: async ({ call, globals }, name: string, tenant: string | undefined, { limit }: { limit?: number }) => {
+    action: async ({ call, globals, notes }, name: string, tenant: string | undefined, options: ListOptions) => {
+      const { items, total } = await call({ name, tenant, ...options })
       const pages = async function* () {
-        yield (await call({ name, tenant, limit })).items
+        yield items
       }
       await printPages(
         pages(),
         {
-          emptyHint: `no tenant of ${name} has messages, limits of its own or a pause`,
+          emptyHint: `no ${options.paused || options.contains ? 'such ' : ''}tenant of ${name} has messages, limits of its own or a pause`,
           columns: [
             ['TENANT', ({ name }, isTable) => (name === '' && isTable ? '(none)' : name)],
             ['IN WORK', ({ inWork }) => inWork],
@@ -50,10 +58,14 @@ QUEUED counts messages that wait for their turn, without those that wait for the
         },
         globals,
       )
+      if (total > items.length)
+        notes.report(`these are ${items.length} of ${total} tenants; --paused and --contains find others`)
     },
   })
     .argument('<name>', 'name of the group', parseGroupName)
     .argument('[tenant]', 'name of a tenant')
+    .option('--contains <text>', 'only tenants with this text in their name')
+    .option('--paused', 'only paused tenants')
     .option('--limit <n>', 'the most tenants, up to 1000 (default: 100)', parseCount)
 
   const set = addAdminCommand(groups, 'set-tenant', {

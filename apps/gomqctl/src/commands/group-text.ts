@@ -49,6 +49,8 @@ export function groupText(group: ShownGroup, isTable: boolean): string {
     ['changed', changeCell(group, isTable)],
     ['members', group.members],
   ]
+  const hasJobs = [...group.inWorkList, ...group.waitingList].some(({ jobId }) => jobId !== undefined)
+  const ofJobs = <T>(cell: T) => (hasJobs ? [cell] : [])
   const lists: readonly (readonly [name: string, head: string[], rows: Cell[][]])[] = [
     [
       'member',
@@ -57,13 +59,29 @@ export function groupText(group: ShownGroup, isTable: boolean): string {
     ],
     [
       'in work',
-      ['IN WORK', 'TOPIC', 'KEY', 'CLIENT', 'SINCE', 'ATTEMPT'],
-      group.inWorkList.map((it) => [it.offset, it.topic, it.key, it.clientId, timeText(it.since), it.attempt]),
+      ['IN WORK', 'TOPIC', 'KEY', 'CLIENT', 'SINCE', 'ATTEMPT', ...ofJobs('JOB')],
+      group.inWorkList.map((it) => [
+        it.offset,
+        it.topic,
+        it.key,
+        it.clientId,
+        timeText(it.since),
+        it.attempt,
+        ...ofJobs(it.jobId),
+      ]),
     ],
     [
       'waiting',
-      ['WAITING', 'TOPIC', 'KEY', 'UNTIL', 'ATTEMPTS', 'LAST ERROR'],
-      group.waitingList.map((it) => [it.offset, it.topic, it.key, timeText(it.dueAt), it.attempts, it.error]),
+      ['WAITING', 'TOPIC', 'KEY', 'UNTIL', 'ATTEMPTS', 'LAST ERROR', ...ofJobs('JOB')],
+      group.waitingList.map((it) => [
+        it.offset,
+        it.topic,
+        it.key,
+        timeText(it.dueAt),
+        it.attempts,
+        it.error,
+        ...ofJobs(it.jobId),
+      ]),
     ],
   ]
   if (!isTable) {

@@ -3,7 +3,7 @@ import { isOfQueue } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask, pagesOf } from '../connecting/admin.js'
 import { printable } from '../output/format.js'
-import { lagCell, printPages, timeCell } from '../output/lists.js'
+import { JOB_ID_COLUMN, lagCell, printPages, timeCell } from '../output/lists.js'
 import { print } from '../output/output.js'
 import { messagesText } from '../output/units.js'
 import { noteWildcards } from '../output/wildcards.js'
@@ -219,6 +219,7 @@ Time, topic, key, attempts and cause are empty if the dead letter is gone.
             ['KEY', ({ key }) => key],
             ['ATTEMPTS', ({ attempts }) => attempts],
             ['CAUSE', ({ cause }) => cause],
+            JOB_ID_COLUMN,
           ],
         },
         globals,

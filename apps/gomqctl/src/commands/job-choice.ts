@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import type { JobChoice, JobOwner, JobQuery } from '@gomq/protocol/api/internal'
+import type { JobChoice, JobOwner, JobParent, JobQuery } from '@gomq/protocol/api/internal'
 import { JOB_ID_PATTERN, JOB_STATES, type JobState } from '@gomq/protocol/internal'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { usageError } from '../output/exit.js'
@@ -28,12 +28,16 @@ export function addQueryOptions(command: Command): Command {
     .option('--state <states>', `only jobs in these states: ${JOB_STATES.join(', ')}`, parseStates)
     .option('--kind <kind>', 'only jobs of this kind')
     .option('--tenant <tenant>', 'only jobs of this tenant')
+    .option('--error <text>', 'only jobs with this text in their error')
 }
 
-/** @throws GomqError  the options name no queue and no group */
-export function queryOf({ queue, group, state: states, kind, tenant }: QueryOptions): JobQuery {
-  if ((queue ?? group) === undefined) throw usageError('name the jobs with --queue or --group')
-  return { queue, group, states, kind, tenant }
+/** @throws GomqError  the options name no queue and no group, and there is no parent */
+export function queryOf(
+  { queue, group, state: states, kind, tenant, error }: QueryOptions,
+  parent?: string,
+): JobQuery & JobParent {
+  if ((queue ?? group ?? parent) === undefined) throw usageError('name the jobs with --queue or --group')
+  return { queue, group, parent, states, kind, tenant, error }
 }
 
 /** Calls an operation for the job that an argument names. A name may look like an id, and then goes first. */

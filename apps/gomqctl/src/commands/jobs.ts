@@ -1,17 +1,18 @@
 import { GomqError, MSGPACK_HEADERS, packValue } from '@gomq/protocol'
 import type { JobInfo, JobOwner, MessageContent, NewJob } from '@gomq/protocol/api/internal'
-import { isJobEnd, type JobTraits, queueOf } from '@gomq/protocol/internal'
+import { isJobEnd, type JobTraits } from '@gomq/protocol/internal'
 import { type Command, Option } from 'commander'
 import { ask, pagesOf } from '../connecting/admin.js'
 import { groupsOf } from '../messages/payloads.js'
 import { type Payload, PlainValue } from '../messages/publisher.js'
 import { usageError } from '../output/exit.js'
-import { printable, timeText } from '../output/format.js'
-import { type Columns, printPages, timeCell } from '../output/lists.js'
+import { printable } from '../output/format.js'
+import { printPages } from '../output/lists.js'
 import type { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
 import { addAdminCommand, addCommand } from '../program/command.js'
 import {
+  type GlobalOptions,
   parseAgeMs,
   parseCount,
   parseEach,
@@ -21,11 +22,25 @@ import {
   parseTtlMs,
 } from '../program/options.js'
 import { parseLimit, parseRetry } from './group-settings.js'
+import { addJobChanges } from './job-changes.js'
 import { addOwnerOptions, addQueryOptions, forJob, JOB_HELP, type QueryOptions, queryOf } from './job-choice.js'
+import { childrenLines, JOB_COLUMNS, jobLines } from './job-text.js'
 import { checkWords, messagesOf } from './pub.js'
 
 /** Milliseconds that one request of `wait` waits; less than the time limit of a request. */
 const WAIT_MS = 3_000
+
+/** Number of children that `show` prints. */
+const CHILDREN_SHOWN = 10
+
+/** Characters of a value that a table shows. */
+const VALUE_LENGTH_MAX = 40
+
+interface ListOptions extends QueryOptions {
+  readonly parent?: string
+  readonly newest?: boolean
+  readonly count?: number
+}
 
 interface AddOptions extends JobTraits {
   readonly queue?: string
@@ -40,20 +55,6 @@ interface AddOptions extends JobTraits {
   readonly delay?: number
   readonly after?: string[]
 }
-
-/** Characters of a value that a list shows on a terminal. */
-const VALUE_LENGTH_MAX = 40
-
-const COLUMNS: Columns<JobInfo> = [
-  ['ID', ({ id }) => id],
-  ['STATE', ({ state }) => state],
-  ['KIND', ({ kind }) => kind],
-  ['NAME', ({ name }) => name],
-  ['ADDED', ({ addedAt }) => timeCell(addedAt)],
-  ['ATTEMPT', ({ attempt }) => attempt],
-  ['VALUE', (job, isTable) => valueText(job)?.slice(0, isTable ? VALUE_LENGTH_MAX : undefined)],
-  ['ERROR', ({ error }) => error],
-]
 
 /** Adds `jobs`. */
 export function addJobs(program: Command): void {
@@ -109,27 +110,14 @@ Without --queue the first two words are the group that works on the job, and the
     .option('--delay <time>', 'deliver it after this time: 10m, 12h, 7d', parseMaxAgeMs)
     .option('--at <time>', 'deliver it at this time: 2027-03-01T09:00:00Z')
     .option('--after <id>', 'a job that must end first; can be repeated', parseEach(String))
-  const list = addAdminCommand(jobs, 'list', {
-    operation: 'listJobs',
-    aliases: ['ls'],
-    description: 'print the jobs of a queue or a group, the oldest first',
-    help: `
-Examples:
-  gomqctl jobs list --queue emails --state dead,retrying
-  gomqctl jobs list --group reports --newest --json | head
-`,
-    action: ({ globals }, options: QueryOptions & { newest?: boolean }) => {
-      const pages = pagesOf(globals, 'listJobs', { ...queryOf(options), order: options.newest ? 'newest' : 'oldest' })
-      return printPages(pages, { columns: COLUMNS, emptyHint: 'there are no such jobs' }, globals)
-    },
-  })
-  addQueryOptions(list).option('--newest', 'print the newest first')
+  addList(jobs)
   const show = addAdminCommand(jobs, 'show', {
     operation: 'getJob',
-    description: 'print the state, value, progress and result of a job',
+    description: 'print the state, value, times, attempts and result of a job, and its children by state',
     action: async ({ call, globals }, job: string, owner: JobOwner) => {
       const found = await forJob(job, owner, call)
-      await print(`${globals.json ? JSON.stringify(found) : jobLines(found).map(printable).join('\n')}\n`)
+      if (globals.json) return print(`${JSON.stringify(found)}\n`)
+      await print(`${[...jobLines(found), ...(await aboutChildren(globals, found))].map(printable).join('\n')}\n`)
     },
   })
   const wait = addAdminCommand(jobs, 'wait', {
@@ -153,72 +141,57 @@ Examples:
       await report(answer.isCancelled ? 'the job is cancelled' : 'the job had ended before', answer)
     },
   })
-  const retry = addAdminCommand(jobs, 'retry', {
-    operation: 'retryJob',
-    description: 'open a dead job again, with all its attempts',
-    action: async ({ call, report }, job: string, owner: JobOwner) =>
-      report('the job is queued again', await forJob(job, owner, call)),
-  })
-  const run = addAdminCommand(jobs, 'run', {
-    operation: 'runJob',
-    description: 'end the wait of a delayed or retrying job',
-    action: async ({ call, report }, job: string, owner: JobOwner) =>
-      report('the job runs when a worker is free', await forJob(job, owner, call)),
-  })
-  for (const command of [show, wait, cancel, retry, run]) addOwnerOptions(command).argument('<job>', JOB_HELP)
-  addRemove(jobs)
+  for (const command of [show, wait, cancel]) addOwnerOptions(command).argument('<job>', JOB_HELP)
+  addJobChanges(jobs)
 }
 
-function addRemove(jobs: Command): void {
-  const remove = addAdminCommand(jobs, 'remove', {
-    operation: 'removeJobs',
-    topicOption: 'refused',
-    aliases: ['rm'],
-    description: 'remove a job, or all jobs in some states, with their results; running jobs stay',
+function addList(jobs: Command): void {
+  const list = addAdminCommand(jobs, 'list', {
+    operation: 'listJobs',
+    aliases: ['ls'],
+    description: 'print the jobs of a queue or a group, the oldest first; or the children of a job',
     help: `
 Examples:
-  gomqctl jobs remove --queue emails welcome-ann
-  gomqctl jobs remove --queue emails --state queued,delayed --kind digest
-  gomqctl jobs remove --group reports --state done
-
-'gomqctl jobs list' with the same options shows what would be removed.
+  gomqctl jobs list --queue emails --state queued -n 1    the oldest that waits
+  gomqctl jobs list --queue emails --state inWork         what runs, and since when
+  gomqctl jobs list --queue emails --state dead,retrying  what fails, and why
+  gomqctl jobs list --group reports --error timeout --newest --json
 `,
-    action: async ({ call, report, globals }, job: string | undefined, options: QueryOptions) => {
-      const { state: states, kind, tenant } = options
-      if (job === undefined ? states === undefined : (states ?? kind ?? tenant) !== undefined)
-        throw usageError('name either one job, or the states of the jobs with --state')
-      const answer =
-        job === undefined
-          ? await call({ ...queryOf(options), states: states! })
-          : await forJob(job, options, (choice) => ask(globals, 'removeJob', choice)).then(() => ({ removed: 1 }))
-      await report(`${answer.removed} ${answer.removed === 1 ? 'job is' : 'jobs are'} removed`, answer)
+    action: ({ globals }, { parent, newest, count, ...options }: ListOptions) => {
+      // A cell of a table shows no more, and a value may have megabytes.
+      const valueLength = process.stdout.isTTY && !globals.json ? VALUE_LENGTH_MAX : undefined
+      const query = { ...queryOf(options, parent), order: newest ? 'newest' : 'oldest', valueLength } as const
+      const pages = firstOf(pagesOf(globals, 'listJobs', query), count)
+      return printPages(pages, { columns: JOB_COLUMNS, emptyHint: 'there are no such jobs' }, globals)
     },
   })
-  addQueryOptions(remove).argument('[job]', JOB_HELP)
+  addQueryOptions(list)
+    .addOption(
+      new Option('--parent <id>', 'in place of a queue: the children of this job, the open ones first').conflicts([
+        'queue',
+        'group',
+        'newest',
+      ]),
+    )
+    .option('--newest', 'print the newest first')
+    .option('-n, --count <n>', 'end after this many jobs', parseCount)
 }
 
-/** A job in sentences. */
-export function jobLines({ id, group, topic, offset, state, attempt, at, ...job }: JobInfo): string[] {
-  const words = { blocked: 'waits for other jobs', inWork: 'in progress' }[state as string] ?? state
-  const time = at === null ? '' : `, ${isJobEnd(state) ? 'since' : 'due'} ${timeText(at)}`
-  const [queue, value] = [queueOf(group), valueText(job)]
-  return [
-    `job ${id} of ${queue === undefined ? `group ${group}` : `queue ${queue}`}: ${words}${attempt > 0 ? `, attempt ${attempt}` : ''}${time}`,
-    `  message: ${topic} ${offset}`,
-    job.kind != null && `  kind: ${job.kind}`,
-    job.name != null && `  unique name: ${job.name}`,
-    value !== undefined && `  value: ${value}`,
-    job.worker != null && `  worker: ${job.worker}`,
-    job.children > 0 && `  jobs before it: ${job.children}`,
-    job.progress !== null && `  progress: ${JSON.stringify(job.progress)}`,
-    job.result !== null && `  result: ${JSON.stringify(job.result)}`,
-    job.error !== null && `  error: ${job.error}`,
-  ].filter((line) => line !== false)
+async function* firstOf<Entry>(pages: AsyncIterable<readonly Entry[]>, countMax = Number.POSITIVE_INFINITY) {
+  let left = countMax
+  for await (const page of pages) {
+    yield page.slice(0, left)
+    left -= page.length
+    if (left <= 0) return
+  }
 }
 
-/** Undefined: the answer has no value. */
-function valueText({ value, encoding }: Pick<JobInfo, 'value' | 'encoding'>): string | undefined {
-  return encoding === 'json' ? JSON.stringify(value) : ((value as string | null | undefined) ?? undefined)
+async function aboutChildren(globals: GlobalOptions, { id: parent, children, mayChange }: JobInfo): Promise<string[]> {
+  // A broker before 0.5.0 sends no `mayChange`, and does not count children.
+  if (children === 0 || mayChange === undefined) return []
+  const counts = await ask(globals, 'countJobs', { parent })
+  const { items } = await ask(globals, 'listJobs', { parent, limit: CHILDREN_SHOWN, valueLength: VALUE_LENGTH_MAX })
+  return childrenLines(parent, counts, items)
 }
 
 /** The value of a job, read as `pub` reads one message. */

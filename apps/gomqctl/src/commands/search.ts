@@ -32,7 +32,13 @@ const COLUMNS: Columns<FoundMessage> = [
   ['TOPIC', ({ topic }) => topic],
   ['KEY', ({ key }) => key],
   ['VALUE', ({ preview, bytes }) => preview ?? `${bytes} bytes`],
+  ['JOB', ({ job, copyOf }) => job?.id ?? copyOf, isOfJob],
+  ['STATE', ({ job, copyOf }) => job?.state ?? (copyOf && 'dead letter'), isOfJob],
 ]
+
+function isOfJob({ job, copyOf }: FoundMessage): boolean {
+  return (job ?? copyOf) !== undefined
+}
 
 /** Adds `search`. */
 export function addSearch(program: Command): void {
@@ -45,7 +51,7 @@ export function addSearch(program: Command): void {
     rightRemark: 'it finds messages of topics that you may read',
     help: `
 Examples:
-  gomqctl search order-7                                  which messages are about this order?
+  gomqctl search order-7                                  the messages and jobs of this order
   gomqctl --topic 'orders/#' search --key c42 --count 1   the last one with this key
   gomqctl search --offset 48213                           of which topic is this message?
 
@@ -54,7 +60,7 @@ got. 'gomqctl why' tells what has happened to a message.
 `,
     action: search,
   })
-    .argument('[text]', 'text in the value, the key or a header, in upper or lower case')
+    .argument('[text]', 'text in the value, the key or a header, in any case; or the id or unique name of a job')
     .option('-k, --key <key>', 'only messages with this key')
     .option('-H, --header <name[=value]>', 'only messages with this header')
     .option('--offset <offset>', 'the message with this offset', parseOffset)
@@ -76,13 +82,17 @@ async function search(
   const endMs = Date.now() + timeout
   let last: SearchPage | undefined
   async function* pages(): AsyncGenerator<readonly FoundMessage[]> {
+    const printed = new Set<number>()
     let left = count
     let before = options.before
     do {
       const timeoutMs = Math.max(1, Math.min(REQUEST_MS_MAX, Math.ceil(endMs - Date.now())))
       last = await call({ topic, text, key, header, offset, limit: Math.min(left, PAGE_MESSAGES), timeoutMs, before })
-      yield last.items
-      left -= last.items.length
+      // A job that came first, by its name or before its dead letter, is found again at its own place.
+      const items = last.items.filter((item) => !printed.has(item.offset)).slice(0, left)
+      for (const item of items) if (item.job !== undefined) printed.add(item.offset)
+      yield items
+      left -= items.length
       before = last.next
     } while (before !== undefined && left > 0 && Date.now() < endMs)
   }

@@ -9,7 +9,7 @@ import { print } from '../output/output.js'
 import { roundDurationText } from '../output/units.js'
 import { addAdminCommand } from '../program/command.js'
 import { parseOffset, parseTopicName } from '../program/options.js'
-import { jobLines } from './jobs.js'
+import { jobLines } from './job-text.js'
 
 /** Adds `why`. */
 export function addWhy(program: Command): void {

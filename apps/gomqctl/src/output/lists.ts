@@ -14,6 +14,13 @@ export type Columns<Entry> = readonly (readonly [
   isNeededBy?: (entry: Entry, isTable: boolean) => boolean,
 ])[]
 
+/** The last column of a list of messages, if some are jobs. */
+export const JOB_ID_COLUMN: Columns<{ readonly jobId?: string }>[number] = [
+  'JOB',
+  ({ jobId }) => jobId,
+  ({ jobId }) => jobId !== undefined,
+]
+
 /** How a list is printed. */
 export interface ListLayout<Entry> {
   readonly columns: Columns<Entry>

@@ -1,5 +1,6 @@
 import { type Call, decodePacket, encodeFrame, FRAME_LENGTH_BYTES, GomqError, type Packet } from '@gomq/protocol'
 import { withheldAnswer } from '../access/withheld-answer.js'
+import { clientNameOf } from '../client-name.js'
 import type { Connection } from '../connection.js'
 import type { AnswerRecord, CallAnswers } from '../state/calls/call-answers.js'
 import type { Reply } from './reply.js'
@@ -56,7 +57,8 @@ export class Calls {
     maySee: (known: Answer) => boolean = () => true,
   ): void {
     const { send } = this.#port
-    if (call == null) return run((result) => send(connection.id, answerOf(result)))
+    const by = clientNameOf(connection)
+    if (call == null) return run(Object.assign((result: Result) => send(connection.id, answerOf(result)), { by }))
     const known = this.answerTo(connection, call)
     if (known !== undefined && !maySee(known)) throw withheldAnswer()
     if (known !== undefined) return send(connection.id, { ...known, requestId })
@@ -78,7 +80,7 @@ export class Calls {
     const records = (result: Result) => [this.record(connection, call, (stored = answerOf(result)))]
     this.#running.set(key, askers)
     try {
-      run(Object.assign(reply, { records }))
+      run(Object.assign(reply, { records, by }))
     } catch (error) {
       this.#running.delete(key)
       throw error

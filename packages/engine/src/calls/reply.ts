@@ -8,6 +8,8 @@ import type { ControlRecord } from '../state/control-record.js'
 export interface Reply<Result> {
   (result: Result): void
   readonly records?: (result: Result) => readonly ControlRecord[]
+  /** Who gives the command, as text for people. The jobs that it cancels keep it. */
+  readonly by?: string | undefined
 }
 
 /** The records that remember the answer for `result`; none if the caller never sends its call again. */

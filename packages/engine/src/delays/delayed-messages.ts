@@ -34,6 +34,7 @@ import {
 import type { LogReads } from '../log-reads.js'
 import type { NamingPublishers } from '../requests/naming-publishers.js'
 import type { Publishing } from '../requests/publishing.js'
+import type { ControlRecord } from '../state/control-record.js'
 import { endOfWait } from '../state/delays/delays.js'
 import type { Timed } from '../timed.js'
 import { DeletedTopics } from './deleted-topics.js'
@@ -154,6 +155,18 @@ export class DelayedMessages implements Timed {
     return () => this.#free([offset])
   }
 
+  /**
+   * Makes waiting messages due now. None may be {@link isLeaving leaving}, or a blocked job.
+   * @returns the record that the caller must append, and a function to call when it has committed
+   */
+  hurry(offsets: readonly number[], nowMs: number): { readonly record: ControlRecord; handleCommitted(): void } {
+    for (const offset of offsets) this.#leaving.add(offset)
+    return {
+      record: { kind: 'delays', due: offsets.flatMap((offset) => [offset, offset + 1, nowMs]) },
+      handleCommitted: () => this.#free(offsets),
+    }
+  }
+
   /** Drops these messages from those that were read ahead. */
   forgetRead(offsets: readonly number[]): void {
     for (const offset of offsets) this.#ahead.forget(offset)
@@ -270,7 +283,10 @@ export class DelayedMessages implements Timed {
       const due = own.flatMap((offset) => [offset, offset + 1, dueMs])
       // The id of a cancelled message becomes free, so that another message with this id can be stored.
       const freed = isCancelled ? this.#context.state.dedupeIds.freeing(own, delivery.nowMs) : []
-      queue.appendControl([{ kind: 'delays', due }, ...freed, ...recordsOf(then, own.length)], delivery.nowMs, () => {
+      const ended = this.#context.jobs.withdraw(isCancelled ? own : [], then.by)
+      const records = [{ kind: 'delays', due } as const, ...freed, ...ended.records, ...recordsOf(then, own.length)]
+      queue.appendControl(records, delivery.nowMs, () => {
+        ended.handleCommitted()
         release()
         answer(own.length)
       })

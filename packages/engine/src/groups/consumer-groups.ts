@@ -476,7 +476,7 @@ export class ConsumerGroups {
     nowMs: number,
     onCommitted: Reply<number> | undefined,
   ): void {
-    work.messages[change](offsets, nowMs)
+    work.messages[change](offsets, nowMs, onCommitted?.by)
     if (change !== 'discard') work.handOut(nowMs)
     const remembered = offsets.length === 0 ? [] : recordsOf(onCommitted, offsets.length)
     if (remembered.length > 0) this.records.write([], nowMs, undefined, remembered)

@@ -115,7 +115,7 @@ export class GroupRecords {
   change(name: string, records: readonly ControlRecord[], nowMs: number, onCommitted?: Reply<undefined>): void {
     for (const record of records) if (record.kind === 'group') this.#needLevelOf(name, record.settings, nowMs)
     const waiting = this.#hold(name, nowMs)
-    const all = [...this.#droppedJobs(name, records), ...records, ...recordsOf(onCommitted, undefined)]
+    const all = [...this.#droppedJobs(name, records, onCommitted?.by), ...records, ...recordsOf(onCommitted, undefined)]
     this.#context.queue.appendControl(all, nowMs, () => {
       // Another change may be pending by now.
       if (this.changing.get(name) === waiting) this.changing.delete(name)
@@ -205,14 +205,13 @@ export class GroupRecords {
         this.#context.needFeatureLevel(level, `the group setting ${name}`, nowMs)
   }
 
-  /** The record that ends the jobs which a deletion or a seek drops. The seek that creates a group drops none. */
-  #droppedJobs(group: string, [first]: readonly ControlRecord[]): ControlRecord[] {
+  /** The records that end the jobs which a deletion or a seek drops. The seek that creates a group drops none. */
+  #droppedJobs(group: string, [first]: readonly ControlRecord[], by: string | undefined): ControlRecord[] {
     const { jobs, queue } = this.#context
-    if (!jobs.mayName(group)) return []
-    if (first?.kind === 'seekGroup') return [{ kind: 'jobsDropped', group, before: first.position, isDeleted: false }]
-    return first?.kind === 'forgetGroup'
-      ? [{ kind: 'jobsDropped', group, before: queue.logEndOffset, isDeleted: true }]
-      : []
+    if (!jobs.mayName(group) || (first?.kind !== 'seekGroup' && first?.kind !== 'forgetGroup')) return []
+    const isDeleted = first.kind === 'forgetGroup'
+    const before = isDeleted ? queue.logEndOffset : first.position
+    return [...jobs.droppedBy('group', group, by), { kind: 'jobsDropped', group, before, isDeleted }]
   }
 
   /**

@@ -350,13 +350,17 @@ export class GroupWork {
    * Cancels messages. Those that wait in the group are done at once. The caller must append a record `cancelled` with
    * the `marked` ones, together with the progress.
    * @param marks  which of the other messages are cancelled; all by default
+   * @param by  who has asked for it
    */
   cancel(
     offsets: readonly number[],
     nowMs: number,
     marks: (offset: number) => boolean = () => true,
+    by?: string,
   ): { readonly count: number; readonly marked: readonly number[]; handleCommitted(): void } {
-    const { done, marked } = this.#messages.cancel(offsets, nowMs, marks, (offset) => this.away.mayClaim(offset, nowMs))
+    const { done, marked } = this.#messages.cancel(offsets, nowMs, by, marks, (offset) =>
+      this.away.mayClaim(offset, nowMs),
+    )
     const settle = this.#cancellations.expect(marked)
     const handleCommitted = () => {
       settle()

@@ -23,16 +23,16 @@ export class JobCancelling {
   }
 
   /** Cancels a delayed or blocked job. Its message is never published, so other groups do not get it either. */
-  cancelUnpublished(job: Job, reason: CancelReason, records: ControlRecord[], nowMs: number): void {
+  cancelUnpublished(job: Job, reason: CancelReason, records: ControlRecord[], nowMs: number, by?: string): void {
     const { jobs, state } = this.#context
-    jobs.cancel(job, reason)
+    jobs.cancel(job, reason, by)
     this.#unpublished.push(job.key)
     records.push(...state.dedupeIds.freeing([job.key], nowMs))
   }
 
   /** @param work  that of the job's group, which must be ready; undefined: there is no such group */
-  cancelQueued(job: Job, work: GroupWork | undefined, reason: CancelReason): void {
-    this.#queued.cancel(job, work, reason)
+  cancelQueued(job: Job, work: GroupWork | undefined, reason: CancelReason, by?: string): void {
+    this.#queued.cancel(job, work, reason, by)
   }
 
   /** Appends all noted changes of jobs and groups, together with `records`. */

@@ -1,5 +1,5 @@
 import { GomqError, isExpired } from '@gomq/protocol'
-import { isJobEnd, isOfQueue, type JobSelection, type JobState } from '@gomq/protocol/internal'
+import { isJobEnd, isOfQueue, type JobState } from '@gomq/protocol/internal'
 import type { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import { Deadlines } from '../deadlines.js'
@@ -11,21 +11,31 @@ import type { GroupWork } from '../groups/group-work.js'
 import { FETCHED_WAIT_MS, GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS } from '../limits.js'
 import type { LogReads } from '../log-reads.js'
 import type { ControlRecord } from '../state/control-record.js'
-import type { Job } from '../state/jobs/job.js'
+import type { Job, JobKind } from '../state/jobs/job.js'
 import type { Timed } from '../timed.js'
 import { checkChangesJob, mayChangeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import type { JobCancelling } from './job-cancelling.js'
+import type { JobFilter } from './job-filter.js'
 import type { JobParents } from './job-parents.js'
-import type { JobQueries } from './job-queries.js'
+import type { JobQueries, SelectedJobs } from './job-queries.js'
 import type { JobReports } from './job-reports.js'
 import type { JobUpkeep } from './job-upkeep.js'
 
 /** What a change of jobs has done. */
 export interface ChangedJobs {
   readonly count: number
-  /** The `after` with which a removal goes on; null: it is complete. */
+  /** The `after` with which a change of many jobs goes on; null: it is complete. */
   readonly next: number | null
+}
+
+/** A change of all jobs of a filter. Without `states` it is for all that the action fits. */
+export interface BulkChange extends JobFilter {
+  readonly action: 'retry' | 'runNow' | 'remove'
+  /** Whether the jobs are only counted. */
+  readonly isDry?: boolean | undefined
+  /** Whether it continues a change, and so need not wait for the jobs that workers have fetched. */
+  readonly goesOn?: boolean | undefined
 }
 
 /** Gets the outcome of a change when that has committed. */
@@ -44,6 +54,13 @@ export interface JobCommandParts {
 }
 
 const ONE: ChangedJobs = { count: 1, next: null }
+
+/** The states of the jobs that each action changes. */
+const STATES_FOR: Readonly<Record<BulkChange['action'], readonly JobState[]>> = {
+  retry: ['dead'],
+  runNow: ['delayed', 'retrying'],
+  remove: ['delayed', 'blocked', 'queued', 'retrying', 'done', 'dead', 'cancelled'],
+}
 
 /** What a caller can do with a job in each state. */
 const ADVICE: Readonly<Record<JobState, string>> = {
@@ -100,13 +117,7 @@ export class JobCommands implements Timed {
           return reply(new GomqError('WRONG_JOB_STATE', 'the dead letter of the job was discarded; add a new job'))
         this.#parts.groups.changeMessages(group, 'revive', [job.offset], delivery.nowMs, forOne(reply))
       })
-    if (found.kind.ttlMs === 0) return retry(false)
-    const { offset, kind } = found
-    const isOwn = (topic: string) => topic === kind.topic
-    const hasExpired = (batch: Uint8Array) => isExpired(batch, delivery.nowMs)
-    this.#parts.reads.readEach([offset], isOwn, Number.POSITIVE_INFINITY, hasExpired, ({ kept, gone, error }) =>
-      error === undefined ? retry(kept.get(offset) ?? gone.length > 0) : reply(error),
-    )
+    this.#whenExpiryIsKnown([found], reply, (expired) => retry(expired.has(found.key)))
   }
 
   /**
@@ -149,65 +160,133 @@ export class JobCommands implements Timed {
         return reply(
           new GomqError('WRONG_JOB_STATE', 'a parent still needs the end of this job; remove that one first'),
         )
-      this.#remove([job], work, null, reply)
+      this.#remove([job], work, ONE, reply)
     }
     this.#afterFetched(kind.group, [offset, offset + 1], () => this.#withJob({ key, kind }, reply, remove))
   }
 
   /**
-   * Removes some of the selected jobs that the user may change, the newest first. So a removal that goes on ends,
-   * however fast jobs are added. It passes over those that a worker has, and ended ones that a parent needs.
+   * Changes some of the jobs of a filter that the user may change, the newest first. So a change that goes on ends,
+   * however fast jobs are added, and changes no job twice. It skips the jobs that the command for one would refuse.
    * @throws GomqError INVALID_ARGUMENT, NO_SUCH_GROUP, NOT_AUTHORIZED
    */
-  removeAll(principal: Principal, group: string, given: JobSelection, reply: ChangeReply): void {
-    const { jobs, options } = this.#context
-    const { queries, reports } = this.#parts
-    const { states } = given
-    if (states.length === 0 || states.includes('inWork'))
+  changeAll(principal: Principal, group: string, change: BulkChange, reply: ChangeReply): void {
+    const { state, jobs, options } = this.#context
+    const { queries } = this.#parts
+    const { action, isDry, goesOn = change.after !== null } = change
+    if (action === 'remove' && (change.states.length === 0 ? !change.ids : change.states.includes('inWork')))
       throw new GomqError(
         'INVALID_ARGUMENT',
         "name the states of the jobs to remove, such as ['done', 'dead']; running jobs cannot be removed, but cancelled",
       )
     queries.checkMayAsk(principal, group)
-    // Such a user has no job of its own, and would always be told that there was nothing to remove.
+    // Such a user has no job of its own, and would always be told that there was nothing to change.
     if (isOfQueue(group) && !principal.mayPublish(group)) principal.manages(group)
+    const states = STATES_FOR[action].filter((each) => change.states.length === 0 || change.states.includes(each))
+    if (states.length === 0) return reply({ count: 0, next: null })
     const limit = options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
-    const remove = (work: GroupWork | undefined) => {
-      const keys = queries.keysOf(group, { ...given, isNewestFirst: true, limit }, (kind) =>
-        mayChangeJob(principal, kind),
+    const filter = { ...change, states, isNewestFirst: true, limit }
+    const mayChange = (kind: JobKind) => mayChangeJob(principal, kind)
+    const whenSure = (then: (work: GroupWork | undefined) => void) =>
+      this.#whenSure(group, states.some(mayBeHeld), then)
+    const apply = ({ keys, next }: SelectedJobs, work: GroupWork | undefined) => {
+      const chosen = this.#changeable(
+        action,
+        keys.flatMap((key) => jobs.get(key) ?? []),
+        states,
+        work,
       )
-      const held = work?.held
-      const isSelected = (job: Job) => !held?.has(job.offset) && states.includes(reports.phaseOf(job, null).state)
-      const selected = keys.flatMap((key) => jobs.get(key) ?? []).filter(isSelected)
-      this.#remove(selected, work, keys.length === limit ? keys.at(-1)! : null, reply)
+      const result = { count: chosen.length, next }
+      if (isDry || chosen.length === 0) this.#context.queue.whenCommitted(() => reply(result))
+      else if (action === 'remove') this.#remove(chosen, work, result, reply)
+      else this.#hurry(chosen, work, result, reply)
     }
-    const mayBeFetched = given.after === null && (states.includes('queued') || states.includes('retrying'))
+    const select = (work: GroupWork | undefined) =>
+      queries.select(group, filter, mayChange, ({ keys, next }) => {
+        if (action !== 'retry' && change.hasError === undefined) return apply({ keys, next }, work)
+        const retried = action === 'retry' ? keys.flatMap((key) => state.jobs.get(key) ?? []) : []
+        // The jobs may move on while the log is read.
+        this.#whenExpiryIsKnown(retried, reply, (expired) =>
+          whenSure((now) => apply({ keys: keys.filter((key) => !expired.has(key)), next }, now)),
+        )
+      })
+    const mayBeFetched = action === 'remove' && !goesOn && (states.includes('queued') || states.includes('retrying'))
     const fetched = mayBeFetched ? this.#parts.groups.workOf(group)?.unbegun.toArray() : undefined
-    this.#afterFetched(group, fetched ?? [], () => this.#whenSure(group, states.some(mayBeHeld), remove))
+    this.#afterFetched(group, fetched ?? [], () => whenSure(select))
+  }
+
+  /** Those of the jobs that are in one of the states, and for which the action can be taken now. */
+  #changeable(
+    action: BulkChange['action'],
+    found: readonly Job[],
+    states: readonly JobState[],
+    work: GroupWork | undefined,
+  ): Job[] {
+    const { state, jobs } = this.#context
+    const { reports, parents, delayed } = this.#parts
+    const held = work?.held
+    return found.filter((job) => {
+      const { key, stage, offset, kind } = job
+      if (held?.has(offset) || !states.includes(reports.phaseOf(job, null).state)) return false
+      // A job whose end has not committed was still open when the request came.
+      if (action === 'remove') return !isJobEnd(stage) || !(parents.isHeld(key) || jobs.isPending(key))
+      if (stage === 'delayed') return !delayed.isLeaving(key)
+      const group = state.groups.get(kind.group)
+      if (action === 'runNow') return group?.waiting.has(offset)
+      return !jobs.isPending(key) && group?.dead.has(offset) && offset >= state.policies.deletedBeforeOf(kind.topic)
+    })
+  }
+
+  /** Makes dead, delayed and retrying jobs ready for a worker, in one atomic unit. */
+  #hurry(chosen: readonly Job[], work: GroupWork | undefined, result: ChangedJobs, reply: ChangeReply): void {
+    const { queue, delivery } = this.#context
+    const { delayed, cancelling } = this.#parts
+    const { nowMs } = delivery
+    const offsetsAt = (wanted: Job['stage']) =>
+      chosen.flatMap(({ stage, offset }) => (stage === wanted ? offset : [])).reverse()
+    const [dead, waiting, unpublished] = [offsetsAt('dead'), offsetsAt('queued'), offsetsAt('delayed')]
+    if (dead.length > 0) work!.messages.revive(dead)
+    if (waiting.length > 0) work!.messages.retryNow(waiting, nowMs)
+    work?.handOut(nowMs)
+    const due = unpublished.length > 0 ? delayed.hurry(unpublished, nowMs) : undefined
+    cancelling.flush([...(due ? [due.record] : []), ...recordsOf(reply, result)], nowMs, due?.handleCommitted)
+    this.#parts.groups.records.flush(nowMs)
+    queue.whenCommitted(() => reply(result))
   }
 
   /** Stores the end and the removal of the jobs in one atomic unit. */
-  #remove(selected: readonly Job[], work: GroupWork | undefined, next: number | null, reply: ChangeReply): void {
-    const { state, jobs, queue, delivery } = this.#context
+  #remove(chosen: readonly Job[], work: GroupWork | undefined, result: ChangedJobs, reply: ChangeReply): void {
+    const { state, queue, delivery } = this.#context
     const { cancelling, parents, upkeep } = this.#parts
     const { nowMs } = delivery
     const records: ControlRecord[] = []
     const dead: number[] = []
-    let count = 0
-    for (const job of selected) {
+    for (const job of chosen) {
       const { key, stage, offset, kind } = job
-      // A job whose end has not committed was still open when the request came.
-      if (isJobEnd(stage) && (parents.isHeld(key) || jobs.isPending(key))) continue
-      if (stage === 'queued') cancelling.cancelQueued(job, work, 'asked')
-      else if (!isJobEnd(stage)) cancelling.cancelUnpublished(job, 'asked', records, nowMs)
+      if (stage === 'queued') cancelling.cancelQueued(job, work, 'asked', reply.by)
+      else if (!isJobEnd(stage)) cancelling.cancelUnpublished(job, 'asked', records, nowMs, reply.by)
       else if (stage === 'dead' && state.groups.get(kind.group)?.dead.has(offset)) dead.push(offset)
       if (!parents.isHeld(key)) upkeep.forget(job)
-      count++
     }
     if (dead.length > 0) work!.messages.discard(dead, nowMs)
-    const result = { count, next }
-    if (count > 0) cancelling.flush([...records, ...recordsOf(reply, result)], nowMs)
+    cancelling.flush([...records, ...recordsOf(reply, result)], nowMs)
     queue.whenCommitted(() => reply(result))
+  }
+
+  /** @param then  gets the keys of those jobs whose `ttlMs` has passed. Only their messages tell that */
+  #whenExpiryIsKnown(jobs: readonly Job[], reply: ChangeReply, then: (expired: ReadonlySet<number>) => void): void {
+    const expiring = jobs.filter(({ kind }) => kind.ttlMs > 0)
+    const topics = new Set(expiring.map(({ kind }) => kind.topic))
+    this.#parts.reads.readEach(
+      expiring.map(({ offset }) => offset),
+      (topic) => topics.has(topic),
+      Number.POSITIVE_INFINITY,
+      (batch) => isExpired(batch, this.#context.delivery.nowMs),
+      ({ kept, damaged, error }) => {
+        if (error !== undefined) return reply(error)
+        then(new Set(expiring.flatMap(({ key, offset }) => ((kept.get(offset) ?? !damaged.has(offset)) ? key : []))))
+      },
+    )
   }
 
   /**

@@ -44,6 +44,11 @@ export class JobLists {
     return JOB_STATES.map((_, i) => this.#byGroup.get(group)?.[i]?.count ?? 0)
   }
 
+  /** The state in whose list a job is; undefined: it is in none. */
+  stateOf(key: number): JobState | undefined {
+    return JOB_STATES[(this.#places[this.#rows.rowOfKey(key)] ?? UNLISTED) - 1]
+  }
+
   /** See {@link SortedJobs.byKind}. */
   byKind(group: string, state: JobState): ReturnType<SortedJobs['byKind']> {
     return this.#byGroup.get(group)?.[JOB_STATES.indexOf(state)]?.byKind() ?? new Map()

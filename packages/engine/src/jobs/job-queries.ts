@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { type DescribedJob, isOfQueue, type JobSelection, jobTopicOf, jobTraitsOf } from '@gomq/protocol/internal'
+import { isOfQueue, JOB_STATES, type JobState, jobTopicOf, LISTED_JOBS_MAX } from '@gomq/protocol/internal'
 import { checkReadsGroup, maySeeGroup, noSuchGroup } from '../access/group-access.js'
 import type { Principal } from '../access/principal.js'
 import type { EngineContext } from '../engine-context.js'
@@ -8,16 +8,28 @@ import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import type { Member } from '../groups/members/member.js'
 import type { QueuedOfTopic } from '../groups/operating/tenant-views.js'
 import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
-import type { JobKind } from '../state/jobs/job.js'
+import type { Job, JobKind } from '../state/jobs/job.js'
 import { checkSeesJob, maySeeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
+import { type Child, childrenOf } from './job-children.js'
+import { type JobFilter, kindChooser } from './job-filter.js'
 import type { JobLists } from './job-lists.js'
-import type { JobReports } from './job-reports.js'
+import type { JobDetails, JobReports } from './job-reports.js'
 import type { JobUpkeep } from './job-upkeep.js'
+
+/** The states in which a job may have an error. */
+const WITH_ERROR: readonly JobState[] = ['inWork', 'retrying', 'dead', 'cancelled']
+
+/** The keys of some jobs of a filter. */
+export interface SelectedJobs {
+  readonly keys: readonly number[]
+  /** The `after` of the next ones; null after the last. */
+  readonly next: number | null
+}
 
 /** Some jobs of a selection. */
 export interface JobPage {
-  readonly jobs: DescribedJob[]
+  readonly jobs: JobDetails[]
   /** The `after` of the next page; null after the last. */
   readonly next: number | null
 }
@@ -54,33 +66,53 @@ export class JobQueries {
   }
 
   /** Lists the jobs that the user may see. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
-  list(principal: Principal, group: string, selection: JobSelection, then: (page: JobPage | GomqError) => void): void {
+  list(principal: Principal, group: string, filter: JobFilter, then: (page: JobPage | GomqError) => void): void {
     this.checkMayAsk(principal, group)
-    this.whenFiled(group, () => {
-      const keys = this.keysOf(group, selection, (kind) => maySeeJob(principal, kind))
-      const jobs = keys.flatMap((key) => this.#context.state.jobs.get(key) ?? [])
-      this.#parts.reports.describe(principal, jobs, (described) => {
-        if (described instanceof GomqError) return then(described)
-        const isWhole = described.length === jobs.length
-        const next = !isWhole ? jobs[described.length - 1]!.key : keys.length === selection.limit ? keys.at(-1)! : null
-        // A job may have moved on with the last commit.
-        const { states } = selection
-        then({ jobs: described.filter(({ job }) => states.length === 0 || states.includes(job.state)), next })
-      })
+    const maySee = (kind: JobKind) => maySeeJob(principal, kind)
+    const describe = (selected: SelectedJobs) => this.#describe(principal, selected, filter, (key) => key, then)
+    this.whenFiled(group, () => this.select(group, filter, maySee, describe))
+  }
+
+  /** Like {@link counts}, for those children of a job that the user may see. @throws GomqError  as {@link get} */
+  countChildren(principal: Principal, id: string, then: (counts: number[] | GomqError) => void): void {
+    this.#withCommitted(principal, { group: '', id, name: null }, then, (parent) => {
+      const children = this.#childrenOf(parent, (kind) => maySeeJob(principal, kind))
+      then(JOB_STATES.map((wanted) => children.filter(({ state }) => state === wanted).length))
+    })
+  }
+
+  /** Like {@link list}, for the children of a job, the open ones first. @throws GomqError  as {@link get} */
+  listChildren(principal: Principal, id: string, filter: JobFilter, then: (page: JobPage | GomqError) => void): void {
+    const { states, after } = filter
+    const isWanted = kindChooser(filter, (kind) => maySeeJob(principal, kind))
+    this.#withCommitted(principal, { group: '', id, name: null }, then, (parent) => {
+      const all = this.#childrenOf(parent, isWanted).filter(
+        ({ state, place }) => place > (after ?? -1) && (states.length === 0 || states.includes(state)),
+      )
+      const some = all.slice(0, lookedAtOnce(filter))
+      const places = new Map(some.map(({ key, place }) => [key, place]))
+      const next = some.length < all.length ? some.at(-1)!.place : null
+      this.#withError([...places.keys()], filter, (keys) =>
+        this.#describe(principal, { keys, next }, filter, (key) => places.get(key)!, then),
+      )
     })
   }
 
   /** @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
-  get(principal: Principal, address: JobAddress, then: (job: DescribedJob | GomqError) => void): void {
-    const { state, jobs, queue, delivery } = this.#context
-    const { key, kind } = findJob(jobs, address)
-    checkSeesJob(principal, kind)
-    this.#parts.groups.records.flush(delivery.nowMs)
-    queue.whenCommitted(() => {
-      const job = state.jobs.get(key)
-      if (job === undefined) return then(new GomqError('NO_SUCH_JOB', 'the job is no longer kept'))
-      this.#parts.reports.describe(principal, [job], (found) => then(found instanceof GomqError ? found : found[0]!))
-    })
+  get(principal: Principal, address: JobAddress, then: (job: JobDetails | GomqError) => void): void {
+    this.#withCommitted(principal, address, then, (job) =>
+      this.#parts.reports.describe(principal, [job], (found) => then(found instanceof GomqError ? found : found[0]!)),
+    )
+  }
+
+  /** The ids of the jobs that the user may see, and that have this text as their id or their `unique` name. */
+  idsNamed(principal: Principal, text: string): string[] {
+    const { jobs } = this.#context.state
+    const keys = new Set([jobs.keyOfId(text)])
+    for (const group of jobs.groupNames) keys.add(jobs.ofGroup(group)!.byName.get(text))
+    return [...keys].flatMap((key) =>
+      key !== undefined && maySeeJob(principal, jobs.get(key)!.kind) ? jobs.idOf(key)! : [],
+    )
   }
 
   /** Finds the queued jobs of a queue by their topics. The caller has checked the rights. */
@@ -111,18 +143,34 @@ export class JobQueries {
     )
   }
 
-  /** The keys of a page of the selection. Call it only from {@link whenFiled}. */
-  keysOf(group: string, selection: JobSelection, isAllowed: (kind: JobKind) => boolean): number[] {
-    const decided = new Map<JobKind, boolean>()
-    const decide = (kind: JobKind) => {
-      const traits = jobTraitsOf(kind.topic)
-      const fits = (name: 'kind' | 'tenant') => selection[name] === null || selection[name] === traits[name]
-      return fits('kind') && fits('tenant') && isAllowed(kind)
+  /**
+   * Finds the next jobs of a filter. Call it only from {@link whenFiled}.
+   * @param then  called at once, unless errors must be read
+   */
+  select(
+    group: string,
+    filter: JobFilter,
+    isAllowed: (kind: JobKind) => boolean,
+    then: (selected: SelectedJobs) => void,
+  ): void {
+    const { lists } = this.#parts
+    const { jobs } = this.#context.state
+    const { ids, hasError, after, isNewestFirst } = filter
+    const states = (filter.states.length > 0 ? filter.states : JOB_STATES).filter(
+      (state) => hasError === undefined || WITH_ERROR.includes(state),
+    )
+    if (states.length === 0) return then({ keys: [], next: null })
+    const [limit, isWanted, step] = [lookedAtOnce(filter), kindChooser(filter, isAllowed), isNewestFirst ? -1 : 1]
+    const isChosen = (key: number) => {
+      const { kind } = jobs.get(key)!
+      const isAhead = after === null || step * (key - after) > 0
+      return isAhead && kind.group === group && isWanted(kind) && states.includes(lists.stateOf(key)!)
     }
-    return this.#parts.lists.find(group, selection, (kind) => {
-      if (!decided.has(kind)) decided.set(kind, decide(kind))
-      return decided.get(kind)!
-    })
+    const chosen = ids && [...new Set(ids)].flatMap((id) => jobs.keyOfId(id) ?? []).filter(isChosen)
+    const keys =
+      chosen?.sort((a, b) => step * (a - b)).slice(0, limit) ??
+      lists.find(group, { states, isNewestFirst, after, limit }, isWanted)
+    this.#withError(keys, filter, (found) => then({ keys: found, next: keys.length === limit ? keys.at(-1)! : null }))
   }
 
   /**
@@ -140,6 +188,53 @@ export class JobQueries {
     const { filters } = group.settings
     if (!maySeeGroup(principal, filters) && !filters.every((filter) => principal.mayPublish(filter)))
       checkReadsGroup(principal, group)
+  }
+
+  #withCommitted(
+    principal: Principal,
+    address: JobAddress,
+    fail: (error: GomqError) => void,
+    then: (job: Job) => void,
+  ): void {
+    const { state, jobs, queue, delivery } = this.#context
+    const { key, kind } = findJob(jobs, address)
+    checkSeesJob(principal, kind)
+    this.#parts.groups.records.flush(delivery.nowMs)
+    queue.whenCommitted(() => {
+      const job = state.jobs.get(key)
+      if (job === undefined) fail(new GomqError('NO_SUCH_JOB', 'the job is no longer kept'))
+      else then(job)
+    })
+  }
+
+  #childrenOf(parent: Job, isWanted: (kind: JobKind) => boolean): Child[] {
+    return childrenOf(parent, isWanted, { ...this.#parts, jobs: this.#context.state.jobs })
+  }
+
+  #withError(keys: readonly number[], { hasError }: JobFilter, then: (keys: readonly number[]) => void): void {
+    if (hasError === undefined) return then(keys)
+    this.#parts.reports.errorsOf(keys, (errors) =>
+      then(keys.filter((key) => errors.has(key) && hasError(errors.get(key)!))),
+    )
+  }
+
+  /** @param placeOf  the `after` of a page that follows the job with a key */
+  #describe(
+    principal: Principal,
+    { keys, next }: SelectedJobs,
+    { states, limit }: JobFilter,
+    placeOf: (key: number) => number,
+    then: (page: JobPage | GomqError) => void,
+  ): void {
+    const jobs = keys.flatMap((key) => this.#context.state.jobs.get(key) ?? [])
+    this.#parts.reports.describe(principal, jobs.slice(0, limit), (described) => {
+      if (described instanceof GomqError) return then(described)
+      then({
+        // A job may have moved on with the last commit.
+        jobs: described.filter(({ job }) => states.length === 0 || states.includes(job.state)),
+        next: described.length < jobs.length ? placeOf(jobs[described.length - 1]!.key) : next,
+      })
+    })
   }
 
   #checkKnown(name: string): void {
@@ -165,4 +260,9 @@ export class JobQueries {
       if (job?.kind.group === group && jobs.get(key) !== undefined) lists.set(job, reports.phaseOf(job, member).state)
     }
   }
+}
+
+/** Number of jobs in one step. Errors are read from the log, and few of them may fit, however small a page is. */
+function lookedAtOnce({ limit, hasError }: JobFilter): number {
+  return hasError === undefined ? limit : LISTED_JOBS_MAX
 }

@@ -12,12 +12,20 @@ import { JOB_PAGE_BYTES_MAX, READ_BYTES_MAX } from '../limits.js'
 import type { LogReads } from '../log-reads.js'
 import { CANCEL_REASONS, cancelReasonOf, type Job, NO_DETAIL } from '../state/jobs/job.js'
 import { storedRecord } from '../stored-record.js'
+import { mayChangeJob } from './job-access.js'
 
 /** A job whose report needs a record from the log. */
 export interface Report {
   readonly listed: ListedJob
   /** The offset of its result or its dead letter; {@link NO_DETAIL}: nothing must be read. */
   readonly detail: number
+}
+
+/** A described job, with what only the admin API shows. */
+export interface JobDetails extends DescribedJob {
+  /** Null: nobody has asked for it, or the user may not know who. */
+  readonly cancelledBy: string | null
+  readonly mayChange: boolean
 }
 
 /** Where a job stands, without what is read from the log or from its errors. */
@@ -85,17 +93,35 @@ export class JobReports {
     this.#read(offsets, READ_BYTES_MAX, (find) => then(reports.map((report) => completed(report, find))))
   }
 
+  /** @param then  gets by key the error of each of these jobs that has one, unless it is done */
+  errorsOf(keys: readonly number[], then: (errors: ReadonlyMap<number, string>) => void): void {
+    const errors = new Map<number, string>()
+    const read = (reports: readonly (Report & { readonly key: number })[]) =>
+      this.complete(reports, (found) => {
+        const unread = reports.filter(({ key, listed }, i) => {
+          const job = found[i]
+          const error = (job instanceof GomqError ? listed : job)?.error
+          if (error != null) errors.set(key, error)
+          return job === undefined
+        })
+        if (unread.length > 0) read(unread)
+        else then(errors)
+      })
+    const jobs = keys.flatMap((key) => this.#context.state.jobs.get(key) ?? [])
+    read(jobs.map((job) => ({ ...this.report(job, false), key: job.key })))
+  }
+
   /**
    * Reads all about the first of these jobs, and about as many more as fit into a page.
    * @param then  gets them in their order, or why the first cannot be read
    */
-  describe(principal: Principal, jobs: readonly Job[], then: (jobs: DescribedJob[] | GomqError) => void): void {
+  describe(principal: Principal, jobs: readonly Job[], then: (jobs: JobDetails[] | GomqError) => void): void {
     const reports = jobs.map((job) => ({ ...this.report(job, true), known: this.#knownOf(principal, job) }))
     const readFirst = (count: number) => {
       const some = reports.slice(0, count)
       const offsets = some.flatMap(({ listed, detail }) => [listed.offset, detail])
       this.#read(offsets, count > 1 ? JOB_PAGE_BYTES_MAX : Number.POSITIVE_INFINITY, (find) => {
-        const page: DescribedJob[] = []
+        const page: JobDetails[] = []
         for (const report of some) {
           const [job, stored] = [completed(report, find), find(report.listed.offset)]
           if (job === undefined || stored === undefined) break
@@ -149,7 +175,7 @@ export class JobReports {
   }
 
   /** What {@link describe} knows without the log. */
-  #knownOf(principal: Principal, { key, offset, name, kind }: Job) {
+  #knownOf(principal: Principal, { key, offset, name, kind, cancelledBy }: Job) {
     const { state, jobs } = this.#context
     const member = this.#groups.workOf(kind.group)?.holderOf(offset)
     // A worker that reports no starts is known only while it has the job, and when it has settled it.
@@ -157,10 +183,13 @@ export class JobReports {
     const run = taken
       ? { begunMs: taken.sinceMs, worker: consumerOf({ attempt: 0, member }).clientId }
       : jobs.runs.of(key)
+    const seesClients = principal.isMonitor || principal.mayManage([kind.topic])
     return {
       name: name ?? null,
       begunMs: run === undefined ? null : Math.floor(run.begunMs),
-      worker: run !== undefined && (principal.isMonitor || principal.mayManage([kind.topic])) ? run.worker : null,
+      worker: run !== undefined && seesClients ? run.worker : null,
+      cancelledBy: (seesClients && cancelledBy) || null,
+      mayChange: mayChangeJob(principal, kind),
       progress: jobs.runs.progressOf(key)?.value ?? state.jobs.runs.progressOf(key) ?? null,
     }
   }

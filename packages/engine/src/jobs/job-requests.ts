@@ -137,8 +137,8 @@ export class JobRequests {
         return queue.whenCommitted(() => reply(false))
       }
       const records: ControlRecord[] = [...recordsOf(reply, true)]
-      if (job.stage === 'queued') cancelling.cancelQueued(job, work, 'asked')
-      else cancelling.cancelUnpublished(job, 'asked', records, delivery.nowMs)
+      if (job.stage === 'queued') cancelling.cancelQueued(job, work, 'asked', reply.by)
+      else cancelling.cancelUnpublished(job, 'asked', records, delivery.nowMs, reply.by)
       cancelling.flush(records, delivery.nowMs, () => reply(true))
     })
   }

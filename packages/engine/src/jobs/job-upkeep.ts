@@ -267,8 +267,10 @@ export class JobUpkeep implements Timed {
   ): boolean {
     const { groups, cancelling } = this.#parts
     const { key, offset, kind } = job
+    const reason = fate === 'overlooked' ? 'gone' : fate
+    const by = this.#context.state.droppers.of(kind, reason)
     if (job.stage !== 'queued') {
-      cancelling.cancelUnpublished(job, fate === 'overlooked' ? 'gone' : fate, records, nowMs)
+      cancelling.cancelUnpublished(job, reason, records, nowMs, by)
       return true
     }
     const ready = groups.ifReady(kind.group, nowMs)
@@ -282,14 +284,13 @@ export class JobUpkeep implements Timed {
       groups.handOutLater(work!)
       return true
     }
-    const reason = fate === 'overlooked' ? 'gone' : fate
     const isInWork = work !== undefined && (work.holderOf(offset) !== undefined || work.away.mayClaim(offset, nowMs))
     if (isInWork && !OPERATORS_REASONS.includes(reason)) return false
     // For the other reasons the group has passed the message, or will.
     const isInGroup =
       ['erased', 'topicDeleted', 'topicLeft'].includes(reason) || (reason === 'skipped' && offset !== key)
-    if (isInGroup) cancelling.cancelQueued(job, work, reason)
-    else this.#context.jobs.cancel(job, reason)
+    if (isInGroup) cancelling.cancelQueued(job, work, reason, by)
+    else this.#context.jobs.cancel(job, reason, by)
     return true
   }
 

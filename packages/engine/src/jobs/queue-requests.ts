@@ -55,7 +55,9 @@ export class QueueRequests {
         return once((reply) => commands[action](principal, address, reply))
       case 'remove':
         if (id !== null) return once((reply) => commands.remove(principal, address, reply))
-        return once((reply) => commands.removeAll(principal, group, selection ?? refuseWithoutSelection(), reply))
+        return once((reply) =>
+          commands.changeAll(principal, group, { ...(selection ?? refuseWithoutSelection()), action }, reply),
+        )
       default:
         return once((reply) => this.#change(principal, action, group, settings ?? {}, nowMs, reply))
     }

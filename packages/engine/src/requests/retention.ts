@@ -251,8 +251,8 @@ export class Retention {
    * @throws GomqError LIMIT_EXCEEDED  the topic needs a policy, and there are too many
    */
   deleteTopic(topic: string, nowMs: number, onCommitted?: Reply<number>): void {
-    const { state, queue, options } = this.#context
-    const records: ControlRecord[] = []
+    const { state, queue, options, jobs } = this.#context
+    const records: ControlRecord[] = jobs.droppedBy('topic', topic, onCommitted?.by)
     const filters = this.#filtersToBe()
     if (!filters.has(topic)) {
       checkDeletionLimit(filters)

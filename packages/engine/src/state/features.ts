@@ -9,6 +9,7 @@ import { IdleGroups } from './groups/idle-groups.js'
 import { MissedMessages } from './groups/missed-messages.js'
 import { TakenMessages } from './groups/taken-messages.js'
 import { TenantLimits } from './groups/tenant-limits.js'
+import { JobDroppers } from './jobs/job-droppers.js'
 import { Jobs } from './jobs/jobs.js'
 import { DedupeIds } from './producers/dedupe-ids.js'
 import { ProducerOwners } from './producers/producer-owners.js'
@@ -53,6 +54,7 @@ export class Features {
   readonly jobs: Jobs = new Jobs((group, offset) => this.cancelled.add(group, [offset]))
   // After the jobs, so that a snapshot has the cancellation of a job that is forgotten while it is written.
   readonly cancelled: CancelledMessages = new CancelledMessages(this.groups)
+  readonly droppers: JobDroppers = new JobDroppers()
   readonly backlogs: GroupBacklogs = new GroupBacklogs()
   readonly tenantLimits: TenantLimits = new TenantLimits()
   readonly taken: TakenMessages = new TakenMessages()

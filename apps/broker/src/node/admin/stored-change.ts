@@ -12,6 +12,8 @@ export const STORED_CHANGES: ReadonlySet<OperationName> = new Set<OperationName>
   'retryJob',
   'runJob',
   'removeJob',
+  'retryJobs',
+  'runJobs',
   'removeJobs',
   'redrive',
   'discard',

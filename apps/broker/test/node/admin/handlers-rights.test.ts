@@ -105,6 +105,8 @@ function rowsOf({ order, delayed }: Scene): Record<OperationName, Row> {
     listQueues: { outcomes: ALL },
     countJobs: { input: { queue: 'orders/mail' }, outcomes: [OK, OK, NO] },
     listJobs: { input: { queue: 'orders/mail' }, outcomes: READERS },
+    retryJobs: { input: { queue: 'orders/mail' }, outcomes: NONE },
+    runJobs: { input: { queue: 'orders/mail' }, outcomes: NONE },
     removeJobs: { input: { queue: 'orders/mail', states: ['done'] }, outcomes: NONE },
     takeMessages: readsGroup,
     extendLeases: { input: { receipts: ['a'] }, outcomes: ALL },

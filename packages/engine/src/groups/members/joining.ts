@@ -18,6 +18,7 @@ import {
 import { isOfQueue } from '@gomq/protocol/internal'
 import { checkReadsGroup } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
+import { clientNameOf } from '../../client-name.js'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import { answerErrors } from '../../late-errors.js'
@@ -26,7 +27,6 @@ import { historyOf } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
 import { TOPIC_FLOORS_LEVEL } from '../../state/groups/topic-periods.js'
-import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { newGroupRecords } from '../group-records.js'
 import { GroupTopics, topicsOf } from '../group-topics.js'
@@ -120,7 +120,7 @@ export class Joining {
     if (from.kind === 'earliest')
       this.#madeFromEarliest.set(connection, (this.#madeFromEarliest.get(connection) ?? new Set<string>()).add(name))
     const made = { settings, isPaused: false }
-    const history = historyOf(undefined, made, { by: nameOf(connection), atMs: nowMs }, progress.passedOver)
+    const history = historyOf(undefined, made, { by: clientNameOf(connection), atMs: nowMs }, progress.passedOver)
     const join = this.#later(connection, packet, progress)
     records.change(name, newGroupRecords(name, { ...made, history }, position), nowMs, join)
   }
@@ -182,7 +182,7 @@ export class Joining {
     const { records } = this.#consumerGroups
     const work = this.#consumerGroups.workOf(name)
     const wanted = this.#settingsAfter(packet, group)
-    const history = historyOf(group, { settings: wanted, isPaused }, { by: nameOf(connection), atMs: nowMs })
+    const history = historyOf(group, { settings: wanted, isPaused }, { by: clientNameOf(connection), atMs: nowMs })
     if (history === undefined) return false
     this.#checkRights(connection, wanted, settings.deadLetterTopic)
     // Members of an earlier leader may return and still need these topics.
@@ -248,12 +248,6 @@ export class Joining {
       else then(baseOffsetOf(found) < end ? baseOffsetOf(found) : null)
     })
   }
-}
-
-/** Names a client in texts for people. */
-function nameOf({ clientId, remote }: Connection): string {
-  const { user, clientId: id } = partsOfSessionKey(clientId)
-  return `client ${id}${user === null ? '' : ` of ${user}`} at ${remote}`
 }
 
 /** @throws GomqError INVALID_ARGUMENT  the client's settings differ from the group's */

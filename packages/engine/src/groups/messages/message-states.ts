@@ -643,11 +643,13 @@ export class MessageStates {
    * Waiting, ready, parked or set aside -> done.
    * @param marks  whether the caller marks another message as cancelled; by default all others are ignored
    * @param mayBeHeld  whether a member that has not come back yet may work on a message. Then it is marked if possible
+   * @param by  who has asked for it
    * @returns the messages that are done, and those to mark
    */
   cancel(
     offsets: readonly number[],
     nowMs: number,
+    by?: string,
     marks: (offset: number) => boolean = () => false,
     mayBeHeld: (offset: number) => boolean = () => false,
   ): { readonly done: number[]; readonly marked: number[] } {
@@ -658,7 +660,7 @@ export class MessageStates {
       else if (this.#takeOut(offset)) done.push(offset)
       else if (marks(offset)) marked.push(offset)
     for (const offset of [...done, ...marked])
-      this.#port.context.jobs.handleCancelled(this.#group.name, offset, this.attempts.failuresOf(offset))
+      this.#port.context.jobs.handleCancelled(this.#group.name, offset, this.attempts.failuresOf(offset), by)
     for (const offset of done) this.finish([offset, offset + 1])
     this.#noteCancelled([...done, ...marked], nowMs)
     if (marked.length > 0) this.#port.handleProgress()

@@ -141,7 +141,7 @@ export class GroupCommands {
         'OFFSET_OUT_OF_RANGE',
         `offset ${position} is outside the log, ${logStartOffset} to ${highWatermark}`,
       )
-    this.#cancelRunningJobs(name, position, nowMs)
+    this.#cancelRunningJobs(name, position, nowMs, onCommitted?.by)
     this.#consumerGroups.records.change(name, [{ kind: 'seekGroup', name, position }], nowMs, onCommitted)
   }
 
@@ -156,7 +156,7 @@ export class GroupCommands {
     const records: ControlRecord[] = [{ kind: 'seekGroup', name, position }]
     if (jobs.mayName(name))
       records.push({ kind: 'jobsDropped', group: name, before: position, isDeleted: false, isPurged: true })
-    this.#cancelRunningJobs(name, position, nowMs)
+    this.#cancelRunningJobs(name, position, nowMs, onCommitted?.by)
     this.#consumerGroups.records.change(name, records, nowMs, onCommitted)
   }
 
@@ -231,10 +231,10 @@ export class GroupCommands {
   }
 
   /** Cancels the running jobs that a seek will pass. So their workers hear the same end as their callers. */
-  #cancelRunningJobs(name: string, position: number, nowMs: number): void {
+  #cancelRunningJobs(name: string, position: number, nowMs: number, by: string | undefined): void {
     const work = this.#consumerGroups.ifReady(name, nowMs)?.work ?? this.#consumerGroups.workOf(name)
     const cancelling = new QueuedJobCancelling(this.#context, this.#consumerGroups)
-    for (const job of work?.runningJobsBelow(position) ?? []) cancelling.cancel(job, work, 'skipped')
+    for (const job of work?.runningJobsBelow(position) ?? []) cancelling.cancel(job, work, 'skipped', by)
     cancelling.write([], nowMs)
   }
 

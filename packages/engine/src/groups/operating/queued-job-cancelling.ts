@@ -18,13 +18,13 @@ export class QueuedJobCancelling {
   }
 
   /** @param work  that of the job's group; undefined: there is no such group */
-  cancel(job: Job, work: GroupWork | undefined, reason: CancelReason): void {
+  cancel(job: Job, work: GroupWork | undefined, reason: CancelReason, by: string | undefined): void {
     const { offset, kind } = job
     const { state, delivery } = this.#context
     const group = state.groups.get(kind.group)
     const now = group && messageState({ state, group, work, nowMs: delivery.nowMs }, offset)
     const attempt = now?.state === 'inWork' && now.isBegun ? now.attempt : (now?.failures ?? 0)
-    this.#context.jobs.cancel(job, reason, attempt)
+    this.#context.jobs.cancel(job, reason, by, attempt)
     if (!this.#queued.get(kind.group)?.offsets.push(offset)) this.#queued.set(kind.group, { work, offsets: [offset] })
   }
 

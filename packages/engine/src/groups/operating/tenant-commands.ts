@@ -31,14 +31,24 @@ export class TenantCommands {
   /**
    * Finds the busiest tenants of a group: those with the most messages that are queued or in work.
    * @param only  the one tenant that is wanted
+   * @param then  also gets the number of all wanted tenants
    * @throws GomqError NO_SUCH_GROUP; INVALID_ARGUMENT  the group has no tenants
    */
-  list(name: string, only: string | undefined, countMax: number, then: (tenants: TenantInfo[]) => void): void {
+  list(
+    name: string,
+    only: string | undefined,
+    countMax: number,
+    then: (tenants: TenantInfo[], total: number) => void,
+    isWanted: (tenant: Omit<TenantInfo, 'oldestAt'>) => boolean = () => true,
+  ): void {
     this.#check(name)
     const list = (work: GroupWork | undefined, jobs?: readonly QueuedOfTopic[]) => {
       const { state, delivery } = this.#context
       const kept = new Ranking<TenantView>()
+      let total = 0
       for (const view of work ? tenantViews(state, work, delivery.nowMs, only && shortTenant(only), jobs) : []) {
+        if (!isWanted(view)) continue
+        total++
         if (kept.count === countMax && loadOf(view) <= kept.lowest!) continue
         if (kept.count === countMax) kept.delete(kept.first!)
         kept.set(view, loadOf(view))
@@ -47,7 +57,10 @@ export class TenantCommands {
       const offsets = [...new Set(views.flatMap(({ oldestOffset }) => oldestOffset ?? []))]
       const all = () => true
       this.#reads.readEach(offsets, all, Number.POSITIVE_INFINITY, appendTimeMsOf, ({ kept: times }) =>
-        then(views.map(({ oldestOffset = -1, ...view }) => ({ ...view, oldestAt: times.get(oldestOffset) ?? null }))),
+        then(
+          views.map(({ oldestOffset = -1, ...view }) => ({ ...view, oldestAt: times.get(oldestOffset) ?? null })),
+          total,
+        ),
       )
     }
     if (isOfQueue(name)) this.#findQueued(name, (jobs) => this.#groups.whenReady(name, (work) => list(work, jobs)))

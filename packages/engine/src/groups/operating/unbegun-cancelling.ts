@@ -68,7 +68,7 @@ export class UnbegunCancelling {
           const refusal = levelRefusal(this.#context, JOBS_LEVEL, FEATURE)
           const isRefused = refusal !== undefined && offsets.some(needsMark)
           if (isRefused && reply.handleUnsupported?.(refusal) === false) return
-          const { count, marked, handleCommitted } = this.#cancel(work, offsets, needsMark, nowMs)
+          const { count, marked, handleCommitted } = this.#cancel(work, offsets, needsMark, nowMs, reply.by)
           if (count === 0) return queue.whenCommitted(() => reply(0))
           const records: ControlRecord[] = marked.length === 0 ? [] : [{ kind: 'cancelled', name, offsets: marked }]
           const answer = () => {
@@ -88,13 +88,19 @@ export class UnbegunCancelling {
     })
   }
 
-  #cancel(work: GroupWork, offsets: readonly number[], needsMark: (offset: number) => boolean, nowMs: number) {
+  #cancel(
+    work: GroupWork,
+    offsets: readonly number[],
+    needsMark: (offset: number) => boolean,
+    nowMs: number,
+    by: string | undefined,
+  ) {
     const { inherited } = work.messages
     const mayMark = () => tryFeatureLevel(this.#context, JOBS_LEVEL, FEATURE, nowMs)
     const isMarked = (offset: number) =>
       !work.messages.isCancelled(offset) && (needsMark(offset) || inherited.has(offset)) && mayMark()
     const left = offsets.filter((offset) => !inherited.hasBegun(offset))
-    return work.cancel(left, nowMs, isMarked)
+    return work.cancel(left, nowMs, isMarked, by)
   }
 
   /** Keeps no reference to the batch, because there may be thousands. */

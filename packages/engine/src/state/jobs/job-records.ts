@@ -77,11 +77,14 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
       for (const { key, stage, offset, atMs, attempt, detail } of changes)
         numbers.push(key, STAGES.indexOf(stage), offset, atMs, attempt, detail)
       const finishers = changes.map(({ finisher }) => finisher ?? 0)
+      if (changes.some(({ cancelledBy }) => cancelledBy !== undefined))
+        return [numbers, finishers, ...cancellersOf(changes)]
       return finishers.some(Boolean) ? [numbers, finishers] : [numbers]
     },
-    fromBody: ([body, more]) => {
+    fromBody: ([body, more, names, places]) => {
       const numbers: readonly number[] = body
       const finishers: readonly number[] = more ?? []
+      const cancellers = (places as readonly number[] | undefined)?.map((place): string | undefined => names[place])
       const changes: JobChange[] = []
       for (let i = 0; i < numbers.length; i += CHANGE_NUMBERS)
         changes.push({
@@ -92,6 +95,7 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
           attempt: numbers[i + 4]!,
           detail: numbers[i + 5]!,
           finisher: finishers[i / CHANGE_NUMBERS] || undefined,
+          cancelledBy: cancellers?.[i / CHANGE_NUMBERS],
         })
       return { kind: 'jobsChanged', changes }
     },
@@ -125,4 +129,10 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
       ...(isPurged === true && { isPurged }),
     }),
   },
+}
+
+/** Each name once, and for each change the index of its name, or -1. Earlier versions ignore both. */
+function cancellersOf(changes: readonly JobChange[]): [names: string[], places: number[]] {
+  const names = [...new Set(changes.flatMap(({ cancelledBy }) => cancelledBy ?? []))]
+  return [names, changes.map(({ cancelledBy }) => names.indexOf(cancelledBy!))]
 }

@@ -20,6 +20,8 @@ export class JobRows {
   /** Undefined for a free row. */
   readonly #kinds: (JobKind | undefined)[] = []
   readonly #runs: (JobRun | undefined)[] = []
+  /** In chunks like the numbers. A chunk is made for its first name, since most jobs are never cancelled. */
+  readonly #cancellers: ((string | undefined)[] | undefined)[] = []
   readonly #free: number[] = []
   readonly #secret = new Int32Array(4)
   readonly #digest = new Int32Array(4)
@@ -93,6 +95,7 @@ export class JobRows {
       attempt: packed >> 3,
       detail: this.#number(row, DETAIL),
       finisher: this.#number(row, FINISHER) || undefined,
+      cancelledBy: this.#cancellers[row >> CHUNK_BITS]?.[row & CHUNK_MASK],
     }
   }
 
@@ -100,7 +103,10 @@ export class JobRows {
     return this.#number(row, OFFSET)
   }
 
-  setStep(row: number, { stage, offset, atMs, attempt, detail, finisher }: JobStep): void {
+  setStep(row: number, { stage, offset, atMs, attempt, detail, finisher, cancelledBy }: JobStep): void {
+    if (cancelledBy !== undefined) this.#cancellers[row >> CHUNK_BITS] ??= new Array(1 << CHUNK_BITS)
+    const cancellers = this.#cancellers[row >> CHUNK_BITS]
+    if (cancellers !== undefined) cancellers[row & CHUNK_MASK] = cancelledBy
     this.#setNumber(row, OFFSET, offset)
     this.#setNumber(row, AT_MS, atMs)
     this.#setNumber(row, DETAIL, detail)

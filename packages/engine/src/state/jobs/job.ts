@@ -77,6 +77,8 @@ export interface JobStep {
    * also if a broker before 0.5.0 has stored the end.
    */
   readonly finisher?: number | undefined
+  /** For `cancelled`: who has asked for it, as text for people. Undefined: nobody has, or it is not known. */
+  readonly cancelledBy?: string | undefined
 }
 
 /** An attempt of a job. */

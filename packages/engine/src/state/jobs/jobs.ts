@@ -48,6 +48,12 @@ export class Jobs implements Feature {
     { kind: 153, isSkippable: true, entries: () => this.#purgeRows(), restore: (rows) => this.#restorePurge(rows) },
     { kind: 154, isSkippable: true, entries: () => this.#doneRows(), restore: (rows) => this.#restoreDone(rows) },
     this.runs.snapshot,
+    {
+      kind: 159,
+      isSkippable: true,
+      entries: () => this.#cancelledRows(),
+      restore: (rows) => this.#restoreCancelled(rows),
+    },
   ]
   /** Gets every control record after it is applied. Only a leader sets it. */
   watcher: ((record: object) => void) | undefined
@@ -61,6 +67,8 @@ export class Jobs implements Feature {
   readonly #kinds = new Map<string, JobKind>()
   readonly #onCancelled: (group: string, offset: number) => void
   #openCount = 0
+  /** Jobs that were cancelled together share the name, also after a snapshot was read. */
+  #lastCanceller = ''
   /** Number of jobs of queues, and of the dead ones among them. */
   readonly #ofQueues = { all: 0, dead: 0 }
 
@@ -99,9 +107,9 @@ export class Jobs implements Feature {
   get(key: number): Job | undefined {
     const row = this.rows.rowOfKey(key)
     if (row === NO_ROW) return undefined
-    const { stage, offset, atMs, attempt, detail, finisher } = this.rows.stepAt(row)
+    const { stage, offset, atMs, attempt, detail, finisher, cancelledBy } = this.rows.stepAt(row)
     const [name, wait] = [this.#names.get(key), this.#waits.get(key)]
-    return { key, kind: this.rows.kindAt(row), stage, offset, atMs, attempt, detail, finisher, name, wait }
+    return { key, kind: this.rows.kindAt(row), stage, offset, atMs, attempt, detail, finisher, cancelledBy, name, wait }
   }
 
   /** @param id  any text */
@@ -309,6 +317,19 @@ export class Jobs implements Feature {
   #restoreDone(rows: StateRows): void {
     const [row, finisher] = [this.rows.rowOfKey(rows.number()), rows.number()]
     if (row !== NO_ROW) this.rows.setStep(row, { ...this.rows.stepAt(row), finisher })
+  }
+
+  *#cancelledRows(): Generator<Row> {
+    for (const row of this.rows.rows()) {
+      const { cancelledBy } = this.rows.stepAt(row)
+      if (cancelledBy !== undefined) yield [this.rows.keyAt(row), cancelledBy]
+    }
+  }
+
+  #restoreCancelled(rows: StateRows): void {
+    const [row, by] = [this.rows.rowOfKey(rows.number()), rows.text()]
+    if (by !== this.#lastCanceller) this.#lastCanceller = by
+    if (row !== NO_ROW) this.rows.setStep(row, { ...this.rows.stepAt(row), cancelledBy: this.#lastCanceller })
   }
 
   *#groupRows(): Generator<Row> {

@@ -1,7 +1,7 @@
 import { digits, required, topicName } from '../field.js'
 import { type Listing, PAGE_BY_OFFSET, page } from '../listing.js'
 import type { NoInput, Operation } from '../operation.js'
-import { count, list, literal, object, string } from '../shape.js'
+import { count, list, literal, object, optional, string } from '../shape.js'
 
 /** A message that waits for its time. */
 export interface DelayedInfo {
@@ -9,7 +9,11 @@ export interface DelayedInfo {
   readonly offset: number
   /** In milliseconds since 1970. */
   readonly deliverAt: number
+  /** Its id, if the message is a job. */
+  readonly jobId?: string
 }
+
+const JOB_ID = optional(string('Its id, if the message is a job.'))
 
 const TOPIC = topicName('The topic that the messages were published to.')
 
@@ -25,6 +29,7 @@ export const listDelayed: Listing<{ readonly topic: string }, DelayedInfo, numbe
       object<DelayedInfo>({
         offset: count('Names the message until it is delivered.'),
         deliverAt: count('When it is delivered, ms since 1970.'),
+        jobId: JOB_ID,
       }),
     ),
   },
@@ -39,7 +44,8 @@ export const getNextDelayed: Operation<NoInput, NextDelayed> = {
   method: 'GET',
   path: '/v1/delayed/next',
   right: 'user',
-  summary: 'Of the 100 delayed messages that are due first, those whose topics the user may read.',
+  summary:
+    'Of the 100 delayed messages that are due first, those whose topics the user may read. Jobs of queues are left out.',
   input: {},
   answer: {
     description: 'The messages, the next one due first.',
@@ -49,6 +55,7 @@ export const getNextDelayed: Operation<NoInput, NextDelayed> = {
           topic: string(),
           offset: count('Names the message until it is delivered.'),
           deliverAt: count('When it is delivered, ms since 1970.'),
+          jobId: JOB_ID,
         }),
       ),
     }),

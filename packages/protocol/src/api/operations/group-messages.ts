@@ -15,12 +15,15 @@ export interface MessagePlace {
   readonly topic: string | null
   /** Text, or bytes in base64. */
   readonly key: string | null
+  /** Its id, if the message is a job of the group. */
+  readonly jobId?: string
 }
 
 const PLACE: Shapes<MessagePlace> = {
   offset: count('Offset of the message in the log.'),
   topic: nullable(string('Null: the log no longer has the message, or you may not read the topic.')),
   key: nullable(string('Text, or bytes in base64; null: none.')),
+  jobId: optional(string('Its id, if the message is a job of the group.')),
 }
 
 type MessageList<Entry> = Listing<{ readonly name: string }, Entry, number>

@@ -1,9 +1,8 @@
-import type { FailureDetails } from '../../packets/group.js'
 import type { TenantInfo } from '../../tenants.js'
 import { digits, required, topicName } from '../field.js'
 import type { Operation } from '../operation.js'
 import { CLIENT_OWNER, type ClientOwner } from '../parts/client-owner.js'
-import { FAILURE_DETAILS } from '../parts/failure-details.js'
+import { FAILURES, type FailedAttempt } from '../parts/failed-attempt.js'
 import { JOB_SHAPE, type JobInfo } from '../parts/job-info.js'
 import { TENANT } from '../parts/tenant.js'
 import { boolean, count, integer, list, literal, nullable, object, optional, string } from '../shape.js'
@@ -86,16 +85,6 @@ export interface MessageInGroup {
   readonly mayChange: boolean
 }
 
-/** An attempt that has failed. */
-export interface FailedAttempt {
-  readonly attempt: number
-  readonly at: number
-  readonly clientId: string | null
-  /** The first 256 characters. */
-  readonly error: string
-  readonly details?: FailureDetails
-}
-
 /** The state of a message in a durable subscription. */
 export interface MessageInSubscription extends ClientOwner {
   readonly name: string
@@ -133,18 +122,7 @@ const IN_GROUP = object<MessageInGroup>({
   dueAt: optional(count('When it is retried, ms since 1970.')),
   error: optional(nullable(string('Why it failed last; null: that is not known any more, or you may not see it.'))),
   clientId: optional(nullable(string('Consumer that has it; null: you may not administer the topics of the group.'))),
-  failures: optional(
-    list(
-      object<FailedAttempt>({
-        attempt: count('How often the message had been delivered, this time included.'),
-        at: count('When it failed, ms since 1970.'),
-        clientId: nullable(string('Consumer that had it; null: you may not administer the topics of the group.')),
-        error: string('The first 256 characters of the error.'),
-        details: FAILURE_DETAILS,
-      }),
-      'Failed attempts, the oldest first, as far as the broker remembers them.',
-    ),
-  ),
+  failures: FAILURES,
   mayChange: boolean('Whether you may change the group and redrive its messages.'),
 })
 

@@ -2,18 +2,17 @@ import { JOB_KIND_BYTES_MAX, type JobTraits } from '../../job-topics.js'
 import { GROUP_ATTEMPTS_MAX, GROUP_PRIORITY_MAX } from '../../limits.js'
 import {
   JOB_AFTER_MAX,
-  JOB_ID_PATTERN,
   JOB_KEEP_MS_MAX,
   JOB_KEEP_MS_MIN,
   JOB_NAME_BYTES_MAX,
   JOB_WAIT_MS_MAX,
 } from '../../packets/job.js'
 import { TENANT_BYTES_MAX } from '../../tenants.js'
-import { digits, type Field, oneOf, refuse, text, wholeNumber } from '../field.js'
+import { digits, oneOf, text, wholeNumber } from '../field.js'
 import type { Fields, Operation } from '../operation.js'
 import { milliseconds } from '../parts/amount.js'
 import { GROUP_SETTINGS_FIELDS, groupName, queueName } from '../parts/group-fields.js'
-import { CHOICE_FIELDS, type JobChoice, type JobOwner } from '../parts/job-choice.js'
+import { CHOICE_FIELDS, type JobChoice, type JobOwner, jobIds, VALUE_LENGTH } from '../parts/job-choice.js'
 import { JOB_SHAPE, type JobInfo } from '../parts/job-info.js'
 import { CONTENT_FIELDS, type MessageContent } from '../parts/message-fields.js'
 import { DEDUPE_FIELDS, TOPIC_FIELDS } from '../parts/publish-fields.js'
@@ -70,21 +69,6 @@ const TRAIT_FIELDS: Fields<JobTraits> = {
   },
 }
 
-const after: Field<readonly string[]> = {
-  schema: {
-    type: 'array',
-    items: { type: 'string' },
-    maxItems: JOB_AFTER_MAX,
-    description: 'The ids of the jobs that must end first.',
-  },
-  parse: (value, name) =>
-    Array.isArray(value) &&
-    value.length <= JOB_AFTER_MAX &&
-    value.every((id) => typeof id === 'string' && JOB_ID_PATTERN.test(id))
-      ? value
-      : refuse(`${name} is not a list of at most ${JOB_AFTER_MAX} ids of jobs, each of 24 hexadecimal digits`),
-}
-
 export const addJob: Operation<AnyJob, AddedJob, CheckedJob> = {
   method: 'POST',
   path: '/v1/jobs',
@@ -105,7 +89,7 @@ export const addJob: Operation<AnyJob, AddedJob, CheckedJob> = {
       JOB_KEEP_MS_MAX,
       'Milliseconds that it is kept after its end: an hour by default, or as its queue says.',
     ),
-    after,
+    after: jobIds(JOB_AFTER_MAX, 'The ids of the jobs that must end first.'),
   },
   example: '{"queue": ..., "body": ...}',
   answer: {
@@ -118,7 +102,10 @@ export const addJob: Operation<AnyJob, AddedJob, CheckedJob> = {
   problems: [403, 404, 507],
 }
 
-export const getJob: Operation<JobChoice & { readonly waitMs?: number | undefined }, JobInfo> = {
+export const getJob: Operation<
+  JobChoice & { readonly waitMs?: number | undefined; readonly valueLength?: number | undefined },
+  JobInfo
+> = {
   method: 'GET',
   path: '/v1/jobs',
   right: 'user',
@@ -126,6 +113,7 @@ export const getJob: Operation<JobChoice & { readonly waitMs?: number | undefine
   input: {
     ...CHOICE_FIELDS,
     waitMs: digits(0, JOB_WAIT_MS_MAX, 'Milliseconds to wait for the end of the job. Then it is answered as it is.'),
+    valueLength: VALUE_LENGTH,
   },
   answer: { description: 'The job.', shape: JOB_SHAPE },
   problems: [403, 404],

@@ -1,7 +1,9 @@
+import { JOB_STATES } from '../../packets/job.js'
 import { digits, flag, oneOf, text, topicFilter, topicName, withDefault } from '../field.js'
 import type { Defaulted, Operation } from '../operation.js'
+import type { JobInfo } from '../parts/job-info.js'
 import { MESSAGE, type MessageJson } from '../parts/stored-message.js'
-import { count, list, nullable, object, optional, string } from '../shape.js'
+import { count, list, literal, nullable, object, optional, string } from '../shape.js'
 
 /** A page of stored messages of one topic. */
 export interface MessagePage {
@@ -80,7 +82,14 @@ export interface FoundMessage {
   readonly preview: string | null
   /** Size of the value. */
   readonly bytes: number
+  /** Set if the message is a job. */
+  readonly job?: FoundJob
+  /** The id of a job, if the message is its dead letter. */
+  readonly copyOf?: string
 }
+
+/** The job that a found message is. */
+export type FoundJob = Required<Pick<JobInfo, 'id' | 'state' | 'group' | 'queue' | 'kind' | 'name'>>
 
 /** The messages that one request has found, the newest first. */
 export interface SearchPage {
@@ -100,7 +109,8 @@ export const searchMessages: Operation<SearchInput, SearchPage, Defaulted<Search
   method: 'GET',
   path: '/v1/messages/search',
   right: 'user',
-  summary: 'Stored messages that contain a text, key or header, the newest first. Says how far it has searched.',
+  summary:
+    'Stored messages that contain a text, key or header, the newest first, and the jobs that have the text as their id or `unique` name. Says how far it has searched.',
   input: {
     topic: topicFilter('Only messages of the topics that match this filter; `#` by default.'),
     text: text(
@@ -114,13 +124,14 @@ export const searchMessages: Operation<SearchInput, SearchPage, Defaulted<Search
     key: text(TEXT_LENGTH_MAX, 'The whole key; bytes in base64.'),
     header: text(TEXT_LENGTH_MAX, 'A header, as `name` or `name=value`.'),
     offset: digits(0, Number.MAX_SAFE_INTEGER, 'The offset, if you do not know the topic.'),
-    delayed: flag('Whether to find only delayed messages that wait.'),
+    delayed: flag('Whether to find only delayed messages that wait. Jobs of queues are then left out.'),
     before: digits(0, Number.MAX_SAFE_INTEGER, 'Searches below this offset: `next` of the answer before.'),
     limit: withDefault(digits(1, 1000, 'Ends after this many messages.'), 50),
     timeoutMs: withDefault(digits(1, 20_000, 'Ends after this time.'), 2000),
   },
   answer: {
-    description: 'The messages that were found, in topics that you may read.',
+    description:
+      'The messages that were found, in topics that you may read. Jobs with the text as id or name come first, and a job comes before its dead letter. These do not count towards `limit`, and may come again on a later page.',
     shape: object<SearchPage>({
       items: list(
         object<FoundMessage>({
@@ -131,6 +142,20 @@ export const searchMessages: Operation<SearchInput, SearchPage, Defaulted<Search
           key: nullable(string('Text, or bytes in base64; null: none.')),
           preview: nullable(string('A part of the value, with the text that was found; null: the value is not text.')),
           bytes: count('Size of the value.'),
+          job: optional(
+            object<FoundJob>(
+              {
+                id: string(),
+                state: literal(JOB_STATES),
+                group: string(),
+                queue: nullable(string('Null: it is the job of another group.')),
+                kind: nullable(string()),
+                name: nullable(string('Its `unique` name.')),
+              },
+              'Present if the message is a job.',
+            ),
+          ),
+          copyOf: optional(string('The id of a job, if the message is its dead letter.')),
         }),
       ),
       since: optional(

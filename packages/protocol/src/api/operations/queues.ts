@@ -1,12 +1,21 @@
 import { JOB_KIND_BYTES_MAX } from '../../job-topics.js'
-import { JOB_STATES, type JobState } from '../../packets/job.js'
+import { JOB_NAME_BYTES_MAX, JOB_STATES, type JobState } from '../../packets/job.js'
 import { TENANT_BYTES_MAX } from '../../tenants.js'
-import { type Field, oneOf, refuse, required, text } from '../field.js'
+import { type Field, flag, oneOf, refuse, text, wholeNumber } from '../field.js'
 import { type Listing, PAGE_BY_NAME, PAGE_BY_OFFSET, page } from '../listing.js'
-import type { NoInput, Operation } from '../operation.js'
-import { CHOICE_FIELDS, type JobChoice, type JobOwner, OWNER_FIELDS } from '../parts/job-choice.js'
+import type { DryRunInput, NoInput, Operation } from '../operation.js'
+import { DRY_RUN } from '../parts/dry-run.js'
+import { ERROR_KIND_LENGTH_MAX } from '../parts/error-kind.js'
+import {
+  CHOICE_FIELDS,
+  type JobChoice,
+  type JobOwner,
+  jobIds,
+  OWNER_FIELDS,
+  VALUE_LENGTH,
+} from '../parts/job-choice.js'
 import { JOB_SHAPE, type JobInfo } from '../parts/job-info.js'
-import { boolean, count, literal, object, type Shape, string } from '../shape.js'
+import { boolean, count, literal, object, type Shape, type Shapes, string } from '../shape.js'
 
 /** The number of jobs in each state. */
 export type JobCounts = Readonly<Record<JobState, number>>
@@ -31,6 +40,8 @@ export interface QueueInfo {
   /** Number of its workers. */
   readonly workers: number
   readonly counts: JobCounts
+  /** Whether you may pause it, and change all its jobs. */
+  readonly mayChange: boolean
 }
 
 export const listQueues: Listing<NoInput, QueueInfo> = {
@@ -48,17 +59,27 @@ export const listQueues: Listing<NoInput, QueueInfo> = {
         isPaused: boolean('Whether its workers get no jobs, also if one of them has asked for the pause.'),
         workers: count('Workers that are connected. One over HTTP counts while it waits or has jobs.'),
         counts: COUNTS,
+        mayChange: boolean('Whether you may pause it, and change all its jobs.'),
       }),
     ),
   },
 }
 
-export const countJobs: Operation<JobOwner, JobCounts> = {
+/** Names the children of a job, in place of a queue or a group. */
+export interface JobParent {
+  /** The id of the job. */
+  readonly parent?: string | undefined
+}
+
+const parent = text(JOB_NAME_BYTES_MAX, 'In place of `queue`: the id of a job. Its children are meant.')
+
+export const countJobs: Operation<JobOwner & JobParent, JobCounts> = {
   method: 'GET',
   path: '/v1/jobs/counts',
   right: 'user',
-  summary: 'The exact number of jobs in each state, of a queue or a group that the user may read or add to.',
-  input: OWNER_FIELDS,
+  summary:
+    'The exact number of jobs in each state, of a queue or a group that the user may read or add to, or of the children of a job.',
+  input: { ...OWNER_FIELDS, parent },
   answer: { description: 'The counts. A queue that does not exist has no jobs.', shape: COUNTS },
   problems: [403, 404],
 }
@@ -69,6 +90,8 @@ export interface JobQuery extends JobOwner {
   readonly states?: readonly JobState[] | undefined
   readonly kind?: string | undefined
   readonly tenant?: string | undefined
+  /** Text in the job's error, in upper or lower case, or the `kind` of a cause of dead letters. */
+  readonly error?: string | undefined
 }
 
 const states: Field<readonly JobState[]> = {
@@ -81,21 +104,47 @@ const states: Field<readonly JobState[]> = {
   },
 }
 
+const errorText = text(
+  ERROR_KIND_LENGTH_MAX,
+  'Only jobs with this text in their error, in upper or lower case, or with this `kind` of `GET /v1/groups/dead/causes`.',
+)
+
+/** Every error has the empty text, so a change would take more jobs than its caller means. */
+const error: Field<string> = {
+  ...errorText,
+  parse: (value, name) =>
+    errorText.parse(value, name) || refuse(`${name} is empty; give a part of the error, or leave it out`),
+}
+
 const QUERY_FIELDS = {
   ...OWNER_FIELDS,
   states,
   kind: text(JOB_KIND_BYTES_MAX, 'Only jobs of this kind.'),
   tenant: text(TENANT_BYTES_MAX, 'Only jobs of this tenant.'),
+  error,
 }
 
-export const listJobs: Listing<JobQuery & { readonly order?: 'oldest' | 'newest' | undefined }, JobInfo, number> = {
+/** The jobs of a list, and how they are shown. */
+export interface JobListing extends JobQuery, JobParent {
+  readonly order?: 'oldest' | 'newest' | undefined
+  /** Longer values and results are cut to this many characters. */
+  readonly valueLength?: number | undefined
+}
+
+export const listJobs: Listing<JobListing, JobInfo, number> = {
   method: 'GET',
   path: '/v1/jobs/list',
   right: 'user',
-  summary: 'The jobs of a queue or a group that the user has added or may read.',
+  summary: 'The jobs of a queue or a group, or the children of a job, that the user has added or may read.',
   input: {
     ...QUERY_FIELDS,
-    order: oneOf(['oldest', 'newest'], 'Which come first, by when they were added.', 'oldest'),
+    parent,
+    order: oneOf(
+      ['oldest', 'newest'],
+      'Which come first, by when they were added. Children always come by state, the open ones first.',
+      'oldest',
+    ),
+    valueLength: VALUE_LENGTH,
     ...PAGE_BY_OFFSET,
   },
   answer: { description: 'A page of jobs. It may be short or empty although more follow.', shape: page(JOB_SHAPE) },
@@ -124,17 +173,60 @@ export const runJob: JobChange = jobChange('/v1/jobs/run', 'Ends the wait of a d
 
 export const removeJob: JobChange = jobChange('/v1/jobs/remove', 'Removes a job that is not running, with its result.')
 
-export const removeJobs: Operation<JobQuery & { readonly states: readonly JobState[] }, { readonly removed: number }> =
-  {
+/** Most ids in one request. */
+const IDS_MAX = 1000
+
+/** The jobs that a change is for. They meet all conditions. */
+export interface JobsToChange extends JobQuery, DryRunInput {
+  readonly ids?: readonly string[] | undefined
+  /** The `before` of a dry run. Jobs that were added after it are left alone. */
+  readonly before?: number | undefined
+}
+
+/** How many jobs a change has affected, or would affect. */
+export type JobsChanged<Count extends string> = { readonly [_ in Count]: number } & {
+  /** The jobs that were added below this offset were looked at. */
+  readonly before: number
+  readonly dryRun?: true
+}
+
+const CHANGED = {
+  before: count('Pass that of a dry run to the change, to leave out jobs that were added since.'),
+  dryRun: DRY_RUN,
+}
+
+function bulkChange<Answer>(path: string, summary: string, shapes: Shapes<Answer>) {
+  return {
     method: 'PUT',
-    path: '/v1/jobs/remove-all',
+    path,
     right: 'user',
-    summary: 'Removes the jobs in some states that the user has added or may administer. Running jobs stay.',
-    input: { ...QUERY_FIELDS, states: required(states) },
-    example: '{"queue": ..., "states": ["done", "dead"]}',
-    answer: {
-      description: 'The removal is safe.',
-      shape: object<{ readonly removed: number }>({ removed: count('Number of removed jobs.') }),
+    summary: `${summary} It skips jobs in other states, and those that the user has not added and may not administer.`,
+    input: {
+      ...QUERY_FIELDS,
+      ids: jobIds(IDS_MAX, 'Only the jobs with these ids.'),
+      before: wholeNumber(0, Number.MAX_SAFE_INTEGER, 'Only jobs that were added below this offset.'),
+      dryRun: flag('Whether to say only how many jobs there are, and change nothing.'),
     },
+    example: '{"queue": ..., "states": ["dead"], "kind": ...}',
+    answer: { description: 'How many there are. The change is safe.', shape: object<Answer>(shapes) },
     problems: [403, 404, 507],
-  }
+  } as const
+}
+
+export const retryJobs: Operation<JobsToChange, JobsChanged<'retried'>> = bulkChange<JobsChanged<'retried'>>(
+  '/v1/jobs/retry-all',
+  'Opens the dead jobs that match again, with all their attempts.',
+  { retried: count('Jobs that are open again, or would be.'), ...CHANGED },
+)
+
+export const runJobs: Operation<JobsToChange, JobsChanged<'hurried'>> = bulkChange<JobsChanged<'hurried'>>(
+  '/v1/jobs/run-all',
+  'Ends the wait of the delayed and retrying jobs that match.',
+  { hurried: count('Jobs whose wait has ended, or would end.'), ...CHANGED },
+)
+
+export const removeJobs: Operation<JobsToChange, JobsChanged<'removed'>> = bulkChange<JobsChanged<'removed'>>(
+  '/v1/jobs/remove-all',
+  'Removes the jobs that match, with their results. It needs `states` or `ids`. Running jobs stay.',
+  { removed: count('Jobs that are removed, or would be.'), ...CHANGED },
+)

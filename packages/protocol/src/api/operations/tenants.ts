@@ -1,10 +1,10 @@
 import { GROUP_IN_WORK_MAX } from '../../limits.js'
 import { TENANTS_LISTED_MAX, type TenantChange, type TenantInfo } from '../../tenants.js'
-import { digits, type Field, oneOf, required, text, wholeNumber, withDefault } from '../field.js'
+import { digits, type Field, flag, oneOf, required, text, wholeNumber, withDefault } from '../field.js'
 import type { Defaulted, Operation } from '../operation.js'
 import { ONE_GROUP, RATE_FIELD } from '../parts/group-fields.js'
 import { TENANT } from '../parts/tenant.js'
-import { list, object } from '../shape.js'
+import { count, list, object } from '../shape.js'
 
 /** A key may be longer than the name of its tenant. */
 const NAME_LENGTH_MAX = 65_535
@@ -14,14 +14,18 @@ const TENANTS_LISTED = 100
 interface TenantsInput {
   readonly name: string
   readonly tenant?: string | undefined
+  readonly contains?: string | undefined
+  readonly paused?: boolean | undefined
   readonly limit?: number | undefined
 }
 
-export const listTenants: Operation<
-  TenantsInput,
-  { readonly items: readonly TenantInfo[] },
-  Defaulted<TenantsInput, 'limit'>
-> = {
+interface TenantPage {
+  readonly items: readonly TenantInfo[]
+  /** Number of all tenants that match. */
+  readonly total: number
+}
+
+export const listTenants: Operation<TenantsInput, TenantPage, Defaulted<TenantsInput, 'limit'>> = {
   method: 'GET',
   path: '/v1/groups/tenants',
   right: 'subscribe',
@@ -29,11 +33,16 @@ export const listTenants: Operation<
   input: {
     name: ONE_GROUP,
     tenant: text(NAME_LENGTH_MAX, 'Only this tenant, also if it has no messages.'),
+    contains: text(NAME_LENGTH_MAX, 'Only tenants with this text in their name, in upper or lower case.'),
+    paused: flag('Whether to list only tenants that an operator or a consumer has paused.'),
     limit: withDefault(digits(1, TENANTS_LISTED_MAX, 'The most tenants.'), TENANTS_LISTED),
   },
   answer: {
     description: 'Those with the most messages first.',
-    shape: object<{ readonly items: readonly TenantInfo[] }>({ items: list(TENANT) }),
+    shape: object<TenantPage>({
+      items: list(TENANT),
+      total: count('Number of all tenants that match, also beyond `limit`.'),
+    }),
   },
   problems: [403, 404],
 }

@@ -1,5 +1,5 @@
-import { JOB_NAME_BYTES_MAX } from '../../packets/job.js'
-import { text } from '../field.js'
+import { JOB_ID_PATTERN, JOB_NAME_BYTES_MAX } from '../../packets/job.js'
+import { digits, type Field, refuse, text } from '../field.js'
 import type { Fields } from '../operation.js'
 import { groupName, queueName } from './group-fields.js'
 
@@ -30,3 +30,23 @@ export const CHOICE_FIELDS: Fields<JobChoice> = {
   group: OWNER_FIELDS.group,
   name: text(JOB_NAME_BYTES_MAX, 'In place of `id`: the newest job of the queue or group with this `unique` name.'),
 }
+
+/** A list of ids of jobs. */
+export function jobIds(countMax: number, description: string): Field<readonly string[]> {
+  return {
+    schema: { type: 'array', items: { type: 'string' }, maxItems: countMax, description },
+    parse: (value, name) =>
+      Array.isArray(value) &&
+      value.length <= countMax &&
+      value.every((id) => typeof id === 'string' && JOB_ID_PATTERN.test(id))
+        ? value
+        : refuse(`${name} is not a list of at most ${countMax} ids of jobs, each of 24 hexadecimal digits`),
+  }
+}
+
+/** The field that shortens the values and results of jobs. */
+export const VALUE_LENGTH: Field<number> = digits(
+  1,
+  Number.MAX_SAFE_INTEGER,
+  'Longer values and results are cut to this many characters.',
+)

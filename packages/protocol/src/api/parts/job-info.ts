@@ -1,5 +1,6 @@
 import { JOB_STATES, type JobState } from '../../packets/job.js'
-import { count, integer, literal, nullable, object, optional, type Shape, string } from '../shape.js'
+import { boolean, count, integer, literal, nullable, object, optional, type Shape, string } from '../shape.js'
+import { FAILURES, type FailedAttempt } from './failed-attempt.js'
 import { MESSAGE_SHAPES, type MessageJson } from './stored-message.js'
 
 /** A job as the admin API shows it. The children of a job and the history of a message lack the optional fields. */
@@ -44,6 +45,18 @@ export interface JobInfo {
   readonly worker?: string | null
   /** What its handler has last reported, in any state. */
   readonly lastProgress?: unknown
+  /** Only if `valueLength` has cut the value: the characters of the whole as text. `value` is then its beginning. */
+  readonly length?: number
+  /** The same for `result`. */
+  readonly resultLength?: number
+  /** Of the running attempt so far, or of the last attempt of a job that is done or dead; otherwise null. */
+  readonly durationMs?: number | null
+  /** Who has cancelled it; null if nobody has, or you may not administer the job. */
+  readonly cancelledBy?: string | null
+  /** Whether you may retry, run, cancel and remove it. */
+  readonly mayChange?: boolean
+  /** The oldest first, as far as the broker remembers them. Missing in a list. */
+  readonly failures?: readonly FailedAttempt[]
 }
 
 /** The shape of {@link JobInfo}. */
@@ -75,4 +88,18 @@ export const JOB_SHAPE: Shape<JobInfo> = object<JobInfo>({
   begunAt: optional(nullable(count('When its running or last attempt began, ms since 1970.'))),
   worker: optional(nullable(string("The client id of that attempt's worker, if you may administer the job."))),
   lastProgress: optional<unknown>({ schema: { description: 'What its handler has last reported, in any state.' } }),
+  length: MESSAGE_SHAPES.length,
+  resultLength: optional(count('The same for `result`.')),
+  durationMs: optional(
+    nullable(
+      count('Milliseconds of the running attempt so far, or of the last attempt of a job that is done or dead.'),
+    ),
+  ),
+  cancelledBy: optional(
+    nullable(
+      string('The user or client that has cancelled it; null if nobody has, or you may not administer the job.'),
+    ),
+  ),
+  mayChange: optional(boolean('Whether you may retry, run, cancel and remove it.')),
+  failures: FAILURES,
 })

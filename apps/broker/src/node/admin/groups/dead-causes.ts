@@ -8,6 +8,7 @@ import { LongWork } from '../long-work.js'
 import type { Requester } from '../requester.js'
 import { DeadLetters } from './dead-messages.js'
 import { groupOf } from './group-lookup.js'
+import { withJobId } from './message-lists.js'
 
 /** Number of dead letters that are taken from the engine at a time. */
 const READ_AT_ONCE = 1000
@@ -54,7 +55,7 @@ export function deadCauses(broker: Broker): Handlers['getDeadCauses'] {
       const messages: DeadLetterInfo[] = []
       for (const message of first.slice(0, LISTED_MAX / frequent.length)) {
         const { details: _, ...letter } = (await letters.read(message)).letter
-        messages.push(letter)
+        messages.push(withJobId(broker, name, letter))
       }
       hold(JSON.stringify(messages).length)
       causes.push({ ...tally, topics: [...topics], messages })

@@ -4,6 +4,7 @@ import { type GroupInfo, type MissingGroup, refuse } from '@gomq/protocol/api/in
 import { isOfQueue, queueTopics } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { GroupHistories } from '../../../measuring/group-histories.js'
+import { givenBy } from '../given-by.js'
 import type { Handlers } from '../handler.js'
 import { jobsReviewed } from '../jobs-reviewed.js'
 import { LagCounter } from '../lag-counter.js'
@@ -72,19 +73,21 @@ export function groupHandlers(
       return groupJson(groupOf(broker, name), new LagCounter(broker), requester)
     },
 
-    deleteGroup: async ({ name }, { requester, memory }) => {
+    deleteGroup: async ({ name }, caller) => {
+      const { requester, memory } = caller
       const removed = await groupJson(managedGroupOf(broker, name, requester), new LagCounter(broker), requester)
       await storedChange(
         broker,
         memory,
         (_: undefined) => ({ answer: removed }),
-        ({ groups }, nowMs, reply) => groups.remove(name, nowMs, reply),
+        ({ groups }, nowMs, reply) => groups.remove(name, nowMs, givenBy(caller, reply)),
       )
       histories.forget(name)
       return removed
     },
 
-    seekGroup: async ({ name, to, dryRun }, { requester, memory }) => {
+    seekGroup: async ({ name, to, dryRun }, caller) => {
+      const { requester, memory } = caller
       managedGroupOf(broker, name, requester)
       if (isOfQueue(name)) refuse('a queue has no position to move; retry or remove its jobs')
       const movedTo = memory?.progress as Offset | undefined
@@ -96,7 +99,7 @@ export function groupHandlers(
           broker,
           memory,
           (_: undefined) => ({ progress: position }),
-          ({ groups }, nowMs, reply) => groups.seek(name, position, nowMs, reply),
+          ({ groups }, nowMs, reply) => groups.seek(name, position, nowMs, givenBy(caller, reply)),
         )
       }
       const places = groupOf(broker, name).places.map((place) => ({ ...place, position }))

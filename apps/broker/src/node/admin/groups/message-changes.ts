@@ -2,6 +2,7 @@ import type { Offset } from '@gomq/protocol'
 import type { MessageSelection } from '@gomq/protocol/api/internal'
 import { immediate } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
+import { givenBy } from '../given-by.js'
 import type { Caller, Handlers } from '../handler.js'
 import { LagCounter } from '../lag-counter.js'
 import { StoredBatches } from '../messages/stored-batches.js'
@@ -37,9 +38,10 @@ export function messageChangeHandlers(
   const change = async (
     command: keyof typeof FINDERS,
     { name, offsets, dryRun }: MessageSelection,
-    { requester, memory }: Caller,
+    caller: Caller,
     choose = async (found: readonly Offset[]) => found,
   ): Promise<Progress> => {
+    const { requester, memory } = caller
     managedGroupOf(broker, name, requester)
     const batches = new StoredBatches(broker)
     // No message is changed twice, even if it is redriven and dies again meanwhile. Its offset is then below `from`.
@@ -60,7 +62,7 @@ export function messageChangeHandlers(
       const outcome = dryRun
         ? after(chosen.length)
         : await storedChange(broker, memory, after, ({ groups }, nowMs, reply) =>
-            groups[command](name, chosen, nowMs, reply),
+            groups[command](name, chosen, nowMs, givenBy(caller, reply)),
           )
       progress = outcome.progress
     }
@@ -97,7 +99,8 @@ export function messageChangeHandlers(
         broker,
         caller.memory,
         (cancelled: number) => ({ answer: answer(input, { cancelled, ...(unsupported && { unsupported }) }) }),
-        ({ groups }, _, reply) => groups.cancelUnbegun(name, offsets, Object.assign(reply, { handleUnsupported })),
+        ({ groups }, _, reply) =>
+          groups.cancelUnbegun(name, offsets, Object.assign(givenBy(caller, reply), { handleUnsupported })),
       )
       return outcome.answer
     },
@@ -113,7 +116,7 @@ export function messageChangeHandlers(
         broker,
         caller.memory,
         (_: undefined) => ({ answer: purged }),
-        ({ groups }, nowMs, reply) => groups.purge(input.name, nowMs, reply),
+        ({ groups }, nowMs, reply) => groups.purge(input.name, nowMs, givenBy(caller, reply)),
       )
       return purged
     },

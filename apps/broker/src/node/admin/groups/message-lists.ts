@@ -1,9 +1,10 @@
 import { checkReadsGroup, maySeeConsumers, maySeeMessage } from '@gomq/engine/internal'
 import type { Offset } from '@gomq/protocol'
-import type { CheckedPage } from '@gomq/protocol/api/internal'
+import type { CheckedPage, MessagePlace } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import type { Caller, Handlers } from '../handler.js'
 import { answerPage, placeOfOffset } from '../listing-page.js'
+import { jobIdAt } from '../messages/job-address.js'
 import { textOrBase64 } from '../messages/message-json.js'
 import { StoredBatches } from '../messages/stored-batches.js'
 import { recordAt, storedRecords } from '../messages/stored-records.js'
@@ -16,12 +17,14 @@ export function messageListHandlers(
   broker: Broker,
 ): Pick<Handlers, 'listInProgress' | 'listWaiting' | 'listDeadLetters'> {
   const list =
-    <Entry extends { readonly offset: number }>(
+    <Entry extends MessagePlace>(
       find: (name: string, from: number, countMax: number, requester: Requester) => Promise<Entry[]>,
     ) =>
     ({ name, after = -1, limit }: { readonly name: string } & CheckedPage<number>, { requester, hold }: Caller) => {
       checkReadsGroup(requester, groupOf(broker, name, requester))
-      return answerPage<Entry>(limit, hold, placeOfOffset, (countMax) => find(name, after + 1, countMax, requester))
+      return answerPage<Entry>(limit, hold, placeOfOffset, async (countMax) =>
+        (await find(name, after + 1, countMax, requester)).map((entry) => withJobId(broker, name, entry)),
+      )
     }
   return {
     listInProgress: list((name, from, countMax, requester) => {
@@ -53,6 +56,11 @@ export function messageListHandlers(
       return eachOf(broker.listing.deadOf(name, from, countMax), (message) => letters.describe(message))
     }),
   }
+}
+
+/** Adds the id of a job to the entry, unless the requester may not see its topic. */
+export function withJobId<Entry extends MessagePlace>(broker: Broker, group: string, entry: Entry): Entry {
+  return entry.topic === null ? entry : { ...entry, ...jobIdAt(broker, entry.offset, group) }
 }
 
 /** Describes the messages one by one, so that a batch shared by neighbouring messages is read only once. */

@@ -10,10 +10,19 @@ import { groupOf, managedGroupOf } from './group-lookup.js'
 /** The operations on the tenants of a group. */
 export function tenantHandlers(broker: Broker): Pick<Handlers, 'listTenants' | 'setTenant'> {
   return {
-    listTenants: async ({ name, tenant, limit }, { requester }) => {
+    listTenants: async ({ name, tenant, contains = '', paused, limit }, { requester }) => {
       // The name of a tenant is a part of its messages.
       checkReadsGroup(requester, groupOf(broker, name, requester))
-      return { items: await tenantsOf(broker, name, tenant, limit) }
+      const part = contains.toLowerCase()
+      return commandAnswer(broker, ({ groups }, _nowMs, then) =>
+        groups.tenants.list(
+          name,
+          tenant,
+          limit,
+          (items, total) => then({ items, total }),
+          (each) => (!paused || each.isPaused || each.pausedUntil !== null) && each.name.toLowerCase().includes(part),
+        ),
+      )
     },
 
     setTenant: async ({ name, tenant, ...change }, { requester, memory }) => {

@@ -1,5 +1,6 @@
 import { GomqError, type Offset, topicOf } from '@gomq/protocol'
 import { type Fields, required, topicName, wholeNumber } from '@gomq/protocol/api/internal'
+import { JOB_HEADER } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { parseBody } from '../request-body.js'
 import type { Requester } from '../requester.js'
@@ -15,7 +16,8 @@ export const COPY_FIELDS: Fields<{ topic: string; fromTopic: string; fromOffset:
 }
 
 /**
- * Reads a stored message, and returns the request that publishes its value, key and headers again.
+ * Reads a stored message, and returns the request that publishes its value, key and headers again. The copy of a job
+ * is no job, so it does not get the id.
  * @throws GomqError INVALID_ARGUMENT, INVALID_TOPIC, NOT_AUTHORIZED, or OFFSET_OUT_OF_RANGE if the message is gone
  */
 export async function parseCopy(given: unknown, broker: Broker, requester: Requester): Promise<PublishRequest> {
@@ -32,6 +34,8 @@ export async function parseCopy(given: unknown, broker: Broker, requester: Reque
       'OFFSET_OUT_OF_RANGE',
       `${fromTopic} has no stored message at offset ${offset}; it may have been removed`,
     )
-  const { key, value, headers } = record
+  const { key, value } = record
+  const others = Object.entries(record.headers ?? {}).filter(([name]) => name !== JOB_HEADER)
+  const headers = others.length === 0 ? null : Object.fromEntries(others)
   return { topic, qos: 1, retain: false, ttlMs: 0, delay: undefined, messages: [{ key, value, headers }] }
 }

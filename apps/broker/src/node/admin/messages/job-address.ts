@@ -1,5 +1,6 @@
 import { type JobChoice, type JobOwner, refuse } from '@gomq/protocol/api/internal'
 import { groupOfQueue, type JobreqPacket } from '@gomq/protocol/internal'
+import type { Broker } from '../../../broker.js'
 
 /**
  * The group that a request names, as a queue or as itself.
@@ -17,4 +18,10 @@ export function addressOf({ id, name, ...owner }: JobChoice): Pick<JobreqPacket,
   if (id === undefined ? !hasOwner || name === undefined : name !== undefined)
     refuse('name the job either by id, or by group and name, or by queue and name')
   return { group: hasOwner ? groupNamedBy(owner) : '', id: id ?? null, name: name ?? null }
+}
+
+/** The field `jobId` of a listed message, if that is a job. @param group  only a job of this group counts */
+export function jobIdAt({ listing }: Broker, offset: number, group?: string): { readonly jobId?: string } {
+  const job = listing.jobAt(offset)
+  return job !== undefined && (group ?? job.group) === job.group ? { jobId: job.id } : {}
 }

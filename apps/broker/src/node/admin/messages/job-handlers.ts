@@ -1,9 +1,9 @@
 import { randomBytes, randomInt } from 'node:crypto'
 import type { Commands } from '@gomq/engine'
+import type { JobDetails } from '@gomq/engine/internal'
 import { GomqError, RECORD_HEADERS_MAX } from '@gomq/protocol'
-import { type JobChoice, type JobInfo, refuse } from '@gomq/protocol/api/internal'
+import { type FailedAttempt, type JobChoice, type JobInfo, refuse } from '@gomq/protocol/api/internal'
 import {
-  type DescribedJob,
   isOfQueue,
   JOB_HEADER,
   JOB_KEEP_MS_DEFAULT,
@@ -15,11 +15,13 @@ import {
 import type { Broker } from '../../../broker.js'
 import { HTTP } from '../../../measuring/client-measures.js'
 import { commandAnswer } from '../command-answer.js'
+import { givenBy } from '../given-by.js'
 import type { Handlers } from '../handler.js'
 import type { Requester } from '../requester.js'
 import { storedChange } from '../stored-change.js'
+import { failureJson } from './failure-json.js'
 import { addressOf, groupNamedBy } from './job-address.js'
-import { jobDetailsJson, jobJson } from './job-json.js'
+import { jobJson, wholeJobJson, withShortValues } from './job-json.js'
 import { checkPublisher, markPublisher, publishRequestOf, toBatch } from './publish-request.js'
 
 type Question = Parameters<Commands['jobs']['ask']>[1]
@@ -72,21 +74,26 @@ export function jobHandlers(
       broker.clientMeasures?.trafficOf(HTTP).handlePublished(batch)
       return answer
     },
-    getJob: async ({ waitMs = 0, ...choice }, { requester, hold, whenGone }) => {
+    getJob: async ({ waitMs = 0, valueLength, ...choice }, { requester, hold, whenGone }) => {
       const asking = ask(broker, requester, choice, { action: 'result', waitMs })
       const [job] = await (whenGone === undefined ? asking : Promise.race([asking, whenGone()]))
       // The user may have been removed during the wait.
       requester.askAgain()
-      const described = await describe(broker, requester, job!.id)
+      const described = await describeJob(broker, requester, job!.id)
       hold((job!.result?.byteLength ?? 0) + (described?.message?.byteLength ?? 0))
-      return { ...jobJson(job!), ...(described && jobDetailsJson(described)) }
+      const whole = described && {
+        ...wholeJobJson(described, broker.nowMs()),
+        failures: failuresOf(broker, requester, job!),
+      }
+      return withShortValues(whole ?? jobJson(job!), valueLength)
     },
-    cancelJob: async (choice, { requester, memory }) => {
+    cancelJob: async (choice, caller) => {
+      const { requester, memory } = caller
       const { answer } = await storedChange(
         broker,
         memory,
         (isCancelled: boolean) => ({ answer: { isCancelled } }),
-        ({ jobs }, _, reply) => jobs.cancel(requester, addressOf(choice), reply),
+        ({ jobs }, _, reply) => jobs.cancel(requester, addressOf(choice), givenBy(caller, reply)),
       )
       return answer
     },
@@ -127,11 +134,11 @@ function ask(
   return commandAnswer(broker, ({ jobs }, nowMs, then) => jobs.ask(requester, question, nowMs, then))
 }
 
-/** Undefined: the job has just been forgotten, or its message is damaged. Its state and result are known even so. */
-async function describe(broker: Broker, requester: Requester, id: string): Promise<DescribedJob | undefined> {
+/** Undefined: the job has just been forgotten, or its message is damaged. @throws GomqError NOT_AUTHORIZED */
+export async function describeJob(broker: Broker, requester: Requester, id: string): Promise<JobDetails | undefined> {
   try {
     return await broker.whileServing(
-      commandAnswer<DescribedJob>(broker, ({ jobQueries }, _, then) =>
+      commandAnswer<JobDetails>(broker, ({ jobQueries }, _, then) =>
         jobQueries!.get(requester, addressOf({ id }), then),
       ),
     )
@@ -139,6 +146,12 @@ async function describe(broker: Broker, requester: Requester, id: string): Promi
     if (['NO_SUCH_JOB', 'CORRUPT_BATCH'].includes(GomqError.from(error).code)) return undefined
     throw error
   }
+}
+
+/** A user who has only added the job sees its errors, but not the workers and their stacks. */
+function failuresOf({ listing }: Broker, requester: Requester, { group, topic, offset }: ListedJob): FailedAttempt[] {
+  const seesClients = requester.isMonitor || requester.mayManage([topic])
+  return listing.failedOf(group, offset).map((failed) => failureJson(failed, seesClients, requester.maySee(topic)))
 }
 
 /** The topic of a new job. @throws GomqError INVALID_ARGUMENT */

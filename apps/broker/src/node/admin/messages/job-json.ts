@@ -1,7 +1,8 @@
+import type { JobDetails } from '@gomq/engine/internal'
 import { jsonOf, unpackValue } from '@gomq/protocol'
 import type { JobInfo } from '@gomq/protocol/api/internal'
-import { type DescribedJob, JOB_HEADER, jobTraitsOf, type ListedJob, queueOf } from '@gomq/protocol/internal'
-import { messageJson } from './message-json.js'
+import { JOB_HEADER, jobTraitsOf, type ListedJob, queueOf } from '@gomq/protocol/internal'
+import { messageJson, withShortValue } from './message-json.js'
 import { storedRecords } from './stored-records.js'
 
 /** A job without its optional fields. */
@@ -14,13 +15,28 @@ export function jobJson({ atMs, version: _, progress, result, ...rest }: ListedJ
   }
 }
 
-/** The optional fields of a job. */
-export function jobDetailsJson({ job, name, begunMs, worker, message }: DescribedJob): Partial<JobInfo> {
+/** A job with its optional fields, but without its failed attempts. */
+export function wholeJobJson(details: JobDetails, nowMs: number): JobInfo {
+  const { job, name, begunMs, worker, message, cancelledBy, mayChange } = details
   const { kind = null, tenant = null, priority = 0 } = jobTraitsOf(job.topic)
+  const endMs = job.state === 'inWork' ? nowMs : job.state === 'done' || job.state === 'dead' ? job.atMs : null
+  const durationMs = begunMs === null || endMs === null ? null : Math.max(0, Math.floor(endMs - begunMs))
   return {
-    ...{ queue: queueOf(job.group) ?? null, kind, tenant, priority, name },
+    ...{ ...jobJson(job), queue: queueOf(job.group) ?? null, kind, tenant, priority, name },
     ...(message !== null && contentJson(message)),
-    ...{ begunAt: begunMs, worker, lastProgress: valueJson(job.progress) },
+    ...{ begunAt: begunMs, durationMs, worker, lastProgress: valueJson(job.progress), cancelledBy, mayChange },
+  }
+}
+
+/** Cuts the value and the result of a job to `lengthMax` characters; undefined: they stay whole. */
+export function withShortValues(job: JobInfo, lengthMax: number | undefined): JobInfo {
+  if (lengthMax === undefined) return job
+  const { value, encoding } = job
+  const result = job.result === null ? undefined : withShortValue({ value: job.result, encoding: 'json' }, lengthMax)
+  return {
+    ...job,
+    ...(encoding !== undefined && value !== null && withShortValue({ value, encoding }, lengthMax)),
+    ...(result?.length !== undefined && { result: result.value, resultLength: result.length }),
   }
 }
 

@@ -41,7 +41,10 @@ export function messageJson(batch: Uint8Array, records: DeliveredRecords, index:
 }
 
 /** Truncates the message's value to `lengthMax` characters. */
-export function withShortValue(message: MessageJson, lengthMax: number): MessageJson {
+export function withShortValue<Message extends Pick<MessageJson, 'value' | 'encoding'>>(
+  message: Message,
+  lengthMax: number,
+): Message & Pick<MessageJson, 'length'> {
   const { value, encoding } = message
   const text = encoding === 'json' ? JSON.stringify(value) : String(value)
   return text.length <= lengthMax ? message : { ...message, value: text.slice(0, lengthMax), length: text.length }

@@ -2,7 +2,6 @@ import { performance } from 'node:perf_hooks'
 import {
   appendTimeMsOf,
   baseOffsetOf,
-  CONTENT_TYPE_HEADER,
   DELAYED_PREFIX,
   type DecodedRecord,
   deadLetterTopicOf,
@@ -10,20 +9,19 @@ import {
   GomqError,
   isDelayed,
   isExpired,
-  jsonOf,
-  MSGPACK_CONTENT_TYPE,
   type Offset,
   topicMatches,
   topicOf,
   topicOfDelayed,
-  unpackValue,
 } from '@gomq/protocol'
 import type { FoundMessage } from '@gomq/protocol/api/internal'
 import { QUEUES_PREFIX, queueOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'
+import { jobOfLetter, withJobs } from './found-jobs.js'
 import { textOrBase64 } from './message-json.js'
+import { decoded, previewOf, searchedText } from './searched-text.js'
 import { storedRecords } from './stored-records.js'
 import { TextPattern } from './text-pattern.js'
 
@@ -39,11 +37,6 @@ const PART_OFFSETS = 64
 const PART_OFFSETS_MAX = 1_000_000
 /** Records between two checks of the clock. */
 const RECORDS_PER_LOOK = 16
-/** Bytes of a value that are searched. Limits the time for one message. */
-export const SEARCHED_BYTES_MAX: number = 1024 * 1024
-const PREVIEW_LENGTH = 200
-/** Number of characters in a preview before the text that was found. */
-const PREVIEW_LEAD = 40
 
 /** What to look for. A message must match all given fields. */
 interface SearchRequest {
@@ -82,7 +75,14 @@ export function messageSearch(broker: Broker): Handlers['searchMessages'] {
   return async ({ topic = '#', delayed = false, ...query }, { requester, hold }) => {
     hold(query.limit * FOUND_BYTES)
     const mayRead = (name: string) => requester.mayRead(name)
-    const { items, next } = await search.run({ ...query, topic, isDelayed: delayed, mayRead })
+    const { items: found, next } = await search.run({ ...query, topic, isDelayed: delayed, mayRead })
+    const { text, match, before, key, header, offset } = query
+    // Another condition may be one that the job itself does not meet.
+    const isByText = text !== undefined && !delayed && (key ?? header ?? offset) === undefined
+    const items = await withJobs(broker, requester, found, {
+      name: isByText && before === undefined && match !== 'part' ? text : undefined,
+      mayAdd: (name) => isByText && isSearched(topic, name),
+    })
     return next === undefined ? { items } : { items, since: broker.timeBefore(next as Offset), next }
   }
 }
@@ -195,8 +195,7 @@ class LogPart {
       const isOfDelayed = stored.startsWith(DELAYED_PREFIX)
       const topic = isOfDelayed ? topicOfDelayed(stored) : stored
       const isOfKind = isOfDelayed || !(isOnlyDelayed || stored.startsWith(RESULTS_PREFIX))
-      isWanted =
-        isOfKind && (topicMatches(filter, topic) || (filter === '#' && hasJobsOfQueue(topic))) && mayRead(topic)
+      isWanted = isOfKind && (isOnlyDelayed ? topicMatches : isSearched)(filter, topic) && mayRead(topic)
       this.#wanted.set(stored, isWanted)
     }
     return isWanted
@@ -223,7 +222,17 @@ class LogPart {
       if (preview === undefined) continue
       const key = record!.key === null ? null : textOrBase64(record!.key)
       const bytes = record!.value.byteLength
-      found.push({ topic, offset, storedAt: appendTimeMsOf(batch), deliverAt, key, preview, bytes })
+      const copyOf = jobOfLetter(this.#broker, this.#request, record!, offset)
+      found.push({
+        topic,
+        offset,
+        storedAt: appendTimeMsOf(batch),
+        deliverAt,
+        key,
+        preview,
+        bytes,
+        ...(copyOf && { copyOf }),
+      })
     }
   }
 
@@ -238,36 +247,12 @@ class LogPart {
     const has = (asWhole: boolean) => labelsOf(record).some((label) => this.#pattern.indexIn(label, asWhole) >= 0)
     if (at < 0 && !has(isWhole)) return undefined
     if (match === 'part' && (this.#pattern.indexIn(value, true) >= 0 || has(true))) return undefined
-    const from = at > PREVIEW_LEAD ? at - PREVIEW_LEAD : 0
-    const preview = value.slice(from, from + PREVIEW_LENGTH)
-    if (preview.includes('\ufffd') || preview.includes('\0')) return null
-    return `${from > 0 ? '…' : ''}${preview}${value.length > from + PREVIEW_LENGTH ? '…' : ''}`
+    return previewOf(value, at)
   }
 
   async #rest(): Promise<void> {
     if (this.#work.isPauseDue) await this.#work.pause()
   }
-}
-
-/** Undefined: the record cannot be decoded. */
-function decoded<T>(decode: () => T): T | undefined {
-  try {
-    return decode()
-  } catch (error) {
-    if (error instanceof GomqError) return undefined
-    throw error
-  }
-}
-
-const LENIENT = new TextDecoder()
-
-/** The value as the console and gomqctl show it. */
-function searchedText({ value, headers }: DecodedRecord): string {
-  if (headers?.[CONTENT_TYPE_HEADER] === MSGPACK_CONTENT_TYPE && value.byteLength <= SEARCHED_BYTES_MAX) {
-    const json = decoded(() => JSON.stringify(jsonOf(unpackValue(value))))
-    if (json !== undefined) return json
-  }
-  return LENIENT.decode(value.subarray(0, SEARCHED_BYTES_MAX))
 }
 
 /** The key and the values of the headers. */
@@ -281,6 +266,10 @@ function hasHeader({ headers }: DecodedRecord, header: string): boolean {
   const name = at < 0 ? header : header.slice(0, at)
   if (!Object.hasOwn(headers, name)) return false
   return at < 0 || textOrBase64(headers[name]!) === header.slice(at + 1)
+}
+
+function isSearched(filter: string, topic: string): boolean {
+  return topicMatches(filter, topic) || (filter === '#' && hasJobsOfQueue(topic))
 }
 
 /** No wildcard matches these topics, but a search of everything must find jobs too. */

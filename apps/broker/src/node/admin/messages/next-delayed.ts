@@ -1,6 +1,7 @@
 import { topicOf, topicOfDelayed } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
+import { jobIdAt } from './job-address.js'
 import { StoredBatches } from './stored-batches.js'
 
 /** Number of messages that are looked at. Each may cost a read, since only its batch has its topic. */
@@ -17,7 +18,8 @@ export function nextDelayed(broker: Broker): Handlers['getNextDelayed'] {
       const deliverAt = listing.delayedUntil(offset)
       if (batch === undefined || deliverAt === undefined) continue
       const topic = topicOfDelayed(topicOf(batch))
-      if (requester.mayRead(topic) && !listing.isDeleted(topic, batch)) items.push({ topic, offset, deliverAt })
+      if (requester.mayRead(topic) && !listing.isDeleted(topic, batch))
+        items.push({ topic, offset, deliverAt, ...jobIdAt(broker, offset) })
     }
     return { items }
   }

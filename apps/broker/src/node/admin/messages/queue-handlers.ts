@@ -1,44 +1,53 @@
-import type { Commands } from '@gomq/engine'
-import type { JobCounts, JobQuery, QueueInfo } from '@gomq/protocol/api/internal'
+import type { BulkChange, ChangedJobs, JobFilter, JobPage } from '@gomq/engine/internal'
 import {
-  isOfQueue,
-  JOB_STATES,
-  type JobSelection,
-  LISTED_JOBS_MAX,
-  QUEUES_PREFIX,
-  queueOf,
-} from '@gomq/protocol/internal'
+  errorKindOf,
+  type JobCounts,
+  type JobInfo,
+  type JobOwner,
+  type JobParent,
+  type JobQuery,
+  type JobsToChange,
+  type QueueInfo,
+  refuse,
+} from '@gomq/protocol/api/internal'
+import { isOfQueue, JOB_STATES, LISTED_JOBS_MAX, QUEUES_PREFIX, queueOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
+import { givenBy } from '../given-by.js'
 import { visibleGroupNames } from '../groups/group-lookup.js'
-import type { Handlers } from '../handler.js'
+import type { Caller, Handlers } from '../handler.js'
 import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
+import { LongWork } from '../long-work.js'
 import type { Requester } from '../requester.js'
 import { storedChange } from '../stored-change.js'
 import { addressOf, groupNamedBy } from './job-address.js'
-import { jobDetailsJson, jobJson } from './job-json.js'
+import { wholeJobJson, withShortValues } from './job-json.js'
 
-type JobPage = Exclude<Parameters<Parameters<NonNullable<Commands['jobQueries']>['list']>[3]>[0], Error>
+/** Most steps for a page that is filtered by error. Each reads the errors of {@link LISTED_JOBS_MAX} jobs. */
+const ERROR_STEPS_MAX = 100
 
-/** How far a removal has come. */
-interface Removal {
-  readonly count: number
-  /** Where it goes on; null: it is complete. */
-  readonly next: number | null
+/** How far a change of many jobs has come. It is stored with each step, so that a resent request goes on from there. */
+interface Progress extends ChangedJobs {
+  /** Where it has begun. */
+  readonly before: number
 }
 
 /** The lists and counts of jobs, and the changes that operators make to jobs. The engine checks the rights to jobs. */
 export function queueHandlers(
   broker: Broker,
-): Pick<Handlers, 'listQueues' | 'countJobs' | 'listJobs' | 'retryJob' | 'runJob' | 'removeJob' | 'removeJobs'> {
+): Pick<
+  Handlers,
+  'listQueues' | 'countJobs' | 'listJobs' | 'retryJob' | 'runJob' | 'removeJob' | 'retryJobs' | 'runJobs' | 'removeJobs'
+> {
   const change =
-    (command: 'retry' | 'runNow' | 'remove'): Handlers['retryJob'] =>
-    async (choice, { requester, memory }) => {
+    (command: BulkChange['action']): Handlers['retryJob'] =>
+    async (choice, caller) => {
       const { answer } = await storedChange(
         broker,
-        memory,
-        (_: Removal) => ({ answer: { isChanged: true as const } }),
-        ({ jobCommands }, _, reply) => jobCommands![command](requester, addressOf(choice), reply),
+        caller.memory,
+        (_: ChangedJobs) => ({ answer: { isChanged: true as const } }),
+        ({ jobCommands }, _, reply) =>
+          jobCommands![command](caller.requester, addressOf(choice), givenBy(caller, reply)),
       )
       return answer
     }
@@ -51,70 +60,113 @@ export function queueHandlers(
         return queues.filter((queue) => queue !== undefined)
       }),
 
-    countJobs: (owner, { requester }) => countsOf(broker, requester, groupNamedBy(owner)),
+    countJobs: (owner, { requester }) => countsOf(broker, requester, ownerOf(owner)),
 
-    listJobs: async ({ order, after = null, limit, ...query }, { requester, hold }) => {
-      const group = groupNamedBy(query)
-      const selection = {
-        ...selectionOf(query, after),
-        isNewestFirst: order === 'newest',
-        limit: Math.min(limit, LISTED_JOBS_MAX),
+    listJobs: async ({ order, valueLength, after = null, limit, ...query }, { requester, hold }) => {
+      const [owner, work] = [ownerOf(query), new LongWork()]
+      const wanted = Math.min(limit, LISTED_JOBS_MAX)
+      const items: JobInfo[] = []
+      for (let [from, steps] = [after, 1]; ; steps++) {
+        const filter = { ...filterOf(query, from), isNewestFirst: order === 'newest', limit: wanted - items.length }
+        const { jobs, next } = await broker.whileServing(
+          commandAnswer<JobPage>(broker, ({ jobQueries }, _, then) =>
+            'parent' in owner
+              ? jobQueries!.listChildren(requester, owner.parent, filter, then)
+              : jobQueries!.list(requester, owner.group, filter, then),
+          ),
+        )
+        hold(jobs.reduce((bytes, { job, message }) => bytes + (job.result?.length ?? 0) + (message?.length ?? 0), 0))
+        items.push(...jobs.map((job) => withShortValues(wholeJobJson(job, broker.nowMs()), valueLength)))
+        if (next === null) return { items }
+        if (query.error === undefined || items.length > 0 || steps === ERROR_STEPS_MAX)
+          return { items, next: String(next) }
+        from = next
+        await work.pause()
       }
-      const { jobs, next } = await broker.whileServing(
-        commandAnswer<JobPage>(broker, ({ jobQueries }, _, then) =>
-          jobQueries!.list(requester, group, selection, then),
-        ),
-      )
-      hold(jobs.reduce((bytes, { job, message }) => bytes + (job.result?.length ?? 0) + (message?.length ?? 0), 0))
-      const items = jobs.map((described) => ({ ...jobJson(described.job), ...jobDetailsJson(described) }))
-      return next === null ? { items } : { items, next: String(next) }
     },
 
     retryJob: change('retry'),
     runJob: change('runNow'),
     removeJob: change('remove'),
 
-    removeJobs: async (query, { requester, memory }) => {
-      const group = groupNamedBy(query)
-      let removal = memory?.progress as Removal | undefined
-      while (removal?.next !== null) {
-        const [before, selection] = [removal?.count ?? 0, selectionOf(query, removal?.next ?? null)]
-        const { progress } = await storedChange(
-          broker,
-          memory,
-          ({ count, next }: Removal) => ({ progress: { count: before + count, next } }),
-          ({ jobCommands }, _, reply) => jobCommands!.removeAll(requester, group, selection, reply),
-        )
-        removal = progress
-      }
-      return { removed: removal.count }
+    retryJobs: async (input, caller) => {
+      const { count, ...rest } = await changeAll(broker, 'retry', input, caller)
+      return { retried: count, ...rest }
+    },
+    runJobs: async (input, caller) => {
+      const { count, ...rest } = await changeAll(broker, 'runNow', input, caller)
+      return { hurried: count, ...rest }
+    },
+    removeJobs: async (input, caller) => {
+      const { count, ...rest } = await changeAll(broker, 'remove', input, caller)
+      return { removed: count, ...rest }
     },
   }
 }
 
+async function changeAll(broker: Broker, action: BulkChange['action'], input: JobsToChange, caller: Caller) {
+  const { ids, dryRun, before = broker.highWatermark } = input
+  const [group, work] = [groupNamedBy(input), new LongWork()]
+  const memory = dryRun ? undefined : caller.memory
+  let progress = (memory?.progress ?? { count: 0, next: before, before }) as Progress
+  for (; progress.next !== null; await work.pause()) {
+    const last = progress
+    const change = { ...filterOf(input, last.next), action, ids, isDry: dryRun, goesOn: last.next !== last.before }
+    const outcome = await storedChange(
+      broker,
+      memory,
+      ({ count, next }: ChangedJobs) => ({ progress: { ...last, count: last.count + count, next } }),
+      ({ jobCommands }, _, reply) => jobCommands!.changeAll(caller.requester, group, change, givenBy(caller, reply)),
+    )
+    progress = outcome.progress
+  }
+  return { count: progress.count, before: progress.before, ...(dryRun && { dryRun }) }
+}
+
 /** Undefined: the queue was deleted meanwhile. */
 async function queueJson(broker: Broker, requester: Requester, group: string): Promise<QueueInfo | undefined> {
-  const counts = await countsOf(broker, requester, group)
+  const counts = await countsOf(broker, requester, { group })
   const view = broker.listing.group(group)
   if (view === undefined) return undefined
   const isPaused = view.isPaused || view.pausedUntilMs !== undefined
-  return { name: queueOf(group)!, group, isPaused, workers: view.members.length, counts }
+  return {
+    name: queueOf(group)!,
+    group,
+    isPaused,
+    workers: view.members.length,
+    counts,
+    mayChange: requester.mayManage(view.settings.filters),
+  }
 }
 
-async function countsOf(broker: Broker, requester: Requester, group: string): Promise<JobCounts> {
+/** The jobs of a group, or the children of a job. */
+type Owner = { readonly group: string } | { readonly parent: string }
+
+/** @throws GomqError INVALID_ARGUMENT */
+function ownerOf({ parent, queue, group }: JobOwner & JobParent): Owner {
+  if (parent === undefined) return { group: groupNamedBy({ queue, group }) }
+  return (queue ?? group) === undefined ? { parent } : refuse('give only one of queue, group and parent')
+}
+
+async function countsOf(broker: Broker, requester: Requester, owner: Owner): Promise<JobCounts> {
   const counts = await broker.whileServing(
-    commandAnswer<number[]>(broker, ({ jobQueries }, _, then) => jobQueries!.counts(requester, group, then)),
+    commandAnswer<number[]>(broker, ({ jobQueries }, _, then) =>
+      'parent' in owner
+        ? jobQueries!.countChildren(requester, owner.parent, then)
+        : jobQueries!.counts(requester, owner.group, then),
+    ),
   )
   return Object.fromEntries(JOB_STATES.map((state, i) => [state, counts[i]])) as JobCounts
 }
 
-function selectionOf({ states = [], kind, tenant }: JobQuery, after: number | null): JobSelection {
+function filterOf({ states = [], kind, tenant, error }: JobQuery, after: number | null): JobFilter {
+  const part = error?.toLowerCase()
+  // A kind without `#` is the beginning of its errors.
+  const hasError = (text: string) =>
+    text.toLowerCase().includes(part!) || (error!.includes('#') && errorKindOf(text) === error)
   return {
-    states: [...states],
-    kind: kind ?? null,
-    tenant: tenant ?? null,
-    isNewestFirst: false,
-    after,
-    limit: LISTED_JOBS_MAX,
+    ...{ states: [...states], kind: kind ?? null, tenant: tenant ?? null },
+    ...{ isNewestFirst: false, after, limit: LISTED_JOBS_MAX },
+    ...(error !== undefined && { hasError }),
   }
 }

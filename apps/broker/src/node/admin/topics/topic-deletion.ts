@@ -10,6 +10,7 @@ import {
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { PolicyDryRun } from '../../../upkeep/policy-dry-run.js'
+import { givenBy } from '../given-by.js'
 import { type Handlers, StatusError } from '../handler.js'
 import { storedChange } from '../stored-change.js'
 
@@ -18,7 +19,8 @@ const LOOK_BYTES = 64 * 1024
 
 /** Removes all stored messages of a topic. */
 export function topicDeletion(broker: Broker, dryRun: PolicyDryRun | undefined): Handlers['deleteTopic'] {
-  return async ({ topic, dryRun: isDry }, { requester, memory }) => {
+  return async ({ topic, dryRun: isDry }, caller) => {
+    const { requester, memory } = caller
     requester.manages(topic)
     if (isOfQueue(topic))
       throw new GomqError('INVALID_ARGUMENT', 'this topic belongs to a queue; remove its jobs, or delete the queue')
@@ -33,7 +35,7 @@ export function topicDeletion(broker: Broker, dryRun: PolicyDryRun | undefined):
       broker,
       memory,
       (before: number) => ({ answer: { topic, before: before as Offset } }),
-      ({ policies }, nowMs, reply) => policies.deleteTopic(topic, nowMs, reply),
+      ({ policies }, nowMs, reply) => policies.deleteTopic(topic, nowMs, givenBy(caller, reply)),
     )
     return answer
   }

@@ -1,24 +1,6 @@
 import { expect, test } from 'vitest'
-import { startBroker } from '../../../harness/broker-process.js'
-import { basic, call, get } from '../../../harness/http-client.js'
-
-type Item = Record<string, unknown>
-
-const NONE = { delayed: 0, blocked: 0, queued: 0, inWork: 0, retrying: 0, done: 0, dead: 0, cancelled: 0 }
-
-async function scene() {
-  const broker = await startBroker()
-  const send = async (method: string, path: string, body?: object, headers = {}) =>
-    (await call(broker, method, path, body, headers)).json
-  const read = async (path: string) => (await get(broker, path)).json
-  const items = async (path: string) => (await read(path))['items'] as Item[]
-  const add = async (more: object = {}) => (await send('POST', '/v1/jobs', { queue: 'q', body: 1, ...more }))['id']
-  const take = async () =>
-    ((await send('POST', '/v1/groups/take', { queue: 'q', waitMs: 10_000 }))['items'] as Item[])[0]!
-  const settle = ({ receipt }: Item, outcome: string, more = {}) =>
-    send('POST', '/v1/groups/settle', { items: [{ receipt, outcome, ...more }] })
-  return { broker, send, read, items, add, take, settle }
-}
+import { basic } from '../../../harness/http-client.js'
+import { NONE, scene } from '../../../harness/queue-scene.js'
 
 test('a job of a queue keeps its traits from its addition to its result', async () => {
   const { send, read, items, add, take, settle } = await scene()
@@ -36,7 +18,9 @@ test('a job of a queue keeps its traits from its addition to its result', async 
   })
   const counts = { ...NONE, queued: 1, done: 1 }
   expect(await read('/v1/jobs/counts?queue=q')).toEqual(counts)
-  expect(await items('/v1/queues')).toEqual([{ name: 'q', group: '$queues/q', isPaused: false, workers: 0, counts }])
+  expect(await items('/v1/queues')).toEqual([
+    { name: 'q', group: '$queues/q', isPaused: false, workers: 0, counts, mayChange: true },
+  ])
 })
 
 test('with uniqueWhile a running job does not hold its name', async () => {
@@ -89,7 +73,7 @@ test('a job is run, retried and removed, and a resent request gets its first ans
   expect(await twice('/v1/jobs/retry', { id })).toEqual({ isChanged: true })
   expect(await twice('/v1/jobs/remove', { id })).toEqual({ isChanged: true })
   await Promise.all([add(), add(), add({ delayMs: '1h' })])
-  expect(await twice('/v1/jobs/remove-all', { queue: 'q', states: ['queued'] })).toEqual({ removed: 2 })
+  expect(await twice('/v1/jobs/remove-all', { queue: 'q', states: ['queued'] })).toMatchObject({ removed: 2 })
   expect(await read('/v1/jobs/counts?queue=q')).toEqual({ ...NONE, delayed: 1 })
 })
 
@@ -151,4 +135,131 @@ test('the jobs of one queue are erased by their key', async () => {
   expect(await send('POST', '/v1/messages/erase', { filter: '$queues/q', key: 'k' })).toMatchObject({ messages: 2 })
   await expect.poll(() => items('/v1/jobs/list?queue=q')).toMatchObject([{ id }])
   expect(await items('/v1/jobs/list?queue=q/eu')).toHaveLength(1)
+})
+
+test('jobs are listed by a part of their error, or by its kind', async () => {
+  const { read, items, add, fail } = await scene()
+  const ids = [
+    await fail('dead', 'Timeout for order 7'),
+    await fail('dead', 'no such customer'),
+    await fail('retry', 'Timeout for order 8'),
+  ]
+  await add()
+  const idsOf = async (query: string) => (await items(`/v1/jobs/list?queue=q&${query}`)).map(({ id }) => id)
+  expect(await idsOf('error=timeOUT')).toEqual([ids[0], ids[2]])
+  expect(await idsOf(`error=${encodeURIComponent('Timeout for order #')}&order=newest`)).toEqual([ids[2], ids[0]])
+  expect(await idsOf('error=timeout&states=dead')).toEqual([ids[0]])
+  expect(await idsOf('error=timeout&states=queued')).toEqual([])
+  const first = await read('/v1/jobs/list?queue=q&error=timeout&limit=1')
+  expect(await idsOf(`error=timeout&after=${first['next']}`)).toEqual([ids[2]])
+  expect((await read('/v1/jobs/list?queue=q&error='))['detail']).toMatch('error is empty')
+})
+
+test('a list has the beginnings of long values and results, and a job has its attempts and its duration', async () => {
+  const { send, read, items, take, settle, fail } = await scene()
+  const id = await fail('retry', 'no paper', { body: { text: 'x'.repeat(100) } })
+  expect(await read(`/v1/jobs?id=${id}`)).toMatchObject({ state: 'retrying', durationMs: null })
+  await send('PUT', '/v1/jobs/run', { id })
+  await settle(await take(), 'done', { result: 'y'.repeat(100) })
+  expect(await items('/v1/jobs/list?queue=q&valueLength=10')).toMatchObject([
+    { value: '{"text":"x', length: 111, result: '"yyyyyyyyy', resultLength: 102 },
+  ])
+  const job = await read(`/v1/jobs?id=${id}`)
+  expect(job).toMatchObject({ attempt: 2, result: 'y'.repeat(100), failures: [{ attempt: 1, error: 'no paper' }] })
+  expect(job['durationMs']).toBe(Number(job['at']) - Number(job['begunAt']))
+})
+
+test('the dead jobs that match are retried, and a dry run only counts them', async () => {
+  const { send, items, fail } = await scene()
+  const wanted = await fail('dead', 'timeout', { kind: 'a' })
+  await fail('dead', 'refused', { kind: 'a' })
+  await fail('dead', 'timeout', { kind: 'b' })
+  await fail('retry', 'timeout', { kind: 'a' })
+  const query = { queue: 'q', kind: 'a', error: 'timeout' }
+  const dry = await send('PUT', '/v1/jobs/retry-all?dryRun=true', query)
+  expect(dry).toMatchObject({ retried: 1, dryRun: true })
+  await fail('dead', 'timeout', { kind: 'a' })
+  const retry = () => send('PUT', '/v1/jobs/retry-all', { ...query, before: dry['before'] }, { 'idempotency-key': 'k' })
+  expect([await retry(), await retry()]).toMatchObject([{ retried: 1 }, { retried: 1 }])
+  expect(await items('/v1/jobs/list?queue=q&states=queued')).toMatchObject([{ id: wanted }])
+})
+
+test('delayed and retrying jobs of any kind run now, and a blocked one goes on waiting', async () => {
+  const { send, read, add, take, fail } = await scene()
+  const ids = [await fail('retry', 'no'), await add({ delayMs: '1h', kind: 'a' }), await add({ delayMs: '1h' })]
+  await add({ after: ids })
+  expect(await send('PUT', '/v1/jobs/run-all', { queue: 'q', states: ['dead'] })).toMatchObject({ hurried: 0 })
+  expect(await send('PUT', '/v1/jobs/run-all', { queue: 'q' })).toMatchObject({ hurried: 3 })
+  expect([await take(), await take(), await take()].map(({ id }) => id).sort()).toEqual(ids.sort())
+  expect(await read('/v1/jobs/counts?queue=q')).toEqual({ ...NONE, inWork: 3, blocked: 1 })
+})
+
+test('chosen jobs are removed, but none that runs or is of another queue', async () => {
+  const { send, read, add, take } = await scene()
+  const ids = [await add(), await add(), await add({ delayMs: '1h' }), await add({ queue: 'other' }), '0'.repeat(24)]
+  await add()
+  await take()
+  expect(await send('PUT', '/v1/jobs/remove-all', { queue: 'q', ids: [] })).toMatchObject({ removed: 0 })
+  expect(await send('PUT', '/v1/jobs/remove-all', { queue: 'q' })).toMatchObject({ code: 'INVALID_ARGUMENT' })
+  expect(await send('PUT', '/v1/jobs/remove-all?dryRun=true', { queue: 'q', ids })).toMatchObject({ removed: 2 })
+  expect(await send('PUT', '/v1/jobs/remove-all', { queue: 'q', ids })).toMatchObject({ removed: 2 })
+  expect(await read('/v1/jobs/counts?queue=q')).toEqual({ ...NONE, inWork: 1, queued: 1 })
+  expect(await read('/v1/jobs/counts?queue=other')).toEqual({ ...NONE, queued: 1 })
+})
+
+test('the children of a job are counted and listed by state, the open ones first', async () => {
+  const { read, items, add, take, settle, fail } = await scene()
+  const done = await add()
+  await settle(await take(), 'done')
+  const [dead, running, queued] = [await fail('dead', 'no'), await add(), await add({ queue: 'other' })]
+  await take()
+  const parent = await add({ after: [done, dead, queued, running] })
+  expect(await read(`/v1/jobs/counts?parent=${parent}`)).toEqual({ ...NONE, done: 1, dead: 1, queued: 1, inWork: 1 })
+  const idsOf = async (query: string) => (await items(`/v1/jobs/list?parent=${parent}&${query}`)).map(({ id }) => id)
+  expect(await idsOf('limit=3')).toEqual([running, queued, dead])
+  expect(await idsOf(`after=${(await read(`/v1/jobs/list?parent=${parent}&limit=3`))['next']}`)).toEqual([done])
+  expect(await idsOf('states=queued')).toEqual([queued])
+  expect(await idsOf('error=no')).toEqual([dead])
+})
+
+test('a user finds, lists and changes no job of a queue that is denied', async () => {
+  const { send, add } = await scene()
+  const hidden = await add({ unique: 'n', delayMs: '1h' })
+  const child = await add({ queue: 'shop/a', unique: 'n' })
+  const parent = await add({ queue: 'shop/a', after: [hidden, child] })
+  const [password, all] = ['a long password', ['#']]
+  await send('POST', '/v1/users', { name: 'root', password, publish: all, subscribe: all, administer: all })
+  await send('POST', '/v1/users', { name: 'ann', password, subscribe: ['shop/#'] }, basic('root', password))
+  const asAnn = (method: string, path: string, body?: object) => send(method, path, body, basic('ann', password))
+  expect(await asAnn('GET', `/v1/jobs/list?parent=${parent}`)).toMatchObject({
+    items: [{ id: child, mayChange: false }],
+  })
+  expect(await asAnn('GET', `/v1/jobs/counts?parent=${parent}`)).toEqual({ ...NONE, queued: 1 })
+  expect(await asAnn('GET', `/v1/jobs/list?parent=${hidden}`)).toMatchObject({ code: 'NOT_AUTHORIZED' })
+  expect(await asAnn('GET', `/v1/messages/search?text=${hidden}`)).toEqual({ items: [] })
+  expect(await asAnn('GET', '/v1/messages/search?text=n&match=whole')).toMatchObject({
+    items: [{ job: { id: child } }],
+  })
+  expect(await asAnn('PUT', '/v1/jobs/run-all', { queue: 'q', ids: [hidden] })).toMatchObject({
+    code: 'NOT_AUTHORIZED',
+  })
+})
+
+test('a small paused tenant is found among many busy ones', async () => {
+  const { send, read, add } = await scene()
+  await send('PUT', '/v1/groups', { name: '$queues/q', tenants: {} })
+  await send('PUT', '/v1/groups/tenants', { name: '$queues/q', tenant: 'TinyShop', isPaused: true })
+  for (const tenant of ['a', 'a', 'b', 'b', 'c', 'c', 'TinyShop']) await add({ tenant })
+  const list = (query: string) => read(`/v1/groups/tenants?name=$queues/q&limit=2&${query}`)
+  expect(await list('paused=false')).toMatchObject({ items: [{ queued: 2 }, { queued: 2 }], total: 4 })
+  expect(await list('paused=true')).toMatchObject({ items: [{ name: 'TinyShop', queued: 1 }], total: 1 })
+  expect(await list('contains=nysh')).toMatchObject({ items: [{ name: 'TinyShop' }], total: 1 })
+})
+
+test('the delayed jobs of a queue are not among the delayed messages of topics', async () => {
+  const { items, add } = await scene()
+  await add({ delayMs: '1h' })
+  const id = await add({ queue: undefined, group: 'g', topic: 't', delayMs: '2h' })
+  expect(await items('/v1/delayed/next')).toMatchObject([{ topic: 't', jobId: id }])
+  expect(await items('/v1/messages/search?delayed=true')).toMatchObject([{ job: { id } }])
 })

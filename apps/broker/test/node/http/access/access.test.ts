@@ -56,6 +56,8 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   // The job is not dead, but the broker checks the right first.
   'PUT /v1/jobs/retry': { body: { queue: 'q', name: 'n' }, before: queueJobAdded },
   'PUT /v1/jobs/remove': { body: { queue: 'q', name: 'n' }, before: queueJobAdded },
+  'PUT /v1/jobs/retry-all': { body: { queue: 'q', states: ['done'] } },
+  'PUT /v1/jobs/run-all': { body: { queue: 'q', states: ['done'] } },
   'PUT /v1/jobs/remove-all': { body: { queue: 'q', states: ['done'] } },
   'GET /v1/queues': {},
   'GET /v1/topics': {},

@@ -39,6 +39,10 @@ export interface MessageSelectionOptions extends DryRunOptions {
 export interface TenantsOptions extends CallOptions {
   /** Only this tenant, also if it has no messages. */
   readonly tenant?: string | undefined
+  /** Only tenants with this text in their name. */
+  readonly contains?: string | undefined
+  /** Whether to list only paused tenants. */
+  readonly paused?: boolean | undefined
   readonly limit?: number | undefined
 }
 

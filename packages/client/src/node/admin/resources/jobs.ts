@@ -6,8 +6,11 @@ import type {
   JobChoice,
   JobCounts,
   JobInfo,
+  JobListing,
   JobOwner,
-  JobQuery,
+  JobParent,
+  JobsChanged,
+  JobsToChange,
   NewJob,
   NewQueueJob,
   QueueInfo,
@@ -71,22 +74,28 @@ export class JobsAdmin {
     await this.#calls.call('removeJob', choiceOf(job), options)
   }
 
-  /** Removes the jobs of a queue or a group that are in some `states`. Running jobs stay. */
-  removeAll(
-    query: JobQuery & { readonly states: readonly JobInfo['state'][] } & CallOptions,
-  ): Promise<{ readonly removed: number }> {
-    return this.#calls.call('removeJobs', {}, query)
+  /** Opens the dead jobs of a queue or a group again: all, or those with some `ids`, `kind`, `tenant` or `error`. */
+  retryAll(jobs: JobsToChange & CallOptions): Promise<JobsChanged<'retried'>> {
+    return this.#calls.call('retryJobs', {}, jobs)
   }
 
-  /** The jobs of a queue or a group, the oldest first by default. */
-  list(
-    query: JobQuery & { readonly order?: 'oldest' | 'newest' | undefined } & CallOptions,
-  ): AsyncIterableIterator<JobInfo> {
+  /** Ends the wait of delayed and retrying jobs, which are chosen as for {@link retryAll}. */
+  runAll(jobs: JobsToChange & CallOptions): Promise<JobsChanged<'hurried'>> {
+    return this.#calls.call('runJobs', {}, jobs)
+  }
+
+  /** Removes the jobs of a queue or a group that are in some `states`, or have some `ids`. Running jobs stay. */
+  removeAll(jobs: JobsToChange & CallOptions): Promise<JobsChanged<'removed'>> {
+    return this.#calls.call('removeJobs', {}, jobs)
+  }
+
+  /** The jobs of a queue or a group, the oldest first by default, or the children of a `parent`, open ones first. */
+  list(query: JobListing & CallOptions): AsyncIterableIterator<JobInfo> {
     return this.#calls.list('listJobs', {}, query)
   }
 
-  /** The exact number of jobs in each state, of a queue or a group. */
-  counts(owner: JobOwner & CallOptions): Promise<JobCounts> {
+  /** The exact number of jobs in each state: of a queue, a group, or the children of a `parent`. */
+  counts(owner: JobOwner & JobParent & CallOptions): Promise<JobCounts> {
     return this.#calls.call('countJobs', {}, owner)
   }
 

@@ -1,0 +1,7 @@
+import type { Reply } from '@gomq/engine/internal'
+import type { Caller } from './handler.js'
+
+/** Adds to the reply of a command who gives it. The jobs that the command cancels keep that name. */
+export function givenBy<Result>({ requester, address }: Caller, reply: Reply<Result>): Reply<Result> {
+  return Object.assign(reply, { by: `${requester.user ?? 'a request'} over HTTP from ${address}` })
+}

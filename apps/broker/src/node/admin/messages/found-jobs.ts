@@ -1,0 +1,81 @@
+import { DEAD_LETTER_HEADERS, type JobDetails } from '@gomq/engine/internal'
+import { appendTimeMsOf, type DecodedRecord } from '@gomq/protocol'
+import type { FoundJob, FoundMessage } from '@gomq/protocol/api/internal'
+import { jobTraitsOf, type ListedJob, queueOf } from '@gomq/protocol/internal'
+import type { Broker } from '../../../broker.js'
+import { LongWork } from '../long-work.js'
+import type { Requester } from '../requester.js'
+import { describeJob } from './job-handlers.js'
+import { textOrBase64 } from './message-json.js'
+import { decoded, previewOf, searchedText } from './searched-text.js'
+import { storedRecords } from './stored-records.js'
+
+/** Most jobs that are found by their name. Each queue and group may have one. */
+const NAMED_JOBS_MAX = 100
+
+/** Which jobs a search gives although it has not come to their messages. */
+export interface AddedJobs {
+  /** Those that have this text as their id or `unique` name come first; undefined: none. */
+  readonly name: string | undefined
+  /** Whether a job of this topic may be added. */
+  mayAdd(topic: string): boolean
+}
+
+/** Says which of the found messages are jobs, and puts each job before its dead letter. */
+export async function withJobs(
+  broker: Broker,
+  requester: Requester,
+  found: readonly FoundMessage[],
+  { name, mayAdd }: AddedJobs,
+): Promise<FoundMessage[]> {
+  if (!broker.stats['jobs']) return [...found]
+  const work = new LongWork()
+  const byOffset = new Map(found.map((message) => [message.offset, message]))
+  const items = new Map<number, FoundMessage>()
+  const add = async (id: string) => {
+    if (work.isPauseDue) await work.pause()
+    const details = await describeJob(broker, requester, id)
+    if (details === undefined) return
+    const { offset, topic } = details.job
+    const message = byOffset.get(offset) ?? (mayAdd(topic) ? messageOf(broker, details) : undefined)
+    if (message !== undefined) items.set(offset, { ...message, job: foundJob(details.job, details.name) })
+  }
+  const named =
+    name === undefined ? [] : await broker.command(({ jobQueries }) => jobQueries!.idsNamed(requester, name))
+  for (const id of named.slice(0, NAMED_JOBS_MAX)) await add(id)
+  for (const message of found) {
+    if (items.has(message.offset)) continue
+    const id = message.copyOf ?? broker.listing.jobAt(message.offset)?.id
+    if (id !== undefined) await add(id)
+    if (!items.has(message.offset)) items.set(message.offset, message)
+  }
+  return [...items.values()]
+}
+
+/** The id of the job whose dead letter is the record at `offset`. Its headers alone prove nothing. */
+export function jobOfLetter(
+  { listing }: Broker,
+  requester: Pick<Requester, 'mayRead'>,
+  { headers }: DecodedRecord,
+  offset: number,
+): string | undefined {
+  const origin = Number(headers?.[DEAD_LETTER_HEADERS.offset])
+  const job = Number.isSafeInteger(origin) ? listing.jobAt(origin) : undefined
+  return job?.letterOffset === offset && requester.mayRead(job.topic) ? job.id : undefined
+}
+
+function foundJob({ id, state, group, topic }: ListedJob, name: string | null): FoundJob {
+  return { id, state, group, queue: queueOf(group) ?? null, kind: jobTraitsOf(topic).kind ?? null, name }
+}
+
+/** A job is found by its name also if its message is gone. Its time is then that of its end. */
+function messageOf({ listing }: Broker, { job: { topic, offset, atMs }, message }: JobDetails): FoundMessage {
+  const record = message === null ? undefined : decoded(() => storedRecords(message).record(0))
+  return {
+    ...{ topic, offset, storedAt: message === null ? Math.floor(atMs ?? 0) : appendTimeMsOf(message) },
+    deliverAt: listing.delayedUntil(offset) ?? null,
+    key: record?.key == null ? null : textOrBase64(record.key),
+    preview: record === undefined ? null : previewOf(searchedText(record)),
+    bytes: record?.value.byteLength ?? 0,
+  }
+}

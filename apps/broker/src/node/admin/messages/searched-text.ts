@@ -1,0 +1,43 @@
+import {
+  CONTENT_TYPE_HEADER,
+  type DecodedRecord,
+  GomqError,
+  jsonOf,
+  MSGPACK_CONTENT_TYPE,
+  unpackValue,
+} from '@gomq/protocol'
+
+/** Bytes of a value that are searched. Limits the time for one message. */
+export const SEARCHED_BYTES_MAX: number = 1024 * 1024
+const PREVIEW_LENGTH = 200
+/** Number of characters in a preview before the text that was found. */
+const PREVIEW_LEAD = 40
+
+const LENIENT = new TextDecoder()
+
+/** The value as the console and gomqctl show it. */
+export function searchedText({ value, headers }: DecodedRecord): string {
+  if (headers?.[CONTENT_TYPE_HEADER] === MSGPACK_CONTENT_TYPE && value.byteLength <= SEARCHED_BYTES_MAX) {
+    const json = decoded(() => JSON.stringify(jsonOf(unpackValue(value))))
+    if (json !== undefined) return json
+  }
+  return LENIENT.decode(value.subarray(0, SEARCHED_BYTES_MAX))
+}
+
+/** The text around the index `at` of a value, or its start. Null: the value is not text. */
+export function previewOf(value: string, at = 0): string | null {
+  const from = at > PREVIEW_LEAD ? at - PREVIEW_LEAD : 0
+  const preview = value.slice(from, from + PREVIEW_LENGTH)
+  if (preview.includes('\ufffd') || preview.includes('\0')) return null
+  return `${from > 0 ? '…' : ''}${preview}${value.length > from + PREVIEW_LENGTH ? '…' : ''}`
+}
+
+/** Undefined: the record cannot be decoded. */
+export function decoded<T>(decode: () => T): T | undefined {
+  try {
+    return decode()
+  } catch (error) {
+    if (error instanceof GomqError) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest'
+import { scene } from '../../../harness/queue-scene.js'
+
+const OF_GROUP = { queue: undefined, group: 'g', topic: 't' }
+
+test('a search finds a job by its id and by its unique name, also one that was cancelled while it was delayed', async () => {
+  const { send, items, add } = await scene()
+  const id = await add({ unique: 'export-4711', kind: 'csv', body: 'rows', delayMs: '1h' })
+  await send('POST', '/v1/publish', { topic: 'notes', body: 'see export-4711' })
+  await send('DELETE', `/v1/jobs?id=${id}`)
+  const job = { id, state: 'cancelled', group: '$queues/q', queue: 'q', kind: 'csv', name: 'export-4711' }
+  expect(await items('/v1/messages/search?text=export-4711')).toMatchObject([
+    { job, preview: 'rows' },
+    { topic: 'notes' },
+  ])
+  expect(await items(`/v1/messages/search?text=${id}`)).toMatchObject([{ job }])
+  expect(await items('/v1/messages/search?text=export-4711&topic=notes')).toMatchObject([{ topic: 'notes' }])
+})
+
+test('a job comes before the copy of its dead letter, and the lists of its group have its id', async () => {
+  const { send, items, add, take, settle } = await scene()
+  await send('PUT', '/v1/groups', { name: 'g', filters: ['t'] })
+  const id = await add({ ...OF_GROUP, body: 'order 4711' })
+  const taken = await take({ name: 'g' })
+  expect(await items('/v1/groups/in-work?name=g')).toMatchObject([{ jobId: id }])
+  await settle(taken, 'dead')
+  const found = [{ topic: 't', job: { id, state: 'dead' } }, { copyOf: id }]
+  expect(await items('/v1/messages/search?text=4711')).toMatchObject(found)
+  expect(await items('/v1/messages/search?text=4711&limit=1')).toMatchObject(found)
+  expect(await items('/v1/groups/dead?name=g')).toMatchObject([{ jobId: id }])
+})
+
+test('the copy of a job has its other headers, but not its id', async () => {
+  const { send, read, add } = await scene()
+  const { offset } = await read(`/v1/jobs?id=${await add({ ...OF_GROUP, headers: { a: 'b' } })}`)
+  await send('POST', '/v1/publish/copy', { topic: 'copies', fromTopic: 't', fromOffset: offset })
+  const [copy] = (await read('/v1/messages?topic=copies'))['message_list'] as { headers: object }[]
+  expect(Object.keys(copy!.headers).sort()).toEqual(['a', 'content-type'])
+})

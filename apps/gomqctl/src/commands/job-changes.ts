@@ -1,0 +1,76 @@
+import type { DryRunInput } from '@gomq/protocol/api/internal'
+import type { Command } from 'commander'
+import { ask } from '../connecting/admin.js'
+import { usageError } from '../output/exit.js'
+import { print } from '../output/output.js'
+import { addAdminCommand } from '../program/command.js'
+import { addQueryOptions, forJob, JOB_HELP, type QueryOptions, queryOf } from './job-choice.js'
+
+const CHANGES = [
+  {
+    verb: 'retry',
+    one: 'retryJob',
+    all: 'retryJobs',
+    field: 'retried',
+    done: 'queued again',
+    aliases: [],
+    description: 'open dead jobs again, with all their attempts',
+    examples: ['welcome-ann', '--state dead', '--kind welcome --error timeout --dry-run'],
+  },
+  {
+    verb: 'run',
+    one: 'runJob',
+    all: 'runJobs',
+    field: 'hurried',
+    done: 'due now',
+    aliases: [],
+    description: 'end the wait of delayed and retrying jobs',
+    examples: ['welcome-ann', '--state retrying --tenant acme'],
+  },
+  {
+    verb: 'remove',
+    one: 'removeJob',
+    all: 'removeJobs',
+    field: 'removed',
+    done: 'removed',
+    aliases: ['rm'],
+    description: 'remove jobs with their results; running jobs stay',
+    examples: ['welcome-ann', '--state queued,delayed --kind digest --dry-run', '--state done'],
+  },
+] as const
+
+/** Adds `jobs retry`, `jobs run` and `jobs remove`. Each is for the named jobs, or for all that match. */
+export function addJobChanges(jobs: Command): void {
+  for (const { verb, one, all, field, done, aliases, description, examples } of CHANGES) {
+    const command = addAdminCommand(jobs, verb, {
+      operation: all,
+      topicOption: 'refused',
+      aliases,
+      description,
+      help: `
+Examples:
+${examples.map((words) => `  gomqctl jobs ${verb} --queue emails ${words}`).join('\n')}
+
+Name jobs, or select them with the options. 'gomqctl jobs list' has the same options.
+`,
+      action: async ({ call, notes, globals }, named: string[], options: QueryOptions & DryRunInput) => {
+        const { state, kind, tenant, error, dryRun } = options
+        const isSelected = (state ?? kind ?? tenant ?? error) !== undefined
+        if (named.length > 0 ? isSelected : verb === 'remove' ? state === undefined : !isSelected)
+          throw usageError('name either jobs, or the states of the jobs with --state')
+        if (named.length > 0 && dryRun) throw usageError('--dry-run counts jobs that options select; name no job')
+        for (const job of named) await forJob(job, options, (choice) => ask(globals, one, choice))
+        const answer = named.length > 0 ? { [field]: named.length } : await call({ ...queryOf(options), dryRun })
+        const count = (answer as Record<typeof field, number>)[field]
+        const [noun, is] = count === 1 ? ['job', 'is'] : ['jobs', 'are']
+        notes.report(
+          dryRun ? `nothing is changed; ${count} ${noun} would be ${done}` : `${count} ${noun} ${is} ${done}`,
+        )
+        if (globals.json) await print(`${JSON.stringify(answer)}\n`)
+      },
+    })
+    addQueryOptions(command)
+      .argument('[jobs...]', `each by ${JOB_HELP}`)
+      .option('--dry-run', 'say how many jobs match, and change nothing')
+  }
+}

@@ -1,0 +1,74 @@
+import type { JobCounts, JobInfo } from '@gomq/protocol/api/internal'
+import { isJobEnd, JOB_STATES, type JobState, queueOf } from '@gomq/protocol/internal'
+import { timeText } from '../output/format.js'
+import { type Columns, timeCell } from '../output/lists.js'
+import type { Cell } from '../output/table.js'
+import { roundDurationText } from '../output/units.js'
+
+/** The columns of a list of jobs. */
+export const JOB_COLUMNS: Columns<JobInfo> = [
+  ['ID', ({ id }) => id],
+  ['STATE', ({ state }) => state],
+  ifFilled('KIND', ({ kind }) => kind),
+  ifFilled('NAME', ({ name }) => name),
+  ['ADDED', ({ addedAt }) => timeCell(addedAt)],
+  ['ATTEMPT', ({ attempt }) => attempt],
+  ['VALUE', valueText],
+  ifFilled('ERROR', ({ error }) => error),
+  ifFilled('TENANT', ({ tenant }) => tenant),
+  ifFilled('RUNS SINCE', ({ state, begunAt }) => (state === 'inWork' ? timeCell(begunAt) : undefined)),
+  ifFilled('PROGRESS', ({ progress }) => (progress === null ? undefined : JSON.stringify(progress))),
+  ifFilled('DUE', ({ state, at }) => (isJobEnd(state) ? undefined : timeCell(at))),
+]
+
+/** A job in sentences. */
+export function jobLines({ id, group, topic, offset, state, attempt, at, ...job }: JobInfo): string[] {
+  const time = at === null ? '' : `, ${isJobEnd(state) ? 'since' : 'due'} ${timeText(at)}`
+  const [queue, value] = [queueOf(group), valueText(job)]
+  return [
+    `job ${id} of ${queue === undefined ? `group ${group}` : `queue ${queue}`}: ${stateWords(state)}${attempt > 0 ? `, attempt ${attempt}` : ''}${time}`,
+    `  message: ${topic} ${offset}`,
+    job.kind != null && `  kind: ${job.kind}`,
+    job.tenant != null && `  tenant: ${job.tenant}`,
+    job.name != null && `  unique name: ${job.name}`,
+    value !== undefined && `  value: ${value}`,
+    job.addedAt !== undefined && `  added: ${timeText(job.addedAt)}`,
+    job.begunAt != null && `  begun: ${timeText(job.begunAt)}`,
+    job.durationMs != null &&
+      `  duration: ${job.durationMs < 1000 ? `${job.durationMs}ms` : roundDurationText(job.durationMs)}`,
+    job.worker != null && `  worker: ${job.worker}`,
+    job.children > 0 && `  jobs before it: ${job.children}`,
+    job.progress !== null && `  progress: ${JSON.stringify(job.progress)}`,
+    job.result !== null && `  result: ${JSON.stringify(job.result)}`,
+    job.error !== null && `  error: ${job.error}`,
+    job.cancelledBy != null && `  cancelled by: ${job.cancelledBy}`,
+    ...(job.failures ?? []).map((each) => `  attempt ${each.attempt} failed ${timeText(each.at)}: ${each.error}`),
+  ].filter((line) => line !== false)
+}
+
+/** The number of a job's children in each state, and the first of them. */
+export function childrenLines(parent: string, counts: JobCounts, first: readonly JobInfo[]): string[] {
+  const states = JOB_STATES.filter((state) => counts[state] > 0)
+  const hasMore = states.reduce((sum, state) => sum + counts[state], 0) > first.length
+  if (states.length === 0) return []
+  return [
+    `  children: ${states.map((state) => `${counts[state]} ${state === 'blocked' ? state : stateWords(state)}`).join(', ')}`,
+    ...first.map((child) => `    ${child.id} ${stateWords(child.state)}: ${valueText(child) ?? ''}`),
+    ...(hasMore ? [`    gomqctl jobs list --parent ${parent}   lists all`] : []),
+  ]
+}
+
+function stateWords(state: JobState): string {
+  return { blocked: 'waits for other jobs', inWork: 'in progress' }[state as string] ?? state
+}
+
+/** Undefined: the answer has no value. */
+function valueText({ value, encoding, length }: Pick<JobInfo, 'value' | 'encoding' | 'length'>): string | undefined {
+  if (length !== undefined) return `${value}…`
+  return encoding === 'json' ? JSON.stringify(value) : ((value as string | null | undefined) ?? undefined)
+}
+
+/** A column that a table leaves out if it is empty. A pipe always gets it, because scripts count the fields. */
+function ifFilled(head: string, cellOf: (job: JobInfo) => Cell): Columns<JobInfo>[number] {
+  return [head, cellOf, (job, isTable) => !isTable || cellOf(job) != null]
+}
