@@ -26,8 +26,14 @@ test('a purge drops the lag, the retries and the jobs in progress of one group, 
   offsets.push((await mq.publish('jobs', 'lag')).offset)
   await expect.poll(() => groups.get('g')).toMatchObject({ dead: 1, waiting: 1 })
 
-  expect(await groups.purge('g', { dryRun: true })).toEqual({ name: 'g', purged: 4, isExact: true, dryRun: true })
-  expect(await groups.purge('g')).toEqual({ name: 'g', purged: 4, isExact: true })
+  const answer = {
+    name: 'g',
+    purged: 4,
+    isExact: true,
+    unfinished: [{ group: 'g', queue: null, count: 4, running: 1 }],
+  }
+  expect(await groups.purge('g', { dryRun: true })).toEqual({ ...answer, dryRun: true })
+  expect(await groups.purge('g')).toEqual(answer)
 
   expect(await groups.get('g')).toMatchObject({ lag: 0, waiting: 0, inWork: 0, dead: 1 })
   expect(await groups.get('other')).toMatchObject({ lag: 5 })

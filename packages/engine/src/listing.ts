@@ -21,6 +21,7 @@ import {
   messagesInWork,
   messagesWaiting,
 } from './groups/operating/message-views.js'
+import { type Removal, UnfinishedTally } from './groups/operating/unfinished-tally.js'
 import { resultOffsetOf } from './jobs/job-results.js'
 import { GROUP_MESSAGES_PER_TURN } from './limits.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
@@ -311,6 +312,17 @@ export class Listing {
   group(name: string): GroupView | undefined {
     const group = this.#context.state.groups.get(name)
     return group && groupView(group, this.#workOf(name), this.#context)
+  }
+
+  /** Begins to count the unfinished work that a removal would take. @internal */
+  tallyOf(removal: Removal): UnfinishedTally {
+    return new UnfinishedTally(this.#context, this.#groups, removal)
+  }
+
+  /** Number of the messages of a group that consumers have begun. @internal */
+  runningIn(name: string): number {
+    const work = this.#workOf(name)
+    return work === undefined ? 0 : work.inWork - countOf(work.unbegun.toArray())
   }
 
   /** Those of `offsets` that are dead messages of the group. */

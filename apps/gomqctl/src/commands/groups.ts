@@ -1,4 +1,10 @@
-import type { GroupInfo, LogPosition, MessageSelection, OperationName } from '@gomq/protocol/api/internal'
+import {
+  type GroupInfo,
+  type LogPosition,
+  type MessageSelection,
+  type OperationName,
+  unfinishedText,
+} from '@gomq/protocol/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask, pagesOf } from '../connecting/admin.js'
@@ -183,15 +189,19 @@ consumers for messages that they still hold are ignored.
       'drop all unfinished messages of a group: its lag, its retries, those in progress and all its open jobs',
     help: `
 Examples:
-  gomqctl groups purge billing --dry-run                  how many there are
+  gomqctl groups purge billing --dry-run                  how many there are, and how many run
   gomqctl groups purge billing
+  gomqctl groups purge '$queues/emails'                   all open jobs of a queue
 
 Dead letters stay, and so do delayed messages that are no jobs. The messages stay in their
 topics for other readers, and a seek brings back those that retention still keeps.
 `,
     action: async ({ call, report }, name: string, { dryRun }: DryRun) => {
       const answer = await call({ name, dryRun })
-      await report(countText({ name, dryRun }, answer.purged, 'purged', answer.isExact), answer)
+      const { purged, isExact, unfinished } = answer
+      const what = unfinishedText(unfinished, isExact ? undefined : 'up to')
+      const text = dryRun && what ? `nothing is changed; ${what} would be purged` : undefined
+      await report(text ?? countText({ name, dryRun }, purged, 'purged', isExact), answer)
     },
   }).option('--dry-run', 'say how many there are, and change nothing')
 }

@@ -1,5 +1,6 @@
 import {
   durationText,
+  lostWorkText,
   type PolicyInfo,
   type PolicyPreview,
   type PolicySettings,
@@ -129,6 +130,7 @@ Examples:
   gomqctl policy set 'metrics/kept'                       kept for ever, whatever metrics/# says
 
 A dry run prints how many bytes the policy would remove, how many would stay, and the offset.
+It warns of the unfinished messages that groups would lose.
 `,
     action: async ({ call, report, notes, globals }, filter: string, options: PolicyOptions) => {
       const settings: PolicySettings = {
@@ -151,6 +153,8 @@ A dry run prints how many bytes the policy would remove, how many would stay, an
       if (warnings.length > 0) notes.warn(printable([...warnings, text].join('; ')))
       else if (isDry) notes.report(printable(text))
       else return report(text, answer)
+      const lost = isDry ? lostWorkText(answer) : undefined
+      if (lost !== undefined) notes.warn(printable(lost))
       if (isDry) await print(`${pageText(PREVIEW_COLUMNS, [answer], globals.json)}\n`)
       else if (globals.json) await print(`${JSON.stringify(answer)}\n`)
     },

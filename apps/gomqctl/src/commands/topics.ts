@@ -1,6 +1,7 @@
-import { sizeText, type TopicLevel, type TopicNumbers } from '@gomq/protocol/api/internal'
+import { lostWorkText, sizeText, type TopicLevel, type TopicNumbers } from '@gomq/protocol/api/internal'
 import type { Command } from 'commander'
 import { pagesOf } from '../connecting/admin.js'
+import { printable } from '../output/format.js'
 import { bytesCell, type Columns, printPages, timeCell } from '../output/lists.js'
 import { addAdminCommand, addListedNoun } from '../program/command.js'
 import { parseTopicName } from '../program/options.js'
@@ -83,10 +84,12 @@ Examples:
 The broker removes all stored messages of the topic permanently, the retained one too. From then on
 the topic has a policy of its own, with the limits that applied to it before.
 `,
-    action: async ({ call, report }, topic: string, { dryRun }: { dryRun?: boolean }) => {
+    action: async ({ call, report, notes }, topic: string, { dryRun }: { dryRun?: boolean }) => {
       const answer = await call({ topic, dryRun })
       const would = `nothing is changed; ${sizeText(answer.deadBytes ?? 0)} of ${topic} would be removed`
       await report(dryRun ? would : `all messages of ${topic} are removed`, answer)
+      const lost = lostWorkText(answer)
+      if (lost !== undefined) notes.warn(printable(lost))
     },
   })
     .argument('<topic>', 'the topic, no wildcards', parseTopicName)

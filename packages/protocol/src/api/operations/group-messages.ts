@@ -6,6 +6,7 @@ import { DRY_RUN } from '../parts/dry-run.js'
 import { ERROR_KIND_LENGTH_MAX } from '../parts/error-kind.js'
 import { FAILURE_DETAILS } from '../parts/failure-details.js'
 import { ONE_GROUP } from '../parts/group-fields.js'
+import { UNFINISHED, type Unfinished } from '../parts/unfinished.js'
 import { boolean, count, list, nullable, object, optional, type Shapes, string } from '../shape.js'
 
 /** What names a message of a group. */
@@ -297,6 +298,8 @@ export const cancelRetries: Operation<MessageSelection, CancelResult> = messageC
 export interface PurgeResult extends MessageCount<'purged'> {
   /** False: counting takes too long, and `purged` is an upper bound. */
   readonly isExact: boolean
+  /** The same number with its queue, and how many run; empty if it is 0. Brokers before 0.5.0 do not say. */
+  readonly unfinished?: readonly Unfinished[]
 }
 
 export const purgeGroup: Operation<{ readonly name: string } & DryRunInput, PurgeResult> = {
@@ -313,6 +316,7 @@ export const purgeGroup: Operation<{ readonly name: string } & DryRunInput, Purg
       name: string(),
       purged: count('Messages that were unfinished when the request began.'),
       isExact: boolean('False: `purged` is an upper bound, as counting would cost too much.'),
+      unfinished: UNFINISHED,
       dryRun: DRY_RUN,
     }),
   },

@@ -3,6 +3,7 @@ import { flag, oneOf, required, topicFilter } from '../field.js'
 import { type Listing, PAGE_BY_NAME, page } from '../listing.js'
 import type { Converted, DryRunInput, Operation } from '../operation.js'
 import { type Amount, amount } from '../parts/amount.js'
+import { LOST_WORK, type LostWork } from '../parts/unfinished.js'
 import { boolean, count, either, literal, nullable, object, optional, string } from '../shape.js'
 import { parseDuration, parseSize } from '../units.js'
 
@@ -68,7 +69,7 @@ export interface PolicySettings {
 }
 
 /** What a policy would remove. */
-export interface PolicyPreview {
+export interface PolicyPreview extends LostWork {
   readonly dryRun: true
   /** Messages below this offset would be removed. */
   readonly before: number
@@ -139,6 +140,7 @@ export const setPolicy: Operation<
         before: count('Messages below this offset would be removed.'),
         deadBytes: count('Bytes of stored batches that would be removed.'),
         liveBytes: count('Bytes of stored batches of its topics that would stay.'),
+        ...LOST_WORK,
       }),
     ),
   },

@@ -2,6 +2,7 @@ import { digits, flag, text, topicName, withDefault } from '../field.js'
 import { type Listing, NAME_LENGTH_MAX, PAGE_BY_NAME, page } from '../listing.js'
 import type { Defaulted, DryRunInput, Operation } from '../operation.js'
 import { DRY_RUN } from '../parts/dry-run.js'
+import { LOST_WORK, type LostWork } from '../parts/unfinished.js'
 import { boolean, count, list, literal, nullable, object, optional, string } from '../shape.js'
 
 /** A topic that has stored messages. */
@@ -216,7 +217,7 @@ export const getDiskUsage: Operation<DiskInput, DiskUsage, Defaulted<DiskInput, 
 }
 
 /** What the deletion of a topic has removed, or would remove. */
-export interface DeletedTopic {
+export interface DeletedTopic extends LostWork {
   readonly topic: string
   /** Messages of the topic below this offset are removed. */
   readonly before: number
@@ -232,12 +233,13 @@ export const deleteTopic: Operation<{ readonly topic: string } & DryRunInput, De
   summary: 'Removes all stored messages of a topic, for every reader at once. Answers when they are gone.',
   input: { topic: topicName('The topic, no wildcards.'), dryRun: flag('Whether to say only what would be removed.') },
   answer: {
-    description: 'What is removed, or would be.',
+    description: 'What is removed, or would be. Only a dry run counts the unfinished work.',
     shape: object<DeletedTopic>({
       topic: string(),
       before: count('Messages of the topic below this offset are removed.'),
       dryRun: DRY_RUN,
       deadBytes: optional(count('In a dry run: bytes of stored batches that would be removed.')),
+      ...LOST_WORK,
     }),
   },
   problems: [404, 501, 507],

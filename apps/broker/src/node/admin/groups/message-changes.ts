@@ -4,12 +4,11 @@ import { immediate } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
 import { givenBy } from '../given-by.js'
 import type { Caller, Handlers } from '../handler.js'
-import { LagCounter } from '../lag-counter.js'
 import { StoredBatches } from '../messages/stored-batches.js'
 import { storedChange } from '../stored-change.js'
 import { deadChooser } from './dead-causes.js'
-import { groupBacklog } from './group-json.js'
 import { managedGroupOf } from './group-lookup.js'
+import { purgedWork } from './unfinished-work.js'
 
 /** Number of messages changed per step when a request changes all messages. A step takes a few milliseconds. */
 const CHANGED_AT_ONCE = 1_000
@@ -106,11 +105,7 @@ export function messageChangeHandlers(
     },
     purgeGroup: async (input, caller) => {
       const view = managedGroupOf(broker, input.name, caller.requester)
-      const { lag, isLagExact } = await groupBacklog(view, new LagCounter(broker))
-      const purged = answer(input, {
-        purged: lag + view.waiting + view.inWork + (view.unpublishedJobs ?? 0),
-        isExact: isLagExact,
-      })
+      const purged = answer(input, await purgedWork(broker, caller.requester, view))
       if (input.dryRun) return purged
       await storedChange(
         broker,

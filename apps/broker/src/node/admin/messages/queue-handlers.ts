@@ -148,7 +148,8 @@ function ownerOf({ parent, queue, group }: JobOwner & JobParent): Owner {
   return (queue ?? group) === undefined ? { parent } : refuse('give only one of queue, group and parent')
 }
 
-async function countsOf(broker: Broker, requester: Requester, owner: Owner): Promise<JobCounts> {
+/** The number of jobs in each state. @throws GomqError NO_SUCH_GROUP, NO_SUCH_JOB, NOT_AUTHORIZED */
+export async function countsOf(broker: Broker, requester: Requester, owner: Owner): Promise<JobCounts> {
   const counts = await broker.whileServing(
     commandAnswer<number[]>(broker, ({ jobQueries }, _, then) =>
       'parent' in owner

@@ -4,6 +4,7 @@ import { GomqError, RETENTION_DEFAULTS, type RetentionPolicy, validatePolicy } f
 import type { CheckedInputOf, PolicyInfo } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import type { PolicyDryRun } from '../../../upkeep/policy-dry-run.js'
+import { lostWork } from '../groups/unfinished-work.js'
 import { type Handlers, StatusError } from '../handler.js'
 import { answerPage, sortedAbove } from '../listing-page.js'
 import type { Requester } from '../requester.js'
@@ -35,7 +36,8 @@ export function policyHandlers(
           'this broker cannot say what a policy would remove; put it without dryRun, or use a newer broker',
         )
       const { before, deadBytes, liveBytes } = await dryRun(policy)
-      return { dryRun: true, before, deadBytes, liveBytes }
+      const lost = await lostWork(broker, requester, { of: 'policy', name: policy.filter, before })
+      return { dryRun: true, before, deadBytes, liveBytes, ...lost }
     },
 
     deletePolicy: async ({ filter }, { requester, memory }) => {

@@ -11,6 +11,7 @@ import { isOfQueue } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { PolicyDryRun } from '../../../upkeep/policy-dry-run.js'
 import { givenBy } from '../given-by.js'
+import { lostWork } from '../groups/unfinished-work.js'
 import { type Handlers, StatusError } from '../handler.js'
 import { storedChange } from '../stored-change.js'
 
@@ -30,7 +31,10 @@ export function topicDeletion(broker: Broker, dryRun: PolicyDryRun | undefined):
         'INVALID_ARGUMENT',
         `nothing is stored for the topic ${JSON.stringify(topic.slice(0, 80))}`,
       )
-    if (isDry) return { topic, dryRun: true, ...(await whatWouldGo(topic, dryRun, broker)) }
+    if (isDry) {
+      const bytes = await whatWouldGo(topic, dryRun, broker)
+      return { topic, dryRun: true, ...bytes, ...(await lostWork(broker, requester, { of: 'topic', name: topic })) }
+    }
     const { answer } = await storedChange(
       broker,
       memory,

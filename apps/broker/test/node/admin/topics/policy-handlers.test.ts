@@ -97,7 +97,14 @@ describe('/v1/policies', () => {
       onTestFinished(() => server.close())
       return server.inject({ method: 'PUT', url: '/v1/policies?dryRun=true', payload: { filter: 'a' } })
     }
-    expect((await ask({ dryRun })).json()).toEqual({ dryRun: true, before: 12, deadBytes: 300, liveBytes: 40 })
+    expect((await ask({ dryRun })).json()).toEqual({
+      unfinished: [],
+      isExact: true,
+      dryRun: true,
+      before: 12,
+      deadBytes: 300,
+      liveBytes: 40,
+    })
     expect(asked).toEqual([{ ...RETENTION_DEFAULTS, filter: 'a' }])
     const unable = await ask({})
     expect([unable.statusCode, unable.json().code]).toEqual([501, 'UNSUPPORTED_FEATURE'])

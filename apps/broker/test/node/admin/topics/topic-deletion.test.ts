@@ -48,7 +48,14 @@ describe('DELETE /v1/topics', () => {
     const broker = await startBroker()
     await publish(broker, { topic: 'A', body: 'x'.repeat(1000) })
     const { json } = await call(broker, 'DELETE', '/v1/topics?topic=A&dryRun=true')
-    expect(json).toEqual({ topic: 'A', dryRun: true, before: expect.any(Number), deadBytes: expect.any(Number) })
+    expect(json).toEqual({
+      unfinished: [],
+      isExact: true,
+      topic: 'A',
+      dryRun: true,
+      before: expect.any(Number),
+      deadBytes: expect.any(Number),
+    })
     expect(json['deadBytes']).toBeGreaterThan(1000)
     expect(await valuesOf(broker, 'A')).toHaveLength(1)
   })
