@@ -1,21 +1,9 @@
 import { type JSX, render } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Notice, OldNotice } from './notice.js'
-import { ClientsPage } from './pages/clients-page.js'
-import { ClusterPage } from './pages/cluster-page.js'
-import { DiskPage } from './pages/disk-page.js'
-import { GroupPage } from './pages/group-page.js'
-import { GroupsPage } from './pages/groups-page.js'
-import { MessagePage } from './pages/message-page.js'
-import { MessagesPage } from './pages/messages-page.js'
 import { NewPassword } from './pages/new-password.js'
 import { OverviewPage } from './pages/overview-page.js'
-import { PoliciesPage } from './pages/policies-page.js'
-import { SchedulesPage } from './pages/schedules-page.js'
 import { SignInPage } from './pages/sign-in-page.js'
-import { TopicPage } from './pages/topic-page.js'
-import { TopicsPage } from './pages/topics-page.js'
-import { UsersPage } from './pages/users-page.js'
 import { signedInUser, signInState } from './session.js'
 import { signOut } from './sign-in.js'
 import { useShared } from './use-shared.js'
@@ -25,6 +13,7 @@ import { pageUrl, partsOfUrl, placeOf } from './words.js'
 /** The pages of the navigation, by the first part of their address. */
 const PAGES = [
   ['', 'Overview'],
+  ['queues', 'Queues'],
   ['topics', 'Topics'],
   ['messages', 'Messages'],
   ['groups', 'Groups'],
@@ -36,31 +25,13 @@ const PAGES = [
   ['cluster', 'Cluster'],
 ] as const
 
-function pageAt(hash: string): JSX.Element {
-  const [page, first, second] = partsOfUrl(hash)
-  switch (page) {
-    case 'topics':
-      return first === undefined ? <TopicsPage /> : <TopicPage key={first} topic={first} />
-    case 'messages':
-      if (first === undefined || second === undefined) return <MessagesPage key={hash} hash={hash} />
-      return <MessagePage key={`${first} ${second}`} topic={first} offset={Number(second)} />
-    case 'groups':
-      return first === undefined ? <GroupsPage /> : <GroupPage key={first} name={first} />
-    case 'schedules':
-      return <SchedulesPage />
-    case 'clients':
-      return <ClientsPage />
-    case 'policies':
-      return <PoliciesPage />
-    case 'disk':
-      return <DiskPage />
-    case 'users':
-      return <UsersPage />
-    case 'cluster':
-      return <ClusterPage />
-    default:
-      return <OverviewPage />
-  }
+/** Any page but the overview. They are loaded when the first of them is opened. */
+function LatePage({ hash }: { readonly hash: string }): JSX.Element | null {
+  const [pages, setPages] = useState<typeof import('./pages.js') | 'failed'>()
+  useEffect(() => void import('./pages.js').then(setPages, () => setPages('failed')), [])
+  useEffect(focusLostPage, [pages])
+  if (pages === 'failed') return <p class="bad">The page could not be loaded. Reload it.</p>
+  return pages?.pageAt(hash) ?? null
 }
 
 function Console(): JSX.Element {
@@ -68,11 +39,13 @@ function Console(): JSX.Element {
   const signIn = useShared(signInState)
   const search = useRef<HTMLInputElement>(null)
   useEffect(() => {
-    const handleHash = () => {
+    const handleHash = ({ oldURL, newURL }: HashChangeEvent) => {
       setHash(location.hash)
+      // A new query is another filter of the same page.
+      if (oldURL.replace(/(#.*?)\?.*/, '$1') === newURL.replace(/(#.*?)\?.*/, '$1')) return setTimeout(focusLostPage)
       scrollTo(0, 0)
       // Screen readers and the keyboard continue at the new page.
-      setTimeout(focusPage)
+      return setTimeout(focusPage)
     }
     const handleKey = (event: KeyboardEvent) => {
       const isTyping = event.target instanceof HTMLElement && event.target.matches('input, select, textarea')
@@ -88,7 +61,8 @@ function Console(): JSX.Element {
     }
   }, [])
   if (signIn === 'needed' || signIn === 'ended') return <SignInPage hasEnded={signIn === 'ended'} />
-  const current = partsOfUrl(hash)[0] ?? ''
+  const [first = ''] = partsOfUrl(hash)
+  const current = first === 'jobs' ? 'queues' : first
   const user = signedInUser()
   const find = (event: Event) => {
     event.preventDefault()
@@ -123,13 +97,13 @@ function Console(): JSX.Element {
       <main>
         <search>
           <form class="top" onSubmit={find}>
-            <input ref={search} placeholder="Find an order, key, topic or group" aria-label="Find" />
+            <input ref={search} placeholder="Find a job, order, key, queue or topic" aria-label="Find" />
             <kbd>/</kbd>
           </form>
         </search>
         <OldNotice />
         <NewPassword />
-        {pageAt(hash)}
+        {current === '' ? <OverviewPage /> : <LatePage hash={hash} />}
         <Notice />
       </main>
     </>
@@ -138,6 +112,10 @@ function Console(): JSX.Element {
 
 function focusPage(): void {
   document.querySelector('h1')?.focus()
+}
+
+function focusLostPage(): void {
+  if (document.activeElement === document.body) document.querySelector('h1')?.focus({ preventScroll: true })
 }
 
 showDirectionControls()

@@ -62,6 +62,8 @@ export interface Column<Entry> {
   readonly isNumber?: boolean
   /** For long texts: the column gets at least half of the width. */
   readonly isWide?: boolean
+  /** In a compact table on a phone, the cell has a line of its own. */
+  readonly isLong?: boolean
 }
 
 /** Shown in place of an empty list. There may be entries that the user is not allowed to see. */
@@ -74,7 +76,7 @@ export function Empty({ children }: { readonly children: ComponentChildren }): J
   )
 }
 
-/** Number cells with these contents are hidden on a phone. */
+/** Cells with these contents are hidden on a phone. */
 const NOTHING: ReadonlySet<ComponentChildren> = new Set(['0', '–'])
 
 /** A table of entries, or the text `empty` if there are none. On a phone each entry is a block of lines. */
@@ -86,11 +88,13 @@ export function Table<Entry>(props: {
   readonly keyOf: (entry: Entry) => string | number
   /** Shown in place of an empty table; by default nothing is shown. */
   readonly empty?: ComponentChildren
+  /** On a phone, short cells share a line. */
+  readonly isCompact?: boolean
 }): JSX.Element | null {
-  const { label, columns, entries, keyOf, empty } = props
+  const { label, columns, entries, keyOf, empty, isCompact } = props
   if (entries.length === 0) return empty === undefined ? null : <Empty>{empty}</Empty>
   return (
-    <table class="list" aria-label={label}>
+    <table class={isCompact ? 'list compact' : 'list'} aria-label={label}>
       <thead>
         <tr>
           {columns.map(({ head, isNumber }) =>
@@ -107,11 +111,11 @@ export function Table<Entry>(props: {
       <tbody>
         {entries.map((entry) => (
           <tr key={keyOf(entry)}>
-            {columns.map(({ head, cell, isNumber, isWide }) => {
+            {columns.map(({ head, cell, isNumber, isWide, isLong }) => {
               const content = cell(entry)
-              const place = isNumber ? (NOTHING.has(content) ? 'n nil' : 'n') : isWide ? 'wide' : undefined
+              const place = [isNumber && 'n', NOTHING.has(content) && 'nil', isWide && 'wide', isLong && 'long']
               return (
-                <td key={head} class={place} data-head={head}>
+                <td key={head} class={place.filter(Boolean).join(' ') || undefined} data-head={head}>
                   {content}
                 </td>
               )
@@ -123,8 +127,10 @@ export function Table<Entry>(props: {
   )
 }
 
-interface DryRunQuestion<Answer> {
-  readonly dryRun: (answer: Answer) => string
+interface DryRunQuestion<Name extends OperationName> {
+  readonly dryRun: (answer: AnswerOf<Name>) => string
+  /** Input that keeps the change to what the dry run has seen. */
+  readonly fixed?: (answer: AnswerOf<Name>) => Partial<InputOf<Name>>
 }
 
 /** The properties of a {@link Change}. */
@@ -136,7 +142,7 @@ export interface ChangeProps<Name extends OperationName> {
    * The question that the user must confirm. With `dryRun` the broker first reports what the change would do. Use that
    * whenever the question names an amount that `input` does not fix, such as all dead letters.
    */
-  readonly question: string | ('dryRun' extends keyof InputOf<Name> ? DryRunQuestion<AnswerOf<Name>> : never)
+  readonly question: string | ('dryRun' extends keyof InputOf<Name> ? DryRunQuestion<Name> : never)
   /** Runs before the question and before the change. @throws RequestError  the change must not be made */
   readonly check?: () => unknown
   /** The text that is shown after the change. */
@@ -161,7 +167,7 @@ interface Asked<Name extends OperationName> {
 }
 
 /** The fields in which dry runs say how much they affect. */
-const AMOUNTS = ['redriven', 'discarded', 'retried', 'cancelled', 'purged', 'deadBytes']
+const AMOUNTS = ['redriven', 'discarded', 'retried', 'hurried', 'removed', 'cancelled', 'purged', 'deadBytes']
 
 function amountOf(answer: unknown): number {
   return AMOUNTS.reduce((sum, name) => sum + ((answer as Record<string, number>)[name] ?? 0), 0)
@@ -191,7 +197,8 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
     const { operation, input, question } = change
     if (typeof question === 'string') return { text: question, change }
     const answer = await ask(call(operation, { ...input, dryRun: true }))
-    return { text: question.dryRun(answer), change, amount: amountOf(answer) }
+    const fixed = { ...change, input: { ...input, ...question.fixed?.(answer) } }
+    return { text: question.dryRun(answer), change: fixed, amount: amountOf(answer) }
   }
   const begin = () =>
     run(async () => {
@@ -256,26 +263,40 @@ function focus(button: HTMLElement | null): void {
 export function Paged<Name extends ListName>(props: {
   readonly list: Name
   readonly input: NoInfer<InputOf<Name>>
+  /** Leaves out other entries. */
+  readonly only?: (entry: EntryOf<Name>) => boolean
+  /** Called when the user goes to another page. */
+  readonly onTurn?: () => void
   /** Shows the entries. Call `refresh` after changing them. */
   readonly children: (entries: readonly EntryOf<Name>[], refresh: () => void) => ComponentChildren
 }): JSX.Element {
-  const { list, input, children } = props
+  const { list, input, only = () => true, onTurn, children } = props
   const [after, setAfter] = useState<string>()
   const page = usePolled(call(list, { ...input, after }) as Call<Page<EntryOf<Name>>>)
+  const entries = page.answer?.items.filter(only) ?? []
+  // A page with a filter may be empty although more follow.
+  const skipTo = entries.length === 0 ? page.answer?.next : undefined
+  useEffect(() => {
+    if (skipTo !== undefined) setAfter(skipTo)
+  }, [skipTo])
+  const turn = (to: string | undefined) => {
+    onTurn?.()
+    setAfter(to)
+  }
   return (
-    <Loaded from={page}>
-      {({ items, next }) => (
+    <Loaded from={skipTo === undefined ? page : { ...page, answer: undefined }}>
+      {({ next }) => (
         <>
-          {children(items, page.refresh)}
+          {children(entries, page.refresh)}
           {(after !== undefined || next !== undefined) && (
             <p class="buttons">
               {after !== undefined && (
-                <button type="button" onClick={() => setAfter(undefined)}>
+                <button type="button" onClick={() => turn(undefined)}>
                   First page
                 </button>
               )}
               {next !== undefined && (
-                <button type="button" onClick={() => setAfter(next)}>
+                <button type="button" onClick={() => turn(next)}>
                   Next page
                 </button>
               )}

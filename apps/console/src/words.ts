@@ -5,7 +5,10 @@ import {
   type GroupInfo,
   type MessageJson,
   type RedriveResult,
+  type Unfinished,
+  unfinishedText,
 } from '@gomq/protocol/api/internal'
+import { queueOf } from '@gomq/protocol/internal'
 
 const NUMBERS = new Intl.NumberFormat('en')
 const WITH_ZONE = { timeZoneName: 'short' } as const
@@ -169,6 +172,16 @@ export function redriveQuestion({ redriven, gone = 0 }: RedriveResult): string {
   return `Redrive ${deadLettersText(redriven)}?${rest}`
 }
 
+/** The unfinished work that a policy or a deletion would remove, as a further sentence of its question. */
+export function lossText(preview: {
+  readonly unfinished?: readonly Unfinished[] | undefined
+  readonly isExact?: boolean | undefined
+}): string {
+  const { unfinished = [], isExact } = preview
+  const lost = unfinishedText(unfinished, isExact ? undefined : 'at least')
+  return lost !== undefined ? ` This drops ${lost}.` : isExact ? ' No unfinished work is lost.' : ''
+}
+
 /** The text after dead messages were handed out again. */
 export function redrivenText({ redriven }: RedriveResult): string {
   return `${deadLettersText(redriven)} ${redriven === 1 ? 'is' : 'are'} redriven.`
@@ -177,6 +190,27 @@ export function redrivenText({ redriven }: RedriveResult): string {
 /** The address of a page of the console. */
 export function pageUrl(...parts: readonly (string | number)[]): string {
   return `#/${parts.map(encodeURIComponent).join('/')}`
+}
+
+/** An address with a query. Empty values are left out. */
+export function withQuery(url: string, query: Readonly<Record<string, string | undefined>>): string {
+  const given = Object.entries(query).filter((entry): entry is [string, string] => Boolean(entry[1]))
+  return given.length === 0 ? url : `${url}?${new URLSearchParams(given)}`
+}
+
+/** The reverse of {@link withQuery}. */
+export function queryOfUrl(hash: string): Record<string, string> {
+  return Object.fromEntries(new URLSearchParams(hash.replace(/^[^?]*\??/, '')))
+}
+
+/** The name of a group as its users know it: that of its queue, if it has one. */
+export function groupText(group: string): string {
+  return queueOf(group) ?? group
+}
+
+/** The address of the page of a group, or of its queue. */
+export function groupUrl(group: string, query: Readonly<Record<string, string | undefined>> = {}): string {
+  return withQuery(pageUrl(queueOf(group) === undefined ? 'groups' : 'queues', groupText(group)), query)
 }
 
 /** The reverse of {@link pageUrl}: the parts of an address. */
@@ -198,8 +232,14 @@ export function partsOfUrl(hash: string): string[] {
 /** Number of characters of a value that are shown. More would make the page slow. */
 export const SHOWN_MAX: number = 64 * 1024
 
+/** A value. With `length` it is only the beginning, as text. */
+export interface Content extends Pick<MessageJson, 'value' | 'encoding'> {
+  readonly length?: number | undefined
+}
+
 /** A value as text. JSON is pretty-printed unless it is truncated. */
-export function valueText({ value, encoding, length }: Pick<MessageJson, 'value' | 'encoding' | 'length'>): string {
+export function valueText(content: Content): string {
+  const { value, encoding, length } = content
   if (encoding === 'bad') return '(cannot be decoded)'
   if (encoding === 'json' && length === undefined) return JSON.stringify(value, null, 2)
   const text = String(value)

@@ -7,11 +7,13 @@ import {
   bytesText,
   causesOf,
   flowText,
+  groupUrl,
   namesText,
   pageUrl,
   partsOfUrl,
   placeBefore,
   placeOf,
+  queryOfUrl,
   spanText,
   troubleOf,
   valueText,
@@ -146,4 +148,11 @@ test('JSON is shown with line breaks, and everything else unchanged', () => {
   expect(valueText({ value: '{"a":1}', encoding: 'text' })).toBe('{\n  "a": 1\n}')
   for (const text of ['{not json', '{"id":12345678901234567890}', '{ "a": 1 }'])
     expect(valueText({ value: text, encoding: 'text' })).toBe(text)
+})
+
+test('the address of a queue keeps its name and its filters, whatever they hold', () => {
+  const url = groupUrl('$queues/shop/mails?', { kind: 'a&b=c #+?', tenant: '', state: undefined })
+  expect(partsOfUrl(url)).toEqual(['queues', 'shop/mails?'])
+  expect(queryOfUrl(url)).toEqual({ kind: 'a&b=c #+?' })
+  expect(groupUrl('billing')).toBe('#/groups/billing')
 })

@@ -29,7 +29,7 @@ test('the demo avoids a taken port, has a shop at work, and leaves nothing behin
 
   {
     await using mq = await connect(demo.url)
-    expect((await mq.schedules.list()).map(({ name }) => name)).toEqual(['shop/reports#sales-report'])
+    expect((await mq.schedules.list()).map(({ name }) => name)).toContain('shop/reports#sales-report')
     await expect
       .poll(
         async () =>
@@ -42,6 +42,13 @@ test('the demo avoids a taken port, has a shop at work, and leaves nothing behin
       )
       .toMatchObject({ result: { label: expect.stringMatching(/^parcel-\d+$/) } })
     expect((await mq.queue('shop/reminders').counts()).delayed).toBeGreaterThan(0)
+    const statesWithoutJobs = async () => {
+      const counts = await Promise.all(
+        ['exports', 'webhooks', 'reminders'].map((name) => mq.queue(`shop/${name}`).counts()),
+      )
+      return Object.keys(counts[0]!).filter((state) => counts.every((one) => one[state as keyof typeof one] === 0))
+    }
+    await expect.poll(statesWithoutJobs).toEqual([])
     const seen = new Set<string>()
     for await (const { topic, headers } of await mq.subscribe(['fridges/fish/+', 'dead/#'], { from: 'earliest' })) {
       seen.add(/\d{3}/.exec(String(headers?.['dead-cause']))?.[0] ?? topic)
@@ -66,22 +73,38 @@ test.each([
   })
 })
 
-test('the steps of docs/operating/console.md find the failed mail of order-1007 and redrive it', async (context) => {
+test('the steps of docs/operating/console.md lead to dead jobs, to a parent and to the failed mail of order-1007', async (context) => {
   if (browserMissing !== undefined) context.skip(browserMissing)
   await using demo = await DemoProcess.start()
   await using browser = await launchBrowser()
-  const page = await browser.newPage({ viewport: { width: 1100, height: 720 }, locale: 'en-GB', timezoneId: 'UTC' })
+  const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, locale: 'en-GB', timezoneId: 'UTC' })
   const picture = async (name: string, height: number) => {
     if (!MAKES_PICTURES) return
-    await page.screenshot({ path: `${PICTURES}${name}.png`, clip: { x: 0, y: 0, width: 1100, height } })
+    await page.screenshot({ path: `${PICTURES}${name}.png`, clip: { x: 0, y: 0, width: 1280, height } })
   }
   if (MAKES_PICTURES) await delay(BEFORE_PICTURES_MS)
 
   await page.goto(demo.httpUrl)
-  await page.getByRole('heading', { name: 'One group needs you.' }).waitFor()
+  await page.getByRole('heading', { name: /groups need you/ }).waitFor()
   await page.getByText(/is full|no such domain/).waitFor()
-  await picture('console-overview', 696)
+  await page.getByText(/status \d+:|inventory/).waitFor()
+  await picture('console-overview', 830)
 
+  await page.getByRole('link', { name: /dead jobs? of shop\/webhooks/ }).click()
+  await page.getByRole('link', { name: /^\d+ jobs? .*status 410/ }).waitFor()
+  await page.getByRole('button', { name: 'Retry all dead' }).waitFor()
+  await picture('console-queue', 760)
+
+  await page.getByRole('link', { name: 'Overview' }).click()
+  await page.getByRole('link', { name: /blocked jobs? of shop\/exports/ }).click()
+  await page
+    .getByRole('link', { name: /^catalogue-\d+ / })
+    .first()
+    .click()
+  await page.getByRole('table', { name: 'Children' }).getByRole('progressbar').first().waitFor()
+  await picture('console-job', 860)
+
+  await page.getByRole('link', { name: 'Overview' }).click()
   await page.getByRole('link', { name: 'mailing' }).first().click()
   await page.getByText('no such domain').first().waitFor()
   await page.getByText('is full').first().waitFor()

@@ -85,6 +85,8 @@ describe('numbers, groups and schedules in the console of the demo', () => {
   })
 
   test('a schedule is made, shown, edited and deleted', async () => {
+    await using mq = await connect(demo.url)
+    await mq.publish('jobs/later', 'soon', { delayMs: 86_400_000 })
     await open('schedules')
     await page.getByRole('table', { name: 'Due next' }).waitFor()
     await page.getByRole('button', { name: 'New schedule' }).click()

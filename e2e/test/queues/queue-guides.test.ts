@@ -95,15 +95,15 @@ test('the steps of the tutorial find the dead job in the console, and run it aga
   await page.getByText(/no such file/).waitFor()
   await page.getByLabel('Find', { exact: true }).fill('user-7')
   await page.keyboard.press('Enter')
-  await page.getByRole('link', { name: /welcome\/\$0 \d/ }).click()
+  await page.getByRole('link', { name: 'Job welcome-7' }).click()
   await page.getByText(/Attempts 1 to 3 failed.*no such file/).waitFor()
   await page.getByText('Ann').first().waitFor()
 
   hasTemplate = true
-  await page.getByRole('button', { name: 'Redrive' }).click()
+  await page.getByRole('button', { name: 'Retry' }).click()
   await page.getByRole('button', { name: 'Yes' }).click()
   await page
-    .getByText(/is done with it/)
+    .getByText(/Done in/)
     .first()
     .waitFor()
 })

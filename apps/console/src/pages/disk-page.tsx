@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import { call } from '../broker.js'
 import { type Column, Heading, Loaded, Moment, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
-import { bytesText, countText, lastsText, pageUrl } from '../words.js'
+import { bytesText, countText, groupUrl, lastsText, pageUrl } from '../words.js'
 
 /** For each keeper: its words, which the name follows; the action that frees the space; the page of that action. */
 const KEEPERS: Readonly<Record<DiskShare['keeper'], readonly [string, string, string?]>> = {
@@ -76,7 +76,7 @@ export function DiskPage(): JSX.Element {
 }
 
 function remedyOf({ keeper, name, topic }: DiskShare): JSX.Element | string {
-  if (keeper === 'group' && isOfQueue(topic)) return 'Remove jobs, or lower keep'
+  if (keeper === 'group' && isOfQueue(topic)) return <a href={groupUrl(topic)}>Remove jobs, or lower keep</a>
   const [, action, page] = KEEPERS[keeper]
   if (page === undefined) return action
   const part = page === 'groups' ? name : page === 'topics' ? topic : null

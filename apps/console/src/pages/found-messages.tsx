@@ -3,6 +3,7 @@ import { BLOCKED_DUE_MS } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
+import { StateMark } from '../jobs/job-table.js'
 import { Loaded, Moment, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { bytesText, countText, momentText, pageUrl } from '../words.js'
@@ -20,8 +21,10 @@ export function FoundMessages(props: {
   /** Whether the table has a column for the topic. */
   readonly hasTopics?: boolean
   readonly everyMs?: number
+  /** The offsets that earlier pages have shown. A job that was found by its name may be found again by its value. */
+  readonly shown?: readonly number[]
 }): JSX.Element {
-  const { query, empty, title, hasTopics = false, everyMs = 0 } = props
+  const { query, empty, title, hasTopics = false, everyMs = 0, shown = [] } = props
   const found = usePolled(call('searchMessages', query), everyMs)
   const [before, setBefore] = useState<number>()
   return (
@@ -32,7 +35,7 @@ export function FoundMessages(props: {
           {(items.length > 0 || next === undefined) && (
             <Table
               label="Messages"
-              entries={items}
+              entries={items.filter(({ offset }) => !shown.includes(offset))}
               keyOf={({ offset }) => offset}
               empty={empty}
               columns={[
@@ -49,6 +52,7 @@ export function FoundMessages(props: {
               title={undefined}
               empty="Nothing else was found."
               query={{ ...query, before }}
+              shown={[...shown, ...items.map(({ offset }) => offset)]}
               everyMs={0}
             />
           ) : (
@@ -68,13 +72,27 @@ export function FoundMessages(props: {
 }
 
 function Place({ message, hasTopic }: { readonly message: FoundMessage; readonly hasTopic: boolean }): JSX.Element {
-  const { topic, offset, deliverAt } = message
+  const { topic, offset, deliverAt, job, copyOf } = message
+  if (job !== undefined)
+    return (
+      <>
+        <a href={pageUrl('jobs', job.id)}>Job {job.name ?? job.id}</a>
+        <p class="dim">
+          <StateMark state={job.state} /> {[job.queue ?? topic, job.kind].filter(Boolean).join(', ')}
+        </p>
+      </>
+    )
   return (
     <>
       <a href={pageUrl('messages', topic, offset)}>
         {hasTopic && `${topic} `}
         {countText(offset)}
       </a>
+      {copyOf !== undefined && (
+        <p class="dim">
+          The dead letter of <a href={pageUrl('jobs', copyOf)}>a job</a>
+        </p>
+      )}
       {deliverAt !== null && (
         <span class="dim">
           {' '}

@@ -1,21 +1,29 @@
 import type { GroupInfo } from '@gomq/protocol/api/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
 import type { ComponentChildren, JSX } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
 import { call } from '../broker.js'
+import { filterIn } from '../jobs/job-filter.js'
+import { JobList } from '../jobs/job-list.js'
+import { totalOf } from '../jobs/job-words.js'
 import { Change, Heading, Loaded, Moment, Paged, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
-import { countText, messagesText, momentText, pageUrl, spanText, troubleOf } from '../words.js'
-import { CLIENT, topicsText } from './columns.js'
+import { countText, messagesText, spanText } from '../words.js'
+import { Consumers } from './consumers.js'
 import { DeadMessages } from './dead-messages.js'
+import { PauseButton, RemovalButtons } from './group-buttons.js'
 import { GroupHistory } from './group-history.js'
-import type { GroupSettings } from './group-settings.js'
+import { GroupSettings } from './group-settings.js'
 import { GroupTenants } from './group-tenants.js'
+import { GroupTroubles } from './group-troubles.js'
 import { MessageLink } from './message-link.js'
 import { MoveGroup } from './move-group.js'
 
+interface GroupProps {
+  readonly name: string
+  readonly query: Readonly<Record<string, string>>
+}
+
 /** One consumer group: its consumers, its failed messages with their errors, and the buttons that change it. */
-export function GroupPage({ name }: { readonly name: string }): JSX.Element {
+export function GroupPage({ name, query }: GroupProps): JSX.Element {
   const groups = usePolled(call('listGroups', { name }))
   return (
     <>
@@ -30,86 +38,47 @@ export function GroupPage({ name }: { readonly name: string }): JSX.Element {
               {group.dead > 0 && <DeadMessages group={group} onDone={groups.refresh} />}
               {group.waiting > 0 && <Waiting group={group} onDone={groups.refresh} />}
               {group.inWork > 0 && <InWork name={name} />}
+              <Jobs name={name} query={query} />
               <Consumers group={group} />
-              <LateSettings group={group} onDone={groups.refresh} />
+              <GroupSettings group={group} onDone={groups.refresh} />
             </>
           )
         }
       </Loaded>
+      {groups.answer === undefined && groups.error !== undefined && <Jobs name={name} query={query} />}
     </>
   )
 }
 
-/** Loads the form only here, so that the first page of the console stays small. */
-function LateSettings(props: Parameters<typeof GroupSettings>[0]): JSX.Element | null {
-  const [loaded, setLoaded] = useState<{ readonly GroupSettings: typeof GroupSettings } | 'failed'>()
-  useEffect(() => void import('./group-settings.js').then(setLoaded, () => setLoaded('failed')), [])
-  if (loaded === 'failed') return <p class="bad">The settings could not be loaded. Reload the page.</p>
-  return loaded === undefined ? null : <loaded.GroupSettings {...props} />
+/** The jobs that were added to a group, if there are any. They can wait for a group that does not exist. */
+function Jobs({ name, query }: GroupProps): JSX.Element | null {
+  const { answer, refresh } = usePolled(call('countJobs', { group: name }))
+  if (answer === undefined || totalOf(answer) === 0) return null
+  return (
+    <>
+      <h2>Jobs</h2>
+      <JobList group={name} counts={answer} filter={filterIn(query)} onDone={refresh} />
+    </>
+  )
 }
 
 function About({ group, onDone }: { readonly group: GroupInfo; readonly onDone: () => void }): JSX.Element {
-  const isPaused = group.isPaused || group.pausedUntil !== undefined
-  const { name, filters, lag, lagSec, isLagExact, inWork, waiting, mayChange } = group
-  const lagText = `${isLagExact ? '' : 'up to '}${messagesText(lag)}`
-  const isQueue = isOfQueue(name)
-  const trouble = troubleOf(group, Date.now())
+  const { filters, lag, lagSec, isLagExact, inWork, waiting, mayChange } = group
   return (
     <>
       <p class="sub">
-        <code>{topicsText(filters)}</code>: {lag === 0 ? 'no lag' : `a lag of ${lagText}`}
+        <code>{filters.join(' ')}</code>:{' '}
+        {lag === 0 ? 'no lag' : `a lag of ${isLagExact ? '' : 'up to '}${messagesText(lag)}`}
         {lag > 0 && `, the oldest ${spanText(lagSec)} old`}
         {inWork > 0 && `; ${countText(inWork)} in progress`}
-        {waiting > 0 && `; ${messagesText(waiting)} ${waiting === 1 ? 'waits' : 'wait'} for a retry`}.{' '}
-        {trouble !== undefined && <span class="bad">The group {trouble}.</span>}
+        {waiting > 0 && `; ${messagesText(waiting)} ${waiting === 1 ? 'waits' : 'wait'} for a retry`}.
       </p>
-      {group.pausedUntil !== undefined && (
-        <p>A consumer has paused the group until {momentText(group.pausedUntil, Date.now())}.</p>
-      )}
-      {group.missed !== undefined && (
-        <p class="bad">
-          The group has missed {messagesText(group.missed)} that a policy removed before delivery, most recently at{' '}
-          {momentText(group.missedAt!, Date.now())}.
-        </p>
-      )}
+      <GroupTroubles group={group} />
       {mayChange ? (
         <div class="buttons">
-          <Change
-            label={isPaused ? 'Resume' : 'Pause'}
-            question={
-              isPaused
-                ? `Resume, with a lag of ${lagText}?`
-                : `Stop delivering messages? Consumers finish the ${messagesText(inWork)} that they have. The remaining work waits: ${lagText}.`
-            }
-            operation="setGroup"
-            input={{ name, isPaused: !isPaused }}
-            done={() => `${name} ${isPaused ? 'is resumed' : 'is paused'}.`}
-            onDone={onDone}
-          />
-          {!isQueue && <MoveGroup group={group} onDone={onDone} />}
-          <Change
-            label="Purge"
-            question={{
-              dryRun: ({ purged, isExact }) =>
-                `Drop every message that is unfinished when you confirm? Now that is ${isExact ? '' : 'up to '}${messagesText(purged)}. Dead letters stay.`,
-            }}
-            operation="purgeGroup"
-            input={{ name }}
-            done={({ purged, isExact }) => `Purged: ${isExact ? '' : 'up to '}${messagesText(purged)}.`}
-            onDone={onDone}
-          />
-          <Change
-            label="Delete"
-            question={
-              isQueue
-                ? `Delete ${name}, with all its jobs and schedules?`
-                : `Delete ${name}, with its position, all its retries and all its dead letters? The messages stay in their topics.`
-            }
-            operation="deleteGroup"
-            input={{ name }}
-            done={() => `${name} is deleted.`}
-            onDone={() => location.assign(pageUrl('groups'))}
-          />
+          <PauseButton group={group} onDone={onDone} />
+          <MoveGroup group={group} onDone={onDone} />
+          <RemovalButtons group={group} onDone={onDone} />
         </div>
       ) : (
         <p class="dim">You may look at this group, and not change it.</p>
@@ -187,30 +156,6 @@ function InWork({ name }: { readonly name: string }): JSX.Element {
           />
         )}
       </Paged>
-    </>
-  )
-}
-
-function Consumers({ group }: { readonly group: GroupInfo }): JSX.Element {
-  const { members, memberList = [] } = group
-  return (
-    <>
-      <h2>Consumers</h2>
-      {memberList.length === 0 && (
-        <p class="dim">
-          {members === 0 ? 'No consumer is connected.' : `Connected: ${countText(members)}. None of them is yours.`}
-        </p>
-      )}
-      <Table
-        label="Consumers"
-        entries={memberList}
-        keyOf={({ remote, clientId }) => `${remote} ${clientId}`}
-        columns={[
-          CLIENT,
-          { head: 'Address', cell: ({ remote }) => <code>{remote}</code> },
-          { head: 'In progress', isNumber: true, cell: ({ inWork }) => countText(inWork) },
-        ]}
-      />
     </>
   )
 }

@@ -1,4 +1,5 @@
 import { type FailedAttempt, type MessageInGroup, tenantHoldText } from '@gomq/protocol/api/internal'
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { Change } from '../parts.js'
 import { alikeAttempts, countText, momentText, pageUrl, redrivenText, redriveQuestion, spanText } from '../words.js'
@@ -12,11 +13,9 @@ export function GroupStep(props: {
   readonly onDone: () => void
 }): JSX.Element {
   const { offset, isGone, onDone } = props
-  const { group, state, attempts, since, dueAt, clientId, isPaused, members, mayChange, failures = [] } = props.group
+  const { group, state, attempts, since, dueAt, clientId, mayChange, failures = [] } = props.group
   const input = { name: group, offsets: [offset] }
   const nowMs = Date.now()
-  const { tenant, pausedUntil, waitsFor, waitsForJob } = props.group
-  const hold = tenant && tenantHoldText(tenant, (at) => momentText(at, nowMs))
   const link = <a href={pageUrl('groups', group)}>{group}</a>
   switch (state) {
     case 'done':
@@ -119,17 +118,7 @@ export function GroupStep(props: {
           ) : (
             <>
               {link} has not {state === 'returned' ? 'finished' : 'reached'} it yet
-              {waitsFor !== undefined && `, as message ${waitsFor} has the same key`}
-              {waitsForJob &&
-                (waitsForJob === 'name' ? ', as a job with its unique name runs' : ', as a child was redriven')}
-              {isPaused || pausedUntil
-                ? ': the group is paused'
-                : hold
-                  ? `: tenant ${tenant.name} ${hold}`
-                  : members === 0
-                    ? ': no consumer is connected'
-                    : ''}
-              .
+              {waitReasonText(props.group)}.
             </>
           )}
           <Attempts failures={failures} />
@@ -150,11 +139,30 @@ export function GroupStep(props: {
   }
 }
 
+/** Why a message has not been delivered yet, as the end of a sentence. Empty: the group has not reached it. */
+export function waitReasonText(group: MessageInGroup): string {
+  const { tenant, isPaused, pausedUntil, members, waitsFor, waitsForJob } = group
+  const [owner, consumer] = isOfQueue(group.group) ? ['queue', 'worker'] : ['group', 'consumer']
+  const hold = tenant && tenantHoldText(tenant, (at) => momentText(at, Date.now()))
+  const reasons = [
+    (isPaused || pausedUntil) && `: the ${owner} is paused`,
+    hold && `: tenant ${tenant.name} ${hold}`,
+    members === 0 && `: no ${consumer} is connected`,
+  ]
+  return [
+    waitsFor !== undefined && `, as message ${waitsFor} has the same key`,
+    waitsForJob && (waitsForJob === 'name' ? ', as a job with its unique name runs' : ', as a child was retried'),
+    reasons.find(Boolean),
+  ]
+    .filter(Boolean)
+    .join('')
+}
+
 /**
  * Failed attempts with their errors.
  * @param last  holds the newest error, which is shown too unless it is already the last one in `failures`
  */
-function Attempts(props: {
+export function Attempts(props: {
   readonly failures: readonly FailedAttempt[]
   readonly last?: Pick<MessageInGroup, 'error'>
 }): JSX.Element {

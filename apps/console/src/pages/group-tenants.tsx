@@ -1,25 +1,59 @@
 import { type GroupInfo, rateText, tenantHoldText } from '@gomq/protocol/api/internal'
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
 import { Change, Loaded, Moment, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
-import { countText, momentText } from '../words.js'
+import { countText, groupUrl, momentText } from '../words.js'
 
-/** The busiest tenants of a group, what each waits for, and a button to pause it. */
+/** Number of paused tenants, and of the busiest ones, that are listed. */
+const LISTED_MAX = 20
+
+/** The paused and the busiest tenants of a group, what each waits for, and a field that finds any other. */
 export function GroupTenants({ group: { name, mayChange } }: { readonly group: GroupInfo }): JSX.Element {
-  const tenants = usePolled(call('listTenants', { name, limit: 20 }))
+  const [text, setText] = useState('')
+  const input = { name, contains: text || undefined, limit: LISTED_MAX }
+  const busiest = usePolled(call('listTenants', input))
+  const paused = usePolled(call('listTenants', { ...input, paused: true }))
+  const both = [paused, busiest].flatMap(({ answer }) => answer?.items ?? [])
+  const tenants = [...new Map(both.map((tenant) => [tenant.name, tenant])).values()]
+  const total = busiest.answer?.total ?? 0
   return (
     <>
-      <h2>Busiest tenants</h2>
-      <Loaded from={tenants}>
-        {({ items }) => (
+      <h2>Tenants</h2>
+      <p class="buttons">
+        <input
+          type="search"
+          aria-label="Find a tenant"
+          placeholder="Find a tenant"
+          onInput={(event) => setText(event.currentTarget.value.trim())}
+        />
+        {total > tenants.length && (
+          <span class="dim">
+            {countText(tenants.length)} of {countText(total)}: the paused ones first, then the busiest.
+          </span>
+        )}
+      </p>
+      <Loaded from={busiest}>
+        {() => (
           <Table
-            label="Busiest tenants"
-            entries={items}
+            label="Tenants"
+            entries={tenants}
             keyOf={(tenant) => tenant.name}
-            empty="No tenant has messages."
+            empty={text === '' ? 'No tenant has unfinished work.' : 'No such tenant has unfinished work or a pause.'}
             columns={[
-              { head: 'Tenant', cell: (tenant) => tenant.name || <span class="dim">none</span> },
+              {
+                head: 'Tenant',
+                cell: ({ name: tenant }) =>
+                  tenant === '' ? (
+                    <span class="dim">none</span>
+                  ) : isOfQueue(name) ? (
+                    <a href={groupUrl(name, { tenant })}>{tenant}</a>
+                  ) : (
+                    tenant
+                  ),
+              },
               {
                 head: 'In progress',
                 isNumber: true,
@@ -48,7 +82,10 @@ export function GroupTenants({ group: { name, mayChange } }: { readonly group: G
                         operation="setTenant"
                         input={{ name, tenant, isPaused: pauses }}
                         done={() => `The tenant is ${pauses ? 'paused' : 'resumed'}.`}
-                        onDone={tenants.refresh}
+                        onDone={() => {
+                          busiest.refresh()
+                          paused.refresh()
+                        }}
                       />
                     )
                   )

@@ -1,4 +1,4 @@
-import type { MessageInGroup } from '@gomq/protocol/api/internal'
+import type { MessageHistory, MessageInGroup } from '@gomq/protocol/api/internal'
 import { namesText } from '../words.js'
 
 /** Texts for the states, for one group and for several. States that may need an operator come first. */
@@ -28,4 +28,10 @@ export function historyText(groups: readonly Pick<MessageInGroup, 'group' | 'sta
 /** Sorts the groups so that those which may need an operator come first. */
 export function seriousFirst(groups: readonly MessageInGroup[]): MessageInGroup[] {
   return [...groups].sort((a, b) => BY_WEIGHT.indexOf(a.state) - BY_WEIGHT.indexOf(b.state))
+}
+
+/** ` by shop-1, user ann`. Empty: the publisher is not known. */
+export function publisherText({ clientId, user, schedule }: MessageHistory): string {
+  const names = [clientId, user && `user ${user}`, schedule && `the schedule ${schedule}`].filter(Boolean)
+  return names.length === 0 ? '' : ` by ${names.join(', ')}`
 }

@@ -1,14 +1,14 @@
 import type { MessageHistory } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
+import { useEffect } from 'preact/hooks'
 import { call } from '../broker.js'
 import { Change, Heading, Loaded } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { countText, momentText, pageUrl } from '../words.js'
 import { Preview } from './found-messages.js'
-import { GroupStep } from './group-step.js'
-import { JobSection } from './job-section.js'
-import { historyText, seriousFirst } from './message-history.js'
+import { historyText, publisherText } from './message-history.js'
 import { MessageValue } from './message-value.js'
+import { ReaderSteps } from './reader-steps.js'
 
 const GONE = {
   expired: 'It has expired and is not delivered any more.',
@@ -30,10 +30,21 @@ function goneText({ gone, delayOutcome }: MessageHistory): string | undefined {
   return gone === 'delivered' ? DELAY_OUTCOMES[delayOutcome ?? 'unknown'] : GONE[gone]
 }
 
-/** One message: its state in each group, and what happens next. */
-export function MessagePage({ topic, offset }: { readonly topic: string; readonly offset: number }): JSX.Element {
+/** One message: its state in each group, and what happens next. A job has its own page, which opens instead. */
+export function MessagePage({
+  topic,
+  offset,
+}: {
+  readonly topic: string
+  readonly offset: number
+}): JSX.Element | null {
   const history = usePolled(call('getMessageHistory', { topic, offset }))
   const { answer } = history
+  const jobId = answer?.job?.id
+  useEffect(() => {
+    if (jobId !== undefined) location.replace(pageUrl('jobs', jobId))
+  }, [jobId])
+  if (jobId !== undefined) return null
   return (
     <>
       <Heading title={`Where is message ${offset}?`} />
@@ -54,28 +65,11 @@ export function MessagePage({ topic, offset }: { readonly topic: string; readonl
               <h2>What happened</h2>
               <ol>
                 <Published topic={topic} offset={offset} history={known} onDone={history.refresh} />
-                {seriousFirst(known.groups).map((group) => (
-                  <GroupStep
-                    key={group.group}
-                    group={group}
-                    offset={offset}
-                    isGone={known.gone !== null}
-                    onDone={history.refresh}
-                  />
-                ))}
-                {known.subscriptions.map(({ clientId, name, state, attached }) => (
-                  <li key={`${clientId} ${name}`} class={state === 'done' ? undefined : 'w'}>
-                    Subscription <b>{name}</b> of {clientId}:{' '}
-                    {state === 'ahead' && known.gone !== null ? 'does not get it any more' : subscriptionWords(state)}
-                    {!attached && ', and the client is not connected'}.
-                  </li>
-                ))}
-                {known.hasMoreSubscriptions && <li class="w">There are more subscriptions.</li>}
+                <ReaderSteps history={known} onDone={history.refresh} />
                 {known.groups.length + known.subscriptions.length === 0 && known.gone === null && !isWaiting(known) && (
                   <li class="w">No consumer group and no durable subscription that you may see reads this topic.</li>
                 )}
               </ol>
-              {known.job !== undefined && <JobSection job={known.job} onDone={history.refresh} />}
             </section>
             <section>
               <h2>Message</h2>
@@ -117,14 +111,11 @@ function Published(props: {
   readonly onDone: () => void
 }): JSX.Element {
   const { topic, offset, onDone } = props
-  const { storedAt, user, clientId, schedule, gone, deliverAt, deliveredOffset, expiresAt, mayChange } = props.history
-  const publisher = [clientId, user && `user ${user}`, schedule && `the schedule ${schedule}`]
-    .filter(Boolean)
-    .join(', ')
+  const { storedAt, gone, deliverAt, deliveredOffset, expiresAt, mayChange } = props.history
   return (
     <li class={gone === null || deliveredOffset !== null ? undefined : 'w'}>
       {storedAt !== null && <time>{momentText(storedAt, Date.now())}</time>}
-      Published{publisher !== '' && ` by ${publisher}`}.
+      Published{publisherText(props.history)}.
       {deliveredOffset !== null ? (
         <p>
           It was delayed, and delivered as message{' '}
@@ -133,7 +124,7 @@ function Published(props: {
       ) : (
         gone !== null && <p class="dim">{goneText(props.history)}</p>
       )}
-      {deliverAt !== null && props.history.job?.state !== 'blocked' && (
+      {deliverAt !== null && (
         <>
           <p>It is delayed: consumers get it at {momentText(deliverAt, Date.now())}.</p>
           {mayChange && (
@@ -161,9 +152,4 @@ function Published(props: {
       {gone === null && expiresAt !== null && <p class="dim">It expires {momentText(expiresAt, Date.now())}.</p>}
     </li>
   )
-}
-
-function subscriptionWords(state: string): string {
-  if (state === 'inWork') return 'delivered, and not acknowledged'
-  return state === 'ahead' ? 'not delivered yet' : 'done, or stored before the subscription began'
 }

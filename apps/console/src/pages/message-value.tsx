@@ -1,11 +1,11 @@
-import type { InputOf, MessageJson } from '@gomq/protocol/api/internal'
+import type { MessageJson } from '@gomq/protocol/api/internal'
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { ask, call } from '../broker.js'
 import { Failure, Loaded } from '../parts.js'
 import { usePolled } from '../poll.js'
 import type { RequestError } from '../request-error.js'
-import { countText, momentText, SHOWN_MAX, valueText } from '../words.js'
+import { type Content, countText, momentText, SHOWN_MAX, valueText } from '../words.js'
 import { MessageLink } from './message-link.js'
 import { PublishForm } from './publish-form.js'
 
@@ -18,11 +18,12 @@ export function MessageValue({ topic, offset }: { readonly topic: string; readon
       {({ message_list: [message] }) =>
         message?.offset === offset ? (
           <>
-            <pre>{valueText(message)}</pre>
-            {message.length !== undefined && (
-              <Rest query={query} shown={String(message.value).length} length={message.length} />
-            )}
-            <About message={message} />
+            <LongValue
+              content={message}
+              fileName={`message-${offset}`}
+              whole={async () => (await ask(call('readMessages', query))).message_list[0]!}
+            />
+            <Facts facts={factsOf(message)} />
             <PublishForm topic={topic} copyOf={offset} />
           </>
         ) : (
@@ -33,56 +34,74 @@ export function MessageValue({ topic, offset }: { readonly topic: string; readon
   )
 }
 
-/** Shows how much of a long value is missing, with a button that saves the whole value in a file. */
-function Rest(props: {
-  readonly query: InputOf<'readMessages'>
-  readonly shown: number
-  readonly length: number
+/** A value, or its beginning with a button that saves the whole value in a file. */
+export function LongValue(props: {
+  readonly content: Content
+  readonly fileName: string
+  readonly whole: () => Promise<Content>
 }): JSX.Element {
-  const { query, shown, length } = props
+  const { content, fileName, whole } = props
   const [error, setError] = useState<RequestError>()
   const save = async () => {
-    const { message_list } = await ask(call('readMessages', query))
-    const { value, encoding, offset } = message_list[0]!
-    const content =
+    const { value, encoding } = await whole()
+    const bytes =
       encoding === 'base64'
         ? Uint8Array.from(atob(String(value)), (byte) => byte.charCodeAt(0))
         : valueText({ value, encoding })
     const link = document.createElement('a')
-    link.href = URL.createObjectURL(new Blob([content]))
-    link.download = `message-${offset}`
+    link.href = URL.createObjectURL(new Blob([bytes]))
+    link.download = fileName
     link.click()
     URL.revokeObjectURL(link.href)
   }
+  const text = valueText(content)
+  const shown = text.slice(0, SHOWN_MAX)
+  const length = content.length ?? text.length
   return (
-    <div class="buttons">
-      <span>
-        {countText(shown)} of {countText(length)} characters are shown.
-      </span>
-      <button type="button" onClick={() => void save().catch(setError)}>
-        Save the whole value
-      </button>
-      <Failure error={error} />
-    </div>
+    <>
+      <pre>{shown}</pre>
+      {length > shown.length && (
+        <div class="buttons">
+          <span>
+            {countText(shown.length)} of {countText(length)} characters are shown.
+          </span>
+          <button type="button" onClick={() => void save().catch(setError)}>
+            Save the whole value
+          </button>
+          <Failure error={error} />
+        </div>
+      )}
+    </>
   )
 }
 
-function About({ message }: { readonly message: MessageJson }): JSX.Element {
-  const { encoding, headers = {}, retain, timestamp } = message
+/** A row of {@link Facts}. */
+export type Fact = readonly [name: string, value: ComponentChildren]
+
+function factsOf({ encoding, headers = {}, retain, timestamp }: MessageJson): Fact[] {
   const [topic, offset] = [headers['dead-topic'], Number(headers['dead-offset'])]
-  const lines: [string, ComponentChildren][] = [
+  return [
     ['Type', encoding === 'base64' ? 'bytes, in base64' : encoding === 'json' ? 'a JSON value' : 'text'],
     ['Published', momentText(timestamp, Date.now())],
     ['Retained', retain ? 'yes' : 'no'],
     ...(topic !== undefined && offset >= 0
-      ? [['Dead letter of', <MessageLink message={{ topic, offset }} />] as [string, ComponentChildren]]
+      ? [['Dead letter of', <MessageLink message={{ topic, offset }} />] as const]
       : []),
-    ...Object.entries(headers).filter(([name, value]) => name !== 'content-type' || value !== 'application/msgpack'),
+    ...headerFacts(headers),
   ]
+}
+
+/** The headers of a message, without the one that every packed value has. */
+export function headerFacts(headers: Readonly<Record<string, string>>): Fact[] {
+  return Object.entries(headers).filter(([name, value]) => name !== 'content-type' || value !== 'application/msgpack')
+}
+
+/** A table of names and values. */
+export function Facts({ facts }: { readonly facts: readonly Fact[] }): JSX.Element {
   return (
     <table>
       <tbody>
-        {lines.map(([name, value], at) => (
+        {facts.map(([name, value], at) => (
           // A header may have the same name as another row, so the name cannot be the key.
           <tr key={at}>
             <th scope="row">{name}</th>

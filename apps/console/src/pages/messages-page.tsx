@@ -1,9 +1,10 @@
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { call } from '../broker.js'
 import { Heading } from '../parts.js'
 import { usePolled } from '../poll.js'
-import { countText, messageIn, pageUrl, placeBefore } from '../words.js'
+import { countText, groupText, groupUrl, messageIn, pageUrl, placeBefore, withQuery } from '../words.js'
 import { FoundMessages } from './found-messages.js'
 
 /** Fields of the search: name, label, and an example. */
@@ -14,17 +15,16 @@ const FIELDS = [
   ['header', 'Header', 'name=value'],
 ] as const
 
-/** Number of links to topics, to groups and to schedules. */
+/** Number of links of each sort. */
 const LINKS_MAX = 8
 
 /** Searches messages. With empty fields it shows the newest messages. */
-export function MessagesPage({ hash }: { readonly hash: string }): JSX.Element {
-  const query = Object.fromEntries(new URLSearchParams(hash.replace(/^[^?]*\??/, '')))
+export function MessagesPage({ query }: { readonly query: Readonly<Record<string, string>> }): JSX.Element {
   const text = query['text']
   const submit = (event: SubmitEvent) => {
     event.preventDefault()
-    const fields = [...new FormData(event.currentTarget as HTMLFormElement)].filter(([, value]) => value !== '')
-    location.hash = `${pageUrl('messages')}?${new URLSearchParams(fields as string[][])}`
+    const typed = Object.fromEntries(new FormData(event.currentTarget as HTMLFormElement)) as Record<string, string>
+    location.hash = withQuery(pageUrl('messages'), typed)
   }
   const isNewest = Object.keys(query).every((name) => name === 'topic')
   return (
@@ -57,7 +57,7 @@ export function MessagesPage({ hash }: { readonly hash: string }): JSX.Element {
   )
 }
 
-/** Links to the topics, groups and schedules whose names contain the text, and to the message that it names. */
+/** Links to the queues, topics, groups and schedules whose names contain the text, and to the message that it names. */
 function Places({ text }: { readonly text: string }): JSX.Element {
   // The first list has the topic of exactly this name, however many others contain the text.
   const first = usePolled(call('listTopics', { after: placeBefore(text) || undefined, limit: 1 }), 0)
@@ -75,25 +75,20 @@ function Places({ text }: { readonly text: string }): JSX.Element {
         </a>
       ))
   const topicNames = [first, topics].flatMap(({ answer }) => answer?.items.map(({ topic }) => topic) ?? [])
+  const groupNames = groups.answer?.items.map(nameOf) ?? []
   const message = messageIn(text)
   return (
     <p class="buttons">
       {message !== undefined && <MessageAt {...message} />}
-      {/^[\da-f]{24}$/.test(text) && <JobLink id={text} />}
+      {links('Queue', groupNames.filter(isOfQueue).map(groupText), (name) => pageUrl('queues', name))}
       {links('Topic', topicNames, (name) => pageUrl('topics', name))}
-      {links('Group', groups.answer?.items.map(nameOf), (name) => pageUrl('groups', name))}
+      {links(
+        'Group',
+        groupNames.filter((name) => !isOfQueue(name)),
+        groupUrl,
+      )}
       {links('Schedule', schedules.answer?.items.map(nameOf), () => pageUrl('schedules'))}
     </p>
-  )
-}
-
-function JobLink({ id }: { readonly id: string }): JSX.Element | null {
-  const job = usePolled(call('getJob', { id }), 0).answer
-  if (job === undefined) return null
-  return (
-    <a class="button" href={pageUrl('messages', job.topic, job.offset)}>
-      Job {id}
-    </a>
   )
 }
 

@@ -3,12 +3,13 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call, HEALTH } from '../broker.js'
 import { clusterTroubleOf, headlineOf } from '../headline.js'
+import { QueueTable } from '../jobs/queue-table.js'
 import { Failure, Heading, Loaded } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { signedInUser } from '../session.js'
 import { causesOf, countText, flowText, lastsText, pageUrl, sentenceOf, troubleOf } from '../words.js'
 import { ArchiveLine } from './archive-line.js'
-import { GroupTable } from './groups-page.js'
+import { GroupTable } from './group-table.js'
 import { RecentLines, useRecent } from './recent-lines.js'
 
 /** Largest number of groups that are highlighted above the table because they need attention. */
@@ -24,6 +25,7 @@ const REFUSED_TOPIC = 'dead/mqtt/refused'
 export function OverviewPage(): JSX.Element {
   const health = usePolled(HEALTH)
   const groups = usePolled(call('listGroups', { limit: 1000 }))
+  const queues = usePolled(call('listQueues', { limit: LISTED_MAX })).answer?.items ?? []
   const cluster = usePolled(call('getCluster', {}))
   const [hasMore, setMore] = useState(false)
   const recent = useRecent('15m')
@@ -60,6 +62,12 @@ export function OverviewPage(): JSX.Element {
             </a>
           </div>
         )
+      )}
+      {queues.length > 0 && (
+        <>
+          <h2>Queues</h2>
+          <QueueTable queues={queues} />
+        </>
       )}
       {troubled.slice(0, TROUBLED_MAX).map((group) => (
         <TroubledGroup key={group.name} group={group} />

@@ -7,7 +7,7 @@ import { AmountField, CheckField, Field } from '../fields.js'
 import { Change, Heading, Loaded, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { signedInUser } from '../session.js'
-import { bytesText, messagesText, pageUrl, spanText } from '../words.js'
+import { bytesText, lossText, messagesText, pageUrl, spanText } from '../words.js'
 
 /** Fields of the policy form: name, label and unit. */
 const LIMITS = [
@@ -116,9 +116,9 @@ function PolicyForm(props: {
   const old = props.policies?.find((policy) => policy.filter === filter)
   const amounts = Object.fromEntries(LIMITS.map(([name]) => [name, limits[name] ?? undefined]))
   const dryRun = (answer: PolicyInfo | PolicyPreview) => {
-    const { deadBytes, liveBytes } = answer as PolicyPreview
+    const { deadBytes, liveBytes, ...preview } = answer as PolicyPreview
     const replaced = old === undefined ? '' : ` This replaces the policy that keeps ${keptText(old)}.`
-    return `${filter} will keep ${keptText(limits as Limits<number | null>)}.${replaced} It removes ${bytesText(deadBytes)} and keeps ${bytesText(liveBytes)}. Set the policy?`
+    return `${filter} will keep ${keptText(limits as Limits<number | null>)}.${replaced} It removes ${bytesText(deadBytes)} and keeps ${bytesText(liveBytes)}.${lossText(preview)} Set the policy?`
   }
   return (
     <div class="fields">

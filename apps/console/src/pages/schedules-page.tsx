@@ -1,11 +1,12 @@
 import type { ScheduleDetails } from '@gomq/protocol/api/internal'
 import { BLOCKED_DUE_MS } from '@gomq/protocol/api/internal'
+import { isOfQueue, queueOf } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
 import { Change, Heading, Moment, Paged, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
-import { momentText, spanText } from '../words.js'
+import { groupUrl, spanText } from '../words.js'
 import { FoundMessages } from './found-messages.js'
 import { MessageLink } from './message-link.js'
 import { EditSchedule, ScheduleForm } from './schedule-form.js'
@@ -53,13 +54,17 @@ export function SchedulesPage(): JSX.Element {
                   </button>
                 ),
               },
-              { head: 'Topic', cell: ({ topic }) => <code>{topic}</code> },
+              {
+                head: 'To',
+                cell: ({ topic }) =>
+                  isOfQueue(topic) ? <a href={groupUrl(topic)}>{queueOf(topic)}</a> : <code>{topic}</code>,
+              },
               { head: 'When', cell: whenText },
               {
                 head: 'Next',
                 cell: ({ nextRunAt }) => (nextRunAt === null ? 'paused' : <Moment at={nextRunAt} />),
               },
-              { head: 'Last', cell: lastRun },
+              { head: 'Last', cell: ({ lastRunAt }) => <Moment at={lastRunAt} /> },
               {
                 head: '',
                 cell: (schedule) => schedule.mayChange && <Buttons schedule={schedule} onDone={refresh} />,
@@ -103,16 +108,6 @@ function Delayed(): JSX.Element {
 function whenText({ cron, timeZone, everyMs, warning }: ScheduleDetails): string {
   const when = cron === null ? `every ${spanText((everyMs ?? 0) / 1000)}` : `${cron} ${timeZone ?? ''}`
   return warning ? `${when} (${warning})` : when
-}
-
-function lastRun({ lastRunAt, lastOffset, topic }: ScheduleDetails): JSX.Element | string {
-  if (lastRunAt === null) return '–'
-  return (
-    <>
-      {momentText(lastRunAt, Date.now())}{' '}
-      {lastOffset !== null && <MessageLink message={{ topic, offset: lastOffset }} />}
-    </>
-  )
 }
 
 function Buttons(props: { readonly schedule: ScheduleDetails; readonly onDone: () => void }): JSX.Element {

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { Change, Heading } from '../parts.js'
-import { bytesText, pageUrl } from '../words.js'
+import { bytesText, lossText, pageUrl } from '../words.js'
 import { FoundMessages } from './found-messages.js'
 import { LiveMessages } from './live-messages.js'
 import { PublishForm } from './publish-form.js'
@@ -38,8 +38,8 @@ export function TopicPage({ topic }: { readonly topic: string }): JSX.Element {
           <Change
             label="Delete the topic"
             question={{
-              dryRun: ({ deadBytes = 0 }) =>
-                `Delete all messages of ${topic} (${bytesText(deadBytes)}) permanently, also unfinished and delayed ones? Dead letters of them can no longer be redriven, and dead letters in this topic lose their errors.`,
+              dryRun: ({ deadBytes = 0, ...preview }) =>
+                `Delete all messages of ${topic} (${bytesText(deadBytes)}) permanently, also unfinished and delayed ones?${lossText(preview)} Dead letters of them can no longer be redriven, and dead letters in this topic lose their errors.`,
             }}
             operation="deleteTopic"
             input={{ topic }}

@@ -109,7 +109,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'GET /': {},
   'GET /console.css': {},
   'GET /console.js': {},
-  'GET /group-settings.js': {},
+  'GET /pages.js': {},
   'GET /healthz': {},
   'GET /readyz': {},
   'GET /metrics': {},

@@ -1,0 +1,57 @@
+import type { JobInfo } from '@gomq/protocol/api/internal'
+import { isJobEnd } from '@gomq/protocol/internal'
+import type { JSX } from 'preact'
+import { Change } from '../parts.js'
+import { groupUrl } from '../words.js'
+import { RUN_STATES } from './job-words.js'
+
+/** The changes that fit the state of a job. An open job is cancelled, and one that has ended is removed. */
+export function JobButtons({ job, onDone }: { readonly job: JobInfo; readonly onDone: () => void }): JSX.Element {
+  const { id, state, group, children } = job
+  return (
+    <div class="buttons">
+      {state === 'dead' && (
+        <Change
+          isMain
+          label="Retry"
+          question="Retry it, with all its attempts?"
+          operation="retryJob"
+          input={{ id }}
+          done={() => 'The job is retried.'}
+          onDone={onDone}
+        />
+      )}
+      {RUN_STATES.includes(state) && (
+        <Change
+          label="Run now"
+          question="Run it now?"
+          operation="runJob"
+          input={{ id }}
+          done={() => 'The job is queued.'}
+          onDone={onDone}
+        />
+      )}
+      {isJobEnd(state) ? (
+        <Change
+          key="remove"
+          label="Remove"
+          question="Remove it permanently, with its result?"
+          operation="removeJob"
+          input={{ id }}
+          done={() => 'The job is removed.'}
+          onDone={() => location.replace(groupUrl(group))}
+        />
+      ) : (
+        <Change
+          key="cancel"
+          label="Cancel"
+          question={`Cancel it, even if it is in progress?${children > 0 ? ' Its children go on.' : ''}`}
+          operation="cancelJob"
+          input={{ id }}
+          done={({ isCancelled }) => (isCancelled ? 'The job is cancelled.' : 'The job had ended before.')}
+          onDone={onDone}
+        />
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,113 @@
+import type { JobInfo } from '@gomq/protocol/api/internal'
+import type { ComponentChildren, JSX } from 'preact'
+import { ask, call } from '../broker.js'
+import { type Fact, Facts, headerFacts, LongValue } from '../pages/message-value.js'
+import { PublishForm } from '../pages/publish-form.js'
+import { Heading, Loaded } from '../parts.js'
+import { usePolled } from '../poll.js'
+import { type Content, groupText, groupUrl, pageUrl, SHOWN_MAX } from '../words.js'
+import { JobButtons } from './job-buttons.js'
+import { JobChildren } from './job-children.js'
+import { filterIn } from './job-filter.js'
+import { JobSteps } from './job-steps.js'
+import { StateMark } from './job-table.js'
+import { millisText, timingText } from './job-words.js'
+
+interface JobProps {
+  readonly id: string
+  readonly query: Readonly<Record<string, string>>
+}
+
+/** One job: its state, its attempts, its value and result, and its children. */
+export function JobPage({ id, query }: JobProps): JSX.Element {
+  const job = usePolled(call('getJob', { id, valueLength: SHOWN_MAX }))
+  return (
+    <>
+      <header>
+        <Heading title={`Job ${job.answer?.name ?? id}`} />
+        {job.answer?.mayChange && <JobButtons job={job.answer} onDone={job.refresh} />}
+      </header>
+      <Loaded from={job}>
+        {(known) => (
+          <>
+            <Details job={known} onDone={job.refresh} />
+            {known.children > 0 && <JobChildren parent={known} state={filterIn(query).state} />}
+          </>
+        )}
+      </Loaded>
+    </>
+  )
+}
+
+function Details({ job, onDone }: { readonly job: JobInfo; readonly onDone: () => void }): JSX.Element {
+  const { id, group, queue, topic, offset, state, encoding, result } = job
+  const history = usePolled(call('getMessageHistory', { topic, offset }))
+  const whole = () => ask(call('getJob', { id }))
+  return (
+    <>
+      <p class="sub">
+        <StateMark state={state} /> {timingText(job, Date.now())} · <a href={groupUrl(group)}>{groupText(group)}</a>
+      </p>
+      <div class="cols">
+        <section>
+          <h2>What happened</h2>
+          <JobSteps
+            job={job}
+            history={history.answer}
+            onDone={() => {
+              history.refresh()
+              onDone()
+            }}
+          />
+          {result !== null && (
+            <>
+              <h2>Result</h2>
+              <LongValue
+                content={resultOf(job)}
+                fileName={`result-${id}`}
+                whole={async () => resultOf(await whole())}
+              />
+            </>
+          )}
+        </section>
+        <section>
+          <h2>Value</h2>
+          {encoding === undefined ? (
+            <p class="dim">A policy or an operator has removed it.</p>
+          ) : (
+            <LongValue content={contentOf(job)} fileName={`job-${id}`} whole={async () => contentOf(await whole())} />
+          )}
+          <Facts facts={factsOf(job)} />
+          {queue == null && history.answer?.gone === null && history.answer.deliverAt === null && (
+            <PublishForm topic={topic} copyOf={offset} />
+          )}
+        </section>
+      </div>
+    </>
+  )
+}
+
+function contentOf({ value, encoding = 'bad', length }: JobInfo): Content {
+  return { value, encoding, length }
+}
+
+function resultOf({ result, resultLength }: JobInfo): Content {
+  return { value: result, encoding: typeof result === 'string' ? 'text' : 'json', length: resultLength }
+}
+
+function factsOf(job: JobInfo): Fact[] {
+  const { id, group, queue, topic, kind, tenant, name, key, priority, attempt, durationMs, code, headers = {} } = job
+  const facts: [string, ComponentChildren][] = [
+    ['Id', <code class="copy">{id}</code>],
+    ['Unique name', name],
+    ['Topic', queue == null && <a href={pageUrl('topics', topic)}>{topic}</a>],
+    ['Kind', kind && <a href={groupUrl(group, { kind })}>{kind}</a>],
+    ['Tenant', tenant && <a href={groupUrl(group, { tenant })}>{tenant}</a>],
+    ['Key', key],
+    ['Priority', priority],
+    ['Attempts', attempt],
+    ['Duration', durationMs != null && millisText(durationMs)],
+    ['Error code', code],
+  ]
+  return [...facts.filter(([, value]) => value), ...headerFacts(headers)]
+}

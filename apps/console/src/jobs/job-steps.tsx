@@ -1,0 +1,69 @@
+import type { JobInfo, MessageHistory } from '@gomq/protocol/api/internal'
+import { isJobEnd } from '@gomq/protocol/internal'
+import type { ComponentChildren, JSX } from 'preact'
+import { Attempts, waitReasonText } from '../pages/group-step.js'
+import { publisherText } from '../pages/message-history.js'
+import { ReaderSteps } from '../pages/reader-steps.js'
+import { Moment } from '../parts.js'
+import { countText, momentText } from '../words.js'
+import { Progress } from './job-table.js'
+import { millisText } from './job-words.js'
+
+/**
+ * The life of a job up to its present state, and what other readers of its topic did with its message.
+ * @param props.history  undefined: it has not arrived, or the user may not read the topic
+ */
+export function JobSteps(props: {
+  readonly job: JobInfo
+  readonly history: MessageHistory | undefined
+  readonly onDone: () => void
+}): JSX.Element {
+  const { job, history, onDone } = props
+  const { state, addedAt, begunAt, at, attempt, worker, error, failures = [], durationMs, cancelledBy } = job
+  const own = history?.groups.find(({ group }) => group === job.group)
+  const due = at === null ? '' : momentText(at, Date.now())
+  const took = durationMs == null ? '' : millisText(durationMs)
+  const isLastFailed = state !== 'inWork' && state !== 'done' && failures.at(-1)?.attempt === attempt
+  const now: Readonly<Record<JobInfo['state'], ComponentChildren>> = {
+    delayed: `${attempt > 0 ? 'Postponed' : 'Delayed'} until ${due}.`,
+    blocked: 'Waits until all its children have ended.',
+    queued: `Waits for a worker${own ? waitReasonText(own) : ''}.`,
+    inWork: `In progress${took && ` for ${took}`}.`,
+    retrying: `Attempt ${countText(attempt + 1)} is due at ${due}.`,
+    done: `Done${took && ` in ${took}`}.`,
+    dead: `Dead after ${attempt === 1 ? 'one attempt' : `${countText(attempt)} attempts`}.`,
+    cancelled: `Cancelled${cancelledBy ? ` by ${cancelledBy}` : ''}.`,
+  }
+  return (
+    <ol>
+      <li>
+        {addedAt !== undefined && <Moment at={addedAt} />}
+        Added{history && publisherText(history)}.
+      </li>
+      {failures.length > 0 && (
+        <li class="f failures">
+          <Attempts failures={failures} />
+        </li>
+      )}
+      {begunAt != null && !isLastFailed && (
+        <li>
+          <Moment at={begunAt} />
+          Attempt {countText(attempt)} began{worker != null && ` at ${worker}`}.
+        </li>
+      )}
+      <li class={state === 'dead' ? 'f' : state === 'done' ? undefined : 'w'}>
+        {at !== null && isJobEnd(state) && <Moment at={at} />}
+        {now[state]}
+        {state !== 'done' && <Progress value={job.lastProgress} />}
+        {error !== null && error !== failures.at(-1)?.error && (
+          <p class="attempt">
+            <q>{error}</q>
+          </p>
+        )}
+      </li>
+      {history && (
+        <ReaderSteps history={{ ...history, groups: history.groups.filter((one) => one !== own) }} onDone={onDone} />
+      )}
+    </ol>
+  )
+}

@@ -1,0 +1,100 @@
+import type { JobInfo } from '@gomq/protocol/api/internal'
+import type { ComponentChildren, JSX } from 'preact'
+import { type Column, Table } from '../parts.js'
+import { momentText, pageUrl, spanText } from '../words.js'
+import { beginningOf, STATE_LABELS, timingText } from './job-words.js'
+
+/** A row for each job. */
+export function JobTable(props: {
+  readonly label: string
+  readonly jobs: readonly JobInfo[]
+  readonly empty: string
+  /** The address of the list that has only the jobs of a kind or a tenant. Missing: these are no links. */
+  readonly urlOf?: (filter: { readonly kind: string } | { readonly tenant: string }) => string
+  /** Stands before the id. */
+  readonly checkbox?: ((job: JobInfo) => ComponentChildren) | undefined
+}): JSX.Element {
+  const { label, jobs, empty, urlOf, checkbox } = props
+  const nowMs = Date.now()
+  const trait = (head: string, name: 'kind' | 'tenant'): Column<JobInfo>[] => {
+    const cell = ({ [name]: text }: JobInfo) =>
+      text == null ? (
+        '–'
+      ) : urlOf ? (
+        <a href={urlOf(name === 'kind' ? { kind: text } : { tenant: text })}>{text}</a>
+      ) : (
+        text
+      )
+    return jobs.some((job) => job[name] != null) ? [{ head, cell }] : []
+  }
+  return (
+    <Table
+      label={label}
+      isCompact
+      entries={jobs}
+      keyOf={({ id }) => id}
+      empty={empty}
+      columns={[
+        {
+          head: 'Job',
+          cell: (job) => (
+            <div class="job">
+              {checkbox?.(job)}
+              <a href={pageUrl('jobs', job.id)}>
+                {job.name != null && <b class="short">{job.name}</b>} <span class="id">{job.id}</span>
+              </a>
+            </div>
+          ),
+        },
+        ...trait('Kind', 'kind'),
+        ...trait('Tenant', 'tenant'),
+        { head: 'Value', isLong: true, cell: ({ value }) => <code class="short">{beginningOf(value)}</code> },
+        {
+          head: 'Age',
+          isNumber: true,
+          cell: ({ addedAt }) =>
+            addedAt === undefined ? (
+              '–'
+            ) : (
+              <time title={momentText(addedAt, nowMs)}>{spanText((nowMs - addedAt) / 1000)}</time>
+            ),
+        },
+        { head: 'Attempt', isNumber: true, cell: ({ attempt }) => attempt || '–' },
+        {
+          head: 'State',
+          isLong: true,
+          cell: (job) => (
+            <>
+              <StateMark state={job.state} /> <span class="dim">{timingText(job, nowMs)}</span>
+              {job.state === 'inWork' ? (
+                <Progress value={job.progress} />
+              ) : (
+                job.error !== null && (
+                  <q class="short" title={job.error}>
+                    {job.error}
+                  </q>
+                )
+              )}
+            </>
+          ),
+        },
+      ]}
+    />
+  )
+}
+
+/** The name of a state, with a dot in its colour. */
+export function StateMark({ state }: Pick<JobInfo, 'state'>): JSX.Element {
+  return <span class={`state ${state}`}>{STATE_LABELS[state]}</span>
+}
+
+/** What a handler has reported. A number from 0 to 100 also gets a bar. */
+export function Progress({ value }: { readonly value: unknown }): JSX.Element | null {
+  if (value == null) return null
+  if (typeof value !== 'number' || value < 0 || value > 100) return <code class="short">{beginningOf(value)}</code>
+  return (
+    <div>
+      <progress max={100} value={value} aria-label="Progress" /> {Number(value.toPrecision(3))}
+    </div>
+  )
+}

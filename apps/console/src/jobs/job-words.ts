@@ -1,0 +1,66 @@
+import type { JobCounts, JobInfo } from '@gomq/protocol/api/internal'
+import { JOB_STATES } from '@gomq/protocol/internal'
+import { countText, spanText } from '../words.js'
+
+/** The state of a job. */
+export type JobState = JobInfo['state']
+
+/** The names of the states, as headings. */
+export const STATE_LABELS: Readonly<Record<JobState, string>> = {
+  delayed: 'Delayed',
+  blocked: 'Blocked',
+  queued: 'Queued',
+  inWork: 'In progress',
+  retrying: 'Retrying',
+  done: 'Done',
+  dead: 'Dead',
+  cancelled: 'Cancelled',
+}
+
+/** A state within a sentence: `in progress`. */
+export function stateText(state: JobState): string {
+  return STATE_LABELS[state].toLowerCase()
+}
+
+/** `1 job`, `12 dead jobs`, `2 jobs in progress`. */
+export function jobsText(count: number, state?: JobState): string {
+  const noun = count === 1 ? 'job' : 'jobs'
+  const words = state === undefined ? [noun] : state === 'inWork' ? [noun, stateText(state)] : [state, noun]
+  return `${countText(count)} ${words.join(' ')}`
+}
+
+/** The number of jobs in all states together. */
+export function totalOf(counts: JobCounts): number {
+  return JOB_STATES.reduce((sum, state) => sum + counts[state], 0)
+}
+
+/** A time that may be short: `120 ms`, `8.6s`, `5m 1s`. */
+export function millisText(ms: number): string {
+  if (ms < 1000) return `${Math.max(0, Math.round(ms))} ms`
+  return ms < 10_000 ? `${(ms / 1000).toFixed(1)}s` : spanText(ms / 1000)
+}
+
+/** What a job does or waits for, to follow the name of its state: `for 12s`, `due in 5m`. Empty: nothing to add. */
+export function timingText(job: JobInfo, nowMs: number): string {
+  const { state, at, durationMs, children } = job
+  if (state === 'blocked') return `by ${children === 1 ? 'its child' : `its ${countText(children)} children`}`
+  if (state === 'inWork') return durationMs == null ? '' : `for ${spanText(durationMs / 1000)}`
+  if (at === null || state === 'queued') return ''
+  if (state === 'delayed' || state === 'retrying') return `due in ${spanText((at - nowMs) / 1000)}`
+  return `${spanText((nowMs - at) / 1000)} ago${durationMs == null ? '' : `, took ${millisText(durationMs)}`}`
+}
+
+/** Number of characters of a value, a result or a progress that a row shows. */
+export const ROW_TEXT_MAX = 100
+
+/** The beginning of a value, on one line. */
+export function beginningOf(value: unknown): string {
+  const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? '')
+  return text.length < ROW_TEXT_MAX ? text : `${text.slice(0, ROW_TEXT_MAX)}…`
+}
+
+/** Number of jobs on a page of a list. */
+export const ROWS_MAX = 25
+
+/** The states whose wait "run now" ends. */
+export const RUN_STATES: readonly JobState[] = ['delayed', 'retrying']

@@ -1,0 +1,28 @@
+import type { JobCounts } from '@gomq/protocol/api/internal'
+import { JOB_STATES } from '@gomq/protocol/internal'
+import type { JSX } from 'preact'
+import { countText } from '../words.js'
+import { type JobState, STATE_LABELS, totalOf } from './job-words.js'
+
+/** The number of jobs in each state. Each number leads to its list. */
+export function StateTabs(props: {
+  readonly counts: JobCounts
+  /** Undefined here and below: all states. */
+  readonly current: JobState | undefined
+  readonly urlOf: (state: JobState | undefined) => string
+}): JSX.Element {
+  const { counts, current, urlOf } = props
+  return (
+    <div class="states">
+      {[undefined, ...JOB_STATES].map((state) => {
+        const count = state === undefined ? totalOf(counts) : counts[state]
+        return (
+          <a key={state} href={urlOf(state)} aria-current={state === current ? 'true' : undefined}>
+            <small>{state === undefined ? 'All' : STATE_LABELS[state]}</small>{' '}
+            <b class={count === 0 ? 'dim' : state === 'dead' ? 'bad' : undefined}>{countText(count)}</b>
+          </a>
+        )
+      })}
+    </div>
+  )
+}

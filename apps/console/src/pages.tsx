@@ -1,0 +1,56 @@
+import { queueOf } from '@gomq/protocol/internal'
+import type { JSX } from 'preact'
+import { JobPage } from './jobs/job-page.js'
+import { QueuePage } from './jobs/queue-page.js'
+import { QueuesPage } from './jobs/queues-page.js'
+import { ClientsPage } from './pages/clients-page.js'
+import { ClusterPage } from './pages/cluster-page.js'
+import { DiskPage } from './pages/disk-page.js'
+import { GroupPage } from './pages/group-page.js'
+import { GroupsPage } from './pages/groups-page.js'
+import { MessagePage } from './pages/message-page.js'
+import { MessagesPage } from './pages/messages-page.js'
+import { OverviewPage } from './pages/overview-page.js'
+import { PoliciesPage } from './pages/policies-page.js'
+import { SchedulesPage } from './pages/schedules-page.js'
+import { TopicPage } from './pages/topic-page.js'
+import { TopicsPage } from './pages/topics-page.js'
+import { UsersPage } from './pages/users-page.js'
+import { partsOfUrl, queryOfUrl } from './words.js'
+
+/** The page at an address. The overview does not load this module, so that the first page stays small. */
+export function pageAt(hash: string): JSX.Element {
+  const [page, first, second] = partsOfUrl(hash)
+  const query = queryOfUrl(hash)
+  const queuePage = (name: string) => <QueuePage key={name} name={name} query={query} />
+  switch (page) {
+    case 'queues':
+      return first === undefined ? <QueuesPage /> : queuePage(first)
+    case 'jobs':
+      return first === undefined ? <QueuesPage /> : <JobPage key={first} id={first} query={query} />
+    case 'topics':
+      return first === undefined ? <TopicsPage /> : <TopicPage key={first} topic={first} />
+    case 'messages':
+      if (first === undefined || second === undefined) return <MessagesPage key={hash} query={query} />
+      return <MessagePage key={`${first} ${second}`} topic={first} offset={Number(second)} />
+    case 'groups': {
+      if (first === undefined) return <GroupsPage />
+      const queue = queueOf(first)
+      return queue === undefined ? <GroupPage key={first} name={first} query={query} /> : queuePage(queue)
+    }
+    case 'schedules':
+      return <SchedulesPage />
+    case 'clients':
+      return <ClientsPage />
+    case 'policies':
+      return <PoliciesPage />
+    case 'disk':
+      return <DiskPage />
+    case 'users':
+      return <UsersPage />
+    case 'cluster':
+      return <ClusterPage />
+    default:
+      return <OverviewPage />
+  }
+}

@@ -1,0 +1,32 @@
+import type { GroupInfo } from '@gomq/protocol/api/internal'
+import { isOfQueue } from '@gomq/protocol/internal'
+import type { JSX } from 'preact'
+import { Table } from '../parts.js'
+import { countText } from '../words.js'
+import { CLIENT } from './columns.js'
+
+/** The consumers of a group, or the workers of a queue. */
+export function Consumers({ group }: { readonly group: GroupInfo }): JSX.Element {
+  const { name, members, memberList = [] } = group
+  const [label, one] = isOfQueue(name) ? ['Workers', 'worker'] : ['Consumers', 'consumer']
+  return (
+    <>
+      <h2>{label}</h2>
+      {memberList.length === 0 && (
+        <p class="dim">
+          {members === 0 ? `No ${one} is connected.` : `Connected: ${countText(members)}. None of them is yours.`}
+        </p>
+      )}
+      <Table
+        label={label}
+        entries={memberList}
+        keyOf={({ remote, clientId }) => `${remote} ${clientId}`}
+        columns={[
+          CLIENT,
+          { head: 'Address', cell: ({ remote }) => <code>{remote}</code> },
+          { head: 'In progress', isNumber: true, cell: ({ inWork }) => countText(inWork) },
+        ]}
+      />
+    </>
+  )
+}

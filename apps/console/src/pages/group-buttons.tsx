@@ -1,0 +1,68 @@
+import { type GroupInfo, unfinishedText } from '@gomq/protocol/api/internal'
+import { isOfQueue } from '@gomq/protocol/internal'
+import type { JSX } from 'preact'
+import { jobsText } from '../jobs/job-words.js'
+import { Change } from '../parts.js'
+import { groupText, messagesText, pageUrl } from '../words.js'
+
+interface ButtonProps {
+  readonly group: GroupInfo
+  readonly onDone: () => void
+}
+
+/** Pauses or resumes a group or a queue. */
+export function PauseButton({ group, onDone }: ButtonProps): JSX.Element {
+  const { name, lag, isLagExact, inWork } = group
+  const isPaused = group.isPaused || group.pausedUntil !== undefined
+  const lagText = `${isLagExact ? '' : 'up to '}${messagesText(lag)}`
+  const [resume, pause] = isOfQueue(name)
+    ? ['Let the workers take jobs again?', 'Start no more jobs? Those in progress go on, and jobs can still be added.']
+    : [
+        `Resume, with a lag of ${lagText}?`,
+        `Stop delivering messages? Consumers finish the ${messagesText(inWork)} that they have. The remaining work waits: ${lagText}.`,
+      ]
+  return (
+    <Change
+      label={isPaused ? 'Resume' : 'Pause'}
+      question={isPaused ? resume : pause}
+      operation="setGroup"
+      input={{ name, isPaused: !isPaused }}
+      done={() => `${groupText(name)} ${isPaused ? 'is resumed' : 'is paused'}.`}
+      onDone={onDone}
+    />
+  )
+}
+
+/** Purges or deletes a group or a queue. */
+export function RemovalButtons({ group: { name }, onDone }: ButtonProps): JSX.Element {
+  const isQueue = isOfQueue(name)
+  return (
+    <>
+      <Change
+        label="Purge"
+        question={{
+          dryRun: ({ unfinished, isExact }) =>
+            `Drop all that is unfinished when you confirm? Now that is ${unfinishedText(unfinished, isExact ? undefined : 'up to') ?? 'nothing'}. ${isQueue ? 'Jobs that have ended' : 'Dead letters'} stay.`,
+        }}
+        operation="purgeGroup"
+        input={{ name }}
+        done={({ purged, isExact }) =>
+          `Purged: ${isExact ? '' : 'up to '}${isQueue ? jobsText(purged) : messagesText(purged)}.`
+        }
+        onDone={onDone}
+      />
+      <Change
+        label="Delete"
+        question={
+          isQueue
+            ? `Delete ${groupText(name)}, with all its jobs and schedules?`
+            : `Delete ${name}, with its position, all its retries and all its dead letters? The messages stay in their topics.`
+        }
+        operation="deleteGroup"
+        input={{ name }}
+        done={() => `${groupText(name)} is deleted.`}
+        onDone={() => location.assign(pageUrl(isQueue ? 'queues' : 'groups'))}
+      />
+    </>
+  )
+}

@@ -1,0 +1,39 @@
+import type { GroupInfo } from '@gomq/protocol/api/internal'
+import type { JSX } from 'preact'
+import { Table } from '../parts.js'
+import { countText, pageUrl, spanText } from '../words.js'
+import { LAG, TOPICS } from './columns.js'
+
+/** A table of groups, with the numbers of their waiting, unfinished and failed messages. */
+export function GroupTable({ groups }: { readonly groups: readonly GroupInfo[] }): JSX.Element {
+  return (
+    <Table
+      label="Consumer groups"
+      entries={groups}
+      keyOf={({ name }) => name}
+      empty="There is no consumer group. The first worker makes one."
+      columns={[
+        {
+          head: 'Group',
+          cell: ({ name, isPaused, isWindowFull }) => (
+            <>
+              <a href={pageUrl('groups', name)}>{name}</a>
+              {(isPaused || isWindowFull) && <span class="dim"> {isPaused ? 'paused' : 'full'}</span>}
+            </>
+          ),
+        },
+        TOPICS,
+        { head: 'Consumers', isNumber: true, cell: ({ members }) => countText(members) },
+        LAG,
+        { head: 'Oldest', isNumber: true, cell: ({ lagSec, lag }) => (lag === 0 ? '–' : spanText(lagSec)) },
+        { head: 'In progress', isNumber: true, cell: ({ inWork }) => countText(inWork) },
+        { head: 'To retry', isNumber: true, cell: ({ waiting }) => countText(waiting) },
+        {
+          head: 'Dead letters',
+          isNumber: true,
+          cell: ({ dead }) => (dead === 0 ? '0' : <span class="bad">{countText(dead)}</span>),
+        },
+      ]}
+    />
+  )
+}

@@ -1,0 +1,221 @@
+import { once } from 'node:events'
+import { connect, type GomqClient } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
+import type { Browser, Page } from 'playwright-core'
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { browserMissing, launchBrowser } from '../support/clients/browser.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+
+const DAY_MS = 86_400_000
+
+let browser: Browser
+let broker: BrokerProcess
+let mq: GomqClient
+
+beforeAll(async () => {
+  if (browserMissing !== undefined) return
+  ;[browser, broker] = await Promise.all([launchBrowser(), BrokerProcess.start()])
+  mq = await connect(broker.url, { clientId: 'shop-1' })
+})
+beforeEach(({ skip }) => skip(browserMissing !== undefined, browserMissing))
+afterAll(async () => {
+  await mq?.close()
+  await browser?.close()
+  await broker?.stop()
+})
+
+/** Opens the console, by default at its overview. The test fails if the page throws. */
+async function open(path = '', width = 1280): Promise<Page> {
+  const page = await browser.newPage({ viewport: { width, height: 800 }, locale: 'en-GB', timezoneId: 'UTC' })
+  const errors: Error[] = []
+  page.on('pageerror', (error) => errors.push(error))
+  onTestFinished(async () => {
+    await page.close()
+    expect(errors).toEqual([])
+  })
+  await page.goto(`${broker.httpUrl}/#/${path}`)
+  return page
+}
+
+const follow = (page: Page, name: string | RegExp) => page.getByRole('link', { name, exact: true }).first().click()
+const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click()
+const see = (page: Page, text: string | RegExp) => page.getByText(text).first().waitFor()
+
+async function change(page: Page, button: string, question: string): Promise<void> {
+  await press(page, button)
+  await see(page, question)
+  await press(page, 'Yes')
+}
+
+/** The rows of a table, each on one line. */
+async function rowsOf(page: Page, name = 'Jobs'): Promise<string[]> {
+  const rows = await page.getByRole('table', { name }).locator('tbody tr').allInnerTexts()
+  return rows.map((row) => row.replace(/\s+/g, ' '))
+}
+
+/** A queue with one job that is done, 3 dead ones of two kinds, one that runs, 30 queued ones and a delayed one. */
+async function busyQueue(name: string) {
+  const queue = mq.queue<{ order: number }, string>(name, { maxAttempts: 1 })
+  const worker = queue.work(
+    async function send(job) {
+      if (job.kind === 'invoice') throw new Error(`status 503 for order ${job.value.order}`)
+      if (job.kind === 'reminder') throw new Error('no such customer')
+      if (job.kind !== 'report') return 'sent'
+      job.progress(40)
+      await once(job.signal, 'abort')
+      return 'aborted'
+    },
+    { concurrency: 1 },
+  )
+  onTestFinished(() => worker.close({ timeoutMs: 0 }))
+  const add = (order: number, kind: string, options = {}) =>
+    queue.add({ order }, { kind, unique: `${name}-${kind}-${order}`, ...options })
+  const done = await add(1, 'welcome')
+  for (const [at, kind] of ['invoice', 'invoice', 'reminder'].entries()) await add(2 + at, kind)
+  const running = await add(5, 'report', { tenant: 'acme' })
+  await expect.poll(async () => (await running.status()).progress).toBe(40)
+  // The worker may hold jobs ahead of its handler, unless the queue is paused.
+  await queue.pause()
+  for (let order = 100; order < 130; order++) await add(order, 'welcome')
+  const delayed = await add(6, 'welcome', { delayMs: DAY_MS })
+  return { queue, add, done, running, delayed }
+}
+
+test('one click from the overview tells how many jobs wait, which is the oldest, what fails and what runs', async () => {
+  const { running } = await busyQueue('mails')
+  const page = await open()
+  await follow(page, '30 queued jobs of mails')
+  await expect.poll(() => rowsOf(page)).toHaveLength(25)
+  expect((await rowsOf(page))[0]).toMatch(/^mails-welcome-100 [\da-f]{24} welcome \{"order":100\} \d+[ms].* Queued/)
+  await press(page, 'Next page')
+  await expect.poll(() => rowsOf(page)).toHaveLength(5)
+
+  await follow(page, 'Overview')
+  await follow(page, '3 dead jobs of mails')
+  await page.getByRole('link', { name: /^1 job .*no such customer/ }).waitFor()
+  await follow(page, /^2 jobs .*status 503/)
+  await expect
+    .poll(() => rowsOf(page))
+    .toEqual([expect.stringContaining('status 503 for order 3'), expect.stringContaining('status 503 for order 2')])
+
+  await follow(page, 'Overview')
+  await follow(page, '1 job in progress of mails')
+  await expect
+    .poll(() => rowsOf(page))
+    .toEqual([expect.stringMatching(new RegExp(`${running.id} report acme .* 1 In progress for \\d+[ms].* 40$`))])
+})
+
+test('the search finds a job by its value, its unique name and its id', async () => {
+  const { add } = await busyQueue('found')
+  const job = await add(4711, 'welcome')
+  for (const text of ['order 4711', 'found-welcome-4711', job.id]) {
+    const page = await open()
+    await page.getByLabel('Find', { exact: true }).fill(text)
+    await page.keyboard.press('Enter')
+    await follow(page, 'Job found-welcome-4711')
+    await see(page, 'Waits for a worker: the queue is paused.')
+    await see(page, '"order": 4711')
+  }
+})
+
+test('the dead jobs of one kind are retried, a delayed job is run, and only the queued ones are removed', async () => {
+  const { queue, add, delayed } = await busyQueue('changed')
+  const page = await open()
+  await follow(page, '3 dead jobs of changed')
+  await follow(page, 'invoice')
+  await change(page, 'Retry all that match', 'Retry 2 dead jobs of the kind invoice?')
+  await see(page, 'No job matches.')
+  expect(await queue.counts()).toMatchObject({ dead: 1, queued: 32 })
+
+  await add(7, 'welcome', { delayMs: DAY_MS })
+  await follow(page, 'Clear')
+  await follow(page, 'Delayed 2')
+  await page.getByLabel(`Choose job ${delayed.id}`).check()
+  await change(page, 'Run 1 chosen now', 'Run 1 delayed job now?')
+  await follow(page, 'Queued 33')
+
+  await press(page, 'Remove all queued')
+  await see(page, 'Remove 33 queued jobs permanently?')
+  const later = await add(8, 'welcome')
+  await press(page, 'Yes')
+  await see(page, 'Removed: 33 jobs.')
+  expect(await queue.counts()).toMatchObject({ queued: 1, delayed: 1, inWork: 1, done: 1, dead: 1 })
+  expect((await later.status()).state).toBe('queued')
+})
+
+test('the page of a job has its result, its stacks, one button to cancel, and who has cancelled it', async () => {
+  const { queue, done, running } = await busyQueue('shown')
+  const page = await open(`jobs/${done.id}`)
+  await see(page, /Attempt 1 began at shop-1\./)
+  await see(page, /Done in [\d.]+ ?m?s/)
+  expect(await page.locator('pre').allInnerTexts()).toEqual(['sent', '{\n  "order": 1\n}'])
+
+  await page.goto(`${broker.httpUrl}/#/jobs/${(await queue.find('shown-invoice-2'))!.id}`)
+  await page.getByText('Stack', { exact: true }).click()
+  await see(page, /at .*send/)
+
+  await page.goto(`${broker.httpUrl}/#/jobs/${running.id}`)
+  await see(page, /In progress for/)
+  expect(await page.getByRole('button', { name: /Cancel/ }).count()).toBe(1)
+  await change(page, 'Cancel', 'Cancel it, even if it is in progress?')
+  await see(page, /Cancelled by .*127\.0\.0\.1/)
+})
+
+test('a parent shows its children by state, the open ones first', async () => {
+  const pages = mq.queue<number>('pages')
+  const parts = await pages.addAll(Array.from({ length: 40 }, (_, value) => ({ value })))
+  const book = await mq.queue('books').add('the book', { after: parts })
+  await Promise.all(parts.slice(0, -1).map((part) => part.cancel()))
+  const page = await open()
+  await follow(page, '1 blocked job of books')
+  await follow(page, book.id)
+  await expect
+    .poll(async () => (await rowsOf(page, 'Children'))[0])
+    .toMatch(new RegExp(`^${parts[39]!.id} 39 .*Queued`))
+  await follow(page, 'Cancelled 39')
+  await expect.poll(async () => (await rowsOf(page, 'Children'))[0]).toContain('Cancelled')
+})
+
+test('a paused tenant is listed before 60 busier ones, and any other can be found', async () => {
+  const imports = mq.queue<number>('imports', { tenants: true })
+  const tenants = Array.from({ length: 120 }, (_, at) => `customer-${at % 60}`)
+  await imports.addAll([...tenants, 'tiny', 'small'].map((tenant) => ({ value: 1, tenant })))
+  await imports.setTenant('tiny', { isPaused: true })
+  const page = await open('queues/imports')
+  await follow(page, 'Tenants')
+  await expect.poll(async () => (await rowsOf(page, 'Tenants'))[0]).toMatch(/^tiny .*is paused/)
+  await page.getByLabel('Find a tenant').fill('smal')
+  await follow(page, 'small')
+  await expect.poll(() => rowsOf(page)).toEqual([expect.stringContaining('small')])
+})
+
+test('the questions before a purge and a policy say which unfinished work goes', async () => {
+  await busyQueue('purged')
+  const page = await open('queues/purged?view=settings')
+  await press(page, 'Purge')
+  await see(page, /32 unfinished jobs of the queue purged \(1 of them is running\)/)
+
+  await admin(broker.httpUrl).groups.set('scanner', { filters: ['scans'] })
+  for (let count = 0; count < 5; count++) await mq.publish('scans', count)
+  await follow(page, 'Policies')
+  await page.getByLabel('Topics', { exact: true }).fill('scans')
+  await page.getByLabel('Messages at most').fill('2')
+  await press(page, 'Preview')
+  await see(page, 'This drops 3 unfinished messages of the group scanner')
+  await page.goto(`${broker.httpUrl}/#/topics/scans`)
+  await press(page, 'Delete the topic')
+  await see(page, 'This drops 5 unfinished messages of the group scanner')
+})
+
+test('the page of a queue asks for one page of jobs, shows their text as text, and fits a phone', async () => {
+  const { queue } = await busyQueue('narrow')
+  await queue.add({ order: 9 }, { kind: '<b>a&b=c</b>', unique: 'x'.repeat(200) })
+  const page = await open('queues/narrow', 360)
+  const asked = new Set<string>()
+  page.on('request', (request) => asked.add(new URL(request.url()).pathname))
+  await follow(page, '<b>a&b=c</b>')
+  await expect.poll(() => rowsOf(page)).toHaveLength(1)
+  expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360)
+  const lists = [...asked].filter((path) => path.startsWith('/v1/'))
+  expect(['/v1/groups', '/v1/troubles', '/v1/jobs/counts', '/v1/jobs/list']).toEqual(expect.arrayContaining(lists))
+})
