@@ -415,3 +415,82 @@ tests:
         eval_time: 20m
         exp_samples:
           - { labels: '{alertname="GomqGroupFailing"}', value: 1 }
+
+  - name: a group in which 99 of 100 attempts fail
+    interval: 1m
+    input_series:
+      - { series: 'gomq_group_failed_total{group="g"}', values: 0+99x20 }
+      - { series: 'gomq_group_done_total{group="g"}', values: 0+1x20 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: GomqGroupFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, group: g }
+            exp_annotations:
+              summary: At least nine of ten attempts of the group g fail.
+              runbook: docs/operating/monitoring.md#gomqgroupfailing
+
+  - name: a job that runs for three hours, beside jobs of ten minutes
+    interval: 1m
+    input_series:
+      - { series: 'gomq_group_oldest_in_work_seconds{group="hangs"}', values: 0+60x180 0x5 }
+      - { series: 'gomq_group_oldest_in_work_seconds{group="slow"}', values: 600x185 }
+    alert_rule_test:
+      - { eval_time: 50m, alertname: GomqJobRunsLong, exp_alerts: [] }
+      - eval_time: 3h
+        alertname: GomqJobRunsLong
+        exp_alerts:
+          - exp_labels: { severity: warning, group: hangs }
+            exp_annotations:
+              summary: A job of the group hangs has been in work for 3h 0m 0s.
+              runbook: docs/operating/monitoring.md#gomqjobrunslong
+      - { eval_time: 3h2m, alertname: GomqJobRunsLong, exp_alerts: [] }
+
+  - name: 999,000 open jobs of a million
+    interval: 1m
+    input_series:
+      - { series: 'gomq_lasting_jobs{job="gomq"}', values: 700000x9 999000x9 }
+      - { series: 'gomq_jobs_max{job="gomq"}', values: 1000000x19 }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: GomqJobsNearLimit, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: GomqJobsNearLimit
+        exp_alerts:
+          - exp_labels: { severity: warning, job: gomq }
+            exp_annotations:
+              summary: The open and dead jobs of gomq are at 99.9% of their limit.
+              runbook: docs/operating/monitoring.md#gomqjobsnearlimit
+
+  - name: a pause that is forgotten over a change of the leader, beside one that holds nothing back
+    interval: 1m
+    input_series:
+      - { series: 'gomq_group_paused{instance="b1", group="g"}', values: 1x30 stale }
+      - { series: 'gomq_group_lag_min{instance="b1", group="g"}', values: 5x30 stale }
+      - { series: 'gomq_group_paused{instance="b2", group="g"}', values: _x31 1x40 }
+      - { series: 'gomq_group_lag_min{instance="b2", group="g"}', values: _x31 5x40 }
+      - { series: 'gomq_group_paused{instance="b2", group="empty"}', values: 1x70 }
+      - { series: 'gomq_group_lag_min{instance="b2", group="empty"}', values: 0x70 }
+    alert_rule_test:
+      - { eval_time: 55m, alertname: GomqGroupPaused, exp_alerts: [] }
+      - eval_time: 65m
+        alertname: GomqGroupPaused
+        exp_alerts:
+          - exp_labels: { severity: warning, group: g }
+            exp_annotations:
+              summary: The group g is paused, and its messages have waited for an hour.
+              runbook: docs/operating/monitoring.md#gomqgrouppaused
+
+  - name: jobs for a misspelt group, beside a group whose first worker comes soon
+    interval: 1m
+    input_series:
+      - { series: 'gomq_group_jobs_unread{group="mialer"}', values: 1x20 }
+      - { series: 'gomq_group_jobs_unread{group="new"}', values: 1x5 0x15 }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: GomqJobsUnread, exp_alerts: [] }
+      - eval_time: 15m
+        alertname: GomqJobsUnread
+        exp_alerts:
+          - exp_labels: { severity: warning, group: mialer }
+            exp_annotations:
+              summary: Jobs wait for the group mialer, which does not exist or does not read their topic.
+              runbook: docs/operating/monitoring.md#gomqjobsunread

@@ -1,4 +1,5 @@
 # Alerts for GoMQ. docs/operating/monitoring.md says what to do for each. They expect the scrape job `gomq`.
+# The broker lists its troubles by the same rules, and a test compares the two.
 groups:
   - name: gomq
     rules:
@@ -142,11 +143,12 @@ groups:
       - alert: GomqGroupFailing
         expr: |
           sum by (job, group) (increase(gomq_group_failed_total[10m])) > 2
-          unless sum by (job, group) (increase(gomq_group_done_total[10m])) > 0
+          unless sum by (job, group) (increase(gomq_group_failed_total[10m]))
+            < 9 * sum by (job, group) (increase(gomq_group_done_total[10m]))
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: Every delivery of the group {{ $labels.group }} fails.
+          summary: At least nine of ten attempts of the group {{ $labels.group }} fail.
           runbook: docs/operating/monitoring.md#gomqgroupfailing
 
       - alert: GomqGroupBehind
@@ -158,12 +160,45 @@ groups:
           runbook: docs/operating/monitoring.md#gomqgroupbehind
 
       - alert: GomqGroupStuck
-        expr: (gomq_group_window_full == 1 or (gomq_group_lag_min > 0 and gomq_group_members == 0)) unless gomq_group_paused == 1
+        expr: |
+          (gomq_group_window_full == 1 or ((gomq_group_lag_min > 0 or gomq_group_waiting > 0) and gomq_group_members == 0))
+          unless gomq_group_paused == 1
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: The group {{ $labels.group }} has messages and gets none of them.
           runbook: docs/operating/monitoring.md#gomqgroupstuck
+
+      - alert: GomqGroupPaused
+        expr: max by (job, group) (gomq_group_paused == 1 and (gomq_group_lag_min > 0 or gomq_group_waiting > 0))
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: The group {{ $labels.group }} is paused, and its messages have waited for an hour.
+          runbook: docs/operating/monitoring.md#gomqgrouppaused
+
+      - alert: GomqJobsUnread
+        expr: max by (job, group) (gomq_group_jobs_unread) == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: Jobs wait for the group {{ $labels.group }}, which does not exist or does not read their topic.
+          runbook: docs/operating/monitoring.md#gomqjobsunread
+
+      - alert: GomqJobRunsLong
+        expr: max by (job, group) (gomq_group_oldest_in_work_seconds) > 3600
+        labels: { severity: warning }
+        annotations:
+          summary: A job of the group {{ $labels.group }} has been in work for {{ $value | humanizeDuration }}.
+          runbook: docs/operating/monitoring.md#gomqjobrunslong
+
+      - alert: GomqJobsNearLimit
+        expr: max by (job) (gomq_lasting_jobs / gomq_jobs_max) >= 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The open and dead jobs of {{ $labels.job }} are at {{ $value | humanizePercentage }} of their limit.
+          runbook: docs/operating/monitoring.md#gomqjobsnearlimit
 
       - alert: GomqIdsNearLimit
         expr: gomq_dedupe_ids / gomq_dedupe_ids_max >= 0.8

@@ -36,7 +36,7 @@ import { GroupQueries } from './groups/operating/group-queries.js'
 import { Taking } from './groups/taking/taking.js'
 import { JobChanges } from './job-changes.js'
 import { JobService } from './jobs/job-service.js'
-import { ENDED_PER_TURN } from './limits.js'
+import { ENDED_PER_TURN, JOBS_MAX } from './limits.js'
 import { Listing } from './listing.js'
 import { LogReads } from './log-reads.js'
 import type { EngineReadResult } from './outbox.js'
@@ -182,7 +182,9 @@ export class Engine extends DeprecatedEngineMethods {
       this.#idFilter,
       this.#jobs.adding,
     )
-    this.listing = new Listing(this.#context, this.#naming, this.#consumerGroups)
+    this.listing = new Listing(this.#context, this.#naming, this.#consumerGroups, (name) =>
+      this.#jobs.queries.view(name),
+    )
     this.#groupQueries = new GroupQueries(this.#context, this.listing, groups, this.#reads)
     this.#users = new UserKeeper(this.#context, this.#consumerGroups)
     this.#producerSweep = new ProducerSweep(this.#context)
@@ -245,6 +247,8 @@ export class Engine extends DeprecatedEngineMethods {
       connections: connections.count,
       subscriptions: connections.subscriptionCount,
       ...state.stats,
+      lastingJobs: state.jobs.lastingCount,
+      jobsMax: this.#context.options.limits.jobsMax ?? JOBS_MAX,
       dedupeIdsMax: this.#idLimit.idsMax,
       expiredSubscriptions: this.#expiry.count,
       droppedMessages: this.#publishing.dropped,

@@ -23,6 +23,7 @@ import {
 } from './groups/operating/message-views.js'
 import { type Removal, UnfinishedTally } from './groups/operating/unfinished-tally.js'
 import { resultOffsetOf } from './jobs/job-results.js'
+import type { JobsView } from './jobs/jobs-view.js'
 import { GROUP_MESSAGES_PER_TURN } from './limits.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
 import { scheduleWarning } from './schedules/schedule-warning.js'
@@ -135,8 +136,16 @@ export class Listing {
   readonly #naming: NamingPublishers
   readonly #workOf: (group: string) => GroupWork | undefined
   readonly #groups: ConsumerGroups
+  /** The jobs that name a group; undefined if it is no queue and has none. @internal */
+  readonly jobsOf: (group: string) => JobsView | undefined
 
-  constructor(context: EngineContext, naming: NamingPublishers, groups: ConsumerGroups) {
+  constructor(
+    context: EngineContext,
+    naming: NamingPublishers,
+    groups: ConsumerGroups,
+    jobsOf: (group: string) => JobsView | undefined = () => undefined,
+  ) {
+    this.jobsOf = jobsOf
     this.#context = context
     this.#naming = naming
     this.#workOf = (group) => groups.workOf(group)

@@ -1,5 +1,6 @@
 import { type Metric, typeOf } from '../../../apps/broker/src/node/http/operating/exposition.js'
 import { GROUP_METRICS } from '../../../apps/broker/src/node/http/operating/group-metrics.js'
+import { JOB_METRICS } from '../../../apps/broker/src/node/http/operating/job-metrics.js'
 import { LAG_METRIC, MEASURED_METRICS, METRICS } from '../../../apps/broker/src/node/http/operating/metrics.js'
 import { markdownTable } from './printed-block.js'
 
@@ -15,6 +16,7 @@ export const ALL_METRICS: readonly ShownMetric[] = [
   { ...LAG_METRIC, label: 'broker' },
   ...MEASURED_METRICS,
   ...GROUP_METRICS.map((metric) => ({ ...metric, label: 'group' })),
+  ...JOB_METRICS.map((metric) => ({ ...metric, label: metric.label ? `group,${metric.label}` : 'group' })),
 ]
 
 /** A table of all metrics. */

@@ -1,6 +1,7 @@
+import { GomqError } from '@gomq/client'
 import type { BrokerInfo, ClusterInfo } from '@gomq/protocol/api/internal'
 import { type Command, Option } from 'commander'
-import { isObjectList, noBroker } from '../connecting/admin.js'
+import { ask, isObjectList, noBroker } from '../connecting/admin.js'
 import { Exit, ExitCode } from '../output/exit.js'
 import { printable } from '../output/format.js'
 import { type Columns, cellOf, pageText } from '../output/lists.js'
@@ -10,6 +11,9 @@ import { roundDurationText } from '../output/units.js'
 import { type AdminRun, addAdminCommand } from '../program/command.js'
 import { parseCount } from '../program/options.js'
 import { addScrub } from './erase.js'
+
+/** Most troubles that are printed. */
+const TROUBLES_MAX = 20
 
 /** Adds `cluster`. */
 export function addCluster(program: Command): void {
@@ -24,10 +28,14 @@ Examples:
   gomqctl pub -c b1:9000,b2:9000,b3:9000 -t t hello       finds the leader by itself
 
 LAG: offsets behind the end of the leader's log. IN SYNC: this broker has all acknowledged messages
-and may lead. EPOCH and HIGH WATERMARK are those of the cluster. If the cluster is stuck, stderr
-says why. Exits with 75 if no publish is stored.
+and may lead. EPOCH and HIGH WATERMARK are those of the cluster. stderr says what needs you, such as
+a stuck cluster or a queue without a worker. Exits with 75 if no publish is stored.
 `,
-    action: async (run) => printCluster(await run.call({}), run),
+    action: async (run) => {
+      const cluster = await run.call({})
+      await printCluster(cluster, run)
+      await warnOfTroubles(cluster, run)
+    },
   })
   addAdminCommand(cluster, 'set', {
     operation: 'resizeCluster',
@@ -68,6 +76,19 @@ async function printCluster(
   if (leaderId !== null && publishes === 'taken') return
   if (trouble === null) notes.warn('nobody leads')
   throw new Exit(ExitCode.TEMPORARY)
+}
+
+async function warnOfTroubles({ trouble }: ClusterInfo, { globals, notes }: AdminRun<'getCluster'>): Promise<void> {
+  try {
+    const { troubles, count } = await ask(globals, 'getTroubles', {})
+    for (const { kind, text } of troubles.slice(0, TROUBLES_MAX))
+      if (kind !== 'cluster' || trouble === null) notes.warn(printable(text))
+    if (count > TROUBLES_MAX) notes.warn(`and ${count - TROUBLES_MAX} more; the console lists them`)
+  } catch (error) {
+    if (!(error instanceof GomqError)) throw error
+    // Brokers before 0.5.0 have no such route.
+    if (error.code !== 'INVALID_ARGUMENT') notes.warn(`the troubles are not known: ${printable(error.message)}`)
+  }
 }
 
 function columnsOf({ epoch, highWatermark, featureLevel }: ClusterInfo): Columns<BrokerInfo> {

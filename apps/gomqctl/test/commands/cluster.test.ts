@@ -22,6 +22,8 @@ const CLUSTER = {
   ],
 }
 
+const OLD_BROKER = { code: 'INVALID_ARGUMENT', detail: 'there is no such resource' }
+
 test('the brokers are shown with their positions; unknown values are dashes, and empty in a pipe', async () => {
   const lines = (await against('cluster', [CLUSTER], true)).stdout.split('\n')
   expect(lines[0]).toBe(
@@ -48,14 +50,29 @@ test('a single broker of the first release has no feature level, and no addresse
 })
 
 test('the command succeeds if the cluster has a leader, even with trouble, which goes to stderr', async () => {
-  expect(await against('cluster --json', [CLUSTER])).toMatchObject({
+  expect(await against('cluster --json', [CLUSTER, { troubles: [], count: 0 }])).toMatchObject({
     exitCode: 0,
     stdout: `${JSON.stringify(CLUSTER)}\n`,
     stderr: '',
   })
-  expect(await against('cluster', [{ ...CLUSTER, trouble: 'nothing commits' }])).toMatchObject({
+  expect(await against('cluster', [{ ...CLUSTER, trouble: 'nothing commits' }, OLD_BROKER])).toMatchObject({
     exitCode: 0,
     stderr: 'gomqctl: nothing commits\n',
+  })
+})
+
+test('each trouble goes to stderr once', async () => {
+  const troubles = [
+    { kind: 'cluster', text: 'B2 is missing.' },
+    { kind: 'noWorker', text: 'The queue a has no worker.' },
+  ]
+  const answers = [
+    { ...CLUSTER, trouble: 'b2 is missing' },
+    { troubles, count: 2 },
+  ]
+  expect(await against('cluster', answers)).toMatchObject({
+    exitCode: 0,
+    stderr: 'gomqctl: b2 is missing\ngomqctl: The queue a has no worker.\n',
   })
 })
 

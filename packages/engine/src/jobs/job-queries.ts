@@ -5,6 +5,7 @@ import type { Principal } from '../access/principal.js'
 import type { EngineContext } from '../engine-context.js'
 import { offsetsOf } from '../flat-ranges.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import { topicsOf } from '../groups/group-topics.js'
 import type { Member } from '../groups/members/member.js'
 import type { QueuedOfTopic } from '../groups/operating/tenant-views.js'
 import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
@@ -16,6 +17,7 @@ import { type JobFilter, kindChooser } from './job-filter.js'
 import type { JobLists } from './job-lists.js'
 import type { JobDetails, JobReports } from './job-reports.js'
 import type { JobUpkeep } from './job-upkeep.js'
+import type { JobsView } from './jobs-view.js'
 
 /** The states in which a job may have an error. */
 const WITH_ERROR: readonly JobState[] = ['inWork', 'retrying', 'dead', 'cancelled']
@@ -125,6 +127,26 @@ export class JobQueries {
         }),
       ),
     )
+  }
+
+  /**
+   * The jobs of a group as they are filed now; undefined if it is no queue and has none. It waits for no commit, so it
+   * answers also while the disk hangs.
+   */
+  view(name: string): JobsView | undefined {
+    const { groups, jobs } = this.#context.state
+    const { lists, upkeep } = this.#parts
+    if (jobs.ofGroup(name) === undefined && !isOfQueue(name)) return undefined
+    this.#fileMoving(name)
+    const counts = lists.countsOf(name)
+    const [oldest = -1] = lists.find(name, { states: ['queued'], isNewestFirst: false, after: null, limit: 1 })
+    const [topic, group] = [jobs.get(oldest)?.kind.topic, groups.get(name)]
+    return {
+      counts: Object.fromEntries(JOB_STATES.map((state, i) => [state, counts[i]])) as JobsView['counts'],
+      isComplete: upkeep.hasFiledAll,
+      unreadTopic:
+        topic !== undefined && group !== undefined && topicsOf(group).levelOf(topic) >= 0 ? undefined : topic,
+    }
   }
 
   /** Calls `then` when the lists of the group show all changes so far. */

@@ -58,6 +58,7 @@ export class JobUpkeep implements Timed {
   #isLeading = false
   #ledSinceMs = 0
   #hasUnblocked = false
+  #hasFiledAll = false
 
   constructor(context: EngineContext, parts: JobUpkeepParts) {
     this.#context = context
@@ -72,6 +73,11 @@ export class JobUpkeep implements Timed {
       this.#looks.firstMs ?? Number.POSITIVE_INFINITY,
     )
     return Number.isFinite(nextMs) ? nextMs : undefined
+  }
+
+  /** Whether this leader has filed all jobs that it has found at its start. */
+  get hasFiledAll(): boolean {
+    return this.#hasFiledAll
   }
 
   /** Whether the open job is looked at again at a certain time. */
@@ -95,6 +101,7 @@ export class JobUpkeep implements Timed {
     for (const key of jobs.parents)
       if (needsChildren(jobs.get(key)!)) this.#parts.parents.hold(key, jobs.get(key)!.wait!.after)
     if (jobs.count > 0) this.#toReview.addAll()
+    this.#hasFiledAll = jobs.count === 0
   }
 
   /** Called when this broker is no longer the leader. */
@@ -128,7 +135,8 @@ export class JobUpkeep implements Timed {
     this.#parts.cancelling.flush(records, nowMs)
     if (this.#hasUnblocked) this.#parts.delayed.handleTick(nowMs)
     this.#hasUnblocked = false
-    if (!this.#toReview.isEmpty) turns.wake()
+    if (this.#toReview.isEmpty) this.#hasFiledAll = true
+    else turns.wake()
     this.#tellReviewed()
   }
 

@@ -16,6 +16,7 @@ import * as schedules from './operations/schedules.js'
 import * as tenants from './operations/tenants.js'
 import * as tokens from './operations/tokens.js'
 import * as topics from './operations/topics.js'
+import * as troubles from './operations/troubles.js'
 import * as users from './operations/users.js'
 import * as workers from './operations/workers.js'
 
@@ -38,6 +39,7 @@ export type Operations = typeof messages &
   typeof roles &
   typeof tokens &
   typeof archive &
+  typeof troubles &
   typeof broker
 
 /** All admin operations by name. */
@@ -60,6 +62,7 @@ export const OPERATIONS: Operations = {
   ...roles,
   ...tokens,
   ...archive,
+  ...troubles,
   ...broker,
 }
 

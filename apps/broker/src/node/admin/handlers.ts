@@ -26,6 +26,8 @@ import { policyHandlers } from './topics/policy-handlers.js'
 import { Censuses } from './topics/topic-census.js'
 import { topicDeletion } from './topics/topic-deletion.js'
 import { topicListHandlers } from './topics/topic-lists.js'
+import { troubleList } from './troubles/trouble-list.js'
+import type { TroubleWatch } from './troubles/trouble-watch.js'
 import { userHandlers } from './user-handlers.js'
 
 /** What the handlers work on. */
@@ -39,10 +41,19 @@ export interface AdminParts {
   readonly dryRun?: PolicyDryRun | undefined
   /** The samples of the last day. Without it the history is empty. */
   readonly history?: StatsHistory
+  /** Finds the troubles. Without it, health and metrics count none. */
+  readonly troubles?: TroubleWatch
 }
 
 /** The handlers of all admin operations. */
-export function adminHandlers({ broker, messageBytesMax, authentication, dryRun, history }: AdminParts): Handlers {
+export function adminHandlers({
+  broker,
+  messageBytesMax,
+  authentication,
+  dryRun,
+  history,
+  troubles,
+}: AdminParts): Handlers {
   const censuses = new Censuses(broker)
   return {
     readMessages: messagePage(broker),
@@ -52,6 +63,7 @@ export function adminHandlers({ broker, messageBytesMax, authentication, dryRun,
     deleteTopic: topicDeletion(broker, dryRun),
     getNextDelayed: nextDelayed(broker),
     getArchive: archiveStatus(broker),
+    getTroubles: troubleList(broker, troubles),
     getDiskUsage: diskUsage(broker, censuses),
     ...topicListHandlers(broker, censuses),
     ...policyHandlers(broker, dryRun),

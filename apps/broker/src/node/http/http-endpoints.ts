@@ -3,6 +3,7 @@ import { GomqError } from '@gomq/protocol'
 import { ADMIN_PREAMBLE } from '@gomq/protocol/internal'
 import { clearInterval, setInterval, sleep } from '@gomq/protocol/node/internal'
 import type { FastifyInstance } from 'fastify'
+import { TroubleWatch } from '../admin/troubles/trouble-watch.js'
 import type { Endpoint } from '../configuration/values.js'
 import type { LoadBalancers } from '../origin/load-balancers.js'
 import type { ClientIntake } from '../sockets/client-intake.js'
@@ -43,10 +44,11 @@ export class HttpEndpoints {
     const { certificates, hasPlain, loadBalancers, log } = options
     const connectionsMax = Math.ceil((options.connectionsMax ?? HTTP_CONNECTIONS_MAX) / (hasPlain ? 2 : 1))
     const uncertified = new UncertifiedClients()
-    this.#recorder = new StatsRecorder(options.broker)
+    const troubles = new TroubleWatch(options.broker, certificates)
+    this.#recorder = new StatsRecorder(options.broker, troubles)
     const { history } = this.#recorder
     const nativePort = this.#nativePort
-    this.#server = createHttpServer({ ...options, connectionsMax, uncertified, nativePort, history })
+    this.#server = createHttpServer({ ...options, connectionsMax, uncertified, nativePort, history, troubles })
     const http = this.#server.server
     const { webSocketIntake: intake, webSocketOrigins: origins } = options
     if (intake !== undefined)

@@ -206,15 +206,15 @@ export function httpRoutes(
   held: HeldBytes = new HeldBytes(HELD_BYTES_MAX),
   uncertified: UncertifiedClients = new UncertifiedClients(),
 ): Route[] {
-  const { broker, messageBytesMax, certificates } = options
+  const { broker, messageBytesMax, certificates, troubles } = options
   const routes = [
     publishRoute(broker, messageBytesMax),
     publishBatchRoute(broker, messageBytesMax),
     publishCopyRoute(broker, messageBytesMax),
     subscribeRoute(broker, held),
     ...operationRoutes(adminHandlers(options), held),
-    ...healthRoutes(broker, uncertified),
-    metricsRoute(broker, certificates),
+    ...healthRoutes(broker, uncertified, troubles),
+    metricsRoute(broker, certificates, troubles),
     consoleRoute(),
   ].map(withChangeKey)
   return [...routes, openApiRoute(routes)]

@@ -54,7 +54,7 @@ function isOwn(url: string): boolean {
 /**
  * Forwards requests to the leader while another broker leads, over TLS if this broker has certificates. Headers and
  * body are forwarded as they arrive, and so is the answer, which may be a stream. If no leader can be reached, this
- * broker answers `/v1/cluster` itself.
+ * broker answers `/v1/cluster` and `/v1/troubles` itself.
  *
  * The hook runs before any of the body is read.
  */
@@ -74,7 +74,7 @@ export function leaderProxy(
     const { leader } = broker
     if (leader === undefined || leader.addresses.http === '' || broker.state === 'serving' || isOwn(request.url))
       return next()
-    const answersAlone = request.url.split('?', 1)[0] === '/v1/cluster'
+    const answersAlone = ['/v1/cluster', '/v1/troubles'].includes(request.url.split('?', 1)[0]!)
     const hops = Number(request.headers[HOPS_HEADER] ?? 0)
     if (!(hops < HOPS_MAX)) {
       if (answersAlone) return next()

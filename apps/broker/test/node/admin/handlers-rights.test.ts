@@ -71,6 +71,7 @@ function rowsOf({ order, delayed }: Scene): Record<OperationName, Row> {
   return {
     getVersion: { outcomes: ALL },
     getCluster: { outcomes: MONITORS },
+    getTroubles: { outcomes: ALL },
     getStats: { outcomes: MONITORS },
     resizeCluster: { input: { replicas: 1 }, outcomes: NONE },
     listClients: { outcomes: ALL },

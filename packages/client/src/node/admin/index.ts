@@ -42,6 +42,8 @@ export type {
   TopicInfo,
   TopicLevel,
   TopicNumbers,
+  Trouble,
+  Troubles,
   UserInfo,
   WaitingMessageInfo,
 } from '@gomq/protocol/api/internal'

@@ -1,24 +1,17 @@
-import type { GroupView } from '@gomq/engine'
-import type { Backlog } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
-import { groupBacklog } from '../../admin/groups/group-json.js'
+import { type MeasuredGroup, type MeasuredName, measure } from '../../admin/groups/measured-group.js'
 import { LagCounter } from '../../admin/lag-counter.js'
-import { smallestAbove } from '../../admin/listing-page.js'
+import { onlyIf, smallestAbove } from '../../admin/listing-page.js'
+import { LongWork } from '../../admin/long-work.js'
 import type { Metric } from './exposition.js'
 
 /**
  * Largest number of groups in the metrics; the first ones by name are taken. The limit protects the metrics database:
- * each group adds about a dozen series, and the database keeps every name that it has ever seen.
+ * each group adds 17 series, or 60 with jobs, and the database keeps every name that it has ever seen.
  */
 export const GROUPS_TOLD_MAX = 200
-
-/** The data of a group from which its metrics are computed. */
-export interface MeasuredGroup extends Backlog {
-  readonly view: GroupView
-  /** Seconds since the oldest message that a consumer still has was handed out; 0 if there is none. */
-  readonly inWorkSec: number
-  readonly isAtRisk: boolean
-}
+/** The same for groups that do not exist, and for which jobs wait. */
+const MISSING_TOLD_MAX = 20
 
 interface GroupMetric extends Omit<Metric, 'samples'> {
   numberOf(group: MeasuredGroup): number
@@ -109,19 +102,21 @@ export const GROUP_METRICS: readonly GroupMetric[] = [
   },
 ]
 
-/** The groups in the metrics; undefined if this broker does not lead. */
-export async function measuredGroups(broker: Broker): Promise<MeasuredGroup[] | undefined> {
+/** The groups in the metrics, and some that only jobs name; undefined if this broker does not lead. */
+export async function measuredNames(broker: Broker): Promise<MeasuredName[] | undefined> {
   if (broker.state !== 'serving') return undefined
   const { listing } = broker
-  const names = await smallestAbove(listing.groupNames(), undefined, GROUPS_TOLD_MAX)
-  const lags = new LagCounter(broker)
-  const groups: MeasuredGroup[] = []
+  const missing = onlyIf(listing.groupNamesOfJobs(), (name) => listing.jobsWithoutGroup(name) !== undefined)
+  // A group may be made between the two searches.
+  const names = new Set([
+    ...(await smallestAbove(missing, undefined, MISSING_TOLD_MAX)),
+    ...(await smallestAbove(listing.groupNames(), undefined, GROUPS_TOLD_MAX)),
+  ])
+  const [lags, work] = [new LagCounter(broker), new LongWork()]
+  const measured: MeasuredName[] = []
   for (const name of names) {
-    const view = listing.group(name)
-    if (view === undefined) continue
-    const nowMs = broker.nowMs()
-    const inWorkSec = Math.max(0, nowMs - (view.inWorkSinceMs ?? nowMs)) / 1000
-    groups.push({ view, inWorkSec, isAtRisk: await lags.isAtRisk(view.places), ...(await groupBacklog(view, lags)) })
+    if (work.isPauseDue) await work.pause()
+    measured.push(await measure(broker, name, lags))
   }
-  return groups
+  return measured
 }

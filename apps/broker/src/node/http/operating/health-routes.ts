@@ -1,6 +1,7 @@
-import { HEALTH_ENDPOINT, type Health, type JsonSchema, objectSchema } from '@gomq/protocol/api/internal'
+import { countSchema, HEALTH_ENDPOINT, type Health, type JsonSchema, objectSchema } from '@gomq/protocol/api/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Broker } from '../../../broker.js'
+import type { TroubleWatch } from '../../admin/troubles/trouble-watch.js'
 import { isLetIn } from '../access/requester.js'
 import type { UncertifiedClients } from '../access/uncertified-clients.js'
 import { sendProblem } from '../problem.js'
@@ -9,7 +10,7 @@ import type { Route } from '../route.js'
 const REASON: JsonSchema = { type: 'string', description: 'Why publishes are not accepted, and what to do.' }
 
 /** `/healthz`: the process works and need not be restarted. `/readyz`: the broker accepts clients. */
-export function healthRoutes(broker: Broker, uncertified: UncertifiedClients): Route[] {
+export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, watch?: TroubleWatch): Route[] {
   // The reasons contain names and addresses of brokers, so not everyone may see them.
   const maySeeDetails = (request: FastifyRequest) =>
     !uncertified.has(request) && (broker.users?.count === 0 || isLetIn(request))
@@ -29,6 +30,9 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients): R
               status: { const: 'ok' },
               publishes: { enum: ['refused', 'waiting'], description: 'Present only while no publish is stored.' },
               reason: REASON,
+              troubles: countSchema(
+                'Number of the troubles in `/v1/troubles`; those of groups as of up to ten seconds ago.',
+              ),
             },
             required: ['status'],
             additionalProperties: { type: 'integer' },
@@ -42,7 +46,8 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients): R
         const { outage } = broker
         const publishes = outage && { publishes: outage.publishes }
         if (!maySeeDetails(request)) return { status: 'ok', ...publishes }
-        return { status: 'ok', ...publishes, ...(outage && { reason: outage.reason }), ...broker.stats }
+        const troubles = watch && { troubles: watch.known().length }
+        return { status: 'ok', ...publishes, ...(outage && { reason: outage.reason }), ...troubles, ...broker.stats }
       },
     },
     {

@@ -1,15 +1,16 @@
 import type { Broker } from '../../../broker.js'
+import type { TroubleWatch } from '../../admin/troubles/trouble-watch.js'
 import type { ServerCertificates } from '../../tls/server-certificates.js'
 import { lateModule } from '../late-module.js'
 import { worstLags } from '../messages/worst-lags.js'
 import type { Route } from '../route.js'
-import { measuredGroups } from './group-metrics.js'
+import { measuredNames } from './group-metrics.js'
 import type { Metrics } from './metrics.js'
 
 const CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
 
 /** `GET /metrics` for Prometheus. */
-export function metricsRoute(broker: Broker, certificates?: ServerCertificates): Route {
+export function metricsRoute(broker: Broker, certificates?: ServerCertificates, watch?: TroubleWatch): Route {
   const metricsModule = lateModule(() => import('./metrics.js'))
   let metrics: Metrics | undefined
   return {
@@ -24,10 +25,22 @@ export function metricsRoute(broker: Broker, certificates?: ServerCertificates):
       const { Metrics } = await metricsModule()
       metrics ??= new Metrics()
       const { stats, clientMeasures: clients, syncSeconds, logBytes } = broker
-      const [groups, lags] = await Promise.all([measuredGroups(broker), worstLags(broker)])
+      const [names, lags] = await Promise.all([measuredNames(broker), worstLags(broker)])
+      const groups = names?.flatMap(({ group }) => group ?? [])
+      const jobs = names && new Map(names.flatMap(({ name, jobs }) => (jobs ? [[name, jobs] as const] : [])))
       const groupsUnlisted = groups && Math.max(0, (stats['groups'] ?? 0) - groups.length)
       const certificateEndMs = certificates?.endMs
-      const measures = { clients, syncSeconds, logBytes, certificateEndMs, groups, groupsUnlisted, lags }
+      const measures = {
+        clients,
+        syncSeconds,
+        logBytes,
+        certificateEndMs,
+        groups,
+        groupsUnlisted,
+        lags,
+        jobs,
+        troubles: watch?.known(),
+      }
       return reply.type(CONTENT_TYPE).send(await metrics.text(stats, measures))
     },
   }

@@ -1,11 +1,15 @@
+import type { Trouble } from '@gomq/protocol/api/internal'
 import { collectDefaultMetrics, Registry } from 'prom-client'
 import type { ClientMeasures } from '../../../measuring/client-measures.js'
 import type { Histogram } from '../../../measuring/histogram.js'
 import type { TopicCount } from '../../../measuring/topic-counts.js'
+import type { MeasuredGroup } from '../../admin/groups/measured-group.js'
+import { BROKER_RULES, GROUP_RULES } from '../../admin/troubles/trouble-rules.js'
 import { GOMQ_VERSION } from '../../version.js'
 import type { WorstLags } from '../messages/worst-lags.js'
 import { exposition, type Metric, type MetricSample } from './exposition.js'
-import { GROUP_METRICS, type MeasuredGroup } from './group-metrics.js'
+import { GROUP_METRICS } from './group-metrics.js'
+import { JOB_METRICS, type MeasuredJobs } from './job-metrics.js'
 
 /** The Prometheus metric for a number of `Broker.stats`. */
 interface StatMetric extends Omit<Metric, 'samples'> {
@@ -31,6 +35,11 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   delayedMessages: { name: 'gomq_delayed_messages', help: 'Messages that wait until they are due.' },
   jobs: { name: 'gomq_jobs', help: 'Jobs that are open, or kept after their end.' },
   openJobs: { name: 'gomq_open_jobs', help: 'Jobs that have not ended.' },
+  lastingJobs: {
+    name: 'gomq_lasting_jobs',
+    help: 'Jobs that do not make room for new ones: the open ones, and the dead ones of queues.',
+  },
+  jobsMax: { name: 'gomq_jobs_max', help: 'Number of these jobs at which new ones are refused.' },
   policies: { name: 'gomq_policies', help: 'Retention policies.' },
   users: { name: 'gomq_users', help: 'Users.' },
   featureLevel: {
@@ -159,6 +168,9 @@ export interface Measures {
   readonly groups?: readonly MeasuredGroup[] | undefined
   readonly groupsUnlisted?: number | undefined
   readonly lags?: WorstLags | undefined
+  /** By the name of their group. */
+  readonly jobs?: ReadonlyMap<string, MeasuredJobs> | undefined
+  readonly troubles?: readonly Trouble[] | undefined
 }
 
 /** A metric that is computed from {@link Measures}. */
@@ -176,6 +188,12 @@ export const MEASURED_METRICS: readonly MeasuredMetric[] = [
     help: 'The version of the broker. The value is always 1.',
     label: 'version',
     valuesOf: () => new Map([[GOMQ_VERSION, 1]]),
+  },
+  {
+    name: 'gomq_troubles',
+    help: 'Troubles by their rule, also of groups without metrics of their own. All is well while each is 0.',
+    label: 'kind',
+    valuesOf: ({ troubles }) => troubles && countsByKind(troubles),
   },
   {
     name: 'gomq_topic_messages_total',
@@ -261,8 +279,9 @@ export class Metrics {
   async text(stats: Readonly<Record<string, number>>, measures: Measures): Promise<string> {
     const metrics = [
       ...statMetrics(stats, measures.clients),
-      ...MEASURED_METRICS.map((metric) => ({ ...metric, samples: samplesOf(metric, measures) })),
+      ...MEASURED_METRICS.map((metric) => ({ ...metric, samples: samplesOf(metric.valuesOf(measures), metric.label) })),
       ...groupMetrics(measures),
+      ...jobMetrics(measures),
     ]
     return `${exposition(metrics)}\n${await this.#process.metrics()}`
   }
@@ -292,11 +311,27 @@ function topicCounts(clients: ClientMeasures | undefined, what: keyof TopicCount
   return new Map([...(clients?.topics.counts ?? [])].map(([filter, count]) => [filter, count[what]]))
 }
 
-function samplesOf({ label, valuesOf }: MeasuredMetric, measures: Measures): MetricSample[] {
-  const value = valuesOf(measures)
+function countsByKind(troubles: readonly Trouble[]): ReadonlyMap<string, number> {
+  const counts = new Map([...BROKER_RULES, ...GROUP_RULES].map(({ kind }) => [kind, 0]))
+  for (const { kind } of troubles) counts.set(kind, counts.get(kind)! + 1)
+  return counts
+}
+
+function samplesOf(
+  value: ReturnType<MeasuredMetric['valuesOf']>,
+  label: string | undefined,
+  labels: Readonly<Record<string, string>> = {},
+): MetricSample[] {
   if (value === undefined) return []
-  if (!(value instanceof Map)) return [{ value: value as MetricSample['value'] }]
-  return [...value].map(([text, of]) => ({ labels: { [label!]: text }, value: of }))
+  if (!(value instanceof Map)) return [{ labels, value: value as MetricSample['value'] }]
+  return [...value].map(([text, of]) => ({ labels: { ...labels, [label!]: text }, value: of }))
+}
+
+function jobMetrics({ jobs = new Map() }: Measures): Metric[] {
+  return JOB_METRICS.map((metric) => ({
+    ...metric,
+    samples: [...jobs].flatMap(([group, each]) => samplesOf(metric.valuesOf(each), metric.label, { group })),
+  }))
 }
 
 function groupMetrics({ groups = [] }: Measures): Metric[] {

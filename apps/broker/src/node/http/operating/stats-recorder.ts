@@ -6,6 +6,7 @@ import { rounded } from '../../../measuring/sample-ring.js'
 import { SAMPLE_INTERVAL_MS, StatsHistory } from '../../../measuring/stats-history.js'
 import { groupBacklog } from '../../admin/groups/group-json.js'
 import { LagCounter } from '../../admin/lag-counter.js'
+import type { TroubleWatch } from '../../admin/troubles/trouble-watch.js'
 import { type WorstLags, worstLags } from '../messages/worst-lags.js'
 
 /** Interval of the timer that measures the delay of the event loop: shorter delays are not seen. */
@@ -18,6 +19,7 @@ const SAMPLES_PER_LAG = 5
 export class StatsRecorder {
   readonly history: StatsHistory = new StatsHistory()
   readonly #broker: Broker
+  readonly #troubles: TroubleWatch | undefined
   readonly #delay = monitorEventLoopDelay({ resolution: DELAY_RESOLUTION_MS })
   readonly #timer: NodeJS.Timeout
   #last: Counts | undefined
@@ -27,7 +29,8 @@ export class StatsRecorder {
   /** The listing of the last sample of groups. Each term as leader has its own. */
   #listing: WeakRef<Listing> | undefined
 
-  constructor(broker: Broker) {
+  constructor(broker: Broker, troubles?: TroubleWatch) {
+    this.#troubles = troubles
     this.#broker = broker
     this.#delay.enable()
     this.#timer = setInterval(() => this.measure(), SAMPLE_INTERVAL_MS).unref()
@@ -70,6 +73,8 @@ export class StatsRecorder {
     // `worstLags` rejects if the broker stops leading meanwhile.
     worstLags(this.#broker).then(keep, () => keep())
     this.#measureGroups().catch(() => undefined)
+    this.#troubles?.ofBroker()
+    this.#troubles?.ofGroups().catch(() => undefined)
   }
 
   /** @throws GomqError NOT_LEADER, NO_LEADER */

@@ -104,6 +104,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'PUT /v1/scrub': { body: {} },
   'GET /v1/scrub': {},
   'GET /v1/archive': {},
+  'GET /v1/troubles': {},
   'GET /v1/cluster': {},
   'PUT /v1/cluster': { body: { replicas: 1 } },
   'GET /': {},

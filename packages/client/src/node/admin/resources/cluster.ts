@@ -1,4 +1,4 @@
-import type { ArchiveStatus, ClusterInfo, ScrubStatus } from '@gomq/protocol/api/internal'
+import type { ArchiveStatus, ClusterInfo, ScrubStatus, Troubles } from '@gomq/protocol/api/internal'
 import type { AdminCalls } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 
@@ -14,6 +14,11 @@ export class ClusterAdmin {
   /** The leader, the brokers in sync, and whether publishes are stored. Needs the role `monitor`. */
   get(options?: CallOptions): Promise<ClusterInfo> {
     return this.#calls.call('getCluster', {}, options)
+  }
+
+  /** What needs an operator now, the worst first. Without the role `monitor` it has only the groups that you may see. */
+  troubles(options?: CallOptions): Promise<Troubles> {
+    return this.#calls.call('getTroubles', {}, options)
   }
 
   /** Changes how many brokers keep the log. */

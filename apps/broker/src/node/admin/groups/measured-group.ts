@@ -1,0 +1,32 @@
+import type { GroupView } from '@gomq/engine'
+import type { JobsView } from '@gomq/engine/internal'
+import type { Backlog } from '@gomq/protocol/api/internal'
+import type { Broker } from '../../../broker.js'
+import type { LagCounter } from '../lag-counter.js'
+import { groupBacklog } from './group-json.js'
+
+/** The data of a group from which its metrics and its troubles are computed. */
+export interface MeasuredGroup extends Backlog {
+  readonly view: GroupView
+  /** Seconds since the oldest message that a consumer still has was handed out; 0 if there is none. */
+  readonly inWorkSec: number
+  readonly isAtRisk: boolean
+}
+
+/** A name that a group or a job has. */
+export interface MeasuredName {
+  readonly name: string
+  /** Undefined: no group has the name. */
+  readonly group: MeasuredGroup | undefined
+  /** Undefined: it is no queue, and no job names it. */
+  readonly jobs: JobsView | undefined
+}
+
+/** Measures a group and its jobs. It waits for no commit. @throws GomqError NOT_LEADER, NO_LEADER */
+export async function measure(broker: Broker, name: string, lags: LagCounter): Promise<MeasuredName> {
+  const [view, jobs, nowMs] = [broker.listing.group(name), broker.listing.jobsOf(name), broker.nowMs()]
+  if (view === undefined) return { name, group: undefined, jobs }
+  const inWorkSec = Math.max(0, nowMs - (view.inWorkSinceMs ?? nowMs)) / 1000
+  const isAtRisk = await lags.isAtRisk(view.places)
+  return { name, group: { view, inWorkSec, isAtRisk, ...(await groupBacklog(view, lags)) }, jobs }
+}

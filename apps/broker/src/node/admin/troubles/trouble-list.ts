@@ -1,0 +1,37 @@
+import { maySeeGroup } from '@gomq/engine/internal'
+import type { Trouble } from '@gomq/protocol/api/internal'
+import type { Broker } from '../../../broker.js'
+import type { Handlers } from '../handler.js'
+import { LongWork } from '../long-work.js'
+import { TroubleWatch } from './trouble-watch.js'
+
+/** Most troubles in one answer. */
+const LISTED_MAX = 1_000
+
+/** The operation that lists what needs an operator. */
+export function troubleList(broker: Broker, watch: TroubleWatch = new TroubleWatch(broker)): Handlers['getTroubles'] {
+  return async ({ group }, { requester }) => {
+    const isLimited = !requester.isMonitor
+    const ofBroker = group === undefined ? watch.ofBroker() : []
+    const all = isLimited ? ofBroker.filter(isCritical).map(withoutReason) : ofBroker
+    // Only the leader knows the groups. Another broker refuses, unless it can say that no publish is stored.
+    if (broker.state === 'serving' || !all.some(isCritical)) {
+      const work = new LongWork()
+      for (const { trouble, filters } of await (group === undefined ? watch.ofGroups() : watch.ofGroup(group))) {
+        if (work.isPauseDue) await work.pause()
+        if (maySeeGroup(requester, filters)) all.push(trouble)
+      }
+    }
+    all.sort((a, b) => Number(isCritical(b)) - Number(isCritical(a)))
+    return { troubles: all.slice(0, LISTED_MAX), count: all.length, isLimited }
+  }
+}
+
+function isCritical({ severity }: Trouble): boolean {
+  return severity === 'critical'
+}
+
+/** The reason may have the names and addresses of brokers. */
+function withoutReason(trouble: Trouble): Trouble {
+  return { ...trouble, text: 'No publish is stored. The log of the broker says why.' }
+}

@@ -1,0 +1,138 @@
+import type { Trouble } from '@gomq/protocol/api/internal'
+import { queueOf } from '@gomq/protocol/internal'
+import type { Broker } from '../../../broker.js'
+import { RecentGrowth } from '../../../measuring/recent-growth.js'
+import { type MeasuredName, measure } from '../groups/measured-group.js'
+import { LagCounter } from '../lag-counter.js'
+import { LongWork } from '../long-work.js'
+import { BROKER_RULES, type BrokerFacts, GROUP_RULES, type TroubleRule, UNREAD } from './trouble-rules.js'
+
+/** Most names of groups that do not exist at which one look stops. Each job may name another. */
+const MISSING_GROUPS_MAX = 1_000
+/** A publish that takes longer is slow. It is a bound of the histogram. */
+const SLOW_SEC = 0.5
+
+/** A trouble of a group. */
+export interface GroupTrouble {
+  readonly trouble: Trouble
+  /** A user needs the rights to these topics to see it. */
+  readonly filters: readonly string[]
+}
+
+/** Applies the rules of troubles to a broker. It remembers what the rules need of the last minutes. */
+export class TroubleWatch {
+  readonly #broker: Broker
+  readonly #certificates: { readonly endMs: number | undefined } | undefined
+  readonly #attempts = new RecentGrowth(600_000)
+  readonly #publishes = new RecentGrowth(300_000)
+  readonly #expired = new RecentGrowth(3_600_000)
+  /** Since when each rule about the broker has held, by its kind. */
+  readonly #sinceMs = new Map<string, number>()
+  #last: readonly GroupTrouble[] = []
+  #look: Promise<readonly GroupTrouble[]> | undefined
+  #nextLook: Promise<readonly GroupTrouble[]> | undefined
+
+  constructor(broker: Broker, certificates?: { readonly endMs: number | undefined }) {
+    this.#broker = broker
+    this.#certificates = certificates
+  }
+
+  /** The troubles of the broker now, and those that the last look at all groups has found. It costs next to nothing. */
+  known(): Trouble[] {
+    const ofGroups = this.#broker.state === 'serving' ? this.#last : []
+    return [...this.ofBroker(), ...ofGroups.map(({ trouble }) => trouble)]
+  }
+
+  /** The troubles that are about no group, the worst first. */
+  ofBroker(): Trouble[] {
+    const facts = this.#brokerFacts()
+    return BROKER_RULES.flatMap((rule) => {
+      const { kind, subject, forMs = 0 } = rule
+      const text = rule.textOf(facts)
+      if (text === false) this.#sinceMs.delete(kind)
+      else if (!this.#sinceMs.has(kind)) this.#sinceMs.set(kind, facts.nowMs)
+      const isDue = text !== false && (forMs === 0 || facts.nowMs - this.#sinceMs.get(kind)! >= forMs)
+      return isDue ? troubleOf(rule, subject, null, text) : []
+    })
+  }
+
+  /**
+   * Looks at all groups, and lists their troubles with the worst first. Calls that come during a look share the next.
+   * @throws GomqError NOT_LEADER, NO_LEADER
+   */
+  ofGroups(): Promise<readonly GroupTrouble[]> {
+    if (this.#look === undefined) return (this.#look = this.#lookAtAll().finally(() => (this.#look = undefined)))
+    const again = () => {
+      this.#nextLook = undefined
+      return this.ofGroups()
+    }
+    return (this.#nextLook ??= this.#look.then(again, again))
+  }
+
+  /** @throws GomqError NOT_LEADER, NO_LEADER */
+  async ofGroup(name: string, lags: LagCounter = new LagCounter(this.#broker)): Promise<GroupTrouble[]> {
+    return this.#troublesOf(await measure(this.#broker, name, lags))
+  }
+
+  async #lookAtAll(): Promise<readonly GroupTrouble[]> {
+    const { listing } = this.#broker
+    const [lags, work] = [new LagCounter(this.#broker), new LongWork()]
+    const found: GroupTrouble[] = []
+    const names = new Set(listing.groupNames())
+    const countMax = names.size + MISSING_GROUPS_MAX
+    for (const name of listing.groupNamesOfJobs()) {
+      if (work.isPauseDue) await work.pause()
+      if (listing.jobsWithoutGroup(name) !== undefined && names.add(name).size === countMax) break
+    }
+    for (const name of names) {
+      if (work.isPauseDue) await work.pause()
+      found.push(...(await this.ofGroup(name, lags)))
+    }
+    this.#last = GROUP_RULES.flatMap(({ kind }) => found.filter(({ trouble }) => trouble.kind === kind))
+    return this.#last
+  }
+
+  #troublesOf({ name, group, jobs }: MeasuredName): GroupTrouble[] {
+    const queue = queueOf(name)
+    const start = queue === undefined ? `the group ${name}` : `the queue ${queue}`
+    if (group === undefined) {
+      const text = UNREAD.textOf({ jobs })
+      if (text === false) return []
+      return [{ trouble: troubleOf(UNREAD, 'missingGroup', name, `${start} ${text}`), filters: [jobs!.unreadTopic!] }]
+    }
+    const nowMs = this.#broker.nowMs()
+    const { counts, settings } = group.view
+    const recent = (what: 'done' | 'failed') => this.#attempts.of(`${what} ${name}`, counts[what], nowMs)
+    const facts = { ...group, jobs, nowMs, attempts: { done: recent('done'), failed: recent('failed') } }
+    return GROUP_RULES.flatMap((rule) => {
+      const text = rule.textOf(facts)
+      if (text === false) return []
+      const trouble = troubleOf(rule, queue === undefined ? 'group' : 'queue', name, `${start} ${text}`)
+      return { trouble, filters: settings.filters }
+    })
+  }
+
+  #brokerFacts(): BrokerFacts {
+    const { stats, outage, cluster, archive, clientMeasures } = this.#broker
+    const nowMs = this.#broker.nowMs()
+    const seconds = clientMeasures?.publishTimes.seconds
+    const above = (name: string, sec: number) => this.#publishes.of(name, seconds?.countAbove(sec) ?? 0, nowMs)
+    return {
+      ...{ nowMs, stats, outage, cluster },
+      archiveError: archive?.progress.error,
+      certificateEndMs: this.#certificates?.endMs,
+      publishes: { all: above('all', -1), slow: above('slow', SLOW_SEC) },
+      expired: this.#expired.of('', stats['expiredSubscriptions'] ?? 0, nowMs),
+    }
+  }
+}
+
+function troubleOf(
+  { kind, alert, isCritical }: TroubleRule<never>,
+  subject: Trouble['subject'],
+  group: string | null,
+  text: string,
+): Trouble {
+  const sentence = `${text.charAt(0).toUpperCase()}${text.slice(1)}.`
+  return { kind, severity: isCritical ? 'critical' : 'warning', subject, group, text: sentence, alert }
+}

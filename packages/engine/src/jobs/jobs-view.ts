@@ -1,0 +1,10 @@
+import type { JobState } from '@gomq/protocol/internal'
+
+/** The jobs that name a group, as monitoring sees them. */
+export interface JobsView {
+  readonly counts: Readonly<Record<JobState, number>>
+  /** False while a new leader has not looked at all jobs. Until then the counts are too low. */
+  readonly isComplete: boolean
+  /** The topic of the oldest queued job, if its group does not exist or does not read that topic. */
+  readonly unreadTopic: string | undefined
+}
