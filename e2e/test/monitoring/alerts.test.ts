@@ -82,7 +82,7 @@ test('Prometheus sees that members are lost and come back, and has data for ever
         .toBeGreaterThan(0)
 })
 
-/** Until it is disposed: a worker that fails now and then, refused requests, and clients with the same client id. */
+/** Until it is disposed: a worker that often fails, scheduled jobs, refused requests, and clients with one id. */
 function somethingOfEverything({ url, httpUrl }: BrokerProcess): AsyncDisposable {
   const clients: GomqClient[] = []
   const join = async (clientId: string) => {
@@ -96,6 +96,11 @@ function somethingOfEverything({ url, httpUrl }: BrokerProcess): AsyncDisposable
       if (text === 'fails') throw new Error('no such user')
     }),
   )
+  const queued = join('exporter').then((mq) => {
+    const queue = mq.queue('exports')
+    queue.work(() => delay(700))
+    return queue.schedule('often', { everyMs: 1000 }, 'x')
+  })
   const timer = setInterval(() => {
     for (const body of ['fails', 'works']) void send(httpUrl, 'POST', '/pub', { topic: 'jobs', body })
     void send(httpUrl, 'POST', '/pub', { topic: 'jobs/#', body: 'refused' })
@@ -104,7 +109,7 @@ function somethingOfEverything({ url, httpUrl }: BrokerProcess): AsyncDisposable
   return {
     [Symbol.asyncDispose]: async () => {
       clearInterval(timer)
-      await works
+      await Promise.all([works, queued])
       await Promise.all(clients.map((mq) => mq.close()))
     },
   }

@@ -138,7 +138,7 @@ export class Engine extends DeprecatedEngineMethods {
       }),
       turns,
       reserve: new DiskReserve(),
-      jobs: new JobChanges(state.jobs, crc32, () => this.#context.delivery.nowMs),
+      jobs: new JobChanges(state.jobs, crc32, () => this.#context.delivery.nowMs, outbox),
       calls: new Calls({
         answers: state.answers,
         nowMs: () => this.#context.delivery.nowMs,

@@ -2,6 +2,7 @@ import { BatchBuilder, type Crc32 } from '@gomq/protocol'
 import { isJobEnd, type JobResult, NO_PRODUCER, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { offsetsOf } from './flat-ranges.js'
 import { JobRunNotes } from './job-run-notes.js'
+import type { Outbox } from './outbox.js'
 import type { ControlRecord } from './state/control-record.js'
 import {
   type CancelReason,
@@ -47,6 +48,7 @@ export class JobChanges {
   readonly #jobs: Jobs
   readonly #crc32: Crc32
   readonly #nowMs: () => number
+  readonly #outbox: Pick<Outbox, 'jobsMeasured'>
   readonly #coming = new Map<number, Coming>()
   /** The keys of pending new jobs, by id and by group and name. */
   readonly #comingIds = new Map<string, number>()
@@ -58,8 +60,9 @@ export class JobChanges {
   /** By the key of an open job, the functions to call at its end. */
   readonly #endListeners = new Map<number, (() => void)[]>()
 
-  constructor(jobs: Jobs, crc32: Crc32, nowMs: () => number) {
-    this.runs = new JobRunNotes(jobs.runs)
+  constructor(jobs: Jobs, crc32: Crc32, nowMs: () => number, outbox: Pick<Outbox, 'jobsMeasured'>) {
+    this.runs = new JobRunNotes(jobs.runs, nowMs, outbox)
+    this.#outbox = outbox
     this.#jobs = jobs
     this.#crc32 = crc32
     this.#nowMs = nowMs
@@ -135,6 +138,7 @@ export class JobChanges {
 
   /** Must be called with a record that is about to be appended. @returns a function to call at its commit */
   expect({ jobKind: kind, offset: first, stage, atMs, ids, names, wait }: JobsAddedRecord): () => void {
+    this.#outbox.jobsMeasured?.(kind.group, 'added', ids.length)
     const added = ids.map((id, i) => {
       const [key, name] = [first + i, names?.[i] ?? undefined]
       const coming = { id, job: { key, kind, stage, offset: key, atMs, attempt: 0, detail: NO_DETAIL, name, wait } }
@@ -298,6 +302,7 @@ export class JobChanges {
 
   /** Changes that the caller stores, in place of {@link take}. */
   #beside(changes: readonly Job[]): Omit<TakenChanges, 'batches'> {
+    for (const job of changes) this.#countEnd(job)
     const coming = changes.map((job) => ({ job }))
     for (const each of coming) this.#coming.set(each.job.key, each)
     const handleCommitted = () => {
@@ -315,7 +320,12 @@ export class JobChanges {
   #note(job: Job, step: Partial<JobStep>): Job {
     const changed = { ...job, atMs: this.#nowMs(), attempt: 0, detail: NO_DETAIL, ...step }
     this.#put(job.key, { job: changed, id: this.#coming.get(job.key)?.id })
+    this.#countEnd(changed)
     return changed
+  }
+
+  #countEnd({ kind, stage }: Job): void {
+    if (isJobEnd(stage)) this.#outbox.jobsMeasured?.(kind.group, stage, 1)
   }
 
   #put(key: number, coming: Coming): void {

@@ -1,3 +1,4 @@
+import type { Outbox } from './outbox.js'
 import type { Job, JobRun } from './state/jobs/job.js'
 import type { JobRunsRecord } from './state/jobs/job-records.js'
 import type { JobRuns } from './state/jobs/job-runs.js'
@@ -20,6 +21,8 @@ export interface Progress {
  */
 export class JobRunNotes {
   readonly #committed: JobRuns
+  readonly #nowMs: () => number
+  readonly #outbox: Pick<Outbox, 'jobsMeasured'>
   readonly #progress = new Map<number, Progress>()
   #progressCount = 0
   /** The runs that have not committed, by key. */
@@ -27,7 +30,9 @@ export class JobRunNotes {
   readonly #noted: (JobRun & { readonly keys: number[] })[] = []
   readonly #notedProgress: (readonly [key: number, value: Uint8Array])[] = []
 
-  constructor(committed: JobRuns) {
+  constructor(committed: JobRuns, nowMs: () => number, outbox: Pick<Outbox, 'jobsMeasured'>) {
+    this.#nowMs = nowMs
+    this.#outbox = outbox
     this.#committed = committed
   }
 
@@ -65,7 +70,14 @@ export class JobRunNotes {
     this.#progress.delete(key)
   }
 
-  handleBegun({ key }: Job, run: JobRun): void {
+  handleBegun(job: Job, run: JobRun): void {
+    this.#begin(job, run, this.of(job.key))
+  }
+
+  #begin({ key, kind, stage, atMs }: Job, run: JobRun, earlier: JobRun | undefined): void {
+    // A retry or a postponement waits on purpose, so only the first start counts.
+    if (stage === 'queued' && run.attempt === 1 && (earlier === undefined || earlier.begunMs < atMs))
+      this.#outbox.jobsMeasured?.(kind.group, 'waited', Math.max(0, run.begunMs - atMs))
     const last = this.#noted.at(-1)
     if (last?.begunMs === run.begunMs && last.attempt === run.attempt && last.worker === run.worker) last.keys.push(key)
     else this.#noted.push({ ...run, keys: [key] })
@@ -77,7 +89,11 @@ export class JobRunNotes {
     const known = this.of(job.key)
     const isKnown = known?.attempt === run.attempt && known.worker === run.worker
     // A job that was redriven counts its attempts from 1 again.
-    if (!isKnown || (job.stage === 'queued' && known.begunMs < job.atMs)) this.handleBegun(job, run)
+    const isNew = !isKnown || (job.stage === 'queued' && known.begunMs < job.atMs)
+    if (isNew) this.#begin(job, run, known)
+    // A postponed job has the same attempt again, so a known start may be older than this handout.
+    const begunMs = isNew ? run.begunMs : Math.max(known.begunMs, run.begunMs)
+    this.#outbox.jobsMeasured?.(job.kind.group, 'ran', Math.max(0, this.#nowMs() - begunMs))
     this.keepProgress(job.key)
   }
 

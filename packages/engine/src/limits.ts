@@ -467,6 +467,9 @@ export const PASSED_RUN_WAIT_MS = 1_000
 /** Number of runs of a schedule that `skipWhileOpen` looks at. Their offsets are in memory and in snapshots. */
 export const WATCHED_RUNS_MAX = 100
 
+/** Number of runs of a schedule whose outcomes are kept, in memory and in snapshots. */
+export const LAST_RUNS_MAX = 10
+
 /**
  * Milliseconds that a run may be late before it counts as missed. The restart of a broker, or a change of the leader,
  * takes less.

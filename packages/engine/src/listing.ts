@@ -27,6 +27,7 @@ import type { JobsView } from './jobs/jobs-view.js'
 import { GROUP_MESSAGES_PER_TURN } from './limits.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
 import { scheduleWarning } from './schedules/schedule-warning.js'
+import type { ScheduleRun } from './state/delays/schedule-runs.js'
 import type { Schedule } from './state/delays/schedules.js'
 import type { FailedAttempt } from './state/groups/failed-attempts.js'
 import { unfinishedWithin } from './state/groups/groups.js'
@@ -164,6 +165,15 @@ export class Listing {
   /** Why a setting of the schedule has no effect; null if all have. */
   scheduleWarning(schedule: Schedule): string | null {
     return scheduleWarning(schedule, this.#context.state.groups)
+  }
+
+  /** The last runs of a schedule, the newest first. Only a job that is still kept has a `jobId`. @internal */
+  scheduleRuns(name: string): (ScheduleRun & { readonly jobId: string | undefined })[] {
+    const { schedules, jobs } = this.#context.state
+    return schedules.runs
+      .of(name)
+      .map((run) => ({ ...run, jobId: jobs.idOf(run.offset ?? -1) }))
+      .reverse()
   }
 
   /** Client ids of all sessions; at most 50,000. */
@@ -308,6 +318,11 @@ export class Listing {
   /** The names that jobs have as their group, whether it exists or not. @internal */
   groupNamesOfJobs(): Iterable<string> {
     return this.#context.state.jobs.groupNames
+  }
+
+  /** Whether a group has the name, or a job names it. @internal */
+  knowsGroup(name: string): boolean {
+    return this.#context.state.groups.get(name) !== undefined || this.#context.jobs.mayName(name)
   }
 
   /** The open jobs that wait for a group which does not exist; undefined if there are none. @internal */

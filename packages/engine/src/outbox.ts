@@ -89,6 +89,11 @@ export interface Outbox {
    * A run of a schedule could not be published, and will be tried again. Not reported again until a run has succeeded.
    */
   scheduleFailed?(name: string, error: GomqError): void
+  /**
+   * For metrics: jobs of a group were added or have ended, and `value` is their number. Or a job has waited for its
+   * first start, or an attempt has run, and `value` is that time in ms. Called for each job, so it must be cheap.
+   */
+  jobsMeasured?(group: string, what: 'added' | 'done' | 'dead' | 'cancelled' | 'waited' | 'ran', value: number): void
   /** The broker knows nearly as many ids of messages as it may. Reported again every few minutes while ids arrive. */
   idsNearLimit?(ids: number, idsMax: number): void
   /** A delayed message is damaged on the disk, and this broker cannot deliver it. Other messages are not affected. */

@@ -64,6 +64,7 @@ export {
   queueTopics,
   tenantLevelOf,
 } from './queue-names.js'
+export * from './run-outcome.js'
 export { ignoredChange } from './schedule-settings.js'
 export { SESSION_NEVER_EXPIRES } from './session-expiry.js'
 export { shown } from './shown-value.js'

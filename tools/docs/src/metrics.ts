@@ -2,6 +2,7 @@ import { type Metric, typeOf } from '../../../apps/broker/src/node/http/operatin
 import { GROUP_METRICS } from '../../../apps/broker/src/node/http/operating/group-metrics.js'
 import { JOB_METRICS } from '../../../apps/broker/src/node/http/operating/job-metrics.js'
 import { LAG_METRIC, MEASURED_METRICS, METRICS } from '../../../apps/broker/src/node/http/operating/metrics.js'
+import { SCHEDULE_METRICS } from '../../../apps/broker/src/node/http/operating/schedule-metrics.js'
 import { markdownTable } from './printed-block.js'
 
 /** A metric as the documentation shows it. */
@@ -17,6 +18,7 @@ export const ALL_METRICS: readonly ShownMetric[] = [
   ...MEASURED_METRICS,
   ...GROUP_METRICS.map((metric) => ({ ...metric, label: 'group' })),
   ...JOB_METRICS.map((metric) => ({ ...metric, label: metric.label ? `group,${metric.label}` : 'group' })),
+  ...SCHEDULE_METRICS.map((metric) => ({ ...metric, label: metric.label ? `schedule,${metric.label}` : 'schedule' })),
 ]
 
 /** A table of all metrics. */

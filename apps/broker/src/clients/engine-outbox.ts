@@ -3,6 +3,7 @@ import { type EngineAnswer, GomqError, isControl, nextOffsetOf, type Offset, Pac
 import type { Log } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
 import type { ClientMeasures } from '../measuring/client-measures.js'
+import type { JobMeasures } from '../measuring/job-measures.js'
 import { printable } from '../printable.js'
 import type { Scheduler, Timer } from '../scheduler.js'
 import type { ClientAudit } from './client-audit.js'
@@ -158,6 +159,10 @@ export class EngineOutbox implements Outbox {
       { clientId: printable(clientId), subscription: printable(name), offset },
       'a durable subscription has expired with unacknowledged messages; a subscription from this offset gets those that are still stored',
     )
+  }
+
+  jobsMeasured(group: string, what: Parameters<JobMeasures['add']>[1], value: number): void {
+    this.#parts.measures.jobs.add(group, what, value)
   }
 
   idsNearLimit(ids: number, idsMax: number): void {

@@ -1,5 +1,6 @@
 import { appendTimeMsOf, type EngineAnswer, type ErrorCode, type HandoutPacket, PacketType } from '@gomq/protocol'
 import { Histogram, WAIT_BOUNDS } from './histogram.js'
+import { JobMeasures } from './job-measures.js'
 import { PublishTimes } from './publish-times.js'
 import { TopicCounts } from './topic-counts.js'
 import { Traffic } from './traffic.js'
@@ -44,6 +45,7 @@ export class ClientMeasures {
   readonly publishTimes: PublishTimes
   /** Seconds from the moment when a message is stored until a consumer group first hands it out. */
   readonly groupWaitSeconds: Histogram = new Histogram(WAIT_BOUNDS)
+  readonly jobs: JobMeasures = new JobMeasures()
   /** Counts for the topic filters of `--count-topics`. */
   readonly topics: TopicCounts
   readonly #nowMs: () => number

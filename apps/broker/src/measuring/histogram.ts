@@ -27,6 +27,11 @@ export class Histogram {
     return [...this.#counts]
   }
 
+  /** Number of all values. */
+  get count(): number {
+    return this.#counts.reduce((sum, count) => sum + count)
+  }
+
   /** Number of values in the buckets whose upper bound is above `bound`. */
   countAbove(bound: number): number {
     return this.#counts.reduce((sum, count, i) => ((this.bounds[i] ?? bound + 1) > bound ? sum + count : sum), 0)

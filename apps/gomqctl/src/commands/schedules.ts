@@ -32,7 +32,7 @@ export function addSchedules(program: Command): void {
   const schedules = addListedNoun(program, {
     noun: 'schedules',
     operation: 'listSchedules',
-    description: 'print the schedules and when each runs next',
+    description: 'print the schedules, when each runs next, and how its last runs ended',
     summary: 'publish by cron or at an interval',
     rightRemark: 'it shows those of topics that you may read or publish to',
     help: `
@@ -41,6 +41,7 @@ Examples:
   gomqctl schedules run nightly                           now, and at its time as well
   gomqctl schedules --json | jq 'select(.isPaused) | .name'
 
+LAST RUNS, on a terminal: how the last ten ended, the newest first. --json has their times and jobs.
 Programs make schedules with mq.schedule().
 `,
     columns: [
@@ -50,6 +51,8 @@ Programs make schedules with mq.schedule().
       ['NEXT', ({ nextRunAt }) => timeCell(nextRunAt)],
       ['LAST', ({ lastRunAt }) => timeCell(lastRunAt)],
       ['STATE', ({ isPaused }) => (isPaused ? 'paused' : 'open')],
+      // Released scripts read the last field of a pipe as the state.
+      ['LAST RUNS', ({ lastRuns }) => outcomesText(lastRuns), (_, isTable) => isTable],
     ],
   })
   addSet(schedules)
@@ -110,6 +113,15 @@ export function withScheduleVersion(args: readonly string[]): readonly string[] 
     if (arg === '--version' && /^\d+$/.test(args[at + 1] ?? '')) return SCHEDULE_VERSION
     return arg.replace(/^--version=/, `${SCHEDULE_VERSION}=`)
   })
+}
+
+/** Such as `dead, 9 done`. */
+function outcomesText(runs: ScheduleDetails['lastRuns'] = []): string | undefined {
+  const rows: { readonly outcome: string; count: number }[] = []
+  for (const { outcome } of runs)
+    if (rows.at(-1)?.outcome === outcome) rows.at(-1)!.count++
+    else rows.push({ outcome, count: 1 })
+  return rows.map(({ outcome, count }) => (count === 1 ? outcome : `${count} ${outcome}`)).join(', ') || undefined
 }
 
 function addSet(schedules: Command): void {

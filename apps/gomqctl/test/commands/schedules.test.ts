@@ -24,6 +24,12 @@ test('schedules are listed with their times', async () => {
   )
 })
 
+test('a terminal shows how the last runs ended', async () => {
+  const lastRuns = ['open', 'dead', 'dead', 'done', 'dead'].map((outcome) => ({ outcome }))
+  const { stdout } = await against('schedules', [{ items: [{ ...NIGHTLY, lastRuns }] }], true)
+  expect(stdout).toMatch(/LAST RUNS\n.* {2}open, 2 dead, done, dead\n/)
+})
+
 test('the result of an action is described in a sentence', async () => {
   expect((await against('schedules resume nightly', [NIGHTLY])).stderr).toBe(
     'nightly: it runs next at 2026-01-01T01:00:00.000Z\n',

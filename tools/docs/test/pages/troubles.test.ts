@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { ClientMeasures } from '../../../../apps/broker/src/measuring/client-measures.js'
+import { JobTotals } from '../../../../apps/broker/src/measuring/job-measures.js'
 import {
   BROKER_RULES,
   type BrokerFacts,
@@ -131,7 +132,7 @@ async function samplesOf(metrics: Metrics, scene: Scene, minute: number): Promis
     clients,
     certificateEndMs,
     groups: [group],
-    jobs: new Map([['g', group.jobs!]]),
+    jobs: new Map([['g', { ...group.jobs!, totals: new JobTotals() }]]),
   })
   return new Map([...text.matchAll(/^(gomq_\S+) (\S+)$/gm)].map(([, name, value]) => [name!, Number(value)]))
 }

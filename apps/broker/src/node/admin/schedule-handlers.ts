@@ -101,6 +101,7 @@ function scheduleOf(broker: Broker, name: string, isVisible: (schedule: Schedule
 function scheduleJson(broker: Broker, schedule: Schedule, requester: Requester): ScheduleDetails {
   const { name, message, settings, isPaused, nextMs, publishedMs, offset } = schedule
   const nextRunAt = isPaused ? null : nextMs
+  const seesJobs = requester.maySee(topicOf(message))
   return {
     name,
     topic: topicOf(message),
@@ -109,6 +110,10 @@ function scheduleJson(broker: Broker, schedule: Schedule, requester: Requester):
     nextRunAt,
     lastRunAt: publishedMs,
     lastOffset: offset,
+    lastRuns: broker.listing.scheduleRuns(name).map(({ dueMs, outcome, endedMs, offset, jobId }) => ({
+      ...{ dueAt: dueMs, outcome, endedAt: endedMs && Math.floor(endedMs), offset },
+      jobId: (seesJobs && jobId) || null,
+    })),
     warning: broker.listing.scheduleWarning(schedule),
     mayChange: requester.mayPublish(topicOf(message)),
   }

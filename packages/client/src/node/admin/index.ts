@@ -34,6 +34,7 @@ export type {
   RedriveResult,
   RoleInfo,
   ScheduleDetails,
+  ScheduleRunInfo,
   ScrubStatus,
   SeekResult,
   SessionInfo,

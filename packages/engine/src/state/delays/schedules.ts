@@ -3,12 +3,16 @@ import {
   encodeMsgpack,
   fromScheduleFields,
   type ScheduleSettings,
+  topicOf,
   toScheduleFields,
 } from '@gomq/protocol'
+import { isOfQueue } from '@gomq/protocol/internal'
 import { WATCHED_RUNS_MAX } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import type { JobRecord } from '../jobs/job-records.js'
 import type { StateRows } from '../state-rows.js'
 import { SCHEDULE_RECORDS, type ScheduleProgress, type ScheduleRecord } from './schedule-records.js'
+import { ScheduleRuns } from './schedule-runs.js'
 
 /** A message that is published repeatedly, with the progress of its runs. */
 export interface Schedule extends ScheduleProgress {
@@ -29,6 +33,7 @@ const ROWS_PER_BLOCK = 8
 /** The committed schedules. */
 export class Schedules implements Feature {
   readonly records: RecordFormats<ScheduleRecord> = SCHEDULE_RECORDS
+  readonly runs: ScheduleRuns = new ScheduleRuns()
   readonly snapshot: readonly SnapshotPart[] = [
     {
       kind: 40,
@@ -36,6 +41,8 @@ export class Schedules implements Feature {
       entries: () => this.entries(),
       restore: (rows) => this.restore(rows),
     },
+    // After the schedules, so that a snapshot has every run whose record they would ignore.
+    this.runs.snapshot,
   ]
   readonly #byName = new Map<string, Schedule>()
 
@@ -53,8 +60,10 @@ export class Schedules implements Feature {
   }
 
   /** Applies the control record at `offset`. Ignores the records of other features. */
-  apply(record: ScheduleRecord | { readonly kind: '' }, offset: number): void {
-    if (record.kind === 'schedule') {
+  apply(record: ScheduleRecord | JobRecord | { readonly kind: '' }, offset: number): void {
+    if (record.kind === 'removeSchedule') this.runs.remove(record.name, offset)
+    if (record.kind === 'jobsChanged') this.runs.handleJobsChanged(record.changes)
+    else if (record.kind === 'schedule') {
       const { kind: _, ...schedule } = record
       const runOffsets = withRun(this.#byName.get(record.name)?.runOffsets ?? [], record.offset)
       // The bytes of the record belong to a larger buffer, so they are copied.
@@ -67,8 +76,17 @@ export class Schedules implements Feature {
         const { kind: _, openOffsets, ...progress } = record
         const runOffsets = withRun(known.runOffsets, record.offset, openOffsets)
         this.#put({ ...known, ...progress, runOffsets, changedAt: offset })
+        this.#addRun(known, progress, offset)
       }
     }
+  }
+
+  /** A record with no new message has skipped a run, unless it only corrects the times of the schedule. */
+  #addRun({ name, message, ...before }: Schedule, { lastMs, publishedMs, offset }: ScheduleProgress, at: number): void {
+    const outcome = isOfQueue(topicOf(message)) ? 'open' : 'published'
+    if (offset !== before.offset) this.runs.add(name, { at, dueMs: publishedMs!, offset, outcome, endedMs: null })
+    else if (lastMs > before.lastMs)
+      this.runs.add(name, { at, dueMs: lastMs, offset: null, outcome: 'skipped', endedMs: null })
   }
 
   /** All schedules as rows for a snapshot. Reads the state while it is iterated. */

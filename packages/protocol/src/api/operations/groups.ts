@@ -147,38 +147,47 @@ export const listGroups: Operation<GroupChoice & PageInput, GroupPage, GroupChoi
   problems: [404],
 }
 
-/** The last hour of a group. */
+/** The last hour or day of a group. */
 export interface GroupStats {
   /** When each sample was taken, ms since 1970, oldest first. */
   readonly times: readonly number[]
   /** For each of `times` a value; null: not known. */
-  readonly series: Readonly<Record<'donePerSec' | 'failedPerSec' | 'lag' | 'workMs', readonly (number | null)[]>>
+  readonly series: Readonly<
+    Record<`${'added' | 'done' | 'failed'}PerSec` | 'lag' | `${'work' | 'wait' | 'run'}Ms`, readonly (number | null)[]>
+  >
 }
 
-export const getGroupStats: Operation<{ readonly name: string }, GroupStats> = {
-  method: 'GET',
-  path: '/v1/groups/stats',
-  right: 'user',
-  summary:
-    'The last hour of a consumer group, in steps of ten seconds, while this broker has led. Of more than 200 groups, those that were asked for last are recorded.',
-  input: { name: ONE_GROUP },
-  answer: {
-    description: 'The values over time.',
-    shape: object<GroupStats>({
-      times: list(count('Milliseconds since 1970.'), 'When each sample was taken, oldest first.'),
-      series: object<GroupStats['series']>(
-        {
-          donePerSec: series('Messages that consumers were done with.'),
-          failedPerSec: series('Deliveries that failed.'),
-          lag: series('Messages that were not delivered yet; an upper bound where counting would cost too much.'),
-          workMs: series('Mean time for which a consumer had a message that is done.'),
-        },
-        'For each of `times` a value; null: not known.',
-      ),
-    }),
-  },
-  problems: [404],
-}
+export const getGroupStats: Operation<{ readonly name: string; readonly last?: '1h' | '24h' | undefined }, GroupStats> =
+  {
+    method: 'GET',
+    path: '/v1/groups/stats',
+    right: 'user',
+    summary:
+      'The last hour or day of a consumer group or a queue, while this broker has led. Of more than 200 groups, those that were asked for last are recorded.',
+    input: {
+      name: ONE_GROUP,
+      last: oneOf(['1h', '24h'], 'An hour in steps of ten seconds, or a day in steps of five minutes.', '1h'),
+    },
+    answer: {
+      description: 'The values over time.',
+      shape: object<GroupStats>({
+        times: list(count('Milliseconds since 1970.'), 'When each sample was taken, oldest first.'),
+        series: object<GroupStats['series']>(
+          {
+            addedPerSec: series('Jobs that were added.'),
+            donePerSec: series('Messages that consumers were done with.'),
+            failedPerSec: series('Deliveries that failed.'),
+            lag: series('Messages that were not delivered yet; an upper bound where counting would cost too much.'),
+            workMs: series('Mean time for which a consumer had a message that is done.'),
+            waitMs: series('Mean time for which a job was queued before its first start.'),
+            runMs: series('Mean time of an attempt of a job, also of one that failed.'),
+          },
+          'For each of `times` a value; null: not known.',
+        ),
+      }),
+    },
+    problems: [404],
+  }
 
 /** A change of a group. What it leaves out stays as it is. */
 export interface GroupChange extends SomeGroupSettings {

@@ -1,4 +1,5 @@
 import { SCHEDULE_NAME_BYTES_MAX } from '../../limits.js'
+import { RUN_OUTCOMES, type RunOutcome } from '../../run-outcome.js'
 import type { ScheduleSettings } from '../../schedule-settings.js'
 import { type Field, flag, required, text } from '../field.js'
 import { type Listing, PAGE_BY_NAME, page } from '../listing.js'
@@ -6,8 +7,21 @@ import type { Converted, Operation } from '../operation.js'
 import { type Amount, amount } from '../parts/amount.js'
 import { CONTENT_FIELDS, type MessageContent, type MessageTarget, TARGET_FIELDS } from '../parts/message-fields.js'
 import { MESSAGE, type MessageJson } from '../parts/stored-message.js'
-import { boolean, count, literal, nullable, object, optional, type Shape, type Shapes, string } from '../shape.js'
+import { boolean, count, list, literal, nullable, object, optional, type Shape, type Shapes, string } from '../shape.js'
 import { parseDuration } from '../units.js'
+
+/** A run of a schedule. Times are in milliseconds since 1970. */
+export interface ScheduleRunInfo {
+  readonly dueAt: number
+  /** `open`, `done`, `dead` or `cancelled` for a job of a queue, `published` for a message of a topic, or `skipped`. */
+  readonly outcome: RunOutcome
+  /** When its job ended; null: it has none, or that is open. */
+  readonly endedAt: number | null
+  /** Offset of its message; null: it was skipped. */
+  readonly offset: number | null
+  /** Null: it is no job, the job is no longer kept, or you may not read the queue. */
+  readonly jobId: string | null
+}
 
 /** A schedule. Times are in milliseconds since 1970. */
 export interface ScheduleDetails extends ScheduleSettings {
@@ -20,6 +34,8 @@ export interface ScheduleDetails extends ScheduleSettings {
   readonly lastRunAt: number | null
   /** Offset of the message of the last run. */
   readonly lastOffset: number | null
+  /** Its last ten runs, the newest first. Brokers before 0.5.0 leave them out. */
+  readonly lastRuns?: readonly ScheduleRunInfo[]
   /** What has no effect: this change, because of its `version`, or `skipWhileOpen`. */
   readonly warning: string | null
   /** True in the answer to a `set` if nothing was changed, because the stored `version` is higher. */
@@ -48,6 +64,17 @@ const SETTINGS: Shapes<ScheduleSettings> = {
   version: count('A request with a lower version than the last one changes nothing; 0 by default.'),
 }
 
+const RUN = object<ScheduleRunInfo>({
+  dueAt: count('When it was due, ms since 1970.'),
+  outcome: literal(
+    RUN_OUTCOMES,
+    'The first four are for a job of a queue. `published`: a message of a topic. `skipped`: left out by `skipWhileOpen` or `missed`.',
+  ),
+  endedAt: nullable(count('When its job ended, ms since 1970; null: it has none, or that is open.')),
+  offset: nullable(count('Offset of its message; null: it was skipped.')),
+  jobId: nullable(string('Null: it is no job, the job is no longer kept, or you may not read the queue.')),
+})
+
 const SCHEDULE = object<ScheduleDetails>({
   name: string(),
   topic: string(),
@@ -56,6 +83,7 @@ const SCHEDULE = object<ScheduleDetails>({
   nextRunAt: nullable(count('When it runs next, ms since 1970; null: it is paused.')),
   lastRunAt: nullable(count('When its last run was due, ms since 1970; null: it has not run.')),
   lastOffset: nullable(count('Offset of the message of the last run.')),
+  lastRuns: optional(list(RUN, 'Its last ten runs, the newest first. They stay when their jobs are gone.')),
   warning: nullable(
     string('What has no effect: this change, because of its `version`, or `skipWhileOpen`; null: all is well.'),
   ),

@@ -40,7 +40,7 @@ export function groupHandlers(
       return missing.length === 0 ? page : { ...page, missing }
     },
 
-    getGroupStats: ({ name }, { requester }) => histories.of(groupOf(broker, name, requester).name),
+    getGroupStats: ({ name, last }, { requester }) => histories.of(groupOf(broker, name, requester).name, last),
 
     setGroup: async ({ name, from, ...change }, { requester, remote, memory }) => {
       const filters = isOfQueue(name) ? queueTopics(name).filters : textsOf(change.filters)

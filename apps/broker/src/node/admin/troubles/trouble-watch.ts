@@ -116,12 +116,12 @@ export class TroubleWatch {
     const { stats, outage, cluster, archive, clientMeasures } = this.#broker
     const nowMs = this.#broker.nowMs()
     const seconds = clientMeasures?.publishTimes.seconds
-    const above = (name: string, sec: number) => this.#publishes.of(name, seconds?.countAbove(sec) ?? 0, nowMs)
+    const recent = (name: string, total = 0) => this.#publishes.of(name, total, nowMs)
     return {
       ...{ nowMs, stats, outage, cluster },
       archiveError: archive?.progress.error,
       certificateEndMs: this.#certificates?.endMs,
-      publishes: { all: above('all', -1), slow: above('slow', SLOW_SEC) },
+      publishes: { all: recent('all', seconds?.count), slow: recent('slow', seconds?.countAbove(SLOW_SEC)) },
       expired: this.#expired.of('', stats['expiredSubscriptions'] ?? 0, nowMs),
     }
   }

@@ -16,6 +16,14 @@ export interface Metric {
   readonly samples: readonly MetricSample[]
 }
 
+/** A metric whose values are computed from `Data`. */
+export interface LabelledMetric<Data> extends Omit<Metric, 'samples'> {
+  /** Name of the label that the keys of its values have, if it has several. */
+  readonly label?: string
+  /** Returns undefined if the broker does not know the value. */
+  valuesOf(data: Data): MetricSample['value'] | ReadonlyMap<string, number> | undefined
+}
+
 /** The Prometheus type of a metric: `counter`, `gauge` or `histogram`. */
 export function typeOf({ name, type }: Pick<Metric, 'name' | 'type'>): string {
   return type ?? (name.endsWith('_total') ? 'counter' : 'gauge')

@@ -1,18 +1,14 @@
 import type { JobsView } from '@gomq/engine/internal'
-import type { Metric, MetricSample } from './exposition.js'
+import type { JobTotals } from '../../../measuring/job-measures.js'
+import type { LabelledMetric } from './exposition.js'
 
 /** The data from which the metrics of a group's jobs are computed. */
-export type MeasuredJobs = JobsView
-
-interface JobMetric extends Omit<Metric, 'samples'> {
-  /** Name of its second label, if it has one. */
-  readonly label?: string
-  /** Returns undefined if the broker does not know the value. */
-  valuesOf(jobs: MeasuredJobs): MetricSample['value'] | ReadonlyMap<string, number> | undefined
+export interface MeasuredJobs extends JobsView {
+  readonly totals: JobTotals
 }
 
 /** The metrics of each queue, and of each group that has jobs. The label `group` holds the group's name. */
-export const JOB_METRICS: readonly JobMetric[] = [
+export const JOB_METRICS: readonly LabelledMetric<MeasuredJobs>[] = [
   {
     name: 'gomq_group_jobs',
     help: 'Jobs in each state; ended ones as long as they are kept. Missing until a new leader has looked at all jobs.',
@@ -23,5 +19,28 @@ export const JOB_METRICS: readonly JobMetric[] = [
     name: 'gomq_group_jobs_unread',
     help: '1 while the oldest queued job waits for a group that does not exist, or that does not read its topic.',
     valuesOf: ({ unreadTopic }) => Number(unreadTopic !== undefined),
+  },
+  {
+    name: 'gomq_group_jobs_added_total',
+    help: 'Jobs that were added, also by schedules. Duplicates do not count.',
+    valuesOf: ({ totals }) => totals.added,
+  },
+  {
+    name: 'gomq_group_jobs_ended_total',
+    help: 'Jobs that have ended as done, dead or cancelled. A dead job that is retried ends again.',
+    label: 'state',
+    valuesOf: ({ totals }) => new Map(Object.entries(totals.ended)),
+  },
+  {
+    name: 'gomq_group_job_wait_seconds',
+    help: 'Time from the moment when a job is queued until its first start. A delay does not count.',
+    type: 'histogram',
+    valuesOf: ({ totals }) => totals.waited,
+  },
+  {
+    name: 'gomq_group_job_run_seconds',
+    help: 'Time from the start of an attempt until its worker reports its end, also a failure.',
+    type: 'histogram',
+    valuesOf: ({ totals }) => totals.ran,
   },
 ]

@@ -1,11 +1,14 @@
 import type { Broker } from '../../../broker.js'
+import { JobTotals } from '../../../measuring/job-measures.js'
 import type { TroubleWatch } from '../../admin/troubles/trouble-watch.js'
 import type { ServerCertificates } from '../../tls/server-certificates.js'
 import { lateModule } from '../late-module.js'
 import { worstLags } from '../messages/worst-lags.js'
 import type { Route } from '../route.js'
 import { measuredNames } from './group-metrics.js'
+import type { MeasuredJobs } from './job-metrics.js'
 import type { Metrics } from './metrics.js'
+import { measuredSchedules } from './schedule-metrics.js'
 
 const CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
 
@@ -25,9 +28,15 @@ export function metricsRoute(broker: Broker, certificates?: ServerCertificates, 
       const { Metrics } = await metricsModule()
       metrics ??= new Metrics()
       const { stats, clientMeasures: clients, syncSeconds, logBytes } = broker
-      const [names, lags] = await Promise.all([measuredNames(broker), worstLags(broker)])
+      const [names, lags, schedules] = await Promise.all([
+        measuredNames(broker),
+        worstLags(broker),
+        measuredSchedules(broker),
+      ])
       const groups = names?.flatMap(({ group }) => group ?? [])
-      const jobs = names && new Map(names.flatMap(({ name, jobs }) => (jobs ? [[name, jobs] as const] : [])))
+      const jobs = new Map<string, MeasuredJobs>()
+      for (const { name, jobs: view } of names ?? [])
+        if (view !== undefined) jobs.set(name, { ...view, totals: clients?.jobs.of(name) ?? new JobTotals() })
       const groupsUnlisted = groups && Math.max(0, (stats['groups'] ?? 0) - groups.length)
       const certificateEndMs = certificates?.endMs
       const measures = {
@@ -39,6 +48,7 @@ export function metricsRoute(broker: Broker, certificates?: ServerCertificates, 
         groupsUnlisted,
         lags,
         jobs,
+        schedules,
         troubles: watch?.known(),
       }
       return reply.type(CONTENT_TYPE).send(await metrics.text(stats, measures))

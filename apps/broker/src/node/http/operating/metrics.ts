@@ -1,4 +1,5 @@
 import type { Trouble } from '@gomq/protocol/api/internal'
+import type { RunOutcome } from '@gomq/protocol/internal'
 import { collectDefaultMetrics, Registry } from 'prom-client'
 import type { ClientMeasures } from '../../../measuring/client-measures.js'
 import type { Histogram } from '../../../measuring/histogram.js'
@@ -7,9 +8,10 @@ import type { MeasuredGroup } from '../../admin/groups/measured-group.js'
 import { BROKER_RULES, GROUP_RULES } from '../../admin/troubles/trouble-rules.js'
 import { GOMQ_VERSION } from '../../version.js'
 import type { WorstLags } from '../messages/worst-lags.js'
-import { exposition, type Metric, type MetricSample } from './exposition.js'
+import { exposition, type LabelledMetric, type Metric, type MetricSample } from './exposition.js'
 import { GROUP_METRICS } from './group-metrics.js'
 import { JOB_METRICS, type MeasuredJobs } from './job-metrics.js'
+import { SCHEDULE_METRICS } from './schedule-metrics.js'
 
 /** The Prometheus metric for a number of `Broker.stats`. */
 interface StatMetric extends Omit<Metric, 'samples'> {
@@ -170,19 +172,12 @@ export interface Measures {
   readonly lags?: WorstLags | undefined
   /** By the name of their group. */
   readonly jobs?: ReadonlyMap<string, MeasuredJobs> | undefined
+  readonly schedules?: ReadonlyMap<string, readonly RunOutcome[]> | undefined
   readonly troubles?: readonly Trouble[] | undefined
 }
 
-/** A metric that is computed from {@link Measures}. */
-interface MeasuredMetric extends Omit<Metric, 'samples'> {
-  /** Name of its label, if it has one. */
-  readonly label?: string
-  /** Returns undefined if the broker does not know the value. */
-  valuesOf(measures: Measures): MetricSample['value'] | ReadonlyMap<string, number> | undefined
-}
-
 /** The metrics with a label of their own or with buckets, and those that only `/metrics` computes. */
-export const MEASURED_METRICS: readonly MeasuredMetric[] = [
+export const MEASURED_METRICS: readonly LabelledMetric<Measures>[] = [
   {
     name: 'gomq_build_info',
     help: 'The version of the broker. The value is always 1.',
@@ -281,7 +276,8 @@ export class Metrics {
       ...statMetrics(stats, measures.clients),
       ...MEASURED_METRICS.map((metric) => ({ ...metric, samples: samplesOf(metric.valuesOf(measures), metric.label) })),
       ...groupMetrics(measures),
-      ...jobMetrics(measures),
+      ...metricsOfEach(JOB_METRICS, 'group', measures.jobs),
+      ...metricsOfEach(SCHEDULE_METRICS, 'schedule', measures.schedules),
     ]
     return `${exposition(metrics)}\n${await this.#process.metrics()}`
   }
@@ -318,7 +314,7 @@ function countsByKind(troubles: readonly Trouble[]): ReadonlyMap<string, number>
 }
 
 function samplesOf(
-  value: ReturnType<MeasuredMetric['valuesOf']>,
+  value: ReturnType<LabelledMetric<never>['valuesOf']>,
   label: string | undefined,
   labels: Readonly<Record<string, string>> = {},
 ): MetricSample[] {
@@ -327,10 +323,15 @@ function samplesOf(
   return [...value].map(([text, of]) => ({ labels: { ...labels, [label!]: text }, value: of }))
 }
 
-function jobMetrics({ jobs = new Map() }: Measures): Metric[] {
-  return JOB_METRICS.map((metric) => ({
+/** The metrics of several groups or schedules. @param label  holds the name of each */
+function metricsOfEach<Data>(
+  metrics: readonly LabelledMetric<Data>[],
+  label: string,
+  byName: ReadonlyMap<string, Data> = new Map(),
+): Metric[] {
+  return metrics.map((metric) => ({
     ...metric,
-    samples: [...jobs].flatMap(([group, each]) => samplesOf(metric.valuesOf(each), metric.label, { group })),
+    samples: [...byName].flatMap(([name, data]) => samplesOf(metric.valuesOf(data), metric.label, { [label]: name })),
   }))
 }
 

@@ -1,5 +1,6 @@
 import { monitorEventLoopDelay, performance } from 'node:perf_hooks'
 import type { Listing } from '@gomq/engine'
+import { isOfQueue } from '@gomq/protocol/internal'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
 import { rounded } from '../../../measuring/sample-ring.js'
@@ -79,15 +80,17 @@ export class StatsRecorder {
 
   /** @throws GomqError NOT_LEADER, NO_LEADER */
   async #measureGroups(): Promise<void> {
-    const { listing } = this.#broker
+    const { listing, clientMeasures } = this.#broker
+    clientMeasures?.jobs.keepOnly((name) => listing.knowsGroup(name))
     const { groups } = this.history
     if (listing !== this.#listing?.deref()) groups.clear()
     this.#listing = new WeakRef(listing)
     const lags = new LagCounter(this.#broker)
-    for (const name of groups.namesAmong(listing.groupNames())) {
+    const all = [...listing.groupNames()]
+    for (const name of groups.namesAmong([...all.filter(isOfQueue), ...all])) {
       const [view, nowMs] = [listing.group(name), this.#broker.nowMs()]
       if (view === undefined) groups.forget(name)
-      else groups.add(name, nowMs, view.counts, (await groupBacklog(view, lags)).lag)
+      else groups.add(name, nowMs, view.counts, (await groupBacklog(view, lags)).lag, clientMeasures?.jobs.of(name))
     }
   }
 

@@ -16,7 +16,7 @@ export class ClusterAdmin {
     return this.#calls.call('getCluster', {}, options)
   }
 
-  /** What needs an operator now, the worst first. Without the role `monitor` it has only the groups that you may see. */
+  /** What needs an operator now, the worst first. Without the role `monitor` only for the groups that you may see. */
   troubles(options?: CallOptions): Promise<Troubles> {
     return this.#calls.call('getTroubles', {}, options)
   }
