@@ -42,6 +42,7 @@ import { LogReads } from './log-reads.js'
 import type { EngineReadResult } from './outbox.js'
 import { Acknowledging } from './requests/acknowledging.js'
 import { Erasing } from './requests/erasing.js'
+import { Fences } from './requests/fences.js'
 import { NamingPublishers } from './requests/naming-publishers.js'
 import { ProducerSweep } from './requests/producer-sweep.js'
 import { Publishing } from './requests/publishing.js'
@@ -96,6 +97,7 @@ export class Engine extends DeprecatedEngineMethods {
   readonly #consumerGroups: ConsumerGroups
   readonly #joining: Joining
   readonly #transacting: Transacting
+  readonly #fences: Fences
   readonly #jobs: JobService
   readonly #taking: Taking
   readonly #reads: LogReads
@@ -182,6 +184,7 @@ export class Engine extends DeprecatedEngineMethods {
       this.#idFilter,
       this.#jobs.adding,
     )
+    this.#fences = new Fences(this.#context)
     this.listing = new Listing(this.#context, this.#naming, this.#consumerGroups, (name) =>
       this.#jobs.queries.view(name),
     )
@@ -578,6 +581,8 @@ export class Engine extends DeprecatedEngineMethods {
         return this.#joining.join(connection, packet, nowMs)
       case PacketType.TRANSACT:
         return this.#transacting.transact(connection, packet, nowMs)
+      case PacketType.FENCEREQ:
+        return this.#fences.handle(connection, packet)
       case PacketType.LISTREQ:
         return (isDelayedTopic(packet.group) ? this.#delayed : this.#groupQueries).list(connection, packet)
       case PacketType.TENANTREQ:
@@ -652,6 +657,7 @@ export class Engine extends DeprecatedEngineMethods {
 
   #forget(connection: Connection, end: ConnectionEnd, nowMs: number): void {
     if (!this.#context.connections.remove(connection)) return
+    this.#fences.handleClosed(connection)
     const isDeposed = this.#role === 'deposed'
     const subscriptions = [...connection.subscriptions.values()]
     if (isDeposed) for (const subscription of subscriptions) this.#context.delivery.detach(subscription)

@@ -56,6 +56,7 @@ export type ErrorCode =
   | 'BAD_RECORD'
   | 'LIMIT_EXCEEDED'
   | 'IDEMPOTENCY_KEY_REUSED'
+  | 'TABLE_FULL'
   | 'NO_SUCH_SUBSCRIPTION'
   | 'SUBSCRIPTION_IN_USE'
   | 'OFFSET_OUT_OF_RANGE'
@@ -135,12 +136,13 @@ export const ERROR_TABLE: Readonly<Record<ErrorCode, ErrorEntry>> = {
     false,
     409,
     REFUSED,
-    'A newer epoch of the same producer is publishing, or it publishes over a newer connection.',
+    'A newer epoch or connection of the same producer is publishing, or another relay of the same outbox.',
   ),
   OUTCOME_UNKNOWN: entry(46, false, 409, TEMPORARY, 'The broker cannot tell whether it stored the message.'),
   BAD_RECORD: entry(47, false, 422, DATA, 'A record that cannot be decoded.'),
   LIMIT_EXCEEDED: entry(48, false, 429, REFUSED, 'A limit is reached; the message names it.'),
   IDEMPOTENCY_KEY_REUSED: entry(49, false, 422, DATA, 'An idempotency key came again with another request.'),
+  TABLE_FULL: entry(50, true, 429, TEMPORARY, 'A table of the broker is full, so the relay of an outbox waits.'),
 
   NO_SUCH_SUBSCRIPTION: entry(60, false, 404, DATA, 'No such subscription.'),
   SUBSCRIPTION_IN_USE: entry(61, true, 409, TEMPORARY, 'The subscription is attached elsewhere on this connection.'),

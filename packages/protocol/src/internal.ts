@@ -22,6 +22,13 @@ export { BLOCKED_DUE_MS } from './limits.js'
 export { markedVariable, unmarkVariables } from './marked-variable.js'
 export * from './packets/credit-reset.js'
 export {
+  FENCE_RANGES_MAX,
+  FENCE_TOPICS_MAX,
+  FENCES_FEATURE,
+  type FencereqPacket,
+  type FencerespPacket,
+} from './packets/fence.js'
+export {
   type BatchJobs,
   isJobEnd,
   JOB_AFTER_MAX,

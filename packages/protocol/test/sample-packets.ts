@@ -358,6 +358,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       ids: null,
       jobs: null,
       results: null,
+      fence: null,
     },
   ],
   [
@@ -503,7 +504,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
     'transact-ids',
     {
       ...{ type: PacketType.TRANSACT, requestId: 40, acks: [], batches: [plainBatch(1), plainBatch(2)] },
-      ...{ isRepeated: null, call: CALL, ids: [null, IDS], jobs: null, results: null },
+      ...{ isRepeated: null, call: CALL, ids: [null, IDS], jobs: null, results: null, fence: null },
     },
   ],
   [
@@ -534,14 +535,24 @@ export const samplePackets: [name: string, packet: Packet][] = [
       ids: null,
       jobs: [{ group: 'reports', ids: [JOB_ID], keepMs: 60_000, names: ['sales'], after: null }],
       results: [{ offset: 100, value: Uint8Array.of(7), code: null, error: null }],
+      fence: null,
     },
   ],
+  [
+    'transact-fenced',
+    {
+      ...{ type: PacketType.TRANSACT, requestId: 45, acks: [], batches: [plainBatch(1)], isRepeated: null, call: CALL },
+      ...{ ids: null, jobs: null, results: null, fence: 2 ** 40 },
+    },
+  ],
+  ['fencereq', { type: PacketType.FENCEREQ, requestId: 44, name: 'outbox', token: 2 ** 40, topics: ['a', 'b'] }],
+  ['fenceresp', { type: PacketType.FENCERESP, requestId: 44, logEndOffset: 900, skipped: [10, 800], denied: ['b'] }],
   ['progress', { type: PacketType.PROGRESS, subscriptionId: 4, offset: 100, value: Uint8Array.of(50) }],
   [
     'jobreq',
     {
       ...{ type: PacketType.JOBREQ, requestId: 42, action: 'result', group: 'reports', id: JOB_ID, name: null },
-      ...{ waitMs: 20_000, seen: null, from: 0, call: null },
+      ...{ waitMs: 20_000, seen: null, from: 0, call: null, fence: null },
     },
   ],
   [

@@ -7,6 +7,7 @@ import {
   type Headers,
   MESSAGE_BYTES_LIMIT,
   NO_OFFSET,
+  randomIdentity,
   type TransactedPacket,
   topicOf,
 } from '@gomq/protocol'
@@ -55,6 +56,7 @@ import {
 import type { WithOwnFields } from './own-fields.js'
 import { BatchPromises } from './publishing/batch-promises.js'
 import { Delayed } from './publishing/delayed.js'
+import type { FencePort } from './publishing/fence.js'
 import {
   type PublishAllOptions,
   type PublishAllResult,
@@ -595,6 +597,27 @@ export class GomqClient {
    *     await mq.transaction().publish('invoices', invoice).ack(order).commit()
    */
   transaction(): Transaction {
+    return this.#transaction((content, done) => this.#commit(content, done))
+  }
+
+  /** @internal */
+  get fencePort(): FencePort {
+    return {
+      connack: () => this.#session.connack,
+      newToken: () => randomIdentity(systemRandom),
+      ask: (inquiry) => this.#inquire(inquiry),
+      transaction: (fence, onStored) =>
+        this.#transaction(async (content, done) => {
+          const packet = await this.#commit({ ...content, fence }, done)
+          onStored(packet)
+          return packet
+        }),
+    }
+  }
+
+  #transaction(
+    send: (content: TransactionContent, done: readonly TransactedMessage[]) => Promise<TransactedPacket>,
+  ): Transaction {
     const calls: HookedPublish[] = []
     return new Transaction({
       crc32,
@@ -614,7 +637,7 @@ export class GomqClient {
         )
       },
       commit: (content, done, checking) => {
-        const commit = () => this.#commit(content, done)
+        const commit = () => send(content, done)
         const committing = checking?.then(commit) ?? commit()
         // The broker reports one offset per batch, and messages may share a batch, so the hooks get no offset.
         for (const call of calls) void silent(call.settle(committing, () => ({ count: 1, lastOffset: NO_OFFSET })))
@@ -834,13 +857,13 @@ export class GomqClient {
   }
 
   #transact(
-    { batches, ids, jobs }: TransactionContent,
+    { batches, ids, jobs, fence }: TransactionContent,
     done: readonly TransactedMessage[],
     timeoutMs?: number,
   ): Promise<TransactedPacket> {
     return new Promise((resolve, reject) => {
       this.#assertOpen()
-      this.#session.transact(batches, done, { resolve, reject }, this.#clock.nowMs(), ids, jobs, timeoutMs)
+      this.#session.transact(batches, done, { resolve, reject }, this.#clock.nowMs(), ids, jobs, timeoutMs, fence)
     })
   }
 

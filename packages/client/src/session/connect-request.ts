@@ -16,7 +16,13 @@ import {
   randomIdentity,
   SCHEDULES_FEATURE,
 } from '@gomq/protocol'
-import { CREDIT_RESET_FEATURE, JOBS_FEATURE, QUEUES_FEATURE, TENANTS_FEATURE } from '@gomq/protocol/internal'
+import {
+  CREDIT_RESET_FEATURE,
+  FENCES_FEATURE,
+  JOBS_FEATURE,
+  QUEUES_FEATURE,
+  TENANTS_FEATURE,
+} from '@gomq/protocol/internal'
 import type { PublishRequest } from './publishing/publish-request.js'
 
 /** A message that the broker publishes when the client is lost. */
@@ -92,6 +98,7 @@ export class ConnectRequest {
         TENANTS_FEATURE,
         CREDIT_RESET_FEATURE,
         QUEUES_FEATURE,
+        FENCES_FEATURE,
       ],
       clientId,
       authMethod,

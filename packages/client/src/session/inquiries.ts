@@ -19,6 +19,9 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import {
+  FENCES_FEATURE,
+  type FencereqPacket,
+  type FencerespPacket,
   hasBurst,
   JOBS_FEATURE,
   type JobreqPacket,
@@ -62,6 +65,7 @@ const NEEDS: { readonly [type in Inquiry['type']]: readonly [feature: string, re
   [PacketType.JOBREQ]: [JOBS_FEATURE, NO_JOBS],
   [PacketType.TENANTREQ]: [TENANTS_FEATURE, NO_TENANTS],
   [PacketType.QUEUEREQ]: [QUEUES_FEATURE, NO_QUEUES],
+  [PacketType.FENCEREQ]: [FENCES_FEATURE, 'the broker fences no relays; that came with @gomq/broker 0.5.0'],
 }
 
 /** A request that can be repeated, without its request id. */
@@ -74,6 +78,7 @@ export type Inquiry =
   | Omit<JobreqPacket, 'requestId'>
   | Omit<TenantreqPacket, 'requestId'>
   | Omit<QueuereqPacket, 'requestId'>
+  | Omit<FencereqPacket, 'requestId'>
 
 /** The broker's answer to an {@link Inquiry}. */
 export type InquiryAnswer =
@@ -84,6 +89,7 @@ export type InquiryAnswer =
   | JobrespPacket
   | TenantrespPacket
   | QueuerespPacket
+  | FencerespPacket
 
 /** What inquiries need from their session. */
 export interface InquiriesPort {

@@ -281,9 +281,10 @@ export class ClientSession {
     ids?: TransactionIds,
     jobs?: TransactionJobs,
     timeoutMs?: number,
+    fence?: number,
   ): void {
     this.#nowMs = nowMs
-    this.#transactions.transact(batches, done, waiter, nowMs, ids, jobs, timeoutMs)
+    this.#transactions.transact(batches, done, waiter, nowMs, ids, jobs, timeoutMs, fence)
   }
 
   /** See {@link Inquiries.ask}. */
@@ -462,6 +463,7 @@ export class ClientSession {
       case PacketType.PUBIDACK:
       case PacketType.JOBRESP:
       case PacketType.QUEUERESP:
+      case PacketType.FENCERESP:
         return this.#inquiries.handleAnswer(packet)
       case PacketType.TRANSACTED:
         return this.#transactions.handleTransacted(packet)

@@ -1,5 +1,5 @@
-import { GomqError } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
+import { tableFull } from '../fenced-request.js'
 import {
   DEDUPE_IDS_MAX,
   DEDUPE_SWEEP_IDS,
@@ -62,8 +62,7 @@ export class IdLimit implements Timed {
       options.outbox.idsNearLimit?.(Math.min(count, idsMax), idsMax)
     }
     if (count > idsMax)
-      throw new GomqError(
-        'LIMIT_EXCEEDED',
+      throw tableFull(
         `the broker would keep ${count} ids of messages with ${added === 1 ? 'this new one' : `these ${added} new ones`}, and ${idsMax} is the limit; it keeps each id until five minutes after its window; publish with a shorter dedupeMs, or start the broker with a higher --dedupe-ids-max`,
       )
     if (this.#needsHashes(coming)) needFeatureLevel(HASHED_IDS_LEVEL, 'keeping this many ids of messages', nowMs)

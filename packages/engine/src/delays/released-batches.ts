@@ -59,7 +59,7 @@ export function releasedBatches(messages: readonly DueMessage[], crc32: Crc32): 
     } else if (source !== undefined && publisherNumberOf(source) !== publisherNumberOf(batch)) source = undefined
     const record = storedRecord(batch, offset - baseOffsetOf(batch))
     const timestampDeltaMs = record.timestampDeltaMs + baseTimestampMsOf(batch) - baseTimestampMs
-    builder.append({ ...record, timestampDeltaMs })
+    builder.append({ ...record, timestampDeltaMs, origin: offset })
   }
   finish()
   return released

@@ -34,6 +34,7 @@ import {
 import type { Principal } from '../access/principal.js'
 import type { Filtered, IdentifiedBatch, IdFilter } from '../dedupe/id-filter.js'
 import type { EngineContext } from '../engine-context.js'
+import { tableFull } from '../fenced-request.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { GroupTopics } from '../groups/group-topics.js'
 import type { GroupCommands } from '../groups/operating/group-commands.js'
@@ -294,11 +295,9 @@ export class JobAdding {
     const { state, options, jobs } = this.#context
     const { jobsMax = JOBS_MAX } = options.limits
     const needed = jobs.addedCount + Math.max(state.jobs.lastingCount, this.#parents.heldCount)
-    if (count > 0 && needed + count > jobsMax)
-      throw new GomqError(
-        'LIMIT_EXCEEDED',
-        `${needed} jobs are open, dead in a queue or kept for a parent, and the limit is ${jobsMax}; let workers finish some, remove dead ones, or publish plain messages`,
-      )
+    if (count === 0 || needed + count <= jobsMax) return
+    const message = `${needed} jobs are open, dead in a queue or kept for a parent, and the limit is ${jobsMax}; let workers finish some, remove dead ones, or publish plain messages`
+    throw count > jobsMax ? new GomqError('LIMIT_EXCEEDED', message) : tableFull(message)
   }
 }
 

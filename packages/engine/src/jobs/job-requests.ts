@@ -11,6 +11,7 @@ import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
+import { runFenced } from '../fenced-request.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import type { GroupWork } from '../groups/group-work.js'
 import { READ_BYTES_MAX } from '../limits.js'
@@ -60,7 +61,9 @@ export class JobRequests {
             isCancelled: result === true,
           }
     if (action === 'cancel')
-      calls.once<boolean>(connection, packet, answerOf, (reply) => this.cancel(principal, packet, reply))
+      calls.once<boolean>(connection, packet, answerOf, (reply) =>
+        runFenced(connection, packet.fence, () => this.cancel(principal, packet, reply)),
+      )
     else this.ask(principal, { ...packet, action }, nowMs, (jobs) => send(connection.id, answerOf(jobs)))
   }
 

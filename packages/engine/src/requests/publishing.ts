@@ -30,6 +30,7 @@ import { refusalToAsk } from '../access/reply-access.js'
 import { checkUnitBytes } from '../commit-queue.js'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
+import { tableFull } from '../fenced-request.js'
 import {
   DELAYED_MAX,
   FOLLOWER_BYTES_MAX,
@@ -446,8 +447,7 @@ export class Publishing {
       ((isOwn ? undefined : authorizer.mayPublish(connection.identity, topic)) ?? this.#refusalToAsk(connection, batch))
     if (refusal !== undefined || !(attributesOf(batch) & Attribute.RETAIN)) return refusal
     if (this.fitsRetainedLimit(batch, topic, retained)) return undefined
-    return new GomqError(
-      'LIMIT_EXCEEDED',
+    return tableFull(
       `${options.limits.retainedTopicsMax} topics have a retained message, the limit; clear some by publishing an empty retained message`,
     )
   }
@@ -470,8 +470,7 @@ export class Publishing {
         `the message is to be delivered in ${Math.round(delayMs / 86_400_000)} days; at most ten years are possible`,
       )
     if (state.delays.count + recordCountOf(batch) > DELAYED_MAX)
-      return new GomqError(
-        'LIMIT_EXCEEDED',
+      return tableFull(
         `${state.delays.count} delayed messages wait, and ${DELAYED_MAX} is the limit; cancel some, or publish without a delay`,
       )
     try {

@@ -27,6 +27,7 @@ import {
 } from '@gomq/protocol'
 import {
   CREDIT_RESET_FEATURE,
+  FENCES_FEATURE,
   JOBS_FEATURE,
   QUEUES_FEATURE,
   SESSION_NEVER_EXPIRES,
@@ -67,6 +68,7 @@ const OWN_FEATURES: readonly string[] = [
   TENANTS_FEATURE,
   CREDIT_RESET_FEATURE,
   QUEUES_FEATURE,
+  FENCES_FEATURE,
 ]
 
 /** Milliseconds after which a session is checked again, if its records are pending or its client is reconnecting. */

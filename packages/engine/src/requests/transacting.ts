@@ -14,6 +14,7 @@ import type { Connection } from '../connection.js'
 import type { IdFilter } from '../dedupe/id-filter.js'
 import type { Subscription } from '../delivery/subscription.js'
 import type { EngineContext } from '../engine-context.js'
+import { runFenced } from '../fenced-request.js'
 import { countOf } from '../flat-ranges.js'
 import type { ConsumerGroups, Membership } from '../groups/consumer-groups.js'
 import type { GroupWork } from '../groups/group-work.js'
@@ -69,7 +70,9 @@ export class Transacting {
     const { requestId } = packet
     const { epoch, durability } = this.#context.options
     const answerOf = (stored: Stored) => ({ type: PacketType.TRANSACTED, requestId, ...stored, epoch, durability })
-    this.#context.calls.once(connection, packet, answerOf, (reply) => this.#store(connection, packet, nowMs, reply))
+    this.#context.calls.once(connection, packet, answerOf, (reply) =>
+      runFenced(connection, packet.fence, () => this.#store(connection, packet, nowMs, reply)),
+    )
   }
 
   /**

@@ -85,17 +85,24 @@ export function messageOfRun(
     ...(firstMs < dueMs && { [SCHEDULE_HEADERS.missedSince]: new Date(firstMs).toISOString() }),
     ...(jobId !== undefined && { [JOB_HEADER]: jobId }),
   }
-  return pack(message, { ...record, key: record.key ?? (jobId === undefined ? name : null), headers }, nowMs, crc32)
+  const key = record.key ?? (jobId === undefined ? name : null)
+  return pack(message, { ...record, key, headers }, nowMs, crc32, `${name}@${dueMs}`)
 }
 
 function recordOf(batch: Uint8Array): DecodedRecord {
   return decodeRecord(batch, recordsStartOf(batch), batch.byteLength)
 }
 
-function pack(batch: Uint8Array, record: DecodedRecord, baseTimestampMs: number, crc32: Crc32): Uint8Array {
+function pack(
+  batch: Uint8Array,
+  record: DecodedRecord,
+  baseTimestampMs: number,
+  crc32: Crc32,
+  origin?: string,
+): Uint8Array {
   const { key, value, isText, headers } = record
   const attributes = (attributesOf(batch) & Attribute.QOS_MASK) | (key === null ? 0 : Attribute.KEYED)
   const builder = new BatchBuilder(topicOf(batch), attributes, ttlMsOf(batch))
-  builder.append({ timestampDeltaMs: 0, key, value, isText, headers })
+  builder.append({ timestampDeltaMs: 0, key, value, isText, headers, origin })
   return builder.finish({ baseTimestampMs, ...NO_PRODUCER }, crc32)
 }

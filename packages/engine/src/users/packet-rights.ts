@@ -23,6 +23,7 @@ type ClientPacket = Exclude<
   | 'TENANTRESP'
   | 'JOBRESP'
   | 'QUEUERESP'
+  | 'FENCERESP'
   | 'SCHEDRESP'
   | 'PUBIDACK'
 >
@@ -46,6 +47,7 @@ export const PACKET_RIGHTS: Readonly<Record<ClientPacket, 'publish' | 'subscribe
   BEGIN: 'own',
   SETTLE: 'own',
   TRANSACT: 'publish',
+  FENCEREQ: 'own',
   LISTREQ: 'subscribe',
   RETRYREQ: 'administer',
   TENANTREQ: 'subscribe',

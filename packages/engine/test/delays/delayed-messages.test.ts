@@ -1,9 +1,20 @@
-import { appendTimeMsOf, GomqError, isExpired, type Packet, PacketType } from '@gomq/protocol'
+import {
+  Attribute,
+  appendTimeMsOf,
+  attributesOf,
+  baseOffsetOf,
+  GomqError,
+  isExpired,
+  type Packet,
+  PacketType,
+  topicOf,
+} from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { allowAll } from '../../src/authorizer.js'
 import { DELAYED_REMOVED_MAX } from '../../src/limits.js'
 import { elementsOf } from '../../src/state/state-rows.js'
+import { storedRecord } from '../../src/stored-record.js'
 import { type BatchShape, batchOf } from '../support/client-batch.js'
 import { EngineBench, restoredFrom } from '../support/engine-bench.js'
 
@@ -106,7 +117,9 @@ describe('a delayed message', () => {
     const stored = bench.dataBatches().at(-1)!
     const plain = batchOf('jobs', ['v'], { keys: ['k'], headers: { a: 'b' }, retain: true, qos: 2 })
     expect(offset).toBeGreaterThan(0)
-    expect(stored.subarray(104)).toEqual(plain.subarray(104))
+    expect([attributesOf(stored) & ~Attribute.ATOMIC_CONTINUES, topicOf(stored)]).toEqual([attributesOf(plain), 'jobs'])
+    const origin = baseOffsetOf(bench.dataBatches().at(-2)!)
+    expect(storedRecord(stored, 0)).toEqual({ ...storedRecord(plain, 0), origin })
   })
 
   test('with QoS 0 is stored, too', () => {

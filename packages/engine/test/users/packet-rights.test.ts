@@ -102,6 +102,7 @@ const OWN_SAMPLES: { readonly [name: string]: (offset: number, handed: Handed) =
   CREDIT: () => ({ type: PacketType.CREDIT, subscriptionId: 1, messages: 1, bytes: 1 }),
   LAGREQ: () => ({ type: PacketType.LAGREQ, requestId: 7, subscriptionId: 1 }),
   PINGREQ: () => ({ type: PacketType.PINGREQ, requestId: 7 }),
+  FENCEREQ: () => ({ type: PacketType.FENCEREQ, requestId: 7, name: 'outbox', token: 1, topics: [] }),
   PINGRESP: () => ({ type: PacketType.PINGRESP, requestId: 7 }),
   DISCONNECT: () => ({ type: PacketType.DISCONNECT, code: null, message: '' }),
   BEGIN: (_, { handout, offset }) => ({

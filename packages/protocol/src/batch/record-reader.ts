@@ -10,7 +10,7 @@ const headerTexts = new TextCache()
 /**
  * Decodes the record in `bytes` from `start` to `end`. The value and binary parts are views, not copies.
  *
- * Fields after the fourth are ignored, so that later versions can add some.
+ * Fields after the fifth are ignored, so that later versions can add some.
  * @throws GomqError BAD_RECORD  the bytes are not a valid record; other records of the batch are not affected
  */
 export function decodeRecord(bytes: Uint8Array, start: number, end: number): DecodedRecord {
@@ -69,7 +69,9 @@ function decodeAnyRecord(bytes: Uint8Array, start: number, end: number): Decoded
   const value = reader.bytes('the value')
   const headers = reader.headers()
   if (fields === 4) reader.expectEnd()
-  return { timestampDeltaMs, key, value, isText, headers }
+  const origin = fields === 4 ? undefined : reader.origin()
+  const record = { timestampDeltaMs, key, value, isText, headers }
+  return origin === undefined ? record : { ...record, origin }
 }
 
 /** Reads one record, and checks each length against its end. */
@@ -153,6 +155,15 @@ class RecordReader {
       headers[name] = this.isText() ? this.#headerText('a header') : this.bytes('a header')
     }
     return headers
+  }
+
+  /** Undefined for any other content, which earlier versions have ignored. */
+  origin(): number | string | undefined {
+    try {
+      return this.isText() ? this.#text('the origin') : this.integer()
+    } catch {
+      return undefined
+    }
   }
 
   expectEnd(): void {

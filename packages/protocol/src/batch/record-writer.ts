@@ -14,6 +14,7 @@ const HEADER_FRAMING_BYTES_MAX = 5 + 5
 export function recordBytesBound(record: RecordInput): number {
   let bytes = FRAMING_BYTES_MAX + bound(record.value)
   if (record.key !== null) bytes += bound(record.key)
+  if (record.origin !== undefined) bytes += 9 + bound(String(record.origin))
   if (record.headers === MSGPACK_HEADERS) bytes += msgpackHeaders.byteLength
   else if (record.headers !== null) {
     for (const name of Object.keys(record.headers))
@@ -31,14 +32,15 @@ export function recordOverheadBytes(key: string | Uint8Array | null, headers: He
 }
 
 /**
- * Writes a record at `at` and returns the position after it. In msgpack it is an array of timestamp delta, key, value
- * and headers. The encoding is written by hand, because a general encoder takes three times as long.
+ * Writes a record at `at` and returns the position after it. In msgpack it is an array of timestamp delta, key, value,
+ * headers and perhaps origin. The encoding is written by hand, because a general encoder takes three times as long.
  *
  * @param target  must have room for {@link recordBytesBound} bytes
  * @throws GomqError LIMIT_EXCEEDED  more than 64 headers
  */
 export function writeRecord(target: Uint8Array, at: number, record: RecordInput): number {
-  target[at++] = 0x94
+  const { origin } = record
+  target[at++] = origin === undefined ? 0x94 : 0x95
   at = writeInteger(target, at, record.timestampDeltaMs)
   if (record.key === null) target[at++] = 0xc0
   else at = writeBytesOrText(target, at, record.key)
@@ -49,7 +51,8 @@ export function writeRecord(target: Uint8Array, at: number, record: RecordInput)
     target.set(msgpackHeaders, at)
     at += msgpackHeaders.byteLength
   } else at = writeHeaders(target, at, record.headers)
-  return at
+  if (origin === undefined) return at
+  return typeof origin === 'string' ? writeText(target, at, origin) : writeInteger(target, at, origin)
 }
 
 /** @throws GomqError LIMIT_EXCEEDED  a record cannot have that many headers */

@@ -14,6 +14,11 @@ export interface DecodedRecord {
   /** Whether the producer sent the value as text. Then the bytes should be UTF-8. */
   readonly isText: boolean
   readonly headers: Headers | null
+  /**
+   * Only if the broker has published the message itself, which it does again at another offset after a restore: the
+   * offset at which it was delayed, or the name and due time of its schedule.
+   */
+  readonly origin?: number | string
 }
 
 /** A record as a producer writes it. */
@@ -28,6 +33,8 @@ export interface RecordInput {
    */
   readonly isText?: boolean
   readonly headers: Headers | null
+  /** See {@link DecodedRecord.origin}. */
+  readonly origin?: number | string | undefined
 }
 
 /** Size of the smallest record: an array of four with an empty value. */

@@ -13,6 +13,7 @@ import {
 import type { Epoch, Offset } from '../numbers.js'
 import { type BatchIds, batchIdsField, duplicatesField } from './batch-ids.js'
 import { type Call, callField } from './call.js'
+import { tokenField } from './fence.js'
 import {
   addedLater,
   bool,
@@ -265,6 +266,8 @@ export interface TransactPacket {
   readonly jobs?: (BatchJobs | null)[] | null | undefined
   /** The results of the jobs that the transaction acknowledges. */
   readonly results?: JobResult[] | null | undefined
+  /** The token of a FENCEREQ, which must still hold. */
+  readonly fence?: number | null | undefined
 }
 
 /** The transaction is safe. */
@@ -442,6 +445,7 @@ export const TRANSACT: PacketTable<TransactPacket> = {
     ids: addedLater(list(nullable(batchIdsField), TRANSACTION_BATCHES_MAX)),
     jobs: addedLater(list(nullable(batchJobsField), TRANSACTION_BATCHES_MAX)),
     results: addedLater(list(jobResultField, SETTLE_RESULTS_MAX)),
+    fence: addedLater(tokenField),
   },
 }
 

@@ -1,6 +1,7 @@
 import type { GroupSettingsPart } from '../group-settings.js'
 import { GROUP_NAME_BYTES_MAX, GROUP_REASON_LENGTH_MAX, TOPIC_BYTES_MAX } from '../limits.js'
 import { type Call, callField } from './call.js'
+import { tokenField } from './fence.js'
 import { addedLater, bool, bytes, type Field, integer, list, message, nullable, oneOf, text, u32 } from './field.js'
 import { groupSettingsField } from './group-settings-field.js'
 import type { PacketTable } from './packet-table.js'
@@ -128,6 +129,8 @@ export interface JobreqPacket {
   readonly from: number
   /** Makes `cancel` safe to send again. */
   readonly call?: Call | null | undefined
+  /** For `cancel`: the token of a FENCEREQ, which must still hold. */
+  readonly fence?: number | null | undefined
 }
 
 /** A job as the broker reports it. */
@@ -236,6 +239,7 @@ export const JOBREQ: PacketTable<JobreqPacket> = {
     seen: nullable(word),
     from: u32,
     call: addedLater(callField),
+    fence: addedLater(tokenField),
   },
 }
 

@@ -47,4 +47,6 @@ export const PacketType = {
   TENANTRESP: 47,
   QUEUEREQ: 48,
   QUEUERESP: 49,
+  FENCEREQ: 50,
+  FENCERESP: 51,
 } as const

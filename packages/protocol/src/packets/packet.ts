@@ -32,6 +32,7 @@ import {
   TAIL,
   type TailPacket,
 } from './deliver.js'
+import { FENCEREQ, FENCERESP, type FencereqPacket, type FencerespPacket } from './fence.js'
 import type { Field } from './field.js'
 import {
   BEGIN,
@@ -127,6 +128,8 @@ export type Packet =
   | TenantrespPacket
   | QueuereqPacket
   | QueuerespPacket
+  | FencereqPacket
+  | FencerespPacket
   | ProgressPacket
   | JobreqPacket
   | JobrespPacket
@@ -175,6 +178,8 @@ export const PACKET_TABLES: { readonly [P in Packet as P['type']]: PacketTable<P
   [PacketType.TENANTRESP]: TENANTRESP,
   [PacketType.QUEUEREQ]: QUEUEREQ,
   [PacketType.QUEUERESP]: QUEUERESP,
+  [PacketType.FENCEREQ]: FENCEREQ,
+  [PacketType.FENCERESP]: FENCERESP,
   [PacketType.BEGIN]: BEGIN,
   [PacketType.PROGRESS]: PROGRESS,
   [PacketType.JOBREQ]: JOBREQ,

@@ -20,6 +20,8 @@ export interface TransactionContent {
   readonly batches: readonly Uint8Array[]
   readonly ids: TransactionIds
   readonly jobs: TransactionJobs
+  /** The token of a FENCEREQ. */
+  readonly fence?: number | undefined
 }
 
 /** What {@link TransactionBatches} needs from the client. */

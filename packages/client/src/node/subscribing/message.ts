@@ -157,6 +157,11 @@ export class Message<T = unknown> {
     return this.#records.baseTimestampMs + this.#decoded().timestampDeltaMs
   }
 
+  /** See {@link DecodedRecord.origin}. @internal */
+  get recordOrigin(): number | string | undefined {
+    return this.#decoded().origin
+  }
+
   /** The lower of the publisher's QoS and the subscription's QoS. */
   get qos(): 0 | 1 | 2 {
     return Math.min(this.#records.attributes & Attribute.QOS_MASK, this.#owner.qos) as 0 | 1 | 2

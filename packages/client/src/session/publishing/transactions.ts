@@ -83,6 +83,7 @@ interface Pending {
   readonly ids: TransactionIds
   readonly jobs: TransactionJobs
   readonly done: readonly TransactedMessage[]
+  readonly fence: number | undefined
   readonly waiter: Waiter<TransactedPacket>
   readonly topics: ReadonlySet<string>
   /**
@@ -129,6 +130,7 @@ export class Transactions {
    * Sends a transaction. If it fails, the program can settle the messages as before.
    *
    * @param timeoutMs  only without `done`: how long to wait for the answer, reconnecting included
+   * @param fence      the token of a FENCEREQ
    */
   transact(
     batches: readonly Uint8Array[],
@@ -138,6 +140,7 @@ export class Transactions {
     ids?: TransactionIds,
     jobs?: TransactionJobs,
     timeoutMs?: number,
+    fence?: number,
   ): void {
     const { isEstablished } = this.#port
     // Subscription ids are per client, so here the ids of another client's message would name a different message.
@@ -158,6 +161,7 @@ export class Transactions {
         ids,
         jobs,
         done,
+        fence,
         waiter,
         isTimed,
         topics: new Set(batches.map((batch) => laneOf(topicOf(batch)))),
@@ -254,7 +258,7 @@ export class Transactions {
   }
 
   #trySend(transaction: Pending): void {
-    const { batches, ids, jobs, done, endHold, isDoubted } = transaction
+    const { batches, ids, jobs, done, fence, endHold, isDoubted } = transaction
     if (!this.#port.isEstablished || endHold === undefined) return
     if (done.some(({ receiver }) => this.#port.isJoining(receiver))) return
     if (!this.#port.hasFeature(CALLS_FEATURE)) {
@@ -273,7 +277,7 @@ export class Transactions {
     const call = transaction.call?.send(this.#port.nowMs())
     const results = done.flatMap(({ offset, result }) => (result === undefined ? [] : { offset, ...result }))
     const ofJobs = { ...(jobs && { jobs }), ...(results.length > 0 && { results }) }
-    const content = { acks: acksOf(done), batches: [...batches], ids, ...ofJobs }
+    const content = { acks: acksOf(done), batches: [...batches], ids, ...ofJobs, ...(fence !== undefined && { fence }) }
     this.#port.send({ type: PacketType.TRANSACT, requestId, ...content, isRepeated, call })
   }
 

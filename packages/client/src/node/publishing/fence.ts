@@ -1,0 +1,147 @@
+import {
+  type ConnackPacket,
+  GomqError,
+  type Offset,
+  PacketType,
+  partingOffset,
+  type TransactedPacket,
+} from '@gomq/protocol'
+import { FENCE_TOPICS_MAX, FENCES_FEATURE, type FencerespPacket, type JobreqPacket } from '@gomq/protocol/internal'
+import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
+import type { Transaction } from './transaction.js'
+
+/** What a fence needs from its client. */
+export interface FencePort {
+  /** Of the newest connection. */
+  connack(): ConnackPacket | undefined
+  newToken(): number
+  ask(inquiry: Inquiry): Promise<InquiryAnswer>
+  transaction(token: number | undefined, onStored: (packet: TransactedPacket) => void): Transaction
+}
+
+/** A place in a log. A run's id tells apart the equal offsets of two logs. */
+export interface LogPosition {
+  readonly run: string
+  readonly offset: number
+}
+
+/** What a broker has said about its log and about the user's rights. */
+export interface BrokerView {
+  /** The position of the newest record. */
+  readonly end: LogPosition
+  /** Of the topics that were asked about, those to which the user may not publish. */
+  readonly denied: ReadonlySet<string>
+  /** The half-open ranges of offsets at which this log lacks what a run has stored. */
+  lostOf(run: string): (readonly [from: number, to: number])[]
+  /** Whether the client has not connected again since. */
+  isCurrent(): boolean
+}
+
+/** The broker's answer to a transaction of a {@link Fence}. */
+export interface FencedAck {
+  /** The highest offset at which a batch begins; -1 if nothing was stored. */
+  readonly offset: number
+  /** For each job that was a duplicate, the id of the earlier job; empty if the earlier message is no job. */
+  readonly earlierJobs: ReadonlyMap<string, string>
+  readonly duplicateIds: readonly string[]
+}
+
+/**
+ * Sends for one of several processes that take turns, such as the relays of an outbox. When any of them calls
+ * {@link take} again, the broker refuses what was sent before and arrives late. A broker before 0.5.0 fences nothing.
+ */
+export class Fence {
+  readonly #port: FencePort
+  readonly #name: string
+  #token: number | undefined
+
+  constructor(port: FencePort, name: string) {
+    this.#port = port
+    this.#name = name
+  }
+
+  /** Replaces the last sender. It must be called once. @returns undefined if the broker has no fences */
+  async take(topics: readonly string[]): Promise<BrokerView | undefined> {
+    const token = this.#port.newToken()
+    const view = await this.#ask(token, topics)
+    if (view !== undefined) this.#token = token
+    return view
+  }
+
+  /** Asks the broker, and replaces no sender. @returns undefined if the broker has no fences */
+  look(topics: readonly string[] = []): Promise<BrokerView | undefined> {
+    return this.#ask(null, topics)
+  }
+
+  /** Commits what `fill` adds. @throws GomqError PRODUCER_FENCED, TABLE_FULL, or as `transaction.commit` */
+  async commit(fill: (transaction: Transaction) => void): Promise<FencedAck> {
+    const earlierJobs = new Map<string, string>()
+    let offset = -1
+    const transaction = this.#port.transaction(this.#token, ({ baseOffsets, knownJobs }) => {
+      offset = Math.max(...baseOffsets)
+      for (let i = 0; i < (knownJobs?.length ?? 0); i += 2) earlierJobs.set(knownJobs![i]!, knownJobs![i + 1]!)
+    })
+    fill(transaction)
+    const { duplicateIds = [] } = await transaction.commit()
+    return { offset, earlierJobs, duplicateIds }
+  }
+
+  /** Finds a delayed message by its id, with a message that expires at once. @returns its offset, or the probe's */
+  async probe(topic: string, dedupeId: string, delayMs: number): Promise<number> {
+    const transaction = this.#port.transaction(this.#token, () => {})
+    transaction.publish(topic, '', { dedupeId, dedupeMs: 1, delayMs, ttlMs: 1 })
+    return (await transaction.commit()).baseOffsets[0]!
+  }
+
+  /** Cancels a job, if the broker has it. @throws GomqError PRODUCER_FENCED, NOT_AUTHORIZED */
+  async cancel(job: Pick<JobreqPacket, 'group' | 'id' | 'name'>): Promise<void> {
+    const usual = { type: PacketType.JOBREQ, action: 'cancel', waitMs: 0, seen: null, from: 0 } as const
+    try {
+      await this.#port.ask({ ...usual, ...job, fence: this.#token })
+    } catch (error) {
+      if (GomqError.from(error).code !== 'NO_SUCH_JOB') throw error
+    }
+  }
+
+  async #ask(token: number | null, topics: readonly string[]): Promise<BrokerView | undefined> {
+    const port = this.#port
+    if (!port.connack()?.features.includes(FENCES_FEATURE)) return undefined
+    const ask = (own: number | null, some: string[]) =>
+      port.ask({ type: PacketType.FENCEREQ, name: this.#name, token: own, topics: some }) as Promise<FencerespPacket>
+    const [first, ...others] = partsOf(topics)
+    const { logEndOffset, skipped, denied } = await ask(token, first!)
+    const connack = port.connack()!
+    for (const some of others) denied.push(...(await ask(null, some)).denied)
+    const runs = connack.logRuns ?? []
+    const ranges = skipped.flatMap((from, i) => (i % 2 === 0 ? [[from, skipped[i + 1]!] as const] : []))
+    return {
+      end: { run: runs.at(-1)?.id ?? '', offset: logEndOffset - 1 },
+      denied: new Set(denied),
+      lostOf(id) {
+        const parting = partingOffset([{ id, startOffset: 0 as Offset }], runs)
+        return Number.isFinite(parting) ? [...ranges, [parting, Number.MAX_SAFE_INTEGER]] : ranges
+      },
+      isCurrent: () => port.connack() === connack,
+    }
+  }
+}
+
+/** Divides topics into at least one part, each small enough for a request. */
+function partsOf(topics: readonly string[]): string[][] {
+  const parts: string[][] = [[]]
+  let length = 0
+  for (const topic of topics) {
+    if (length > 8192 || parts.at(-1)!.length === FENCE_TOPICS_MAX) {
+      parts.push([])
+      length = 0
+    }
+    parts.at(-1)!.push(topic)
+    length += topic.length
+  }
+  return parts
+}
+
+/** A fence of a `GomqClient`, which may be from another copy of this package. */
+export function fenceOf(client: object, name: string): Fence {
+  return new Fence((client as { readonly fencePort: FencePort }).fencePort, name)
+}

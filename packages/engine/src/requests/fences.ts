@@ -1,0 +1,50 @@
+import { GomqError, PacketType } from '@gomq/protocol'
+import { FENCE_RANGES_MAX, type FencereqPacket } from '@gomq/protocol/internal'
+import type { Connection } from '../connection.js'
+import type { EngineContext } from '../engine-context.js'
+import { FENCES_PER_CONNECTION_MAX } from '../limits.js'
+
+/**
+ * Handles FENCEREQ: lets one sender at a time act under a name. Nothing is stored, because a token ends with its
+ * connection, and no connection outlives its leader.
+ */
+export class Fences {
+  readonly #context: EngineContext
+  readonly #holders = new Map<string, { readonly connection: Connection; readonly token: number }>()
+
+  constructor(context: EngineContext) {
+    this.#context = context
+  }
+
+  /** @throws GomqError LIMIT_EXCEEDED */
+  handle(connection: Connection, { requestId, name, token, topics }: FencereqPacket): void {
+    const { authorizer, options, queue, send } = this.#context
+    if (token !== null) this.#take(connection, name, token)
+    send(connection.id, {
+      type: PacketType.FENCERESP,
+      requestId,
+      logEndOffset: queue.logEndOffset,
+      skipped: (options.skippedOffsets ?? []).slice(-FENCE_RANGES_MAX).flatMap(({ from, to }) => [from, to]),
+      denied: topics.filter((topic) => authorizer.mayPublish(connection.identity, topic) !== undefined),
+    })
+  }
+
+  /** Frees the names of a connection that has ended. */
+  handleClosed(connection: Connection): void {
+    for (const name of connection.fences?.values() ?? []) this.#holders.delete(name)
+  }
+
+  #take(connection: Connection, name: string, token: number): void {
+    const fences = (connection.fences ??= new Map())
+    const holder = this.#holders.get(name)
+    if (fences.has(token)) throw new GomqError('INVALID_ARGUMENT', 'the token is in use; choose a new one each time')
+    if (holder?.connection !== connection && fences.size >= FENCES_PER_CONNECTION_MAX)
+      throw new GomqError(
+        'LIMIT_EXCEEDED',
+        `the client runs the relays of ${FENCES_PER_CONNECTION_MAX} outboxes, the limit; use a further client`,
+      )
+    holder?.connection.fences?.delete(holder.token)
+    fences.set(token, name)
+    this.#holders.set(name, { connection, token })
+  }
+}

@@ -1,0 +1,69 @@
+import { type Packet, PacketType } from '@gomq/protocol'
+import { expect, test } from 'vitest'
+import { FENCES_PER_CONNECTION_MAX } from '../../src/limits.js'
+import { CALLER, JobBench } from '../support/job-bench.js'
+
+const OTHER = 2
+
+/** A bench on which each TRANSACT has the token that was set last. */
+class FencedBench extends JobBench {
+  token: number | undefined
+
+  override packet(connectionId: number, packet: Packet): void {
+    super.packet(connectionId, packet.type === PacketType.TRANSACT ? { ...packet, fence: this.token } : packet)
+  }
+
+  fence(connectionId: number, token: number | null, name = 'outbox'): Packet | undefined {
+    const requestId = this.requestId()
+    this.packet(connectionId, { type: PacketType.FENCEREQ, requestId, name, token, topics: [] })
+    return this.answerTo(requestId, connectionId)
+  }
+}
+
+function fenced(init: ConstructorParameters<typeof JobBench>[0] = {}): FencedBench {
+  const bench = new FencedBench(init)
+  bench.connect(OTHER, 'other')
+  bench.fence(CALLER, (bench.token = 7))
+  expect(bench.add({ number: 1 })).toMatchObject({ type: PacketType.TRANSACTED })
+  return bench
+}
+
+test.each([
+  ['another connection takes the name', (bench: FencedBench) => bench.fence(OTHER, 8)],
+  ['its own connection takes the name again', (bench: FencedBench) => bench.fence(CALLER, 8)],
+  ['the broker starts again', (bench: FencedBench) => bench.crash()],
+])('messages and cancellations of a sender do nothing after %s', (_, replace) => {
+  const bench = fenced()
+  replace(bench)
+  expect(bench.add({ number: 2 })).toMatchObject({ code: 'PRODUCER_FENCED' })
+  expect(bench.answerTo(bench.sendAsk(1, 'cancel', { fence: 7 }))).toMatchObject({ code: 'PRODUCER_FENCED' })
+  expect(bench.status(1)).toMatch(/^queued/)
+})
+
+test('another name, a question and the end of a replaced sender fence nothing', () => {
+  const bench = fenced()
+  bench.fence(OTHER, 8)
+  bench.fence(CALLER, (bench.token = 9))
+  bench.fence(OTHER, 10, 'another outbox')
+  bench.fence(OTHER, null)
+  bench.leave(OTHER)
+  expect(bench.add({ number: 2 })).toMatchObject({ type: PacketType.TRANSACTED })
+  bench.connect(3, 'third')
+  bench.fence(3, 11)
+  expect(bench.add({ number: 3 })).toMatchObject({ code: 'PRODUCER_FENCED' })
+})
+
+test('only a sender with a token is told TABLE_FULL, and only if waiting can help', () => {
+  const bench = fenced({ jobsMax: 1 })
+  expect(bench.add({ number: 2 })).toMatchObject({ code: 'TABLE_FULL' })
+  expect(bench.add({ number: 2 }, { number: 3 })).toMatchObject({ code: 'LIMIT_EXCEEDED' })
+  bench.token = undefined
+  expect(bench.add({ number: 2 })).toMatchObject({ code: 'LIMIT_EXCEEDED' })
+})
+
+test('a connection holds a limited number of names', () => {
+  const bench = fenced()
+  for (let i = 0; i < FENCES_PER_CONNECTION_MAX; i++) bench.fence(OTHER, i, `outbox ${i}`)
+  expect(bench.fence(OTHER, 5000, 'one more')).toMatchObject({ code: 'LIMIT_EXCEEDED' })
+  expect(bench.fence(OTHER, 5000, 'outbox 0')).toMatchObject({ type: PacketType.FENCERESP })
+})
