@@ -1,35 +1,47 @@
 import { connect } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { createOutbox } from '@gomq/postgres'
-import { missing } from '@gomq/test-support/node'
-import { PostgresServer } from '@gomq/test-support/postgres'
-import pg from 'pg'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { startDatabase } from '../support/processes/database.js'
 
-test('a row without the right to publish is set aside, and blocks no other', async ({ skip }) => {
-  if (missing('postgres') !== undefined) skip(missing('postgres'))
-  const server = await PostgresServer.start()
-  onTestFinished(() => server.close())
+test('rows without a right wait, block no other topic, and go on in their order', async (context) => {
+  const { pool, commit, drained } = await startDatabase(context)
   await using broker = await BrokerProcess.start()
   const password = 'a long password of a test'
-  const first = await connect(broker.url)
-  await admin(first).users.add('ann', { password, administer: ['#'], keepAnonymous: true })
-  const ann = await connect(broker.url, { username: 'ann', password })
-  await admin(ann).users.add('shop', { password, publish: ['allowed'] })
-  const shop = await connect(broker.url, { username: 'shop', password })
-  const pool = new pg.Pool({ connectionString: server.url })
+  await using first = await connect(broker.url)
+  await admin(first).users.add('ann', { password, administer: ['#'], subscribe: ['#'], keepAnonymous: true })
+  await using ann = await connect(broker.url, { username: 'ann', password })
+  const allow = (...publish: string[]) => admin(ann).roles.set('shop', { publish })
+  await allow('nothing')
+  await admin(ann).users.add('shop', { password, roles: ['shop'] })
+  await using shop = await connect(broker.url, { username: 'shop', password })
   const outbox = createOutbox()
   await outbox.migrate(pool)
-  const client = await pool.connect()
-  await client.query('begin')
-  for (const topic of ['forbidden', 'allowed']) await outbox.publish(client, topic, 1)
-  await client.query('commit')
-  client.release()
-  const refused: string[] = []
-  const relay = outbox.relay(pool, shop, { onRefused: ({ target, error }) => refused.push(target, error.code) })
-  await expect.poll(() => outbox.status(pool)).toMatchObject({ waiting: 0 })
-  await relay.close()
-  expect(refused).toEqual(['forbidden', 'NOT_AUTHORIZED'])
-  await Promise.all([first.close(), ann.close(), shop.close(), pool.end()])
+  const publish = (topic: string, value: string) => commit((client) => outbox.publish(client, topic, value))
+  const [refused, errors]: [string[], string[]] = [[], []]
+  await publish('shop/orders', 'paid')
+  await publish('shop/mails', 'mail')
+  await commit((client) => outbox.add(client, { queue: 'bills' }, '', { kind: 'bill' }))
+  const relay = outbox.relay(pool, shop, {
+    onRefused: ({ target, error }) => refused.push(`${target.replace(/^\$\w+\//, '')} ${error.code}`),
+    onError: ({ message }) => errors.push(message),
+  })
+  context.onTestFinished(() => relay.close())
+  await expect.poll(() => errors[0]).toContain('may not publish to')
+  expect(await outbox.status(pool)).toMatchObject({ waiting: 3, refused: 0 })
+
+  await allow('shop/mails')
+  await expect.poll(() => refused).toEqual(['shop/orders NOT_AUTHORIZED', 'bills NOT_AUTHORIZED'])
+  await publish('shop/orders', 'packed')
+  await allow('shop/#')
+  await publish('shop/orders', 'shipped')
+  await drained(outbox)
+  const texts: string[] = []
+  for await (const { text } of await ann.subscribe('shop/#', { from: 'earliest', untilEnd: true })) texts.push(text)
+  expect(texts).toEqual(['mail', 'paid', 'packed', 'shipped'])
+
+  await allow('bills')
+  await expect.poll(() => outbox.status(pool)).toMatchObject({ waiting: 0, refused: 0 })
+  expect(await ann.queue('bills').counts()).toMatchObject({ queued: 1 })
 })

@@ -6,7 +6,9 @@ import { missing } from '@gomq/test-support/node'
 import { PostgresServer } from '@gomq/test-support/postgres'
 import pg from 'pg'
 import { expect, onTestFinished, test } from 'vitest'
+import { readAll } from '../support/clients/read-all.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { inTransaction, quietPool, startDatabase } from '../support/processes/database.js'
 import { soonAfter } from '../support/released/one-of-everything.js'
 import { hasArchive, levelOf, pack, RELEASED, Release, unpack, WRITTEN } from '../support/released/release.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
@@ -97,3 +99,49 @@ test.for(RELEASED.filter((version) => levelOf(version) >= 4))(
     tx.release(true)
   },
 )
+
+test('the tables of release 0.4.0 are upgraded while its relay runs, and work until then', async (context) => {
+  const { server, pool, drained } = await startDatabase(context)
+  using release = new Release('0.4.0')
+  await using broker = await BrokerProcess.start()
+  await using mq = await connect(broker.url)
+  const [old, outbox] = [(await release.postgres()).createOutbox(), createOutbox()]
+  await old.migrate(pool)
+  await pool.query(`create user shop; grant usage on schema gomq to shop;
+    grant select, insert, update, delete on gomq.gomq_outbox, gomq.gomq_handled to shop`)
+  const limited = quietPool(server.url.replace('postgres@', 'shop@'))
+  context.onTestFinished(() => limited.end())
+  let count = 0
+  const order = async () => {
+    for (const each of [old, outbox])
+      await inTransaction(limited, (tx) => each.publish(tx, 'orders', `${count++}`, { dedupeId: `${count}` }))
+    await drained(outbox)
+  }
+  const errors: Error[] = []
+  const options = { onError: (error: Error) => errors.push(error) }
+  await outbox.migrate(limited)
+  await expect(outbox.job(limited, mq, { queue: 'q', unique: 'n' }).status()).rejects.toThrow('run outbox.migrate')
+  const relay = outbox.relay(limited, mq, options)
+  await order()
+  const oldRelay = old.relay(limited, mq, options)
+  // Each try gives up if a relay holds the table.
+  await expect
+    .poll(() =>
+      outbox
+        .migrate(pool)
+        .then(() => pool.query('select from gomq.gomq_relay'))
+        .then(
+          () => true,
+          () => false,
+        ),
+    )
+    .toBe(true)
+  for (let i = 0; i < 10; i++) await order()
+  await oldRelay.close()
+  const kept = async () => (await pool.query('select from gomq.gomq_sent')).rowCount!
+  const before = await kept()
+  await order()
+  await relay.close()
+  expect([errors, await kept()]).toEqual([[], before + 2])
+  expect(await readAll(broker.url, 'orders')).toEqual(Array.from({ length: count }, (_, i) => `${i}`))
+})

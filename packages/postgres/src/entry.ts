@@ -9,14 +9,14 @@ import {
   packValue,
   unpackValue,
 } from '@gomq/protocol'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { isOfQueue, laneOf } from '@gomq/protocol/internal'
 
 /** The header with the identity of a message, which stays the same if the broker stores the message again. */
 const ID_HEADER = 'gomq-outbox'
 
 /**
- * The stored `kind` of a queue's job, and of a job with `uniqueWhile`. A relay of release 0.4.0 would ignore what it
- * does not know of them. It sets a row of an unknown kind aside, and reports that.
+ * The stored `kind` of a queue's job, and of a job with `uniqueWhile` or `isCancelled`. A relay of release 0.4.0 would
+ * ignore what it does not know of them. It sets a row of an unknown kind aside, and reports that.
  */
 const NEWER_SEND = 'send2'
 
@@ -31,6 +31,8 @@ export interface Sending {
   readonly job: { readonly group: string; readonly id: string } | null
   /** The settings with which the job makes its queue. Missing if the program names none. */
   readonly settings?: GroupSettingsPart
+  /** Set if the job was cancelled while its row was set aside. */
+  readonly isCancelled?: boolean
 }
 
 /** What a program sends. For a job, the options are checked already. */
@@ -41,10 +43,15 @@ export interface Outgoing {
   readonly job?: ReturnType<typeof jobRequest>['job']
 }
 
+/** Cancels a job by its id, or the newest job with a name. */
+export type JobCancellation =
+  | { readonly kind: 'cancelJob'; readonly group: string; readonly id: string }
+  | { readonly kind: 'cancelNamed'; readonly group: string; readonly unique: string }
+
 /** What a row asks of the broker. */
 export type Entry =
   | Sending
-  | { readonly kind: 'cancelJob'; readonly group: string; readonly id: string }
+  | JobCancellation
   | { readonly kind: 'cancelDelayed'; readonly topic: string; readonly dedupeId: string }
 
 /** A row of the outbox. */
@@ -56,11 +63,24 @@ export interface Row {
    * is `x` and the row's `xmin`, which is different for each savepoint.
    */
   readonly transaction: string
-  readonly ageMs: number
+  /** The times of the call, of its commit, and of reading the row: ms since 1970 by the clock of the database. */
+  readonly createdMs: number
+  readonly committedMs: number
+  readonly readMs: number
+  /** See {@link nameOfEntry}. */
+  readonly name: string | undefined
+  /** Whether a broker has stored it and lost it. */
+  readonly wasStored: boolean
   /** An error if the row cannot be decoded. */
   readonly entry: Entry | GomqError
   /** Whether a later row cancels it. */
   readonly isCancelled?: boolean
+  /** Set if the relay has found it to be a duplicate: the id of the earlier job, or empty text. */
+  readonly repeats?: string | undefined
+  /** Until when later rows with its `dedupeId` are duplicates. Undefined if only the broker can tell. */
+  readonly holdsUntilMs?: number | undefined
+  /** Whether an earlier row of the round has its `dedupeId`, and was due before this row was committed. */
+  readonly followsDue?: boolean | undefined
 }
 
 const KEPT = ['qos', 'retain', 'ttlMs', 'dedupeId', 'dedupeMs', 'replace', 'maxWaitMs', 'delayMs', 'deliverAt'] as const
@@ -107,17 +127,42 @@ export function sendingOf(
 
 /** The same hexadecimal text for a cancellation and for the entries that it cancels. */
 export function handlesOf(entry: Entry): string[] {
-  const ofMessage = (topic: string, id: string) => createHash('sha256').update(`${topic}\0${id}`).digest('hex')
   if (entry.kind === 'cancelJob') return [entry.id]
-  if (entry.kind === 'cancelDelayed') return [ofMessage(entry.topic, entry.dedupeId)]
-  const { id, topic, job, options } = entry
-  const isDelayed = options.delayMs !== undefined || options.deliverAt !== undefined
-  return [...(job === null ? [] : [job.id]), ...(isDelayed ? [ofMessage(topic, options.dedupeId ?? id)] : [])]
+  if (entry.kind === 'cancelNamed') return [hashOf(`\0${entry.group}`, entry.unique)]
+  if (entry.kind === 'cancelDelayed') return [hashOf(entry.topic, entry.dedupeId)]
+  const { job, options } = entry
+  return [
+    ...(job === null ? [] : [job.id]),
+    ...(options.unique === undefined ? [] : [hashOf(`\0${job?.group}`, options.unique)]),
+    ...(isDelayed(entry) ? [idHandleOf(entry)] : []),
+  ]
+}
+
+/** The handle of a message by its topic and `dedupeId`. */
+export function idHandleOf({ id, topic, options }: Sending): string {
+  return hashOf(laneOf(topic), options.dedupeId ?? id)
+}
+
+/** The column `name`, by which later rows can repeat, replace or cancel the entry. */
+export function nameOfEntry(entry: Entry): string | undefined {
+  if (entry.kind !== 'send') return undefined
+  if (entry.options.unique !== undefined) return `unique:${handlesOf(entry)[1]}`
+  const isNamed = entry.options.dedupeId !== undefined || (isDelayed(entry) && entry.job === null)
+  return isNamed ? `id:${idHandleOf(entry)}` : undefined
+}
+
+function isDelayed({ options }: Sending): boolean {
+  return options.delayMs !== undefined || options.deliverAt !== undefined
+}
+
+function hashOf(scope: string, name: string): string {
+  return createHash('sha256').update(`${scope}\0${name}`).digest('hex')
 }
 
 /** An entry as Base64. */
 export function packEntry(entry: Entry): string {
-  const isNewer = entry.kind === 'send' && (isOfQueue(entry.topic) || entry.options.uniqueWhile !== undefined)
+  const isNewer =
+    entry.kind === 'send' && (isOfQueue(entry.topic) || entry.options.uniqueWhile !== undefined || entry.isCancelled)
   const stored = isNewer ? { ...entry, kind: NEWER_SEND } : entry
   return Buffer.from(packValue(stored, { bytesMax: 2 ** 30 })).toString('base64')
 }
@@ -131,9 +176,15 @@ export function unpackEntry(base64: string): Entry {
 /**
  * What tells a message from all others. A handler may pass the headers on to new messages, so the header counts only
  * with its own timestamp. Without it, the timestamp tells apart the equal offsets of two logs.
+ *
+ * A delayed or scheduled message has a second identity, which outlasts a restore. Release 0.4.0 notes only the first.
  */
-export function identityOf({ headers, offset, timestamp }: Pick<Message, 'headers' | 'offset' | 'timestamp'>): string {
+export function identitiesOf(message: Pick<Message, 'headers' | 'offset' | 'timestamp'>): string[] {
+  const { headers, offset, timestamp } = message
   const id = headers?.[ID_HEADER]
   const isOwn = typeof id === 'string' && /^[\da-f-]{36}@\d+$/.test(id) && id.endsWith(`@${timestamp}`)
-  return isOwn ? id : `${offset}@${timestamp}`
+  if (isOwn) return [id]
+  const origin: unknown = (Object(message).source ?? message).recordOrigin
+  const lasting = typeof origin === 'number' ? `${origin}@${timestamp}` : origin && `run ${JSON.stringify(origin)}`
+  return [...new Set([`${offset}@${timestamp}`, ...(lasting ? [String(lasting)] : [])])]
 }

@@ -1,7 +1,7 @@
 import type { GomqClient } from '@gomq/client'
-import type { Database, Foreign } from './libraries.js'
+import type { Database, Foreign } from './database/libraries.js'
 import { Outbox, type OutboxOptions } from './outbox.js'
-import type { Relay, RelayOptions } from './relay.js'
+import type { Relay, RelayOptions } from './relay/relay.js'
 
 /** Options of {@link provideOutbox}. */
 export interface OutboxProviderOptions extends OutboxOptions {

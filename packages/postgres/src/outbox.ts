@@ -14,6 +14,7 @@ import {
   checkValue,
   HookedPublish,
   jobRequest,
+  NAME_RULE,
   PublishEncoder,
   type QueueTarget,
   queueJobRequest,
@@ -21,12 +22,24 @@ import {
 } from '@gomq/client/internal'
 import { dedupeFrom, GomqError, NO_OFFSET, validateGroupName, validateTopicName } from '@gomq/protocol'
 import { isOfQueue, JOB_ID_PATTERN, laneOf } from '@gomq/protocol/internal'
-import { type Entry, handlesOf, identityOf, type Outgoing, packEntry, type Sending, sendingOf } from './entry.js'
-import { type Database, runnerInside, runnerOf, transactorOf } from './libraries.js'
+import { type Database, runnerInside, runnerOf } from './database/libraries.js'
+import { definitionsOf, migrate, ROW_SETTING } from './database/migration.js'
+import { type Run, sql, textOf, textsOf } from './database/statement.js'
+import { Tables } from './database/tables.js'
+import {
+  type Entry,
+  handlesOf,
+  identitiesOf,
+  type JobCancellation,
+  nameOfEntry,
+  type Outgoing,
+  packEntry,
+  type Sending,
+  sendingOf,
+} from './entry.js'
 import { positive } from './positive.js'
-import { type Relay, type RelayOptions, startRelay } from './relay.js'
-import { type Run, sql, textOf } from './statement.js'
-import { Tables } from './tables.js'
+import { type Relay, type RelayOptions, startRelay } from './relay/relay.js'
+import { TrackedJob } from './tracked-job.js'
 
 /** Options of {@link createOutbox}. */
 export interface OutboxOptions {
@@ -62,11 +75,15 @@ type InputOf<To> =
       ? SchemaInput<S>
       : unknown
 
-/** A job in the outbox. Once the relay has sent it, it is `queue.job(id)`, or `mq.group(group).job(id)`. */
+/** A job in the outbox, as `job` and `cancel` take it. */
 export interface OutboxJob {
   readonly group: string
   readonly id: string
 }
+
+/** Names a job of a queue or of a group: by its id, or by its `unique` name for the newest job with that name. */
+export type OutboxJobAddress = ({ readonly queue: string } | { readonly group: string }) &
+  ({ readonly id: string } | { readonly unique: string })
 
 /** What is in the outbox. */
 export interface OutboxStatus {
@@ -78,8 +95,14 @@ export interface OutboxStatus {
   readonly refused: number
 }
 
-/** One of so many calls of `once` removes old rows, and up to ten times as many. */
+/** One of so many calls of `once` for a group removes old notes of that group, and up to ten times as many. */
 const CALLS_PER_CLEANING = 100
+
+/** The most groups for which the calls are counted. It bounds the memory. */
+const GROUPS_COUNTED_MAX = 10_000
+
+const JOB_ADDRESSES =
+  '{ group, id } of a job, as add returns them, { queue, id }, { queue, unique } or { group, unique }'
 
 /** Publishes in transactions of PostgreSQL, and handles messages once. Created by {@link createOutbox}. */
 export class Outbox {
@@ -88,7 +111,7 @@ export class Outbox {
   readonly #hooks: readonly ClientHook[]
   readonly #notifies: boolean
   readonly #onceKeepMs: number
-  #onceCalls = 0
+  readonly #onceCalls = new Map<string, number>()
 
   /** The same as {@link createOutbox}. */
   constructor(options: OutboxOptions = {}) {
@@ -102,14 +125,16 @@ export class Outbox {
     )
   }
 
-  /** The SQL that creates the tables, for your own migration tool. */
+  /** The SQL that creates or upgrades the tables, for your own migration tool. */
   get sql(): string {
-    return this.#tables.definitions.map((each) => `${textOf(each)};\n`).join('')
+    return definitionsOf(this.#tables)
+      .map((each) => `${textOf(each)};\n`)
+      .join('')
   }
 
-  /** Creates the tables unless they exist. Any number of processes may call it at once. */
+  /** Creates the tables, or upgrades them if the user owns them. Any number of processes may call it at once. */
   async migrate(pool: Database): Promise<void> {
-    await transactorOf(pool)((run) => this.#tables.migrate(run))
+    await migrate(pool, this.#tables)
   }
 
   /**
@@ -158,17 +183,15 @@ export class Outbox {
   }
 
   /** Cancels a job or a delayed message if the transaction commits. If it is too late for that, nothing happens. */
-  async cancel(transaction: Database, what: OutboxJob | OutboxMessage): Promise<void> {
+  async cancel(transaction: Database, what: OutboxJobAddress | OutboxMessage): Promise<void> {
     const run = runnerInside(transaction)
-    const { group, id, topic, dedupeId } = Object(what) as OutboxJob & OutboxMessage
-    if (typeof id === 'string' && JOB_ID_PATTERN.test(id)) {
-      validateGroupName(group)
-      return this.#insert(run, group, { kind: 'cancelJob', group, id })
-    }
+    const job = jobAt(what)
+    if (job !== undefined) return this.#insert(run, job.group, job)
+    const { topic, dedupeId } = Object(what) as OutboxMessage
     if (typeof topic !== 'string' || dedupeFrom({ dedupeId }) === undefined)
       throw new GomqError(
         'INVALID_ARGUMENT',
-        'cancel takes { group, id } of a job, as add returns them, or { topic, dedupeId } of a delayed message',
+        `cancel takes ${JOB_ADDRESSES}, or { topic, dedupeId } of a delayed message`,
       )
     validateTopicName(topic)
     await this.#insert(run, topic, { kind: 'cancelDelayed', topic, dedupeId })
@@ -194,18 +217,70 @@ export class Outbox {
     if (typeof group !== 'string')
       throw new GomqError('INVALID_ARGUMENT', 'the message does not tell its group; pass { group } as third argument')
     const { handled } = this.#tables
-    const noted = await run(sql`insert into ${handled} (consumer, message) values (${group}, ${identityOf(message)})
-      on conflict do nothing returning consumer`)
-    if (this.#onceCalls++ % CALLS_PER_CLEANING === 0)
+    const identities = identitiesOf(message)
+    const noted = await run(sql`insert into ${handled} (consumer, message)
+      select ${group}, unnest(${textsOf(identities)}) on conflict do nothing returning consumer`)
+    const calls = this.#onceCalls.get(group) ?? 0
+    if (this.#onceCalls.size >= GROUPS_COUNTED_MAX) this.#onceCalls.clear()
+    this.#onceCalls.set(group, (calls + 1) % CALLS_PER_CLEANING)
+    if (calls === 0)
       await run(sql`delete from ${handled} where ctid = any(array(select ctid from ${handled}
-        where handled_at < now() - ${this.#onceKeepMs}::float8 * interval '1 millisecond'
+        where consumer = ${group} and handled_at < now() - ${this.#onceKeepMs}::float8 * interval '1 millisecond'
         order by handled_at limit ${CALLS_PER_CLEANING * 10}::int for update skip locked))`)
-    return noted.length > 0
+    return noted.length === identities.length
   }
 
   /** Starts to move committed rows to the broker. Any number of processes may run a relay; one works at a time. */
   relay(pool: Database, mq: GomqClient, options: RelayOptions = {}): Relay {
     return startRelay(this.#tables, pool, mq, options)
+  }
+
+  /**
+   * A job that a committed transaction has added, whether the relay has sent it or not.
+   *
+   *     const { state } = await outbox.job(pool, mq, { queue: 'imports', unique: 'import-7' }).status()
+   */
+  job<Result = unknown, Progress = unknown>(
+    pool: Database,
+    mq: GomqClient,
+    which: OutboxJobAddress,
+  ): TrackedJob<Result, Progress> {
+    const job = jobAt(which)
+    if (job === undefined || typeof mq?.group !== 'function')
+      throw new GomqError('INVALID_ARGUMENT', `job takes the pool, a client, and ${JOB_ADDRESSES}`)
+    return new TrackedJob(runnerOf(pool), this.#tables, mq, job)
+  }
+
+  /**
+   * Sends rows again that were set aside. They keep their order, and their cancellations hold.
+   *
+   * @param seqs  of the rows, as `onRefused` has got them; all by default
+   * @returns the number of these rows that were set aside
+   */
+  async retry(pool: Database, seqs?: readonly (string | number)[]): Promise<number> {
+    if (seqs !== undefined && !(Array.isArray(seqs) && seqs.every((seq) => /^\d{1,18}$/.test(String(seq)))))
+      throw new GomqError(
+        'INVALID_ARGUMENT',
+        "retry takes an array with the seq of each row, such as ['17'], or none for all",
+      )
+    const chosen = seqs === undefined ? sql`` : sql`and seq = any(${`{${seqs}}`}::bigint[])`
+    const [row] = await runnerOf(pool)<{ count: string }>(sql`with changed as (
+      update ${this.#tables.outbox} set error = null where error is not null ${chosen} returning 1)
+      select count(*)::text, pg_notify(${this.#tables.channel}, '')::text from changed`)
+    return Number(row!.count)
+  }
+
+  /** The numbers of {@link status} in the text format of Prometheus, to append to your own metrics. */
+  async metrics(pool: Database): Promise<string> {
+    const { waiting, oldestMs, refused } = await this.status(pool)
+    const schema = this.#tables.schema.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')
+    const gauge = (name: string, help: string, value: number) =>
+      `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${name}{schema="${schema}"} ${value}\n`
+    return [
+      gauge('gomq_outbox_waiting_rows', 'Rows that a relay has yet to send.', waiting),
+      gauge('gomq_outbox_oldest_seconds', 'Age of the oldest waiting row.', oldestMs / 1000),
+      gauge('gomq_outbox_refused_rows', 'Rows that are set aside.', refused),
+    ].join('')
   }
 
   /** Counts the rows, for monitoring. */
@@ -236,10 +311,20 @@ export class Outbox {
       entry.kind === 'send'
         ? sql`${entry.options.after === undefined ? 'row' : 'parent'} || ' ' || txid_current()`
         : sql`${handlesOf(entry)[0]!}`
-    const notifying = this.#notifies ? sql`from pg_notify(${channel}, '')` : sql``
+    const facts = entry.kind === 'send' ? `${entry.job?.id ?? ''} ${nameOfEntry(entry) ?? ''}` : ''
+    const notifying = this.#notifies ? sql`, pg_notify(${channel}, '')` : sql``
     await run(sql`insert into ${outbox} (target, entry, cancels)
-      select ${target}, decode(${packed}, 'base64'), ${cancels} ${notifying}`)
+      select ${target}, decode(${packed}, 'base64'), ${cancels} from set_config(${ROW_SETTING}, ${facts}, true) ${notifying}`)
   }
+}
+
+/** The job that `which` names; undefined if it has another form. @throws GomqError INVALID_ARGUMENT */
+function jobAt(which: unknown): JobCancellation | undefined {
+  const { queue, group = queue === undefined ? undefined : queueTarget(queue, {}).group, id, unique } = Object(which)
+  const isById = typeof id === 'string' && JOB_ID_PATTERN.test(id)
+  if (!isById && (id !== undefined || !NAME_RULE.accepts(unique))) return undefined
+  validateGroupName(group)
+  return isById ? { kind: 'cancelJob', group, id } : { kind: 'cancelNamed', group, unique }
 }
 
 /** The queue that the second argument of `add` names; undefined for a group. @throws GomqError INVALID_ARGUMENT */

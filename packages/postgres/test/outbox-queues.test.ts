@@ -2,7 +2,7 @@ import type { JobDetails, Queue, QueueJob, StandardSchema } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { unpackValue } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import { nameOf, sql, textOf } from '../src/statement.js'
+import { nameOf, sql, textOf } from '../src/database/statement.js'
 import { usePostgres } from './harness/setting.js'
 
 const setUp = usePostgres()

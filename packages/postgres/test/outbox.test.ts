@@ -1,7 +1,7 @@
 import type { GroupMessage } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import pg from 'pg'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { createOutbox, type Outbox, type OutboxJob, provideOutbox, type RefusedMessage } from '../src/index.js'
 import { usePostgres } from './harness/setting.js'
 
@@ -21,11 +21,10 @@ test('a transaction that began earlier and commits later is not missed, and no s
 })
 
 test('a commit wakes the relay', async () => {
-  const { outbox, commit, relay, values, pool } = await setUp()
+  const { outbox, commit, relay, drained, values } = await setUp()
+  await commit((client) => outbox.publish(client, 'other', ''))
   relay({ pollMs: 1e9 })
-  await expect
-    .poll(async () => (await pool.query(`select from pg_stat_activity where query like 'listen%'`)).rowCount)
-    .toBe(1)
+  await drained()
   for (const i of range(3)) await commit((client) => outbox.publish(client, 't/a', i))
   expect(await values()).toEqual(range(3))
 })
@@ -61,6 +60,7 @@ test('a message of a wrong form is refused in the transaction, and so is a pool'
   await expect(outbox.publish(client, 't/#', 1)).rejects.toMatchObject({ code: 'INVALID_TOPIC' })
   await expect(outbox.publish(client, 't/a', 1, { qos: 0 })).rejects.toThrow('must be stored')
   await expect(outbox.publish(client, 't/a', 1, { delayMs: -1 })).rejects.toThrow('delayMs')
+  await expect(outbox.publish(client, 't/a', 1, { dedupeId: '' })).rejects.toThrow('dedupeId')
   await expect(outbox.publish(pool, 't/a', 1)).rejects.toThrow('this is a pool')
   await expect(outbox.migrate(client)).rejects.toThrow('pass the pool')
 })
@@ -198,18 +198,6 @@ test('what is cancelled in time never runs, however late the relay is', async ()
   expect(await mq.delayed('t/a').list()).toEqual([])
 })
 
-test('a relay gives up on a connection that never answers, and goes on with another', async () => {
-  const { outbox, pool, mq, commit, drained } = await setUp()
-  await expect(commit((client) => outbox.publish(client, 't/a', 1, { dedupeId: '' }))).rejects.toThrow('dedupeId')
-  await commit((client) => outbox.publish(client, 't/a', 1))
-  vi.spyOn(pool, 'connect').mockReturnValueOnce(new Promise(() => {}) as never)
-  const errors: string[] = []
-  const relay = outbox.relay(pool, mq, { onError: ({ message }) => errors.push(message) })
-  await vi.waitFor(() => expect(errors).toEqual([expect.stringContaining('gave no answer')]), 40_000)
-  await drained()
-  await relay.close()
-}, 90_000)
-
 test.each(['commit', 'rollback'])('of two overlapping attempts, one has the effect: %s', async (end) => {
   const { outbox, mq, begin, commit, pool } = await setUp()
   await mq.publish('t/a', 1)
@@ -243,11 +231,12 @@ test('a redriven message keeps its identity, and one with passed-on headers has 
   }
 })
 
-test('once forgets old messages', async () => {
+test('once forgets the old messages of its own group', async () => {
   const { outbox, pool, schema, commit } = await setUp()
   const table = `${pg.escapeIdentifier(schema)}.gomq_handled`
   await pool.query(
-    `insert into ${table} values ('g', 'old', now() - interval '31 days'), ('g', 'new', now() - interval '29 days')`,
+    `insert into ${table} values ('g', 'old', now() - interval '31 days'), ('g', 'new', now() - interval '29 days'),
+      ('other', 'of another program', now() - interval '31 days')`,
   )
   await commit((client) =>
     outbox.once(client, { offset: 1, timestamp: 2, headers: null } as GroupMessage, { group: 'g' }),
@@ -255,6 +244,7 @@ test('once forgets old messages', async () => {
   expect((await pool.query(`select message from ${table} order by 1`)).rows.map((row) => row.message)).toEqual([
     '1@2',
     'new',
+    'of another program',
   ])
 })
 

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chownSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { chownSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
@@ -21,13 +21,16 @@ export class PostgresServer {
     this.#port = port
   }
 
-  static async start(): Promise<PostgresServer> {
+  /** @param primary  makes the server a streaming standby of this one */
+  static async start(primary?: PostgresServer): Promise<PostgresServer> {
     const server = new PostgresServer(await freePort())
     const cwd = server.#folder
     if (USER) chownSync(cwd, USER.uid, USER.gid)
-    const initdb = join(dirname(realpathSync(pathOf('postgres')!)), 'initdb')
-    const args = ['-D', 'data', '-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--no-locale', '--no-sync']
-    await promisify(execFile)(initdb, args, { cwd, ...USER })
+    const [tool, ...args] = primary
+      ? ['pg_basebackup', '-d', primary.url, '-R', '-c', 'fast']
+      : ['initdb', '-U', 'postgres', '-A', 'trust', '-E', 'UTF8', '--no-locale']
+    const program = join(dirname(realpathSync(pathOf('postgres')!)), tool!)
+    await promisify(execFile)(program, ['-D', 'data', '--no-sync', ...args], { cwd, ...USER })
     await server.restart()
     return server
   }
@@ -44,7 +47,18 @@ export class PostgresServer {
   async restart(): Promise<void> {
     await end(this.#server, 'SIGQUIT')
     const args = ['-D', 'data', '-p', `${this.#port}`, '-h', '127.0.0.1', '-k', '']
-    this.#server = await this.#run('postgres', args, 'ready to accept connections')
+    this.#server = await this.#run('postgres', args, 'ready to accept')
+  }
+
+  /** Sends a signal to the server and to all its processes, such as SIGSTOP. */
+  signal(signal: NodeJS.Signals): void {
+    process.kill(this.pid, signal)
+    for (const child of readFileSync(`/proc/${this.pid}/task/${this.pid}/children`, 'utf8').match(/\d+/g) ?? [])
+      try {
+        process.kill(Number(child), signal)
+      } catch {
+        // It has ended meanwhile.
+      }
   }
 
   /** Starts PgBouncer in transaction mode. @returns its address */

@@ -27,8 +27,9 @@ const LOST_AFTER_MS = 2_500
  * silent network and forward them later, slow them down, cut connections, or lose the reply to a chosen request.
  */
 export class FaultProxy {
+  /** host:port for new connections. */
+  target: string
   readonly #server: Server
-  readonly #target: string
   readonly #processes: () => readonly number[]
   readonly #pairs = new Set<Pair>()
   readonly #passages = new Map<number | undefined, Passages>()
@@ -36,7 +37,7 @@ export class FaultProxy {
 
   private constructor(server: Server, target: string, processes: () => readonly number[]) {
     this.#server = server
-    this.#target = target
+    this.target = target
     this.#processes = processes
     server.on('connection', (client) => this.#serve(client))
   }
@@ -95,7 +96,7 @@ export class FaultProxy {
 
   #serve(client: Socket): void {
     const source = ownerOfPort(client.remotePort!, this.#processes())
-    const [host, port] = this.#target.split(':')
+    const [host, port] = this.target.split(':')
     const target = connectTcp({ host: host!, port: Number(port), noDelay: true })
     const pair: Pair = {
       source,

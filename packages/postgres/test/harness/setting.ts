@@ -19,7 +19,13 @@ export interface Setting {
   begin(): Promise<pg.Client>
   commit<T>(work: (client: pg.Client) => Promise<T>): Promise<T>
   relay(options?: RelayOptions, pool?: object): void
+  /** Runs a relay until no row waits. */
+  relayAll(options?: RelayOptions): Promise<void>
   drained(): Promise<void>
+  /** The quoted name of one of the outbox's tables. */
+  table(name: 'outbox' | 'sent' | 'handled'): string
+  /** Makes all rows older. */
+  pass(seconds: number): Promise<void>
   /** Waits for the outbox to be empty, and returns all that the broker has under `t/`. */
   messages(): Promise<Message[]>
   values(): Promise<unknown[]>
@@ -63,6 +69,7 @@ export function usePostgres(): (options?: OutboxOptions, flags?: Record<string, 
       return client
     }
     const drained = () => expect.poll(async () => (await outbox.status(pool)).waiting).toBe(0)
+    const table = (name: string) => `${pg.escapeIdentifier(schema)}.gomq_${name}`
     const messages = async () => {
       await drained()
       await mq.publish('t/end', '')
@@ -74,7 +81,17 @@ export function usePostgres(): (options?: OutboxOptions, flags?: Record<string, 
       return all
     }
     return {
-      ...{ server, broker, mq, pool, outbox, schema, poolOf, begin, drained, messages },
+      ...{ server, broker, mq, pool, outbox, schema, poolOf, begin, drained, messages, table },
+      async pass(seconds) {
+        const earlier = (...columns: string[]) => columns.map((each) => `${each} = ${each} - interval '${seconds} s'`)
+        await pool.query(`update ${table('outbox')} set ${earlier('created_at', 'committed_at')};
+          update ${table('sent')} set ${earlier('created_at', 'committed_at', 'sent_at', 'holds_until')}`)
+      },
+      async relayAll(how = {}) {
+        const relay = outbox.relay(pool, mq, { pollMs: 20, ...how })
+        await drained()
+        await relay.close()
+      },
       values: async () => (await messages()).map(({ value }) => value),
       async commit(work) {
         const client = await begin()

@@ -6,7 +6,7 @@ import pg from 'pg'
 import postgres from 'postgres'
 import { DataSource } from 'typeorm'
 import { expect, test } from 'vitest'
-import { usePostgres } from './harness/setting.js'
+import { usePostgres } from '../harness/setting.js'
 
 const setUp = usePostgres()
 

@@ -22,7 +22,7 @@ interface Library {
 }
 
 /** The longest time for which a transaction of this package may wait, in ms. */
-export const TRANSACTION_MS_MAX = 60_000
+const TRANSACTION_MS_MAX = 60_000
 
 const LIBRARIES: Record<string, Library> = {
   prisma: {
@@ -82,7 +82,7 @@ const LIBRARIES: Record<string, Library> = {
 
 /** Whether this is a `Pool` of `pg`. */
 export function isPgPool(db: Foreign): boolean {
-  return 'totalCount' in db
+  return 'totalCount' in Object(db)
 }
 
 /** Runs statements in a pool or in a transaction. */

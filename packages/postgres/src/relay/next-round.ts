@@ -1,8 +1,8 @@
 import { GomqError } from '@gomq/protocol'
-import { type Row, unpackEntry } from './entry.js'
+import { msOf, type Statement, sql } from '../database/statement.js'
+import { nameOfEntry, type Row, unpackEntry } from '../entry.js'
 import { type Block, blocksOf, flowsOf, isCancelling, jobOf } from './flow-rows.js'
-import { type Run, type Statement, sql } from './statement.js'
-import type { Tables } from './tables.js'
+import type { Store } from './store.js'
 
 /** The most rows of one read, and the bytes after which no further row is taken. */
 const ROWS_MAX = 1000
@@ -22,11 +22,11 @@ export interface Round {
 }
 
 /** Chooses the oldest rows, and never a part of a flow. There is no cursor, so a late commit is not missed. */
-export async function nextRound(run: Run, tables: Tables): Promise<Round> {
+export async function nextRound(store: Store): Promise<Round> {
   // Each read starts from the beginning. Two reads could see different parts of a transaction that commits in between.
   for (let scale = 1; ; scale *= 2) {
-    const { rows, hasMore } = await read(run, sql`${tables.outbox} where error is null`, scale)
-    const later = hasMore ? await laterParents(run, tables, rows) : []
+    const { rows, hasMore } = await readRows(store, sql`${store.tables.outbox} where error is null`, scale)
+    const later = hasMore ? await laterParents(store, rows) : []
     // Each round reads the later parents again, so it must be large enough to be worth that.
     if (later.length > rows.length && scale < SCALE_MAX) continue
     const blocks = blocksOf(rows, later)
@@ -52,7 +52,8 @@ function tooLong(rows: readonly Row[], later: readonly Row[]): Map<Row, GomqErro
 }
 
 /** The parents that the transactions of the jobs in `rows` have added after these rows, without their values. */
-async function laterParents(run: Run, { outbox }: Tables, rows: readonly Row[]): Promise<Row[]> {
+async function laterParents(store: Store, rows: readonly Row[]): Promise<Row[]> {
+  const { outbox } = store.tables
   const transactions = [...new Set(rows.filter(jobOf).map(({ transaction }) => transaction))]
   const parents: Row[] = []
   if (transactions.length === 0) return parents
@@ -61,8 +62,8 @@ async function laterParents(run: Run, { outbox }: Tables, rows: readonly Row[]):
   for (let hasMore = true; hasMore; ) {
     const rest = sql`${outbox} where error is null and seq > ${(parents.at(-1) ?? rows.at(-1)!).seq}::bigint`
     // Rows without a mark have no index. `offset 0` makes the planner use that of the marks, not that of the order.
-    const found = await read(
-      run,
+    const found = await readRows(
+      store,
       sql`(select *, xmin from ${rest} and cancels = any(${marks}::text[])
         union all select *, xmin from ${rest} and ${unmarked} <> '{}' and cancels is null
           and xmin::text = any(${unmarked}::text[]) and position('after'::bytea in entry) > 0
@@ -76,18 +77,28 @@ async function laterParents(run: Run, { outbox }: Tables, rows: readonly Row[]):
   return parents
 }
 
-async function read(run: Run, source: Statement, scale: number): Promise<{ rows: Row[]; hasMore: boolean }> {
+/** Reads the first rows of a table or query. @param scale  multiplies the limits of one read */
+export async function readRows(
+  { run, isUpgraded }: Store,
+  source: Statement,
+  scale: number,
+): Promise<{ rows: Row[]; hasMore: boolean }> {
   const [rowsMax, bytesMax] = [ROWS_MAX * scale, BYTES_MAX * scale]
-  const found = await run<Record<'id' | 'target' | 'age' | 'entry' | 'total' | 'writer', string>>(sql`
-    select seq::text as id, target, encode(entry, 'base64') as entry, total::text, writer,
-      extract(epoch from clock_timestamp() - created_at)::text as age
+  const newer = isUpgraded ? sql`committed_at, was_stored` : sql`null::timestamptz as committed_at, false as was_stored`
+  type Column = 'id' | 'target' | 'entry' | 'total' | 'writer' | 'created' | 'committed' | 'read' | 'stored'
+  const found = await run<Record<Column, string>>(sql`
+    select seq::text as id, target, encode(entry, 'base64') as entry, total::text, writer, was_stored::text as stored,
+      ${msOf(sql`created_at`)} as created, ${msOf(sql`coalesce(committed_at, created_at)`)} as committed,
+      (select ${msOf(sql`clock_timestamp()`)}) as read
     from (select *, sum(length(entry)) over (order by seq) as total
-      from (select seq, created_at, target, entry, coalesce(split_part(cancels, ' ', 2), 'x' || xmin::text) as writer
+      from (select seq, created_at, target, entry, ${newer}, coalesce(split_part(cancels, ' ', 2), 'x' || xmin::text) as writer
         from ${source} order by seq limit ${rowsMax}::int) oldest) summed
     where total - length(entry) < ${bytesMax}::int order by seq`)
-  const rows = found.map(({ id, target, age, entry, writer }): Row => {
-    const ageMs = Math.max(0, Math.floor(Number(age) * 1000))
-    return { seq: id, target, transaction: writer, ageMs, entry: tryUnpack(entry) }
+  const rows = found.map(({ id, target, writer, created, committed, read, stored, ...row }): Row => {
+    const entry = tryUnpack(row.entry)
+    const name = entry instanceof Error ? undefined : nameOfEntry(entry)
+    const times = { createdMs: Number(created), committedMs: Number(committed), readMs: Number(read) }
+    return { seq: id, target, transaction: writer, entry, name, wasStored: stored === 'true', ...times }
   })
   return { rows, hasMore: found.length === rowsMax || Number(found.at(-1)?.total) >= bytesMax }
 }
@@ -95,7 +106,7 @@ async function read(run: Run, source: Statement, scale: number): Promise<{ rows:
 function tryUnpack(base64: string): Row['entry'] {
   try {
     const entry = unpackEntry(base64)
-    if (['send', 'cancelJob', 'cancelDelayed'].includes(entry.kind)) return entry
+    if (['send', 'cancelJob', 'cancelNamed', 'cancelDelayed'].includes(entry.kind)) return entry
   } catch {
     // Reported below.
   }

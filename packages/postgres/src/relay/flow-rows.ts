@@ -1,5 +1,5 @@
 import { laneOf } from '@gomq/protocol/internal'
-import { handlesOf, type Row, type Sending } from './entry.js'
+import { handlesOf, type Row, type Sending } from '../entry.js'
 
 /**
  * Rows that the broker must get in one transaction, in their order. It can drop a repeated flow as a whole only then.
@@ -135,7 +135,8 @@ function withNamesakesAndChildren(target: Row, block: Block): Block {
   return taken.reverse()
 }
 
-function childrenOf(row: Row): readonly string[] {
+/** The ids of the jobs that the row's job waits for. */
+export function childrenOf(row: Row): readonly string[] {
   return (jobOf(row)?.options.after ?? []) as string[]
 }
 

@@ -39,3 +39,29 @@ export function textOf({ parts }: Statement): string {
 export function nameOf(...path: string[]): Name {
   return { quoted: path.map((each) => `"${each.replaceAll('"', '""')}"`).join('.') }
 }
+
+/** Text in SQL, for a statement that takes no parameters. */
+export function literalOf(text: string): Name {
+  let tag = '$gomq$'
+  while (`${text}$`.includes(tag)) tag = `$_${tag.slice(1)}`
+  return { quoted: `${tag}${text}${tag}` }
+}
+
+/** An expression for an array of these texts. */
+export function textsOf(texts: Iterable<string>): Statement {
+  return sql`${`{${[...texts].map((text) => `"${text.replace(/["\\]/g, '\\$&')}"`)}}`}::text[]`
+}
+
+/** An expression for a time as text, in ms since 1970. */
+export function msOf(time: Statement): Statement {
+  return sql`round(extract(epoch from ${time})::numeric * 1000, 3)::text`
+}
+
+/** The first values of an indexed column. It takes one step in the index for each value, not one for each row. */
+export async function distinct(run: Run, table: Name, column: Statement, countMax: number): Promise<string[]> {
+  const found = await run<{ value: string }>(sql`with recursive found (value) as (
+      select min(${column}) from ${table}
+      union all select (select min(${column}) from ${table} where ${column} > value) from found where value is not null
+    ) select value from found where value is not null limit ${countMax}::int`)
+  return found.map(({ value }) => value)
+}

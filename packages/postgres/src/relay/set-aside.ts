@@ -1,0 +1,92 @@
+import type { BrokerView } from '@gomq/client/internal'
+import { GomqError } from '@gomq/protocol'
+import { shown } from '@gomq/protocol/internal'
+import { distinct, sql, textsOf } from '../database/statement.js'
+import type { Row } from '../entry.js'
+import type { Block } from './flow-rows.js'
+import type { Store } from './store.js'
+
+/** A row that the broker has refused. It stays in the table, with its error. */
+export interface RefusedMessage {
+  /** The row's column `seq`. */
+  readonly seq: string
+  /** The topic. For a job of a queue, and for the cancellation of a job, it is the group. */
+  readonly target: string
+  readonly error: Error & { readonly code: string }
+}
+
+/** The refusal of a topic. Its rows go on by themselves when the relay's user gets the right. */
+export class DeniedTopic extends GomqError {
+  readonly topic: string
+
+  constructor(topic: string) {
+    super(
+      'NOT_AUTHORIZED',
+      `the user of the relay may not publish to ${shown(topic)}; the rows go on when it has the right`,
+    )
+    this.topic = topic
+  }
+}
+
+/** The most topics about which one round asks for rows outside of it, and the most rows that it lets go on. */
+const TOPICS_MAX = 1000
+const ROWS_MAX = 5000
+
+/** The topic to which the relay must be allowed to publish for this row; undefined if there is none. */
+export function topicOf({ entry, target }: Row): string | undefined {
+  return entry instanceof Error || entry.kind === 'cancelJob' || entry.kind === 'cancelNamed' ? undefined : target
+}
+
+/** The results of {@link topicOf}. */
+export function topicsOf(blocks: readonly Block[]): string[] {
+  return blocks.flat().flatMap((row) => topicOf(row) ?? [])
+}
+
+/** Gives the rows their errors, so that later rows pass them. */
+export async function setAside(
+  { run, tables, isUpgraded }: Store,
+  errors: ReadonlyMap<Row, GomqError>,
+): Promise<RefusedMessage[]> {
+  const facts = [...errors].map(([{ seq }, error]) => ({
+    id: seq,
+    // PostgreSQL takes neither NUL nor half of a surrogate pair.
+    reason: Buffer.from(`${error.code}: ${error.message}`.replaceAll('\0', '')).toString(),
+    topic: error instanceof DeniedTopic ? error.topic : undefined,
+  }))
+  if (facts.length > 0)
+    await run(sql`update ${tables.outbox} set error = reason ${isUpgraded ? sql`, denied_topic = topic` : sql``}
+      from json_to_recordset(${JSON.stringify(facts)}::json) fact (id bigint, reason text, topic text) where seq = id`)
+  return [...errors].map(([{ seq, target }, error]) => ({ seq, target, error }))
+}
+
+/** The topics for whose right rows were set aside. */
+export async function deniedTopics({ run, tables, isUpgraded }: Store): Promise<string[]> {
+  return isUpgraded ? distinct(run, tables.outbox, sql`denied_topic`, TOPICS_MAX) : []
+}
+
+/** Lets some of the rows that wait for the right to these topics go on. @returns whether there were any */
+export async function returnAllowed({ run, tables }: Store, topics: readonly string[]): Promise<boolean> {
+  if (topics.length === 0) return false
+  const changed = await run(sql`update ${tables.outbox} set error = null, denied_topic = null where seq = any(array(
+    select seq from ${tables.outbox} where denied_topic = any(${textsOf(topics)}) limit ${ROWS_MAX}::int)) returning target`)
+  return changed.length > 0
+}
+
+/**
+ * A refusal of all waiting rows is about the broker, so none of them is set aside.
+ * @returns the refusal in that case
+ */
+export async function checkSomeAllowed(
+  { run, tables }: Store,
+  blocks: readonly Block[],
+  view: BrokerView | undefined,
+  look: (topics: string[]) => Promise<BrokerView | undefined>,
+): Promise<GomqError | undefined> {
+  const rows = blocks.flat()
+  if (rows.length === 0 || !rows.every((row) => view?.denied.has(topicOf(row) ?? ''))) return undefined
+  const found = await run<{ target: string }>(sql`select distinct target from ${tables.outbox}
+    where error is null and (cancels is null or cancels like '% %') limit ${TOPICS_MAX + 1}::int`)
+  const topics = found.map(({ target }) => target)
+  const isAll = topics.length <= TOPICS_MAX && (await look(topics))?.denied.size === topics.length
+  return isAll ? new DeniedTopic(rows[0]!.target) : undefined
+}

@@ -1,0 +1,134 @@
+import type { GomqClient, Job, JobStatus, JobWaitOptions } from '@gomq/client'
+import { fenceOf } from '@gomq/client/internal'
+import { GomqError } from '@gomq/protocol'
+import { type Run, sql } from './database/statement.js'
+import type { Tables } from './database/tables.js'
+import { endsWithin, pause } from './database/waiting.js'
+import { type Entry, handlesOf, type JobCancellation, unpackEntry } from './entry.js'
+
+/** A job of the outbox as it is now. */
+export interface OutboxJobStatus<Progress = unknown> extends Omit<JobStatus<Progress>, 'state' | 'topic' | 'offset'> {
+  /** As at the broker. Before that it is `unsent`, `refused` if its row is set aside, or `cancelled`. */
+  readonly state: JobStatus['state'] | 'unsent' | 'refused'
+}
+
+/** How often a wait looks whether the relay has sent the job: at first, and at least, in ms. */
+const POLL_MS_MIN = 10
+const POLL_MS_MAX = 500
+
+/** A job that may be in the outbox or at the broker. Created by `outbox.job`. Each call looks anew. */
+export class TrackedJob<Result = unknown, Progress = unknown> {
+  readonly #run: Run
+  readonly #tables: Tables
+  readonly #mq: GomqClient
+  readonly #address: JobCancellation
+
+  /** @internal */
+  constructor(run: Run, tables: Tables, mq: GomqClient, address: JobCancellation) {
+    this.#run = run
+    this.#tables = tables
+    this.#mq = mq
+    this.#address = address
+  }
+
+  /**
+   * The job's state. It needs the broker only if the relay has sent the job.
+   *
+   * @throws GomqError NO_SUCH_JOB  no committed transaction has added the job, or the broker no longer keeps it
+   */
+  async status(): Promise<OutboxJobStatus<Progress>> {
+    const { status, answer } = await this.#ask(this.#address, (job) => job.status())
+    return status ?? answer!
+  }
+
+  /**
+   * Waits until the job has ended, as `job.result` does. The wait goes on while the job is unsent or refused.
+   *
+   * @throws GomqError JOB_DEAD, JOB_CANCELLED, NO_SUCH_JOB, TIMEOUT, ABORTED
+   */
+  async result({ timeoutMs, signal }: JobWaitOptions = {}): Promise<Result> {
+    const endMs = performance.now() + (timeoutMs ?? Number.POSITIVE_INFINITY)
+    const leftMs = () => Math.max(0, Math.ceil(endMs - performance.now()))
+    const wait = (job: Job<Result, Progress>) =>
+      job.result({ signal, timeoutMs: timeoutMs === undefined ? undefined : leftMs() })
+    for (let [address, pollMs] = [this.#address, POLL_MS_MIN]; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
+      const asking = this.#ask(address, wait)
+      // The database may hang too.
+      let hasEnded = false
+      while (!hasEnded && leftMs() > 0 && !signal?.aborted)
+        hasEnded = await endsWithin(asking, Math.min(leftMs(), 2 ** 31 - 1), signal)
+      if (!hasEnded) {
+        asking.catch(() => {})
+        if (signal?.aborted)
+          throw new GomqError('ABORTED', 'the wait for the job was aborted', { cause: signal.reason })
+        throw new GomqError('TIMEOUT', `job.result saw no end of the job within ${timeoutMs} ms; the job goes on`)
+      }
+      const { status, answer } = await asking
+      if (status === undefined) return answer as Result
+      if (status.state === 'cancelled') throw new GomqError('JOB_CANCELLED', `job ${status.id} was cancelled`)
+      // A later job may get the same name.
+      address = { kind: 'cancelJob', group: address.group, id: status.id }
+      await pause(Math.min(pollMs, leftMs()), signal)
+    }
+  }
+
+  /** Gives the status of a job that the broker does not have yet, and else the broker's answer. */
+  async #ask<T>(
+    address: JobCancellation,
+    ask: (job: Job<Result, Progress>) => Promise<T>,
+  ): Promise<{ status?: OutboxJobStatus<Progress>; answer?: T }> {
+    const row = await this.#find(address)
+    const waiting = (state: OutboxJobStatus['state']) => {
+      const [, code = null, error = null] = /^(\w+): (.*)$/s.exec(state === 'refused' ? row!.error! : '') ?? []
+      return { status: { id: row!.id, state, attempt: 0, progress: undefined, error, code, at: null } }
+    }
+    if (row?.entry != null) {
+      const entry = unpackEntry(row.entry) as Entry & { readonly isCancelled?: boolean }
+      return waiting(
+        entry.isCancelled || row.cancelled === 'true' ? 'cancelled' : row.error === null ? 'unsent' : 'refused',
+      )
+    }
+    const group = this.#mq.group(address.group)
+    try {
+      const job =
+        address.kind === 'cancelNamed' ? await group.find(address.unique) : group.job(row?.earlier || address.id)
+      return { answer: await ask(job as Job<Result, Progress>) }
+    } catch (error) {
+      if ((error as GomqError).code !== 'NO_SUCH_JOB') throw error
+      // The broker may be restored, also during a wait. Then the relay sends the job again.
+      const now = await this.#find(address)
+      const lost = now?.run == null ? [] : ((await fenceOf(this.#mq, '').look())?.lostOf(now.run) ?? [])
+      const isLost = lost.some(([from, to]) => from <= Number(now!.position) && Number(now!.position) < to)
+      if (row !== undefined && now !== undefined && (now.entry !== null || (isLost && now.earlier === null)))
+        return waiting('unsent')
+      throw error
+    }
+  }
+
+  /** The newest row of the job. Only a row that is still in the outbox has `entry`. */
+  async #find(address: JobCancellation) {
+    const { outbox, sent, isUpgraded } = this.#tables
+    const handle = handlesOf(address)[0]!
+    const where = address.kind === 'cancelNamed' ? sql`name = ${`unique:${handle}`}` : sql`job_id = ${handle}`
+    type Found = { readonly id: string } & Record<
+      'entry' | 'error' | 'cancelled' | 'earlier' | 'run' | 'position',
+      string | null
+    >
+    try {
+      const [row] = await this.#run<Found>(sql`select id, entry, error, cancelled, earlier, run, position from (
+          (select seq, job_id as id, encode(entry, 'base64') as entry, error,
+              exists (select from ${outbox} where seq > own.seq and cancels in (own.job_id, replace(own.name, 'unique:', '')))::text
+              as cancelled, null as earlier, null as run, null as position
+            from ${outbox} own where ${where} order by seq desc limit 1)
+          union all (select seq, job_id, null, null, null, duplicate_of, log_run, log_offset::text
+            from ${sent} where ${where} order by seq desc limit 1)
+        ) found order by seq desc limit 1`)
+      return row
+    } catch (cause) {
+      const [tables] = await this.#run<{ upgraded: string }>(sql`select ${isUpgraded} as upgraded`).catch(() => [])
+      if (tables?.upgraded !== 'false') throw cause
+      const message = 'outbox.job needs the tables of release 0.5.0; run outbox.migrate or outbox.sql as their owner'
+      throw new GomqError('UNSUPPORTED_FEATURE', message, { cause })
+    }
+  }
+}

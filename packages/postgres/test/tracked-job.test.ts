@@ -1,0 +1,60 @@
+import { expect, test } from 'vitest'
+import { usePostgres } from './harness/setting.js'
+
+const setUp = usePostgres()
+
+test('a job can be read and awaited by its id and its name from its commit on', async () => {
+  const { outbox, pool, mq, commit, relay } = await setUp()
+  const imports = mq.queue<number, number>('imports')
+  const named = outbox.job(pool, mq, { queue: 'imports', unique: 'n' })
+  await expect(named.status()).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
+  const added = await commit((client) => outbox.add(client, imports, 21, { unique: 'n' }))
+  const jobs = [named, outbox.job(pool, mq, added), outbox.job(pool, mq, { queue: 'imports', id: added.id })]
+  for (const job of jobs) expect(await job.status()).toMatchObject({ id: added.id, state: 'unsent' })
+  await expect(named.result({ timeoutMs: 30 })).rejects.toMatchObject({ code: 'TIMEOUT' })
+  await expect(named.result({ signal: AbortSignal.timeout(30) })).rejects.toMatchObject({ code: 'ABORTED' })
+  const results = Promise.all(jobs.map((job) => job.result()))
+  relay()
+  imports.work(({ value }) => value * 2)
+  expect(await results).toEqual([42, 42, 42])
+  expect(await named.status()).toMatchObject({ id: added.id, state: 'done', attempt: 1 })
+})
+
+test('a job is cancelled by its name before and after it is sent, and a later job with the name is not', async () => {
+  const { outbox, pool, mq, commit, relayAll } = await setUp()
+  const name = { queue: 'imports', unique: 'n' }
+  const add = () => commit((client) => outbox.add(client, { queue: 'imports' }, '', { unique: 'n' }))
+  const stateOf = async (job: { group: string; id: string }) => (await outbox.job(pool, mq, job).status()).state
+  const unsent = await add()
+  await commit((client) => outbox.cancel(client, name))
+  await expect(outbox.job(pool, mq, name).result()).rejects.toMatchObject({ code: 'JOB_CANCELLED' })
+  const sent = await add()
+  expect([await stateOf(unsent), await stateOf(sent)]).toEqual(['cancelled', 'unsent'])
+  await relayAll()
+  expect([await stateOf(unsent), await stateOf(sent)]).toEqual(['cancelled', 'queued'])
+  await commit((client) => outbox.cancel(client, name))
+  await relayAll()
+  expect(await stateOf(sent)).toBe('cancelled')
+})
+
+test('the id of a duplicate stands for the earlier job, also in after and cancel', async () => {
+  const { outbox, pool, mq, commit, relayAll } = await setUp()
+  const first = await mq.group('g').add('t/a', '', { unique: 'n' })
+  const repeated = await commit((client) => outbox.add(client, 'g', 't/a', '', { unique: 'n' }))
+  await relayAll()
+  const parent = await commit((client) => outbox.add(client, 'g', 't/a', '', { after: [repeated.id] }))
+  await relayAll()
+  expect(await outbox.job(pool, mq, repeated).status()).toMatchObject({ id: first.id, state: 'queued' })
+  expect(await outbox.job(pool, mq, parent).status()).toMatchObject({ state: 'blocked' })
+  await commit((client) => outbox.cancel(client, repeated))
+  await relayAll()
+  expect(await first.status()).toMatchObject({ state: 'cancelled' })
+})
+
+test.each([{ queue: 'q' }, { queue: 'q', id: 'order-7' }, { group: 'g', unique: '' }, null])(
+  '%j names no job',
+  async (which) => {
+    const { outbox, pool, mq } = await setUp()
+    expect(() => outbox.job(pool, mq, which as never)).toThrow('{ queue, unique }')
+  },
+)
