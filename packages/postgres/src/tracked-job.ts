@@ -99,7 +99,11 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
       const now = await this.#find(address)
       const lost = now?.run == null ? [] : ((await fenceOf(this.#mq, '').look())?.lostOf(now.run) ?? [])
       const isLost = lost.some(([from, to]) => from <= Number(now!.position) && Number(now!.position) < to)
-      if (row !== undefined && now !== undefined && (now.entry !== null || (isLost && now.earlier === null)))
+      if (
+        row !== undefined &&
+        now !== undefined &&
+        (now.position !== row.position || now.entry !== null || (isLost && now.earlier === null))
+      )
         return waiting('unsent')
       throw error
     }

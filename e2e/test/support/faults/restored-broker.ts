@@ -8,7 +8,7 @@ export function archiveArgs(folder: string): string[] {
   return ['--archive', folder, '--archive-interval-ms', '20']
 }
 
-/** Waits until the archive has all that was acknowledged. @returns the id of the log, and a time that the archive has */
+/** Waits until the archive has all that was acknowledged. @returns the id of the log, and a time in it */
 export async function archivedMoment(broker: BrokerProcess): Promise<{ logId: string; to: string }> {
   const status = async () => JSON.parse((await gomqctl(broker, ['archive', '--json'])).stdout || '{}')
   const nowMs = Date.now() + 1
@@ -16,7 +16,7 @@ export async function archivedMoment(broker: BrokerProcess): Promise<{ logId: st
   return { logId: (await status()).logId, to: new Date(nowMs).toISOString() }
 }
 
-/** Replaces the data of a stopped broker by its archive at an earlier moment, as if the later uploads had not arrived. */
+/** Replaces the data of a stopped broker by its archive at an earlier moment, as if later uploads were lost. */
 export async function restoreTo(
   broker: BrokerProcess,
   archive: string,
