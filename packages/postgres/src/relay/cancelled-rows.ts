@@ -42,8 +42,10 @@ export async function cancelSetAside(store: Store, cancellations: readonly Row[]
   const names = textsOf(handles.flatMap((handle) => [`id:${handle}`, `unique:${handle}`]))
   // Rows of release 0.4.0 have neither of the two columns.
   const likely = sql`and (job_id = any(${textsOf(handles)}) or name = any(${names}) or cancels is null)`
+  // The rows before a cancellation are sent or set aside, so this range leaves the backlog out.
+  const before = sql`seq < (select max(seq) from unnest(${`{${cancellations.map(({ seq }) => seq)}}`}::bigint[]) seq)`
   for (let [after, hasMore] = ['0', true]; hasMore; ) {
-    const source = sql`${tables.outbox} where error is not null and seq > ${after}::bigint ${isUpgraded ? likely : sql``}`
+    const source = sql`${tables.outbox} where error is not null and seq > ${after}::bigint and ${before} ${isUpgraded ? likely : sql``}`
     const found = await readRows(store, source, 8)
     const cancelled = (await markCancelled(store, [found.rows])).flat().filter(({ isCancelled }) => isCancelled)
     for (const row of cancelled) {
