@@ -548,6 +548,9 @@ export const JOB_WAITERS_MAX = 200_000
 /** Milliseconds between two looks at a job that a caller watches, or whose next step had to wait. */
 export const JOB_LOOK_MS = 100
 
+/** Most jobs that one step of a retry, run or removal of many changes. A larger step would delay other clients. */
+export const JOBS_CHANGED_AT_ONCE = 1_000
+
 /** Bytes of results from which they are appended at once. So they fit into one atomic unit with other batches. */
 export const NOTED_RESULTS_BYTES_MAX: number = 1024 * 1024
 

@@ -1,13 +1,15 @@
 import type { GomqClient } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
 import { BLOCKED_DUE_MS, type DelayedInfo } from '@gomq/protocol/api/internal'
 import type { Command } from 'commander'
 import { withBroker } from '../connecting/connection.js'
 import { globalsOf } from '../connecting/globals.js'
 import { timeText } from '../output/format.js'
-import { type Columns, printPages } from '../output/lists.js'
+import { type Columns, JOB_ID_COLUMN, printPages } from '../output/lists.js'
 import { Notes } from '../output/notes.js'
 import { addCommand } from '../program/command.js'
-import { parseEach, parseOffset, parseTopicName } from '../program/options.js'
+import { parseOffsetOrJob } from '../program/job-ids.js'
+import { parseEach, parseTopicName } from '../program/options.js'
 
 /** Number of messages requested for each page. */
 const PAGE_MESSAGES = 1000
@@ -15,6 +17,7 @@ const PAGE_MESSAGES = 1000
 const COLUMNS: Columns<DelayedInfo> = [
   ['OFFSET', ({ offset }) => offset],
   ['DELIVERED', ({ deliverAt }) => (deliverAt === BLOCKED_DUE_MS ? 'waits for jobs' : timeText(deliverAt))],
+  JOB_ID_COLUMN,
 ]
 
 /** Adds `delayed`. Its commands use the client, because the native port of 0.3.0 serves them, too. */
@@ -43,7 +46,11 @@ export function addDelayed(program: Command): void {
     ['deliver', 'deliverNow', 'delivered', 'deliver messages now'],
   ] as const)
     add(verb, description)
-      .argument('<offsets...>', 'offsets of the messages, as pub and list print them', parseEach(parseOffset))
+      .argument(
+        '<offsets...>',
+        'offsets of the messages or ids of jobs, as pub and list print them',
+        parseEach(parseOffsetOrJob),
+      )
       .action(async (topic: string, offsets: readonly number[]) => {
         const globals = globalsOf(program)
         const notes = new Notes(process.stderr, globals.quiet)
@@ -54,7 +61,19 @@ export function addDelayed(program: Command): void {
       })
 }
 
+/** Only the admin API knows the ids of jobs. An older broker lacks it, and a broker may keep it closed. */
 async function* pagesOf(mq: GomqClient, topic: string): AsyncGenerator<readonly DelayedInfo[]> {
+  const messages = admin(mq).delayed.list(topic)
+  let next = await messages.next().catch(() => undefined)
+  if (next === undefined) return yield* pagesWithoutIds(mq, topic)
+  while (!next.done) {
+    const page: DelayedInfo[] = []
+    for (; !next.done && page.length < PAGE_MESSAGES; next = await messages.next()) page.push(next.value)
+    yield page
+  }
+}
+
+async function* pagesWithoutIds(mq: GomqClient, topic: string): AsyncGenerator<readonly DelayedInfo[]> {
   for (let after: number | undefined; ; ) {
     const page = await mq.delayed(topic).list({ limit: PAGE_MESSAGES, ...(after !== undefined && { after }) })
     yield page.map(({ offset, deliverAt }) => ({ offset, deliverAt: deliverAt.getTime() }))

@@ -1,12 +1,13 @@
 import { GomqError } from '@gomq/protocol'
 import type { ScrubStatus } from '@gomq/protocol/api/internal'
-import { groupOfQueue } from '@gomq/protocol/internal'
+import { groupOfQueue, JOB_ID_PATTERN } from '@gomq/protocol/internal'
 import { sleep } from '@gomq/protocol/node/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'
 import { usageError } from '../output/exit.js'
 import { addAdminCommand } from '../program/command.js'
-import { type GlobalOptions, parseEach, parseFilter, parseOffset, parseQueueName } from '../program/options.js'
+import { parseOffsetOrJob, withOffsets } from '../program/job-ids.js'
+import { type GlobalOptions, parseEach, parseFilter, parseQueueName } from '../program/options.js'
 
 /** Milliseconds between two questions while `--wait` waits. */
 const LOOK_MS = 250
@@ -23,20 +24,24 @@ Examples:
   gomqctl topics erase 'orders/#' --key customer-7
   gomqctl topics erase orders/eu 812 815                       two messages, by offset
   gomqctl topics erase --queue emails --key customer-7         jobs, with their results
+  gomqctl topics erase --queue emails 5f0c9e2b7a41d38c6e90b1a4  one job, by its id
 
 No reader gets the messages from then on. They leave the files of all brokers within a day, or at
 once with 'gomqctl cluster scrub --wait'. Backups keep them.
 `,
     action: async (
-      { call, report },
+      { call, report, globals },
       topics: string | undefined,
       given: number[] | undefined,
       { queue, key, dryRun }: { queue?: string; key?: string; dryRun?: boolean },
     ) => {
-      if ((topics === undefined) === (queue === undefined))
+      // With a queue there is no filter, so the first argument names a job.
+      const isOfJob = queue !== undefined && topics !== undefined && JOB_ID_PATTERN.test(topics)
+      if (!isOfJob && (topics === undefined) === (queue === undefined))
         throw usageError('name either a filter, or a queue with --queue')
-      const filter = topics ?? groupOfQueue(queue!)
-      const offsets = given?.length ? given : undefined
+      const filter = queue === undefined ? topics! : groupOfQueue(queue)
+      const first = isOfJob ? [(await withOffsets(parseOffsetOrJob(topics), () => globals)) as number] : []
+      const offsets = isOfJob || given?.length ? [...first, ...(given ?? [])] : undefined
       if ((offsets === undefined) === (key === undefined))
         throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by --key')
       const answer = await call({ filter, offsets, key, dryRun })
@@ -48,7 +53,7 @@ once with 'gomqctl cluster scrub --wait'. Backups keep them.
     },
   })
     .argument('[filter]', 'the topics of the messages', parseFilter)
-    .argument('[offsets...]', 'the offsets of the messages', parseEach(parseOffset))
+    .argument('[offsets...]', 'the offsets of the messages, or the ids of jobs', parseEach(parseOffsetOrJob))
     .option('--queue <name>', 'in place of a filter: the jobs of this queue', parseQueueName)
     .option('--key <key>', 'erase all messages with this key; bytes in base64')
     .option('--dry-run', 'count the messages, and change nothing')

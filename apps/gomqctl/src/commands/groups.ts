@@ -14,7 +14,8 @@ import { print } from '../output/output.js'
 import { messagesText } from '../output/units.js'
 import { noteWildcards } from '../output/wildcards.js'
 import { type AdminCommand, type AdminRun, addAdminCommand, addListedNoun } from '../program/command.js'
-import { FROM_HELP, parseEach, parseFilter, parseFrom, parseGroupName, parseOffset } from '../program/options.js'
+import { FROM_OR_JOB_HELP, parseFromOrJob, parseOffsetOrJob } from '../program/job-ids.js'
+import { parseEach, parseFilter, parseGroupName } from '../program/options.js'
 import { addSettingOptions, groupWords, settingsIn } from './group-settings.js'
 import { addTenants } from './group-tenants.js'
 import { behindCell, groupText } from './group-text.js'
@@ -134,7 +135,7 @@ and names other settings changes the group again.
     },
   })
     .argument('[filters...]', 'topic filters: the messages that the group shares', parseEach(parseFilter))
-    .option('-f, --from <start>', "where a new group begins, as for 'seek' (default: new)", parseFrom)
+    .option('-f, --from <start>', "where a new group begins, as for 'seek' (default: new)", parseFromOrJob)
   addSettingOptions(set)
 }
 
@@ -180,7 +181,7 @@ consumers for messages that they still hold are ignored.
       await report(`${goes} on at offset ${answer.position}, with ${count} to hand out`, answer)
     },
   })
-    .argument('<start>', FROM_HELP, parseFrom)
+    .argument('<start>', FROM_OR_JOB_HELP, parseFromOrJob)
     .option('--dry-run', 'say how many messages that would be, and change nothing')
   addVerb(groups, 'purge', {
     topicOption: 'refused',
@@ -321,7 +322,11 @@ function addMessageVerb<Name extends OperationName>(groups: Command, verb: strin
       return about.action(run, selection as never)
     },
   })
-    .argument('[offsets...]', 'offsets of messages, as the commands show and dead print them', parseEach(parseOffset))
+    .argument(
+      '[offsets...]',
+      'offsets of messages or ids of jobs, as show and dead print them',
+      parseEach(parseOffsetOrJob),
+    )
     .option('--dry-run', 'say how many there are, and change nothing')
 }
 

@@ -6,6 +6,9 @@ import { print } from '../output/output.js'
 import { addAdminCommand } from '../program/command.js'
 import { addQueryOptions, forJob, JOB_HELP, type QueryOptions, queryOf } from './job-choice.js'
 
+/** A change of a million jobs may take longer than the usual limit of a request. */
+const TIMEOUT_MS = 600_000
+
 const CHANGES = [
   {
     verb: 'retry',
@@ -53,14 +56,17 @@ ${examples.map((words) => `  gomqctl jobs ${verb} --queue emails ${words}`).join
 
 Name jobs, or select them with the options. 'gomqctl jobs list' has the same options.
 `,
-      action: async ({ call, notes, globals }, named: string[], options: QueryOptions & DryRunInput) => {
+      action: async ({ notes, globals }, named: string[], options: QueryOptions & DryRunInput) => {
         const { state, kind, tenant, error, dryRun } = options
         const isSelected = (state ?? kind ?? tenant ?? error) !== undefined
         if (named.length > 0 ? isSelected : verb === 'remove' ? state === undefined : !isSelected)
           throw usageError('name either jobs, or the states of the jobs with --state')
         if (named.length > 0 && dryRun) throw usageError('--dry-run counts jobs that options select; name no job')
         for (const job of named) await forJob(job, options, (choice) => ask(globals, one, choice))
-        const answer = named.length > 0 ? { [field]: named.length } : await call({ ...queryOf(options), dryRun })
+        const answer =
+          named.length > 0
+            ? { [field]: named.length }
+            : await ask(globals, all, { ...queryOf(options), dryRun }, TIMEOUT_MS)
         const count = (answer as Record<typeof field, number>)[field]
         const [noun, is] = count === 1 ? ['job', 'is'] : ['jobs', 'are']
         notes.report(

@@ -1,4 +1,5 @@
 import type { Message } from '@gomq/client'
+import { JOB_HEADER, JOB_ID_PATTERN } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { withBroker } from '../connecting/connection.js'
 import { withoutSession } from '../connecting/connection-options.js'
@@ -37,7 +38,7 @@ Examples:
   gomqctl -t 'orders/+' list --json | jq .value
   gomqctl -t A list | cut -f 5                            offset, time, topic, key, value
 
-A terminal gets a table, a pipe gets tab-separated fields.
+A terminal gets a table, a pipe gets tab-separated fields. The id of a job follows its value.
 `,
   })
     .addArgument(filtersArgument())
@@ -66,7 +67,7 @@ async function printLines(messages: AsyncIterable<Message>, output: Output, isJs
     count++
     const line = isJson
       ? formatMessage(message, 'json')
-      : Buffer.from(`${toRow(message, Number.POSITIVE_INFINITY).join('\t')}\n`)
+      : Buffer.from(`${rowOf(message, Number.POSITIVE_INFINITY).join('\t')}\n`)
     const room = output.write(line)
     if (room !== undefined) await room
   }
@@ -80,23 +81,23 @@ export async function printTables(messages: AsyncIterable<Message>, output: Outp
   let count = 0
   let rows: string[][] = []
   const printTable = async () => {
-    await output.write(
-      Buffer.from(
-        `${tableOf(
-          HEAD,
-          rows.map((row) => row.map(orDash)),
-        )}\n`,
-      ),
-    )
+    const head = rows.some((row) => row.length > HEAD.length) ? [...HEAD, 'JOB'] : HEAD
+    const cells = rows.map((row) => head.map((_, i) => orDash(row[i] ?? '')))
+    await output.write(Buffer.from(`${tableOf(head, cells)}\n`))
     rows = []
   }
   try {
     for await (const message of messages) {
       count++
-      if (rows.push(toRow(message, width)) === TABLE_ROWS_MAX) await printTable()
+      if (rows.push(rowOf(message, width)) === TABLE_ROWS_MAX) await printTable()
     }
   } finally {
     if (rows.length > 0) await printTable()
   }
   return count
+}
+
+function rowOf(message: Message, valueWidth: number): string[] {
+  const id = message.headers?.[JOB_HEADER]
+  return [...toRow(message, valueWidth), ...(typeof id === 'string' && JOB_ID_PATTERN.test(id) ? [id] : [])]
 }

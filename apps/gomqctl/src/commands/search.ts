@@ -6,7 +6,8 @@ import { timeText } from '../output/format.js'
 import { type Columns, printPages, timeCell } from '../output/lists.js'
 import { noteWildcards } from '../output/wildcards.js'
 import { type AdminRun, addAdminCommand } from '../program/command.js'
-import { parseCount, parseDurationMs, parseOffset } from '../program/options.js'
+import { parseOffsetOrJob } from '../program/job-ids.js'
+import { parseCount, parseDurationMs } from '../program/options.js'
 
 /** Most messages that one request asks the broker to find. */
 const PAGE_MESSAGES = 100
@@ -63,8 +64,8 @@ got. 'gomqctl why' tells what has happened to a message.
     .argument('[text]', 'text in the value, the key or a header, in any case; or the id or unique name of a job')
     .option('-k, --key <key>', 'only messages with this key')
     .option('-H, --header <name[=value]>', 'only messages with this header')
-    .option('--offset <offset>', 'the message with this offset', parseOffset)
-    .option('--before <offset>', 'only messages below this offset', parseOffset)
+    .option('--offset <offset>', 'the message with this offset, or the job with this id', parseOffsetOrJob)
+    .option('--before <offset>', 'only messages below this offset, or before this job', parseOffsetOrJob)
     .option('-n, --count <n>', 'end after this many messages (default: 100)', parseCount)
     .option('-W, --timeout <time>', 'end after this time: 500ms, 10s, 2m (default: 30s)', parseDurationMs)
 }

@@ -10,15 +10,8 @@ import { Notes } from '../output/notes.js'
 import { Output } from '../output/output.js'
 import { noteWildcards } from '../output/wildcards.js'
 import { addCommand } from '../program/command.js'
-import {
-  FROM_HELP,
-  type GlobalOptions,
-  parseCount,
-  parseDurationMs,
-  parseFrom,
-  parseGroupName,
-  withoutScheme,
-} from '../program/options.js'
+import { FROM_OR_JOB_HELP, parseFromOrJob } from '../program/job-ids.js'
+import { type GlobalOptions, parseCount, parseDurationMs, parseGroupName, withoutScheme } from '../program/options.js'
 import { filtersArgument, globalsWithFilters } from './topic-arguments.js'
 
 /** Options of `sub`. */
@@ -63,7 +56,7 @@ message of a durable subscription or of a group after it has printed it.
 `,
   })
     .addArgument(filtersArgument())
-    .option('-f, --from <start>', FROM_HELP, parseFrom, 'new')
+    .option('-f, --from <start>', FROM_OR_JOB_HELP, parseFromOrJob, 'new')
     .option('-n, --count <n>', 'end after this many messages', parseCount)
     .option('-W, --timeout <time>', 'end after this time: 500ms, 10s, 2m', parseDurationMs)
     .option('--exit-at-end', 'end when all messages that are stored now are printed')

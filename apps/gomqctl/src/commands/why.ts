@@ -8,7 +8,8 @@ import { printable, shellWord, timeText } from '../output/format.js'
 import { print } from '../output/output.js'
 import { roundDurationText } from '../output/units.js'
 import { addAdminCommand } from '../program/command.js'
-import { parseOffset, parseTopicName } from '../program/options.js'
+import { parseOffsetOrJob } from '../program/job-ids.js'
+import { parseTopicName } from '../program/options.js'
 import { jobLines } from './job-text.js'
 
 /** Adds `why`. */
@@ -36,7 +37,11 @@ Examples:
     },
   })
     .argument('<topic>', 'the topic, no wildcards; or the id of a job', parseTopicName)
-    .argument('[offset]', 'its offset, as publishing, list and groups dead print it', parseOffset)
+    .argument(
+      '[offset]',
+      'its offset, as publishing, list and groups dead print it; or the id of a job',
+      parseOffsetOrJob,
+    )
     .hook('preAction', (why) => {
       if (why.args.length === 1 && !JOB_ID_PATTERN.test(why.args[0]!))
         why.error("error: missing required argument 'offset'")

@@ -6,15 +6,8 @@ import { Exit, usageError } from '../output/exit.js'
 import { printable } from '../output/format.js'
 import { Notes } from '../output/notes.js'
 import { addCommand } from '../program/command.js'
-import {
-  FROM_HELP,
-  type GlobalOptions,
-  parseCount,
-  parseDurationMs,
-  parseFrom,
-  parseGroupName,
-  parseQueueName,
-} from '../program/options.js'
+import { FROM_OR_JOB_HELP, parseFromOrJob } from '../program/job-ids.js'
+import { type GlobalOptions, parseCount, parseDurationMs, parseGroupName, parseQueueName } from '../program/options.js'
 import { checkKeepsTopics } from '../work/kept-topics.js'
 import { checkProgram } from '../work/program-file.js'
 import { ProgramHandler, type ProgramOptions } from '../work/program-handler.js'
@@ -56,7 +49,7 @@ messages and lets the programs finish. It passes Ctrl-C on to them. A second sig
     .addOption(new Option('--queue <name>', 'the queue').argParser(parseQueueName).conflicts(['group', 'from']))
     .option('--group <name>', 'the consumer group; --topic and --from create it if it is new', parseGroupName)
     .option('--concurrency <n>', 'how many programs run at a time', parseCount, 1)
-    .option('-f, --from <start>', FROM_HELP, parseFrom, 'new')
+    .option('-f, --from <start>', FROM_OR_JOB_HELP, parseFromOrJob, 'new')
     .option('-n, --count <n>', 'end after this many runs', parseCount)
     .option('-W, --timeout <time>', 'stop a program that runs longer: 500ms, 10s, 2m', parseDurationMs)
     .option('--json-result', 'parse the standard output of a job as JSON')

@@ -33,6 +33,7 @@ import { aboutOf } from './command.js'
 import { commandFirst, withBareRetain, withProgramApart } from './command-first.js'
 import { commandNamed, descendantsOf, pathOf } from './command-tree.js'
 import { addGlobalOptions } from './global-options.js'
+import { replaceJobIds } from './job-ids.js'
 import { refuseNearMiss } from './near-miss.js'
 import { setProgramHelp } from './program-help.js'
 import { warnOfUnits, watchUnit } from './unit-warnings.js'
@@ -80,7 +81,7 @@ export function buildProgram(): Command {
     .helpOption('-h, --help', 'print help; after a command, the help of that command')
     .helpCommand('help [command]', 'print all options, or the help of a command')
     .showHelpAfterError("Try 'gomqctl help'.")
-  program.hook('preAction', warnOfUnits).hook('preAction', checkTopicIsUsed)
+  program.hook('preAction', warnOfUnits).hook('preAction', checkTopicIsUsed).hook('preAction', replaceJobIds)
   addGlobalOptions(program)
   for (const add of COMMANDS) add(program)
   setProgramHelp(program, 'full')

@@ -8,7 +8,7 @@ import type { EngineContext } from '../engine-context.js'
 import { pairsOf } from '../flat-ranges.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import type { GroupWork } from '../groups/group-work.js'
-import { FETCHED_WAIT_MS, GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS } from '../limits.js'
+import { FETCHED_WAIT_MS, JOB_LOOK_MS, JOBS_CHANGED_AT_ONCE } from '../limits.js'
 import type { LogReads } from '../log-reads.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Job, JobKind } from '../state/jobs/job.js'
@@ -184,7 +184,7 @@ export class JobCommands implements Timed {
     if (isOfQueue(group) && !principal.mayPublish(group)) principal.manages(group)
     const states = STATES_FOR[action].filter((each) => change.states.length === 0 || change.states.includes(each))
     if (states.length === 0) return reply({ count: 0, next: null })
-    const limit = options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
+    const limit = options.limits.groupMessagesPerTurn ?? JOBS_CHANGED_AT_ONCE
     const filter = { ...change, states, isNewestFirst: true, limit }
     const mayChange = (kind: JobKind) => mayChangeJob(principal, kind)
     const whenSure = (then: (work: GroupWork | undefined) => void) =>

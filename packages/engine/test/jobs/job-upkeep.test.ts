@@ -1,6 +1,7 @@
 import { type Offset, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { Commands } from '../../src/commands.js'
+import { restoredFrom } from '../support/engine-bench.js'
 import { idOf, JobBench, numberOf, textOf } from '../support/job-bench.js'
 
 const LONG_WAIT = { waitMs: 60_000 }
@@ -39,6 +40,32 @@ describe('a job that leaves its group without a worker', () => {
     bench.commit(bench.log.length)
     bench.crash()
     expect(bench.status(1)).toBe('cancelled: its group was purged, or moved past it')
+  })
+
+  test('keeps who has purged its group, if the next leader ends it, and in a snapshot', () => {
+    const bench = idle()
+    bench.add({ number: 1 })
+    const { offset } = bench.stored('jobs/a')[0]!
+    bench.engine.commands.groups.purge(
+      'g',
+      bench.nowMs,
+      Object.assign(() => {}, { by: 'ann' }),
+    )
+    bench.commit(bench.log.length)
+    const job = bench.state.jobs.get(offset)!
+    expect([job.stage, restoredFrom(bench.state.entries(0)).droppers.of(job.kind, 'skipped')]).toEqual([
+      'queued',
+      'ann',
+    ])
+    bench.crash()
+    bench.pass(100)
+    expect(restoredFrom(bench.state.entries(0)).jobs.get(offset)).toMatchObject({ cancelledBy: 'ann' })
+    bench.add({ number: 2 })
+    bench.command(({ groups }, nowMs) => groups.purge('g', nowMs))
+    expect(bench.state.jobs.get(bench.stored('jobs/a')[1]!.offset)).toMatchObject({
+      stage: 'cancelled',
+      cancelledBy: undefined,
+    })
   })
 
   test('ends with its time to live, also while no worker is there', () => {

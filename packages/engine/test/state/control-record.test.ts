@@ -248,6 +248,14 @@ describe('control records', () => {
       expect(decodeControlBatch(new Uint8Array(golden.readBytes(`control-${record.kind}`)))).toEqual([record])
   })
 
+  test('keep who has cancelled a job', () => {
+    const step = { stage: 'cancelled', offset: 812, atMs: 1_700_000_000_000, attempt: 0, detail: 0 } as const
+    const changes = ['ann', undefined, 'bob', 'ann'].map((cancelledBy, key) => ({ ...step, key, cancelledBy }))
+    const record: ControlRecord = { kind: 'jobsChanged', changes }
+    golden.expectBytes('control-jobsChanged-cancellers', encodeControlBatch([record], 1_700_000_000_000, crc32))
+    expect(decodeControlBatch(new Uint8Array(golden.readBytes('control-jobsChanged-cancellers')))).toEqual([record])
+  })
+
   test('are the same after encoding and decoding, also many in one batch', () => {
     expect(decodeControlBatch(encodeControlBatch(RECORDS, 1, crc32))).toEqual(RECORDS)
     const noWill: ControlRecord = { kind: 'session', clientId: 'c', expirySec: 0, will: null, willDelaySec: 0 }

@@ -15,8 +15,8 @@ const NAMED_JOBS_MAX = 100
 
 /** Which jobs a search gives although it has not come to their messages. */
 export interface AddedJobs {
-  /** Those that have this text as their id or `unique` name come first; undefined: none. */
-  readonly name: string | undefined
+  /** The ids of those that the text names. They come first. */
+  readonly named: readonly string[]
   /** Whether a job of this topic may be added. */
   mayAdd(topic: string): boolean
 }
@@ -26,7 +26,7 @@ export async function withJobs(
   broker: Broker,
   requester: Requester,
   found: readonly FoundMessage[],
-  { name, mayAdd }: AddedJobs,
+  { named, mayAdd }: AddedJobs,
 ): Promise<FoundMessage[]> {
   if (!broker.stats['jobs']) return [...found]
   const work = new LongWork()
@@ -40,8 +40,6 @@ export async function withJobs(
     const message = byOffset.get(offset) ?? (mayAdd(topic) ? messageOf(broker, details) : undefined)
     if (message !== undefined) items.set(offset, { ...message, job: foundJob(details.job, details.name) })
   }
-  const named =
-    name === undefined ? [] : await broker.command(({ jobQueries }) => jobQueries!.idsNamed(requester, name))
   for (const id of named.slice(0, NAMED_JOBS_MAX)) await add(id)
   for (const message of found) {
     if (items.has(message.offset)) continue

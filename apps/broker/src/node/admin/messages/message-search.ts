@@ -66,6 +66,9 @@ interface SearchResult {
   readonly next: number | undefined
 }
 
+/** Time for the log if a job was found by its id or name, so that the caller gets that job soon. */
+const BESIDE_NAMED_MS = 200
+
 /** Approximate size of a found message in the answer, besides its topic and key. */
 const FOUND_BYTES = 500
 
@@ -75,12 +78,15 @@ export function messageSearch(broker: Broker): Handlers['searchMessages'] {
   return async ({ topic = '#', delayed = false, ...query }, { requester, hold }) => {
     hold(query.limit * FOUND_BYTES)
     const mayRead = (name: string) => requester.mayRead(name)
-    const { items: found, next } = await search.run({ ...query, topic, isDelayed: delayed, mayRead })
     const { text, match, before, key, header, offset } = query
     // Another condition may be one that the job itself does not meet.
     const isByText = text !== undefined && !delayed && (key ?? header ?? offset) === undefined
+    const isByName = isByText && before === undefined && match !== 'part'
+    const named = isByName ? await broker.command(({ jobQueries }) => jobQueries!.idsNamed(requester, text)) : []
+    const timeoutMs = named.length > 0 ? Math.min(query.timeoutMs, BESIDE_NAMED_MS) : query.timeoutMs
+    const { items: found, next } = await search.run({ ...query, timeoutMs, topic, isDelayed: delayed, mayRead })
     const items = await withJobs(broker, requester, found, {
-      name: isByText && before === undefined && match !== 'part' ? text : undefined,
+      named,
       mayAdd: (name) => isByText && isSearched(topic, name),
     })
     return next === undefined ? { items } : { items, since: broker.timeBefore(next as Offset), next }
