@@ -140,9 +140,13 @@ export interface ChangeProps<Name extends OperationName> {
   readonly input: NoInfer<InputOf<Name>>
   /**
    * The question that the user must confirm. With `dryRun` the broker first reports what the change would do. Use that
-   * whenever the question names an amount that `input` does not fix, such as all dead letters.
+   * whenever the question names an amount that `input` does not fix, such as all dead letters. A function gets
+   * the question in another way.
    */
-  readonly question: string | ('dryRun' extends keyof InputOf<Name> ? DryRunQuestion<Name> : never)
+  readonly question:
+    | string
+    | (() => Promise<string>)
+    | ('dryRun' extends keyof InputOf<Name> ? DryRunQuestion<Name> : never)
   /** Runs before the question and before the change. @throws RequestError  the change must not be made */
   readonly check?: () => unknown
   /** The text that is shown after the change. */
@@ -196,6 +200,7 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
   const preview = async (change: ChangeProps<Name>): Promise<Asked<Name>> => {
     const { operation, input, question } = change
     if (typeof question === 'string') return { text: question, change }
+    if (typeof question === 'function') return { text: await question(), change }
     const answer = await ask(call(operation, { ...input, dryRun: true }))
     const fixed = { ...change, input: { ...input, ...question.fixed?.(answer) } }
     return { text: question.dryRun(answer), change: fixed, amount: amountOf(answer) }

@@ -2,11 +2,10 @@ import {
   type DeadLetterInfo,
   errorKindOf,
   type FailedAttempt,
-  type GroupInfo,
+  type LostWork,
+  lostWorkText,
   type MessageJson,
   type RedriveResult,
-  type Unfinished,
-  unfinishedText,
 } from '@gomq/protocol/api/internal'
 import { queueOf } from '@gomq/protocol/internal'
 
@@ -71,39 +70,6 @@ export function momentText(timeMs: number, nowMs: number): string {
   const time = new Date(timeMs)
   const isToday = time.toDateString() === new Date(nowMs).toDateString()
   return isToday ? time.toLocaleTimeString([], WITH_ZONE) : time.toLocaleString([], WITH_ZONE)
-}
-
-/** A group whose messages wait longer than this needs attention. The alert GomqGroupBehind has the same limit. */
-const BEHIND_SEC = 300
-/** So does a group with this many failed attempts and no success between them. */
-const FAILED_IN_ROW_MIN = 3
-/** A new leader has counted no attempts yet. Then this many waiting retries need attention. */
-const WAITING_MIN = 10
-
-/** Why a group needs an operator's attention; undefined if it is healthy. */
-export function troubleOf(group: GroupInfo, nowMs: number): string | undefined {
-  const { dead, isPaused, lagMin, lagSec, members, isWindowFull, inWorkSince, waiting, inWork, failedInRow } = group
-  if (group.isAtRisk) return 'is so far behind that a policy may remove its messages'
-  if (dead > 0) return `has ${deadLettersText(dead)}`
-  if (isWindowFull) return 'has so many unfinished messages that it delivers no new ones'
-  if (failedInRow === undefined && waiting >= WAITING_MIN)
-    return `has ${messagesText(waiting)} to retry, and has finished none since the broker began to lead`
-  if (failedInRow! >= FAILED_IN_ROW_MIN && waiting + inWork > 0)
-    return `is failing: its last ${countText(failedInRow!)} attempts have all failed`
-  if (lagMin === 0) return undefined
-  if (isPaused) return `is paused, and ${waitText(group)}`
-  if (members === 0) return `has no consumer, and ${waitText(group)}`
-  if (lagSec > BEHIND_SEC) {
-    const inWorkSec = (nowMs - (inWorkSince ?? nowMs)) / 1000
-    const cause = inWorkSec > BEHIND_SEC ? `, and a consumer has worked on one message for ${spanText(inWorkSec)}` : ''
-    return `is behind: its oldest message has waited for ${spanText(lagSec)}${cause}`
-  }
-  return undefined
-}
-
-/** `1 message waits`, `12 messages wait`, `up to 1,000 messages wait`. */
-function waitText({ lag, isLagExact }: GroupInfo): string {
-  return `${isLagExact ? '' : 'up to '}${messagesText(lag)} ${lag === 1 ? 'waits' : 'wait'}`
 }
 
 /** One sentence about the current message rates. It has no numbers if the rates are not known to this user. */
@@ -173,13 +139,9 @@ export function redriveQuestion({ redriven, gone = 0 }: RedriveResult): string {
 }
 
 /** The unfinished work that a policy or a deletion would remove, as a further sentence of its question. */
-export function lossText(preview: {
-  readonly unfinished?: readonly Unfinished[] | undefined
-  readonly isExact?: boolean | undefined
-}): string {
-  const { unfinished = [], isExact } = preview
-  const lost = unfinishedText(unfinished, isExact ? undefined : 'at least')
-  return lost !== undefined ? ` This drops ${lost}.` : isExact ? ' No unfinished work is lost.' : ''
+export function lossText(preview: LostWork): string {
+  const lost = lostWorkText(preview)
+  return lost === undefined ? '' : ` ${sentenceOf(lost)}`
 }
 
 /** The text after dead messages were handed out again. */

@@ -1,5 +1,4 @@
-import { completeGroupSettings } from '@gomq/protocol'
-import type { DeadLetterInfo, GroupInfo } from '@gomq/protocol/api/internal'
+import type { DeadLetterInfo } from '@gomq/protocol/api/internal'
 import { expect, test } from 'vitest'
 import { historyText } from '../src/pages/message-history.js'
 import {
@@ -15,61 +14,8 @@ import {
   placeOf,
   queryOfUrl,
   spanText,
-  troubleOf,
   valueText,
 } from '../src/words.js'
-
-const NOW_MS = 1_700_000_000_000
-const GROUP: GroupInfo = {
-  ...completeGroupSettings('mailer', { filters: ['mails/#'] }),
-  name: 'mailer',
-  isPaused: false,
-  members: 1,
-  lag: 0,
-  lagMin: 0,
-  lagSec: 0,
-  isLagExact: true,
-  inWork: 0,
-  inWorkSince: null,
-  waiting: 0,
-  dead: 0,
-  isWindowFull: false,
-  position: 0,
-  changedAt: null,
-  changedBy: null,
-  change: null,
-  passedOver: null,
-  mayChange: true,
-}
-
-const waiting = (lag: number) => ({ lag, lagMin: lag })
-
-test('a group needs attention if it has dead letters, or if messages wait for long or without a consumer', () => {
-  expect(troubleOf({ ...GROUP, ...waiting(5), waiting: 3 }, NOW_MS)).toBeUndefined()
-  expect(troubleOf({ ...GROUP, dead: 1 }, NOW_MS)).toBe('has 1 dead letter')
-  expect(troubleOf({ ...GROUP, ...waiting(1200), members: 0 }, NOW_MS)).toBe('has no consumer, and 1,200 messages wait')
-  expect(troubleOf({ ...GROUP, ...waiting(2), isPaused: true }, NOW_MS)).toBe('is paused, and 2 messages wait')
-  expect(troubleOf({ ...GROUP, isPaused: true, members: 0 }, NOW_MS)).toBeUndefined()
-  expect(troubleOf({ ...GROUP, ...waiting(5), lagSec: 299 }, NOW_MS)).toBeUndefined()
-  expect(troubleOf({ ...GROUP, ...waiting(5), lagSec: 3600 }, NOW_MS)).toBe(
-    'is behind: its oldest message has waited for 1h',
-  )
-  const hanging = { ...GROUP, ...waiting(5), lagSec: 3600, inWorkSince: NOW_MS - 1_200_000 }
-  expect(troubleOf(hanging, NOW_MS)).toMatch(/, and a consumer has worked on one message for 20m$/)
-})
-
-test('a group needs attention if all its attempts fail', () => {
-  expect(troubleOf({ ...GROUP, waiting: 3, failedInRow: 3 }, NOW_MS)).toMatch(/its last 3 attempts have all failed/)
-  expect(troubleOf({ ...GROUP, waiting: 500, failedInRow: 1 }, NOW_MS)).toBeUndefined()
-  expect(troubleOf({ ...GROUP, failedInRow: 9 }, NOW_MS)).toBeUndefined()
-  expect(troubleOf({ ...GROUP, waiting: 500 }, NOW_MS)).toMatch(/has finished none since/)
-})
-
-test('a group needs nobody if it is not known whether a message waits', () => {
-  const unknown = { ...GROUP, lag: 5000, lagSec: 3600, isLagExact: false, members: 0 }
-  expect(troubleOf(unknown, NOW_MS)).toBeUndefined()
-  expect(troubleOf({ ...unknown, lagMin: 1 }, NOW_MS)).toBe('has no consumer, and up to 5,000 messages wait')
-})
 
 test('the overview shows the traffic', () => {
   expect(flowText(1240, 1)).toBe('1,240 messages a second come in, 1 goes out.')

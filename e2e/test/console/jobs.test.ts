@@ -189,11 +189,14 @@ test('a paused tenant is listed before 60 busier ones, and any other can be foun
   await expect.poll(() => rowsOf(page)).toEqual([expect.stringContaining('small')])
 })
 
-test('the questions before a purge and a policy say which unfinished work goes', async () => {
+test('the questions before a purge, a policy and a deletion say which unfinished work goes', async () => {
   await busyQueue('purged')
   const page = await open('queues/purged?view=settings')
   await press(page, 'Purge')
   await see(page, /32 unfinished jobs of the queue purged \(1 of them is running\)/)
+  await press(page, 'No')
+  await press(page, 'Delete')
+  await see(page, /Delete purged.*32 unfinished jobs of the queue purged/)
 
   await admin(broker.httpUrl).groups.set('scanner', { filters: ['scans'] })
   for (let count = 0; count < 5; count++) await mq.publish('scans', count)
@@ -201,10 +204,10 @@ test('the questions before a purge and a policy say which unfinished work goes',
   await page.getByLabel('Topics', { exact: true }).fill('scans')
   await page.getByLabel('Messages at most').fill('2')
   await press(page, 'Preview')
-  await see(page, 'This drops 3 unfinished messages of the group scanner')
+  await see(page, '3 unfinished messages of the group scanner (none is running) would be lost.')
   await page.goto(`${broker.httpUrl}/#/topics/scans`)
   await press(page, 'Delete the topic')
-  await see(page, 'This drops 5 unfinished messages of the group scanner')
+  await see(page, '5 unfinished messages of the group scanner (none is running) would be lost.')
 })
 
 test('the page of a queue asks for one page of jobs, shows their text as text, and fits a phone', async () => {

@@ -1,4 +1,3 @@
-import { isOfQueue } from '@gomq/protocol/internal'
 import type { Column } from '../parts.js'
 import { countText } from '../words.js'
 
@@ -8,7 +7,7 @@ export const CLIENT: Column<{ readonly clientId: string | null }> = { head: 'Cli
 /** The column of a reader's topic filters. */
 export const TOPICS: Column<{ readonly filters: readonly string[] }> = {
   head: 'Topics',
-  cell: ({ filters }) => <code>{topicsText(filters)}</code>,
+  cell: ({ filters }) => <code>{filters.join(' ')}</code>,
 }
 
 /** The column of a reader's lag, which may be an upper bound. */
@@ -16,9 +15,4 @@ export const LAG: Column<{ readonly lag: number; readonly isLagExact: boolean }>
   head: 'Lag',
   isNumber: true,
   cell: ({ lag, isLagExact }) => `${isLagExact ? '' : '≤ '}${countText(lag)}`,
-}
-
-/** The filters of a reader. Those of a queue mean nothing to its users. */
-export function topicsText(filters: readonly string[]): string {
-  return filters.some(isOfQueue) ? 'queue' : filters.join(' ')
 }

@@ -1,6 +1,7 @@
-import { type GroupInfo, unfinishedText } from '@gomq/protocol/api/internal'
+import { type GroupInfo, type PurgeResult, unfinishedText } from '@gomq/protocol/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
+import { ask, call } from '../broker.js'
 import { jobsText } from '../jobs/job-words.js'
 import { Change } from '../parts.js'
 import { groupText, messagesText, pageUrl } from '../words.js'
@@ -41,8 +42,8 @@ export function RemovalButtons({ group: { name }, onDone }: ButtonProps): JSX.El
       <Change
         label="Purge"
         question={{
-          dryRun: ({ unfinished, isExact }) =>
-            `Drop all that is unfinished when you confirm? Now that is ${unfinishedText(unfinished, isExact ? undefined : 'up to') ?? 'nothing'}. ${isQueue ? 'Jobs that have ended' : 'Dead letters'} stay.`,
+          dryRun: (preview) =>
+            `Drop all that is unfinished when you confirm? Now that is ${openText(preview)}. ${isQueue ? 'Jobs that have ended' : 'Dead letters'} stay.`,
         }}
         operation="purgeGroup"
         input={{ name }}
@@ -53,11 +54,12 @@ export function RemovalButtons({ group: { name }, onDone }: ButtonProps): JSX.El
       />
       <Change
         label="Delete"
-        question={
-          isQueue
-            ? `Delete ${groupText(name)}, with all its jobs and schedules?`
-            : `Delete ${name}, with its position, all its retries and all its dead letters? The messages stay in their topics.`
-        }
+        question={async () => {
+          const open = openText(await ask(call('purgeGroup', { name, dryRun: true })))
+          return isQueue
+            ? `Delete ${groupText(name)}, with all its jobs and schedules? Open now: ${open}.`
+            : `Delete ${name}, with its position, all its retries and all its dead letters? The messages stay in their topics. Open now: ${open}.`
+        }}
         operation="deleteGroup"
         input={{ name }}
         done={() => `${groupText(name)} is deleted.`}
@@ -65,4 +67,8 @@ export function RemovalButtons({ group: { name }, onDone }: ButtonProps): JSX.El
       />
     </>
   )
+}
+
+function openText({ unfinished, isExact }: PurgeResult): string {
+  return unfinishedText(unfinished, isExact ? undefined : 'up to') ?? 'nothing'
 }

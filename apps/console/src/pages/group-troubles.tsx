@@ -1,16 +1,18 @@
 import type { GroupInfo } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
-import { messagesText, momentText, troubleOf } from '../words.js'
+import { call } from '../broker.js'
+import { usePolled } from '../poll.js'
+import { messagesText, momentText } from '../words.js'
 
-/** What is wrong with a group or a queue. */
+/** What is wrong with a group or a queue, by the rules of the broker. */
 export function GroupTroubles({ group }: { readonly group: GroupInfo }): JSX.Element {
-  const { pausedUntil, missed, missedAt } = group
-  const trouble = troubleOf(group, Date.now())
+  const { name, pausedUntil, missed, missedAt } = group
+  const troubles = usePolled(call('getTroubles', { group: name })).answer?.troubles ?? []
   return (
     <>
-      {trouble !== undefined && <p class="bad">The group {trouble}.</p>}
+      {troubles.length > 0 && <p class="bad">{troubles.map(({ text }) => text).join(' ')}</p>}
       {pausedUntil !== undefined && <p>A consumer has paused it until {momentText(pausedUntil, Date.now())}.</p>}
-      {missed !== undefined && (
+      {missed !== undefined && !troubles.some(({ kind }) => kind === 'missed') && (
         <p class="bad">
           The group has missed {messagesText(missed)} that a policy removed before delivery, most recently at{' '}
           {momentText(missedAt!, Date.now())}.

@@ -1,101 +1,68 @@
-import { type GroupInfo, PUBLISH_ENDPOINT } from '@gomq/protocol/api/internal'
+import { type GroupInfo, PUBLISH_ENDPOINT, type QueueInfo, type Trouble } from '@gomq/protocol/api/internal'
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
 import { call, HEALTH } from '../broker.js'
-import { clusterTroubleOf, headlineOf } from '../headline.js'
+import { headlineOf } from '../headline.js'
 import { QueueTable } from '../jobs/queue-table.js'
 import { Failure, Heading, Loaded } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { signedInUser } from '../session.js'
-import { causesOf, countText, flowText, lastsText, pageUrl, sentenceOf, troubleOf } from '../words.js'
+import { countText, flowText, lastsText, pageUrl } from '../words.js'
 import { ArchiveLine } from './archive-line.js'
 import { GroupTable } from './group-table.js'
 import { RecentLines, useRecent } from './recent-lines.js'
+import { TroubleCards } from './trouble-cards.js'
 
-/** Largest number of groups that are highlighted above the table because they need attention. */
-const TROUBLED_MAX = 5
-/** Largest number of groups in the table, which lists the worst ones first. */
+/** Largest number of rows in the tables of queues and of groups, which list the worst ones first. */
 const LISTED_MAX = 10
-/** A disk that lasts a shorter time is highlighted. The alert `GomqDiskLastsDays` has the same limit. */
-const DISK_WARNING_SEC = 14 * 86_400
 /** Where the broker stores MQTT 3.1.1 messages that are beyond its limits. */
 const REFUSED_TOPIC = 'dead/mqtt/refused'
 
-/** Shows whether programs can publish and consume now, and which groups need help. */
+/** Shows whether programs can publish and consume now, the jobs of the queues, and what needs help. */
 export function OverviewPage(): JSX.Element {
   const health = usePolled(HEALTH)
+  const known = usePolled(call('getTroubles', {}))
+  const queues = usePolled(call('listQueues', {}))
   const groups = usePolled(call('listGroups', { limit: 1000 }))
-  const queues = usePolled(call('listQueues', { limit: LISTED_MAX })).answer?.items ?? []
-  const cluster = usePolled(call('getCluster', {}))
-  const [hasMore, setMore] = useState(false)
   const recent = useRecent('15m')
-  const { publishes, reason, diskLastsSec } = health.answer ?? {}
-  const troubled = worstFirst(groups.answer?.items ?? []).filter((group) => troubleOf(group, Date.now()) !== undefined)
-  const clusterTrouble = cluster.answer && clusterTroubleOf(cluster.answer)
+  const { publishes, diskLastsSec } = health.answer ?? {}
+  const troubles = known.answer?.troubles ?? []
+  const others = worstFirst(groups.answer?.items.filter(({ name }) => !isOfQueue(name)) ?? [])
   return (
     <>
-      <Heading title="Overview">{headlineOf(health, groups, cluster, Date.now())}</Heading>
-      <Failure error={health.error ?? (cluster.error?.isForbidden ? undefined : cluster.error)} />
+      <Heading title="Overview">{headlineOf(health, known)}</Heading>
+      <Failure error={health.error ?? known.error} />
       {health.answer !== undefined && !health.isOld && publishes === undefined && (
         <p class="sub">
           {flowText(recent?.series.publishedPerSec.at(-1), recent?.series.deliveredPerSec.at(-1))}{' '}
           <a href={pageUrl('topics', '#')}>Watch or publish</a>
           {diskLastsSec !== undefined && (
-            <span class={diskLastsSec < DISK_WARNING_SEC ? 'warn' : undefined}>
+            <>
               {' · '}
               {lastsText(diskLastsSec)} <a href={pageUrl('disk')}>What fills it</a>
-            </span>
+            </>
           )}
         </p>
       )}
       <ArchiveLine />
-      {publishes !== undefined ? (
-        <div class="need" role="alert">
-          {reason === undefined ? 'The log of the broker says why.' : sentenceOf(reason)}
-        </div>
-      ) : (
-        clusterTrouble && (
-          <div class="need" role="alert">
-            <div>{clusterTrouble}</div>
-            <a class="button" href={pageUrl('cluster')}>
-              Look at the cluster
-            </a>
-          </div>
-        )
-      )}
-      {queues.length > 0 && (
+      <TroubleCards troubles={troubles.filter(({ group }) => group === null)} />
+      {queues.answer !== undefined && queues.answer.items.length > 0 && (
         <>
           <h2>Queues</h2>
-          <QueueTable queues={queues} />
+          <QueueTable queues={neediestQueues(queues.answer.items, troubles)} />
+          <All page="queues" count={queues.answer.items.length} next={queues.answer.next} />
         </>
       )}
-      {troubled.slice(0, TROUBLED_MAX).map((group) => (
-        <TroubledGroup key={group.name} group={group} />
-      ))}
-      {troubled.length > TROUBLED_MAX && (
-        <>
-          <p class="buttons">
-            <button type="button" aria-expanded={hasMore} onClick={() => setMore(!hasMore)}>
-              {moreText(troubled.length - TROUBLED_MAX)}
-            </button>
-          </p>
-          {hasMore && <GroupTable groups={troubled.slice(TROUBLED_MAX)} />}
-        </>
-      )}
+      <TroubleCards troubles={troubles.filter(({ group }) => group !== null)} />
       <RefusedMessages />
-      {cluster.answer !== undefined && groups.answer?.items.length === 0 && <FirstMessage />}
+      {known.answer?.isLimited === false && groups.answer?.items.length === 0 && <FirstMessage />}
       {recent !== undefined && <RecentLines recent={recent} />}
       <h2>Consumer groups</h2>
       <Loaded from={groups}>
-        {({ items, next }) => (
+        {({ next }) => (
           <>
-            <GroupTable groups={worstFirst(items).slice(0, LISTED_MAX)} />
-            {items.length > LISTED_MAX && (
-              <p>
-                <a href={pageUrl('groups')}>All groups</a>
-                {next !== undefined && `. This page looks at the first ${countText(items.length)} by name.`}
-              </p>
-            )}
+            <GroupTable groups={others.slice(0, LISTED_MAX)} />
+            <All page="groups" count={others.length} next={next} />
           </>
         )}
       </Loaded>
@@ -103,9 +70,29 @@ export function OverviewPage(): JSX.Element {
   )
 }
 
-/** `1 more group needs you`, `12 more groups need you`. */
-function moreText(count: number): string {
-  return `${countText(count)} more ${count === 1 ? 'group needs' : 'groups need'} you`
+/** Leads to the whole list, if the table lacks some of it. */
+function All(props: {
+  readonly page: 'queues' | 'groups'
+  readonly count: number
+  readonly next: string | undefined
+}): JSX.Element | null {
+  const { page, count, next } = props
+  if (count <= LISTED_MAX && next === undefined) return null
+  return (
+    <p>
+      <a href={pageUrl(page)}>All {page}</a>
+      {next !== undefined && `. This table looks at the first ${countText(count)} by name.`}
+    </p>
+  )
+}
+
+/** The queues with a trouble, then those with the most queued jobs. They stay sorted by name, so that no row jumps. */
+function neediestQueues(queues: readonly QueueInfo[], troubles: readonly Trouble[]): QueueInfo[] {
+  const troubled = new Set(troubles.map(({ group }) => group))
+  const listed = [...queues]
+    .sort((a, b) => Number(troubled.has(b.group)) - Number(troubled.has(a.group)) || b.counts.queued - a.counts.queued)
+    .slice(0, LISTED_MAX)
+  return queues.filter((queue) => listed.includes(queue))
 }
 
 /** Sorts groups by their number of dead messages, then by the age of their oldest waiting message. */
@@ -137,34 +124,6 @@ function RefusedMessages(): JSX.Element | null {
     <p>
       MQTT messages that were too large or had too many topic levels are in{' '}
       <a href={pageUrl('topics', REFUSED_TOPIC)}>{REFUSED_TOPIC}</a>.
-    </p>
-  )
-}
-
-/** A group that needs an operator's attention. */
-function TroubledGroup({ group }: { readonly group: GroupInfo }): JSX.Element {
-  return (
-    <div class="need">
-      <div>
-        <a href={pageUrl('groups', group.name)}>
-          <strong>{group.name}</strong>
-        </a>{' '}
-        {troubleOf(group, Date.now())}.{group.dead > 0 && <MainCause name={group.name} />}
-      </div>
-      <a class="button" href={pageUrl('groups', group.name)} aria-label={`Look at it: ${group.name}`}>
-        Look at it
-      </a>
-    </div>
-  )
-}
-
-/** The most frequent error of the dead messages of a group. */
-function MainCause({ name }: { readonly name: string }): JSX.Element | null {
-  const dead = usePolled(call('listDeadLetters', { name, limit: 100 }), 10_000)
-  const [main] = causesOf(dead.answer?.items ?? [])
-  return main === undefined ? null : (
-    <p class="dim">
-      <q>{main.cause}</q>
     </p>
   )
 }
