@@ -189,6 +189,19 @@ test('a paused tenant is listed before 60 busier ones, and any other can be foun
   await expect.poll(() => rowsOf(page)).toEqual([expect.stringContaining('small')])
 })
 
+test('a schedule shows how its runs ended, and leads to their jobs', async () => {
+  const digests = mq.queue<string>('digests', { maxAttempts: 1 })
+  const worker = digests.work((job) => job.fail('no recipients'))
+  onTestFinished(() => worker.close())
+  await digests.schedule('morning', { cron: '0 0 29 2 *' }, 'all')
+  await digests.schedules.run('morning')
+  await digests.add('later', { delayMs: DAY_MS })
+  const page = await open('schedules')
+  await see(page, 'No message waits for its time.')
+  await follow(page, /: dead$/)
+  await see(page, 'no recipients')
+})
+
 test('the questions before a purge, a policy and a deletion say which unfinished work goes', async () => {
   await busyQueue('purged')
   const page = await open('queues/purged?view=settings')

@@ -125,7 +125,7 @@ function Rows({ group, counts, filter, onDone }: ListProps): JSX.Element {
                     onDone()
                   }}
                 />
-                {choice && <span class="dim">The list stands still while jobs are chosen.</span>}
+                {choice && <span class="dim">The list is not updated while jobs are chosen.</span>}
               </div>
             )}
             <JobTable

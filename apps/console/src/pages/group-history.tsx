@@ -1,27 +1,52 @@
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
 import { Chart } from '../chart.js'
+import { millisText } from '../jobs/job-words.js'
+import { Failure } from '../parts.js'
 import { usePolled } from '../poll.js'
-import { countText, spanText } from '../words.js'
+import { countText } from '../words.js'
 
-const LINES = [
+const RATES = [
   ['Done a second', 'donePerSec', countText],
   ['Failed a second', 'failedPerSec', countText],
-  ['Lag', 'lag', countText],
-  ['Time per job', 'workMs', (ms: number) => (ms < 10_000 ? `${countText(ms)} ms` : spanText(ms / 1000))],
+] as const
+const OF_GROUP = [...RATES, ['Lag', 'lag', countText], ['Time per job', 'workMs', millisText]] as const
+const OF_QUEUE = [
+  ['Added a second', 'addedPerSec', countText],
+  ...RATES,
+  ['Queued', 'lag', countText],
+  ['Time to wait', 'waitMs', millisText],
+  ['Time to run', 'runMs', millisText],
 ] as const
 
-const QUARTER_MS = 900_000
+const SPANS = [
+  ['1h', '1 hour', 3_600_000],
+  ['24h', '24 hours', 86_400_000],
+] as const
 
-/** Charts of a group's last hour, or of a quarter of an hour while the broker has no more. */
+/** Charts of the last hour or day of a group or a queue. */
 export function GroupHistory({ name }: { readonly name: string }): JSX.Element {
-  const { times = [], series } = usePolled(call('getGroupStats', { name }), 5000).answer ?? {}
-  const spanMs = times.at(-1)! - times[0]! > QUARTER_MS ? 4 * QUARTER_MS : QUARTER_MS
+  const [[last, , spanMs], setSpan] = useState<(typeof SPANS)[number]>(SPANS[0])
+  const { answer, error } = usePolled(call('getGroupStats', { name, last }), 5000)
+  const { times = [], series } = answer ?? {}
+  const isQueue = isOfQueue(name)
   return (
-    <section class="row" aria-label="History">
-      {LINES.map(([label, key, textOf]) => (
-        <Chart key={key} label={label} times={times} values={series?.[key] ?? []} spanMs={spanMs} textOf={textOf} />
-      ))}
+    <section aria-label="History">
+      <Failure error={error} />
+      <div class={isQueue ? 'row large' : 'row'}>
+        {(isQueue ? OF_QUEUE : OF_GROUP).map(([label, key, textOf]) => (
+          <Chart key={key} label={label} times={times} values={series?.[key] ?? []} spanMs={spanMs} textOf={textOf} />
+        ))}
+      </div>
+      <div class="buttons small">
+        {SPANS.map((span) => (
+          <button key={span[0]} type="button" aria-pressed={span[0] === last} onClick={() => setSpan(span)}>
+            {span[1]}
+          </button>
+        ))}
+      </div>
     </section>
   )
 }

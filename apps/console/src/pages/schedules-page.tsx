@@ -8,6 +8,7 @@ import { Change, Heading, Moment, Paged, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { groupUrl, spanText } from '../words.js'
 import { FoundMessages } from './found-messages.js'
+import { LastRuns } from './last-runs.js'
 import { MessageLink } from './message-link.js'
 import { EditSchedule, ScheduleForm } from './schedule-form.js'
 
@@ -64,7 +65,7 @@ export function SchedulesPage(): JSX.Element {
                 head: 'Next',
                 cell: ({ nextRunAt }) => (nextRunAt === null ? 'paused' : <Moment at={nextRunAt} />),
               },
-              { head: 'Last', cell: ({ lastRunAt }) => <Moment at={lastRunAt} /> },
+              { head: 'Last runs', cell: (schedule) => <LastRuns schedule={schedule} /> },
               {
                 head: '',
                 cell: (schedule) => schedule.mayChange && <Buttons schedule={schedule} onDone={refresh} />,

@@ -1,0 +1,34 @@
+import type { ScheduleDetails, ScheduleRunInfo } from '@gomq/protocol/api/internal'
+import type { JSX } from 'preact'
+import { Moment } from '../parts.js'
+import { momentText, pageUrl } from '../words.js'
+
+const MARKS: Readonly<Record<ScheduleRunInfo['outcome'], string>> = {
+  open: '…',
+  done: '✓',
+  published: '✓',
+  dead: '✕',
+  cancelled: '⊘',
+  skipped: '–',
+}
+
+/** How the last run of a schedule ended, and a mark for each run that the broker remembers, the newest first. */
+export function LastRuns({ schedule }: { readonly schedule: ScheduleDetails }): JSX.Element {
+  const { topic, lastRunAt, lastRuns = [] } = schedule
+  const [last] = lastRuns
+  if (last === undefined) return <Moment at={lastRunAt} />
+  return (
+    <>
+      <Moment at={last.dueAt} /> <span class={last.outcome === 'dead' ? 'bad' : 'dim'}>{last.outcome}</span>
+      <div class="runs">
+        {lastRuns.map(({ dueAt, outcome, jobId, offset }, at) => {
+          const text = `${momentText(dueAt, Date.now())}: ${outcome}`
+          const message = outcome === 'published' ? pageUrl('messages', topic, offset!) : undefined
+          const url = jobId === null ? message : pageUrl('jobs', jobId)
+          const mark = { class: outcome, title: text, 'aria-label': text, children: MARKS[outcome] }
+          return url === undefined ? <span key={at} role="img" {...mark} /> : <a key={at} href={url} {...mark} />
+        })}
+      </div>
+    </>
+  )
+}
