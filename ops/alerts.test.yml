@@ -442,7 +442,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, group: hangs }
             exp_annotations:
-              summary: A job of the group hangs has been in work for 3h 0m 0s.
+              summary: A job of the group hangs has been in progress for 3h 0m 0s.
               runbook: docs/operating/monitoring.md#gomqjobrunslong
       - { eval_time: 3h2m, alertname: GomqJobRunsLong, exp_alerts: [] }
 

@@ -189,7 +189,7 @@ groups:
         expr: max by (job, group) (gomq_group_oldest_in_work_seconds) > 3600
         labels: { severity: warning }
         annotations:
-          summary: A job of the group {{ $labels.group }} has been in work for {{ $value | humanizeDuration }}.
+          summary: A job of the group {{ $labels.group }} has been in progress for {{ $value | humanizeDuration }}.
           runbook: docs/operating/monitoring.md#gomqjobrunslong
 
       - alert: GomqJobsNearLimit

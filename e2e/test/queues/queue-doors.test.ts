@@ -164,6 +164,6 @@ test.each(['kind', 'tenant'])('a %s that is null or empty does not select all jo
   }
   const { jobs } = admin(mq)
   await expect(jobs.removeAll({ queue: 'q', states, [name]: null })).rejects.toMatchObject(refused)
-  expect(await jobs.removeAll({ queue: 'q', states, [name]: '' })).toEqual({ removed: 0 })
+  expect(await jobs.removeAll({ queue: 'q', states, [name]: '' })).toEqual({ removed: 0, before: expect.any(Number) })
   expect(await queue.counts()).toEqual({ ...NO_JOBS, queued: 2 })
 })

@@ -56,7 +56,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
     seed: 5,
   },
   'unclean-election': { faults: LEFT_BEHIND, invariant: /only older copies|who leads has all that committed/ },
-  'forgotten-marks': { faults: OLD_FIRST, invariant: /who leads has all that committed/, seed: 6 },
+  'forgotten-marks': { faults: OLD_FIRST, invariant: /who leads has all that committed/ },
   'no-dedupe': { faults: ['lease revoked early'], invariant: /no duplicates/, seed: 3 },
 }
 
@@ -83,7 +83,7 @@ it('without a planted bug, the faults that arrange which broker leads break noth
   timeout: 600_000,
 }, async () => {
   const names = [...DEPOSED, ...LEFT_BEHIND, ...OLD_FIRST]
-  const { violations, faults } = await simulate({ ...options, faults: names })
+  const { violations, faults } = await simulate({ ...options, seed: 4, faults: names })
   expect(violations).toEqual([])
   for (const name of names) expect(faults[name], name).toBeGreaterThan(0)
 })

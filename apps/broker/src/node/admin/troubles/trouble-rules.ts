@@ -169,7 +169,7 @@ export const GROUP_RULES: readonly TroubleRule<GroupFacts>[] = [
   {
     ...{ kind: 'longRun', alert: 'GomqJobRunsLong' },
     textOf: ({ view, inWorkSec }) =>
-      inWorkSec > 3600 && `has a ${nounOf(view)} that has been in work for ${spanText(1000 * inWorkSec)}`,
+      inWorkSec > 3600 && `has a ${nounOf(view)} that has been in progress for ${spanText(1000 * inWorkSec)}`,
   },
   {
     ...{ kind: 'behind', alert: 'GomqGroupBehind' },
