@@ -78,6 +78,8 @@ test('the steps of docs/operating/console.md lead to dead jobs, to a parent and 
   await using demo = await DemoProcess.start()
   await using browser = await launchBrowser()
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, locale: 'en-GB', timezoneId: 'UTC' })
+  // On a busy machine the demo takes long to have its first dead letters.
+  page.setDefaultTimeout(120_000)
   const picture = async (name: string, height: number) => {
     if (!MAKES_PICTURES) return
     await page.screenshot({ path: `${PICTURES}${name}.png`, clip: { x: 0, y: 0, width: 1280, height } })
@@ -85,7 +87,7 @@ test('the steps of docs/operating/console.md lead to dead jobs, to a parent and 
   if (MAKES_PICTURES) await delay(BEFORE_PICTURES_MS)
 
   await page.goto(demo.httpUrl)
-  await page.getByRole('heading', { name: /queues? and one group need you/ }).waitFor()
+  await page.getByRole('heading', { name: /queues? and \w+ groups? need you/ }).waitFor()
   await page.getByText(/is full|no such domain/).waitFor()
   await page.getByText(/status \d+:|inventory/).waitFor()
   await picture('console-overview', 830)

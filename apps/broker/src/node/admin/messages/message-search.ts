@@ -66,9 +66,6 @@ interface SearchResult {
   readonly next: number | undefined
 }
 
-/** Time for the log if a job was found by its id or name, so that the caller gets that job soon. */
-const BESIDE_NAMED_MS = 200
-
 /** Approximate size of a found message in the answer, besides its topic and key. */
 const FOUND_BYTES = 500
 
@@ -83,8 +80,7 @@ export function messageSearch(broker: Broker): Handlers['searchMessages'] {
     const isByText = text !== undefined && !delayed && (key ?? header ?? offset) === undefined
     const isByName = isByText && before === undefined && match !== 'part'
     const named = isByName ? await broker.command(({ jobQueries }) => jobQueries!.idsNamed(requester, text)) : []
-    const timeoutMs = named.length > 0 ? Math.min(query.timeoutMs, BESIDE_NAMED_MS) : query.timeoutMs
-    const { items: found, next } = await search.run({ ...query, timeoutMs, topic, isDelayed: delayed, mayRead })
+    const { items: found, next } = await search.run({ ...query, topic, isDelayed: delayed, mayRead })
     const items = await withJobs(broker, requester, found, {
       named,
       mayAdd: (name) => isByText && isSearched(topic, name),
