@@ -61,6 +61,9 @@ test.for(Object.keys(LOSSES))('a broker that %s has each row once afterwards', a
   expect(await mq.delayed('reminders').list()).toEqual([])
   const idOf = async (job: typeof first) => (await outbox.job(pool, mq, job).status()).id
   expect([await idOf(first), await idOf(repeated), await idOf(second)]).toEqual([first.id, first.id, second.id])
+  const named = { queue: 'bills', unique: 'ann' }
+  await send((client) => outbox.cancel(client, named))
+  expect(await outbox.job(pool, mq, named).status()).toMatchObject({ id: second.id, state: 'cancelled' })
 })
 
 test('a relay that starts later gives a cluster what its restored log lacks', async (context) => {

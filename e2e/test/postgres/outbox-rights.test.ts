@@ -22,7 +22,7 @@ test('rows without a right wait, block no other topic, and go on in their order'
   const [refused, errors]: [string[], string[]] = [[], []]
   await publish('shop/orders', 'paid')
   await publish('shop/mails', 'mail')
-  await commit((client) => outbox.add(client, { queue: 'bills' }, '', { kind: 'bill' }))
+  const bill = await commit((client) => outbox.add(client, { queue: 'bills' }, '', { kind: 'bill' }))
   const relay = outbox.relay(pool, shop, {
     onRefused: ({ target, error }) => refused.push(`${target.replace(/^\$\w+\//, '')} ${error.code}`),
     onError: ({ message }) => errors.push(message),
@@ -44,4 +44,24 @@ test('rows without a right wait, block no other topic, and go on in their order'
   await allow('bills')
   await expect.poll(() => outbox.status(pool)).toMatchObject({ waiting: 0, refused: 0 })
   expect(await ann.queue('bills').counts()).toMatchObject({ queued: 1 })
+
+  await allow('nothing')
+  errors.length = 0
+  await commit((client) => outbox.cancel(client, bill))
+  await expect.poll(() => errors.at(-1)).toContain('may not publish to')
+  await allow('bills')
+  await expect.poll(() => ann.queue('bills').counts()).toMatchObject({ cancelled: 1 })
+
+  refused.length = 0
+  const addParent = (client: object, after: string[]) => outbox.add(client, { queue: 'bills' }, '', { after })
+  const child = await commit(async (client) => {
+    const { id } = await outbox.add(client, { queue: 'parts' }, '')
+    await addParent(client, [id])
+    return id
+  })
+  await expect.poll(() => refused).toHaveLength(2)
+  await commit((client) => addParent(client, [child]))
+  await expect.poll(() => refused).toHaveLength(3)
+  await admin(ann).roles.set('shop', { publish: ['bills', 'parts'], subscribe: ['parts'] })
+  await expect.poll(() => ann.queue('bills').counts()).toMatchObject({ blocked: 2 })
 })

@@ -75,6 +75,8 @@ export interface Row {
   readonly entry: Entry | GomqError
   /** Whether a later row cancels it. */
   readonly isCancelled?: boolean
+  /** For a cancellation: the sent job of this outbox that it means, or the earlier job that this one repeats. */
+  readonly cancelledJob?: { readonly id: string; readonly topic: string } | undefined
   /** Set if the relay has found it to be a duplicate: the id of the earlier job, or empty text. */
   readonly repeats?: string | undefined
   /** Until when later rows with its `dedupeId` are duplicates. Undefined if only the broker can tell. */

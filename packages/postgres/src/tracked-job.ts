@@ -4,7 +4,7 @@ import { GomqError } from '@gomq/protocol'
 import { type Run, sql } from './database/statement.js'
 import type { Tables } from './database/tables.js'
 import { endsWithin, pause } from './database/waiting.js'
-import { type Entry, handlesOf, type JobCancellation, unpackEntry } from './entry.js'
+import { handlesOf, type JobCancellation, type Sending, unpackEntry } from './entry.js'
 
 /** A job of the outbox as it is now. */
 export interface OutboxJobStatus<Progress = unknown> extends Omit<JobStatus<Progress>, 'state' | 'topic' | 'offset'> {
@@ -47,6 +47,8 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
    * @throws GomqError JOB_DEAD, JOB_CANCELLED, NO_SUCH_JOB, TIMEOUT, ABORTED
    */
   async result({ timeoutMs, signal }: JobWaitOptions = {}): Promise<Result> {
+    if (timeoutMs != null && !(timeoutMs > 0))
+      throw new GomqError('INVALID_ARGUMENT', `timeoutMs is ${timeoutMs}; expected milliseconds above 0, or Infinity`)
     const endMs = performance.now() + (timeoutMs ?? Number.POSITIVE_INFINITY)
     const leftMs = () => Math.max(0, Math.ceil(endMs - performance.now()))
     const wait = (job: Job<Result, Progress>) =>
@@ -82,19 +84,24 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
       const [, code = null, error = null] = /^(\w+): (.*)$/s.exec(state === 'refused' ? row!.error! : '') ?? []
       return { status: { id: row!.id, state, attempt: 0, progress: undefined, error, code, at: null } }
     }
-    if (row?.entry != null) {
-      const entry = unpackEntry(row.entry) as Entry & { readonly isCancelled?: boolean }
+    const entry = row?.entry == null ? undefined : (unpackEntry(row.entry) as Sending)
+    if (row !== undefined && entry?.job?.group === address.group) {
       return waiting(
         entry.isCancelled || row.cancelled === 'true' ? 'cancelled' : row.error === null ? 'unsent' : 'refused',
       )
     }
     const group = this.#mq.group(address.group)
     try {
+      const id = row?.earlier || row?.id
       const job =
-        address.kind === 'cancelNamed' ? await group.find(address.unique) : group.job(row?.earlier || address.id)
+        id !== undefined
+          ? group.job(id)
+          : address.kind === 'cancelJob'
+            ? group.job(address.id)
+            : await group.find(address.unique)
       return { answer: await ask(job as Job<Result, Progress>) }
     } catch (error) {
-      if ((error as GomqError).code !== 'NO_SUCH_JOB') throw error
+      if ((error as GomqError).code !== 'NO_SUCH_JOB' || entry !== undefined) throw error
       // The broker may be restored, also during a wait. Then the relay sends the job again.
       const now = await this.#find(address)
       const lost = now?.run == null ? [] : ((await fenceOf(this.#mq, '').look())?.lostOf(now.run) ?? [])
@@ -121,7 +128,8 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
     try {
       const [row] = await this.#run<Found>(sql`select id, entry, error, cancelled, earlier, run, position from (
           (select seq, job_id as id, encode(entry, 'base64') as entry, error,
-              exists (select from ${outbox} where seq > own.seq and cancels in (own.job_id, replace(own.name, 'unique:', '')))::text
+              exists (select from ${outbox} where seq > own.seq and target = ${address.group}
+                and cancels in (own.job_id, replace(own.name, 'unique:', '')))::text
               as cancelled, null as earlier, null as run, null as position
             from ${outbox} own where ${where} order by seq desc limit 1)
           union all (select seq, job_id, null, null, null, duplicate_of, log_run, log_offset::text

@@ -13,6 +13,7 @@ test('a job can be read and awaited by its id and its name from its commit on', 
   for (const job of jobs) expect(await job.status()).toMatchObject({ id: added.id, state: 'unsent' })
   await expect(named.result({ timeoutMs: 30 })).rejects.toMatchObject({ code: 'TIMEOUT' })
   await expect(named.result({ signal: AbortSignal.timeout(30) })).rejects.toMatchObject({ code: 'ABORTED' })
+  await expect(named.result({ timeoutMs: Number.NaN })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
   const results = Promise.all(jobs.map((job) => job.result()))
   relay()
   imports.work(({ value }) => value * 2)
@@ -35,6 +36,22 @@ test('a job is cancelled by its name before and after it is sent, and a later jo
   await commit((client) => outbox.cancel(client, name))
   await relayAll()
   expect(await stateOf(sent)).toBe('cancelled')
+})
+
+test('a cancellation for another queue changes nothing, and a late one spares a later job with the name', async () => {
+  const { outbox, pool, mq, commit, relayAll } = await setUp()
+  const job = await commit((client) => outbox.add(client, { queue: 'q' }, '', { unique: 'n' }))
+  const other = { queue: 'other', id: job.id }
+  await commit((client) => outbox.cancel(client, other))
+  await expect(outbox.job(pool, mq, other).status()).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
+  expect(await outbox.job(pool, mq, job).status()).toMatchObject({ state: 'unsent' })
+  await relayAll()
+  expect(await outbox.job(pool, mq, job).status()).toMatchObject({ state: 'queued' })
+  await commit((client) => outbox.cancel(client, { queue: 'q', unique: 'n' }))
+  await mq.queue('q').job(job.id).cancel()
+  const later = await mq.queue('q').add('', { unique: 'n' })
+  await relayAll()
+  expect(await later.status()).toMatchObject({ state: 'queued' })
 })
 
 test('the id of a duplicate stands for the earlier job, also in after and cancel', async () => {

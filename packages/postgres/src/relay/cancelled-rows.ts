@@ -15,20 +15,45 @@ export async function markCancelled({ run, tables }: Store, blocks: readonly Blo
   const pairs = rows.flatMap(({ seq }, i) => handles[i]!.map((handle) => ({ seq, handle })))
   if (pairs.length === 0) return [...blocks]
   const [seqs, texts] = [`{${pairs.map(({ seq }) => seq)}}`, `{${pairs.map(({ handle }) => handle)}}`]
-  const found = await run<Record<'id' | 'handle' | 'later', string>>(sql`
-    select sent.seq::text as id, handle, extract(epoch from min(c.created_at) - sent.created_at)::text as later
+  const found = await run<Record<'id' | 'handle' | 'target' | 'later', string>>(sql`
+    select sent.seq::text as id, handle, c.target, extract(epoch from min(c.created_at) - sent.created_at)::text as later
     from unnest(${seqs}::bigint[], ${texts}::text[]) asked (seq, handle)
       join ${outbox} c on c.cancels = handle and c.seq > asked.seq
       join ${outbox} sent on sent.seq = asked.seq
-    group by sent.seq, sent.created_at, handle`)
+    group by sent.seq, sent.created_at, handle, c.target`)
   const entries = new Map(rows.map(({ seq, entry }) => [seq, entry as Sending]))
-  const inTime = found.filter(({ id, handle, later }) => {
+  const inTime = found.filter(({ id, handle, target, later }) => {
     const entry = entries.get(id)!
     const { delayMs, deliverAt, timestamp } = entry.options
+    if (handle === entry.job?.id) return target === entry.job.group
     return handle !== idHandleOf(entry) || Number(later) * 1000 < (delayMs ?? Number(deliverAt) - Number(timestamp))
   })
   const cancelled = new Set(inTime.map(({ id }) => id))
   return blocks.map((block) => block.map((row) => ({ ...row, isCancelled: cancelled.has(row.seq) })))
+}
+
+/**
+ * Finds the sent jobs that these rows cancel. A name stands for the newest job of the outbox that has it: the broker
+ * may have given the name to another job, if the relay is late or has sent jobs again.
+ */
+export async function withCancelledJobs(
+  { run, tables, isUpgraded }: Store,
+  blocks: readonly Block[],
+): Promise<Block[]> {
+  const asked = blocks.flat().flatMap(({ seq, entry }) => {
+    if (entry instanceof Error || entry.kind === 'send' || entry.kind === 'cancelDelayed') return []
+    return entry.kind === 'cancelJob'
+      ? { place: seq, id: entry.id }
+      : { place: seq, named: `unique:${handlesOf(entry)[0]}` }
+  })
+  if (!isUpgraded || asked.length === 0) return [...blocks]
+  const found = await run<Record<'place' | 'id' | 'topic', string>>(sql`
+    select place::text, coalesce(nullif(duplicate_of, ''), job_id) as id, target as topic
+    from json_to_recordset(${JSON.stringify(asked)}::json) asked (place bigint, id text, named text), lateral (
+      select * from ${tables.sent} where job_id = asked.id
+      union all (select * from ${tables.sent} where name = named and seq < place order by seq desc limit 1)) own`)
+  const jobs = new Map(found.map(({ place, id, topic }) => [place, { id, topic }]))
+  return blocks.map((block) => block.map((row) => ({ ...row, cancelledJob: jobs.get(row.seq) })))
 }
 
 /**

@@ -5,12 +5,20 @@ import { type RelayDatabase, SILENCE_MS_MAX } from '../database/relay-database.j
 import { type Run, sql } from '../database/statement.js'
 import type { Tables } from '../database/tables.js'
 import { endsWithin } from '../database/waiting.js'
-import { markCancelled } from './cancelled-rows.js'
+import { markCancelled, withCancelledJobs } from './cancelled-rows.js'
 import { withWindows } from './id-windows.js'
 import { nextRound } from './next-round.js'
 import { type Outcomes, sendRows } from './sender.js'
 import { checkWritable, earlierJobsOf, forgetSent, noteSent, returnLost, stillWaiting } from './sent-rows.js'
-import { checkSomeAllowed, deniedTopics, type RefusedMessage, returnAllowed, setAside, topicsOf } from './set-aside.js'
+import {
+  checkSomeAllowed,
+  deniedChildren,
+  deniedTopics,
+  type RefusedMessage,
+  returnAllowed,
+  setAside,
+  topicsOf,
+} from './set-aside.js'
 import type { Store } from './store.js'
 
 /** How long a transaction of the database waits for the broker, in ms. Then another relay may take over. */
@@ -110,7 +118,8 @@ export class Rounds {
       await noteSent(store, await stillWaiting(store, this.#unnoted))
       return { hasMore: true }
     }
-    const round = await nextRound(store)
+    const read = await nextRound(store)
+    const round = { ...read, blocks: await withCancelledJobs(store, read.blocks) }
     const denied = await deniedTopics(store)
     const isIdle = round.blocks.length === 0 && !round.hasMore
     if (isIdle && denied.length === 0 && this.#isCompared()) return { hasMore: await this.#forget(store) }
@@ -131,7 +140,8 @@ export class Rounds {
 
     const blocks = await withWindows(store, await markCancelled(store, round.blocks), this.#options.dedupeMs)
     const earlierJobs = await earlierJobsOf(store, blocks.flat())
-    const outcomes: Outcomes = { sent: this.#unnoted, refused: new Map(round.refused), earlierJobs }
+    const deniedJobs = denied.length === 0 ? new Map() : await deniedChildren(store, blocks.flat())
+    const outcomes: Outcomes = { sent: this.#unnoted, refused: new Map(round.refused), earlierJobs, deniedJobs }
     const stop = await this.#call(
       sendRows({ mq: this.#mq, fence, view, outcomes, dedupeMs: this.#options.dedupeMs }, blocks),
     )

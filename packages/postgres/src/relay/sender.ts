@@ -4,7 +4,7 @@ import { GomqError } from '@gomq/protocol'
 import { jobTraitsOf, queueOf } from '@gomq/protocol/internal'
 import { pause } from '../database/waiting.js'
 import type { Entry, Row, Sending } from '../entry.js'
-import { apartFromOthersChildren, type Block, flowsOf, isCancelling, jobOf } from './flow-rows.js'
+import { apartFromOthersChildren, type Block, childrenOf, flowsOf, isCancelling, jobOf } from './flow-rows.js'
 import type { Sent } from './sent-rows.js'
 import { DeniedTopic, topicOf } from './set-aside.js'
 
@@ -23,6 +23,8 @@ export interface Outcomes {
   readonly refused: Map<Row, GomqError>
   /** For each job that was a duplicate, as {@link Sent.duplicateOf}. */
   readonly earlierJobs: Map<string, string>
+  /** For each job that waits for a right, the topic. */
+  readonly deniedJobs: Map<string | undefined, string>
 }
 
 /** What {@link sendRows} works with. */
@@ -81,13 +83,18 @@ function hasProgress({ sent, refused }: Outcomes): boolean {
   return sent.size + refused.size > 0
 }
 
-/** Refuses the flows with a topic that is denied. */
+/** Refuses the flows with a topic that is denied, and the parents of their jobs. */
 function withoutDenied({ view, outcomes }: Sender, blocks: readonly Block[]): Block[] {
   if (!view?.denied.size) return [...blocks]
   for (const flow of blocks.flatMap(flowsOf)) {
-    const topic = flow.map(topicOf).find((each) => view.denied.has(each ?? ''))
-    const error = topic === undefined ? undefined : new DeniedTopic(topic)
-    if (error !== undefined) for (const row of flow) outcomes.refused.set(row, error)
+    const ofChildren = flow.flatMap(childrenOf).map((id) => outcomes.deniedJobs.get(id))
+    const topic = [...flow.map(topicOf), ...ofChildren].find((each) => view.denied.has(each ?? ''))
+    if (topic === undefined) continue
+    const error = new DeniedTopic(topic)
+    for (const row of flow) {
+      outcomes.refused.set(row, error)
+      outcomes.deniedJobs.set(jobOf(row)?.job?.id, topic)
+    }
   }
   return blocks.map((block) => block.filter((row) => !outcomes.refused.has(row))).filter(({ length }) => length > 0)
 }
@@ -183,9 +190,12 @@ function add({ dedupeMs, outcomes }: Sender, transaction: Transaction, row: Row,
 
 async function cancel({ mq, fence, view, outcomes }: Sender, row: Row): Promise<void> {
   const entry = row.entry as Entry
-  if (entry.kind === 'cancelNamed') await fence.cancel({ group: entry.group, id: null, name: entry.unique })
+  if (entry.kind === 'cancelNamed' && row.cancelledJob === undefined)
+    await fence.cancel({ group: entry.group, id: null, name: entry.unique })
+  else if (entry.kind === 'cancelNamed')
+    await fence.cancel({ group: entry.group, id: row.cancelledJob!.id, name: null })
   else if (entry.kind === 'cancelJob')
-    await fence.cancel({ group: entry.group, id: outcomes.earlierJobs.get(entry.id) || entry.id, name: null })
+    await fence.cancel({ group: entry.group, id: row.cancelledJob?.id ?? entry.id, name: null })
   else if (entry.kind === 'cancelDelayed')
     await mq.delayed(entry.topic).cancel(await fence.probe(entry.topic, entry.dedupeId, YEAR_MS))
   outcomes.sent.set(row, { position: view?.end })

@@ -63,14 +63,12 @@ export async function stillWaiting({ run, tables }: Store, outcomes: ReadonlyMap
   return new Map([...outcomes].filter(([{ seq, createdMs }]) => times.get(seq) === createdMs))
 }
 
-/** For the duplicates that these rows cancel or wait for: the ids of the jobs that they repeat. */
+/** For the duplicates that these rows wait for: the ids of the jobs that they repeat. */
 export async function earlierJobsOf(
   { run, tables, isUpgraded }: Store,
   rows: readonly Row[],
 ): Promise<Map<string, string>> {
-  const ids = rows.flatMap((row) =>
-    'kind' in row.entry && row.entry.kind === 'cancelJob' ? row.entry.id : childrenOf(row),
-  )
+  const ids = rows.flatMap(childrenOf)
   if (!isUpgraded || ids.length === 0) return new Map()
   const found = await run<Record<'id' | 'earlier', string>>(sql`select job_id as id, duplicate_of as earlier
     from ${tables.sent} where job_id = any(${textsOf(ids)}) and duplicate_of is not null`)

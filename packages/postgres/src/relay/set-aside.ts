@@ -3,7 +3,7 @@ import { GomqError } from '@gomq/protocol'
 import { shown } from '@gomq/protocol/internal'
 import { distinct, sql, textsOf } from '../database/statement.js'
 import type { Row } from '../entry.js'
-import type { Block } from './flow-rows.js'
+import { type Block, childrenOf } from './flow-rows.js'
 import type { Store } from './store.js'
 
 /** A row that the broker has refused. It stays in the table, with its error. */
@@ -33,8 +33,10 @@ const TOPICS_MAX = 1000
 const ROWS_MAX = 5000
 
 /** The topic to which the relay must be allowed to publish for this row; undefined if there is none. */
-export function topicOf({ entry, target }: Row): string | undefined {
-  return entry instanceof Error || entry.kind === 'cancelJob' || entry.kind === 'cancelNamed' ? undefined : target
+export function topicOf({ entry, target, cancelledJob }: Row): string | undefined {
+  return entry instanceof Error || entry.kind === 'cancelJob' || entry.kind === 'cancelNamed'
+    ? cancelledJob?.topic
+    : target
 }
 
 /** The results of {@link topicOf}. */
@@ -64,6 +66,13 @@ export async function deniedTopics({ run, tables, isUpgraded }: Store): Promise<
   return isUpgraded ? distinct(run, tables.outbox, sql`denied_topic`, TOPICS_MAX) : []
 }
 
+/** For the children of these rows that wait for a right: the topic of that right. */
+export async function deniedChildren({ run, tables }: Store, rows: readonly Row[]): Promise<Map<string, string>> {
+  const found = await run<Record<'id' | 'topic', string>>(sql`select job_id as id, denied_topic as topic
+    from ${tables.outbox} where job_id = any(${textsOf(rows.flatMap(childrenOf))}) and denied_topic is not null`)
+  return new Map(found.map(({ id, topic }) => [id, topic]))
+}
+
 /** Lets some of the rows that wait for the right to these topics go on. @returns whether there were any */
 export async function returnAllowed({ run, tables }: Store, topics: readonly string[]): Promise<boolean> {
   if (topics.length === 0) return false
@@ -88,5 +97,5 @@ export async function checkSomeAllowed(
     where error is null and (cancels is null or cancels like '% %') limit ${TOPICS_MAX + 1}::int`)
   const topics = found.map(({ target }) => target)
   const isAll = topics.length <= TOPICS_MAX && (await look(topics))?.denied.size === topics.length
-  return isAll ? new DeniedTopic(rows[0]!.target) : undefined
+  return isAll ? new DeniedTopic(topicOf(rows[0]!)!) : undefined
 }
