@@ -39,7 +39,7 @@ export function scheduleHandlers(
             ? sortedAbove([...broker.listing.schedules()].filter(isVisible), after, nameOf)
             : [scheduleOf(broker, only, isVisible)]
         return found.map((each) => {
-          const json = scheduleJson(broker, each, requester)
+          const json = { ...scheduleJson(broker, each, requester), lastRuns: lastRunsOf(broker, each, requester) }
           if (only === undefined || !message || !requester.mayRead(json.topic)) return json
           return { ...json, message: { ...messageJson(each.message, storedRecords(each.message), 0), offset: -1 } }
         })
@@ -98,10 +98,18 @@ function scheduleOf(broker: Broker, name: string, isVisible: (schedule: Schedule
   throw new GomqError('NO_SUCH_SCHEDULE', `no schedule has the name ${JSON.stringify(name.slice(0, 80))}`)
 }
 
+/** Only lists have them: the answer to a change is stored before its own run is among them. */
+function lastRunsOf(broker: Broker, { name, message }: Schedule, requester: Requester) {
+  const seesJobs = requester.maySee(topicOf(message))
+  return broker.listing.scheduleRuns(name).map(({ dueMs, outcome, endedMs, offset, jobId }) => ({
+    ...{ dueAt: dueMs, outcome, endedAt: endedMs && Math.floor(endedMs), offset },
+    jobId: (seesJobs && jobId) || null,
+  }))
+}
+
 function scheduleJson(broker: Broker, schedule: Schedule, requester: Requester): ScheduleDetails {
   const { name, message, settings, isPaused, nextMs, publishedMs, offset } = schedule
   const nextRunAt = isPaused ? null : nextMs
-  const seesJobs = requester.maySee(topicOf(message))
   return {
     name,
     topic: topicOf(message),
@@ -110,10 +118,6 @@ function scheduleJson(broker: Broker, schedule: Schedule, requester: Requester):
     nextRunAt,
     lastRunAt: publishedMs,
     lastOffset: offset,
-    lastRuns: broker.listing.scheduleRuns(name).map(({ dueMs, outcome, endedMs, offset, jobId }) => ({
-      ...{ dueAt: dueMs, outcome, endedAt: endedMs && Math.floor(endedMs), offset },
-      jobId: (seesJobs && jobId) || null,
-    })),
     warning: broker.listing.scheduleWarning(schedule),
     mayChange: requester.mayPublish(topicOf(message)),
   }

@@ -133,7 +133,8 @@ test('a schedule that was run, paused or deleted just before a crash answers as 
   const states: unknown[] = []
   for (const request of requests) {
     await interrupt(broker, request)
-    states.push((await itemsOf(broker, '/v1/schedules'))[0] ?? states.at(-1))
+    const [listed] = await itemsOf(broker, '/v1/schedules')
+    states.push(listed ? { ...Object(listed), lastRuns: undefined } : states.at(-1))
   }
   await broker.stop()
   const next = await startBroker([], directory)

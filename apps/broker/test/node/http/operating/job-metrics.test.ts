@@ -78,7 +78,7 @@ test('a schedule remembers how its runs ended, after its jobs are removed and ov
     body: 1,
     skipWhileOpen: '$queues/q',
   })
-  expect(made).toMatchObject({ lastRuns: [] })
+  expect([made['name'], await runs()]).toEqual([expect.any(String), []])
   await send('POST', '/v1/schedules/run', { name: 's' })
   await settle(await take(), 'done')
   await send('POST', '/v1/schedules/run', { name: 's' })
@@ -109,5 +109,6 @@ test('a schedule keeps ten runs, and a new one of the same name has none', async
   for (let i = 0; i < 12; i++) offsets.unshift((await send('POST', '/v1/schedules/run', { name: 's' }))['lastOffset'])
   expect(await runs()).toMatchObject(offsets.slice(0, 10).map((offset) => ({ outcome: 'published', offset })))
   await send('DELETE', '/v1/schedules?name=s')
-  expect(await make()).toMatchObject({ lastRuns: [] })
+  await make()
+  expect(await runs()).toEqual([])
 })
