@@ -87,11 +87,11 @@ async function sub(options: SubOptions, globals: GlobalOptions): Promise<void> {
   await withBroker(globals, notes, async (mq) => {
     const subscription = await subscribe(mq, options, globals)
     const filters = 'settings' in subscription ? subscription.settings!.filters : globals.topic
+    using interruption = new Interruption(process)
     if (options.exitAtEnd !== true)
       notes.hint(
         `listening to ${filters.join(', ')} at ${globals.connect.map(withoutScheme).join(', ')}; Ctrl-C ends it`,
       )
-    using interruption = new Interruption(process)
     mq.on('missed', ({ from, to }) =>
       notes.warn(`messages were removed before they arrived here: offsets ${from} to ${to - 1} are missing`),
     )
