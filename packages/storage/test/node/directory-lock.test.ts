@@ -105,10 +105,9 @@ describe('the lock of a data directory', () => {
   })
 
   test('is updated by its owner, who learns if it was taken away', async () => {
-    const lost = new Promise<GomqError>((resolve) => {
-      void lockDirectory(directory, resolve)
-    })
-    await new Promise((resolve) => setTimeout(resolve, 50))
+    let onLost!: (error: GomqError) => void
+    const lost = new Promise<GomqError>((resolve) => (onLost = resolve))
+    await lockDirectory(directory, onLost)
     for (const name of claims()) rmSync(join(directory, name))
     expect(await lost).toMatchObject({
       code: 'DATA_DIR_LOCKED',
