@@ -23,7 +23,7 @@ test('PUT creates a schedule that survives a restart, GET shows it, and DELETE r
   ).toMatchObject({ everyMs: 600_000, timeZone: null })
   await broker.stop()
   const again = await startBroker([], directory)
-  expect((await get(again, `${PATH}?name=nightly`)).json).toEqual({ items: [answer.json] })
+  expect((await get(again, `${PATH}?name=nightly`)).json).toEqual({ items: [{ ...answer.json, lastRuns: [] }] })
   const first = (await get(again, `${PATH}?limit=1`)).json
   expect(first).toMatchObject({ items: [{ name: 'beat' }], next: 'beat' })
   expect(await call(again, 'DELETE', `${PATH}?name=nightly`)).toMatchObject({ status: 200, json: answer.json })
