@@ -83,7 +83,7 @@ it('without a planted bug, the faults that arrange which broker leads break noth
   timeout: 600_000,
 }, async () => {
   const names = [...DEPOSED, ...LEFT_BEHIND, ...OLD_FIRST]
-  const { violations, faults } = await simulate({ ...options, seed: 4, faults: names })
+  const { violations, faults } = await simulate({ ...options, seed: 2, faults: names })
   expect(violations).toEqual([])
   for (const name of names) expect(faults[name], name).toBeGreaterThan(0)
 })

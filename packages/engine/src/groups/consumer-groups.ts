@@ -171,6 +171,16 @@ export class ConsumerGroups {
     else if (!this.records.defers(name, again)) this.#nextTurn.push(again)
   }
 
+  /**
+   * Like {@link whenReady}, but the members of an earlier leader first get their time to come back. Only they know
+   * which messages they hold and have begun.
+   */
+  whenMembersAreKnown(name: string, run: (work: GroupWork | undefined) => void): void {
+    this.whenReady(name, (work) => {
+      if (!work?.waitsForReturn(this.#context.delivery.nowMs, () => this.whenMembersAreKnown(name, run))) run(work)
+    })
+  }
+
   /** The key of a stored message. */
   keyAt(batch: Uint8Array, index: number): MessageKey {
     return keyAt(compressionOf(batch) === Compression.NONE ? batch : (this.#port.readable?.of(batch) ?? batch), index)

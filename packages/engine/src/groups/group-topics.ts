@@ -44,6 +44,11 @@ export class GroupTopics {
     return this.#periods.length > 0
   }
 
+  /** Whether some topics have left the group. */
+  get hasFormer(): boolean {
+    return this.#former.size > 0
+  }
+
   hasFilter(filter: string): boolean {
     return this.#filters.includes(filter)
   }

@@ -1,8 +1,8 @@
-import { type Offset, topicMatches } from '@gomq/protocol'
+import { type GroupSettingsPart, type Offset, PacketType, topicMatches } from '@gomq/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { GROUP_AWAY_KEYS_MS, GROUP_TOPIC_AWAY_MS } from '../../src/limits.js'
-import { GroupBench, texts } from '../support/group-bench.js'
+import { GROUP_AWAY_KEYS_MS, GROUP_RETURN_MS, GROUP_TOPIC_AWAY_MS } from '../../src/limits.js'
+import { GroupBench, type Handed, texts } from '../support/group-bench.js'
 
 const start = (bench: GroupBench, id: number, filter: string, messages = 1000) =>
   bench.join(id, 'g', { member: id, settings: { filters: [filter] }, messages })
@@ -88,6 +88,66 @@ test('a consumer that connects again gets back the topic that another program ha
   bench.command(({ groups }, nowMs) => groups.put('g', { filters: ['a'] }, undefined, nowMs))
   bench.join(5, 'g', { member: 2, settings: {}, filters: ['b'], claims: [] })
   expect(bench.engine.listing.group('g')!.settings.filters).toEqual(['a'])
+})
+
+/** A worker has got `a1` and `b1`, and the broker has crashed before it recorded that. */
+function crashedInHandout(settings: GroupSettingsPart = {}): { bench: GroupBench; held: Handed[] } {
+  const bench = new GroupBench({ groupReturnMs: GROUP_RETURN_MS })
+  bench.join(1, 'g', { member: 1, settings: { filters: ['a', 'b'], ...settings } })
+  for (const value of ['a1', 'b1']) bench.publishFrom(value[0]!, [value])
+  const held = bench.takeHanded(1)
+  bench.crash()
+  return { bench, held }
+}
+
+const setTopics = (bench: GroupBench, ...filters: string[]) =>
+  bench.command(({ groups }, nowMs) => groups.put('g', { filters }, undefined, nowMs))
+
+const lostOf = (bench: GroupBench, id: number) =>
+  bench.take(id).flatMap((packet) => (packet.type === PacketType.JOINED && packet.lost) || [])
+
+test.each([{}, { tenants: { by: 'key' } }] as const)(
+  'a message whose topic has left before its handout was recorded does not count as done (%j)',
+  (settings) => {
+    const { bench, held } = crashedInHandout(settings)
+    setTopics(bench, 'b')
+    bench.join(2, 'g', { member: 1, settings: {}, claims: [], done: held })
+    expect(lostOf(bench, 2)).toEqual([held[0]!.offset, held[0]!.offset + 1])
+    bench.settle(2, [held[1]!])
+    setTopics(bench, 'a', 'b')
+    bench.pass(GROUP_RETURN_MS)
+    expect(finish(bench, 2)).toEqual(['a1'])
+  },
+)
+
+test('a claim that is being read when its topic leaves is lost, and its message runs once when the topic returns', () => {
+  const { bench, held } = crashedInHandout()
+  // After a change of its topics, a group reads the log to decide on claims.
+  setTopics(bench, 'a', 'b', 'c')
+  bench.connect(2, 'c2', { features: bench.features })
+  bench.sendJoin(2, 'g', { member: 1, settings: {}, claims: held })
+  bench.engine.commands.groups.put('g', { filters: ['b', 'c'] }, undefined, bench.nowMs)
+  while (bench.reads.length > 0) bench.answerRead()
+  bench.commitAll()
+  expect(lostOf(bench, 2)).toEqual([held[0]!.offset, held[0]!.offset + 1])
+  bench.settle(2, [held[1]!])
+  setTopics(bench, 'a', 'b', 'c')
+  bench.pass(GROUP_RETURN_MS)
+  expect(finish(bench, 2)).toEqual(['a1'])
+})
+
+test('a worker keeps its messages if the operator lets it come back before their topic leaves', () => {
+  const { bench, held } = crashedInHandout()
+  let areKnown = false
+  bench.command(({ groups }) => groups.whenMembersAreKnown('g', () => (areKnown = true)))
+  bench.join(2, 'g', { member: 1, settings: {}, claims: held })
+  expect([areKnown, lostOf(bench, 2)]).toEqual([false, []])
+  bench.pass(GROUP_RETURN_MS)
+  expect(areKnown).toBe(true)
+  setTopics(bench, 'b')
+  bench.settle(2, held)
+  setTopics(bench, 'a', 'b')
+  expect(finish(bench, 2)).toEqual([])
 })
 
 test('a policy that removes what is acknowledged keeps the messages of a topic that may return', () => {

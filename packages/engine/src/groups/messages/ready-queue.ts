@@ -11,6 +11,7 @@ import type { BacklogPlaces } from '../../state/groups/group-backlogs.js'
 import { BacklogReader, type BacklogReaderPort } from '../backlogs/backlog-reader.js'
 import { Backlogs } from '../backlogs/backlogs.js'
 import { type Demand, TenantQueues, type TenantQueuesPort, type TenantTurn } from '../tenants/tenant-queues.js'
+import { FormerTopicClaims } from './former-topic-claims.js'
 import { PriorityLevel } from './priority-level.js'
 import type { QueueLevels } from './queue-levels.js'
 import { Redeliveries } from './redeliveries.js'
@@ -51,6 +52,7 @@ export class ReadyQueue {
   #levels: PriorityLevel[] = []
   #backlogs!: Backlogs
   #reader!: BacklogReader
+  #formerClaims!: FormerTopicClaims
   #tenantQueues: TenantQueues | undefined
 
   /** The parameters are those of {@link restart}. */
@@ -178,6 +180,7 @@ export class ReadyQueue {
    * @returns whether it is finished; if not, call it again when a read has ended
    */
   inherit(claimed: readonly number[]): boolean {
+    if (!this.#formerClaims.search(claimed, this.#port.topics(), this.#port.reads, this.#levels)) return false
     const to = claimed.at(-1) ?? 0
     if (to <= Math.min(...this.positions)) return true
     if (this.#tenantQueues !== undefined) {
@@ -191,6 +194,7 @@ export class ReadyQueue {
 
   /** Whether a message that no record names may be new to the group, and is not known to be done. */
   mayBeNew(offset: number): boolean {
+    if (this.#formerClaims.has(offset)) return true
     return offset >= Math.min(...this.positions) && !this.#reader.isInherited(offset)
   }
 
@@ -220,6 +224,8 @@ export class ReadyQueue {
     }
     const wants = (topic: string) => this.#port.topics().levelOf(topic) >= 0
     this.#port.reads.read(levels, from, READ_BYTES_MAX, wants, (batches, nextOffset) => {
+      // The pending change has the positions from before this read.
+      if (this.#port.isChanging()) return
       for (const { batch, topic } of batches) {
         const start = Math.max(topics.firstNewFrom(topic, this.levelFor(topic).nextOffset), baseOffsetOf(batch))
         const end = Math.min(nextOffsetOf(batch), to)
@@ -248,6 +254,7 @@ export class ReadyQueue {
     for (const [index, level] of this.#levels.entries())
       if (port.jobLevels?.isEmpty(index)) level.advance(port.highWatermark, port.highWatermark)
     for (const ranges of [again, queued]) for (const [from, to] of pairsOf(ranges)) this.addAgain(from, to)
+    this.#formerClaims = new FormerTopicClaims()
     this.#backlogs = new Backlogs(stored?.table.values() ?? [], positions, port.queueRangesMax)
     this.#reader = new BacklogReader(this.#backlogs, {
       ...port,

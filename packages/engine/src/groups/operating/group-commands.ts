@@ -97,6 +97,14 @@ export class GroupCommands {
   }
 
   /**
+   * Calls `then` when the members of an earlier leader have had their time to come back. If a topic leaves the group
+   * before that, they lose the messages of it that they got in that leader's last moments.
+   */
+  whenMembersAreKnown(name: string, then: () => void): void {
+    this.#consumerGroups.whenMembersAreKnown(name, () => then())
+  }
+
+  /**
    * Makes the group of a queue unless it exists, for a user who may add jobs. It is in the log before what follows.
    * @param principal  undefined: the broker itself
    * @throws GomqError  as {@link put}; NOT_AUTHORIZED

@@ -54,7 +54,7 @@ export class UnbegunCancelling {
       Number.POSITIVE_INFINITY,
       keep,
       ({ kept }) =>
-        this.#whenMembersAreKnown(name, (work) => {
+        this.#groups.whenMembersAreKnown(name, (work) => {
           if (work === undefined) return reply(0)
           const { nowMs } = delivery
           const firstNew = firstNewIn(state, state.groups.get(name)!, work)
@@ -79,13 +79,6 @@ export class UnbegunCancelling {
           work.handOut(nowMs)
         }),
     )
-  }
-
-  /** Only the members of an earlier leader know which messages they have begun. So they get their time to come back. */
-  #whenMembersAreKnown(name: string, then: (work: GroupWork | undefined) => void): void {
-    this.#groups.whenReady(name, (work) => {
-      if (!work?.waitsForReturn(this.#context.delivery.nowMs, () => this.#whenMembersAreKnown(name, then))) then(work)
-    })
   }
 
   #cancel(

@@ -4,6 +4,7 @@ import { type GroupInfo, type MissingGroup, refuse } from '@gomq/protocol/api/in
 import { isOfQueue, queueTopics } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { GroupHistories } from '../../../measuring/group-histories.js'
+import { commandAnswer } from '../command-answer.js'
 import { givenBy } from '../given-by.js'
 import type { Handlers } from '../handler.js'
 import { jobsReviewed } from '../jobs-reviewed.js'
@@ -64,6 +65,11 @@ export function groupHandlers(
       const position = from === undefined ? undefined : await offsetOf(broker, from)
       const isNew = broker.listing.group(name) === undefined && (from ?? 'new') === 'new'
       const passedOver = isNew && !isOfQueue(name) ? await firstStoredOf(broker, filters) : null
+      if (
+        change.filters !== undefined &&
+        broker.listing.group(name)?.settings.filters.some((had) => !filters.includes(had))
+      )
+        await commandAnswer<void>(broker, ({ groups }, _nowMs, then) => groups.whenMembersAreKnown(name, then))
       const by = `${requester.user ?? 'a request'} over HTTP from ${remote}`
       await changeOnce<void>(broker, memory, ({ groups }, nowMs, reply) => {
         // The group and the rights may have changed while the position was searched for.
