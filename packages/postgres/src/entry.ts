@@ -31,7 +31,7 @@ export interface Sending {
   readonly job: { readonly group: string; readonly id: string } | null
   /** The settings with which the job makes its queue. Missing if the program names none. */
   readonly settings?: GroupSettingsPart
-  /** Set if the job was cancelled while its row was set aside. */
+  /** Set if the broker gets the job only to end it. See {@link asCancelled}. */
   readonly isCancelled?: boolean
 }
 
@@ -44,9 +44,25 @@ export interface Outgoing {
 }
 
 /** Cancels a job by its id, or the newest job with a name. */
-export type JobCancellation =
-  | { readonly kind: 'cancelJob'; readonly group: string; readonly id: string }
-  | { readonly kind: 'cancelNamed'; readonly group: string; readonly unique: string }
+export type JobCancellation = (
+  | { readonly kind: 'cancelJob'; readonly id: string }
+  | { readonly kind: 'cancelNamed'; readonly unique: string }
+) & {
+  readonly group: string
+  /** The time of the call by the program's clock, like the timestamp of a job. Release 0.4.0 writes none. */
+  readonly timestamp?: number | undefined
+}
+
+/** A job of the outbox that was sent. */
+export interface SentJob {
+  /** The id at the broker: its own, or that of the earlier job that it repeats. Empty if it repeats no job. */
+  readonly id: string
+  readonly topic: string
+  /** See {@link nameOfEntry}. */
+  readonly name: string | null
+  /** Its own id, if the earlier job is not from this outbox. */
+  readonly standIn: string | null
+}
 
 /** What a row asks of the broker. */
 export type Entry =
@@ -75,10 +91,12 @@ export interface Row {
   readonly entry: Entry | GomqError
   /** Whether a later row cancels it. */
   readonly isCancelled?: boolean
-  /** For a cancellation: the sent job of this outbox that it means, or the earlier job that this one repeats. */
-  readonly cancelledJob?: { readonly id: string; readonly topic: string } | undefined
-  /** Set if the relay has found it to be a duplicate: the id of the earlier job, or empty text. */
+  /** For a cancellation: the job that it means, if this outbox has sent it. */
+  readonly cancelledJob?: SentJob | undefined
+  /** Set if the relay leaves the row out, as a duplicate or as expired: the id of the earlier job, or empty text. */
   readonly repeats?: string | undefined
+  /** Whether a later row replaces it before it is due. */
+  readonly isReplaced?: boolean | undefined
   /** Until when later rows with its `dedupeId` are duplicates. Undefined if only the broker can tell. */
   readonly holdsUntilMs?: number | undefined
   /** Whether an earlier row of the round has its `dedupeId`, and was due before this row was committed. */
@@ -153,7 +171,29 @@ export function nameOfEntry(entry: Entry): string | undefined {
   return isNamed ? `id:${idHandleOf(entry)}` : undefined
 }
 
-function isDelayed({ options }: Sending): boolean {
+/**
+ * What the broker gets of a job that must not run: enough for those who await it, or name it in `after`. It has nothing
+ * for which the job may have been refused, and no name or id that a later job may have by then.
+ */
+export function asCancelled({ options, ...job }: Sending): Sending {
+  const { timestamp, keepMs } = options
+  return { ...job, value: '', options: { timestamp: timestamp!, ...(keepMs && { keepMs }) }, isCancelled: true }
+}
+
+/** The row without the `unique` name of its job. */
+export function withoutName(row: Row): Row {
+  const { unique, uniqueWhile, ...options } = (row.entry as Sending).options
+  return { ...row, entry: { ...(row.entry as Sending), options } }
+}
+
+/** When the message of a row is due by the clock of the database. Without a delay it is the time of the call. */
+export function dueMsOf({ entry, createdMs }: Row): number {
+  const { delayMs = 0, deliverAt } = (entry as Sending).options
+  return Number(deliverAt ?? createdMs + delayMs)
+}
+
+/** Whether the message has `delayMs` or `deliverAt`. */
+export function isDelayed({ options }: Sending): boolean {
   return options.delayMs !== undefined || options.deliverAt !== undefined
 }
 

@@ -25,7 +25,8 @@ import { isOfQueue, JOB_ID_PATTERN, laneOf } from '@gomq/protocol/internal'
 import { type Database, runnerInside, runnerOf } from './database/libraries.js'
 import { definitionsOf, migrate, ROW_SETTING } from './database/migration.js'
 import { type Run, sql, textOf, textsOf } from './database/statement.js'
-import { Tables } from './database/tables.js'
+import { CANCELLED, Tables } from './database/tables.js'
+import { withTimeout } from './database/waiting.js'
 import {
   type Entry,
   handlesOf,
@@ -38,6 +39,7 @@ import {
   sendingOf,
 } from './entry.js'
 import { positive } from './positive.js'
+import { cancelRefused } from './relay/cancelled-rows.js'
 import { type Relay, type RelayOptions, startRelay } from './relay/relay.js'
 import { TrackedJob } from './tracked-job.js'
 
@@ -182,16 +184,24 @@ export class Outbox {
     return (await this.#send(run, { ...request, value })).job!
   }
 
-  /** Cancels a job or a delayed message if the transaction commits. If it is too late for that, nothing happens. */
-  async cancel(transaction: Database, what: OutboxJobAddress | OutboxMessage): Promise<void> {
+  /**
+   * Cancels a job or a delayed message if the transaction commits. If it is too late for that, nothing happens.
+   * It also clears a row that is set aside; `{ seq }`, as `onRefused` has got it, names any such row.
+   */
+  async cancel(
+    transaction: Database,
+    what: OutboxJobAddress | OutboxMessage | { readonly seq: string | number },
+  ): Promise<void> {
     const run = runnerInside(transaction)
     const job = jobAt(what)
-    if (job !== undefined) return this.#insert(run, job.group, job)
+    if (job !== undefined) return this.#insert(run, job.group, { ...job, timestamp: Date.now() })
+    const { seq } = Object(what)
+    if (isSeq(seq) && !('dedupeId' in what)) return cancelRefused(run, this.#tables, String(seq))
     const { topic, dedupeId } = Object(what) as OutboxMessage
     if (typeof topic !== 'string' || dedupeFrom({ dedupeId }) === undefined)
       throw new GomqError(
         'INVALID_ARGUMENT',
-        `cancel takes ${JOB_ADDRESSES}, or { topic, dedupeId } of a delayed message`,
+        `cancel takes ${JOB_ADDRESSES}, { seq } of a refused row, or { topic, dedupeId } of a delayed message`,
       )
     validateTopicName(topic)
     await this.#insert(run, topic, { kind: 'cancelDelayed', topic, dedupeId })
@@ -258,14 +268,14 @@ export class Outbox {
    * @returns the number of these rows that were set aside
    */
   async retry(pool: Database, seqs?: readonly (string | number)[]): Promise<number> {
-    if (seqs !== undefined && !(Array.isArray(seqs) && seqs.every((seq) => /^\d{1,18}$/.test(String(seq)))))
+    if (seqs !== undefined && !(Array.isArray(seqs) && seqs.every(isSeq)))
       throw new GomqError(
         'INVALID_ARGUMENT',
         "retry takes an array with the seq of each row, such as ['17'], or none for all",
       )
     const chosen = seqs === undefined ? sql`` : sql`and seq = any(${`{${seqs}}`}::bigint[])`
     const [row] = await runnerOf(pool)<{ count: string }>(sql`with changed as (
-      update ${this.#tables.outbox} set error = null where error is not null ${chosen} returning 1)
+      update ${this.#tables.outbox} set error = null where error <> ${CANCELLED} ${chosen} returning 1)
       select count(*)::text, pg_notify(${this.#tables.channel}, '')::text from changed`)
     return Number(row!.count)
   }
@@ -283,10 +293,10 @@ export class Outbox {
     ].join('')
   }
 
-  /** Counts the rows, for monitoring. */
+  /** Counts the rows, for monitoring. @throws GomqError TIMEOUT  the database gave no answer within 15 seconds */
   async status(pool: Database): Promise<OutboxStatus> {
-    const [row] = await runnerOf(pool)<Record<'waiting' | 'age' | 'refused', string | null>>(sql`select
-      (count(*) - count(error))::text as waiting, count(error)::text as refused,
+    const [row] = await withTimeout(runnerOf(pool))<Record<'waiting' | 'age' | 'refused', string | null>>(sql`select
+      (count(*) - count(error))::text as waiting, count(nullif(error, ${CANCELLED}))::text as refused,
       extract(epoch from clock_timestamp() - min(created_at) filter (where error is null))::text as age
       from ${this.#tables.outbox}`)
     const { waiting, age, refused } = row!
@@ -311,11 +321,17 @@ export class Outbox {
       entry.kind === 'send'
         ? sql`${entry.options.after === undefined ? 'row' : 'parent'} || ' ' || txid_current()`
         : sql`${handlesOf(entry)[0]!}`
-    const facts = entry.kind === 'send' ? `${entry.job?.id ?? ''} ${nameOfEntry(entry) ?? ''}` : ''
+    const name = nameOfEntry(entry) ?? ''
+    const isTimed = entry.kind === 'send' ? name.startsWith('id:') || 'ttlMs' in entry.options : 'timestamp' in entry
+    const facts = [entry.kind === 'send' ? entry.job?.id : '', name, isTimed ? 'timed' : ''].join(' ')
     const notifying = this.#notifies ? sql`, pg_notify(${channel}, '')` : sql``
     await run(sql`insert into ${outbox} (target, entry, cancels)
       select ${target}, decode(${packed}, 'base64'), ${cancels} from set_config(${ROW_SETTING}, ${facts}, true) ${notifying}`)
   }
+}
+
+function isSeq(seq: unknown): boolean {
+  return /^\d{1,18}$/.test(String(seq))
 }
 
 /** The job that `which` names; undefined if it has another form. @throws GomqError INVALID_ARGUMENT */

@@ -3,7 +3,7 @@ import { fenceOf } from '@gomq/client/internal'
 import { GomqError } from '@gomq/protocol'
 import { type Run, sql } from './database/statement.js'
 import type { Tables } from './database/tables.js'
-import { endsWithin, pause } from './database/waiting.js'
+import { endsWithin, pause, withTimeout } from './database/waiting.js'
 import { handlesOf, type JobCancellation, type Sending, unpackEntry } from './entry.js'
 
 /** A job of the outbox as it is now. */
@@ -35,9 +35,10 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
    * The job's state. It needs the broker only if the relay has sent the job.
    *
    * @throws GomqError NO_SUCH_JOB  no committed transaction has added the job, or the broker no longer keeps it
+   * @throws GomqError TIMEOUT      the database gave no answer within 15 seconds, or the broker within its timeout
    */
   async status(): Promise<OutboxJobStatus<Progress>> {
-    const { status, answer } = await this.#ask(this.#address, (job) => job.status())
+    const { status, answer } = await this.#ask(withTimeout(this.#run), this.#address, (job) => job.status())
     return status ?? answer!
   }
 
@@ -54,7 +55,7 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
     const wait = (job: Job<Result, Progress>) =>
       job.result({ signal, timeoutMs: timeoutMs === undefined ? undefined : leftMs() })
     for (let [address, pollMs] = [this.#address, POLL_MS_MIN]; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
-      const asking = this.#ask(address, wait)
+      const asking = this.#ask(this.#run, address, wait)
       // The database may hang too.
       let hasEnded = false
       while (!hasEnded && leftMs() > 0 && !signal?.aborted)
@@ -76,10 +77,11 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
 
   /** Gives the status of a job that the broker does not have yet, and else the broker's answer. */
   async #ask<T>(
+    run: Run,
     address: JobCancellation,
     ask: (job: Job<Result, Progress>) => Promise<T>,
   ): Promise<{ status?: OutboxJobStatus<Progress>; answer?: T }> {
-    const row = await this.#find(address)
+    const row = await this.#find(run, address)
     const waiting = (state: OutboxJobStatus['state']) => {
       const [, code = null, error = null] = /^(\w+): (.*)$/s.exec(state === 'refused' ? row!.error! : '') ?? []
       return { status: { id: row!.id, state, attempt: 0, progress: undefined, error, code, at: null } }
@@ -103,7 +105,7 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
     } catch (error) {
       if ((error as GomqError).code !== 'NO_SUCH_JOB' || entry !== undefined) throw error
       // The broker may be restored, also during a wait. Then the relay sends the job again.
-      const now = await this.#find(address)
+      const now = await this.#find(run, address)
       const lost = now?.run == null ? [] : ((await fenceOf(this.#mq, '').look())?.lostOf(now.run) ?? [])
       const isLost = lost.some(([from, to]) => from <= Number(now!.position) && Number(now!.position) < to)
       if (
@@ -117,7 +119,7 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
   }
 
   /** The newest row of the job. Only a row that is still in the outbox has `entry`. */
-  async #find(address: JobCancellation) {
+  async #find(run: Run, address: JobCancellation) {
     const { outbox, sent, isUpgraded } = this.#tables
     const handle = handlesOf(address)[0]!
     const where = address.kind === 'cancelNamed' ? sql`name = ${`unique:${handle}`}` : sql`job_id = ${handle}`
@@ -126,7 +128,7 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
       string | null
     >
     try {
-      const [row] = await this.#run<Found>(sql`select id, entry, error, cancelled, earlier, run, position from (
+      const [row] = await run<Found>(sql`select id, entry, error, cancelled, earlier, run, position from (
           (select seq, job_id as id, encode(entry, 'base64') as entry, error,
               exists (select from ${outbox} where seq > own.seq and target = ${address.group}
                 and cancels in (own.job_id, replace(own.name, 'unique:', '')))::text
@@ -137,7 +139,8 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
         ) found order by seq desc limit 1`)
       return row
     } catch (cause) {
-      const [tables] = await this.#run<{ upgraded: string }>(sql`select ${isUpgraded} as upgraded`).catch(() => [])
+      if (cause instanceof GomqError) throw cause
+      const [tables] = await run<{ upgraded: string }>(sql`select ${isUpgraded} as upgraded`).catch(() => [])
       if (tables?.upgraded !== 'false') throw cause
       const message = 'outbox.job needs the tables of release 0.5.0; run outbox.migrate or outbox.sql as their owner'
       throw new GomqError('UNSUPPORTED_FEATURE', message, { cause })

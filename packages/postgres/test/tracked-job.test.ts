@@ -68,6 +68,31 @@ test('the id of a duplicate stands for the earlier job, also in after and cancel
   expect(await first.status()).toMatchObject({ state: 'cancelled' })
 })
 
+test('a wait by name stays with the job that it has found first', async () => {
+  const { outbox, pool, mq, commit, relay } = await setUp()
+  const name = { queue: 'q', unique: 'n' }
+  const add = (client: object) => outbox.add(client, { queue: 'q' }, '', { unique: 'n' })
+  const first = await commit(add)
+  let looks = 0
+  const counting = (text: string, values: string[]) => pool.query(text, values).finally(() => looks++)
+  const end = outbox
+    .job(counting, mq, name)
+    .result()
+    .catch((error) => error)
+  await expect.poll(() => looks).toBeGreaterThan(0)
+  await commit((client) => outbox.cancel(client, first).then(() => add(client)))
+  relay()
+  mq.queue('q').work(() => 'of the second job')
+  expect(await end).toMatchObject({ code: 'JOB_CANCELLED' })
+})
+
+test('the status of a job and of the outbox give up on a silent database', async () => {
+  const { outbox, mq } = await setUp()
+  const silent = () => new Promise(() => {})
+  const calls = [outbox.job(silent, mq, { queue: 'q', unique: 'n' }).status(), outbox.status(silent)]
+  await Promise.all(calls.map((call) => expect(call).rejects.toMatchObject({ code: 'TIMEOUT' })))
+})
+
 test.each([{ queue: 'q' }, { queue: 'q', id: 'order-7' }, { group: 'g', unique: '' }, null])(
   '%j names no job',
   async (which) => {

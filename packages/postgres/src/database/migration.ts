@@ -1,11 +1,11 @@
 import { type Database, transactorOf } from './libraries.js'
 import { literalOf, nameOf, type Run, type Statement, sql } from './statement.js'
-import type { Tables } from './tables.js'
+import { CANCELLED, type Tables } from './tables.js'
 import { pause } from './waiting.js'
 
 /**
- * The setting of a transaction with the job id and the name of its next row. The columns take them from there, so that
- * one `insert` works with the tables of every release.
+ * The setting of a transaction with the job id and the name of its next row, and `timed` if the relay needs the time
+ * of the commit. The columns take them from there, so that one `insert` works with the tables of every release.
  */
 export const ROW_SETTING = 'gomq.row'
 
@@ -92,14 +92,15 @@ end`
   add if not exists denied_topic text,
   add if not exists was_stored boolean`,
     sql`create index if not exists gomq_outbox_job on ${outbox} (job_id) where job_id is not null`,
-    sql`create index if not exists gomq_outbox_name on ${outbox} (name) where name is not null`,
+    sql`create index if not exists gomq_outbox_name on ${outbox} (name, seq) where name is not null`,
+    sql`create index if not exists gomq_outbox_cancelled on ${outbox} (created_at) where error = ${CANCELLED}`,
     sql`create index if not exists gomq_outbox_denied on ${outbox} (denied_topic, seq) where denied_topic is not null`,
     sql`create or replace function ${stamp}() returns trigger
 language plpgsql security definer set search_path = pg_catalog as ${literalOf(stamping)}`,
     sql`revoke all on function ${stamp}() from public`,
     sql`drop trigger if exists gomq_note_commit on ${outbox}`,
     sql`create constraint trigger gomq_note_commit after insert on ${outbox} initially deferred
-for each row when (new.name like 'id:%' and new.committed_at is null) execute function ${stamp}()`,
+for each row when (${part(3)} is not null and new.committed_at is null) execute function ${stamp}()`,
     sql`create index if not exists gomq_handled_group on ${handled} (consumer, handled_at)`,
     sql`create table if not exists ${sent} (
   seq bigint primary key,

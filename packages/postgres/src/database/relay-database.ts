@@ -3,9 +3,7 @@ import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
 import { type Connection, type Connections, connectionsOf, type Listening } from './connections.js'
 import { type Database, transactorOf } from './libraries.js'
 import { type Run, sql } from './statement.js'
-
-/** How long the relay waits for a connection, or for the answer to a statement, in ms. */
-export const SILENCE_MS_MAX = 15_000
+import { SILENCE_MS_MAX, silence } from './waiting.js'
 
 /** The database as a relay uses it. It gives up on silence, because the libraries have no timeout by default. */
 export class RelayDatabase {
@@ -26,8 +24,7 @@ export class RelayDatabase {
   async transact<T>(work: (run: Run) => Promise<T>): Promise<T> {
     const running = (this.#running = new AbortController())
     const { signal } = running
-    const giveUp = () =>
-      running.abort(new GomqError('TIMEOUT', `the database gave no answer within ${SILENCE_MS_MAX} ms`))
+    const giveUp = () => running.abort(silence())
     let timer = setTimeout(giveUp, SILENCE_MS_MAX)
     const watched =
       (run: Run): Run =>

@@ -3,6 +3,12 @@ import { GomqError } from '@gomq/protocol'
 import { type Name, nameOf, type Statement, sql } from './statement.js'
 
 /**
+ * The `error` of a cancelled job that the broker does not take. It does not count as refused. It stays as long as a sent
+ * row, for those who await the job.
+ */
+export const CANCELLED: Name = { quoted: "'JOB_CANCELLED'" }
+
+/**
  * The tables of one outbox. Those of release 0.4.0 are only `outbox`, with its first six columns, and `handled`.
  * Programs and relays work with both.
  *

@@ -1,6 +1,6 @@
 import { DEDUPE_MS_DEFAULT } from '@gomq/protocol'
 import { msOf, sql, textsOf } from '../database/statement.js'
-import type { Row, Sending } from '../entry.js'
+import { dueMsOf, type Row, type Sending } from '../entry.js'
 import { type Block, childrenOf, flowsOf, jobOf } from './flow-rows.js'
 import type { Store } from './store.js'
 
@@ -31,7 +31,11 @@ interface SentHold extends Hold {
  * @param rowIdMs  the window for the id of a row
  */
 export async function withWindows(store: Store, blocks: readonly Block[], rowIdMs: number): Promise<Block[]> {
-  const rows = blocks.flat().filter(({ entry }) => (entry as Partial<Sending>).options?.dedupeId !== undefined)
+  const rows = blocks
+    .flat()
+    .filter(
+      ({ entry, repeats }) => repeats === undefined && (entry as Partial<Sending>).options?.dedupeId !== undefined,
+    )
   if (rows.length === 0) return [...blocks]
   const sent = await sentHolds(store, rows)
   const last = new Map<string | undefined, NewHold>()
@@ -40,7 +44,7 @@ export async function withWindows(store: Store, blocks: readonly Block[], rowIdM
     const entry = row.entry as Sending
     const { dedupeId: given, dedupeMs = DEDUPE_MS_DEFAULT, replace, delayMs, deliverAt } = entry.options
     const isDelayed = delayMs !== undefined || deliverAt !== undefined
-    const dueMs = row.isCancelled ? Number.POSITIVE_INFINITY : Number(deliverAt ?? row.createdMs + (delayMs ?? 0))
+    const dueMs = row.isCancelled ? Number.POSITIVE_INFINITY : dueMsOf(row)
     const windowEndMs = row.committedMs + (replace ? 0 : dedupeMs)
     const own = { fromMs: row.committedMs, untilMs: isDelayed ? Math.max(windowEndMs, dueMs) : windowEndMs }
     const [before, earlier] = [last.get(row.name), sent.get(row.name)]

@@ -1,15 +1,13 @@
 import { GomqError } from '@gomq/protocol'
-import { msOf, type Statement, sql } from '../database/statement.js'
-import { nameOfEntry, type Row, unpackEntry } from '../entry.js'
+import { sql } from '../database/statement.js'
+import { handlesOf, type Row } from '../entry.js'
 import { type Block, blocksOf, flowsOf, isCancelling, jobOf } from './flow-rows.js'
+import { BYTES_MAX, ROWS_MAX, readRows, SCALE_MAX } from './read-rows.js'
+import { withCancelledJobs } from './sent-jobs.js'
 import type { Store } from './store.js'
 
-/** The most rows of one read, and the bytes after which no further row is taken. */
-const ROWS_MAX = 1000
-const BYTES_MAX = 512 * 1024
-
-/** By how much a read may grow to reach the end of a flow. It bounds the relay's memory. */
-const SCALE_MAX = 128
+/** By how much a read may shrink while rounds take only a few of its rows. */
+const SCALE_MIN = 1 / 128
 
 /** What a relay does next. */
 export interface Round {
@@ -19,25 +17,54 @@ export interface Round {
   readonly refused?: ReadonlyMap<Row, GomqError>
   /** Whether more rows may be waiting. */
   readonly hasMore: boolean
+  /** The scale of the next round's first read, a power of two. It reads about four times what this round takes. */
+  readonly nextScale: number
 }
 
 /** Chooses the oldest rows, and never a part of a flow. There is no cursor, so a late commit is not missed. */
-export async function nextRound(store: Store): Promise<Round> {
+export async function nextRound(store: Store, firstScale: number): Promise<Round> {
   // Each read starts from the beginning. Two reads could see different parts of a transaction that commits in between.
-  for (let scale = 1; ; scale *= 2) {
+  for (let scale = firstScale; ; scale *= 2) {
     const { rows, hasMore } = await readRows(store, sql`${store.tables.outbox} where error is null`, scale)
+    if (rows.length === 0) return { blocks: [], hasMore, nextScale: 1 }
     const later = hasMore ? await laterParents(store, rows) : []
     // Each round reads the later parents again, so it must be large enough to be worth that.
     if (later.length > rows.length && scale < SCALE_MAX) continue
-    const blocks = blocksOf(rows, later)
-    if (blocks.length > 0 || rows.length === 0) {
-      // A cancellation that is sent again must not hit a later message, so the two kinds never share a round.
-      const end = blocks.findIndex(([row]) => isCancelling(row!) !== isCancelling(blocks[0]![0]!))
-      const next = end === -1 ? blocks : blocks.slice(0, end)
-      return { blocks: next, hasMore: hasMore || next.flat().length < rows.length }
+    const blocks = ofOneKind(await withCancelledJobs(store, blocksOf(rows, later)))
+    if (blocks.length > 0) {
+      const share = blocks.flat().length / rows.length
+      const nextScale = Math.min(1, Math.max(SCALE_MIN, 2 ** Math.round(Math.log2(4 * scale * share))))
+      return { blocks, hasMore: hasMore || share < 1, nextScale }
     }
-    if (scale === SCALE_MAX) return { blocks: [], refused: tooLong(rows, later), hasMore }
+    if (scale === SCALE_MAX) return { blocks, refused: tooLong(rows, later), hasMore, nextScale: 1 }
   }
+}
+
+/**
+ * The first blocks of one kind: a cancellation that is sent again must not hit a later message, so the two kinds never
+ * share a round. Messages and jobs pass a cancellation unless it may free their name or id.
+ *
+ *     add a, cancel a, add b, cancel b, add a   ->   [add a, add b], and in the next round [cancel a, cancel b]
+ */
+function ofOneKind(blocks: readonly Block[]): Block[] {
+  const first = blocks.findIndex(([row]) => !isCancelling(row!))
+  if (first !== 0) return blocks.slice(0, first === -1 ? undefined : first)
+  const taken: Block[] = []
+  const namesOfJobs = new Map<string | undefined, string | null>()
+  /** Undefined stands for all names: the cancelled job is not from this outbox. */
+  const freed = new Set<string | null | undefined>()
+  const freedBy = ({ entry, cancelledJob }: Row) => {
+    if (entry instanceof Error || entry.kind === 'send') return null
+    if (entry.kind === 'cancelJob') return cancelledJob ? cancelledJob.name : namesOfJobs.get(entry.id)
+    return `${entry.kind === 'cancelNamed' ? 'unique' : 'id'}:${handlesOf(entry)[0]}`
+  }
+  for (const block of blocks) {
+    if (isCancelling(block[0]!)) freed.add(freedBy(block[0]!))
+    else if (block.some(({ name }) => name !== undefined && (freed.has(name) || freed.has(undefined)))) break
+    else taken.push(block)
+    for (const row of block) namesOfJobs.set(jobOf(row)?.job?.id, row.name ?? null)
+  }
+  return taken
 }
 
 /** Refuses what was read of the first flow. The broker will refuse the rest, because children are missing. */
@@ -75,40 +102,4 @@ async function laterParents(store: Store, rows: readonly Row[]): Promise<Row[]> 
     hasMore = found.hasMore
   }
   return parents
-}
-
-/** Reads the first rows of a table or query. @param scale  multiplies the limits of one read */
-export async function readRows(
-  { run, isUpgraded }: Store,
-  source: Statement,
-  scale: number,
-): Promise<{ rows: Row[]; hasMore: boolean }> {
-  const [rowsMax, bytesMax] = [ROWS_MAX * scale, BYTES_MAX * scale]
-  const newer = isUpgraded ? sql`committed_at, was_stored` : sql`null::timestamptz as committed_at, false as was_stored`
-  type Column = 'id' | 'target' | 'entry' | 'total' | 'writer' | 'created' | 'committed' | 'read' | 'stored'
-  const found = await run<Record<Column, string>>(sql`
-    select seq::text as id, target, encode(entry, 'base64') as entry, total::text, writer, was_stored::text as stored,
-      ${msOf(sql`created_at`)} as created, ${msOf(sql`coalesce(committed_at, created_at)`)} as committed,
-      (select ${msOf(sql`clock_timestamp()`)}) as read
-    from (select *, sum(length(entry)) over (order by seq) as total
-      from (select seq, created_at, target, entry, ${newer}, coalesce(split_part(cancels, ' ', 2), 'x' || xmin::text) as writer
-        from ${source} order by seq limit ${rowsMax}::int) oldest) summed
-    where total - length(entry) < ${bytesMax}::int order by seq`)
-  const rows = found.map(({ id, target, writer, created, committed, read, stored, ...row }): Row => {
-    const entry = tryUnpack(row.entry)
-    const name = entry instanceof Error ? undefined : nameOfEntry(entry)
-    const times = { createdMs: Number(created), committedMs: Number(committed), readMs: Number(read) }
-    return { seq: id, target, transaction: writer, entry, name, wasStored: stored === 'true', ...times }
-  })
-  return { rows, hasMore: found.length === rowsMax || Number(found.at(-1)?.total) >= bytesMax }
-}
-
-function tryUnpack(base64: string): Row['entry'] {
-  try {
-    const entry = unpackEntry(base64)
-    if (['send', 'cancelJob', 'cancelNamed', 'cancelDelayed'].includes(entry.kind)) return entry
-  } catch {
-    // Reported below.
-  }
-  return new GomqError('BAD_RECORD', 'the row was not written by this version of the outbox')
 }

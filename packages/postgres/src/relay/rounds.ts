@@ -1,15 +1,19 @@
 import type { GomqClient } from '@gomq/client'
 import { type BrokerView, fenceOf } from '@gomq/client/internal'
 import { GomqError } from '@gomq/protocol'
-import { type RelayDatabase, SILENCE_MS_MAX } from '../database/relay-database.js'
+import type { RelayDatabase } from '../database/relay-database.js'
 import { type Run, sql } from '../database/statement.js'
 import type { Tables } from '../database/tables.js'
-import { endsWithin } from '../database/waiting.js'
-import { markCancelled, withCancelledJobs } from './cancelled-rows.js'
+import { endsWithin, SILENCE_MS_MAX } from '../database/waiting.js'
+import { markCancelled } from './cancelled-rows.js'
+import { type Block, isCancelling } from './flow-rows.js'
 import { withWindows } from './id-windows.js'
+import { markReplaced, withTtlLeft } from './late-rows.js'
 import { nextRound } from './next-round.js'
-import { type Outcomes, sendRows } from './sender.js'
-import { checkWritable, earlierJobsOf, forgetSent, noteSent, returnLost, stillWaiting } from './sent-rows.js'
+import { sendRows } from './sending/send-rows.js'
+import type { Outcomes } from './sending/sender.js'
+import { earlierJobsOf } from './sent-jobs.js'
+import { checkWritable, forgetSent, noteSent, returnLost, stillWaiting, withNamesOfNewest } from './sent-rows.js'
 import {
   checkSomeAllowed,
   deniedChildren,
@@ -62,6 +66,8 @@ export class Rounds {
   /** The broker's log that lacked no sent row. */
   #compared: { readonly view: BrokerView | undefined; readonly untilMs: number } | undefined
   #forgetAtMs = 0
+  /** See `Round.nextScale`. */
+  #scale = 1
   readonly #warned = new Set<string>()
 
   constructor(database: RelayDatabase, tables: Tables, mq: GomqClient, options: RoundOptions) {
@@ -118,8 +124,8 @@ export class Rounds {
       await noteSent(store, await stillWaiting(store, this.#unnoted))
       return { hasMore: true }
     }
-    const read = await nextRound(store)
-    const round = { ...read, blocks: await withCancelledJobs(store, read.blocks) }
+    const round = await nextRound(store, this.#scale)
+    this.#scale = round.nextScale
     const denied = await deniedTopics(store)
     const isIdle = round.blocks.length === 0 && !round.hasMore
     if (isIdle && denied.length === 0 && this.#isCompared()) return { hasMore: await this.#forget(store) }
@@ -138,7 +144,7 @@ export class Rounds {
     const obstacle = await checkSomeAllowed(store, round.blocks, view, (some) => this.#call(fence.look(some)))
     if (obstacle !== undefined) return { hasMore: false, obstacle }
 
-    const blocks = await withWindows(store, await markCancelled(store, round.blocks), this.#options.dedupeMs)
+    const blocks = await this.#prepare(store, round.blocks)
     const earlierJobs = await earlierJobsOf(store, blocks.flat())
     const deniedJobs = denied.length === 0 ? new Map() : await deniedChildren(store, blocks.flat())
     const outcomes: Outcomes = { sent: this.#unnoted, refused: new Map(round.refused), earlierJobs, deniedJobs }
@@ -149,7 +155,16 @@ export class Rounds {
     await noteSent(store, outcomes.sent)
     const hasOld = await this.#forget(store)
     const isPartial = outcomes.sent.size + outcomes.refused.size < blocks.flat().length
-    return { hasMore: round.hasMore || isPartial || hasOld, refused, obstacle: stop }
+    // A cancellation may have let a row go on that was set aside.
+    const hasCancelled = blocks.some(([row]) => isCancelling(row!))
+    return { hasMore: round.hasMore || isPartial || hasOld || hasCancelled, refused, obstacle: stop }
+  }
+
+  /** Applies to the rows what has happened since their commits. */
+  async #prepare(store: Store, read: readonly Block[]): Promise<Block[]> {
+    const marked = await markReplaced(store, await markCancelled(store, await withNamesOfNewest(store, read)))
+    const living = marked.map((block) => block.map(withTtlLeft))
+    return withWindows(store, living, this.#options.dedupeMs)
   }
 
   #isCompared(): boolean {

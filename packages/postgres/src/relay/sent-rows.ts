@@ -1,8 +1,9 @@
 import type { BrokerView, LogPosition } from '@gomq/client/internal'
 import { distinct, msOf, sql, textsOf } from '../database/statement.js'
-import type { Row } from '../entry.js'
+import { CANCELLED } from '../database/tables.js'
+import { type JobCancellation, packEntry, type Row, withoutName } from '../entry.js'
 import { cancelSetAside } from './cancelled-rows.js'
-import { childrenOf, isCancelling, jobOf } from './flow-rows.js'
+import { type Block, isCancelling, jobOf } from './flow-rows.js'
 import type { Store } from './store.js'
 
 /** The most rows that one round puts back into the outbox, or forgets. */
@@ -10,12 +11,14 @@ const ROWS_MAX = 5000
 
 /** What the broker has made of a row. */
 export interface Sent {
-  /** A log that has this position has the row. Undefined with a broker before 0.5.0. */
+  /** A log that has this position has the row. Undefined: it is never sent again, or the broker is older than 0.5.0. */
   readonly position: LogPosition | undefined
   /** For a job that was a duplicate: the id of the earlier job, or empty text if the earlier message is no job. */
   readonly duplicateOf?: string | undefined
   /** Whether the row's `holdsUntilMs` counts, because the row was no duplicate. */
   readonly holdsId?: boolean
+  /** For a cancellation: the id of the job that it has ended. The kept row cancels this job, and no other. */
+  readonly endedJob?: string | undefined
 }
 
 /** Fails as {@link noteSent} would on a standby, or without the rights. */
@@ -32,7 +35,7 @@ export async function noteSent(store: Store, outcomes: ReadonlyMap<Row, Sent>): 
   const { run, tables, isUpgraded } = store
   const rows = [...outcomes.keys()]
   await cancelSetAside(store, rows.filter(isCancelling))
-  const facts = [...outcomes].map(([row, { position, duplicateOf, holdsId }]) => ({
+  const facts = [...outcomes].map(([row, { position, duplicateOf, holdsId, endedJob }]) => ({
     seq: row.seq,
     job_id: jobOf(row)?.job?.id,
     name: row.name,
@@ -40,18 +43,25 @@ export async function noteSent(store: Store, outcomes: ReadonlyMap<Row, Sent>): 
     log_offset: position?.offset,
     duplicate_of: duplicateOf,
     holds_ms: holdsId ? row.holdsUntilMs : undefined,
+    ended: endedJob,
+    exact: endedJob && byId(row.entry as JobCancellation, endedJob),
   }))
   const kept = sql`, kept as (insert into ${tables.sent} (seq, created_at, committed_at, target, entry, cancels,
       job_id, name, log_run, log_offset, duplicate_of, holds_until)
-    select seq, created_at, coalesce(committed_at, created_at), target, entry, cancels,
-      fact.job_id, fact.name, log_run, log_offset, duplicate_of, to_timestamp(holds_ms / 1000)
-    from gone join json_to_recordset(${JSON.stringify(facts)}::json) fact (seq bigint,
+    select seq, created_at, coalesce(committed_at, created_at), target,
+      coalesce(decode(exact, 'base64'), entry), coalesce(ended, cancels), fact.job_id,
+      coalesce(fact.name, gone.name), log_run, log_offset, duplicate_of, to_timestamp(holds_ms / 1000)
+    from gone join json_to_recordset(${JSON.stringify(facts)}::json) fact (seq bigint, ended text, exact text,
       job_id text, name text, log_run text, log_offset bigint, duplicate_of text, holds_ms float8) using (seq)
     on conflict do nothing)`
   const [gone] = await run<{ count: string }>(sql`
     with gone as (delete from ${tables.outbox} where seq = any(${`{${rows.map(({ seq }) => seq)}}`}::bigint[]) returning *)
     ${isUpgraded ? kept : sql``} select count(*)::text from gone`)
   if (Number(gone!.count) < rows.length) throw new Error('a trigger or policy keeps sent rows in the outbox')
+}
+
+function byId({ group, timestamp }: JobCancellation, id: string): string {
+  return packEntry({ kind: 'cancelJob', group, id, ...(timestamp !== undefined && { timestamp }) })
 }
 
 /** Those of the rows that no other relay has noted. A promoted standby may have given their numbers to other rows. */
@@ -61,18 +71,6 @@ export async function stillWaiting({ run, tables }: Store, outcomes: ReadonlyMap
     select seq::text as id, ${msOf(sql`created_at`)} as created from ${tables.outbox} where seq = any(${seqs}::bigint[])`)
   const times = new Map(found.map(({ id, created }) => [id, Number(created)]))
   return new Map([...outcomes].filter(([{ seq, createdMs }]) => times.get(seq) === createdMs))
-}
-
-/** For the duplicates that these rows wait for: the ids of the jobs that they repeat. */
-export async function earlierJobsOf(
-  { run, tables, isUpgraded }: Store,
-  rows: readonly Row[],
-): Promise<Map<string, string>> {
-  const ids = rows.flatMap(childrenOf)
-  if (!isUpgraded || ids.length === 0) return new Map()
-  const found = await run<Record<'id' | 'earlier', string>>(sql`select job_id as id, duplicate_of as earlier
-    from ${tables.sent} where job_id = any(${textsOf(ids)}) and duplicate_of is not null`)
-  return new Map(found.map(({ id, earlier }) => [id, earlier]))
 }
 
 /**
@@ -103,12 +101,26 @@ export async function returnLost({ run, tables, isUpgraded }: Store, view: Broke
   return Number(moved!.count)
 }
 
+/** A restored broker gets at once jobs that once followed each other under one name. The newest keeps the name. */
+export async function withNamesOfNewest({ run, tables }: Store, blocks: readonly Block[]): Promise<readonly Block[]> {
+  const names = new Set(blocks.flat().flatMap((row) => (row.wasStored && jobOf(row)?.options.unique ? row.name! : [])))
+  if (names.size === 0) return blocks
+  const found = await run<Record<'asked' | 'id', string>>(sql`select asked, seq::text as id
+    from unnest(${textsOf(names)}) asked,
+      lateral (select seq from ${tables.outbox} where name = asked and was_stored order by seq desc limit 1) newest`)
+  const newest = new Map<string | undefined, string>(found.map(({ asked, id }) => [asked, id]))
+  const isOlder = ({ wasStored, name, seq }: Row) => wasStored && (newest.get(name) ?? seq) !== seq
+  return blocks.map((block) => block.map((row) => (isOlder(row) ? withoutName(row) : row)))
+}
+
 /** Removes some of the rows that were sent more than `keepMs` ago. @returns whether more may be left */
 export async function forgetSent({ run, tables, isUpgraded }: Store, keepMs: number): Promise<boolean> {
   if (!isUpgraded) return false
+  const limit = sql`now() - ${keepMs}::float8 * interval '1 millisecond'`
   const [gone] = await run<{ count: string }>(sql`with gone as (delete from ${tables.sent} where seq = any(array(
-      select seq from ${tables.sent} where sent_at < now() - ${keepMs}::float8 * interval '1 millisecond'
-      order by sent_at limit ${ROWS_MAX}::int)) returning 1)
+      select seq from ${tables.sent} where sent_at < ${limit} order by sent_at limit ${ROWS_MAX}::int)) returning 1
+    ), cancelled as (delete from ${tables.outbox} where seq = any(array(select seq from ${tables.outbox}
+      where error = ${CANCELLED} and created_at < ${limit} limit ${ROWS_MAX}::int for update skip locked)))
     select count(*)::text from gone`)
   return Number(gone!.count) === ROWS_MAX
 }

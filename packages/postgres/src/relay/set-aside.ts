@@ -2,8 +2,9 @@ import type { BrokerView } from '@gomq/client/internal'
 import { GomqError } from '@gomq/protocol'
 import { shown } from '@gomq/protocol/internal'
 import { distinct, sql, textsOf } from '../database/statement.js'
-import type { Row } from '../entry.js'
-import { type Block, childrenOf } from './flow-rows.js'
+import { CANCELLED } from '../database/tables.js'
+import { idHandleOf, type Row } from '../entry.js'
+import { type Block, childrenOf, jobOf } from './flow-rows.js'
 import type { Store } from './store.js'
 
 /** A row that the broker has refused. It stays in the table, with its error. */
@@ -49,16 +50,24 @@ export async function setAside(
   { run, tables, isUpgraded }: Store,
   errors: ReadonlyMap<Row, GomqError>,
 ): Promise<RefusedMessage[]> {
-  const facts = [...errors].map(([{ seq }, error]) => ({
-    id: seq,
+  const facts = [...errors].map(([row, error]) => ({
+    id: row.seq,
     // PostgreSQL takes neither NUL nor half of a surrogate pair.
-    reason: Buffer.from(`${error.code}: ${error.message}`.replaceAll('\0', '')).toString(),
+    reason: jobOf(row)?.isCancelled
+      ? null
+      : Buffer.from(`${error.code}: ${error.message}`.replaceAll('\0', '')).toString(),
     topic: error instanceof DeniedTopic ? error.topic : undefined,
+    // From now on a message can be cancelled also without a delay.
+    named: row.entry instanceof Error || row.entry.kind !== 'send' ? undefined : `id:${idHandleOf(row.entry)}`,
   }))
+  const newer = isUpgraded ? sql`, denied_topic = topic, name = coalesce(name, named)` : sql``
   if (facts.length > 0)
-    await run(sql`update ${tables.outbox} set error = reason ${isUpgraded ? sql`, denied_topic = topic` : sql``}
-      from json_to_recordset(${JSON.stringify(facts)}::json) fact (id bigint, reason text, topic text) where seq = id`)
-  return [...errors].map(([{ seq, target }, error]) => ({ seq, target, error }))
+    await run(sql`update ${tables.outbox} set error = coalesce(reason, ${CANCELLED}) ${newer}
+      from json_to_recordset(${JSON.stringify(facts)}::json) fact (id bigint, reason text, topic text, named text)
+      where seq = id`)
+  return [...errors].flatMap(([row, error]) =>
+    jobOf(row)?.isCancelled ? [] : { seq: row.seq, target: row.target, error },
+  )
 }
 
 /** The topics for whose right rows were set aside. */

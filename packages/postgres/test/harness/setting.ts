@@ -22,6 +22,8 @@ export interface Setting {
   /** Runs a relay until no row waits. */
   relayAll(options?: RelayOptions): Promise<void>
   drained(): Promise<void>
+  /** Runs a relay for an empty broker until that has all rows again, and returns its client. */
+  replaceBroker(before?: (mq: GomqClient) => Promise<unknown>): Promise<GomqClient>
   /** The quoted name of one of the outbox's tables. */
   table(name: 'outbox' | 'sent' | 'handled'): string
   /** Makes all rows older. */
@@ -51,12 +53,16 @@ export function usePostgres(): (options?: OutboxOptions, flags?: Record<string, 
       ends.push(() => made.end())
       return made
     }
-    const broker = await startTestBroker({ options: flags })
-    const mq = await connect(broker.url)
-    ends.push(
-      () => broker.stop(),
-      () => mq.close(),
-    )
+    const startBroker = async () => {
+      const broker = await startTestBroker({ options: flags })
+      const mq = await connect(broker.url)
+      ends.push(
+        () => broker.stop(),
+        () => mq.close(),
+      )
+      return { broker, mq }
+    }
+    const { broker, mq } = await startBroker()
     const pool = poolOf(server.url)
     const schema = `it's "odd"? $1 ${count++}`
     const outbox = createOutbox({ schema, ...options })
@@ -69,6 +75,17 @@ export function usePostgres(): (options?: OutboxOptions, flags?: Record<string, 
       return client
     }
     const drained = () => expect.poll(async () => (await outbox.status(pool)).waiting).toBe(0)
+    const relayAll = async (how: RelayOptions = {}, to = mq) => {
+      const relay = outbox.relay(pool, to, { pollMs: 20, ...how })
+      await drained()
+      await relay.close()
+    }
+    const commit: Setting['commit'] = async (work) => {
+      const client = await begin()
+      const result = await work(client)
+      await client.query('commit')
+      return result
+    }
     const table = (name: string) => `${pg.escapeIdentifier(schema)}.gomq_${name}`
     const messages = async () => {
       await drained()
@@ -81,23 +98,20 @@ export function usePostgres(): (options?: OutboxOptions, flags?: Record<string, 
       return all
     }
     return {
-      ...{ server, broker, mq, pool, outbox, schema, poolOf, begin, drained, messages, table },
+      ...{ server, broker, mq, pool, outbox, schema, poolOf, begin, drained, messages, table, commit, relayAll },
       async pass(seconds) {
         const earlier = (...columns: string[]) => columns.map((each) => `${each} = ${each} - interval '${seconds} s'`)
         await pool.query(`update ${table('outbox')} set ${earlier('created_at', 'committed_at')};
           update ${table('sent')} set ${earlier('created_at', 'committed_at', 'sent_at', 'holds_until')}`)
       },
-      async relayAll(how = {}) {
-        const relay = outbox.relay(pool, mq, { pollMs: 20, ...how })
-        await drained()
-        await relay.close()
-      },
       values: async () => (await messages()).map(({ value }) => value),
-      async commit(work) {
-        const client = await begin()
-        const result = await work(client)
-        await client.query('commit')
-        return result
+      async replaceBroker(before) {
+        const { mq: other } = await startBroker()
+        await before?.(other)
+        // It is sent after all lost rows.
+        await commit((client) => outbox.publish(client, 'last', ''))
+        await relayAll({}, other)
+        return other
       },
       relay(how = {}, from = pool) {
         const relay = outbox.relay(from, mq, { pollMs: 20, onError() {}, ...how })

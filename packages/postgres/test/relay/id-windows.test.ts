@@ -23,8 +23,8 @@ test.each([
   const setting = await setUp()
   for (const [value, seconds] of Object.entries({ a: 40, 'a again': 40, b: 50, 'b again': 50, c: 3600 })) {
     await click(setting, value, seconds)
-    // A round ends before a cancellation.
-    if (isEach) await setting.commit((client) => setting.outbox.cancel(client, { topic: 't/a', dedupeId: 'none' }))
+    // A round ends before a cancellation that may free the id.
+    if (isEach) await setting.commit((client) => setting.outbox.cancel(client, { group: 'g', id: '0'.repeat(24) }))
   }
   setting.relay()
   expect(await setting.values()).toEqual(['a', 'b', 'c'])
@@ -85,4 +85,15 @@ test('a refused message makes no later one a duplicate', async () => {
   await click(setting, 'small', 3600)
   setting.relay({ onRefused() {} })
   expect(await setting.values()).toEqual(['small'])
+})
+
+test('a delayed message that was cancelled at the broker makes no later one a duplicate', async () => {
+  const setting = await setUp()
+  await click(setting, 'cancelled', 0, { ...MINUTE, delayMs: 3_600_000 })
+  await setting.relayAll()
+  const delayed = setting.mq.delayed('t/a')
+  await delayed.cancel((await delayed.list())[0]!.offset)
+  await click(setting, 'next', 120)
+  await setting.relayAll()
+  expect(await setting.values()).toEqual(['next'])
 })

@@ -1,5 +1,8 @@
-import { expect, test } from 'vitest'
-import { usePostgres } from '../harness/setting.js'
+import { expect, onTestFinished, test } from 'vitest'
+import { RelayDatabase } from '../../src/database/relay-database.js'
+import { Tables } from '../../src/database/tables.js'
+import { Rounds } from '../../src/relay/rounds.js'
+import { type Setting, usePostgres } from '../harness/setting.js'
 
 const setUp = usePostgres()
 /** The broker would store this message each time. */
@@ -68,4 +71,40 @@ test('sent rows are kept for keepSentMs', async () => {
   await expect
     .poll(async () => (await pool.query(`select target from ${table('sent')}`)).rows)
     .toEqual([{ target: 'new' }])
+})
+
+/** A relay whose rounds the test starts. */
+function roundsOf({ pool, schema, mq }: Setting): Rounds {
+  const database = new RelayDatabase(pool, { channel: 'none', wake() {} })
+  onTestFinished(() => database.close())
+  return new Rounds(database, new Tables(schema), mq, { dedupeMs: 1000, keepSentMs: 1e9, onRefused() {}, warn() {} })
+}
+
+test('a row that has got the seq of a sent one, as on a promoted standby, is not noted in its place', async () => {
+  const setting = await setUp()
+  const { outbox, pool, table, commit, values } = setting
+  const rounds = roundsOf(setting)
+  await pool.query(
+    `${FAIL}; create trigger fault before delete on ${table('outbox')} for each row execute function fail()`,
+  )
+  await commit((client) => outbox.publish(client, 't/a', 'first'))
+  await expect(rounds.next()).rejects.toThrow('cannot note what it sends')
+  await pool.query(`drop trigger fault on ${table('outbox')}; truncate ${table('outbox')} restart identity`)
+  await commit((client) => outbox.publish(client, 't/a', 'second'))
+  while (await rounds.next());
+  expect(await values()).toEqual(['first', 'second'])
+})
+
+test('after a failure of the database a relay compares the sent rows with the log at once', async () => {
+  const setting = await setUp()
+  const { outbox, pool, table, commit } = setting
+  const rounds = roundsOf(setting)
+  await commit((client) => outbox.publish(client, 't/a', ''))
+  while (await rounds.next());
+  await pool.query(`alter table ${table('outbox')} rename entry to away`)
+  await expect(rounds.next()).rejects.toThrow('entry')
+  // A promoted standby may not know that the row was sent again after a restore.
+  await pool.query(`alter table ${table('outbox')} rename away to entry; update ${table('sent')} set log_run = 'lost'`)
+  await rounds.next()
+  expect(await outbox.status(pool)).toMatchObject({ waiting: 1 })
 })

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { packEntry, type Sending, unpackEntry } from '../../src/entry.js'
 import type { RefusedMessage } from '../../src/index.js'
 import { usePostgres } from '../harness/setting.js'
 
@@ -38,7 +39,7 @@ test('retry sends rows that were set aside, and their cancellations hold', async
   await relayAll()
   expect(await outbox.retry(pool, ['2'])).toBe(1)
   await relayAll()
-  expect(await outbox.retry(pool)).toBe(3)
+  expect(await outbox.retry(pool)).toBe(1)
   await relayAll()
   expect(await values()).toEqual(['second', 'first'])
   expect(await mq.group('g').counts()).toMatchObject({ cancelled: 2, queued: 1 })
@@ -62,4 +63,67 @@ test('the metrics count waiting and refused rows', async () => {
     'gomq_outbox_refused_rows 1',
   ])
   expect(refused).toMatchObject([{ seq: '1' }])
+})
+
+const SMALL = { 'message-bytes-max': '1KiB' }
+const LARGE = 'x'.repeat(2000)
+
+test('a cancellation clears a refused job or message, and a parent sees a cancelled child', async () => {
+  const { outbox, pool, mq, commit, relayAll, values } = await setUp({}, SMALL)
+  const [queue, name] = [{ queue: 'q' }, { queue: 'q', unique: 'n' }]
+  const [large, orphan, message] = await commit(async (client) => {
+    await outbox.add(client, queue, LARGE, { unique: 'n' })
+    return [
+      await outbox.add(client, queue, LARGE),
+      await outbox.add(client, queue, '', { after: ['0'.repeat(24)] }),
+      await outbox.publish(client, 't/a', LARGE),
+    ] as const
+  })
+  await relayAll({ onRefused() {} })
+  expect(await outbox.status(pool)).toMatchObject({ refused: 4 })
+  await commit(async (client) => {
+    for (const each of [large, orphan, message, name]) await outbox.cancel(client, each)
+  })
+  await relayAll()
+  const parent = await commit((client) => outbox.add(client, queue, '', { after: [large.id] }))
+  await relayAll()
+  expect(await outbox.status(pool)).toMatchObject({ refused: 0 })
+  for (const each of [large, orphan, name])
+    expect(await outbox.job(pool, mq, each).status()).toMatchObject({ state: 'cancelled' })
+  await expect.poll(() => outbox.job(pool, mq, parent).status()).toMatchObject({ state: 'queued' })
+  expect(await values()).toEqual([])
+})
+
+test('any refused row is cleared by its seq if the transaction commits, and a waiting row is not', async () => {
+  const { outbox, pool, mq, table, begin, commit, relayAll, values } = await setUp({}, SMALL)
+  const job = await commit((client) => outbox.add(client, { queue: 'q' }, LARGE))
+  await pool.query(`insert into ${table('outbox')} (target, entry) values ('t/a', 'unreadable')`)
+  const refused: RefusedMessage[] = []
+  await relayAll({ onRefused: (each) => refused.push(each) })
+  await commit((client) => outbox.publish(client, 't/a', 'waiting'))
+  for (const [end, left] of Object.entries({ rollback: 2, commit: 0 })) {
+    const client = await begin()
+    for (const each of [...refused, { seq: 3 }]) await outbox.cancel(client, each)
+    await client.query(end)
+    expect(await outbox.status(pool)).toMatchObject({ refused: left })
+  }
+  await relayAll()
+  expect(await outbox.job(pool, mq, job).status()).toMatchObject({ state: 'cancelled' })
+  expect(await values()).toEqual(['waiting'])
+})
+
+test('a cancelled job that the broker still refuses does not count, and goes after keepSentMs', async () => {
+  const { outbox, pool, mq, table, commit, relayAll, relay, pass } = await setUp()
+  const job = await commit((client) => outbox.add(client, 'g', 't/a', ''))
+  const [{ entry }] = (await pool.query(`select encode(entry, 'base64') as entry from ${table('outbox')}`)).rows
+  const unsendable = packEntry({ ...(unpackEntry(entry) as Sending), topic: 't/#' })
+  await pool.query(`update ${table('outbox')} set entry = decode('${unsendable}', 'base64')`)
+  await commit((client) => outbox.cancel(client, job))
+  const refused: RefusedMessage[] = []
+  await relayAll({ onRefused: (each) => refused.push(each) })
+  expect([refused.length, await outbox.retry(pool), (await outbox.status(pool)).refused]).toEqual([1, 0, 0])
+  expect(await outbox.job(pool, mq, job).status()).toMatchObject({ state: 'cancelled' })
+  await pass(7200)
+  relay({ keepSentMs: 3_600_000 })
+  await expect.poll(async () => (await pool.query(`select from ${table('outbox')}`)).rowCount).toBe(0)
 })

@@ -1,12 +1,5 @@
-import {
-  type ConnackPacket,
-  GomqError,
-  type Offset,
-  PacketType,
-  partingOffset,
-  type TransactedPacket,
-} from '@gomq/protocol'
-import { FENCE_TOPICS_MAX, FENCES_FEATURE, type FencerespPacket, type JobreqPacket } from '@gomq/protocol/internal'
+import { type ConnackPacket, type Offset, PacketType, partingOffset, type TransactedPacket } from '@gomq/protocol'
+import { FENCE_TOPICS_MAX, FENCES_FEATURE, type FencerespPacket, type JobrespPacket } from '@gomq/protocol/internal'
 import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import type { Transaction } from './transaction.js'
 
@@ -93,14 +86,10 @@ export class Fence {
     return (await transaction.commit()).baseOffsets[0]!
   }
 
-  /** Cancels a job, if the broker has it. @throws GomqError PRODUCER_FENCED, NOT_AUTHORIZED */
-  async cancel(job: Pick<JobreqPacket, 'group' | 'id' | 'name'>): Promise<void> {
-    const usual = { type: PacketType.JOBREQ, action: 'cancel', waitMs: 0, seen: null, from: 0 } as const
-    try {
-      await this.#port.ask({ ...usual, ...job, fence: this.#token })
-    } catch (error) {
-      if (GomqError.from(error).code !== 'NO_SUCH_JOB') throw error
-    }
+  /** As `job.cancel`. @throws GomqError PRODUCER_FENCED, NOT_AUTHORIZED, NO_SUCH_JOB */
+  async cancel({ group, id }: { readonly group: string; readonly id: string }): Promise<boolean> {
+    const usual = { type: PacketType.JOBREQ, action: 'cancel', name: null, waitMs: 0, seen: null, from: 0 } as const
+    return ((await this.#port.ask({ ...usual, group, id, fence: this.#token })) as JobrespPacket).isCancelled
   }
 
   async #ask(token: number | null, topics: readonly string[]): Promise<BrokerView | undefined> {

@@ -1,0 +1,98 @@
+import type { Queue, Transaction } from '@gomq/client'
+import { withJobId } from '@gomq/client/internal'
+import { jobTraitsOf, queueOf } from '@gomq/protocol/internal'
+import { dueMsOf, type Row, type Sending, withoutName } from '../../entry.js'
+import { flowsOf, jobOf } from '../flow-rows.js'
+import type { Sent } from '../sent-rows.js'
+import { endOf, type Sender, unlessMissing, YEAR_MS } from './sender.js'
+
+/** How long a message waits at least for the revision that replaces it, in ms. The broker may refuse the revision. */
+const REVISION_MS = 60_000
+
+/** Stores messages and jobs in one transaction of the broker, and adds them to the outcomes. */
+export async function publish(sender: Sender, rows: readonly Row[]): Promise<void> {
+  const { sent, earlierJobs } = sender.outcomes
+  const results = await store(sender, rows)
+  // A restored broker may lack the end of an earlier job with the name. A job that it had once must not be dropped.
+  const isDropped = (row: Row) =>
+    row.wasStored && !row.isCancelled && jobOf(row)?.options.unique && results.get(row)!.duplicateOf
+  const flows = rows.some(isDropped) ? flowsOf(rows) : []
+  const again = new Set(flows.filter((flow) => flow.some(isDropped)).flat())
+  for (const [row, result] of results) {
+    if (again.has(row)) continue
+    if (result.duplicateOf !== undefined && jobOf(row)) earlierJobs.set(jobOf(row)!.job!.id, result.duplicateOf)
+    sent.set(row, result)
+  }
+  if (again.size > 0)
+    await publish(
+      sender,
+      [...again].map((row) => (row.wasStored ? withoutName(row) : row)),
+    )
+}
+
+/** @returns what the broker has made of each row */
+async function store(sender: Sender, rows: readonly Row[]): Promise<Map<Row, Sent>> {
+  const { fence, view, outcomes } = sender
+  const fresh = rows.filter(({ repeats }) => repeats === undefined)
+  for (const row of rows)
+    if (row.repeats !== undefined && jobOf(row)) outcomes.earlierJobs.set(jobOf(row)!.job!.id, row.repeats)
+  const fill = (transaction: Transaction) => {
+    for (const row of fresh) add(sender, transaction, row)
+  }
+  const ack = fresh.length === 0 ? undefined : await fence.commit(fill)
+  const end = (await endCancelled(sender, fresh)) ? await endOf(sender) : view?.end
+  const position = end && { run: end.run, offset: Math.max(end.offset, ack?.offset ?? -1) }
+  const stored = storedIds(fresh, ack?.duplicateIds ?? [])
+  return new Map(
+    rows.map((row) => {
+      const id = jobOf(row)?.job?.id
+      const earlier = id === undefined ? undefined : (row.repeats ?? ack!.earlierJobs.get(id))
+      const duplicateOf = earlier === id ? undefined : earlier
+      const holdsId = duplicateOf === undefined && stored.has((row.entry as Sending).options.dedupeId)
+      return [row, { position, duplicateOf, holdsId }]
+    }),
+  )
+}
+
+/** Ends the jobs that were sent as cancelled. @returns whether there are any */
+async function endCancelled({ mq, fence }: Sender, rows: readonly Row[]): Promise<boolean> {
+  const jobs = rows.flatMap((row) => (jobOf(row)?.isCancelled ? jobOf(row)!.job! : []))
+  const end = async (job: (typeof jobs)[number]) => {
+    // A relay that crashed may have sent the job before it expired.
+    if ((await mq.group(job.group).job(job.id).status()).state === 'delayed') await fence.cancel(job)
+  }
+  await Promise.all(jobs.map((job) => end(job).catch(unlessMissing)))
+  return jobs.length > 0
+}
+
+/** The ids under which the broker has stored a message of these rows. */
+function storedIds(rows: readonly Row[], duplicateIds: readonly string[]): Set<string | undefined> {
+  const counts = new Map<string | undefined, number>()
+  const count = (id: string | undefined, by: number) => counts.set(id, (counts.get(id) ?? 0) + by)
+  for (const { entry } of rows) count((entry as Sending).options.dedupeId, 1)
+  for (const id of duplicateIds) count(id, -1)
+  return new Set([...counts].flatMap(([id, left]) => (left > 0 ? [id] : [])))
+}
+
+function add({ dedupeMs, outcomes }: Sender, transaction: Transaction, row: Row): void {
+  const { entry, createdMs, readMs } = row
+  if (entry instanceof Error) throw entry
+  const { id, topic, value, options: given, job, settings = null, isCancelled = row.isCancelled } = entry as Sending
+  const options = {
+    ...given,
+    ...(given.dedupeId === undefined && given.unique === undefined && { dedupeId: id, dedupeMs }),
+    ...(given.delayMs ? { delayMs: Math.max(1, given.delayMs - Math.max(0, Math.floor(readMs - createdMs))) } : {}),
+    ...(given.after && { after: (given.after as string[]).map((child) => outcomes.earlierJobs.get(child) || child) }),
+    ...(row.isReplaced && dueMsOf(row) < readMs + REVISION_MS && { delayMs: REVISION_MS, deliverAt: undefined }),
+    // It waits for its cancellation. To leave it out would fail those who await the job, or name it in `after`.
+    ...(isCancelled && { delayMs: YEAR_MS, deliverAt: undefined, maxWaitMs: undefined }),
+  }
+  const name = queueOf(topic)
+  if (job === null) transaction.publish(topic, value, options)
+  else if (name === undefined) transaction.add(job.group, topic, value, withJobId(options, job.id))
+  else {
+    // A transaction reads only the target of a queue. It has no schema, because the value is checked and encoded.
+    const queue = { target: { name, group: job.group, settings } } as unknown as Queue
+    transaction.add(queue, value, withJobId({ ...options, ...jobTraitsOf(topic) }, job.id))
+  }
+}
