@@ -474,6 +474,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['wrong', 'A message ran twice at once, or beside the next of its key.', 'A seek or a purge does not free the'],
       ['wrong', 'A redriven job had lost its state and its children.', 'A dead job is kept as long as its dead letter'],
       ['wrong', 'A job ran although its caller had cancelled it.', '`outbox.cancel` with the id of a duplicate'],
+      ['wrong', 'A late relay delivered messages that had expired.', 'The `ttlMs` of a message of the outbox counts'],
       ['wrong', 'A copy was taken for the first job.', 'makes of a job has no header `gomq-job`'],
       ['wrong', 'A cancelled message was shown as done.', 'The state of a message in its history may be `unknown`'],
     ],

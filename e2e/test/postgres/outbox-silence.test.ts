@@ -109,12 +109,14 @@ test('a replaced relay cannot undo a later revision', async (context) => {
   const blocker = await pool.connect()
   await change('first')
   await blocker.query('begin; lock gomq.gomq_sent')
-  const replaced = outbox.relay(pool, late, { onError() {} })
+  let lastError = ''
+  const replaced = outbox.relay(pool, late, { onError: ({ message }) => (lastError = message) })
   await expect.poll(async () => (await pool.query('select from pg_locks where not granted')).rowCount).toBe(1)
   link.treat(undefined, BLACK_HOLE)
+  lastError = ''
   await blocker.query('rollback')
   blocker.release()
-  await expect.poll(async () => (await pool.query(`select ${IDLE_IN_TRANSACTION}`)).rowCount).toBe(1)
+  await expect.poll(() => lastError).toContain('the broker gave no answer')
   await replaced.close()
 
   await change('second')

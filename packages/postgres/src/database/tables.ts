@@ -3,8 +3,8 @@ import { GomqError } from '@gomq/protocol'
 import { type Name, nameOf, type Statement, sql } from './statement.js'
 
 /**
- * The `error` of a cancelled job that the broker does not take. It does not count as refused. It stays as long as a sent
- * row, for those who await the job.
+ * The `error` of a cancelled job that the broker does not take. It does not count as refused. It stays as long as a
+ * sent row, for those who await the job.
  */
 export const CANCELLED: Name = { quoted: "'JOB_CANCELLED'" }
 

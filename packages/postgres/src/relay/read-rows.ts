@@ -3,8 +3,10 @@ import { msOf, type Statement, sql } from '../database/statement.js'
 import { nameOfEntry, type Row, unpackEntry } from '../entry.js'
 import type { Store } from './store.js'
 
-/** The most rows of one read, and the bytes after which no further row is taken. */
+/** The most rows of one read. */
 export const ROWS_MAX = 1000
+
+/** The bytes after which a read takes no further row. */
 export const BYTES_MAX: number = 512 * 1024
 
 /** By how much a read may grow, for example to reach the end of a flow. It bounds the relay's memory. */
