@@ -1,4 +1,12 @@
-import { decodeRecord, GomqError, type GroupSettings, readU32, recordsStartOf, tableStartOf } from '@gomq/protocol'
+import {
+  type DecodedRecord,
+  decodeRecord,
+  GomqError,
+  type GroupSettings,
+  readU32,
+  recordsStartOf,
+  tableStartOf,
+} from '@gomq/protocol'
 import { tenantOf } from '@gomq/protocol/internal'
 
 /** Largest number of arguments in one call, because each takes space on the stack. */
@@ -12,13 +20,18 @@ export type MessageKey = string | Uint8Array | null
  * @param batch  not compressed
  */
 export function keyAt(batch: Uint8Array, index: number): MessageKey {
+  return recordAt(batch, index)?.key ?? null
+}
+
+/** A record of a batch that is not compressed; undefined if it cannot be decoded. */
+export function recordAt(batch: Uint8Array, index: number): DecodedRecord | undefined {
   const table = tableStartOf(batch)
   const records = recordsStartOf(batch)
   const start = index === 0 ? 0 : readU32(batch, table + 4 * (index - 1))
   try {
-    return decodeRecord(batch, records + start, records + readU32(batch, table + 4 * index)).key
+    return decodeRecord(batch, records + start, records + readU32(batch, table + 4 * index))
   } catch (error) {
-    if (error instanceof GomqError) return null
+    if (error instanceof GomqError) return undefined
     throw error
   }
 }

@@ -16,14 +16,15 @@ import type { Group } from '../../state/groups/groups.js'
 import { firstNewIn } from '../backlogs/first-new.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupWork } from '../group-work.js'
+import { CompactedMessages } from './compacted-messages.js'
 import { messageState } from './message-state.js'
 
 /** What an operator is about to do. A policy leaves a group the messages that it has handed out; the others do not. */
 export type Removal =
   | { readonly of: 'group'; readonly name: string }
   | { readonly of: 'topic'; readonly name: string }
-  /** `name` is its filter, and `before` the floor that it would have. */
-  | { readonly of: 'policy'; readonly name: string; readonly before: number }
+  /** `name` is its filter, and `before` the floor that it would have. Only one that compacts has `tombstoneMs`. */
+  | { readonly of: 'policy'; readonly name: string; readonly before: number; readonly tombstoneMs?: number }
 
 /** The unfinished messages of a group that would go. */
 export interface Tally {
@@ -49,6 +50,9 @@ export class UnfinishedTally {
   readonly #groups: ConsumerGroups
   readonly #removal: Removal
   readonly #readers: readonly Group[]
+  /** The batches that end at or below this offset go as a whole. */
+  readonly #before: number
+  readonly #compacted: CompactedMessages | undefined
 
   constructor(context: EngineContext, groups: ConsumerGroups, removal: Removal) {
     const { state, delivery } = context
@@ -59,7 +63,10 @@ export class UnfinishedTally {
     this.#readers = [...state.groups.values()].filter((group) =>
       of === 'group' ? group.name === name : group.settings.filters.some((filter) => filtersOverlap(filter, name)),
     )
-    const to = removal.of === 'policy' ? removal.before : delivery.highWatermark
+    this.#before = removal.of === 'policy' ? removal.before : delivery.highWatermark
+    if (removal.of === 'policy' && removal.tombstoneMs !== undefined)
+      this.#compacted = new CompactedMessages(removal.tombstoneMs)
+    const to = this.#compacted === undefined ? this.#before : delivery.highWatermark
     const firstOf = (entries?: Iterable<[number, number]>) => {
       const [first] = entries ?? []
       return first?.[0] ?? to
@@ -77,13 +84,32 @@ export class UnfinishedTally {
     this.range = { from: from as Offset, to: to as Offset, ...this.#topics() }
   }
 
+  /** False: more may go than was counted. */
+  get isExact(): boolean {
+    return this.#compacted?.isExact ?? true
+  }
+
   /** Counts the messages of a batch. Other work may run between its steps. */
   *add(batch: Uint8Array): Generator<void> {
     if (nextOffsetOf(batch) > this.range.to || !this.range.wants(topicOf(batch))) return
     if (this.#removal.of !== 'policy') this.#addJobs(batch)
+    const compacted = nextOffsetOf(batch) > this.#before ? this.#compacted : undefined
+    const [{ state, delivery }, base] = [this.#context, baseOffsetOf(batch)]
+    const groupsAt = new Map<number, string[]>()
     for (const group of this.#readers) {
       yield
-      this.#addMessages(group, batch)
+      this.#visitUnfinished(group, batch, (index, isRunning) => {
+        if (compacted === undefined) this.#count(group.name, isRunning)
+        // Compaction leaves the message of an open job.
+        else if (!state.jobs.ofMessage(group.name, base + index)) {
+          if (!groupsAt.has(index)) groupsAt.set(index, [])
+          groupsAt.get(index)!.push(group.name)
+        }
+      })
+    }
+    for (const groups of compacted?.add(batch, groupsAt, delivery.nowMs) ?? []) {
+      for (const group of groups) this.#count(group, false)
+      yield
     }
   }
 
@@ -116,7 +142,8 @@ export class UnfinishedTally {
     }
   }
 
-  #addMessages(group: Group, batch: Uint8Array): void {
+  /** Visits the messages of a batch that the group would lose with it. */
+  #visitUnfinished(group: Group, batch: Uint8Array, visit: (index: number, isRunning: boolean) => void): void {
     const { state, delivery, isRemoved } = this.#context
     const { name, settings } = group
     const [topic, base, work] = [topicOf(batch), baseOffsetOf(batch), this.#groups.workOf(name)]
@@ -134,7 +161,7 @@ export class UnfinishedTally {
       if (job !== undefined && (!isPolicy || isJobEnd(job.stage))) continue
       const isNew = offset >= firstNew && (!needsKeys || offset >= firstNewOf(topic, this.#groups.keyAt(batch, index)))
       const now = isNew || isPolicy ? undefined : handedOut(offset)
-      if (isNew ? mayCome : now !== undefined) this.#count(name, now?.state === 'inWork' && now.isBegun)
+      if (isNew ? mayCome : now !== undefined) visit(index, now?.state === 'inWork' && now.isBegun)
     }
   }
 

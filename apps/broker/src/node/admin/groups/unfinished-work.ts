@@ -12,7 +12,7 @@ import { groupBacklog } from './group-json.js'
 
 /** Bytes of one read of the log. */
 const READ_BYTES = 256 * 1024
-/** Bytes that are read for one answer, and its steps: one for each batch and group. They bound its time to seconds. */
+/** Bytes read for one answer, and its steps: one for each batch and group, or key. They bound its time to seconds. */
 const COUNTED_BYTES_MAX = 512 * 1024 * 1024
 const STEPS_MAX = 2_000_000
 
@@ -48,7 +48,7 @@ export async function lostWork(broker: Broker, requester: Requester, removal: Re
     else Object.assign(hidden, { count: hidden.count + count, running: hidden.running + running })
   }
   if (hidden.count > 0) unfinished.push(hidden)
-  return { unfinished: unfinished.sort((a, b) => b.count - a.count), isExact: at >= to }
+  return { unfinished: unfinished.sort((a, b) => b.count - a.count), isExact: at >= to && tally.isExact }
 }
 
 /** What a purge of the group would take. */

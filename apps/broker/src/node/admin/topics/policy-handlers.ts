@@ -36,7 +36,13 @@ export function policyHandlers(
           'this broker cannot say what a policy would remove; put it without dryRun, or use a newer broker',
         )
       const { before, deadBytes, liveBytes } = await dryRun(policy)
-      const lost = await lostWork(broker, requester, { of: 'policy', name: policy.filter, before })
+      const { filter: name, isCompacted, tombstoneMs } = policy
+      const lost = await lostWork(broker, requester, {
+        of: 'policy',
+        name,
+        before,
+        ...(isCompacted && { tombstoneMs }),
+      })
       return { dryRun: true, before, deadBytes, liveBytes, ...lost }
     },
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { basic } from '../../../harness/http-client.js'
-import { scene } from '../../../harness/queue-scene.js'
+import { type Item, scene } from '../../../harness/queue-scene.js'
 
 /** Jobs in every state. Open are one retrying, two running, three queued, one delayed and one blocked. */
 async function withJobs(name: string, settings: object, owner: object) {
@@ -85,4 +85,26 @@ test('the dry run of a policy leaves out the topics of other policies, and names
     { group: 'own', queue: null, count: 2, running: 0 },
     { group: null, queue: null, count: 1, running: 0 },
   ])
+})
+
+test('the dry run of a policy that compacts counts what a newer message of the key replaces, and old tombstones', async () => {
+  const { send, add, take } = await scene()
+  await send('PUT', '/v1/groups', { name: 'g', filters: ['t/#'] })
+  const publish = (key?: string, more = {}) => send('POST', '/v1/publish', { topic: 't', key, body: 1, ...more })
+  for (const key of ['a', 'a', 'b']) await publish(key)
+  await add({ ...OF_GROUP, key: 'a' })
+  for (const key of ['a', undefined, undefined]) await publish(key)
+  await send('PUT', '/v1/groups', { name: 'late', filters: ['t/#'], from: 'new' })
+  await publish('a', { topic: 't/other' })
+  for (const key of ['b', 'b']) await publish(key)
+  await publish('gone', { body: '' })
+  await take({ name: 'g' })
+  const lost = async (policy: object) => {
+    const { unfinished } = await send('PUT', '/v1/policies?dryRun=true', { filter: 't/#', ...policy })
+    return (unfinished as Item[]).map(({ group, count }) => `${group} ${count}`)
+  }
+  expect(await lost({})).toEqual([])
+  expect(await lost({ isCompacted: true }), 'not the job, nor what is handed out').toEqual(['g 3', 'late 1'])
+  expect(await lost({ isCompacted: true, tombstoneMs: 0 })).toEqual(['g 4', 'late 2'])
+  expect(await lost({ isCompacted: true, maxCount: 4 }), 'no message counts twice').toEqual(['g 7', 'late 1'])
 })
