@@ -53,6 +53,11 @@ export class GroupTopics {
     return this.#filters.includes(filter)
   }
 
+  /** The filters of some priority levels. They match every topic of these levels. */
+  filtersOf(isWanted: (level: number) => boolean): string[] {
+    return this.#filters.filter((_, i) => isWanted(this.#levels[i]!))
+  }
+
   /** Whether a group at these positions may still have to pass over messages below their floors. */
   isBehind(positions: readonly number[]): boolean {
     return positions.some((position) => position < this.#highestFloor)

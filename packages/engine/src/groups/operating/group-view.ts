@@ -42,7 +42,7 @@ export interface GroupView {
    * the lowest of their positions.
    */
   readonly position: Offset
-  /** At least one position for each priority. */
+  /** Each topic of the group belongs to one of them. */
   readonly places: readonly GroupPlace[]
   /**
    * Set if the group has handed out messages above its places. Its lag is then the messages from `places` on that are
@@ -114,7 +114,7 @@ export function groupView(
   }
 }
 
-/** The positions of a group: one for each priority level, and one for each floor that a level has not reached. */
+/** The positions of a group: those of its priority levels, and each floor that a level has not reached. */
 export function placesOf(
   { cancelled, erasures }: EngineContext['state'],
   group: Group,
@@ -127,15 +127,20 @@ export function placesOf(
     return count
   }
   const topics = new GroupTopics(group)
-  const floors = new Set(group.periods.flatMap(({ spans }) => spans.flatMap(([, , from, to]) => [from, to])))
-  return (work?.positions ?? group.positions).flatMap((lowest, level) =>
-    [lowest, ...[...floors].filter((floor) => floor > lowest)].map((position) => ({
-      position: position as Offset,
-      filters: group.settings.filters,
-      wants: (topic: string) => topics.levelOf(topic) === level && topics.firstNewFrom(topic, lowest) === position,
-      cancelledWithin,
-    })),
-  )
+  const positions = work?.positions ?? group.positions
+  const lowest = Math.min(...positions)
+  const bounds = group.periods.flatMap(({ spans }) => spans.flatMap(([, , from, to]) => [from, to]))
+  const floors = new Set(bounds.filter((floor) => floor > lowest))
+  // Priorities at the same position share a place, because each place costs a search in the log.
+  return [...new Set([...positions, ...floors])].map((position) => ({
+    position: position as Offset,
+    filters: topics.filtersOf((level) => floors.has(position) || positions[level] === position),
+    wants: (topic: string) => {
+      const level = topics.levelOf(topic)
+      return level >= 0 && topics.firstNewFrom(topic, positions[level]!) === position
+    },
+    cancelledWithin,
+  }))
 }
 
 /** All HTTP requests of one user and machine count as one consumer, while they wait or hold messages. */

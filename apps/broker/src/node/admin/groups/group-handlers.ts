@@ -10,6 +10,7 @@ import type { Handlers } from '../handler.js'
 import { jobsReviewed } from '../jobs-reviewed.js'
 import { LagCounter } from '../lag-counter.js'
 import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
+import { LongWork } from '../long-work.js'
 import type { Requester } from '../requester.js'
 import { changeOnce, storedChange } from '../stored-change.js'
 import { groupJson, wholeGroupJson } from './group-json.js'
@@ -29,8 +30,9 @@ export function groupHandlers(
       const page = await answerPage<GroupInfo>(limit, hold, nameOf, async (countMax) => {
         const lags = new LagCounter(broker)
         if (only !== undefined) return [await wholeGroupJson(groupOf(broker, only, requester), lags, requester)]
-        const found: GroupInfo[] = []
+        const [found, work] = [[] as GroupInfo[], new LongWork()]
         for (const name of await smallestAbove(visibleGroupNames(broker, requester), after, countMax)) {
+          if (work.isPauseDue) await work.pause()
           // A group may have been removed since its name was found.
           const view = broker.listing.group(name)
           if (view !== undefined) found.push(await groupJson(view, lags, requester))

@@ -38,13 +38,15 @@ export async function groupJson(view: GroupView, lags: LagCounter, requester: Re
 /** Messages that a group has yet to hand out, including those that a consumer has returned. */
 export async function groupBacklog(view: GroupView, lags: LagCounter): Promise<Backlog> {
   const { returned, publishedJobs, inWork, waiting, reached } = view
-  const backlog = await newBacklog(view, lags)
-  if (publishedJobs !== undefined && (!backlog.isLagExact || reached !== undefined)) {
-    // The log gives only a bound here, but each message of a queue is in the table of jobs.
-    const lag = Math.max(0, publishedJobs - inWork - waiting)
-    return { lag, lagMin: lag, lagSec: lag === 0 ? 0 : backlog.lagSec, isLagExact: true }
+  // Each message of a queue is in the table of jobs, which counts at no cost. Only while a cancelled job still runs
+  // is that count too low, so a queue at work is counted in the log if that is exact.
+  if (publishedJobs === undefined || (inWork > 0 && reached === undefined)) {
+    const backlog = await newBacklog(view, lags)
+    if (publishedJobs === undefined || backlog.isLagExact)
+      return { ...backlog, lag: backlog.lag + returned, lagMin: backlog.lagMin + returned }
   }
-  return { ...backlog, lag: backlog.lag + returned, lagMin: backlog.lagMin + returned }
+  const lag = Math.max(0, publishedJobs - inWork - waiting)
+  return { lag, lagMin: lag, lagSec: lag === 0 ? 0 : await lags.lagSecOf(view.places), isLagExact: true }
 }
 
 async function newBacklog({ places, reached, lag, returned }: GroupView, lags: LagCounter): Promise<Backlog> {

@@ -25,6 +25,8 @@ import { wholeJobJson, withShortValues } from './job-json.js'
 
 /** Most steps for a page that is filtered by error. Each reads the errors of {@link LISTED_JOBS_MAX} jobs. */
 const ERROR_STEPS_MAX = 100
+/** Queues that a list counts in one step. Each step may wait for a commit. */
+const QUEUES_AT_ONCE = 100
 
 /** How far a change of many jobs has come. It is stored with each step, so that a resent request goes on from there. */
 interface Progress extends ChangedJobs {
@@ -56,7 +58,12 @@ export function queueHandlers(
       answerPage(limit, hold, nameOf, async (countMax) => {
         const all = onlyIf(visibleGroupNames(broker, requester), isOfQueue)
         const names = await smallestAbove(all, after === undefined ? undefined : QUEUES_PREFIX + after, countMax)
-        const queues = await Promise.all(names.map((name) => queueJson(broker, requester, name)))
+        const [queues, work] = [[] as (QueueInfo | undefined)[], new LongWork()]
+        for (let at = 0; at < names.length; at += QUEUES_AT_ONCE) {
+          await work.pause()
+          const some = names.slice(at, at + QUEUES_AT_ONCE)
+          queues.push(...(await Promise.all(some.map((name) => queueJson(broker, requester, name)))))
+        }
         return queues.filter((queue) => queue !== undefined)
       }),
 

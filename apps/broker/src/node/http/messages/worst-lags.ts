@@ -1,5 +1,6 @@
 import type { Broker } from '../../../broker.js'
 import { LagCounter, type LagPlace, placeOf } from '../../admin/lag-counter.js'
+import { LongWork } from '../../admin/long-work.js'
 
 /** Ages in seconds of the oldest messages that wait; 0 if no message waits. */
 export interface WorstLags {
@@ -27,8 +28,14 @@ async function worst<Reader>(
   readers: Iterable<Reader>,
   placesOf: (reader: Reader) => readonly LagPlace[],
 ): Promise<number> {
-  const lags = new LagCounter(broker)
+  const [lags, work] = [new LagCounter(broker), new LongWork()]
   let worstSec = 0
-  for (const reader of readers) worstSec = Math.max(worstSec, await lags.lagSecOf(placesOf(reader)))
+  for (const reader of readers) {
+    if (work.isPauseDue) await work.pause()
+    // Only a position from before the oldest message so far can have an older one.
+    const olderMs = broker.nowMs() - 1000 * (worstSec + 1)
+    const places = placesOf(reader).filter(({ position }) => broker.timeBefore(position) <= olderMs)
+    worstSec = Math.max(worstSec, await lags.lagSecOf(places))
+  }
   return worstSec
 }

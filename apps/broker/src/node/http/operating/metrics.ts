@@ -5,6 +5,7 @@ import type { ClientMeasures } from '../../../measuring/client-measures.js'
 import type { Histogram } from '../../../measuring/histogram.js'
 import type { TopicCount } from '../../../measuring/topic-counts.js'
 import type { MeasuredGroup } from '../../admin/groups/measured-group.js'
+import { LongWork } from '../../admin/long-work.js'
 import { BROKER_RULES, GROUP_RULES } from '../../admin/troubles/trouble-rules.js'
 import { GOMQ_VERSION } from '../../version.js'
 import type { WorstLags } from '../messages/worst-lags.js'
@@ -279,7 +280,12 @@ export class Metrics {
       ...metricsOfEach(JOB_METRICS, 'group', measures.jobs),
       ...metricsOfEach(SCHEDULE_METRICS, 'schedule', measures.schedules),
     ]
-    return `${exposition(metrics)}\n${await this.#process.metrics()}`
+    const [work, texts] = [new LongWork(), [] as string[]]
+    for (const metric of metrics) {
+      if (work.isPauseDue) await work.pause()
+      if (metric.samples.length > 0) texts.push(exposition([metric]))
+    }
+    return [...texts, await this.#process.metrics()].join('\n')
   }
 }
 
