@@ -68,6 +68,8 @@ export function JobTable(props: {
               <StateMark state={job.state} /> <span class="dim">{timingText(job, nowMs)}</span>
               {job.state === 'inWork' ? (
                 <Progress value={job.progress} />
+              ) : job.cancelledBy ? (
+                <span class="short">by {job.cancelledBy}</span>
               ) : (
                 job.error !== null && (
                   <q class="short" title={job.error}>

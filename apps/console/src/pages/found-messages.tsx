@@ -1,5 +1,6 @@
 import type { FoundMessage, InputOf } from '@gomq/protocol/api/internal'
 import { BLOCKED_DUE_MS } from '@gomq/protocol/api/internal'
+import { queueOf } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
@@ -85,7 +86,7 @@ function Place({ message, hasTopic }: { readonly message: FoundMessage; readonly
   return (
     <>
       <a href={pageUrl('messages', topic, offset)}>
-        {hasTopic && `${topic} `}
+        {hasTopic && `${queueOf(topic) ?? topic} `}
         {countText(offset)}
       </a>
       {copyOf !== undefined && (

@@ -3,9 +3,9 @@ import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
-import { Change, Loaded, Moment, Table } from '../parts.js'
+import { Change, Loaded, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
-import { countText, groupUrl, momentText } from '../words.js'
+import { countText, groupUrl, momentText, spanText } from '../words.js'
 
 /** Number of paused tenants, and of the busiest ones, that are listed. */
 const LISTED_MAX = 20
@@ -61,8 +61,12 @@ export function GroupTenants({ group: { name, mayChange } }: { readonly group: G
                   `${countText(inWork)}${inWorkMax ? ` of ${countText(inWorkMax)}` : ''}`,
               },
               { head: 'Queued', isNumber: true, cell: ({ queued }) => countText(queued) },
-              { head: 'Oldest', cell: ({ oldestAt }) => oldestAt !== null && <Moment at={oldestAt} /> },
-              { head: 'Rate', cell: ({ rate }) => rate && rateText(rate) },
+              {
+                head: 'Oldest',
+                isNumber: true,
+                cell: ({ oldestAt }) => (oldestAt === null ? '–' : spanText((Date.now() - oldestAt) / 1000)),
+              },
+              { head: 'Rate', cell: ({ rate }) => (rate ? rateText(rate) : '–') },
               {
                 head: 'State',
                 cell: (tenant) =>

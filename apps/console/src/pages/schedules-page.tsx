@@ -21,7 +21,7 @@ export function SchedulesPage(): JSX.Element {
     <>
       <Heading title="Schedules" />
       {opened === undefined ? (
-        <p>
+        <p class="buttons">
           <button type="button" onClick={() => setOpened(null)}>
             New schedule
           </button>
@@ -57,8 +57,11 @@ export function SchedulesPage(): JSX.Element {
               },
               {
                 head: 'To',
-                cell: ({ topic }) =>
-                  isOfQueue(topic) ? <a href={groupUrl(topic)}>{queueOf(topic)}</a> : <code>{topic}</code>,
+                cell: ({ topic }) => (
+                  <span class="name">
+                    {isOfQueue(topic) ? <a href={groupUrl(topic)}>{queueOf(topic)}</a> : <code>{topic}</code>}
+                  </span>
+                ),
               },
               { head: 'When', cell: whenText },
               {
