@@ -277,6 +277,7 @@ export function Paged<Name extends ListName>(props: {
 }): JSX.Element {
   const { list, input, only = () => true, onTurn, children } = props
   const [after, setAfter] = useState<string>()
+  const [hasTurned, setHasTurned] = useState(false)
   const page = usePolled(call(list, { ...input, after }) as Call<Page<EntryOf<Name>>>)
   const entries = page.answer?.items.filter(only) ?? []
   // A page with a filter may be empty although more follow.
@@ -287,9 +288,15 @@ export function Paged<Name extends ListName>(props: {
   const turn = (to: string | undefined) => {
     onTurn?.()
     setAfter(to)
+    setHasTurned(to !== undefined)
   }
+  // An empty last page would say that the whole list is empty.
+  const isPastEnd = hasTurned && page.answer !== undefined && entries.length === 0 && skipTo === undefined
+  useEffect(() => {
+    if (isPastEnd) turn(undefined)
+  }, [isPastEnd])
   return (
-    <Loaded from={skipTo === undefined ? page : { ...page, answer: undefined }}>
+    <Loaded from={skipTo === undefined && !isPastEnd ? page : { ...page, answer: undefined }}>
       {({ next }) => (
         <>
           {children(entries, page.refresh)}

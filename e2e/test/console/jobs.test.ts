@@ -105,6 +105,29 @@ test('one click from the overview tells how many jobs wait, which is the oldest,
     .toEqual([expect.stringMatching(new RegExp(`${running.id} report acme .* 1 In progress for \\d+[ms].* 40$`))])
 })
 
+test('a grouped error leads to its own jobs only, also if another error contains it', async () => {
+  const queue = mq.queue<string>('grouped')
+  const worker = queue.work((job) => job.fail(job.value))
+  for (const error of ['timeout', 'timeout of the bank']) await (await queue.add(error)).result().catch(() => {})
+  await worker.close()
+  const page = await open('queues/grouped?state=dead')
+  await follow(page, /^1 job .?timeout.?$/)
+  await change(page, 'Remove all that match', 'Remove 1 dead job with the error “timeout” permanently?')
+  await see(page, 'No job matches.')
+  await follow(page, 'Clear')
+  await expect.poll(() => rowsOf(page)).toEqual([expect.stringContaining('timeout of the bank')])
+})
+
+test('a list goes back to its first page when its last page has become empty', async () => {
+  await mq.queue<number>('paged').addAll(Array.from({ length: 27 }, (_, value) => ({ value })))
+  const page = await open('queues/paged?state=queued')
+  await press(page, 'Next page')
+  await expect.poll(() => rowsOf(page)).toHaveLength(2)
+  await page.getByLabel('Choose this page').check()
+  await change(page, 'Remove 2 chosen', 'Remove 2 queued jobs permanently?')
+  await expect.poll(() => rowsOf(page)).toHaveLength(25)
+})
+
 test('the search finds a job by its value, its unique name and its id', async () => {
   const { add } = await busyQueue('found')
   const job = await add(4711, 'welcome')

@@ -60,6 +60,8 @@ describe('one command', () => {
       'welcome: Error: no such address',
     ])
     expect((await run('jobs list --queue mail --error address')).rows.map(([id]) => id)).toEqual([jobs.dead[2]])
+    const ofKind = await gomqctl(broker, ['jobs', 'list', '--queue', 'mail', '--error-kind', 'Error: no such address'])
+    expect(ofKind.stdout.match(/^\w+/gm)).toEqual([jobs.dead[2]])
   })
 
   test('tells what runs, and since when', async () => {
@@ -100,6 +102,14 @@ describe('one command', () => {
       '5 unfinished jobs of the queue mail (1 of them is running) would be purged',
     )
   })
+})
+
+test('a change of named jobs says how far it has come before it failed', async () => {
+  const { queue, dead, running } = await busyQueue('partly')
+  const { code, stderr } = await gomqctl(broker, ['jobs', 'retry', dead[0]!, dead[0]!, running, dead[1]!])
+  expect(code).not.toBe(0)
+  expect(stderr).toMatch(`1 job is queued again; the command has stopped at "${running}"`)
+  expect(await queue.counts()).toMatchObject({ dead: 2 })
 })
 
 test('a job shows its value, its attempts, who has cancelled it, and its open children first', async () => {

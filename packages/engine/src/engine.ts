@@ -185,8 +185,8 @@ export class Engine extends DeprecatedEngineMethods {
       this.#jobs.adding,
     )
     this.#fences = new Fences(this.#context)
-    this.listing = new Listing(this.#context, this.#naming, this.#consumerGroups, (name) =>
-      this.#jobs.queries.view(name),
+    this.listing = new Listing(this.#context, this.#naming, this.#consumerGroups, (name, principal) =>
+      this.#jobs.queries.view(name, principal),
     )
     this.#groupQueries = new GroupQueries(this.#context, this.listing, groups, this.#reads)
     this.#users = new UserKeeper(this.#context, this.#consumerGroups)

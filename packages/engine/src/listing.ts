@@ -7,6 +7,7 @@ import {
   topicMatches,
 } from '@gomq/protocol'
 import { isOfQueue } from '@gomq/protocol/internal'
+import type { Principal } from './access/principal.js'
 import type { Subscription } from './delivery/subscription.js'
 import type { EngineContext } from './engine-context.js'
 import { countOf, isWithin } from './flat-ranges.js'
@@ -138,13 +139,13 @@ export class Listing {
   readonly #workOf: (group: string) => GroupWork | undefined
   readonly #groups: ConsumerGroups
   /** The jobs that name a group; undefined if it is no queue and has none. @internal */
-  readonly jobsOf: (group: string) => JobsView | undefined
+  readonly jobsOf: (group: string, countedFor?: Principal) => JobsView | undefined
 
   constructor(
     context: EngineContext,
     naming: NamingPublishers,
     groups: ConsumerGroups,
-    jobsOf: (group: string) => JobsView | undefined = () => undefined,
+    jobsOf: (group: string, countedFor?: Principal) => JobsView | undefined = () => undefined,
   ) {
     this.jobsOf = jobsOf
     this.#context = context
@@ -325,12 +326,12 @@ export class Listing {
     return this.#context.state.groups.get(name) !== undefined || this.#context.jobs.mayName(name)
   }
 
-  /** The open jobs that wait for a group which does not exist; undefined if there are none. @internal */
-  jobsWithoutGroup(name: string): { readonly count: number; readonly someTopic: string } | undefined {
+  /** Defined if open jobs wait for a group which does not exist. @internal */
+  jobsWithoutGroup(name: string): { readonly someTopic: string } | undefined {
     const { groups, jobs } = this.#context.state
     const open = groups.get(name) === undefined ? jobs.ofGroup(name)?.open : undefined
     const [someKey] = open?.values() ?? []
-    return someKey === undefined ? undefined : { count: open!.size, someTopic: jobs.get(someKey)!.kind.topic }
+    return someKey === undefined ? undefined : { someTopic: jobs.get(someKey)!.kind.topic }
   }
 
   group(name: string): GroupView | undefined {

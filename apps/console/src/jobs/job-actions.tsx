@@ -17,8 +17,13 @@ export function JobActions(props: {
   readonly onDone: () => void
 }): JSX.Element {
   const { owner, counts, filter, chosen, onDone } = props
-  const { state, kind, tenant, error } = filter
-  const matching = [kind && ` of the kind ${kind}`, tenant && ` of the tenant ${tenant}`, error && ` with “${error}”`]
+  const { state, kind, tenant, error, errorKind } = filter
+  const matching = [
+    kind && ` of the kind ${kind}`,
+    tenant && ` of the tenant ${tenant}`,
+    errorKind && ` with the error “${errorKind}”`,
+    error && ` with “${error}”`,
+  ]
     .filter(Boolean)
     .join('')
 
@@ -38,7 +43,7 @@ export function JobActions(props: {
         text: (count: number) => jobsText(count, only),
       }
     return {
-      input: { ...owner, states, kind, tenant, error },
+      input: { ...owner, states, kind, tenant, error, errorKind },
       which: matching !== '' ? 'all that match' : `all ${states.join(' and ')}`,
       text: (count: number) => jobsText(count, only) + matching,
     }

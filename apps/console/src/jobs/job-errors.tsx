@@ -25,8 +25,9 @@ export function JobErrors({
       {causes.map(({ kind, count, messages }) => (
         <a
           key={kind}
-          href={groupUrl(group, { state: 'dead', error: kind })}
-          aria-current={kind === filter.error ? 'true' : undefined}
+          // An address cannot name the empty kind, and would lead to all dead jobs.
+          {...(kind === '' ? {} : { href: groupUrl(group, { state: 'dead', errorKind: kind }) })}
+          aria-current={kind === filter.errorKind ? 'true' : undefined}
         >
           <strong>{jobsText(count)}</strong> <q class="short">{causeText(messages[0]!)}</q>
         </a>

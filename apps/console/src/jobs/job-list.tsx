@@ -42,6 +42,10 @@ function orderOf({ order, state }: JobFilter): 'oldest' | 'newest' {
   return order ?? (state === undefined || isJobEnd(state) ? 'newest' : 'oldest')
 }
 
+function isFiltered({ kind, tenant, error, errorKind }: JobFilter): boolean {
+  return (kind ?? tenant ?? error ?? errorKind) !== undefined
+}
+
 const FIELDS = [
   ['kind', 'Kind'],
   ['tenant', 'Tenant'],
@@ -62,9 +66,8 @@ function FilterForm({ group, filter }: Pick<ListProps, 'group' | 'filter'>): JSX
         <input key={name} name={name} aria-label={label} placeholder={label} defaultValue={filter[name] ?? ''} />
       ))}
       <button type="submit">Filter</button>
-      {FIELDS.some(([name]) => filter[name] !== undefined) && (
-        <a href={groupUrl(group, { state: filter.state })}>Clear</a>
-      )}
+      {filter.errorKind !== undefined && <q class="short">{filter.errorKind}</q>}
+      {isFiltered(filter) && <a href={groupUrl(group, { state: filter.state })}>Clear</a>}
       <span class="dim end">
         The {orderOf(filter)} first. <a href={groupUrl(group, { ...filter, order: other })}>Show the {other}</a>
       </span>
@@ -79,12 +82,11 @@ interface Choice {
 }
 
 function Rows({ group, counts, filter, onDone }: ListProps): JSX.Element {
-  const { state, kind, tenant, error } = filter
+  const { state, kind, tenant, error, errorKind } = filter
   const [choice, setChoice] = useState<Choice>()
   const queue = queueOf(group)
   const owner = queue === undefined ? { group } : { queue }
-  const input = { ...owner, states: state && [state], kind, tenant, error }
-  const isFiltered = (kind ?? tenant ?? error) !== undefined
+  const input = { ...owner, states: state && [state], kind, tenant, error, errorKind }
   return (
     <Paged
       list="listJobs"
@@ -131,7 +133,9 @@ function Rows({ group, counts, filter, onDone }: ListProps): JSX.Element {
             <JobTable
               label="Jobs"
               jobs={jobs}
-              empty={isFiltered ? 'No job matches.' : state ? `No job is ${stateText(state)}.` : 'There is no job.'}
+              empty={
+                isFiltered(filter) ? 'No job matches.' : state ? `No job is ${stateText(state)}.` : 'There is no job.'
+              }
               urlOf={(trait) => groupUrl(group, { ...filter, ...trait })}
               checkbox={mayChange ? checkbox : undefined}
             />

@@ -57,21 +57,25 @@ ${examples.map((words) => `  gomqctl jobs ${verb} --queue emails ${words}`).join
 Name jobs, or select them with the options. 'gomqctl jobs list' has the same options.
 `,
       action: async ({ notes, globals }, named: string[], options: QueryOptions & DryRunInput) => {
-        const { state, kind, tenant, error, dryRun } = options
-        const isSelected = (state ?? kind ?? tenant ?? error) !== undefined
+        const { state, kind, tenant, error, errorKind, dryRun } = options
+        const isSelected = (state ?? kind ?? tenant ?? error ?? errorKind) !== undefined
         if (named.length > 0 ? isSelected : verb === 'remove' ? state === undefined : !isSelected)
           throw usageError('name either jobs, or the states of the jobs with --state')
         if (named.length > 0 && dryRun) throw usageError('--dry-run counts jobs that options select; name no job')
-        for (const job of named) await forJob(job, options, (choice) => ask(globals, one, choice))
+        const textOf = (count: number) => `${count} ${count === 1 ? 'job is' : 'jobs are'} ${done}`
+        const unique = [...new Set(named)]
+        for (const [i, job] of unique.entries())
+          await forJob(job, options, (choice) => ask(globals, one, choice)).catch((error) => {
+            if (unique.length > 1) notes.report(`${textOf(i)}; the command has stopped at ${JSON.stringify(job)}`)
+            throw error
+          })
         const answer =
           named.length > 0
-            ? { [field]: named.length }
+            ? { [field]: unique.length }
             : await ask(globals, all, { ...queryOf(options), dryRun }, TIMEOUT_MS)
         const count = (answer as Record<typeof field, number>)[field]
-        const [noun, is] = count === 1 ? ['job', 'is'] : ['jobs', 'are']
-        notes.report(
-          dryRun ? `nothing is changed; ${count} ${noun} would be ${done}` : `${count} ${noun} ${is} ${done}`,
-        )
+        const noun = count === 1 ? 'job' : 'jobs'
+        notes.report(dryRun ? `nothing is changed; ${count} ${noun} would be ${done}` : textOf(count))
         if (globals.json) await print(`${JSON.stringify(answer)}\n`)
       },
     })

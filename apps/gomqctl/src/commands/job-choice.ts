@@ -29,15 +29,16 @@ export function addQueryOptions(command: Command): Command {
     .option('--kind <kind>', 'only jobs of this kind')
     .option('--tenant <tenant>', 'only jobs of this tenant')
     .option('--error <text>', 'only jobs with this text in their error')
+    .option('--error-kind <error>', 'only jobs with this whole error, with # for ids, addresses, times and amounts')
 }
 
 /** @throws GomqError  the options name no queue and no group, and there is no parent */
 export function queryOf(
-  { queue, group, state: states, kind, tenant, error }: QueryOptions,
+  { queue, group, state: states, kind, tenant, error, errorKind }: QueryOptions,
   parent?: string,
 ): JobQuery & JobParent {
   if ((queue ?? group ?? parent) === undefined) throw usageError('name the jobs with --queue or --group')
-  return { queue, group, parent, states, kind, tenant, error }
+  return { queue, group, parent, states, kind, tenant, error, errorKind }
 }
 
 /** Calls an operation for the job that an argument names. A name may look like an id, and then goes first. */

@@ -32,8 +32,11 @@ export interface ChangedJobs {
 /** A change of all jobs of a filter. Without `states` it is for all that the action fits. */
 export interface BulkChange extends JobFilter {
   readonly action: 'retry' | 'runNow' | 'remove'
-  /** Whether the jobs are only counted. */
-  readonly isDry?: boolean | undefined
+  /**
+   * If given, the jobs are only counted. All steps get the same map, which is empty at first. It counts for each child
+   * the parents that the earlier steps would have removed.
+   */
+  readonly dryRun?: Map<number, number> | undefined
   /** Whether it continues a change, and so need not wait for the jobs that workers have fetched. */
   readonly goesOn?: boolean | undefined
 }
@@ -173,7 +176,7 @@ export class JobCommands implements Timed {
   changeAll(principal: Principal, group: string, change: BulkChange, reply: ChangeReply): void {
     const { state, jobs, options } = this.#context
     const { queries } = this.#parts
-    const { action, isDry, goesOn = change.after !== null } = change
+    const { action, dryRun, goesOn = change.after !== null } = change
     if (action === 'remove' && (change.states.length === 0 ? !change.ids : change.states.includes('inWork')))
       throw new GomqError(
         'INVALID_ARGUMENT',
@@ -195,9 +198,10 @@ export class JobCommands implements Timed {
         keys.flatMap((key) => jobs.get(key) ?? []),
         states,
         work,
+        dryRun ?? new Map(),
       )
       const result = { count: chosen.length, next }
-      if (isDry || chosen.length === 0) this.#context.queue.whenCommitted(() => reply(result))
+      if (dryRun || chosen.length === 0) this.#context.queue.whenCommitted(() => reply(result))
       else if (action === 'remove') this.#remove(chosen, work, result, reply)
       else this.#hurry(chosen, work, result, reply)
     }
@@ -215,12 +219,17 @@ export class JobCommands implements Timed {
     this.#afterFetched(group, fetched ?? [], () => whenSure(select))
   }
 
-  /** Those of the jobs that are in one of the states, and for which the action can be taken now. */
+  /**
+   * Those of the jobs that are in one of the states, and for which the action can be taken now. An ended child can be
+   * removed together with its parents, which come before it.
+   * @param ending  the holds of the parents that are chosen for removal, but still there
+   */
   #changeable(
     action: BulkChange['action'],
     found: readonly Job[],
     states: readonly JobState[],
     work: GroupWork | undefined,
+    ending: Map<number, number>,
   ): Job[] {
     const { state, jobs } = this.#context
     const { reports, parents, delayed } = this.#parts
@@ -228,8 +237,12 @@ export class JobCommands implements Timed {
     return found.filter((job) => {
       const { key, stage, offset, kind } = job
       if (held?.has(offset) || !states.includes(reports.phaseOf(job, null).state)) return false
-      // A job whose end has not committed was still open when the request came.
-      if (action === 'remove') return !isJobEnd(stage) || !(parents.isHeld(key) || jobs.isPending(key))
+      if (action === 'remove') {
+        // A job whose end has not committed was still open when the request came.
+        if (isJobEnd(stage) && (parents.isHeld(key, ending) || jobs.isPending(key))) return false
+        parents.planRelease(key, ending)
+        return true
+      }
       if (stage === 'delayed') return !delayed.isLeaving(key)
       const group = state.groups.get(kind.group)
       if (action === 'runNow') return group?.waiting.has(offset)
@@ -266,7 +279,8 @@ export class JobCommands implements Timed {
       if (stage === 'queued') cancelling.cancelQueued(job, work, 'asked', reply.by)
       else if (!isJobEnd(stage)) cancelling.cancelUnpublished(job, 'asked', records, nowMs, reply.by)
       else if (stage === 'dead' && state.groups.get(kind.group)?.dead.has(offset)) dead.push(offset)
-      if (!parents.isHeld(key)) upkeep.forget(job)
+      if (parents.isHeld(key)) upkeep.release(key)
+      else upkeep.forget(job)
     }
     if (dead.length > 0) work!.messages.discard(dead, nowMs)
     cancelling.flush([...records, ...recordsOf(reply, result)], nowMs)

@@ -9,7 +9,10 @@ export interface JobFilter extends JobSelection {
 }
 
 /** Returns a function that tells whether jobs of a kind are allowed, and have the filter's `kind` and `tenant`. */
-export function kindChooser(filter: JobFilter, isAllowed: (kind: JobKind) => boolean): (kind: JobKind) => boolean {
+export function kindChooser(
+  filter: Pick<JobFilter, 'kind' | 'tenant'>,
+  isAllowed: (kind: JobKind) => boolean,
+): (kind: JobKind) => boolean {
   const decided = new Map<JobKind, boolean>()
   const decide = (kind: JobKind) => {
     const traits = jobTraitsOf(kind.topic)
@@ -17,7 +20,8 @@ export function kindChooser(filter: JobFilter, isAllowed: (kind: JobKind) => boo
     return fits('kind') && fits('tenant') && isAllowed(kind)
   }
   return (kind) => {
-    if (!decided.has(kind)) decided.set(kind, decide(kind))
-    return decided.get(kind)!
+    let isWanted = decided.get(kind)
+    if (isWanted === undefined) decided.set(kind, (isWanted = decide(kind)))
+    return isWanted
   }
 }

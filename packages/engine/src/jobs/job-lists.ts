@@ -39,9 +39,10 @@ export class JobLists {
     else if (lists.every(({ count }) => count === 0)) this.#byGroup.delete(kind.group)
   }
 
-  /** One number for each of {@link JOB_STATES}. */
-  countsOf(group: string): number[] {
-    return JOB_STATES.map((_, i) => this.#byGroup.get(group)?.[i]?.count ?? 0)
+  /** One number for each of {@link JOB_STATES}. @param isWanted  if given, each job of the group is looked at */
+  countsOf(group: string, isWanted?: (kind: JobKind) => boolean): number[] {
+    const lists = this.#byGroup.get(group)
+    return lists?.map((list) => (isWanted ? list.countOf(isWanted) : list.count)) ?? JOB_STATES.map(() => 0)
   }
 
   /** The state in whose list a job is; undefined: it is in none. */

@@ -17,8 +17,14 @@ export class JobParents {
     return this.#holds.size
   }
 
-  isHeld(child: number): boolean {
-    return this.#holds.has(child)
+  /** @param ending  holds that do not count, see {@link planRelease} */
+  isHeld(child: number, ending?: ReadonlyMap<number, number>): boolean {
+    return (this.#holds.get(child) ?? 0) > (ending?.get(child) ?? 0)
+  }
+
+  /** Counts in `ending`, by child, the holds that {@link release} would end. */
+  planRelease(parent: number, ending: Map<number, number>): void {
+    for (const child of this.#children.get(parent) ?? []) ending.set(child, (ending.get(child) ?? 0) + 1)
   }
 
   /** Does nothing if the parent holds its children already. */

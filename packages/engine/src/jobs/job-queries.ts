@@ -58,13 +58,14 @@ export class JobQueries {
   }
 
   /**
+   * Counts the jobs of the topics that the user may see or publish to.
    * @param then  gets one number for each of `JOB_STATES`. A queue that does not exist yet has no jobs
    * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED
    */
   counts(principal: Principal, group: string, then: (counts: number[]) => void): void {
     if (!principal.isMonitor) this.checkMayAsk(principal, group)
     else this.#checkKnown(group)
-    this.whenFiled(group, () => then(this.#parts.lists.countsOf(group)))
+    this.whenFiled(group, () => then(this.#countsFor(principal, group)))
   }
 
   /** Lists the jobs that the user may see. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
@@ -132,13 +133,14 @@ export class JobQueries {
   /**
    * The jobs of a group as they are filed now; undefined if it is no queue and has none. It waits for no commit, so it
    * answers also while the disk hangs.
+   * @param principal  if given, the counts are those of {@link counts}
    */
-  view(name: string): JobsView | undefined {
+  view(name: string, principal?: Principal): JobsView | undefined {
     const { groups, jobs } = this.#context.state
     const { lists, upkeep } = this.#parts
     if (jobs.ofGroup(name) === undefined && !isOfQueue(name)) return undefined
     this.#fileMoving(name)
-    const counts = lists.countsOf(name)
+    const counts = this.#countsFor(principal, name)
     const [oldest = -1] = lists.find(name, { states: ['queued'], isNewestFirst: false, after: null, limit: 1 })
     const [topic, group] = [jobs.get(oldest)?.kind.topic, groups.get(name)]
     return {
@@ -210,6 +212,14 @@ export class JobQueries {
     const { filters } = group.settings
     if (!maySeeGroup(principal, filters) && !filters.every((filter) => principal.mayPublish(filter)))
       checkReadsGroup(principal, group)
+  }
+
+  #countsFor(principal: Principal | undefined, group: string): number[] {
+    const { lists } = this.#parts
+    // All topics of a queue have the same rights.
+    if (principal === undefined || principal.isMonitor || isOfQueue(group)) return lists.countsOf(group)
+    const mayCount = ({ topic }: JobKind) => principal.mayPublish(topic) || principal.maySee(topic)
+    return lists.countsOf(group, kindChooser({ kind: null, tenant: null }, mayCount))
   }
 
   #withCommitted(

@@ -173,7 +173,12 @@ export class JobUpkeep implements Timed {
     for (const keys of [this.#handed, this.#checkedSeeks, this.#overdue]) keys.delete(key)
     jobs.forget(key)
     this.#leaving++
-    this.#release(key)
+    this.release(key)
+  }
+
+  /** Ends the hold on its children of a parent that no longer needs them. */
+  release(parent: number): void {
+    for (const child of this.#parts.parents.release(parent)) this.#toReview.add(child)
   }
 
   /** Notes the setting `keep` of a group. @returns whether it has changed */
@@ -215,7 +220,7 @@ export class JobUpkeep implements Timed {
     this.#handed.delete(key)
     this.#checkedSeeks.delete(key)
     for (const parent of parents.takeWatchers(key)) this.#toReview.add(parent)
-    if (!needsChildren(job)) this.#release(key)
+    if (!needsChildren(job)) this.release(key)
     // The name and the result may quote the message.
     if (erasures.has(offset) || erasures.has(key)) return this.forget(job)
     if (parents.isHeld(key)) return
@@ -307,9 +312,5 @@ export class JobUpkeep implements Timed {
     const { jobs } = this.#context
     const job = jobs.isPending(key) ? undefined : jobs.get(key)
     if (job !== undefined && isJobEnd(job.stage) && !this.#parts.parents.isHeld(key)) this.forget(job)
-  }
-
-  #release(parent: number): void {
-    for (const child of this.#parts.parents.release(parent)) this.#toReview.add(child)
   }
 }

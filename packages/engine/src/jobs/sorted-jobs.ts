@@ -71,6 +71,17 @@ export class SortedJobs {
     return found
   }
 
+  /** The number of jobs whose kinds are wanted. */
+  countOf(isWanted: (kind: JobKind) => boolean): number {
+    let [count, lastKind, isLastWanted] = [0, undefined as JobKind | undefined, false]
+    for (const { kinds } of this.#chunks)
+      for (const kind of kinds) {
+        if (kind !== lastKind) isLastWanted = isWanted((lastKind = kind))
+        if (isLastWanted) count++
+      }
+    return count
+  }
+
   /** For each kind: the number of its jobs, and the lowest key. */
   byKind(): Map<JobKind, { count: number; readonly first: number }> {
     const found = new Map<JobKind, { count: number; readonly first: number }>()

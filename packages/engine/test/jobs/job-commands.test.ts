@@ -68,7 +68,7 @@ test('many dead jobs are retried in portions and a dry run retries none', () => 
   bench.pass(100)
   bench.settle(1, bench.takeHanded(1), 'dead')
   bench.pass(100)
-  expect(changeAll(bench, { action: 'retry', isDry: true })).toEqual([2, 2, 1])
+  expect(changeAll(bench, { action: 'retry', dryRun: new Map() })).toEqual([2, 2, 1])
   expect(bench.takeHanded(1)).toEqual([])
   expect(changeAll(bench, { action: 'retry' })).toEqual([2, 2, 1])
   expect(bench.takeHanded(1).map(numberOf).sort()).toEqual([1, 2, 3, 4, 5])
@@ -82,4 +82,34 @@ test('a dead job whose time to live has passed is not retried with the others', 
   bench.pass(1_000)
   expect(changeAll(bench, { action: 'retry' })).toEqual([1])
   expect(bench.takeHanded(1).map(numberOf)).toEqual([2])
+})
+
+/** The dead jobs 1 to 4. The dead job 5 is the parent of all, and the delayed job 6 of the first. */
+function deadFlow(groupMessagesPerTurn: number): JobBench {
+  const bench = new JobBench({ groupMessagesPerTurn })
+  bench.work(1)
+  bench.add(...[1, 2, 3, 4].map((number) => ({ number })))
+  bench.add({ number: 5, after: [1, 2, 3, 4] }, { number: 6, after: [1], delay: 3_600_000 })
+  while (!bench.status(5)?.startsWith('dead')) {
+    bench.pass(100)
+    const handed = bench.takeHanded(1)
+    if (handed.length > 0) bench.settle(1, handed, 'dead')
+  }
+  bench.pass(100)
+  return bench
+}
+
+test.each([2, 100])('children go with their last parent, as the dry run has counted, in portions of %i', (portion) => {
+  const bench = deadFlow(portion)
+  const remove = (more = {}) =>
+    changeAll(bench, { action: 'remove', states: ['dead'], ...more }).reduce((a, b) => a + b)
+  expect([remove({ dryRun: new Map() }), remove()]).toEqual([4, 4])
+  expect([1, 2, 3, 4, 5].filter((number) => bench.status(number) !== 'NO_SUCH_JOB')).toEqual([1])
+})
+
+test('the child of a removed parent goes also if that parent stays as cancelled for its own parent', () => {
+  const bench = deadFlow(100)
+  bench.add({ number: 7, after: [6] })
+  expect(changeAll(bench, { action: 'remove', states: ['dead', 'delayed'] })).toEqual([6])
+  expect([bench.status(1), bench.status(6)]).toEqual(['NO_SUCH_JOB', expect.stringContaining('cancelled')])
 })

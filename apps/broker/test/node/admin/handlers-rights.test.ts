@@ -221,6 +221,7 @@ async function scene() {
 
 test('each operation gives the same outcome over HTTP and in packets, and shows nothing that the user may not see', async () => {
   const made = await scene()
+  await made.http('administrator', 'setGroup', { name: '$queues/orders/mail' })
   const rows = rowsOf(made)
   expect(Object.keys(rows).sort()).toEqual(Object.keys(OPERATIONS).sort())
   const users = ['monitor', 'reader', 'outsider', 'administrator'] as const

@@ -90,8 +90,10 @@ export interface JobQuery extends JobOwner {
   readonly states?: readonly JobState[] | undefined
   readonly kind?: string | undefined
   readonly tenant?: string | undefined
-  /** Text in the job's error, in upper or lower case, or the `kind` of a cause of dead letters. */
+  /** Text in the job's error, in upper or lower case. */
   readonly error?: string | undefined
+  /** The `kind` of a cause of dead letters: the whole error, with `#` for the parts that change. */
+  readonly errorKind?: string | undefined
 }
 
 const states: Field<readonly JobState[]> = {
@@ -104,10 +106,7 @@ const states: Field<readonly JobState[]> = {
   },
 }
 
-const errorText = text(
-  ERROR_KIND_LENGTH_MAX,
-  'Only jobs with this text in their error, in upper or lower case, or with this `kind` of `GET /v1/groups/dead/causes`.',
-)
+const errorText = text(ERROR_KIND_LENGTH_MAX, 'Only jobs with this text in their error, in upper or lower case.')
 
 /** Every error has the empty text, so a change would take more jobs than its caller means. */
 const error: Field<string> = {
@@ -122,6 +121,7 @@ const QUERY_FIELDS = {
   kind: text(JOB_KIND_BYTES_MAX, 'Only jobs of this kind.'),
   tenant: text(TENANT_BYTES_MAX, 'Only jobs of this tenant.'),
   error,
+  errorKind: text(ERROR_KIND_LENGTH_MAX, 'Only jobs whose error has this `kind` of `GET /v1/groups/dead/causes`.'),
 }
 
 /** The jobs of a list, and how they are shown. */

@@ -11,6 +11,7 @@ import { jobsReviewed } from '../jobs-reviewed.js'
 import { LagCounter } from '../lag-counter.js'
 import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
+import { openCountOf } from '../messages/queue-handlers.js'
 import type { Requester } from '../requester.js'
 import { changeOnce, storedChange } from '../stored-change.js'
 import { groupJson, wholeGroupJson } from './group-json.js'
@@ -137,5 +138,11 @@ async function missingGroups({ listing }: Broker, requester: Requester): Promise
     return topic !== undefined && maySeeGroup(requester, [topic])
   }
   const names = await smallestAbove(onlyIf(listing.groupNamesOfJobs(), isShown), undefined, MISSING_GROUPS_MAX)
-  return names.map((name) => ({ name, jobs: listing.jobsWithoutGroup(name)?.count ?? 0 }))
+  const [work, missing] = [new LongWork(), [] as MissingGroup[]]
+  for (const name of names) {
+    if (work.isPauseDue) await work.pause()
+    const counts = listing.jobsOf(name, requester)?.counts
+    if (counts !== undefined) missing.push({ name, jobs: openCountOf(counts) })
+  }
+  return missing
 }

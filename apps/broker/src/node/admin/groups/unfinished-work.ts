@@ -2,11 +2,11 @@ import type { GroupView } from '@gomq/engine'
 import { maySeeGroup, type Removal } from '@gomq/engine/internal'
 import { GomqError, type Offset } from '@gomq/protocol'
 import type { LostWork, PurgeResult, Unfinished } from '@gomq/protocol/api/internal'
-import { isJobEnd, JOB_STATES, queueOf } from '@gomq/protocol/internal'
+import { queueOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { LagCounter } from '../lag-counter.js'
 import { LongWork } from '../long-work.js'
-import { countsOf } from '../messages/queue-handlers.js'
+import { countsOf, openCountOf } from '../messages/queue-handlers.js'
 import type { Requester } from '../requester.js'
 import { groupBacklog } from './group-json.js'
 
@@ -65,8 +65,7 @@ export async function purgedWork(
   })
   if (queue !== null) {
     const counts = await countsOf(broker, requester, { group })
-    const open = JOB_STATES.reduce((sum, state) => sum + (isJobEnd(state) ? 0 : counts[state]), 0)
-    return result(open, counts.inWork, true)
+    return result(openCountOf(counts), counts.inWork, true)
   }
   const { unfinished, isExact } = await lostWork(broker, requester, { of: 'group', name: group })
   if (isExact) return result(unfinished[0]?.count ?? 0, unfinished[0]?.running ?? 0, true)

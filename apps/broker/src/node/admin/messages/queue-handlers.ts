@@ -10,11 +10,11 @@ import {
   type QueueInfo,
   refuse,
 } from '@gomq/protocol/api/internal'
-import { isOfQueue, JOB_STATES, LISTED_JOBS_MAX, QUEUES_PREFIX, queueOf } from '@gomq/protocol/internal'
+import { isJobEnd, isOfQueue, JOB_STATES, LISTED_JOBS_MAX, QUEUES_PREFIX, queueOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import { givenBy } from '../given-by.js'
-import { visibleGroupNames } from '../groups/group-lookup.js'
+import { groupOf, visibleGroupNames } from '../groups/group-lookup.js'
 import type { Caller, Handlers } from '../handler.js'
 import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
@@ -85,7 +85,7 @@ export function queueHandlers(
         hold(jobs.reduce((bytes, { job, message }) => bytes + (job.result?.length ?? 0) + (message?.length ?? 0), 0))
         items.push(...jobs.map((job) => withShortValues(wholeJobJson(job, broker.nowMs()), valueLength)))
         if (next === null) return { items }
-        if (query.error === undefined || items.length > 0 || steps === ERROR_STEPS_MAX)
+        if (filter.hasError === undefined || items.length > 0 || steps === ERROR_STEPS_MAX)
           return { items, next: String(next) }
         from = next
         await work.pause()
@@ -115,10 +115,11 @@ async function changeAll(broker: Broker, action: BulkChange['action'], input: Jo
   const { ids, dryRun, before = broker.highWatermark } = input
   const [group, work] = [groupNamedBy(input), new LongWork()]
   const memory = dryRun ? undefined : caller.memory
+  const counting = { dryRun: dryRun ? new Map<number, number>() : undefined }
   let progress = (memory?.progress ?? { count: 0, next: before, before }) as Progress
   for (; progress.next !== null; await work.pause()) {
     const last = progress
-    const change = { ...filterOf(input, last.next), action, ids, isDry: dryRun, goesOn: last.next !== last.before }
+    const change = { ...filterOf(input, last.next), ...counting, action, ids, goesOn: last.next !== last.before }
     const outcome = await storedChange(
       broker,
       memory,
@@ -127,6 +128,8 @@ async function changeAll(broker: Broker, action: BulkChange['action'], input: Jo
     )
     progress = outcome.progress
   }
+  // A queue that is not made yet has no jobs, but an operator has probably misspelt its name.
+  if (progress.count === 0 && isOfQueue(group)) groupOf(broker, group)
   return { count: progress.count, before: progress.before, ...(dryRun && { dryRun }) }
 }
 
@@ -167,14 +170,19 @@ export async function countsOf(broker: Broker, requester: Requester, owner: Owne
   return Object.fromEntries(JOB_STATES.map((state, i) => [state, counts[i]])) as JobCounts
 }
 
-function filterOf({ states = [], kind, tenant, error }: JobQuery, after: number | null): JobFilter {
+/** The number of jobs that have not ended. */
+export function openCountOf(counts: JobCounts): number {
+  return JOB_STATES.reduce((sum, state) => sum + (isJobEnd(state) ? 0 : counts[state]), 0)
+}
+
+function filterOf({ states = [], kind, tenant, error, errorKind }: JobQuery, after: number | null): JobFilter {
   const part = error?.toLowerCase()
-  // A kind without `#` is the beginning of its errors.
   const hasError = (text: string) =>
-    text.toLowerCase().includes(part!) || (error!.includes('#') && errorKindOf(text) === error)
+    (part === undefined || text.toLowerCase().includes(part)) &&
+    (errorKind === undefined || errorKindOf(text) === errorKind)
   return {
     ...{ states: [...states], kind: kind ?? null, tenant: tenant ?? null },
     ...{ isNewestFirst: false, after, limit: LISTED_JOBS_MAX },
-    ...(error !== undefined && { hasError }),
+    ...((error ?? errorKind) !== undefined && { hasError }),
   }
 }

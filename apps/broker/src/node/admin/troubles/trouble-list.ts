@@ -19,7 +19,7 @@ export function troubleList(broker: Broker, watch: TroubleWatch = new TroubleWat
       const work = new LongWork()
       for (const { trouble, filters } of await (group === undefined ? watch.ofGroups() : watch.ofGroup(group))) {
         if (work.isPauseDue) await work.pause()
-        if (maySeeGroup(requester, filters)) all.push(trouble)
+        if (maySeeGroup(requester, filters)) all.push(isLimited ? withoutCount(trouble) : trouble)
       }
     }
     all.sort((a, b) => Number(isCritical(b)) - Number(isCritical(a)))
@@ -29,6 +29,12 @@ export function troubleList(broker: Broker, watch: TroubleWatch = new TroubleWat
 
 function isCritical({ severity }: Trouble): boolean {
   return severity === 'critical'
+}
+
+/** The jobs that name a missing group may be of topics that the user may not see. */
+function withoutCount(trouble: Trouble): Trouble {
+  if (trouble.subject !== 'missingGroup') return trouble
+  return { ...trouble, text: `The group ${trouble.group} does not exist, and jobs wait for its first worker.` }
 }
 
 /** The reason may have the names and addresses of brokers. */

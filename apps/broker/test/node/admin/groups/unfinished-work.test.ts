@@ -71,6 +71,15 @@ describe.for([{}, { orderBy: 'key' }, { tenants: { by: 'key' } }])('in a group w
   })
 })
 
+test('a dry run does not count a message that was cancelled before the group came to it', async () => {
+  const { send, items } = await scene()
+  await send('PUT', '/v1/groups', { name: 'g', filters: ['t'] })
+  for (const body of ['first', 'second', 'third']) await send('POST', '/v1/publish', { topic: 't', body })
+  const [{ offset } = {}] = await items('/v1/messages/search?text=second')
+  await send('PUT', '/v1/groups/cancel', { name: 'g', offsets: [offset] })
+  expect(await send('PUT', '/v1/groups/purge?dryRun=true', { name: 'g' })).toMatchObject({ purged: 2, isExact: true })
+})
+
 test('the dry run of a policy leaves out the topics of other policies, and names no group that is denied', async () => {
   const { send } = await scene()
   await send('PUT', '/v1/groups', { name: 'own', filters: ['a/#'] })

@@ -1,3 +1,4 @@
+import { DEAD_LETTER_HEADERS } from '@gomq/engine/internal'
 import { expect, test } from 'vitest'
 import { scene } from '../../../harness/queue-scene.js'
 
@@ -28,6 +29,15 @@ test('a job comes before the copy of its dead letter, and the lists of its group
   expect(await items('/v1/messages/search?text=4711')).toMatchObject(found)
   expect(await items('/v1/messages/search?text=4711&limit=1')).toMatchObject(found)
   expect(await items('/v1/groups/dead?name=g')).toMatchObject([{ jobId: id }])
+})
+
+test('a message that only has the headers of a dead letter is not the copy of a job', async () => {
+  const { send, read, items, add } = await scene()
+  const { offset } = await read(`/v1/jobs?id=${await add(OF_GROUP)}`)
+  const headers = { [DEAD_LETTER_HEADERS.offset]: String(offset) }
+  await send('POST', '/v1/publish', { topic: 'notes', body: 'forwarded', headers })
+  const found = await items('/v1/messages/search?text=forwarded')
+  expect(found.map(({ topic, copyOf }) => [topic, copyOf])).toEqual([['notes', undefined]])
 })
 
 test('the copy of a job has its other headers, but not its id', async () => {

@@ -147,7 +147,9 @@ test('jobs are listed by a part of their error, or by its kind', async () => {
   await add()
   const idsOf = async (query: string) => (await items(`/v1/jobs/list?queue=q&${query}`)).map(({ id }) => id)
   expect(await idsOf('error=timeOUT')).toEqual([ids[0], ids[2]])
-  expect(await idsOf(`error=${encodeURIComponent('Timeout for order #')}&order=newest`)).toEqual([ids[2], ids[0]])
+  expect(await idsOf(`errorKind=${encodeURIComponent('Timeout for order #')}&order=newest`)).toEqual([ids[2], ids[0]])
+  expect(await idsOf('errorKind=no+such+customer')).toEqual([ids[1]])
+  expect(await idsOf('errorKind=Timeout')).toEqual([])
   expect(await idsOf('error=timeout&states=dead')).toEqual([ids[0]])
   expect(await idsOf('error=timeout&states=queued')).toEqual([])
   const first = await read('/v1/jobs/list?queue=q&error=timeout&limit=1')
@@ -243,6 +245,40 @@ test('a user finds, lists and changes no job of a queue that is denied', async (
   expect(await asAnn('PUT', '/v1/jobs/run-all', { queue: 'q', ids: [hidden] })).toMatchObject({
     code: 'NOT_AUTHORIZED',
   })
+})
+
+test('a user counts no job of a denied topic, and changes only the jobs that it has added', async () => {
+  const { send, add } = await scene()
+  for (const topic of ['shop/a', 'shop/secret', 'shop/secret']) await add({ queue: undefined, group: 'g', topic })
+  const others = await add({ queue: 'shop/q' })
+  const [password, all, shop] = ['a long password', ['#'], ['shop/#']]
+  await send('POST', '/v1/users', { name: 'root', password, publish: all, subscribe: all, administer: all })
+  const [root, ann, bob] = [basic('root', password), basic('ann', password), basic('bob', password)]
+  await send('POST', '/v1/users', { name: 'ann', password, subscribe: shop, deny: ['shop/secret'] }, root)
+  await send('POST', '/v1/users', { name: 'bob', password, publish: shop }, root)
+  const read = (path: string, user: object) => send('GET', path, undefined, user)
+  for (const [user, jobs] of [
+    [ann, 1],
+    [root, 3],
+  ] as const) {
+    expect(await read('/v1/jobs/counts?group=g', user)).toEqual({ ...NONE, queued: jobs })
+    expect(await read('/v1/groups', user)).toMatchObject({ missing: [{ name: 'g', jobs }] })
+  }
+  expect(await read('/v1/troubles?group=g', ann)).toMatchObject({
+    troubles: [{ text: 'The group g does not exist, and jobs wait for its first worker.' }],
+  })
+  await send('POST', '/v1/jobs', { queue: 'shop/q', body: 1 }, bob)
+  expect(await send('PUT', '/v1/jobs/remove-all', { queue: 'shop/q', states: ['queued'] }, bob)).toMatchObject({
+    removed: 1,
+  })
+  expect(await read('/v1/jobs/list?queue=shop/q', root)).toMatchObject({ items: [{ id: others }] })
+})
+
+test('a change of the jobs of a misspelt queue is refused', async () => {
+  const { send, add } = await scene()
+  await add()
+  expect(await send('PUT', '/v1/jobs/retry-all', { queue: 'q' })).toMatchObject({ retried: 0 })
+  expect(await send('PUT', '/v1/jobs/retry-all', { queue: 'p' })).toMatchObject({ code: 'NO_SUCH_GROUP' })
 })
 
 test('a small paused tenant is found among many busy ones', async () => {
