@@ -461,6 +461,20 @@ tests:
               summary: The open and dead jobs of gomq are at 99.9% of their limit.
               runbook: docs/operating/monitoring.md#gomqjobsnearlimit
 
+  - name: the memory for the tables fills
+    interval: 1m
+    input_series:
+      - { series: 'gomq_memory_fill_ratio{job="gomq"}', values: 0.7x9 0.9x9 }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: GomqMemoryNearLimit, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: GomqMemoryNearLimit
+        exp_alerts:
+          - exp_labels: { severity: warning, job: gomq }
+            exp_annotations:
+              summary: The tables of gomq are at 90% of their memory.
+              runbook: docs/operating/monitoring.md#gomqmemorynearlimit
+
   - name: a pause that is forgotten over a change of the leader, beside one that holds nothing back
     interval: 1m
     input_series:

@@ -200,6 +200,14 @@ groups:
           summary: The open and dead jobs of {{ $labels.job }} are at {{ $value | humanizePercentage }} of their limit.
           runbook: docs/operating/monitoring.md#gomqjobsnearlimit
 
+      - alert: GomqMemoryNearLimit
+        expr: max by (job) (gomq_memory_fill_ratio) >= 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The tables of {{ $labels.job }} are at {{ $value | humanizePercentage }} of their memory.
+          runbook: docs/operating/monitoring.md#gomqmemorynearlimit
+
       - alert: GomqIdsNearLimit
         expr: gomq_dedupe_ids / gomq_dedupe_ids_max >= 0.8
         for: 5m

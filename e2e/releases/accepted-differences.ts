@@ -475,6 +475,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['wrong', 'A redriven job had lost its state and its children.', 'A dead job is kept as long as its dead letter'],
       ['wrong', 'A job ran although its caller had cancelled it.', '`outbox.cancel` with the id of a duplicate'],
       ['wrong', 'A late relay delivered messages that had expired.', 'The `ttlMs` of a message of the outbox counts'],
+      ['unsafe', 'Clients could fill a small heap and end the broker.', 'With less than 4 GiB of memory'],
       ['wrong', 'A copy was taken for the first job.', 'makes of a job has no header `gomq-job`'],
       ['wrong', 'A cancelled message was shown as done.', 'The state of a message in its history may be `unknown`'],
     ],

@@ -71,6 +71,12 @@ export interface BrokerOptions {
   readonly subscriptionsPerClientMax?: number
   /** Largest number of message ids that are remembered to find duplicates; 10,000,000 by default. */
   readonly dedupeIdsMax?: number
+  /** The most jobs that are open or kept; a million by default. */
+  readonly jobsMax?: number | undefined
+  /** The most delayed messages that wait; two million by default. */
+  readonly delayedMax?: number | undefined
+  /** Memory that the process may use; no limit by default. The defaults above are lower if they do not fit. */
+  readonly memoryBytes?: number | undefined
   /** For tests: limits that make small groups behave like large ones. */
   readonly groupLimits?: {
     readonly groupMessagesPerTurn?: number

@@ -8,6 +8,7 @@ import type { Archiver } from '@gomq/storage/archive/internal'
 import type { BrokerOptions, ReplicationParts } from './broker-options.js'
 import { ARCHIVE_FINISH_MS, SHUTDOWN_SNAPSHOT_BYTES } from './limits.js'
 import { Histogram, LATENCY_BOUNDS } from './measuring/histogram.js'
+import { memoryPlan } from './memory-plan.js'
 import { type OpenedLog, openBrokerLog } from './opened-log.js'
 import { clusterStats } from './role/cluster-stats.js'
 import { type LeaderRole, makeLeaderRole } from './role/leader-role.js'
@@ -286,6 +287,7 @@ export class HostedLog {
     const state: CommittedState = new CommittedState({
       featureLevelMax: this.featureLevelMax,
       dedupeKey: this.#options.dedupeKey,
+      notesBytesMax: memoryPlan(this.#options.memoryBytes).notesBytesMax,
       wake: () => void scheduler.schedule(0, () => state.handleTurn()),
       onFeatureLevel: (featureLevel, release) => {
         if (featureLevel <= this.#loggedLevel) return

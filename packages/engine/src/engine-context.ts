@@ -8,6 +8,7 @@ import type { Delivery } from './delivery/delivery.js'
 import type { DiskReserve } from './disk-reserve.js'
 import type { EngineOptions } from './engine-options.js'
 import type { JobChanges } from './job-changes.js'
+import type { MemoryBudget } from './memory/memory-budget.js'
 import type { CommittedState } from './state/committed-state.js'
 import type { Turns } from './turns.js'
 
@@ -24,6 +25,7 @@ export interface EngineContext {
   readonly delivery: Delivery
   readonly turns: Turns
   readonly reserve: DiskReserve
+  readonly budget: MemoryBudget
   /** The jobs with their pending changes. */
   readonly jobs: JobChanges
   /** Runs requests that change something once, however often they are sent. */

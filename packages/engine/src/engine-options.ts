@@ -33,6 +33,13 @@ export interface EngineOptions {
     readonly dedupeIdsMax?: number | undefined
     /** The most jobs that are open or kept; a million by default. */
     readonly jobsMax?: number | undefined
+    /** The most delayed messages that wait; two million by default. */
+    readonly delayedMax?: number | undefined
+    /**
+     * Bytes of memory for the tables that clients fill; no limit by default. If it is too small for the default of a
+     * limit above, that default is lower.
+     */
+    readonly budgetBytes?: number | undefined
     /** Number of messages of a group that are handled in one turn of the event loop; 5,000 by default. */
     readonly groupMessagesPerTurn?: number | undefined
     /** Number of ranges of offsets that a group keeps in memory for one tenant or key; 256 by default. */

@@ -36,9 +36,10 @@ import { GroupQueries } from './groups/operating/group-queries.js'
 import { Taking } from './groups/taking/taking.js'
 import { JobChanges } from './job-changes.js'
 import { JobService } from './jobs/job-service.js'
-import { ENDED_PER_TURN, JOBS_MAX } from './limits.js'
+import { ENDED_PER_TURN } from './limits.js'
 import { Listing } from './listing.js'
 import { LogReads } from './log-reads.js'
+import { MemoryBudget } from './memory/memory-budget.js'
 import type { EngineReadResult } from './outbox.js'
 import { Acknowledging } from './requests/acknowledging.js'
 import { Erasing } from './requests/erasing.js'
@@ -140,6 +141,10 @@ export class Engine extends DeprecatedEngineMethods {
       }),
       turns,
       reserve: new DiskReserve(),
+      budget: new MemoryBudget(options.limits, state, {
+        logEndOffset: () => this.#context.queue.logEndOffset,
+        highWatermark: () => this.#context.delivery.highWatermark,
+      }),
       jobs: new JobChanges(state.jobs, crc32, () => this.#context.delivery.nowMs, outbox),
       calls: new Calls({
         answers: state.answers,
@@ -245,14 +250,15 @@ export class Engine extends DeprecatedEngineMethods {
 
   /** Current counts, for people and metrics. */
   get stats(): Readonly<Record<string, number>> {
-    const { connections, state } = this.#context
+    const { connections, state, budget } = this.#context
     return {
       connections: connections.count,
       subscriptions: connections.subscriptionCount,
       ...state.stats,
       lastingJobs: state.jobs.lastingCount,
-      jobsMax: this.#context.options.limits.jobsMax ?? JOBS_MAX,
-      dedupeIdsMax: this.#idLimit.idsMax,
+      jobsMax: budget.rooms.jobs.countMax,
+      dedupeIdsMax: budget.rooms.ids.countMax,
+      ...budget.stats,
       expiredSubscriptions: this.#expiry.count,
       droppedMessages: this.#publishing.dropped,
       deadLetteredMessages: this.#publishing.deadLettered,

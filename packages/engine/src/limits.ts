@@ -583,3 +583,15 @@ export const FENCES_PER_CONNECTION_MAX = 1000
  * larger table would hold the event loop while it grows.
  */
 export const PREVIEW_KEY_BYTES_MAX: number = 20 * 1024 * 1024
+
+/** Largest number of topics with a retained message, by default. Keeps random topics from filling the memory. */
+export const RETAINED_TOPICS_MAX = 1_000_000
+
+/** Size of the reserve beyond a table's limit, as a share of that limit. Keeps one user from stopping all others. */
+export const TABLE_RESERVE_SHARE: number = 1 / 16
+
+/** Share of its limit that a table gets even if the other tables have used up the budget of memory. */
+export const TABLE_FLOOR_SHARE: number = 1 / 16
+
+/** Share of the budget of memory that stays free for these reserves and floors. */
+export const BUDGET_RESERVE_SHARE = 0.3

@@ -22,9 +22,17 @@ export class BoundedMap<Key, Value> extends Map<Key, Value> {
   override set(key: Key, value: Value): this {
     super.set(key, value)
     if (this.size <= this.#sizeMax) return this
-    this.#oldest ??= this.keys()
-    super.delete(this.#oldest.next().value)
+    this.takeOldest()
     return this
+  }
+
+  /** Forgets the oldest entry, which must exist. @returns its value */
+  takeOldest(): Value {
+    this.#oldest ??= this.keys()
+    const key: Key = this.#oldest.next().value
+    const value = this.get(key)!
+    super.delete(key)
+    return value
   }
 
   override delete(key: Key): boolean {

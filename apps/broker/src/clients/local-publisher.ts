@@ -1,9 +1,17 @@
-import { type ErrorCode, GomqError, type Packet, PacketType, type PubackPacket } from '@gomq/protocol'
+import {
+  type ErrorCode,
+  GomqError,
+  type Packet,
+  PacketType,
+  type PubackPacket,
+  type SessionPublishPacket,
+} from '@gomq/protocol'
 import { LocalClient } from './local-client.js'
 
 const STOPPING = 'the broker is stopping; try again later'
 
 interface Waiter {
+  readonly user?: string | null | undefined
   resolve(ack: PubackPacket): void
   reject(error: GomqError): void
 }
@@ -21,15 +29,16 @@ export class LocalPublisher extends LocalClient {
 
   /**
    * Stores a batch of QoS 1, or a retained one. Settles when it has committed.
+   * @param user  for whom it is published. A delayed message takes room of that user
    * @throws GomqError                  the engine has refused the batch, or the publisher is closed: it is not stored
    * @throws GomqError OUTCOME_UNKNOWN  the publisher was closed after the engine had taken the batch and before it
    *   committed: it may be stored
    */
-  publish(batch: Uint8Array): Promise<PubackPacket> {
+  publish(batch: Uint8Array, user?: string | null): Promise<PubackPacket> {
     return new Promise((resolve, reject) => {
       if (this.#closed !== undefined) reject(this.#closed)
-      else if (this.#waiters.size >= this.#inflightMax) this.#waiting.push({ batch, waiter: { resolve, reject } })
-      else this.#publishNow(batch, { resolve, reject })
+      else if (this.#waiters.size >= this.#inflightMax) this.#waiting.push({ batch, waiter: { user, resolve, reject } })
+      else this.#publishNow(batch, { user, resolve, reject })
     })
   }
 
@@ -84,7 +93,8 @@ export class LocalPublisher extends LocalClient {
     const requestId = this.#nextRequestId
     this.#nextRequestId = requestId === 0xffff_ffff ? 2 : requestId + 1
     this.#waiters.set(requestId, waiter)
-    this.host.handleLocalPacket(this, { type: PacketType.PUBLISH, requestId, batch })
+    const packet: SessionPublishPacket = { type: PacketType.PUBLISH, requestId, batch, user: waiter.user }
+    this.host.handleLocalPacket(this, packet)
     return requestId
   }
 

@@ -19,6 +19,7 @@ import { isLoopback } from './configuration/loopback.js'
 import { type Endpoint, formatEndpoint } from './configuration/values.js'
 import type { HttpEndpoints, HttpEndpointsOptions } from './http/http-endpoints.js'
 import { NativePortAdmin } from './http/native-port-admin.js'
+import { tellMemory } from './memory-limit.js'
 import { LoadBalancers } from './origin/load-balancers.js'
 import { ClientIntake } from './sockets/client-intake.js'
 import { ClientListeners, type ClientListenersOptions } from './sockets/client-listeners.js'
@@ -104,6 +105,7 @@ export class BrokerProcess {
     const certificates = await certificatesOf(configuration, log)
     const isAlone = configuration.etcd.length === 0
     const budget = connectionsWithin(descriptorLimit(), configuration, log)
+    tellMemory(configuration, log)
     const descriptors = new DescriptorWait({ onShortage: (error) => tellShortage(log, error) })
     const fileMode = configuration.groupRead ? GROUP_MODE : PRIVATE_MODE
     const fs = parts.fs ?? nodeFileSystem(descriptors, [], fileMode)
@@ -147,6 +149,9 @@ export class BrokerProcess {
       retainedTopicsMax: configuration.retainedTopicsMax,
       subscriptionsPerClientMax: configuration.subscriptionsPerClientMax,
       dedupeIdsMax: configuration.dedupeIdsMax,
+      jobsMax: configuration.jobsMax,
+      delayedMax: configuration.delayedMax,
+      memoryBytes: configuration.memoryBytes,
       dedupeKey: randomBytes(16),
       segmentBytes: configuration.segmentBytes,
       tailCacheBytes: configuration.tailCacheBytes,

@@ -3,6 +3,7 @@ import { BrokerProcess } from './broker-process.js'
 import { loadConfiguration } from './configuration/load-configuration.js'
 import { type Endpoint, formatEndpoint } from './configuration/values.js'
 import { createStderrLogger } from './logging/logger.js'
+import { memoryLimit } from './memory-limit.js'
 
 /** Options of a broker inside this process. */
 export interface EmbeddedBrokerOptions {
@@ -57,7 +58,7 @@ export async function startBroker(options: EmbeddedBrokerOptions): Promise<Embed
   )
   const { configuration } = loadConfiguration(
     { kind: 'run', configFile: undefined, values },
-    { environment: {}, readFile: () => '' },
+    { environment: {}, readFile: () => '', memoryBytes: memoryLimit() },
   )
   const { log } = createStderrLogger(configuration)
   const running = await BrokerProcess.start(configuration, log, onFailure, { hasAdmin: options.http === undefined })

@@ -8,6 +8,7 @@ import { type LoadedConfiguration, loadConfiguration } from './configuration/loa
 import { environmentName, flagOf, SECRETS } from './configuration/option-table.js'
 import { DiagnosticOutput } from './logging/diagnostic-output.js'
 import { createStderrLogger, type StderrLogger } from './logging/logger.js'
+import { memoryLimit } from './memory-limit.js'
 import { ExitCode, exitCodeFor } from './status/exit-code.js'
 import { ReadyFile } from './status/ready-file.js'
 import { GOMQ_VERSION } from './version.js'
@@ -35,6 +36,7 @@ function configure(): LoadedConfiguration | undefined {
       const environment = { ...process.env }
       hideSecrets()
       return loadConfiguration(commandLine, {
+        memoryBytes: memoryLimit(),
         environment,
         readFile: (path) => decodeFileText(readFileSync(path)),
       })

@@ -5,6 +5,7 @@ import type { BrokerOptions } from '../broker-options.js'
 import { EngineDriver, type EngineDriverOptions } from '../clients/engine-driver.js'
 import type { LeaderAddress } from '../clients/leader-address.js'
 import type { LocalPublisher } from '../clients/local-publisher.js'
+import { memoryPlan } from '../memory-plan.js'
 import type { Scheduler, Timer } from '../scheduler.js'
 import type { SnapshotState } from '../upkeep/snapshot-writer.js'
 import { SyncWaiters } from './sync-waiters.js'
@@ -207,7 +208,8 @@ export function makeLeaderRole(
 ): LeaderRole {
   const { brokerId, brokerVersion, crc32, inflate, random, messageBytesMax, retainedTopicsMax, authorizer } = options
   const { scheduler, log: brokerLog, unsyncedBytesMax, cluster, authentication, countedTopics } = options
-  const { subscriptionsPerClientMax, dedupeIdsMax } = options
+  const { subscriptionsPerClientMax, dedupeIdsMax, jobsMax, delayedMax } = options
+  const tables = { dedupeIdsMax, jobsMax, delayedMax, budgetBytes: memoryPlan(options.memoryBytes).budgetBytes }
   const { logStartOffset, logEndOffset, skippedOffsets, lastAppendTimeMs } = log
   const engine: LeaderRoleOptions['engine'] = {
     brokerId,
@@ -219,7 +221,7 @@ export function makeLeaderRole(
     nextRun: options.nextRun,
     readCron: options.readCron,
     isClockMoved: scheduler.isMoved,
-    limits: { messageBytesMax, retainedTopicsMax, subscriptionsPerClientMax, dedupeIdsMax, ...options.groupLimits },
+    limits: { messageBytesMax, retainedTopicsMax, subscriptionsPerClientMax, ...tables, ...options.groupLimits },
     durability: cluster === undefined ? 'synced' : 'replicated',
     logStartOffset,
     logEndOffset,

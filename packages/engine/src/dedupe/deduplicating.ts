@@ -24,12 +24,15 @@ import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { NamingPublishers } from '../requests/naming-publishers.js'
-import type { Publishing } from '../requests/publishing.js'
+import { type Publishing, publisherOf } from '../requests/publishing.js'
 import { type ControlRecord, encodeControlBatch } from '../state/control-record.js'
 import type { IdentifiedBatch, IdFilter } from './id-filter.js'
 
 /** A message with an id. */
-export type IdentifiedMessage = Omit<PubidPacket, 'type' | 'requestId'>
+export interface IdentifiedMessage extends Omit<PubidPacket, 'type' | 'requestId'> {
+  /** Who publishes it, if it does not come over a connection. */
+  readonly user?: string | null | undefined
+}
 
 /** The answer for a message with an id: offset of the first message with this id. */
 export interface IdentifiedAck {
@@ -64,7 +67,7 @@ export class Deduplicating {
     if ((attributesOf(batch) & Attribute.QOS_MASK) === 0 || producerIdOf(batch) === 0)
       throw new GomqError('INVALID_ARGUMENT', 'a batch with ids must be stored; give it QoS 1 or 2, and a producer')
     this.#publishing.publish(connection, { type: PacketType.PUBLISH, requestId, batch }, nowMs, [], {
-      check: (topic) => this.#filter.check([{ batch, topic, ids }], nowMs),
+      check: (topic) => this.#filter.check([{ batch, topic, ids }], connection.identity.user, nowMs),
       append: (topic) => this.#append(connection, packet, topic, nowMs),
       answerAgain: (baseOffset) => this.#answerAgain(connection, packet, baseOffset),
     })
@@ -103,13 +106,14 @@ export class Deduplicating {
     const { options, queue } = this.#context
     const { epoch, durability } = options
     const { batch, dedupeId, dedupeMs, isReplacing, callId, heldMs } = message
-    const topic = this.#publishing.check(connection, batch)
+    const user = publisherOf(connection, message)
+    const topic = this.#publishing.check(connection, batch, { user, delayedCount: 0 })
     const given: IdentifiedBatch = { batch, topic, ids: { ids: [dedupeId], dedupeMs, isReplacing, callId } }
-    this.#filter.check([given], nowMs)
+    this.#filter.check([given], user, nowMs)
     const known = this.#filter.get(publishedTopicOf(batch, topic), dedupeId)
     if (callId !== NO_CALL_ID && known?.callId === callId)
       return { offset: known.offset as Offset, epoch, durability, isDuplicate: false }
-    const { batches, records, baseOffsets, handleCommitted } = this.#filter.filter([given], heldMs, nowMs)
+    const { batches, records, baseOffsets, handleCommitted } = this.#filter.filter([given], user, heldMs, nowMs)
     if (batches.length === 0) {
       if (more.length > 0) queue.appendControl(more, nowMs)
       return { offset: known!.offset as Offset, epoch, durability, isDuplicate: true }
@@ -139,6 +143,7 @@ export class Deduplicating {
     const { epoch, durability, crc32 } = options
     const { batches, records, baseOffsets, duplicates, handleCommitted } = this.#filter.filter(
       [{ batch, topic, ids }],
+      connection.identity.user,
       call.heldMs,
       nowMs,
     )

@@ -16,6 +16,7 @@ import { batchOfRanges, laneOf, publishedTopicOf } from '@gomq/protocol/internal
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
+import { holderRecords } from '../state/message-holders.js'
 import { DEDUPE_LEVEL, type DedupeRecord, type IdRunRecord, type KnownId } from '../state/producers/dedupe-ids.js'
 import { encodeIdBatch } from './id-batch.js'
 import type { IdLimit } from './id-limit.js'
@@ -81,7 +82,7 @@ export class IdFilter {
    * Checks the ids of the batches of one request, and raises the feature level for them.
    * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
    */
-  check(batches: readonly IdentifiedBatch[], nowMs: number): void {
+  check(batches: readonly IdentifiedBatch[], user: string | null, nowMs: number): void {
     let count = 0
     let textLength = 0
     for (const { batch, topic, ids } of batches) {
@@ -98,7 +99,7 @@ export class IdFilter {
       )
     // Known ids need no room. They are looked up only if that matters.
     if (!this.#limit.isFarFrom(this.#comingNew.size + count)) count = this.#countUnknown(batches)
-    if (count > 0) this.#limit.check(this.#comingNew.size, count, nowMs)
+    if (count > 0) this.#limit.check(user, this.#comingNew.size, count, nowMs)
     this.#context.needFeatureLevel(DEDUPE_LEVEL, 'a message with a dedupeId', nowMs)
   }
 
@@ -106,8 +107,8 @@ export class IdFilter {
    * Takes the duplicates out of batches that have passed {@link check}, and reserves the ids of the other messages.
    * @param heldMs  how long ago the publisher first sent the batches; the windows are compared with that time
    */
-  filter(given: readonly IdentifiedBatch[], heldMs: number, nowMs: number): Filtered {
-    const { queue, options } = this.#context
+  filter(given: readonly IdentifiedBatch[], user: string | null, heldMs: number, nowMs: number): Filtered {
+    const { queue, options, state } = this.#context
     const unit: Unit = { runs: [], records: [], due: [], replaced: [], nextOffset: queue.logEndOffset }
     const batches: Filtered['batches'] = []
     const baseOffsets: Offset[] = []
@@ -123,11 +124,15 @@ export class IdFilter {
       return own
     })
     const { runs, records, due, replaced } = unit
+    const isHeld = user !== null && given.some(({ batch, ids }) => ids !== null || isDelayed(batch))
+    const holders = isHeld ? holderRecords(user, queue.logEndOffset, unit.nextOffset) : []
+    // The table has the ids of the runs already.
+    for (const holder of holders) state.dedupeIds.holders.apply(holder)
     if (runs.length > 0)
       batches.push({ batch: encodeIdBatch(runs, queue.featureLevel, nowMs, options.crc32), topic: '' })
     return {
       ...{ batches, baseOffsets, duplicates },
-      records: [...(due.length > 0 ? [{ kind: 'delays', due } as const] : []), ...records],
+      records: [...(due.length > 0 ? [{ kind: 'delays', due } as const] : []), ...records, ...holders],
       handleCommitted: () => {
         for (const free of replaced) free()
         this.#release(records)

@@ -1,7 +1,5 @@
 import type { EngineContext } from '../engine-context.js'
-import { tableFull } from '../fenced-request.js'
 import {
-  DEDUPE_IDS_MAX,
   DEDUPE_SWEEP_IDS,
   DEDUPE_SWEEP_MS,
   DEDUPE_SWEEP_STEP_MS,
@@ -10,12 +8,13 @@ import {
   DEDUPE_WARNING_MS,
   DEDUPE_WARNING_SHARE,
 } from '../limits.js'
+import type { Room } from '../memory/room.js'
 import { HASHED_IDS_LEVEL } from '../state/producers/dedupe-ids.js'
 import type { Timed } from '../timed.js'
 
 /** Keeps the number of message ids within its limit: removes expired ids in short steps, warns, and refuses. */
 export class IdLimit implements Timed {
-  readonly idsMax: number
+  readonly #room: Room
   readonly #context: EngineContext
   #sweepAtMs = 0
   #warnAtMs = 0
@@ -23,7 +22,7 @@ export class IdLimit implements Timed {
 
   constructor(context: EngineContext) {
     this.#context = context
-    this.idsMax = context.options.limits.dedupeIdsMax ?? DEDUPE_IDS_MAX
+    this.#room = context.budget.rooms.ids
   }
 
   get nextDeadlineMs(): number | undefined {
@@ -40,7 +39,8 @@ export class IdLimit implements Timed {
   /** Whether {@link check} would do nothing for this many more ids. */
   isFarFrom(coming: number): boolean {
     const count = this.#context.state.dedupeIds.count + coming
-    return count < DEDUPE_WARNING_SHARE * this.idsMax && !this.#needsHashes(coming)
+    if (count >= DEDUPE_WARNING_SHARE * this.#room.countMax || this.#needsHashes(coming)) return false
+    return this.#room.refusalOf(null, { count: coming, extraBytes: 0 }) === undefined
   }
 
   /**
@@ -49,22 +49,20 @@ export class IdLimit implements Timed {
    * @param added    number of the new ids of the request
    * @throws GomqError LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
    */
-  check(pending: number, added: number, nowMs: number): void {
+  check(user: string | null, pending: number, added: number, nowMs: number): void {
     const { state, options, needFeatureLevel } = this.#context
     const { dedupeIds } = state
-    const { idsMax } = this
+    const idsMax = this.#room.countMax
     const coming = pending + added
-    if (dedupeIds.count + coming > idsMax) this.handleTick(nowMs)
+    if (dedupeIds.count + coming > idsMax || this.#room.isFull) this.handleTick(nowMs)
     if (this.#needsHashes(coming)) this.#sweepFully(nowMs)
     const count = dedupeIds.count + coming
     if (count >= DEDUPE_WARNING_SHARE * idsMax && nowMs >= this.#warnAtMs) {
       this.#warnAtMs = nowMs + DEDUPE_WARNING_MS
       options.outbox.idsNearLimit?.(Math.min(count, idsMax), idsMax)
     }
-    if (count > idsMax)
-      throw tableFull(
-        `the broker would keep ${count} ids of messages with ${added === 1 ? 'this new one' : `these ${added} new ones`}, and ${idsMax} is the limit; it keeps each id until five minutes after its window; publish with a shorter dedupeMs, or start the broker with a higher --dedupe-ids-max`,
-      )
+    const refusal = this.#room.refusalOf(user, { count: added, extraBytes: 0 }, pending)
+    if (refusal !== undefined) throw refusal
     if (this.#needsHashes(coming)) needFeatureLevel(HASHED_IDS_LEVEL, 'keeping this many ids of messages', nowMs)
   }
 

@@ -6,6 +6,7 @@ import type { ControlRecord } from '../state/control-record.js'
 import { changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
 import type { KnownGroup } from '../state/groups/group-history.js'
 import type { GroupProgress } from '../state/groups/group-records.js'
+import { extraBytesOfGroup } from '../state/groups/groups.js'
 import type { TenantRecord } from '../state/groups/tenant-limits.js'
 import { periodsAfterSeek, placesAfterChange, priorityLevels, type TopicPlaces } from '../state/groups/topic-periods.js'
 import type { GroupWork } from './group-work.js'
@@ -110,10 +111,14 @@ export class GroupRecords {
   /**
    * Appends records that create, change or delete a group. Requests for the group wait meanwhile.
    * @param onCommitted  called when the records have committed
-   * @throws GomqError UNSUPPORTED_FEATURE  a broker of the cluster does not know a setting; nothing was changed
+   * @throws GomqError UNSUPPORTED_FEATURE, LIMIT_EXCEEDED  nothing was changed
    */
   change(name: string, records: readonly ControlRecord[], nowMs: number, onCommitted?: Reply<undefined>): void {
-    for (const record of records) if (record.kind === 'group') this.#needLevelOf(name, record.settings, nowMs)
+    const settings = records.findLast((record) => record.kind === 'group')?.settings
+    if (settings !== undefined) {
+      this.#needLevelOf(name, settings, nowMs)
+      this.#checkRoom(name, settings)
+    }
     const waiting = this.#hold(name, nowMs)
     const all = [...this.#droppedJobs(name, records, onCommitted?.by), ...records, ...recordsOf(onCommitted, undefined)]
     this.#context.queue.appendControl(all, nowMs, () => {
@@ -195,6 +200,15 @@ export class GroupRecords {
     )
     const progress = { kind: 'groupProgress', name, positions, ...NO_MESSAGES } as const
     this.change(name, [{ ...record, periods }, progress, ...last], nowMs, onCommitted)
+  }
+
+  #checkRoom(name: string, settings: GroupSettings): void {
+    const { state, budget } = this.#context
+    const known = this.changing.has(name) ? this.coming(name) : state.groups.get(name)
+    const extraBytes = extraBytesOfGroup(settings) - extraBytesOfGroup(known?.settings)
+    if (extraBytes <= 0) return
+    const refusal = budget.rooms.groups.book(null, { count: Number(known === undefined), extraBytes })
+    if (refusal !== undefined) throw refusal
   }
 
   #needLevelOf(group: string, settings: GroupSettings, nowMs: number): void {

@@ -34,13 +34,12 @@ import {
 import type { Principal } from '../access/principal.js'
 import type { Filtered, IdentifiedBatch, IdFilter } from '../dedupe/id-filter.js'
 import type { EngineContext } from '../engine-context.js'
-import { tableFull } from '../fenced-request.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { GroupTopics } from '../groups/group-topics.js'
 import type { GroupCommands } from '../groups/operating/group-commands.js'
-import { JOBS_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Job } from '../state/jobs/job.js'
+import { bytesOfKind, extraBytesOfJob } from '../state/jobs/job-holdings.js'
 import { JOBS_LEVEL, type JobsAddedRecord } from '../state/jobs/job-records.js'
 import { checkSeesJob } from './job-access.js'
 import { findDuplicates, type JobBatch, type KnownJobs, type NewJob } from './job-duplicates.js'
@@ -118,7 +117,7 @@ export class JobAdding {
     const jobs = findDuplicates(given, { ...this.#known(heldMs, nowMs), isEnding })
     const stored = [...jobs.values()].filter((job) => job.earlier === undefined)
     for (const { after } of stored) for (const id of after) this.#checkNewChild(jobs.get(id))
-    this.#checkRoom(stored.length)
+    this.#checkRoom(principal.user ?? null, stored.length, extraBytesOf(given))
     for (const { jobs: each } of given)
       if (each !== null && isOfQueue(each.group))
         this.#commands.makeQueue(each.group, each.settings ?? {}, principal, nowMs)
@@ -135,7 +134,7 @@ export class JobAdding {
   addOwn(batch: Uint8Array, id: string, nowMs: number): { readonly record: ControlRecord; handleCommitted(): void } {
     const topic = topicOf(batch)
     const group = laneOf(topic)
-    this.#checkRoom(1)
+    this.#checkRoom(null, 1, 0)
     this.#commands.makeQueue(group, {}, undefined, nowMs)
     const record: JobsAddedRecord = {
       ...{
@@ -157,16 +156,19 @@ export class JobAdding {
 
   /** Like {@link IdFilter.filter}, for batches that have also passed {@link check}. */
   filter(principal: Principal, given: readonly JobBatch[], heldMs: number, nowMs: number): FilteredJobs {
-    if (given.every(({ jobs }) => jobs === null)) return { ...this.#filter.filter(given, heldMs, nowMs), knownJobs: [] }
+    const user = principal.user ?? null
+    if (given.every(({ jobs }) => jobs === null))
+      return { ...this.#filter.filter(given, user, heldMs, nowMs), knownJobs: [] }
     const jobs = findDuplicates(given, this.#known(heldMs, nowMs))
     const left = given.map((each) => this.#without(each, (id) => jobs.get(id)!.isLeftOut))
     const filtered = this.#filter.filter(
       left.flatMap((each) => each ?? []),
+      user,
       heldMs,
       nowMs,
     )
     const adding: Adding = {
-      user: principal.user ?? null,
+      user,
       jobs,
       keys: new Map(),
       knownJobs: [],
@@ -291,14 +293,24 @@ export class JobAdding {
   }
 
   /** Ended jobs make room when they must. Only the children of open parents cannot, so the table has some slack. */
-  #checkRoom(count: number): void {
-    const { state, options, jobs } = this.#context
-    const { jobsMax = JOBS_MAX } = options.limits
-    const needed = jobs.addedCount + Math.max(state.jobs.lastingCount, this.#parents.heldCount)
-    if (count === 0 || needed + count <= jobsMax) return
-    const message = `${needed} jobs are open, dead in a queue or kept for a parent, and the limit is ${jobsMax}; let workers finish some, remove dead ones, or publish plain messages`
-    throw count > jobsMax ? new GomqError('LIMIT_EXCEEDED', message) : tableFull(message)
+  #checkRoom(user: string | null, count: number, extraBytes: number): void {
+    if (count === 0) return
+    const { state, budget } = this.#context
+    const children = Math.max(0, this.#parents.heldCount - state.jobs.lastingCount)
+    const refusal = budget.rooms.jobs.book(user, { count, extraBytes }, children)
+    if (refusal !== undefined) throw refusal
   }
+}
+
+/** The memory for the names, children and kinds of these jobs, as if none were a duplicate or shared its kind. */
+function extraBytesOf(given: readonly JobBatch[]): number {
+  let bytes = 0
+  for (const { topic, jobs } of given) {
+    if (jobs === null) continue
+    bytes += bytesOfKind({ group: jobs.group, topic }) + extraBytesOfJob(null, jobs.after?.length ?? 0)
+    for (const name of jobs.names ?? []) bytes += extraBytesOfJob(name, 0)
+  }
+  return bytes
 }
 
 function checkForm({ batch, ids: dedupeIds }: JobBatch, { group, ids, names, after, keepMs }: BatchJobs): void {

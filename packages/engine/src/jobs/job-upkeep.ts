@@ -3,7 +3,7 @@ import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { messageState } from '../groups/operating/message-state.js'
-import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS, JOBS_MAX } from '../limits.js'
+import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { DueOffsets } from '../state/delays/due-offsets.js'
 import { type CancelReason, cancelReasonOf, type Job, needsChildren } from '../state/jobs/job.js'
@@ -53,8 +53,6 @@ export class JobUpkeep implements Timed {
   readonly #checkedSeeks = new Map<number, number>()
   /** The callers of {@link whenReviewed}. */
   readonly #waiting: (() => void)[] = []
-  /** Number of jobs whose forgetting has not committed. */
-  #leaving = 0
   #isLeading = false
   #ledSinceMs = 0
   #hasUnblocked = false
@@ -64,7 +62,7 @@ export class JobUpkeep implements Timed {
     this.#context = context
     this.#parts = parts
     this.#toReview = new JobsToReview(context.state.jobs)
-    this.#kept = new KeptJobs(context.state)
+    this.#kept = new KeptJobs(context.state, context.budget.keptJobs)
   }
 
   get nextDeadlineMs(): number | undefined {
@@ -122,15 +120,14 @@ export class JobUpkeep implements Timed {
 
   /** Takes the next portion. Must be called after each commit, and in each turn that the engine has asked for. */
   work(nowMs: number): void {
-    const { state, turns, options } = this.#context
+    const { state, turns } = this.#context
     if (!this.#isLeading || (this.#toReview.isEmpty && this.#kept.isEmpty)) return
     const records: ControlRecord[] = []
     for (const key of this.#toReview.take(this.#perTurn)) this.#look(key, records, nowMs)
-    const { jobsMax = JOBS_MAX } = options.limits
-    for (let left = this.#perTurn; left > 0; left--) {
-      const row = this.#kept.takeDue(nowMs, state.jobs.count - this.#leaving > jobsMax)
-      if (row === undefined) break
+    let left = this.#perTurn
+    for (const row of this.#kept.takeDue(nowMs)) {
       this.#expire(state.jobs.rows.keyAt(row))
+      if (--left === 0) break
     }
     this.#parts.cancelling.flush(records, nowMs)
     if (this.#hasUnblocked) this.#parts.delayed.handleTick(nowMs)
@@ -151,7 +148,7 @@ export class JobUpkeep implements Timed {
 
   /** Called with each committed record. */
   handleRecord(record: ControlRecord): void {
-    if (record.kind === 'jobsForgotten') this.#leaving -= record.keys.length
+    if (record.kind === 'jobsForgotten') this.#kept.handleForgotten(record.keys)
     const hasNewKeep = (record.kind === 'group' || record.kind === 'forgetGroup') && this.#hasNewKeep(record.name)
     const { jobs } = this.#context.state
     if (jobs.count === 0) return
@@ -172,7 +169,7 @@ export class JobUpkeep implements Timed {
     this.#parts.lists.set(job, undefined)
     for (const keys of [this.#handed, this.#checkedSeeks, this.#overdue]) keys.delete(key)
     jobs.forget(key)
-    this.#leaving++
+    this.#kept.handleLeaving(job)
     this.release(key)
   }
 

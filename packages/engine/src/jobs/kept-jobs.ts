@@ -1,30 +1,52 @@
 import { isOfQueue, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
+import { Deadlines } from '../deadlines.js'
 import { JOB_LOOK_MS } from '../limits.js'
+import type { Room } from '../memory/room.js'
 import type { CommittedState } from '../state/committed-state.js'
 import { DueOffsets } from '../state/delays/due-offsets.js'
 import type { Job } from '../state/jobs/job.js'
+import { extraBytesOfJob } from '../state/jobs/job-holdings.js'
 
-/** Decides when ended jobs are forgotten: by their time, by the count of their group, or because the table is full. */
+/** Number of one user's jobs that make room before the largest user is searched for again. */
+const PUSHED_OUT_AT_ONCE = 100
+
+/** The ended jobs that one user has added. */
+interface KeptOfUser {
+  readonly user: string | null
+  /** By row: when each job may be forgotten. */
+  readonly until: DueOffsets
+  /** By row: when each job of a group died whose dead letter is still there. These go only if the table is full. */
+  readonly dead: DueOffsets
+}
+
+/**
+ * Decides when ended jobs are forgotten: by their time, by the count of their group, or because the table is full. Then
+ * those of the largest user go first.
+ */
 export class KeptJobs {
   readonly #state: CommittedState
-  /** By row: when each job may be forgotten. */
-  readonly #until = new DueOffsets()
-  /** By row: when each job of a group died whose dead letter is still there. These go only if the table is full. */
-  readonly #dead = new DueOffsets()
+  readonly #room: Room
+  readonly #byUser = new Map<string | null, KeptOfUser>()
+  /** For each user, at or before the time of its first job. */
+  readonly #deadlines = new Deadlines<KeptOfUser>()
+  /** By key: the jobs whose forgetting has not committed. */
+  readonly #leaving = new Map<number, { readonly user: string | null; readonly extraBytes: number }>()
   /** For each group that limits their number, by row: the places of its done and cancelled jobs in their order. */
   readonly #counted = new Map<string, DueOffsets>()
 
-  constructor(state: CommittedState) {
+  /** @param room  of all jobs, also the ended ones */
+  constructor(state: CommittedState, room: Room) {
     this.#state = state
+    this.#room = room
   }
 
   get isEmpty(): boolean {
-    return this.#until.count + this.#dead.count === 0
+    return this.#byUser.size === 0
   }
 
-  /** When {@link takeDue} has a job, if the table does not fill up before. */
+  /** When {@link takeDue} may have a job, if the table does not fill up before. */
   get nextMs(): number | undefined {
-    return this.#until.firstMs
+    return this.#deadlines.nextMs
   }
 
   /** Keeps an ended job that is not kept yet. */
@@ -33,7 +55,7 @@ export class KeptJobs {
     const group = this.#state.groups.get(kind.group)
     // The setting `keep.dead` removes dead letters, and their jobs follow. A queue keeps the others whatever happens.
     if (stage === 'dead' && group?.dead.has(offset))
-      return isOfQueue(kind.group) ? undefined : this.#dead.set(row, atMs)
+      return isOfQueue(kind.group) ? undefined : this.#ofUser(kind.user).dead.set(row, atMs)
     this.#keep(row, atMs, this.#keepMsOf(job))
     const countMax = group?.settings.keep?.done?.count
     if (countMax === undefined || stage === 'dead') return
@@ -50,20 +72,73 @@ export class KeptJobs {
 
   /** Does nothing if the job is not kept. */
   delete({ kind }: Job, row: number): void {
-    this.#until.delete(row)
-    this.#dead.delete(row)
+    const own = this.#byUser.get(kind.user)
+    if (own !== undefined) this.#remove(own, row)
     const counted = this.#counted.get(kind.group)
     counted?.delete(row)
     if (counted?.count === 0) this.#counted.delete(kind.group)
   }
 
-  /** Takes the row of the next job to forget; undefined: there is none now. */
-  takeDue(nowMs: number, isFull: boolean): number | undefined {
-    const heap = isFull && this.#until.count === 0 ? this.#dead : this.#until
-    if (heap.count === 0 || !(isFull || heap.firstMs! <= nowMs)) return undefined
-    const [row] = heap.earliest()
-    heap.delete(row!)
-    return row
+  /** Takes the rows of the jobs to forget now. The caller must call {@link handleLeaving} for each that it forgets. */
+  *takeDue(nowMs: number): Generator<number> {
+    for (let own = this.#deadlines.takeDue(nowMs); own !== undefined; own = this.#deadlines.takeDue(nowMs)) {
+      const row = own.until.firstMs! <= nowMs ? this.#takeFirst(own) : undefined
+      if (own.until.count > 0) this.#deadlines.set(own, own.until.firstMs!)
+      if (row !== undefined) yield row
+    }
+    for (let own = this.#largestCrowding(); own !== undefined; own = this.#largestCrowding())
+      for (let left = PUSHED_OUT_AT_ONCE; left > 0 && this.#isCrowding(own); left--) yield this.#takeFirst(own)
+  }
+
+  /** Called when the forgetting of a job is noted. Its room counts as free from now on. */
+  handleLeaving({ key, kind: { user }, name, wait }: Job): void {
+    if (this.#leaving.has(key)) return
+    const extraBytes = extraBytesOfJob(name, wait?.after.length ?? 0)
+    this.#leaving.set(key, { user, extraBytes })
+    this.#room.expect(user, -1, -extraBytes)
+  }
+
+  /** Called when the forgetting of these jobs has committed. */
+  handleForgotten(keys: readonly number[]): void {
+    for (const key of keys) {
+      const left = this.#leaving.get(key)
+      if (left !== undefined) this.#room.expect(left.user, 1, left.extraBytes)
+      this.#leaving.delete(key)
+    }
+  }
+
+  #largestCrowding(): KeptOfUser | undefined {
+    if (!this.#room.isFull) return undefined
+    let [largest, highest]: [KeptOfUser | undefined, number] = [undefined, 0]
+    for (const own of this.#byUser.values()) {
+      const fill = this.#room.fillOf(this.#state.jobs.kept.of(own.user))
+      if (fill > highest) [largest, highest] = [own, fill]
+    }
+    return largest && this.#isCrowding(largest) ? largest : undefined
+  }
+
+  #isCrowding({ user, until, dead }: KeptOfUser): boolean {
+    return until.count + dead.count > 0 && this.#room.isCrowdedBy(user)
+  }
+
+  #takeFirst(own: KeptOfUser): number {
+    const [row] = (own.until.count > 0 ? own.until : own.dead).earliest()
+    this.#remove(own, row!)
+    return row!
+  }
+
+  #remove(own: KeptOfUser, row: number): void {
+    own.until.delete(row)
+    own.dead.delete(row)
+    if (own.until.count > 0) return
+    this.#deadlines.delete(own)
+    if (own.dead.count === 0) this.#byUser.delete(own.user)
+  }
+
+  #ofUser(user: string | null): KeptOfUser {
+    let own = this.#byUser.get(user)
+    if (own === undefined) this.#byUser.set(user, (own = { user, until: new DueOffsets(), dead: new DueOffsets() }))
+    return own
   }
 
   #keepMsOf({ key, stage, kind }: Job): number {
@@ -76,6 +151,9 @@ export class KeptJobs {
 
   /** The time is rounded up, so that many jobs share a record. */
   #keep(row: number, endMs: number, keepMs: number): void {
-    this.#until.set(row, JOB_LOOK_MS * Math.ceil((endMs + Math.max(keepMs, JOB_KEEP_MS_MIN)) / JOB_LOOK_MS))
+    const own = this.#ofUser(this.#state.jobs.rows.kindAt(row).user)
+    const untilMs = JOB_LOOK_MS * Math.ceil((endMs + Math.max(keepMs, JOB_KEEP_MS_MIN)) / JOB_LOOK_MS)
+    if (untilMs < (own.until.firstMs ?? Number.POSITIVE_INFINITY)) this.#deadlines.set(own, untilMs)
+    own.until.set(row, untilMs)
   }
 }

@@ -30,9 +30,7 @@ import { refusalToAsk } from '../access/reply-access.js'
 import { checkUnitBytes } from '../commit-queue.js'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
-import { tableFull } from '../fenced-request.js'
 import {
-  DELAYED_MAX,
   FOLLOWER_BYTES_MAX,
   FOLLOWERS_MAX,
   PRODUCER_KEPT_MS,
@@ -45,7 +43,9 @@ import {
 import { isClearing } from '../state/committed-state.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { DELAYS_LEVEL } from '../state/delays/delays.js'
+import { holderRecords } from '../state/message-holders.js'
 import { hasReservedEpoch, isOfKey, WILL_PRODUCER_EPOCH } from '../state/producers/producers.js'
+import { extraBytesOfRetained } from '../state/retained/retained-messages.js'
 import { USERS_FEATURE_LEVEL } from '../state/users/user-records.js'
 import { isBridgeState } from './bridge-state.js'
 import type { NamingPublishers } from './naming-publishers.js'
@@ -64,6 +64,15 @@ export interface BatchStoring {
   append(topic: string): Uint8Array
   /** Answers a batch that was stored before and has committed. `baseOffset` is as in `SequenceVerdict`. */
   answerAgain(baseOffset: Offset): void
+}
+
+/** The batches of one atomic unit that were checked so far. */
+export interface CheckedUnit {
+  /** Who publishes them. */
+  readonly user: string | null
+  /** As in {@link Publishing.fitsRetainedLimit}. */
+  readonly retained?: Set<string>
+  delayedCount: number
 }
 
 const NOT_GRANTED = `the batch is compressed and the connection was not granted the feature '${DEFLATE_FEATURE}'; ask for it in CONNECT, or publish uncompressed`
@@ -124,6 +133,7 @@ export class Publishing {
     storing?: BatchStoring,
   ): void {
     const { options, state, queue, delivery } = this.#context
+    const user = publisherOf(connection, packet)
     const { batch, requestId, isRetainOptional, refusedTopic } = packet
     const topic = checkBatch(batch, options.limits, options.crc32)
     const isUnretained = isRetainOptional === true && this.#clearRetainBeyondLimit(batch, topic)
@@ -153,17 +163,14 @@ export class Publishing {
       return
     }
     this.#doubt(connection, batch, nowMs)
-    if (state.producers.count >= PRODUCERS_LIMIT && state.producers.isUnknown(batch)) {
-      throw new GomqError(
-        'LIMIT_EXCEEDED',
-        `${PRODUCERS_LIMIT} producers and idempotency keys came within an hour, the limit; try again later, or publish without`,
-      )
-    }
+    const noProducer = state.producers.isUnknown(batch) ? this.#refusalOfProducer(nowMs) : undefined
+    if (noProducer !== undefined) throw noProducer
     // These checks come last: a batch that was already stored is still acknowledged, and a refused one must not change
     // the state of its producer.
     const { noRoom } = this.#context.reserve
     if (noRoom !== undefined) this.#refusedForRoom++
-    const obstacle = noRoom ?? (attributes & Attribute.DELAYED ? this.#refusalToDelay(batch, nowMs) : undefined)
+    const obstacle =
+      noRoom ?? (attributes & Attribute.DELAYED ? this.#refusalToDelay(batch, user, 0, nowMs) : undefined)
     if (obstacle !== undefined) {
       if (requestId !== 0 || (attributes & Attribute.QOS_MASK) !== 0) throw obstacle
       return this.#drop(connection, batch, obstacle, nowMs)
@@ -183,7 +190,9 @@ export class Publishing {
       queue.append(batch, topic, nowMs, connection.id, requestId)
     else {
       const acknowledge = () => this.acknowledge(connection.id, requestId, baseOffsetOf(batch))
-      queue.appendAtomic([{ batch, topic }], records, nowMs, acknowledge)
+      const from = queue.logEndOffset
+      const holder = isDelayed(batch) ? holderRecords(user, from, from + recordCountOf(batch)) : []
+      queue.appendAtomic([{ batch, topic }], [...records, ...holder], nowMs, acknowledge)
     }
     // A client without a producer sends single messages, and subscribers must get them in the order sent.
     if (producerId === 0 && !connection.isShared) connection.follow(queue)
@@ -256,9 +265,10 @@ export class Publishing {
     batches: readonly Uint8Array[],
     nowMs: number,
     isJob: (index: number) => boolean = () => false,
+    user: string | null = connection?.identity.user ?? null,
   ): { readonly batch: Uint8Array; readonly topic: string }[] {
-    const retained = new Set<string>()
-    const checked = batches.map((batch, i) => ({ batch, topic: this.check(connection, batch, retained, isJob(i)) }))
+    const unit: CheckedUnit = { user, retained: new Set(), delayedCount: 0 }
+    const checked = batches.map((batch, i) => ({ batch, topic: this.check(connection, batch, unit, isJob(i)) }))
     checkUnitBytes(batches)
     this.#context.needFeatureLevel(ATOMIC_UNIT_LEVEL, 'storing messages atomically', nowMs)
     return checked
@@ -268,11 +278,16 @@ export class Publishing {
    * Checks a batch without a producer that will be stored.
    * @param connection  as in {@link checkTogether}
    * @param isJob       whether its messages become jobs. Only those can be in the topic of a queue
-   * @param retained    as in {@link fitsRetainedLimit}
+   * @param unit        the batches before this one; the call adds this one
    * @returns its topic
    * @throws GomqError  it must not be stored
    */
-  check(connection: Connection | undefined, batch: Uint8Array, retained?: Set<string>, isJob = false): string {
+  check(
+    connection: Connection | undefined,
+    batch: Uint8Array,
+    unit: CheckedUnit = { user: null, delayedCount: 0 },
+    isJob = false,
+  ): string {
     const { options, delivery } = this.#context
     const topic = checkBatch(batch, options.limits, options.crc32)
     if (producerIdOf(batch) !== 0 || (attributesOf(batch) & Attribute.QOS_MASK) === 0)
@@ -283,10 +298,11 @@ export class Publishing {
     if (compressionOf(batch) !== Compression.NONE && connection?.readsDeflate === false)
       throw new GomqError('UNSUPPORTED_FEATURE', NOT_GRANTED)
     const refusal =
-      this.#refusal(connection, batch, topic, retained, isJob) ??
+      this.#refusal(connection, batch, topic, unit.retained, isJob) ??
       this.#context.reserve.noRoom ??
-      (isDelayed(batch) ? this.#refusalToDelay(batch, delivery.nowMs) : undefined)
+      (isDelayed(batch) ? this.#refusalToDelay(batch, unit.user, unit.delayedCount, delivery.nowMs) : undefined)
     if (refusal !== undefined) throw refusal
+    if (isDelayed(batch)) unit.delayedCount += recordCountOf(batch)
     return topic
   }
 
@@ -370,15 +386,23 @@ export class Publishing {
     queue.appendControl([{ kind: 'producerOwner', producerId, user }], nowMs)
   }
 
-  /**
-   * Records an appended batch in the state of its producer. If there are too many producers, forgets those that have
-   * been idle for longest, but only after an hour of idle time.
-   */
+  #refusalOfProducer(nowMs: number): GomqError | undefined {
+    this.#forgetProducers(nowMs)
+    return this.#context.budget.rooms.producers.refusalOf(null, { count: 1, extraBytes: 0 })
+  }
+
+  /** Records an appended batch in the state of its producer. */
   #remember(batch: Uint8Array, nowMs: number): void {
-    const { state, queue, delivery } = this.#context
+    this.#context.state.producers.applyBatch(batch, this.#context.delivery.highWatermark)
+    this.#forgetProducers(nowMs)
+  }
+
+  /** If there are too many producers, forgets those that have been idle for longest, but only after an hour. */
+  #forgetProducers(nowMs: number): void {
+    const { state, queue, delivery, budget } = this.#context
     const { producers } = state
-    producers.applyBatch(batch, delivery.highWatermark)
-    if (producers.count <= PRODUCERS_MAX || nowMs < this.#nextLookMs) return
+    const room = budget.rooms.producers
+    if (nowMs < this.#nextLookMs || (room.fill <= PRODUCERS_MAX / PRODUCERS_LIMIT && !room.isFull)) return
     const seenMs = nowMs - PRODUCER_KEPT_MS
     const producerIds = producers.longestIdle(PRODUCERS_FORGOTTEN_AT_ONCE, seenMs, delivery.highWatermark)
     this.#nextLookMs = producerIds.length === 0 ? nowMs + PRODUCERS_LOOK_MS : Number.POSITIVE_INFINITY
@@ -436,7 +460,7 @@ export class Publishing {
     retained?: Set<string>,
     isJob = false,
   ): GomqError | undefined {
-    const { authorizer, options } = this.#context
+    const { authorizer } = this.#context
     // The rights for a delayed message are those for the topic to which it will be published.
     const topic = publishedTopicOf(batch, name)
     const isOwn = connection !== undefined && isBridgeState(name, connection.clientId)
@@ -446,10 +470,7 @@ export class Publishing {
       connection &&
       ((isOwn ? undefined : authorizer.mayPublish(connection.identity, topic)) ?? this.#refusalToAsk(connection, batch))
     if (refusal !== undefined || !(attributesOf(batch) & Attribute.RETAIN)) return refusal
-    if (this.fitsRetainedLimit(batch, topic, retained)) return undefined
-    return tableFull(
-      `${options.limits.retainedTopicsMax} topics have a retained message, the limit; clear some by publishing an empty retained message`,
-    )
+    return this.#refusalToRetain(batch, topic, retained)
   }
 
   /** Clears the retain flag if the limit of retained topics has no room for the batch. @returns whether it did */
@@ -460,25 +481,24 @@ export class Publishing {
     return true
   }
 
-  /** Why a batch cannot be stored because of its delay; undefined: it can. */
-  #refusalToDelay(batch: Uint8Array, nowMs: number): GomqError | undefined {
-    const { state, needFeatureLevel } = this.#context
+  /**
+   * Why a batch cannot be stored because of its delay; undefined: it can.
+   * @param countBefore  number of delayed messages in the earlier batches of its unit
+   */
+  #refusalToDelay(batch: Uint8Array, user: string | null, countBefore: number, nowMs: number): GomqError | undefined {
+    const { budget, needFeatureLevel } = this.#context
     const delayMs = dueMsOf(batch, nowMs) - nowMs
     if (delayMs > DELAY_MS_MAX)
       return new GomqError(
         'INVALID_ARGUMENT',
         `the message is to be delivered in ${Math.round(delayMs / 86_400_000)} days; at most ten years are possible`,
       )
-    if (state.delays.count + recordCountOf(batch) > DELAYED_MAX)
-      return tableFull(
-        `${state.delays.count} delayed messages wait, and ${DELAYED_MAX} is the limit; cancel some, or publish without a delay`,
-      )
     try {
       needFeatureLevel(DELAYS_LEVEL, 'a delayed message', nowMs)
     } catch (error) {
       return GomqError.from(error)
     }
-    return undefined
+    return budget.rooms.delays.book(user, { count: countBefore + recordCountOf(batch), extraBytes: 0 })
   }
 
   /** The error if a message of the batch asks for replies on a topic to which the client has no right. */
@@ -498,18 +518,31 @@ export class Publishing {
    *   the earlier of these batches. This call adds `topic` if `batch` is its first retained message
    */
   fitsRetainedLimit(batch: Uint8Array, topic: string, together?: Set<string>): boolean {
-    const { delivery, options, queue, state } = this.#context
-    const { retained } = state
-    const { comingRetained } = queue
-    if (retained.offsetOf(topic) !== undefined || comingRetained.has(topic) || isClearing(batch)) return true
-    if (together?.has(topic)) return true
-    const others = comingRetained.size + (together?.size ?? 0)
-    const { retainedTopicsMax } = options.limits
-    if (retained.count + others >= retainedTopicsMax) state.forgetExpired(delivery.nowMs)
-    if (retained.count + others >= retainedTopicsMax) return false
-    together?.add(topic)
-    return true
+    return this.#refusalToRetain(batch, topic, together) === undefined
   }
+
+  #refusalToRetain(batch: Uint8Array, topic: string, together?: Set<string>): GomqError | undefined {
+    const { delivery, budget, queue, state } = this.#context
+    const { comingRetained } = queue
+    if (state.retained.offsetOf(topic) !== undefined || comingRetained.has(topic) || isClearing(batch)) return undefined
+    if (together?.has(topic)) return undefined
+    // The topics that have not committed count as long as this one.
+    const count = 1 + comingRetained.size + (together?.size ?? 0)
+    const refusalNow = () =>
+      budget.rooms.retained.refusalOf(null, { count: 1, extraBytes: count * extraBytesOfRetained(topic) }, count - 1)
+    if (refusalNow() !== undefined) state.forgetExpired(delivery.nowMs)
+    const refusal = refusalNow()
+    if (refusal === undefined) together?.add(topic)
+    return refusal
+  }
+}
+
+/** The user for whom a connection publishes. A connection inside the broker serves many. */
+export function publisherOf(
+  connection: Connection | undefined,
+  packet: { readonly user?: string | null | undefined },
+): string | null {
+  return connection === undefined || connection.isOwn ? (packet.user ?? null) : connection.identity.user
 }
 
 /** The error for a producer that has reached a reserved epoch. Its client must use another producer id. */

@@ -43,11 +43,11 @@ import {
   PRODUCER_WINDOW_BATCHES,
   RECORDS_PER_BATCH,
   SESSION_EXPIRY_SEC_MAX,
-  SESSIONS_MAX,
 } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { partsOfSessionKey, sessionKeyOf } from '../state/sessions/session-key.js'
 import type { Session } from '../state/sessions/sessions.js'
+import { extraBytesOfSession } from '../state/sessions/sessions.js'
 import { lastLossEnd } from '../state/skipped-offsets.js'
 import { isBridgeState } from './bridge-state.js'
 import { ClientInstances } from './client-instances.js'
@@ -76,8 +76,6 @@ const UNSETTLED_RETRY_MS = 100
 
 /** The translator of MQTT names the version of the protocol as the agent. */
 const MQTT_AGENT_START = 'MQTT '
-
-const NO_ROOM = `the broker keeps ${SESSIONS_MAX} sessions, its limit; do without a will and durable subscriptions, or wait until some expire`
 
 /**
  * Handles the life of sessions: CONNECT, takeover, the end of a connection, wills and expiry. Everything that must
@@ -197,13 +195,18 @@ export class SessionKeeper {
   }
 
   /**
-   * Checks that another session may be stored.
+   * Checks that the session of the connection may be stored.
+   * @param extraBytes  memory that it will need more, for a durable subscription
    * @throws GomqError LIMIT_EXCEEDED
    */
-  checkSessionLimit(connection: Connection): void {
-    const { sessions } = this.#context.state
-    if (connection.isSessionKept || sessions.count < SESSIONS_MAX) return
-    throw new GomqError('LIMIT_EXCEEDED', NO_ROOM)
+  checkSessionLimit(connection: Connection, extraBytes = 0): void {
+    const refusal = this.#refusalToGrow(Number(!connection.isSessionKept), extraBytes)
+    if (refusal !== undefined) throw refusal
+  }
+
+  #refusalToGrow(count: number, extraBytes: number): GomqError | undefined {
+    if (count === 0 && extraBytes <= 0) return undefined
+    return this.#context.budget.rooms.sessions.book(null, { count, extraBytes })
   }
 
   /** The records that must precede the client's first durable subscription: its session, if that is not stored yet. */
@@ -301,8 +304,12 @@ export class SessionKeeper {
     connection.hasWill = packet.will !== null
     const sessionPresent = isKept && !packet.cleanSession
     if (packet.will !== null || sessionPresent) {
-      if (!sessionPresent && state.sessions.count >= SESSIONS_MAX) {
-        disconnect(connection, 'LIMIT_EXCEEDED', NO_ROOM, nowMs)
+      const known = state.sessions.get(before ?? clientId)
+      const growth = extraBytesOfSession({ clientId, will: packet.will }) - extraBytesOfSession(known)
+      // A client that returns to its session must get in, unless it brings a much larger will.
+      const refusal = this.#refusalToGrow(Number(known === undefined), known && growth < 1024 ? 0 : growth)
+      if (refusal !== undefined) {
+        disconnect(connection, refusal.code, refusal.message, nowMs)
         return onOpened()
       }
       connection.isSessionKept = true

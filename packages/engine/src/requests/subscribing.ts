@@ -20,6 +20,7 @@ import {
   SUBSCRIPTIONS_PER_CLIENT_MAX,
 } from '../limits.js'
 import type { DurableSubscription } from '../state/sessions/durable-subscriptions.js'
+import { bytesOfDurable } from '../state/sessions/durable-subscriptions.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import type { Acknowledging } from './acknowledging.js'
 import type { SessionKeeper } from './session-keeper.js'
@@ -226,7 +227,9 @@ export class Subscribing {
           'LIMIT_EXCEEDED',
           `the client has ${durablesMax} durable subscriptions, the limit; remove one or raise --subscriptions-per-client-max`,
         )
-      if (known === undefined) this.#sessions.checkSessionLimit(connection)
+      const wanted = { clientId, name: packet.name!, filters: packet.filters, unacked: known?.unacked ?? [] }
+      const growth = bytesOfDurable(wanted) - bytesOfDurable(known)
+      if (growth > 0) this.#sessions.checkSessionLimit(connection, growth)
       this.#open(connection, packet, readable, known, nowMs)
     })
   }

@@ -113,11 +113,11 @@ export class Transacting {
           `the transaction has ${batches.length} batches and ${what} for ${list.length}`,
         )
     const given = this.#publishing
-      .checkTogether(connection, batches, nowMs, (i) => jobs?.[i] != null)
+      .checkTogether(connection, batches, nowMs, (i) => jobs?.[i] != null, principal.user ?? null)
       .map((each, i) => ({ ...each, ids: ids?.[i] ?? null, jobs: jobs?.[i] ?? null }))
     if (results != null && batches.length + results.length > 1)
       checkUnitBytes([...batches, ...results.map((result) => ({ byteLength: bytesOfResult(result) }))])
-    this.#filter.check(given, nowMs)
+    this.#filter.check(given, principal.user ?? null, nowMs)
     this.#adding.check(principal, given, { heldMs: call?.heldMs ?? 0, hasAcks: acks.length > 0 }, nowMs)
     return given
   }

@@ -15,7 +15,7 @@ import { Deadlines } from '../deadlines.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ScheduleChanges } from '../groups/operating/group-commands.js'
 import type { JobAdding } from '../jobs/job-adding.js'
-import { RUN_RETRY_MS, SCHEDULES_MAX, SCHEDULES_PER_TURN } from '../limits.js'
+import { RUN_RETRY_MS, SCHEDULES_PER_TURN } from '../limits.js'
 import type { Publishing } from '../requests/publishing.js'
 import {
   levelOfSchedule,
@@ -24,6 +24,7 @@ import {
   type ScheduleRecord,
 } from '../state/delays/schedule-records.js'
 import type { Schedule } from '../state/delays/schedules.js'
+import { extraBytesOfSchedule } from '../state/delays/schedules.js'
 import { CatchUp } from './catch-up.js'
 import { isByWrongClock, type NextRun, RunTimes } from './run-times.js'
 import { messageOfRun, type Run, scheduledMessage } from './scheduled-message.js'
@@ -141,7 +142,10 @@ export class Scheduling {
     if (isOfQueue(topic)) validateJobTopic(laneOf(topic), topic)
     const message = scheduledMessage(batch, options.crc32)
     if (known !== undefined) mayPublish(topicOf(known.message))
-    else this.#checkLimit()
+    this.#checkRoom(
+      Number(known === undefined),
+      extraBytesOfSchedule({ name, settings, message }) - extraBytesOfSchedule(known),
+    )
     if (known !== undefined && (settings.version < known.settings.version || isLike(known, settings, message)))
       return this.#whenSettled(name, onCommitted)
     if (isOfQueue(topic)) needFeatureLevel(QUEUES_LEVEL, 'a queue', nowMs)
@@ -438,12 +442,14 @@ export class Scheduling {
     return new RunTimes(settings, this.#context.options.nextRun ?? NO_CALENDAR)
   }
 
-  #checkLimit(): void {
-    let count = this.#context.state.schedules.count
+  #checkRoom(count: number, extraBytes: number): void {
+    if (count === 0 && extraBytes <= 0) return
+    // Schedules whose removal is pending have made room already.
+    let leaving = 0
     for (const [name, { schedule }] of this.#coming)
-      count += Number(schedule !== undefined) - Number(this.#context.state.schedules.get(name) !== undefined)
-    if (count >= SCHEDULES_MAX)
-      throw new GomqError('LIMIT_EXCEEDED', `there are ${SCHEDULES_MAX} schedules, the limit; remove one first`)
+      if (schedule === undefined && this.#context.state.schedules.get(name) !== undefined) leaving++
+    const refusal = this.#context.budget.rooms.schedules.book(null, { count, extraBytes }, -leaving)
+    if (refusal !== undefined) throw refusal
   }
 }
 

@@ -47,6 +47,8 @@ export interface CommittedStateOptions {
   onFeatureLevel?(level: number, release: string): void
   /** 16 secret random bytes, the key for the hashes of message ids. Zeros by default, which is only safe in tests. */
   readonly dedupeKey?: Uint8Array | undefined
+  /** Bytes of memory for remembered answers, errors and progress together; by default each has its highest limit. */
+  readonly notesBytesMax?: number | undefined
   /** Number of group messages that are unpinned in one turn of the event loop. */
   readonly groupMessagesPerTurn?: number | undefined
   /**
@@ -82,6 +84,12 @@ export class CommittedState extends Features {
     if (options.dedupeKey !== undefined) {
       this.dedupeIds.useKey(options.dedupeKey)
       this.jobs.rows.useSecret(options.dedupeKey)
+    }
+    const { notesBytesMax } = options
+    if (notesBytesMax !== undefined) {
+      this.answers.limitTo(notesBytesMax / 2)
+      this.groups.errorMemory.bytesMax = notesBytesMax / 3
+      this.jobs.runs.limitTo(notesBytesMax / 6)
     }
     if (wake !== undefined) this.pins.useTurns({ perTurn, wake: () => wake.call(options) })
   }

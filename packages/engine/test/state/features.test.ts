@@ -62,6 +62,7 @@ const LOG: readonly Uint8Array[] = [
   control({ ...sample('jobsDropped'), before: 700, isDeleted: false, isPurged: true }),
   ...RECORDS.filter(({ kind }) => !/^(forget|remove)/.test(kind)).map((record) => control(record)),
   control({ kind: 'featureLevel', level: FEATURE_LEVEL_MAX, release: '' }, sample('dedupe')),
+  control({ ...sample('holder'), from: 812, to: 814 }),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

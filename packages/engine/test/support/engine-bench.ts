@@ -114,7 +114,7 @@ export class EngineBench {
   readonly #messageBytesMax: number
   readonly #retainedTopicsMax: number
   readonly #dedupeIdsMax: number | undefined
-  readonly #jobsMax: number | undefined
+  readonly #tableLimits: Pick<EngineOptions['limits'], 'jobsMax' | 'delayedMax' | 'budgetBytes'>
   /** The number of ids in each warning that they are near their limit. */
   readonly idWarnings: number[] = []
 
@@ -133,6 +133,8 @@ export class EngineBench {
       retainedTopicsMax?: number
       dedupeIdsMax?: number
       jobsMax?: number
+      delayedMax?: number
+      budgetBytes?: number
       /** Further options of the engine. */
       options?: Partial<EngineOptions>
     } = {},
@@ -147,7 +149,7 @@ export class EngineBench {
     this.#messageBytesMax = init.messageBytesMax ?? 100_000
     this.#retainedTopicsMax = init.retainedTopicsMax ?? 1_000_000
     this.#dedupeIdsMax = init.dedupeIdsMax
-    this.#jobsMax = init.jobsMax
+    this.#tableLimits = { jobsMax: init.jobsMax, delayedMax: init.delayedMax, budgetBytes: init.budgetBytes }
     this.log.push(...(init.log ?? []))
     this.highWatermark = this.logEnd
     this.engine = this.#boot()
@@ -551,7 +553,7 @@ export class EngineBench {
         messageBytesMax: this.#messageBytesMax,
         retainedTopicsMax: this.#retainedTopicsMax,
         dedupeIdsMax: this.#dedupeIdsMax,
-        jobsMax: this.#jobsMax,
+        ...this.#tableLimits,
         groupMessagesPerTurn: this.#groupMessagesPerTurn,
         groupReturnMs: this.#groupReturnMs,
         ...this.#backlogLimits,

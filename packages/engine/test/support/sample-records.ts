@@ -203,6 +203,7 @@ export const RECORDS: ControlRecord[] = [
       ...{ key: 812 + i, stage, offset: 5_000_000_000, atMs: 1_700_000_000_000, attempt: 2, detail: 7 },
     })),
   },
+  { kind: 'holder', user: 'ann', from: 5_000_000_000, to: 5_000_000_001 },
   { kind: 'jobsForgotten', keys: [812, 5_000_000_000] },
   { kind: 'jobsDropped', group: 'billing', before: 5_000_000_000, isDeleted: true },
   { kind: 'jobsDroppedBy', scope: 'group', name: 'billing', by: 'ann over HTTP from 10.0.0.7' },

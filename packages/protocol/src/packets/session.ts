@@ -58,6 +58,8 @@ export interface SessionPublishPacket extends PublishPacket {
    * to this topic, and none to that of the batch.
    */
   readonly refusedTopic?: string | undefined
+  /** Set by a connection inside the broker: the user for whom it publishes. */
+  readonly user?: string | null | undefined
 }
 
 /**

@@ -52,6 +52,7 @@ const SCENES: Readonly<Record<string, readonly Scene[]>> = {
   archive: [{ stats: { isArchiveFailing: 1 } }, { stats: { archiveLagSeconds: 121 } }],
   jobsNearLimit: [{ stats: { lastingJobs: 800 } }],
   idsNearLimit: [{ stats: { dedupeIds: 800 } }],
+  memoryNearLimit: [{ stats: { memoryFill: 0.8 } }],
   certificate: [{ certificateSec: 7 * DAY_SEC }],
   scrubOverdue: [{ stats: { isScrubOverdue: 1 }, minutes: 35 }],
   publishSlow: [{ each: { quick: 985, slow: 15 } }],

@@ -24,6 +24,10 @@ export interface Configuration {
   readonly proxyFrom: readonly string[]
   readonly nodeId: string
   readonly messageBytesMax: number
+  /** Undefined: no limit is known. */
+  readonly memoryBytes: number | undefined
+  readonly jobsMax: number
+  readonly delayedMax: number
   readonly retainedTopicsMax: number
   readonly subscriptionsPerClientMax: number
   readonly dedupeIdsMax: number

@@ -1,6 +1,7 @@
 import { GomqError, optionText } from '@gomq/protocol'
 import { homePath, withoutPasswords } from '@gomq/protocol/node'
 import { parse as parseToml, TomlError } from 'smol-toml'
+import { memoryPlan } from '../../memory-plan.js'
 import { CLIENT_VARIABLES } from './client-variables.js'
 import type { CommandLine } from './command-line.js'
 import type { Configuration } from './configuration.js'
@@ -16,6 +17,8 @@ export interface ConfigurationSources {
    * @throws GomqError  the file is not text; the caller puts the file's name in front of the message
    */
   readFile(path: string): string
+  /** The memory that the process may use, for `--memory-bytes auto`; missing: no limit is known. */
+  readonly memoryBytes?: number
 }
 
 /** A configuration, and possible mistakes that the broker should warn about. */
@@ -58,7 +61,7 @@ export function loadConfiguration(
       put(flagOf(key), value, `environment variable ${variable}`)
   }
   for (const [flag, value] of commandLine.values) put(flag, value, 'command line')
-  const configuration = check(values, origins)
+  const configuration = check(values, origins, sources.memoryBytes)
   checkTls(configuration)
   if (configuration.etcd.length > 0) checkCluster(configuration)
   return {
@@ -106,14 +109,23 @@ function adviceOnToml(text: string, { line, column }: TomlError, reason: string)
 }
 
 /** Checks each value with its schema, whatever its source. Unknown options are refused. */
-function check(values: ReadonlyMap<string, unknown>, origins: ReadonlyMap<string, string>): Configuration {
+function check(
+  values: ReadonlyMap<string, unknown>,
+  origins: ReadonlyMap<string, string>,
+  memoryBytes: number | undefined,
+): Configuration {
   const problems: string[] = []
   const checked: Partial<Record<keyof Configuration, unknown>> = {}
   for (const key of OPTION_KEYS) {
     const flag = flagOf(key)
     const value = values.get(flag)
+    const { schema, auto } = OPTIONS[key]
+    const text = typeof value === 'string' ? optionText(value) : value
     try {
-      checked[key] = OPTIONS[key].schema(typeof value === 'string' ? optionText(value) : value, value)
+      // The options that follow from the memory come after `memoryBytes`.
+      checked[key] =
+        auto && text === 'auto' ? auto(memoryPlan(checked.memoryBytes as number | undefined)) : schema(text, value)
+      if (key === 'memoryBytes') checked[key] ??= memoryBytes
     } catch (error) {
       if (!(error instanceof RefusedValue)) throw error
       const shown = SECRETS.includes(key) ? '...' : withoutPasswords(JSON.stringify(value))

@@ -1,6 +1,8 @@
+import { defaultCountMax, TABLES, type TableName } from '@gomq/engine/internal'
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN, MESSAGE_BYTES_LIMIT } from '@gomq/protocol'
 import { REPLICAS_MAX } from '@gomq/protocol/api/internal'
 import { DEDUPE_IDS_LIMIT, SCRUB_WITHIN_MS_DEFAULT } from '../../limits.js'
+import { MEMORY_BYTES_MIN, type MemoryPlan } from '../../memory-plan.js'
 import type { Configuration } from './configuration.js'
 import {
   boolean,
@@ -42,11 +44,24 @@ export interface Option<T> {
   readonly fallback?: string
   readonly description: string
   readonly schema: Schema<T>
+  /** What the value `auto` stands for, if it follows from the memory. */
+  readonly auto?: (plan: MemoryPlan) => number
 }
 
 const KIB = 1024
 const MIB: number = 1024 * KIB
 const GIB: number = 1024 * MIB
+
+/** The limit of entries for one of the broker's tables. */
+function tableOption(name: TableName, what: string, schema: Schema<number>): Option<number> {
+  return {
+    placeholder: 'count|auto',
+    fallback: 'auto',
+    description: `${what} auto is what fits into the memory, up to ${TABLES[name].countMax}.`,
+    schema,
+    auto: ({ budgetBytes }) => defaultCountMax(TABLES[name], budgetBytes),
+  }
+}
 
 /**
  * Every option, in the order of `--help`. The help, the reference documentation and the parsing of all three sources
@@ -146,24 +161,27 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     description: 'Maximum size of the value of one message, up to 64MiB.',
     schema: sizeBytes(1, MESSAGE_BYTES_LIMIT),
   },
-  retainedTopicsMax: {
-    placeholder: 'count',
-    fallback: '1000000',
-    description: 'Topics that may have a retained message. Each takes 100 to 235 bytes of memory.',
-    schema: integer(0, 100_000_000),
+  memoryBytes: {
+    placeholder: 'size|auto',
+    fallback: 'auto',
+    description:
+      "Memory that the broker's process may use. The limits of its tables and buffers follow from it. auto is the limit of the container or machine, and at most twice the heap of Node.js.",
+    schema: sizeBytesOrAuto(MEMORY_BYTES_MIN, 4096 * GIB),
   },
+  jobsMax: tableOption('jobs', 'Jobs that are open or kept at a time.', integer(1, 20_000_000)),
+  delayedMax: tableOption('delays', 'Delayed messages and jobs that wait at a time.', integer(1, 50_000_000)),
+  retainedTopicsMax: tableOption('retained', 'Topics that may have a retained message.', integer(0, 100_000_000)),
   subscriptionsPerClientMax: {
     placeholder: 'count',
     fallback: '10000',
     description: 'Topic filters that one client may subscribe to.',
     schema: integer(1, 1_000_000),
   },
-  dedupeIdsMax: {
-    placeholder: 'count',
-    fallback: '10000000',
-    description: 'Ids of messages (dedupeId) that are remembered at a time. Each takes 60 bytes of memory.',
-    schema: integer(1, DEDUPE_IDS_LIMIT),
-  },
+  dedupeIdsMax: tableOption(
+    'ids',
+    'Ids of messages (dedupeId) that are remembered at a time.',
+    integer(1, DEDUPE_IDS_LIMIT),
+  ),
   featureLevelMax: {
     placeholder: 'level',
     fallback: `${FEATURE_LEVEL_MAX}`,
@@ -178,10 +196,12 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     schema: sizeBytes(64 * KIB, GIB),
   },
   tailCacheBytes: {
-    placeholder: 'size',
-    fallback: '32MiB',
-    description: 'Size of the newest part of the log that stays in memory, so that live readers do not use the disk.',
+    placeholder: 'size|auto',
+    fallback: 'auto',
+    description:
+      'Size of the newest part of the log that stays in memory, so that live readers do not use the disk. auto follows the memory, up to 32MiB.',
     schema: sizeBytes(0, 4 * GIB),
+    auto: (plan) => plan.tailCacheBytes,
   },
   snapshotIntervalBytes: {
     placeholder: 'size',
@@ -221,11 +241,12 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     schema: durationOrForever,
   },
   unsyncedBytesMax: {
-    placeholder: 'size',
-    fallback: '64MiB',
+    placeholder: 'size|auto',
+    fallback: 'auto',
     description:
-      'Bytes of all clients that are published and not yet on disk. Above it the broker stops reading from publishers.',
+      'Bytes of all clients that are published and not yet on disk. Above it the broker stops reading from publishers. auto follows the memory, up to 64MiB.',
     schema: sizeBytes(MIB, 4 * GIB),
+    auto: (plan) => plan.unsyncedBytesMax,
   },
   diskReserveBytes: {
     placeholder: 'size|auto',

@@ -22,7 +22,7 @@ import { clientNameOf } from '../../client-name.js'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import { answerErrors } from '../../late-errors.js'
-import { GROUPS_MAX, SPARSE_READ_BYTES_MAX, STORED_READS_MAX } from '../../limits.js'
+import { SPARSE_READ_BYTES_MAX, STORED_READS_MAX } from '../../limits.js'
 import { historyOf } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
@@ -88,14 +88,12 @@ export class Joining {
 
   #create(connection: Connection, packet: SessionJoinPacket, nowMs: number, progress: JoinProgress): void {
     const { group: name, requestId, isSubscriber } = packet
-    const { state, delivery, needFeatureLevel } = this.#context
+    const { delivery, needFeatureLevel } = this.#context
     // A queue has no jobs before it exists.
     const from = isOfQueue(name) ? ({ kind: 'offset', offset: delivery.highWatermark } as const) : packet.from
     const { records } = this.#consumerGroups
     const settings = completeGroupSettings(name, packet.settings)
     this.#checkRights(connection, settings, deadLetterTopicOf(name))
-    if (state.groups.count + records.changing.size >= GROUPS_MAX)
-      throw new GomqError('LIMIT_EXCEEDED', `there are ${GROUPS_MAX} groups, the limit; remove one first`)
     if (from.kind === 'time') {
       this.#consumerGroups.findOffset(from.timeMs, (result) =>
         answerErrors(this.#context, connection.id, requestId, () => {

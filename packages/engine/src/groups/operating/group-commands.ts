@@ -10,7 +10,6 @@ import { isOfQueue, queueOf, shown } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
-import { GROUPS_MAX } from '../../limits.js'
 import type { LogReads } from '../../log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { historyOf } from '../../state/groups/group-history.js'
@@ -74,15 +73,13 @@ export class GroupCommands {
     onCommitted?: Reply<undefined>,
   ): void {
     validateGroupName(name)
-    const { state, delivery, needFeatureLevel } = this.#context
+    const { delivery, needFeatureLevel } = this.#context
     const { records } = this.#consumerGroups
     const known = records.coming(name)
     const settings = completeGroupSettings(name, change, known?.settings)
     const isPaused = change.isPaused ?? known?.isPaused ?? false
     const { by = 'an operator' } = change
     const history = historyOf(known, { settings, isPaused }, { by, atMs: nowMs, isOperator: true }, change.passedOver)
-    if (known === undefined && state.groups.count >= GROUPS_MAX)
-      throw new GomqError('LIMIT_EXCEEDED', `there are ${GROUPS_MAX} groups, the limit; remove one first`)
     const group = { settings, isPaused, history }
     needFeatureLevel(GROUPS_LEVEL, 'a consumer group', nowMs)
     const more = change.isPaused === false ? records.endOfPause(name, null, nowMs) : []

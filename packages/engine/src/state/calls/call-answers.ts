@@ -45,8 +45,14 @@ export class CallAnswers implements Feature {
   /** The longest idle first. */
   readonly #callers = new Map<string, Caller>()
   #bytes = 0
+  #bytesMax = ANSWERS_BYTES_MAX
   /** Time of the last answer of any forgotten caller. */
   #forgottenMs = 0
+
+  /** Lowers the limit of {@link ANSWERS_BYTES_MAX}. */
+  limitTo(bytes: number): void {
+    this.#bytesMax = Math.min(bytes, ANSWERS_BYTES_MAX)
+  }
 
   /** The answer to a call; undefined if none is remembered. */
   get(caller: string, number: number): Uint8Array | undefined {
@@ -67,7 +73,7 @@ export class CallAnswers implements Feature {
     if (record.kind !== 'answer') return
     this.#add(record, this.#forgottenMs)
     for (const [name, caller] of this.#callers) {
-      if (this.#bytes <= ANSWERS_BYTES_MAX && record.atMs - caller.atMs <= ANSWERS_KEPT_MS) break
+      if (this.#bytes <= this.#bytesMax && record.atMs - caller.atMs <= ANSWERS_KEPT_MS) break
       for (const number of caller.answers.keys()) this.#remove(caller, number)
       this.#callers.delete(name)
       this.#bytes -= CALLER_BYTES

@@ -1,5 +1,6 @@
 import type { Offset } from '@gomq/protocol'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import { type HolderRecord, MessageHolders } from '../message-holders.js'
 import type { StateRows } from '../state-rows.js'
 import { DueOffsets } from './due-offsets.js'
 
@@ -30,7 +31,14 @@ export interface DeletedDelaysRecord {
   readonly isDone: boolean
 }
 
-const RECORDS: RecordFormats<DelayRecord | DeletedDelaysRecord> = {
+type Records = DelayRecord | DeletedDelaysRecord | HolderRecord
+
+const RECORDS: RecordFormats<Records> = {
+  holder: {
+    type: 180,
+    toBody: ({ user, from, to }) => [user, from, to],
+    fromBody: ([user, from, to]) => ({ kind: 'holder', user, from, to }),
+  },
   delays: {
     type: 27,
     level: DELAYS_LEVEL,
@@ -46,9 +54,11 @@ const RECORDS: RecordFormats<DelayRecord | DeletedDelaysRecord> = {
 
 /** The delayed messages. They stay in the log until they are published, regardless of retention policies. */
 export class Delays implements Feature {
-  readonly records: RecordFormats<DelayRecord | DeletedDelaysRecord> = RECORDS
+  readonly records: RecordFormats<Records> = RECORDS
+  readonly holders: MessageHolders = new MessageHolders(this, 180)
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 38, rowsPerBlock: 1, entries: () => this.#rows(), restore: (rows) => this.#restore(rows) },
+    this.holders.snapshot,
   ]
   readonly #due = new DueOffsets()
   readonly #deleted = new Map<string, number>()
@@ -72,6 +82,11 @@ export class Delays implements Feature {
     return this.#due.ascendingFrom(0).next().value?.[0]
   }
 
+  /** Whether the message waits. */
+  has(offset: number): boolean {
+    return this.#due.dueMsOf(offset) !== undefined
+  }
+
   /** When a message is due, ms since 1970; undefined: it does not wait. */
   dueMsOf(offset: number): number | undefined {
     return this.#due.dueMsOf(offset)
@@ -92,14 +107,20 @@ export class Delays implements Feature {
     return this.#due.offsets() as Generator<Offset>
   }
 
-  apply(record: DelayRecord | DeletedDelaysRecord): void {
+  apply(record: Records): void {
+    if (record.kind === 'holder') this.holders.apply(record)
     if (record.kind === 'deletedDelays') this.#applyDeleted(record)
     if (record.kind !== 'delays') return
     const { due } = record
     for (let i = 0; i < due.length; i += 3)
       for (let offset = due[i]!; offset < due[i + 1]!; offset++)
-        if (due[i + 2] === 0) this.#due.delete(offset)
+        if (due[i + 2] === 0) this.#end(offset)
         else this.#due.set(offset, due[i + 2]!)
+  }
+
+  #end(offset: number): void {
+    this.#due.delete(offset)
+    this.holders.delete(offset)
   }
 
   #applyDeleted({ topic, before, isDone }: DeletedDelaysRecord): void {

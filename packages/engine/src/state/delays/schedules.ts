@@ -9,6 +9,7 @@ import {
 import { isOfQueue } from '@gomq/protocol/internal'
 import { WATCHED_RUNS_MAX } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import { bytesOfTexts } from '../holdings.js'
 import type { JobRecord } from '../jobs/job-records.js'
 import type { StateRows } from '../state-rows.js'
 import { SCHEDULE_RECORDS, type ScheduleProgress, type ScheduleRecord } from './schedule-records.js'
@@ -45,6 +46,11 @@ export class Schedules implements Feature {
     this.runs.snapshot,
   ]
   readonly #byName = new Map<string, Schedule>()
+  #extraBytes = 0
+
+  get extraBytes(): number {
+    return this.#extraBytes
+  }
 
   get count(): number {
     return this.#byName.size
@@ -71,8 +77,10 @@ export class Schedules implements Feature {
     } else if (record.kind === 'scheduleRun' || record.kind === 'removeSchedule') {
       const known = this.#byName.get(record.name)
       if (known === undefined || known.changedAt >= offset) return
-      if (record.kind === 'removeSchedule') this.#byName.delete(record.name)
-      else {
+      if (record.kind === 'removeSchedule') {
+        this.#extraBytes -= extraBytesOfSchedule(known)
+        this.#byName.delete(record.name)
+      } else {
         const { kind: _, openOffsets, ...progress } = record
         const runOffsets = withRun(known.runOffsets, record.offset, openOffsets)
         this.#put({ ...known, ...progress, runOffsets, changedAt: offset })
@@ -119,9 +127,17 @@ export class Schedules implements Feature {
   }
 
   #put(schedule: Schedule): void {
-    if ((this.#byName.get(schedule.name)?.changedAt ?? -1) >= schedule.changedAt) return
+    const known = this.#byName.get(schedule.name)
+    if ((known?.changedAt ?? -1) >= schedule.changedAt) return
+    this.#extraBytes += extraBytesOfSchedule(schedule) - extraBytesOfSchedule(known)
     this.#byName.set(schedule.name, schedule)
   }
+}
+
+/** The memory for the texts and the message of a schedule; 0 for none. */
+export function extraBytesOfSchedule(schedule: Pick<Schedule, 'name' | 'settings' | 'message'> | undefined): number {
+  if (schedule === undefined) return 0
+  return bytesOfTexts([schedule.name, schedule.settings.cron ?? '']) + schedule.message.byteLength
 }
 
 /** Adds the offset of the last run, unless it is there already. */

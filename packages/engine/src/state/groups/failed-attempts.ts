@@ -1,6 +1,7 @@
 import type { FailureDetails } from '@gomq/protocol'
 import { BoundedMap } from '@gomq/protocol/internal'
 import { GROUP_ERRORS_MAX } from '../../limits.js'
+import { bytesOfTexts } from '../holdings.js'
 
 /** Number of attempts that are remembered for each message. These are the newest ones. */
 const ATTEMPTS_MAX = 20
@@ -28,16 +29,31 @@ export interface FailedDelivery extends FailedAttempt {
   readonly offset: number
 }
 
+/** The memory that the failed attempts of all groups share. */
+export interface ErrorMemory {
+  bytes: number
+  bytesMax: number
+}
+
 /**
  * The failed attempts for the messages of a group, including messages that are already done or dead. Above
- * {@link GROUP_ERRORS_MAX} messages, the one whose last failure is the oldest is forgotten.
+ * {@link GROUP_ERRORS_MAX} messages, the one whose last failure is the oldest is forgotten. That also happens when the
+ * group takes more of the shared memory than is left, so there is always some for the other groups.
  */
 export class FailedAttempts {
-  readonly #byOffset: Map<number, readonly FailedAttempt[]> = new BoundedMap(GROUP_ERRORS_MAX)
+  readonly #byOffset = new BoundedMap<number, readonly FailedAttempt[]>(Number.POSITIVE_INFINITY)
+  readonly #memory: ErrorMemory
+  #bytes = 0
+  #hasForgotten = false
 
-  /** Whether the failures of some messages may have been forgotten. */
+  constructor(memory: ErrorMemory = { bytes: 0, bytesMax: Number.POSITIVE_INFINITY }) {
+    this.#memory = memory
+  }
+
+  /** Whether the failures of some messages may have been forgotten. After a restart only the fill tells. */
   get isFull(): boolean {
-    return this.#byOffset.size >= GROUP_ERRORS_MAX
+    const { bytes, bytesMax } = this.#memory
+    return this.#hasForgotten || this.#byOffset.size >= GROUP_ERRORS_MAX || this.#bytes > 0.9 * (bytesMax - bytes)
   }
 
   /** Failed attempts of a message, the oldest first. */
@@ -56,33 +72,60 @@ export class FailedAttempts {
     const known = this.of(offset)
     const index = known.findIndex(({ atMs, attempt }) => atMs === added.atMs && attempt === added.attempt)
     // A redrive that was applied twice may have marked an attempt that came after it.
-    if (index >= 0 && known[index]!.isRedriven) this.#byOffset.set(offset, known.with(index, added))
+    if (index >= 0 && known[index]!.isRedriven) this.#set(offset, known.with(index, added))
     if (index >= 0) return
-    this.#byOffset.delete(offset)
-    this.#byOffset.set(offset, [...known.map(asOlder), added].slice(-ATTEMPTS_MAX))
+    this.#delete(offset)
+    this.#set(offset, [...known.map(asOlder), added].slice(-ATTEMPTS_MAX))
+    const memory = this.#memory
+    while (this.#byOffset.size > (this.#bytes > memory.bytesMax - memory.bytes ? 1 : GROUP_ERRORS_MAX)) {
+      this.#count(-bytesOf(this.#byOffset.takeOldest()))
+      this.#hasForgotten = true
+    }
   }
 
   /** Forgets the attempts of the messages for which `isGone` is true. */
   forget(isGone: (offset: number) => boolean): void {
-    for (const offset of this.#byOffset.keys()) if (isGone(offset)) this.#byOffset.delete(offset)
+    for (const offset of this.#byOffset.keys()) if (isGone(offset)) this.#delete(offset)
   }
 
   /** Notes that the message begins with its first attempt again. */
   handleRedriven(offset: number): void {
     const known = this.of(offset)
-    if (known.length > 0) this.#byOffset.set(offset, known.with(-1, { ...known.at(-1)!, isRedriven: true }))
+    if (known.length > 0) this.#set(offset, known.with(-1, { ...known.at(-1)!, isRedriven: true }))
   }
 
   /** Removes the cancellations from `position` on. Call it after a seek, when the group gets these messages again. */
   reopen(position: number): void {
     for (const [offset, attempts] of this.#byOffset)
-      if (offset >= position && attempts.at(-1)?.isCancelled) this.#byOffset.set(offset, attempts.slice(0, -1))
+      if (offset >= position && attempts.at(-1)?.isCancelled) this.#set(offset, attempts.slice(0, -1))
   }
 
   /** The failed attempts of all messages. Reads the state while it is iterated. */
   *values(): Generator<FailedDelivery> {
     for (const [offset, attempts] of this.#byOffset) for (const attempt of attempts) yield { offset, ...attempt }
   }
+
+  #set(offset: number, attempts: readonly FailedAttempt[]): void {
+    this.#count(bytesOf(attempts) - bytesOf(this.of(offset)))
+    this.#byOffset.set(offset, attempts)
+  }
+
+  #delete(offset: number): void {
+    this.#count(-bytesOf(this.of(offset)))
+    this.#byOffset.delete(offset)
+  }
+
+  #count(bytes: number): void {
+    this.#bytes += bytes
+    this.#memory.bytes += bytes
+  }
+}
+
+function bytesOf(attempts: readonly FailedAttempt[]): number {
+  let bytes = 0
+  for (const { clientId, error, details } of attempts)
+    bytes += 150 + bytesOfTexts([clientId, error, details?.causes ?? '', details?.stack ?? ''])
+  return bytes
 }
 
 /** Removes the fields that only the newest attempt has. */

@@ -4,6 +4,7 @@ import { countOf, offsetsOf } from '../../flat-ranges.js'
 import { GROUP_MESSAGES_PER_TURN } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import { bytesOfTexts } from '../holdings.js'
 import type { OffsetNumbers } from '../offset-numbers.js'
 import type { ErasureRecord } from '../retention/erasures.js'
 import { PinningMap, type Pins } from '../retention/pins.js'
@@ -11,6 +12,7 @@ import { skippedAfterMove } from '../skipped-ranges.js'
 import { OWN_ELEMENTS_MAX, type Row, type StateRows } from '../state-rows.js'
 import { CancelledRanges } from './cancelled-ranges.js'
 import {
+  type ErrorMemory,
   FailedAttempts,
   type FailedDelivery,
   fromStoredDeliveries,
@@ -84,6 +86,11 @@ export function unfinished({ open, waiting }: Group): number {
   return countOf(open.toArray()) + waiting.size
 }
 
+/** The memory for the topics of a group, which its history and the leader's index repeat; 0 for no group. */
+export function extraBytesOfGroup(settings: GroupSettings | undefined): number {
+  return settings === undefined ? 0 : 6 * bytesOfTexts(settings.filters) + bytesOfTexts([settings.deadLetterTopic])
+}
+
 /**
  * The committed groups. A record replaces the state of the messages that it lists, so the last record that lists an
  * offset decides. A part of the log may therefore be applied to a state that already contains it, as happens after a
@@ -121,9 +128,11 @@ export class Groups implements Feature {
       restore: (rows) => (this.#byName.get(rows.text())?.cancelled ?? new CancelledRanges()).restore(rows),
     },
   ]
+  readonly errorMemory: ErrorMemory = { bytes: 0, bytesMax: Number.POSITIVE_INFINITY }
   readonly #pins: Pins
   readonly #isErased: (offset: number) => boolean
   readonly #byName = new Map<string, Group>()
+  #extraBytes = 0
 
   /** @param pins  pins the messages that wait for a retry or are dead */
   constructor(pins: Pins, isErased: (offset: number) => boolean = () => false) {
@@ -133,6 +142,10 @@ export class Groups implements Feature {
 
   get count(): number {
     return this.#byName.size
+  }
+
+  get extraBytes(): number {
+    return this.#extraBytes
   }
 
   get(name: string): Group | undefined {
@@ -197,6 +210,7 @@ export class Groups implements Feature {
     const isPaused = rows.number() === 1
     const positions = [...rows.numbers()]
     const [skipped, formerTopics] = [storedSkippedOf(fields), storedFormerTopicsOf(fields)]
+    this.#extraBytes += extraBytesOfGroup(settings) - extraBytesOfGroup(this.#byName.get(name)?.settings)
     const places = { positions, periods: storedPeriodsOf(fields) ?? [], skipped, formerTopics }
     this.#byName.set(name, { name, settings, history, isPaused, ...places, ...this.#noMessages() })
   }
@@ -266,6 +280,7 @@ export class Groups implements Feature {
     const { name, settings, isPaused, history, periods } = record
     const known = this.#byName.get(name)
     const levels = priorityLevels(settings).length
+    this.#extraBytes += extraBytesOfGroup(settings) - extraBytesOfGroup(known?.settings)
     if (known === undefined) {
       const positions = Array<number>(levels).fill(position)
       const places = { positions, periods: periods ?? [], skipped: skippedAfterMove([], 0, position), formerTopics: [] }
@@ -290,7 +305,7 @@ export class Groups implements Feature {
 
   #noMessages(): Pick<Group, 'open' | 'waiting' | 'dead' | 'failed' | 'reasons' | 'cancelled'> {
     return {
-      ...{ open: new ScatteredOffsets(), failed: new FailedAttempts() },
+      ...{ open: new ScatteredOffsets(), failed: new FailedAttempts(this.errorMemory) },
       ...{ reasons: new WaitReasons(), cancelled: new CancelledRanges() },
       ...{ waiting: new PinningMap(this.#pins), dead: new PinningMap(this.#pins) },
     }
@@ -298,8 +313,10 @@ export class Groups implements Feature {
 
   #forget(name: string): void {
     const group = this.#byName.get(name)
+    this.#extraBytes -= extraBytesOfGroup(group?.settings)
     group?.waiting.clear()
     group?.dead.clear()
+    group?.failed.forget(() => true)
     this.#byName.delete(name)
   }
 }

@@ -21,11 +21,17 @@ export class JobRuns {
   /** By key, the oldest first. */
   readonly #progress = new Map<number, Uint8Array>()
   #progressBytes = 0
+  #progressBytesMax = KEPT_PROGRESS_BYTES_MAX
   /** Jobs that were handed out together share their run, and runs share the name of their worker. */
   #last: JobRun | undefined
 
   constructor(rows: JobRows) {
     this.#rows = rows
+  }
+
+  /** Lowers the limit of {@link KEPT_PROGRESS_BYTES_MAX}. */
+  limitTo(bytes: number): void {
+    this.#progressBytesMax = Math.min(bytes, KEPT_PROGRESS_BYTES_MAX)
   }
 
   of(key: number): JobRun | undefined {
@@ -64,10 +70,10 @@ export class JobRuns {
     this.forget(key)
     this.#progress.set(key, Uint8Array.from(value))
     this.#progressBytes += value.byteLength + PROGRESS_OVERHEAD_BYTES
-    if (this.#progressBytes <= KEPT_PROGRESS_BYTES_MAX) return
+    if (this.#progressBytes <= this.#progressBytesMax) return
     // Many go at once, because finding the first key of a map takes the longer the more were deleted.
     for (const oldest of this.#progress.keys()) {
-      if (this.#progressBytes <= 0.98 * KEPT_PROGRESS_BYTES_MAX) return
+      if (this.#progressBytes <= 0.98 * this.#progressBytesMax) return
       this.forget(oldest)
     }
   }

@@ -5,6 +5,7 @@ import { OffsetNumbers } from '../offset-numbers.js'
 import { NO_ROW } from '../producers/row-index.js'
 import type { Row, StateRows } from '../state-rows.js'
 import { type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL, STAGES } from './job.js'
+import { extraBytesOfJob, JobHoldings } from './job-holdings.js'
 import { JOB_RECORDS, JOBS_LEVEL, type JobRecord, type JobsAddedRecord } from './job-records.js'
 import { JobRows } from './job-rows.js'
 import { JobRuns } from './job-runs.js'
@@ -42,6 +43,10 @@ export class Jobs implements Feature {
   readonly records: RecordFormats<JobRecord> = JOB_RECORDS
   readonly rows: JobRows = new JobRows()
   readonly runs: JobRuns = new JobRuns(this.rows)
+  /** All jobs, open or ended. */
+  readonly kept: JobHoldings = new JobHoldings()
+  /** The jobs that are never forgotten to make room: the open ones, and the dead ones of queues. */
+  readonly lasting: JobHoldings = new JobHoldings()
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 62, level: JOBS_LEVEL, entries: () => this.#jobRows(), restore: (rows) => this.#restoreJob(rows) },
     { kind: 63, level: JOBS_LEVEL, entries: () => this.#groupRows(), restore: (rows) => this.#restoreGroup(rows) },
@@ -69,8 +74,7 @@ export class Jobs implements Feature {
   #openCount = 0
   /** Jobs that were cancelled together share the name, also after a snapshot was read. */
   #lastCanceller = ''
-  /** Number of jobs of queues, and of the dead ones among them. */
-  readonly #ofQueues = { all: 0, dead: 0 }
+  #countOfQueues = 0
 
   /** @param onCancelled  gets the message of each cancelled job whose group must not hand it out */
   constructor(onCancelled: (group: string, offset: number) => void) {
@@ -85,9 +89,9 @@ export class Jobs implements Feature {
     return this.#openCount
   }
 
-  /** Number of jobs that are never forgotten to make room: the open ones, and the dead ones of queues. */
+  /** Number of {@link lasting} jobs. */
   get lastingCount(): number {
-    return this.#openCount + this.#ofQueues.dead
+    return this.lasting.count
   }
 
   get groupNames(): Iterable<string> {
@@ -156,14 +160,14 @@ export class Jobs implements Feature {
   }
 
   get pinnedCount(): number {
-    return this.#openCount + this.#ofQueues.all + this.#results.size
+    return this.#openCount + this.#countOfQueues + this.#results.size
   }
 
   /** The messages of open jobs and of queues, and the kept results. Reads the state while it is iterated. */
   *pinnedOffsets(): Generator<Offset> {
     for (const [name, { open }] of this.#groups) if (!isOfQueue(name)) yield* open.keys() as Iterable<Offset>
     // A job keeps its row in every state, so none is missed while it ends or is retried.
-    if (this.#ofQueues.all > 0)
+    if (this.#countOfQueues > 0)
       for (const row of this.rows.rows())
         if (isOfQueue(this.rows.kindAt(row).group)) yield this.rows.offsetAt(row) as Offset
     yield* this.#results.keys() as Iterable<Offset>
@@ -203,6 +207,7 @@ export class Jobs implements Feature {
     group.count++
     if (name !== null) this.#names.set(key, name)
     if (wait !== undefined) this.#waits.set(key, wait)
+    this.kept.change(kind, this.#extraBytesOf(key), 1)
     this.#enter(this.rows.add(id, key, kind), key, step)
   }
 
@@ -221,6 +226,7 @@ export class Jobs implements Feature {
     const name = this.#names.get(key)
     if (name !== undefined && group.byName.get(name) === key) group.byName.delete(name)
     this.#leave(row, key)
+    this.kept.change(this.rows.kindAt(row), this.#extraBytesOf(key), -1)
     this.#names.delete(key)
     this.#waits.delete(key)
     this.runs.forget(key)
@@ -234,7 +240,7 @@ export class Jobs implements Feature {
     const { group: groupName } = this.rows.kindAt(row)
     const group = this.#groups.get(groupName)!
     this.rows.setStep(row, step)
-    this.#countForQueue(group, row, stage, 1)
+    this.#count(group, row, stage, 1)
     if (stage === 'delayed' || stage === 'blocked') group.unpublishedCount++
     if (stage === 'cancelled') this.#onCancelled(groupName, offset)
     if (offset !== key) this.#moved.set(offset, key)
@@ -266,13 +272,19 @@ export class Jobs implements Feature {
     const group = this.#groups.get(this.rows.kindAt(row).group)!
     if (stage === 'delayed' || stage === 'blocked') group.unpublishedCount--
     if (group.open.delete(offset)) this.#openCount--
-    this.#countForQueue(group, row, stage, -1)
+    this.#count(group, row, stage, -1)
   }
 
-  #countForQueue({ queuedCounts }: GroupJobs, row: number, stage: JobStep['stage'], change: 1 | -1): void {
+  #extraBytesOf(key: number): number {
+    if (this.#names.size + this.#waits.size === 0) return 0
+    return extraBytesOfJob(this.#names.get(key), this.#waits.get(key)?.after.length ?? 0)
+  }
+
+  #count({ queuedCounts }: GroupJobs, row: number, stage: JobStep['stage'], change: 1 | -1): void {
+    if (!isJobEnd(stage) || (stage === 'dead' && queuedCounts !== undefined))
+      this.lasting.change(this.rows.kindAt(row), this.#extraBytesOf(this.rows.keyAt(row)), change)
     if (queuedCounts === undefined) return
-    this.#ofQueues.all += change
-    if (stage === 'dead') this.#ofQueues.dead += change
+    this.#countOfQueues += change
     if (stage !== 'queued') return
     const { priority = 0 } = jobTraitsOf(this.rows.kindAt(row).topic)
     queuedCounts[priority] = (queuedCounts[priority] ?? 0) + change

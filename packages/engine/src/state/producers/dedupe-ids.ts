@@ -2,6 +2,7 @@ import { isOfQueue } from '@gomq/protocol/internal'
 import type { DelayRecord } from '../delays/delays.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { GroupRecord } from '../groups/group-records.js'
+import { type HolderRecord, MessageHolders } from '../message-holders.js'
 import type { PolicyRecord } from '../retention/policy-records.js'
 import type { Row, StateRows } from '../state-rows.js'
 import { IdTable, type KnownId } from './id-table.js'
@@ -96,10 +97,12 @@ const RECORDS: RecordFormats<IdRecord> = {
  */
 export class DedupeIds implements Feature {
   readonly records: RecordFormats<IdRecord> = RECORDS
-  // Only one of the parts has rows. In this order that also holds if the feature level rises during a snapshot.
+  readonly holders: MessageHolders = new MessageHolders(this, 181)
+  // Only one of the first two parts has rows. In this order that also holds if the level rises during a snapshot.
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 50, rowsPerBlock: 1, entries: (end) => this.#hashRows(end), restore: (rows) => this.#restoreHashes(rows) },
     { kind: 45, entries: (end) => this.#textRows(end), restore: (rows) => this.#restoreText(rows) },
+    this.holders.snapshot,
   ]
   readonly #table = new IdTable()
   readonly #dueMsOf: (offset: number) => number | undefined
@@ -127,6 +130,11 @@ export class DedupeIds implements Feature {
     return this.#table.count
   }
 
+  /** The memory for the text of the ids. */
+  get extraBytes(): number {
+    return this.#texts === undefined ? 0 : 32 * this.#texts.length + 2 * this.#textLength
+  }
+
   /** Number of characters of all ids and their topics; 0 from {@link HASHED_IDS_LEVEL} on. */
   get textLength(): number {
     return this.#textLength
@@ -152,6 +160,11 @@ export class DedupeIds implements Feature {
     return this.#knownAt(this.#table.findOffset(offset))
   }
 
+  /** Whether the message has an id. */
+  has(offset: number): boolean {
+    return this.#table.findOffset(offset) !== NO_ROW
+  }
+
   /** Stores the id of a message that was stored at `atMs`, unless the id belongs to a later message. */
   put(topic: string, id: string, known: KnownId, atMs: number): void {
     if (atMs >= this.firstExpiryMs) this.forget(atMs, LOOKS)
@@ -172,10 +185,11 @@ export class DedupeIds implements Feature {
     this.#expectExpiry(untilMs + KEPT_MS)
   }
 
-  /** Applies a control record. Ignores the records of other features, except delays and deleted topics and queues. */
-  apply(record: IdRecord | DelayRecord | PolicyRecord | GroupRecord, offset = 0): void {
+  /** Applies a control record. Ignores the records of other features, except holders, delays and deletions. */
+  apply(record: IdRecord | DelayRecord | HolderRecord | PolicyRecord | GroupRecord, offset = 0): void {
     if (record.kind === 'dedupe') this.put(record.topic, record.id, record, record.atMs)
     else if (record.kind === 'idRun') this.#putRun(record)
+    else if (record.kind === 'holder') this.holders.apply(record)
     else if (record.kind === 'freeIds') for (const freed of record.offsets) this.endAt(freed, 0)
     else if (record.kind === 'delays' && this.count > 0) this.#endDebounces(record)
     else if (record.kind === 'retentionTick' && record.isDeletion) this.#delete(record.floors)
@@ -260,6 +274,7 @@ export class DedupeIds implements Feature {
 
   #put(topic: string, id: string, known: KnownId): void {
     const before = this.#table.put(topic, id, known)
+    if (before !== undefined && before < known.offset) this.holders.delete(before)
     this.#expectExpiry(known.untilMs + KEPT_MS)
     if (this.#texts === undefined || before !== undefined) return
     this.#texts.push(topic, id)
@@ -268,6 +283,7 @@ export class DedupeIds implements Feature {
 
   /** The last row takes the place of the removed one, in the table and among the texts. */
   #remove(row: number): void {
+    this.holders.delete(this.#table.offsetAt(row))
     this.#table.remove(row)
     const texts = this.#texts
     if (texts === undefined) return

@@ -27,6 +27,11 @@ export class ProducerWindow {
     return this.#length
   }
 
+  /** The memory for its batches. */
+  get bytes(): number {
+    return this.#values.byteLength
+  }
+
   /** Sequence of the first record of batch `i`; -1 is the newest. For all methods with `i`, the batch must exist. */
   firstSequence(i: number): number {
     return this.#values[this.#at(i)]!

@@ -100,6 +100,12 @@ export class Producers implements Feature {
    * otherwise use up the limit of producers.
    */
   readonly #wills = new PublishedWills()
+  #extraBytes = 0
+
+  /** The memory for the windows. */
+  get extraBytes(): number {
+    return this.#extraBytes
+  }
 
   get count(): number {
     return this.#producers.size
@@ -178,6 +184,7 @@ export class Producers implements Feature {
     const count = recordCountOf(batch)
     const epoch = producerEpochOf(batch)
     let producer = this.#producers.get(id)
+    const bytesBefore = producer?.window.bytes ?? 0
     if (producer === undefined)
       this.#producers.set(
         id,
@@ -191,6 +198,7 @@ export class Producers implements Feature {
     producer.nextSequence = (firstSequenceOf(batch) + count) >>> 0
     producer.window.push(firstSequenceOf(batch), baseOffset, baseOffset + count)
     producer.window.trim(highWatermark)
+    this.#extraBytes += producer.window.bytes - bytesBefore
     producer.lastSeenMs = appendTimeMsOf(batch)
     producer.lastOffset = baseOffset
   }
@@ -242,7 +250,7 @@ export class Producers implements Feature {
       if (producer.lastOffset < toOffset) continue
       const { window } = producer
       window.truncate(toOffset)
-      if (window.length === 0) this.#producers.delete(id)
+      if (window.length === 0) this.#delete(id)
       else {
         producer.nextSequence = window.nextSequence
         producer.lastOffset = window.baseOffset(-1)
@@ -257,7 +265,7 @@ export class Producers implements Feature {
       const producer = this.#producers.get(id)
       if (producer === undefined || producer.lastOffset >= offset) continue
       this.#forgottenSeenMs = Math.max(this.#forgottenSeenMs, producer.lastSeenMs)
-      this.#producers.delete(id)
+      this.#delete(id)
     }
   }
 
@@ -290,6 +298,15 @@ export class Producers implements Feature {
     while (window.length < length) window.push(rows.number(), rows.number(), rows.number())
     if (id === 0) this.#forgottenSeenMs = Math.max(this.#forgottenSeenMs, lastSeenMs)
     else if (epoch === WILL_PRODUCER_EPOCH) this.#wills.add(id, lastOffset)
-    else this.#producers.set(id, { epoch, nextSequence, window, lastSeenMs, lastOffset })
+    else {
+      this.#delete(id)
+      this.#producers.set(id, { epoch, nextSequence, window, lastSeenMs, lastOffset })
+      this.#extraBytes += window.bytes
+    }
+  }
+
+  #delete(id: number): void {
+    this.#extraBytes -= this.#producers.get(id)?.window.bytes ?? 0
+    this.#producers.delete(id)
   }
 }

@@ -23,9 +23,14 @@ export class RetainedMessages implements Feature {
   ]
   readonly #root = new RetainedLevel()
   #count = 0
+  #extraBytes = 0
 
   get count(): number {
     return this.#count
+  }
+
+  get extraBytes(): number {
+    return this.#extraBytes
   }
 
   offsetOf(topic: string): Offset | undefined {
@@ -53,10 +58,10 @@ export class RetainedMessages implements Feature {
     }
     const node = level.get(last)
     if (node instanceof RetainedLevel) {
-      if (node.offset === undefined) this.#count++
+      if (node.offset === undefined) this.#tally(topic, 1)
       node.offset = offset
     } else {
-      if (node === undefined) this.#count++
+      if (node === undefined) this.#tally(topic, 1)
       level.set(last, offset)
     }
   }
@@ -80,7 +85,7 @@ export class RetainedMessages implements Feature {
       if (node.offset === undefined) return
       node.offset = undefined
     }
-    this.#count--
+    this.#tally(topic, -1)
     if (node instanceof RetainedLevel && !node.isEmpty) return
     for (let depth = path.length - 1; depth >= 0; depth--) {
       const [parent, name] = path[depth]!
@@ -129,6 +134,11 @@ export class RetainedMessages implements Feature {
     return new RetainedWalk(this.#root)
   }
 
+  #tally(topic: string, by: 1 | -1): void {
+    this.#count += by
+    this.#extraBytes += by * extraBytesOfRetained(topic)
+  }
+
   /** All retained messages as rows for a snapshot. Reuses one array for all rows, because there may be a million. */
   *#rows(): Generator<Row> {
     const row: [topic: string, offset: number] = ['', 0]
@@ -138,6 +148,13 @@ export class RetainedMessages implements Feature {
       yield row
     }
   }
+}
+
+/** The memory for the name of a topic with a retained message, if it shares only its first level with others. */
+export function extraBytesOfRetained(topic: string): number {
+  let levels = 0
+  for (let at = topic.indexOf('/'); at >= 0; at = topic.indexOf('/', at + 1)) levels++
+  return 2 * topic.length + 72 * Math.max(0, levels - 1)
 }
 
 /** A level whose children are being visited. */

@@ -1,4 +1,5 @@
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import { bytesOfTexts } from '../holdings.js'
 import type { StateRows } from '../state-rows.js'
 import type { ForgetSession } from './sessions.js'
 
@@ -78,6 +79,12 @@ export class DurableSubscriptions implements Feature {
   /** Most clients have only one subscription, which is stored without a map. */
   readonly #byClient = new Map<string, DurableSubscription | Map<string, DurableSubscription>>()
   #count = 0
+  #bytes = 0
+
+  /** The memory for all subscriptions. */
+  get bytes(): number {
+    return this.#bytes
+  }
 
   get count(): number {
     return this.#count
@@ -121,6 +128,7 @@ export class DurableSubscriptions implements Feature {
     } else if (record.kind === 'cursor') {
       const subscription = this.get(record.clientId, record.name)
       if (subscription === undefined || subscription.changedAt >= offset) return
+      this.#bytes += 8 * (record.unacked.length - subscription.unacked.length)
       subscription.position = record.position
       subscription.unacked = record.unacked
       subscription.changedAt = offset
@@ -152,8 +160,10 @@ export class DurableSubscriptions implements Feature {
   }
 
   /** Removes a subscription because of the record at `offset`, unless it has changed since. */
-  #forget({ clientId, name, changedAt }: DurableSubscription, offset: number): void {
+  #forget(subscription: DurableSubscription, offset: number): void {
+    const { clientId, name, changedAt } = subscription
     if (changedAt >= offset) return
+    this.#bytes -= bytesOfDurable(subscription)
     this.#count--
     const ofClient = this.#byClient.get(clientId)
     if (ofClient instanceof Map) ofClient.delete(name)
@@ -166,6 +176,7 @@ export class DurableSubscriptions implements Feature {
     const known = this.get(clientId, name)
     if (known !== undefined && known.changedAt >= changedAt) return
     if (known === undefined) this.#count++
+    this.#bytes += bytesOfDurable(subscription) - bytesOfDurable(known)
     const ofClient = this.#byClient.get(clientId)
     if (ofClient instanceof Map) ofClient.set(name, subscription)
     else if (ofClient === undefined || ofClient === known) this.#byClient.set(clientId, subscription)
@@ -178,6 +189,15 @@ export class DurableSubscriptions implements Feature {
         ]),
       )
   }
+}
+
+/** The memory for a durable subscription; 0 for none. */
+export function bytesOfDurable(
+  subscription: Pick<DurableSubscription, 'clientId' | 'name' | 'filters' | 'unacked'> | undefined,
+): number {
+  if (subscription === undefined) return 0
+  const { clientId, name, filters, unacked } = subscription
+  return 200 + bytesOfTexts([clientId, name]) + bytesOfTexts(filters) + 8 * unacked.length
 }
 
 /** QoS and options of a subscription as one number. Without options it is only the QoS, as in the first release. */

@@ -1,4 +1,5 @@
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import { bytesOfTexts } from '../holdings.js'
 import type { StateRows } from '../state-rows.js'
 
 /** Control record that removes the session and the durable subscriptions of a client. */
@@ -80,6 +81,11 @@ export class Sessions implements Feature {
     { kind: 23, formerKinds: [3, 13], entries: () => this.entries(), restore: (rows) => this.restore(rows) },
   ]
   readonly #byClient = new Map<string, Session>()
+  #extraBytes = 0
+
+  get extraBytes(): number {
+    return this.#extraBytes
+  }
 
   get count(): number {
     return this.#byClient.size
@@ -106,8 +112,10 @@ export class Sessions implements Feature {
     if (record.kind !== 'sessionClosed' && record.kind !== 'willSettled' && record.kind !== 'forgetSession') return
     const session = this.#byClient.get(record.clientId)
     if (session === undefined || session.changedAt >= offset) return
-    if (record.kind === 'forgetSession') this.#byClient.delete(record.clientId)
-    else if (record.kind === 'willSettled') this.#put({ ...session, will: null, changedAt: offset })
+    if (record.kind === 'forgetSession') {
+      this.#extraBytes -= extraBytesOfSession(session)
+      this.#byClient.delete(record.clientId)
+    } else if (record.kind === 'willSettled') this.#put({ ...session, will: null, changedAt: offset })
     else {
       const will = record.isWillOwed ? session.will : null
       this.#put({ ...session, will, closedAtMs: record.atMs, changedAt: offset })
@@ -132,7 +140,15 @@ export class Sessions implements Feature {
   }
 
   #put(session: Session): void {
-    if ((this.#byClient.get(session.clientId)?.changedAt ?? -1) >= session.changedAt) return
+    const known = this.#byClient.get(session.clientId)
+    if ((known?.changedAt ?? -1) >= session.changedAt) return
+    this.#extraBytes += extraBytesOfSession(session) - extraBytesOfSession(known)
     this.#byClient.set(session.clientId, session)
   }
+}
+
+/** The memory for the client id and the will of a session; 0 for none. */
+export function extraBytesOfSession(session: Pick<Session, 'clientId' | 'will'> | undefined): number {
+  if (session === undefined) return 0
+  return bytesOfTexts([session.clientId]) + (session.will === null ? 0 : 200 + session.will.byteLength)
 }

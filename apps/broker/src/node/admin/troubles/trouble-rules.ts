@@ -99,6 +99,12 @@ export const BROKER_RULES: readonly BrokerRule[] = [
       `the broker remembers ${counted(dedupeIds, 'message id')}; at ${countText(dedupeIdsMax)} new ones are refused`,
   },
   {
+    ...{ kind: 'memoryNearLimit', alert: 'GomqMemoryNearLimit', subject: 'broker' },
+    textOf: ({ stats: { memoryFill = 0 } }) =>
+      memoryFill >= NEAR_SHARE &&
+      `clients have filled ${Math.floor(100 * memoryFill)} % of the memory for a table; at 100 % new entries are refused`,
+  },
+  {
     ...{ kind: 'certificate', alert: 'GomqCertificateExpires', subject: 'broker' },
     textOf: ({ certificateEndMs: endMs = Number.POSITIVE_INFINITY, nowMs }) =>
       endMs - nowMs < 7 * DAY_MS &&

@@ -61,9 +61,13 @@ export function producerOfKey(key: string, user?: string): { producerId: Produce
  * @throws GomqError LIMIT_EXCEEDED          there are too many keys
  * @throws GomqError UNAVAILABLE             the message may be stored or not; the same request can be sent again
  */
-export async function publishOnce(broker: Broker, batch: Uint8Array): ReturnType<Broker['localPublisher']['publish']> {
+export async function publishOnce(
+  broker: Broker,
+  batch: Uint8Array,
+  user?: string | null,
+): ReturnType<Broker['localPublisher']['publish']> {
   // The log owns the batch after this call, so the code below must not change it.
-  const ack = await broker.localPublisher.publish(batch).catch((error: unknown) => {
+  const ack = await broker.localPublisher.publish(batch, user).catch((error: unknown) => {
     // The producer of a key has only one batch. This error means that the new batch starts at the same sequence number,
     // but has more messages.
     if (error instanceof GomqError && error.code === 'OUT_OF_SEQUENCE')

@@ -144,6 +144,7 @@ async function store(
   mayAddTrace: boolean = true,
 ): Promise<{ offset: number; epoch: number; durability: string } | undefined> {
   const key = request.headers['idempotency-key']
+  const { user } = requesterOf(request)
   const batchOf = (producer: Parameters<typeof toBatch>[1]) => {
     const build = (messages: PublishRequest) => toBatch(messages, producer, broker.nowMs(), messageBytesMax)
     // No trace is added with an idempotency key: a repeated request has another trace, so its message would differ from
@@ -159,8 +160,8 @@ async function store(
   }
   const { dedupe } = publish
   if (dedupe !== undefined) {
-    const call = { ...dedupe, callId: randomIdentity(systemRandom), heldMs: 0, batch: batchOf(NO_PRODUCER) }
-    markPublisher(broker, call.batch, requesterOf(request).user)
+    const call = { ...dedupe, callId: randomIdentity(systemRandom), heldMs: 0, user, batch: batchOf(NO_PRODUCER) }
+    markPublisher(broker, call.batch, user)
     const stored = await broker.command(({ deduplicating }, nowMs) => deduplicating.publish(call, undefined, nowMs))
     // This message does not arrive in a client's packet, so it is counted here.
     broker.clientMeasures?.trafficOf(HTTP).handlePublished(call.batch)
@@ -172,17 +173,17 @@ async function store(
       broker.localPublisher.publishUnacknowledged(batch)
       return undefined
     }
-    markPublisher(broker, batch, requesterOf(request).user)
-    return storedAt(await broker.localPublisher.publish(batch))
+    markPublisher(broker, batch, user)
+    return storedAt(await broker.localPublisher.publish(batch, user))
   }
-  const producer = producerOfKey(IDEMPOTENCY_KEY.parse(key, 'Idempotency-Key'), requesterOf(request).user)
+  const producer = producerOfKey(IDEMPOTENCY_KEY.parse(key, 'Idempotency-Key'), user)
   if (publish.qos === 0 && !publish.retain) {
     throw new GomqError(
       'INVALID_ARGUMENT',
       'QoS 0 without retain is not stored, so an idempotency key cannot be recognised; use QoS 1 or leave the key out',
     )
   }
-  const stored = storedAt(await publishOnce(broker, batchOf(producer)))
+  const stored = storedAt(await publishOnce(broker, batchOf(producer), user))
   return publish.qos > 0 ? stored : undefined
 }
 

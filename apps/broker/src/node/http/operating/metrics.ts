@@ -43,6 +43,12 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
     help: 'Jobs that do not make room for new ones: the open ones, and the dead ones of queues.',
   },
   jobsMax: { name: 'gomq_jobs_max', help: 'Number of these jobs at which new ones are refused.' },
+  memoryBudgetBytes: { name: 'gomq_memory_budget_bytes', help: 'Memory for the tables that clients fill.' },
+  memoryUsedBytes: { name: 'gomq_memory_used_bytes', help: 'Memory that these tables take, without ended jobs.' },
+  memoryFill: {
+    name: 'gomq_memory_fill_ratio',
+    help: 'Used share of the memory for all tables, or for the fullest one. At 1 new entries are refused.',
+  },
   policies: { name: 'gomq_policies', help: 'Retention policies.' },
   users: { name: 'gomq_users', help: 'Users.' },
   featureLevel: {

@@ -1,0 +1,71 @@
+import type { EngineOptions } from '../engine-options.js'
+import { BUDGET_RESERVE_SHARE } from '../limits.js'
+import type { CommittedState } from '../state/committed-state.js'
+import type { HeldByUsers, Holding } from '../state/holdings.js'
+import { Room, type RoomPort } from './room.js'
+import { defaultCountMax, TABLES, type TableName } from './tables.js'
+
+/** The memory for what clients can make the broker hold, and the room of each table in it. */
+export class MemoryBudget {
+  readonly rooms: Readonly<Record<TableName, Room>>
+  /** The table of jobs with the ended ones. These take what is free, and are forgotten when another entry needs it. */
+  readonly keptJobs: Room
+  readonly #all: readonly Room[]
+  /** The tables are full when they take this many bytes together. */
+  readonly #bytesMax: number
+
+  constructor(
+    limits: EngineOptions['limits'],
+    state: CommittedState,
+    log: Pick<RoomPort, 'logEndOffset' | 'highWatermark'>,
+  ) {
+    const { budgetBytes = Number.POSITIVE_INFINITY } = limits
+    this.#bytesMax = (1 - BUDGET_RESERVE_SHARE) * budgetBytes
+    const depthWith = (bytes: number) =>
+      (this.#usedBytes + bytes - this.#bytesMax) / (BUDGET_RESERVE_SHARE * budgetBytes)
+    const port: RoomPort = { ...log, budgetBytes, depthWith }
+    const room = (name: TableName, held: Holding | HeldByUsers, countMax?: number, own = port) =>
+      new Room(TABLES[name], countMax ?? defaultCountMax(TABLES[name], budgetBytes), held, own)
+    const { sessions, durables } = state
+    const withDurables = {
+      get count() {
+        return sessions.count
+      },
+      get extraBytes() {
+        return sessions.extraBytes + durables.bytes
+      },
+    }
+    this.rooms = {
+      jobs: room('jobs', state.jobs.lasting, limits.jobsMax),
+      delays: room('delays', state.delays.holders, limits.delayedMax),
+      ids: room('ids', state.dedupeIds.holders, limits.dedupeIdsMax),
+      retained: room('retained', state.retained, limits.retainedTopicsMax),
+      sessions: room('sessions', withDurables),
+      producers: room('producers', state.producers),
+      groups: room('groups', state.groups),
+      schedules: room('schedules', state.schedules),
+    }
+    this.#all = Object.values(this.rooms)
+    this.keptJobs = room('jobs', state.jobs.kept, limits.jobsMax, {
+      ...port,
+      depthWith: (bytes) => depthWith(bytes + this.keptJobs.bytes - this.rooms.jobs.bytes),
+    })
+  }
+
+  /** For people and metrics. `memoryFill` is that of the fullest table or of all together: at 1 refusals begin. */
+  get stats(): Readonly<Record<string, number>> {
+    if (!Number.isFinite(this.#bytesMax)) return {}
+    const memoryUsedBytes = this.#usedBytes
+    const memoryFill = Math.max(
+      memoryUsedBytes / this.#bytesMax,
+      ...this.#all.map((room) => room.bytes / room.bytesMax),
+    )
+    return { memoryBudgetBytes: Math.floor(this.#bytesMax), memoryUsedBytes, memoryFill }
+  }
+
+  get #usedBytes(): number {
+    let bytes = 0
+    for (const room of this.#all) bytes += room.bytes
+    return bytes
+  }
+}

@@ -1,0 +1,169 @@
+import { GomqError } from '@gomq/protocol'
+import { tableFull } from '../fenced-request.js'
+import { TABLE_FLOOR_SHARE, TABLE_RESERVE_SHARE } from '../limits.js'
+import { type HeldByUsers, type Holding, Holdings } from '../state/holdings.js'
+import { countWithin, type Table } from './tables.js'
+
+/** What a {@link Room} needs from the budget and the log. */
+export interface RoomPort {
+  /** Memory for all tables; infinity: there is no limit. */
+  readonly budgetBytes: number
+  /** How far all tables would reach into the reserve with these further bytes; up to 0: not at all, 1: to its end. */
+  depthWith(bytes: number): number
+  logEndOffset(): number
+  highWatermark(): number
+}
+
+/** Entries that a request has appended from `offset` on. */
+interface Coming extends Holding {
+  readonly user: string | null
+  readonly offset: number
+}
+
+/**
+ * Decides whether a table takes more entries. It is full at its limit of entries, at its share of the budget, or when
+ * all tables together have used up the budget.
+ *
+ * Beyond that lies a reserve for the users that hold little. At its start a user may hold as much as the largest one,
+ * and at its end nothing. So the largest user is refused first, a single user gets the whole limit, and some room is
+ * always left.
+ */
+export class Room {
+  readonly table: Table
+  readonly countMax: number
+  /** Infinity if an option allows more entries than fit into the table's share. The operator has then decided. */
+  readonly bytesMax: number
+  readonly #held: Holding | HeldByUsers
+  readonly #port: RoomPort
+  readonly #coming = new Holdings()
+  #requests: Coming[] = []
+  #largest: string | null = null
+  /** The largest user is searched for again after as many questions as there are users. */
+  #questionsLeft = 0
+
+  constructor(table: Table, countMax: number, held: Holding | HeldByUsers, port: RoomPort) {
+    this.table = table
+    this.countMax = countMax
+    this.#held = held
+    this.#port = port
+    const { budgetBytes } = port
+    this.bytesMax = countMax > countWithin(table, budgetBytes) ? Number.POSITIVE_INFINITY : table.share * budgetBytes
+  }
+
+  /** The memory that counts towards the budget. */
+  get bytes(): number {
+    const bytes = this.#bytesOf(this.#held)
+    return Number.isFinite(this.bytesMax) ? bytes : Math.min(bytes, this.table.share * this.#port.budgetBytes)
+  }
+
+  /** How full the table is: 1 at its own limit. */
+  get fill(): number {
+    return this.fillOf(this.#held)
+  }
+
+  /** The share of the table that these entries take. */
+  fillOf(holding: Holding): number {
+    return Math.max(holding.count / this.countMax || 0, this.#bytesOf(holding) / this.bytesMax)
+  }
+
+  /**
+   * Why the table does not take more entries of a user; undefined: it does.
+   * @param unseen  number of entries that the table does not show yet
+   */
+  refusalOf(user: string | null, added: Holding, unseen = 0): GomqError | undefined {
+    this.#forgetCommitted()
+    const total = sum(sum(this.#held, this.#coming), { count: added.count + unseen, extraBytes: added.extraBytes })
+    const depth = this.#depthOf(total)
+    if (depth <= 0 || this.#isSmall(user, sum(this.#coming.of(user), added), depth)) return undefined
+    const message = this.#messageOf(user, total)
+    return this.fillOf(added) > 1 ? new GomqError('LIMIT_EXCEEDED', message) : tableFull(message)
+  }
+
+  /**
+   * Like {@link refusalOf}, for entries that the table shows only when they have committed. They count until then, if
+   * the caller appends them at once. A second call before the append replaces the first.
+   */
+  book(user: string | null, added: Holding, unseen = 0): GomqError | undefined {
+    const refusal = this.refusalOf(user, added, unseen)
+    if (refusal !== undefined) return refusal
+    this.#requests.push({ user, count: added.count, extraBytes: added.extraBytes, offset: this.#port.logEndOffset() })
+    this.#coming.add(user, added.count, added.extraBytes)
+    return undefined
+  }
+
+  /** Counts a change that the table does not show yet. The caller takes it back when the table does. */
+  expect(user: string | null, count: number, extraBytes: number): void {
+    this.#coming.add(user, count, extraBytes)
+  }
+
+  /** Whether the table is full, and the user holds too much of it to use the reserve. */
+  isCrowdedBy(user: string | null): boolean {
+    const depth = this.#depthOf(sum(this.#held, this.#coming))
+    return depth > 0 && !this.#isSmall(user, this.#coming.of(user), depth)
+  }
+
+  /** Whether the table is beyond its limit. */
+  get isFull(): boolean {
+    return this.#depthOf(sum(this.#held, this.#coming)) > 0
+  }
+
+  /** How far these entries reach into the reserve; up to 0: not at all. A nearly empty table ignores the others. */
+  #depthOf(total: Holding): number {
+    const own = (this.fillOf(total) - 1) / TABLE_RESERVE_SHARE
+    const bytes = this.#bytesOf(total)
+    if (bytes <= TABLE_FLOOR_SHARE * this.bytesMax) return own
+    return Math.max(own, this.#port.depthWith(bytes - this.#bytesOf(this.#held)))
+  }
+
+  #isSmall(user: string | null, added: Holding, depth: number): boolean {
+    const held = this.#held
+    if (!('of' in held)) return false
+    return this.fillOf(sum(held.of(user), added)) <= this.fillOf(held.of(this.#largestOf(held))) * (1 - depth)
+  }
+
+  #largestOf(held: HeldByUsers): string | null {
+    if (this.#questionsLeft-- > 0) return this.#largest
+    let highest = 0
+    for (const user of held.users()) {
+      const fill = this.fillOf(held.of(user))
+      if (fill > highest) [this.#largest, highest] = [user, fill]
+      this.#questionsLeft++
+    }
+    return this.#largest
+  }
+
+  #forgetCommitted(): void {
+    const requests = this.#requests
+    const forget = ({ user, count, extraBytes }: Coming) => this.#coming.add(user, -count, -extraBytes)
+    // Nothing was appended for the last one.
+    if (requests.at(-1)?.offset === this.#port.logEndOffset()) forget(requests.pop()!)
+    const highWatermark = this.#port.highWatermark()
+    let committed = 0
+    while (committed < requests.length && requests[committed]!.offset < highWatermark) forget(requests[committed++]!)
+    if (committed > 0) this.#requests = requests.slice(committed)
+  }
+
+  #bytesOf({ count, extraBytes }: Holding): number {
+    return count * this.table.entryBytes + extraBytes
+  }
+
+  #messageOf(user: string | null, total: Holding): string {
+    const { what, advice, option } = this.table
+    const bytes = this.#bytesOf(total)
+    const limit =
+      total.count > this.countMax
+        ? `and ${this.countMax} is the limit`
+        : bytes > this.bytesMax
+          ? `in ${bytes} bytes of memory, and ${Math.floor(this.bytesMax)} is the limit`
+          : `and its tables have used up the memory for them`
+    const held = this.#held
+    const own = user !== null && 'of' in held ? `; ${held.of(user).count} are of this user` : ''
+    const isOwnLimit = total.count > this.countMax && (option !== undefined || this.countMax === this.table.countMax)
+    const raise = isOwnLimit ? option && `a higher ${option}` : 'more memory (--memory-bytes)'
+    return `the broker would keep ${total.count} ${what}, ${limit}${own}; ${advice}${raise ? `, or start the broker with ${raise}` : ''}`
+  }
+}
+
+function sum(one: Holding, other: Holding): Holding {
+  return { count: one.count + other.count, extraBytes: one.extraBytes + other.extraBytes }
+}

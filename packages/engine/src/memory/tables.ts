@@ -1,0 +1,83 @@
+import {
+  DEDUPE_IDS_MAX,
+  DELAYED_MAX,
+  GROUPS_MAX,
+  JOBS_MAX,
+  PRODUCERS_LIMIT,
+  RETAINED_TOPICS_MAX,
+  SCHEDULES_MAX,
+  SESSIONS_MAX,
+} from '../limits.js'
+
+/** A kind of entries that clients can make the broker hold in memory. */
+export interface Table {
+  /** The entries, for people. */
+  readonly what: string
+  /** The most of the budget that the table may take. The shares add up to more than 1, because few tables fill. */
+  readonly share: number
+  /** Memory for the smallest entry, on the leader, which needs the most. */
+  readonly entryBytes: number
+  /** The limit of entries if memory is plenty. */
+  readonly countMax: number
+  /** The flag of the broker that sets this limit; missing: there is none. */
+  readonly option?: string
+  /** What a client can do when the table is full. */
+  readonly advice: string
+}
+
+/** The name of a table. */
+export type TableName = 'jobs' | 'delays' | 'ids' | 'retained' | 'sessions' | 'producers' | 'groups' | 'schedules'
+
+/** The tables that share the budget of memory (docs/decisions/0062). */
+export const TABLES: Readonly<Record<TableName, Table>> = {
+  jobs: {
+    what: 'jobs that are open, dead in a queue or kept for a parent',
+    ...{ share: 0.5, entryBytes: 250, countMax: JOBS_MAX, option: '--jobs-max' },
+    advice: 'let workers finish some, remove dead ones, or publish plain messages',
+  },
+  delays: {
+    what: 'delayed messages',
+    ...{ share: 0.3, entryBytes: 60, countMax: DELAYED_MAX, option: '--delayed-max' },
+    advice: 'cancel some, or publish without a delay',
+  },
+  ids: {
+    what: 'ids of messages',
+    ...{ share: 0.4, entryBytes: 70, countMax: DEDUPE_IDS_MAX, option: '--dedupe-ids-max' },
+    advice: 'it keeps each id until five minutes after its window; publish with a shorter dedupeMs',
+  },
+  retained: {
+    what: 'topics with a retained message',
+    ...{ share: 0.3, entryBytes: 100, countMax: RETAINED_TOPICS_MAX, option: '--retained-topics-max' },
+    advice: 'clear some by publishing an empty retained message',
+  },
+  sessions: {
+    what: 'sessions',
+    ...{ share: 0.3, entryBytes: 400, countMax: SESSIONS_MAX },
+    advice: 'do without a will and durable subscriptions, or wait until some expire',
+  },
+  producers: {
+    what: 'producers and idempotency keys of the last hour',
+    ...{ share: 0.25, entryBytes: 400, countMax: PRODUCERS_LIMIT },
+    advice: 'try again later, or publish without a key',
+  },
+  groups: {
+    what: 'groups and queues',
+    ...{ share: 0.25, entryBytes: 16_000, countMax: GROUPS_MAX },
+    advice: 'remove one first',
+  },
+  schedules: {
+    what: 'schedules',
+    ...{ share: 0.15, entryBytes: 3_000, countMax: SCHEDULES_MAX },
+    advice: 'remove one first',
+  },
+}
+
+/** Number of a table's smallest entries that fit into its share of a budget. */
+export function countWithin({ share, entryBytes }: Table, budgetBytes: number): number {
+  return Math.floor((share * budgetBytes) / entryBytes)
+}
+
+/** The limit of a table's entries if no option sets it. */
+export function defaultCountMax(table: Table, budgetBytes: number): number {
+  return Math.min(table.countMax, countWithin(table, budgetBytes))
+}

@@ -1,0 +1,48 @@
+/** Some entries of a table. */
+export interface Holding {
+  readonly count: number
+  /** Memory that they take beyond the least size of an entry, for example for long names. */
+  readonly extraBytes: number
+}
+
+/** The entries of a table that knows who has added each of them. The user null stands for all without a name. */
+export interface HeldByUsers extends Holding {
+  of(user: string | null): Holding
+  /** At least the users that have entries. */
+  users(): Iterable<string | null>
+}
+
+const NOTHING: Holding = { count: 0, extraBytes: 0 }
+
+/** Counts how much of a table each user holds. */
+export class Holdings implements HeldByUsers {
+  count = 0
+  extraBytes = 0
+  readonly #byUser = new Map<string | null, { count: number; extraBytes: number }>()
+
+  of(user: string | null): Holding {
+    return this.#byUser.get(user) ?? NOTHING
+  }
+
+  users(): Iterable<string | null> {
+    return this.#byUser.keys()
+  }
+
+  /** Negative numbers give back what was added before. */
+  add(user: string | null, count: number, extraBytes = 0): void {
+    let own = this.#byUser.get(user)
+    if (own === undefined) this.#byUser.set(user, (own = { count: 0, extraBytes: 0 }))
+    own.count += count
+    own.extraBytes += extraBytes
+    this.count += count
+    this.extraBytes += extraBytes
+    if (own.count === 0 && own.extraBytes === 0) this.#byUser.delete(user)
+  }
+}
+
+/** Upper bound of the memory for texts: two bytes for each character, and a header and a reference for each text. */
+export function bytesOfTexts(texts: readonly string[]): number {
+  let bytes = 0
+  for (const text of texts) bytes += 32 + 2 * text.length
+  return bytes
+}
