@@ -29,6 +29,27 @@ const OTHER_WORDS = 'Texts for people may have other words: what `gomqctl` write
  */
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
+    ground: 'unsafe',
+    reason: 'A user read messages and results that were denied to it.',
+    line: 'A user with `--deny` no longer gets the dead letters and the child jobs of the denied topics',
+    releases: ['0.3.0', '0.4.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'unsafe',
+    reason: "A user who may only read replaced the settings of another team's group.",
+    line: 'A consumer that may only subscribe is refused if it would change a setting',
+    releases: ['0.2.0', '0.3.0', '0.4.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'unsafe',
+    reason: 'The error told a user which names of groups and jobs another team has.',
+    line: 'The native client gets `NO_SUCH_GROUP` for the messages and tenants of a group that its user may not see',
+    releases: ['0.2.0', '0.3.0', '0.4.0'],
+    shownBy: [],
+  },
+  {
     ground: 'wrong',
     reason: 'The message was still delivered, and the count said that it had begun or was done.',
     line: '`group.cancel()` throws `UNSUPPORTED_FEATURE` for a message that is new to its group',

@@ -33,6 +33,8 @@ test('publish lets a user add, subscribe lets it work and list, and both let it 
   await refused(adder.work(() => {}).ready)
   await refused(adder.pause())
 
+  await refused(worker.work(() => {}).ready)
+  await root.groups.set('$queues/shop/emails', { owner: 'worker' })
   await worker.work(() => 'sent').ready
   expect(await own.result()).toBe('sent')
   expect(await valuesOf(worker.jobs())).toEqual(['own', 'other'])

@@ -38,6 +38,8 @@ export interface Authorizer {
   mayPublish(identity: Identity, topic: string): GomqError | undefined
   /** Whether a rule forbids the topic expressly. Missing: no rule does. */
   isDenied?(identity: Identity, topic: string): boolean
+  /** Whether {@link isDenied} is true for any topic. Only then are the user's dead letters checked. Missing: no. */
+  hasDenials?(identity: Identity): boolean
   maySubscribe(identity: Identity, filter: string): GomqError | undefined
   /**
    * The part of the filters that the user may read, or the error if the subscription is refused. Without this method,
@@ -50,6 +52,8 @@ export interface Authorizer {
    * may also administer.
    */
   mayAdminister?(identity: Identity, filter: string): GomqError | undefined
+  /** Whether the user has a role. Missing: there are no roles. */
+  hasRole?(identity: Identity, role: string): boolean
   /** Checks whether the user may monitor the broker. Without this method, every user who may administer `#` may. */
   mayMonitor?(identity: Identity): GomqError | undefined
   /**

@@ -1,4 +1,4 @@
-import type { EngineAnswer, ErrorCode } from '@gomq/protocol'
+import type { EngineAnswer, EngineRequest, ErrorCode, GomqError } from '@gomq/protocol'
 import type { Authorizer } from './authorizer.js'
 import type { Calls } from './calls/calls.js'
 import type { CommitQueue } from './commit-queue.js'
@@ -48,4 +48,6 @@ export interface EngineContext {
   shareUnlogged(batch: Uint8Array, topic: string): void
   /** Ends a connection with a reason. Its will is published. */
   disconnect(connection: Connection, code: ErrorCode, message: string, nowMs: number): void
+  /** See `Outbox.requestEnded`. */
+  tellEnded(connection: Connection, request: EngineRequest, error?: GomqError): void
 }

@@ -124,14 +124,16 @@ export class Engine extends DeprecatedEngineMethods {
     const state = options.state ?? new CommittedState()
     const turns = new Turns(outbox)
     this.#reads = new LogReads(outbox)
+    const authorizer = options.authorizer ?? new UserAuthorizer(state.users)
     this.#context = {
       options,
-      authorizer: options.authorizer ?? new UserAuthorizer(state.users),
+      authorizer,
       state,
       queue: new CommitQueue({ outbox, crc32, epoch, logEndOffset, lastAppendTimeMs, state }),
       connections,
       delivery: new Delivery({
         outbox,
+        authorizer,
         turns,
         state,
         logStartOffset,
@@ -150,10 +152,15 @@ export class Engine extends DeprecatedEngineMethods {
         answers: state.answers,
         nowMs: () => this.#context.delivery.nowMs,
         send: (connectionId, packet) => this.#context.send(connectionId, packet),
+        handleDone: (connection, request) => this.#context.tellEnded(connection, request),
       }),
       needFeatureLevel: (level, what, nowMs) => needFeatureLevel(this.#context, level, what, nowMs),
       send: (connectionId, packet) => {
         if (connections.get(connectionId) !== undefined) outbox.send(connectionId, packet)
+      },
+      tellEnded: ({ identity, clientId, remote }, request, error) => {
+        if (state.users.count === 0) return
+        outbox.requestEnded?.({ user: identity.user ?? undefined, clientId, remote }, request, error)
       },
       isRemoved: (topic, batch) => this.#retention.isRemoved(topic, batch),
       shareUnlogged: (batch, topic) => this.#consumerGroups.handleUnlogged(batch, topic),
@@ -194,7 +201,10 @@ export class Engine extends DeprecatedEngineMethods {
       this.#jobs.queries.view(name, principal),
     )
     this.#groupQueries = new GroupQueries(this.#context, this.listing, groups, this.#reads)
-    this.#users = new UserKeeper(this.#context, this.#consumerGroups)
+    this.#users = new UserKeeper(this.#context, this.#consumerGroups, (nowMs) => {
+      this.#consumerGroups.handleRightsChanged(nowMs)
+      this.#jobs.handleRightsChanged()
+    })
     this.#producerSweep = new ProducerSweep(this.#context)
     this.#deduplicating = new Deduplicating(this.#context, this.#publishing, this.#naming, this.#idFilter)
     this.#sessionStore = new SessionStore(this.#context, this.#sessions, this.#publishing, this.#deduplicating)
@@ -650,6 +660,7 @@ export class Engine extends DeprecatedEngineMethods {
   #refuse(connection: Connection, packet: EngineRequest, error: GomqError, nowMs: number): void {
     const requestId = 'requestId' in packet ? packet.requestId : 0
     const { code, message } = error
+    this.#context.tellEnded(connection, packet, error)
     if (requestId === 0 || connection.state !== 'established' || code === 'PROTOCOL_ERROR')
       this.#disconnect(connection, code, message, 'lost', nowMs)
     else this.#context.send(connection.id, { type: PacketType.ERROR, requestId, code, message })

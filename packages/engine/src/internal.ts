@@ -21,3 +21,4 @@ export { countWithin, defaultCountMax, TABLES, type TableName } from './memory/t
 export { erasesIn } from './state/retention/erasure-records.js'
 export { type Keeper, REMOVED, type Reader, type TopicKeeping } from './state/retention/keepers.js'
 export { lateErasureBatches } from './state/retention/late-erasure.js'
+export { PACKET_RIGHTS } from './users/packet-rights.js'

@@ -102,8 +102,16 @@ export class JobChanges {
   }
 
   /** The open job of the group with this name, or else the newest. */
-  withName(group: string, name: string): Job | undefined {
-    return this.get(this.#comingNames.get(nameIn(group, name)) ?? this.#jobs.ofGroup(group)?.byName.get(name) ?? -1)
+  /** The jobs with a name: the newest open one or else the newest, then the other open ones and an ended one. */
+  withName(group: string, name: string): Job[] {
+    const { byName, namesakes, outlasted } = this.#jobs.ofGroup(group) ?? {}
+    const keys = new Set([
+      this.#comingNames.get(nameIn(group, name)),
+      byName?.get(name),
+      ...(namesakes?.get(name) ?? []),
+      outlasted?.get(name),
+    ])
+    return [...keys].flatMap((key) => this.get(key ?? -1) ?? [])
   }
 
   /** The job whose message is, or was, at this committed offset. */

@@ -1,4 +1,4 @@
-import type { EngineAnswer, GomqError, Offset } from '@gomq/protocol'
+import type { EngineAnswer, EngineRequest, GomqError, Offset } from '@gomq/protocol'
 import type { GroupHistory } from './state/groups/group-history.js'
 
 /** A request to read stored batches. */
@@ -46,6 +46,14 @@ export interface DiedMessages {
   readonly first: { readonly topic: string; readonly offset: number; readonly attempts: number; readonly cause: string }
 }
 
+/** The client that has sent a request. Its connection may have ended since. */
+interface RequestSender {
+  /** Undefined: no particular user. */
+  readonly user: string | undefined
+  readonly clientId: string
+  readonly remote: string
+}
+
 /** Everything that the engine asks its driver to do, called in order. */
 export interface Outbox {
   send(connectionId: number, packet: EngineAnswer): void
@@ -77,6 +85,11 @@ export interface Outbox {
   stalled?(clientId: string, name: string, unackedRanges: number): void
   /** A group was created, or its settings have changed: what has changed, and by whom. */
   groupChanged?(name: string, history: GroupHistory): void
+  /**
+   * For the audit log, once there are users: the change that a request asks for has committed, or the request is
+   * refused with `error`. A refusal is sent right after this call.
+   */
+  requestEnded?(sender: RequestSender, request: EngineRequest, error?: GomqError): void
   /** A consumer of a group was lost, and others get its messages. */
   consumerLost?(group: string, lost: LostConsumer): void
   /** Messages of a group became dead letters. */

@@ -56,6 +56,11 @@ export interface GroupSettings {
   readonly tenants?: TenantSettings
   /** Limits for its ended jobs and its dead letters. Missing: each job has its `keepMs`, and dead letters stay. */
   readonly keep?: KeepSettings
+  /**
+   * The user or role that may consume, besides the users who administer the topics. Missing: in a group every user who
+   * may subscribe, and in a queue no other user.
+   */
+  readonly owner?: string
 }
 
 /** The kind of value of a setting. It decides the check, the JSON Schema, the client's rule and the flag's grammar. */
@@ -64,7 +69,7 @@ export type GroupSettingKind =
   /** A whole number of `unit`. */
   | { readonly kind: 'duration'; readonly unit: 'ms' | 'sec'; readonly min: number; readonly max: number }
   | { readonly kind: 'choice'; readonly choices: readonly string[] }
-  | { readonly kind: 'filters' | 'priorities' | 'retry' | 'topic' | 'rate' | 'tenants' | 'keep' }
+  | { readonly kind: 'filters' | 'priorities' | 'retry' | 'topic' | 'rate' | 'tenants' | 'keep' | 'owner' }
 
 /** The description of one setting. */
 export type GroupSetting<Value = unknown> = GroupSettingKind & {
@@ -81,7 +86,7 @@ export type GroupSetting<Value = unknown> = GroupSettingKind & {
 }
 
 /** The settings that have no fixed default. */
-type WithoutDefault = 'filters' | 'priorities' | 'deadLetterTopic' | 'rate' | 'tenants' | 'keep'
+type WithoutDefault = 'filters' | 'priorities' | 'deadLetterTopic' | 'rate' | 'tenants' | 'keep' | 'owner'
 
 /**
  * All settings of a group. A new setting needs a field in {@link GroupSettings} and a row here, with a slot that
@@ -205,6 +210,14 @@ export const GROUP_SETTINGS: {
     default: undefined,
     flag: 'keep',
     text: 'how many ended jobs and dead letters stay, and for how long',
+  },
+  owner: {
+    slot: 18,
+    level: QUEUES_LEVEL,
+    kind: 'owner',
+    default: undefined,
+    flag: 'owner',
+    text: 'the user or role that may consume, besides those who administer the topics',
   },
 }
 

@@ -31,13 +31,13 @@ import { validateTopicFilter, validateTopicName } from './topic-name.js'
 import { utf8Bytes } from './utf8.js'
 
 /**
- * Some settings of a group. A missing, null or undefined setting is not specified. `false` removes `rate`, `tenants`
- * or `keep`.
+ * Some settings of a group. A missing, null or undefined setting is not specified. `false` removes `rate`, `tenants`,
+ * `keep` or `owner`.
  */
 export type GroupSettingsPart = {
   readonly [K in keyof GroupSettings]?:
     | GroupSettings[K]
-    | (K extends 'rate' | 'tenants' | 'keep' ? false : never)
+    | (K extends 'rate' | 'tenants' | 'keep' | 'owner' ? false : never)
     | null
     | undefined
 }
@@ -97,7 +97,7 @@ export function completeGroupSettings(name: string, part: GroupSettingsPart, kno
     filters,
     priorities: Array.isArray(priorities) && priorities.length === 0 ? Array(filters.length).fill(0) : priorities,
   }
-  for (const field of ['rate', 'tenants', 'keep'] as const)
+  for (const field of ['rate', 'tenants', 'keep', 'owner'] as const)
     if ((settings[field] as unknown) === false || settings[field] === undefined) delete settings[field]
   const isFixed = (field: keyof GroupSettings) =>
     isOfQueue(name) && (field === 'filters' || settings[field] === deadLetterTopicOf(name))
@@ -152,6 +152,7 @@ export function differingSetting(settings: GroupSettings, part: GroupSettingsPar
       const filters = Array.isArray(part.filters) ? part.filters : settings.filters
       return value.length > 0 && !isSame(paired(filters, value), paired(settings.filters, settings.priorities))
     }
+    if (field === 'owner') return value !== (settings.owner ?? false)
     if (field === 'rate' || field === 'tenants' || field === 'keep')
       return !isSame(fieldOf(field, value), fieldOf(field, settings[field] ?? false))
     return !isSame(canonical(value), canonical(settings[field]))
@@ -207,6 +208,7 @@ const FROM_FIELD = { rate: fromRateField, tenants: fromTenantsField, keep: fromK
 export function fromGroupFields(values: readonly unknown[]): GroupSettingsPart {
   const part = mapGroupSettings(({ slot, kind }) => {
     const value = values[slot] ?? null
+    if (kind === 'owner') return value ?? undefined
     if (kind === 'rate' || kind === 'tenants' || kind === 'keep')
       return Array.isArray(value) ? FROM_FIELD[kind](value) : (value ?? undefined)
     if (kind !== 'retry' || !Array.isArray(value)) return value
@@ -277,6 +279,10 @@ function expectedOf(name: keyof GroupSettings, settings: GroupSettings): string 
     case 'keep':
       if (value !== undefined) validateKeep(value as KeepSettings)
       return null
+    case 'owner': {
+      const isName = typeof value === 'string' && value !== '' && utf8Bytes(value) <= GROUP_NAME_BYTES_MAX
+      return value === undefined || isName ? null : 'the name of a user or a role'
+    }
     case 'topic':
       if (typeof value !== 'string') return 'a topic name'
       validateTopicName(value)

@@ -71,6 +71,7 @@ export {
   queueTopics,
   tenantLevelOf,
 } from './queue-names.js'
+export { REFUSED_TOPIC } from './refused-topic.js'
 export * from './run-outcome.js'
 export { ignoredChange } from './schedule-settings.js'
 export { SESSION_NEVER_EXPIRES } from './session-expiry.js'

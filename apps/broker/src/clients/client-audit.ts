@@ -1,7 +1,11 @@
+import { type Outbox, partsOfSessionKey } from '@gomq/engine'
 import { type DisconnectPacket, type ErrorCode, type ErrorPacket, type GomqError, PacketType } from '@gomq/protocol'
+import { OPERATIONS, requestOf } from '@gomq/protocol/api/internal'
+import { isAudited, logChange } from '../audited-change.js'
 import type { BrokerLog } from '../broker-log.js'
 import { printable } from '../printable.js'
 import type { ClientConnection } from './client-connection.js'
+import { operationOf } from './packet-operations.js'
 import type { Peer } from './peer.js'
 
 /** The user name and client id that a client gives, and its address. */
@@ -15,8 +19,8 @@ interface Claim {
 const OF_ALL_CLIENTS: ReadonlySet<ErrorCode> = new Set(['SHUTTING_DOWN', 'NOT_LEADER'])
 
 /**
- * Logs which clients connect to a broker with users, which requests are refused, and why the broker disconnects a
- * client. Never logs a password.
+ * Logs which clients connect to a broker with users, what they change, which requests are refused, and why the broker
+ * disconnects a client. Never logs a password.
  */
 export class ClientAudit {
   readonly #log: BrokerLog
@@ -26,7 +30,8 @@ export class ClientAudit {
   readonly #unclaimed = new WeakMap<object, Claim>()
   /** Clients for which a refused request was logged already. */
   readonly #refused = new WeakSet<object>()
-
+  /** The text of the refusal that {@link handleEnded} has just logged. */
+  #loggedReason: string | undefined
   /** Codes of the refusals already logged by {@link handleUntold}. */
   readonly #untold = new WeakMap<object, Set<ErrorCode>>()
 
@@ -52,11 +57,37 @@ export class ClientAudit {
     else this.#unclaimed.set(connection, { remote: connection.remote, clientId: printable(connection.clientId) })
   }
 
+  /** Logs a request that stands for an admin operation, with the line that the operation has over HTTP. */
+  handleEnded(...[sender, packet, error]: Parameters<NonNullable<Outbox['requestEnded']>>): void {
+    const [name, input] = operationOf(packet) ?? []
+    if (name === undefined) return
+    const operation = OPERATIONS[name]
+    // A JOIN that is refused may have asked for no change.
+    const isRefusal = error?.code === 'NOT_AUTHORIZED' && packet.type !== PacketType.JOIN
+    if (error === undefined ? !isAudited(operation) : !isRefusal) return
+    const { method, url, body } = requestOf(operation, input!)
+    const who = {
+      ...(sender.user !== undefined && { user: printable(sender.user) }),
+      clientId: printable(partsOfSessionKey(sender.clientId).clientId),
+      remote: sender.remote,
+      request: `${method} ${printable(url)}`,
+    }
+    if (error === undefined) return logChange(this.#log, who, body)
+    this.#loggedReason = error.message
+    this.#pacedLog.info(
+      { audit: 'refused', ...who, code: error.code, reason: printable(error.message) },
+      'a request was refused',
+    )
+  }
+
   /**
    * Logs why the engine refuses a request or disconnects a client, because many clients do not get the reason. Only the
    * first refused request of a connection is logged, so that a client cannot fill the log.
    */
   handleRefusal(peer: Peer, { type, code, message }: ErrorPacket | DisconnectPacket): void {
+    const isLogged = this.#loggedReason === message
+    this.#loggedReason = undefined
+    if (isLogged) return
     const claim = this.#claims.get(peer)
     const why = { code, reason: printable(message) }
     if (claim !== undefined && (code === 'NOT_AUTHORIZED' || code === 'AUTH_FAILED')) {

@@ -133,6 +133,10 @@ export class EngineOutbox implements Outbox {
       )
   }
 
+  requestEnded(...ended: Parameters<ClientAudit['handleEnded']>): void {
+    this.#parts.audit.handleEnded(...ended)
+  }
+
   consumerLost(group: string, { clientId, remote, cause, messages }: LostConsumer): void {
     this.#parts.pacedLog.warn(
       { group: printable(group), clientId: printable(clientId), remote, reason: cause, messages },

@@ -30,6 +30,8 @@ export function subscribePacket(fields: Partial<SubscribePacket> = {}): Subscrib
 export interface BatchInput {
   qos?: 0 | 1 | 2
   retain?: boolean
+  /** In ms. The topic must be below `$delayed/`. */
+  delay?: number
   headers?: Record<string, string | Uint8Array>
   producerId?: number
   producerEpoch?: number
@@ -38,7 +40,12 @@ export interface BatchInput {
 
 /** A batch of text messages. */
 export function batchOf(topic: string, values: (string | Uint8Array)[], input: BatchInput = {}): Uint8Array {
-  const builder = new BatchBuilder(topic, (input.qos ?? 1) | (input.retain === true ? Attribute.RETAIN : 0))
+  const builder = new BatchBuilder(
+    topic,
+    (input.qos ?? 1) | (input.retain === true ? Attribute.RETAIN : 0),
+    0,
+    input.delay ?? 0,
+  )
   for (const value of values) builder.append({ timestampDeltaMs: 0, key: null, value, headers: input.headers ?? null })
   return builder.finish(
     {

@@ -48,7 +48,7 @@ function amountsOf(text: string, separator: RegExp, unit: Unit): number[] | unde
 
 /** The compiler asks for a row when the protocol gets a new setting. */
 const SETTINGS: {
-  readonly [N in Name]: Setting<N extends 'rate' | 'tenants' | 'keep' ? SomeGroupSettings[N] : GroupInfo[N]>
+  readonly [N in Name]: Setting<N extends 'rate' | 'tenants' | 'keep' | 'owner' ? SomeGroupSettings[N] : GroupInfo[N]>
 } = {
   filters: {
     label: 'Topics',
@@ -107,6 +107,12 @@ const SETTINGS: {
     parse: parseTenants,
   },
   keep: { label: 'Keep', example: 'done=1000,done=1h,dead=7d, or none', textOf: keepText, parse: parseKeep },
+  owner: {
+    label: 'Owner',
+    example: 'a user or role, or none',
+    textOf: (owner) => owner || 'none',
+    parse: (text) => text !== 'none' && text,
+  },
 }
 
 const FIXED_IN_QUEUE: readonly Name[] = ['filters', 'priorities', 'idleExpirySec']

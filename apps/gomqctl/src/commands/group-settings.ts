@@ -31,10 +31,11 @@ export function addSettingOptions(command: Command): void {
   for (const setting of Object.values(GROUP_SETTINGS)) if (setting.flag !== null) command.addOption(optionOf(setting))
 }
 
-/** Adds an option for each setting that `client.queue` has. */
+/** Adds an option for each setting of a queue. */
 export function addQueueSettingOptions(command: Command): void {
-  const { ackTimeoutMs, maxAttempts, retry, inWorkMax, rate, keep } = GROUP_SETTINGS
-  for (const setting of [ackTimeoutMs, maxAttempts, retry, inWorkMax, rate, keep]) command.addOption(optionOf(setting))
+  const { ackTimeoutMs, maxAttempts, retry, inWorkMax, rate, keep, owner } = GROUP_SETTINGS
+  for (const setting of [ackTimeoutMs, maxAttempts, retry, inWorkMax, rate, keep, owner])
+    command.addOption(optionOf(setting))
   const examples = 'on, or in-work-max=5,rate=30/1m; or none'
   // The broker replaces `key` with the tenant of each job.
   const parse = (text: string) =>
@@ -85,6 +86,7 @@ export function groupWords(group: GroupInfo): string {
     `what fails is tried ${maxAttempts === 1 ? 'once' : `${maxAttempts} times, ${delays}`}, and then ${isOfQueue(deadLetterTopic) ? 'is dead' : `goes to ${deadLetterTopic}`}`,
     ...(group.rate ? [`its rate is ${rateText(group.rate)}`] : []),
     ...(group.tenants ? [`its tenants are ${tenantsText(group.tenants)}`] : []),
+    ...(group.owner ? [`its owner is ${group.owner}`] : []),
     ...(isPaused ? ['it is paused'] : []),
   ].join('; ')
 }
@@ -121,6 +123,8 @@ function optionOf(setting: GroupSetting): Option {
       return option('limits', `, such as ${KEEP_EXAMPLES}`).argParser(
         (text) => parseKeep(text) ?? refuse(`Use, for example, ${KEEP_EXAMPLES}.`),
       )
+    case 'owner':
+      return option('name', '; or none').argParser((text) => text !== 'none' && text)
     case 'filters':
       throw new Error('the filters of a group are arguments')
   }

@@ -1,12 +1,13 @@
-import { GomqError } from '@gomq/protocol'
-import { type GroupHistory, withoutFormerFilters } from '../state/groups/group-history.js'
+import { differingSetting, GomqError, type GroupSettings, topicOf } from '@gomq/protocol'
+import { isOfQueue, queueOf } from '@gomq/protocol/internal'
+import { type GroupHistory, type KnownGroup, withoutFormerFilters } from '../state/groups/group-history.js'
 import type { Reader } from '../state/retention/keepers.js'
 import type { Principal } from './principal.js'
 
 /** The part of a group that decides who may see and change it. */
 export interface GuardedGroup {
   readonly name: string
-  readonly settings: { readonly filters: readonly string[] }
+  readonly settings: { readonly filters: readonly string[]; readonly owner?: string | undefined }
 }
 
 /** Whether the user may see the settings and counts of a group: as a monitor, or by rights to all its topics. */
@@ -34,13 +35,19 @@ export function maySeeMessage(principal: Principal, topic: string | undefined): 
   return principal.maySee(topic ?? '#')
 }
 
+/** Like {@link maySeeMessage}, for the record at this offset. It may be the dead letter of a denied message. */
+export function maySeeStored(principal: Principal, batch: Uint8Array, offset: number): boolean {
+  const topic = topicOf(batch)
+  return principal.mayManage([topic]) || (principal.mayRead(topic) && !principal.isDeniedLetter(batch, offset))
+}
+
 /** The text of a group's last change, without former topics that the user may not see. */
 export function visibleChange(principal: Principal, { settings }: GuardedGroup, { change }: GroupHistory): string {
   if (principal.isMonitor) return change
   return withoutFormerFilters(change, settings.filters, (filter) => principal.maySee(filter))
 }
 
-/** Checks the right to join a group and to list its messages. @throws GomqError NOT_AUTHORIZED */
+/** Checks the right to list the messages of a group. @throws GomqError NOT_AUTHORIZED */
 export function checkReadsGroup(principal: Principal, group: GuardedGroup): void {
   if (!maySeeGroup(principal, group.settings.filters))
     throw new GomqError(
@@ -50,9 +57,83 @@ export function checkReadsGroup(principal: Principal, group: GuardedGroup): void
   for (const filter of group.settings.filters) principal.reads(filter)
 }
 
+/** Whether the user may be a consumer of a group. */
+export function mayWorkIn(principal: Principal, group: GuardedGroup): boolean {
+  return group.settings.filters.every((filter) => principal.mayRead(filter)) && isOpenTo(principal, group)
+}
+
+/** Checks the right to join a group, and to take and settle its messages. @throws GomqError NOT_AUTHORIZED */
+export function checkWorksIn(principal: Principal, group: GuardedGroup): void {
+  checkReadsGroup(principal, group)
+  if (isOpenTo(principal, group)) return
+  const queue = queueOf(group.name)
+  throw new GomqError(
+    'NOT_AUTHORIZED',
+    queue === undefined
+      ? `the group ${JSON.stringify(group.name)} has another owner; choose another name, or have it changed with gomqctl groups set --owner`
+      : `to work on the queue ${JSON.stringify(queue)}, a user must also be allowed to publish to it, or be its owner; an administrator can set that with gomqctl queues set --owner`,
+  )
+}
+
+/**
+ * Checks that a consumer who may only read leaves the settings alone that a team has given its group.
+ * @param wanted  the settings after the consumer has joined
+ * @throws GomqError NOT_AUTHORIZED
+ */
+export function checkKeepsSettings(
+  principal: Principal,
+  group: GuardedGroup & KnownGroup,
+  wanted: GroupSettings,
+): void {
+  if (isOwner(principal, group)) return
+  const changed = group.history?.teamSettings?.find((name) =>
+    differingSetting(group.settings, {
+      [name]: wanted[name] ?? false,
+      ...(name === 'priorities' && { filters: wanted.filters }),
+    }),
+  )
+  if (changed === undefined) return
+  throw new GomqError(
+    'NOT_AUTHORIZED',
+    `a user who administers the group ${JSON.stringify(group.name)} has set its ${changed}, and this consumer would change that; leave it out, choose another name, or become the group's owner with gomqctl groups set --owner`,
+  )
+}
+
+/**
+ * Whether the settings that this user gives a group are those of a team: the user could consume the topics itself, and
+ * does not administer the whole broker. Other operators set groups up for consumers that may only read.
+ */
+export function isTeamOf(principal: Principal, filters: readonly string[]): boolean {
+  return !principal.isAdministrator && filters.every((filter) => principal.mayRead(filter))
+}
+
+/** A group without an owner is open to all readers, as in earlier releases. A queue never is. */
+function isOpenTo(principal: Principal, group: GuardedGroup): boolean {
+  return (group.settings.owner === undefined && !isOfQueue(group.name)) || isOwner(principal, group)
+}
+
+/** A user who administers the topics could make itself the owner, and so counts as one. */
+function isOwner(principal: Principal, { settings: { owner, filters } }: GuardedGroup): boolean {
+  return (owner !== undefined && principal.isOrHasRole(owner)) || principal.mayManage(filters)
+}
+
+/**
+ * The group that a request is about. For packets and for HTTP, a group that the user may not see does not exist.
+ * @throws GomqError NO_SUCH_GROUP
+ */
+export function visibleGroup<Group extends GuardedGroup>(
+  principal: Principal,
+  name: string,
+  group: Group | undefined,
+): Group {
+  if (group !== undefined && maySeeGroup(principal, group.settings.filters)) return group
+  throw noSuchGroup(name)
+}
+
 /** Checks the right to change a group and its messages. @throws GomqError NOT_AUTHORIZED */
 export function checkManagesGroup(principal: Principal, group: GuardedGroup): void {
-  if (!maySeeGroup(principal, group.settings.filters))
+  // The topics of a queue follow from its name, so they are no secret.
+  if (!isOfQueue(group.name) && !maySeeGroup(principal, group.settings.filters))
     throw new GomqError(
       'NOT_AUTHORIZED',
       `the group ${JSON.stringify(group.name)} has topics that are not yours; choose another name`,

@@ -1,5 +1,6 @@
-import type { GomqError } from '@gomq/protocol'
+import { baseOffsetOf, type GomqError } from '@gomq/protocol'
 import type { Authorizer, Identity } from '../authorizer.js'
+import { hiddenLetters } from './letter-access.js'
 
 /** What a user may do with topics. `monitor` is about the whole broker, so its topic is always `#`. */
 export type Right = 'publish' | 'read' | 'manage' | 'monitor'
@@ -52,6 +53,21 @@ export class Principal {
 
   mayPublish(topic: string): boolean {
     return this.refusalOf('publish', topic) === undefined
+  }
+
+  /** Whether the user has this name, or a role with this name. */
+  isOrHasRole(name: string): boolean {
+    return this.user === name || (this.#authorizer.hasRole?.(this.#identity, name) ?? false)
+  }
+
+  /** Whether a rule forbids the topic expressly. */
+  isDenied(topic: string): boolean {
+    return this.#authorizer.isDenied?.(this.#identity, topic) ?? false
+  }
+
+  /** Whether the record at this offset is the dead letter of a message that is denied to the user. */
+  isDeniedLetter(batch: Uint8Array, offset: number): boolean {
+    return hiddenLetters(this.#authorizer, this.#identity, batch)?.(offset - baseOffsetOf(batch)) ?? false
   }
 
   publishes(topic: string): void {

@@ -1,4 +1,13 @@
-import { type Call, decodePacket, encodeFrame, FRAME_LENGTH_BYTES, GomqError, type Packet } from '@gomq/protocol'
+import {
+  type Call,
+  decodePacket,
+  type EngineRequest,
+  encodeFrame,
+  FRAME_LENGTH_BYTES,
+  GomqError,
+  type Packet,
+  PacketType,
+} from '@gomq/protocol'
 import { withheldAnswer } from '../access/withheld-answer.js'
 import { clientNameOf } from '../client-name.js'
 import type { Connection } from '../connection.js'
@@ -19,6 +28,8 @@ export interface CallsPort {
   readonly answers: CallAnswers
   nowMs(): number
   send(connectionId: number, packet: Packet): void
+  /** Called once for each request that has succeeded, however often it is sent. */
+  handleDone(connection: Connection, request: EngineRequest): void
 }
 
 /** How much longer a resent call may have been on its way than the first one, in ms. */
@@ -51,14 +62,19 @@ export class Calls {
    */
   once<Result>(
     connection: Connection,
-    { requestId, call }: Request,
+    request: Request | (Request & EngineRequest),
     answerOf: (result: Result) => Answer,
     run: (reply: Reply<Result>) => void,
     maySee: (known: Answer) => boolean = () => true,
   ): void {
-    const { send } = this.#port
+    const { requestId, call } = request
+    const { send, handleDone } = this.#port
+    const told = (answer: Answer) => {
+      if ('type' in request && answer.type !== PacketType.ERROR) handleDone(connection, request)
+      return answer
+    }
     const by = clientNameOf(connection)
-    if (call == null) return run(Object.assign((result: Result) => send(connection.id, answerOf(result)), { by }))
+    if (call == null) return run(Object.assign((result: Result) => send(connection.id, told(answerOf(result))), { by }))
     const known = this.answerTo(connection, call)
     if (known !== undefined && !maySee(known)) throw withheldAnswer()
     if (known !== undefined) return send(connection.id, { ...known, requestId })
@@ -74,7 +90,7 @@ export class Calls {
     let stored: Answer | undefined
     const reply = (result: Result) => {
       this.#running.delete(key)
-      const answer = stored ?? answerOf(result)
+      const answer = told(stored ?? answerOf(result))
       for (const each of askers) send(each.connectionId, { ...answer, requestId: each.requestId })
     }
     const records = (result: Result) => [this.record(connection, call, (stored = answerOf(result)))]

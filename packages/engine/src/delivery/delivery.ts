@@ -9,6 +9,7 @@ import {
   isExpired,
   nextOffsetOf,
   type Offset,
+  OffsetRanges,
   OUTSTANDING_RANGES_MAX,
   PacketType,
   partOfBatch,
@@ -18,6 +19,9 @@ import {
   recordsWithin,
   topicOf,
 } from '@gomq/protocol'
+import { type HiddenRecords, hiddenLetters } from '../access/letter-access.js'
+import type { Authorizer } from '../authorizer.js'
+import { offsetsOf } from '../flat-ranges.js'
 import { ENDED_PER_TURN, READ_BYTES_MAX, SPARSE_READ_BYTES_MAX } from '../limits.js'
 import type { EngineReadResult, Outbox } from '../outbox.js'
 import type { CommittedState } from '../state/committed-state.js'
@@ -50,6 +54,7 @@ export class Delivery {
   readonly searches: RetainedSearches
   readonly holds: Holds
   readonly #outbox: Outbox
+  readonly #authorizer: Authorizer
   readonly #turns: Turns
   readonly #state: CommittedState
   readonly #readable: ReadableBatches | undefined
@@ -70,6 +75,7 @@ export class Delivery {
   /** @param init.readable  decompresses batches for clients that cannot */
   constructor(init: {
     outbox: Outbox
+    authorizer: Authorizer
     turns: Turns
     state: CommittedState
     logStartOffset: Offset
@@ -78,6 +84,7 @@ export class Delivery {
     readable: ReadableBatches | undefined
   }) {
     this.#outbox = init.outbox
+    this.#authorizer = init.authorizer
     this.#turns = init.turns
     this.#state = init.state
     this.searches = new RetainedSearches(init.turns, init.state.retained)
@@ -290,17 +297,19 @@ export class Delivery {
     const end = base + recordCountOf(batch)
     const redelivers = base < subscription.resumeAt
     let from = Math.max(base, subscription.position)
+    const hidden = hiddenLetters(this.#authorizer, subscription.connection.identity, batch)
     batch = this.#readableFor(subscription, batch)
     const isCompressed = compressionOf(batch) !== Compression.NONE
     const isWhole = !redelivers && !isSparse && from === base && subscription.earlyAcks.isEmpty
-    if (isWhole && this.#fitsWhole(subscription, batch)) {
+    if (isWhole && hidden === undefined && this.#fitsWhole(subscription, batch)) {
       this.#account(subscription, batch, 0, end - base)
       subscription.position = next
       this.#send(subscription, null, null, batch)
       return true
     }
     const ranges: number[] = []
-    const wanted = isSparse ? this.#withoutHoles(subscription, batch) : subscription.wantedOf(batch)
+    const present = isSparse ? this.#withoutHoles(subscription, batch) : subscription.wantedOf(batch)
+    const wanted = hidden === undefined ? present : this.#withoutHidden(subscription, base, present, hidden)
     let isComplete = true
     for (let i = 0; i < wanted.length && isComplete; i += 2) {
       const rangeFrom = wanted[i]!
@@ -365,6 +374,15 @@ export class Delivery {
       this.#offsetSkipper.forget(subscription, from, to)
     }
     return present
+  }
+
+  /** Takes the dead letters of denied messages out of ranges of offsets. They need no acknowledgement. */
+  #withoutHidden(subscription: Subscription, base: number, ranges: number[], isHidden: HiddenRecords): number[] {
+    const shown = new OffsetRanges()
+    for (const offset of offsetsOf(ranges))
+      if (isHidden(offset - base)) this.#offsetSkipper.forget(subscription, offset, offset + 1)
+      else shown.add(offset, offset + 1)
+    return shown.toArray()
   }
 
   /**

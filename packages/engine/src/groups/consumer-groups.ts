@@ -9,7 +9,8 @@ import {
   type SettlePacket,
   type UnsubscribePacket,
 } from '@gomq/protocol'
-import { mayRead } from '../authorizer.js'
+import { mayWorkIn } from '../access/group-access.js'
+import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
 import { Deadlines } from '../deadlines.js'
@@ -291,6 +292,11 @@ export class ConsumerGroups {
     for (const { work } of this.#memberships.get(id)?.values() ?? []) yield* work.settings.filters
   }
 
+  /** Called when permissions have changed. Ends the memberships and the waiting takes that have lost their right. */
+  handleRightsChanged(nowMs: number): void {
+    for (const work of [...this.#works.values()]) this.#dismiss(work, nowMs)
+  }
+
   /** Must be called when a connection has ended. @param end  see {@link GroupWork.leave} */
   handleClosed(connection: Connection, end: 'left' | 'lost' | 'stopped', nowMs: number): void {
     const memberships = this.#memberships.get(connection.id)
@@ -513,14 +519,14 @@ export class ConsumerGroups {
     return this.records.defers(name, () => answerErrors(this.#context, connection.id, requestId, again))
   }
 
-  /** Disconnects members that may not read the new topics of the group. */
+  /** Disconnects the members that may no longer work in the group. */
   #dismiss({ name, settings, members, takes }: GroupWork, nowMs: number): void {
     const { authorizer, disconnect } = this.#context
     takes.dismiss(nowMs)
     for (const { connection, isRequest } of [...members]) {
-      if (isRequest || mayRead(authorizer, connection.identity, settings.filters)) continue
+      if (isRequest || mayWorkIn(new Principal(authorizer, connection.identity), { name, settings })) continue
       // A retriable error: the client reconnects, and then learns that it may not join.
-      const message = `the group ${JSON.stringify(name)} has other topics now, which the client may not read; connect again`
+      const message = `the group ${JSON.stringify(name)} has other topics or another owner now, and the client may not work in it; connect again`
       disconnect(connection, 'CONNECTION_LOST', message, nowMs)
     }
   }

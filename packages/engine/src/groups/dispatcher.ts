@@ -8,6 +8,8 @@ import {
   recordCountOf,
   recordsBytesOf,
 } from '@gomq/protocol'
+import { hiddenLetters } from '../access/letter-access.js'
+import type { Authorizer } from '../authorizer.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
 import { countOf, pairsOf } from '../flat-ranges.js'
 import type { Outbox } from '../outbox.js'
@@ -24,12 +26,19 @@ import { TenantTurn } from './tenants/tenant-queues.js'
  */
 export class Dispatcher {
   readonly #outbox: Pick<Outbox, 'send'>
+  readonly #authorizer: Authorizer
   readonly #readable: ReadableBatches | undefined
   readonly #memberSet: MemberSet
   #unloggedCount = 0
 
-  constructor(outbox: Pick<Outbox, 'send'>, readable: ReadableBatches | undefined, memberSet: MemberSet) {
+  constructor(
+    outbox: Pick<Outbox, 'send'>,
+    authorizer: Authorizer,
+    readable: ReadableBatches | undefined,
+    memberSet: MemberSet,
+  ) {
     this.#outbox = outbox
+    this.#authorizer = authorizer
     this.#readable = readable
     this.#memberSet = memberSet
   }
@@ -44,7 +53,8 @@ export class Dispatcher {
     const isSeparate = slice.afterCrash === 'begun' && member.separatesSuspects(isLastAttempt)
     const countMax = isSeparate ? 1 : Math.min(member.roomAt(nowMs), messagesMax)
     const isReadable = compressionOf(slice.batch) === Compression.NONE || member.connection.readsDeflate
-    const isThinned = source instanceof TenantTurn || messages.mayLeaveOut(slice.batch)
+    const hidden = hiddenLetters(this.#authorizer, member.connection.identity, slice.batch)
+    const isThinned = source instanceof TenantTurn || hidden !== undefined || messages.mayLeaveOut(slice.batch)
     const isWhole = isReadable && !isThinned && slice.isWholeWithin(countMax, member.creditBytes)
     if (!isWhole && this.#readable !== undefined) slice.open(this.#readable)
     if (!isWhole && member.isRequest && member.heldCount > 0 && slice.firstBytes > member.creditBytes) {
@@ -55,7 +65,7 @@ export class Dispatcher {
     }
     const { batch, attempt } = slice
     const base = baseOffsetOf(batch)
-    const ranges = messages.take(source, countMax, member.creditBytes)
+    const ranges = messages.take(source, countMax, member.creditBytes, hidden)
     if (ranges.length === 0) return 0
     const count = countOf(ranges)
     member.creditMessages -= count

@@ -1,7 +1,8 @@
 import { GomqError } from '@gomq/protocol'
 import { isOfQueue } from '@gomq/protocol/internal'
+import { type GuardedGroup, mayWorkIn } from '../access/group-access.js'
 import type { Principal } from '../access/principal.js'
-import type { JobKind } from '../state/jobs/job.js'
+import type { Job, JobKind } from '../state/jobs/job.js'
 
 /** Whether the user may see a job: it has added the job, or may read or administer its topic. */
 export function maySeeJob(principal: Principal, kind: JobKind): boolean {
@@ -15,8 +16,35 @@ export function mayChangeJob(principal: Principal, kind: JobKind): boolean {
 
 /** @throws GomqError NOT_AUTHORIZED */
 export function checkSeesJob(principal: Principal, kind: JobKind): void {
-  if (!maySeeJob(principal, kind))
-    throw refusal('see', isOfQueue(kind.group) ? 'subscribe to its queue' : 'read its topic')
+  const error = refusalToSeeJob(principal, kind)
+  if (error !== undefined) throw error
+}
+
+/** Why the user may not see a job; undefined if it may. */
+export function refusalToSeeJob(principal: Principal, kind: JobKind): GomqError | undefined {
+  if (maySeeJob(principal, kind)) return undefined
+  return refusal('see', isOfQueue(kind.group) ? 'subscribe to its queue' : 'read its topic')
+}
+
+/** Whether the user may learn of a job by its `unique` name: it may see the job, or add one like it. */
+export function mayNameJob(principal: Principal, { topic }: JobKind): boolean {
+  return principal.mayPublish(topic) || principal.maySee(topic)
+}
+
+/**
+ * Whether the user may see a child of a job. The user who has added the parent has chosen to give its handler the
+ * children's results. So while the parent can run, its workers need no right to their topics, unless one is denied.
+ * @param group  that of the parent; undefined: it does not exist
+ */
+export function maySeeChild(
+  principal: Principal,
+  child: JobKind,
+  parent: Job,
+  group: GuardedGroup | undefined,
+): boolean {
+  if (maySeeJob(principal, child)) return true
+  const isWorker = parent.stage === 'queued' && group !== undefined && mayWorkIn(principal, group)
+  return isWorker && !principal.isDenied(child.topic)
 }
 
 /** @throws GomqError NOT_AUTHORIZED */

@@ -35,13 +35,13 @@ import type { Principal } from '../access/principal.js'
 import type { Filtered, IdentifiedBatch, IdFilter } from '../dedupe/id-filter.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
-import { GroupTopics } from '../groups/group-topics.js'
+import { type GroupTopics, topicsOf } from '../groups/group-topics.js'
 import type { GroupCommands } from '../groups/operating/group-commands.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Job } from '../state/jobs/job.js'
 import { bytesOfKind, extraBytesOfJob } from '../state/jobs/job-holdings.js'
 import { JOBS_LEVEL, type JobsAddedRecord } from '../state/jobs/job-records.js'
-import { checkSeesJob } from './job-access.js'
+import { checkSeesJob, mayNameJob } from './job-access.js'
 import { findDuplicates, type JobBatch, type KnownJobs, type NewJob } from './job-duplicates.js'
 import type { JobParents } from './job-parents.js'
 
@@ -99,9 +99,10 @@ export class JobAdding {
     for (const each of given) {
       if (each.jobs === null) continue
       checkForm(each, each.jobs)
-      this.#checkGroup(each.jobs.group, publishedTopicOf(each.batch, each.topic), nowMs)
+      const [{ group }, topic] = [each.jobs, publishedTopicOf(each.batch, each.topic)]
+      this.#checkGroup(group, topic, nowMs)
       for (const id of each.jobs.after ?? []) if (!earlier.has(id)) this.#checkChild(principal, id)
-      for (const name of each.jobs.names ?? []) if (name !== null) this.#checkName(principal, each.jobs.group, name)
+      for (const name of each.jobs.names ?? []) if (name !== null) this.#checkName(principal, group, name, topic, nowMs)
       for (const id of each.jobs.ids) {
         if (earlier.has(id)) refuse(`the id ${id} is that of two jobs of the transaction`)
         earlier.add(id)
@@ -114,7 +115,7 @@ export class JobAdding {
         `the transaction has ${earlier.size} jobs; the limit is ${TRANSACTION_JOBS_MAX}`,
       )
     const isEnding = ({ stage }: Job) => hasAcks && stage === 'queued'
-    const jobs = findDuplicates(given, { ...this.#known(heldMs, nowMs), isEnding })
+    const jobs = findDuplicates(given, { ...this.#known(principal, heldMs, nowMs), isEnding })
     const stored = [...jobs.values()].filter((job) => job.earlier === undefined)
     for (const { after } of stored) for (const id of after) this.#checkNewChild(jobs.get(id))
     this.#checkRoom(principal.user ?? null, stored.length, extraBytesOf(given))
@@ -147,11 +148,13 @@ export class JobAdding {
     return { record, handleCommitted: this.#context.jobs.expect(record) }
   }
 
-  #known(heldMs: number, nowMs: number): KnownJobs {
+  #known(principal: Principal, heldMs: number, nowMs: number): KnownJobs {
     const mayRun = ({ stage, offset, kind }: Job) =>
       stage === 'queued' &&
       (this.#groups.awaitsMembers(nowMs) || (this.#groups.workOf(kind.group)?.isInWork(offset) ?? false))
-    return { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun }
+    const holderOf = (group: string, name: string, topic: string) =>
+      this.#holderOf(principal, group, name, topic, nowMs)
+    return { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun, holderOf }
   }
 
   /** Like {@link IdFilter.filter}, for batches that have also passed {@link check}. */
@@ -159,7 +162,7 @@ export class JobAdding {
     const user = principal.user ?? null
     if (given.every(({ jobs }) => jobs === null))
       return { ...this.#filter.filter(given, user, heldMs, nowMs), knownJobs: [] }
-    const jobs = findDuplicates(given, this.#known(heldMs, nowMs))
+    const jobs = findDuplicates(given, this.#known(principal, heldMs, nowMs))
     const left = given.map((each) => this.#without(each, (id) => jobs.get(id)!.isLeftOut))
     const filtered = this.#filter.filter(
       left.flatMap((each) => each ?? []),
@@ -256,18 +259,36 @@ export class JobAdding {
   /** A topic that has left the group may be back in a moment: its workers are being deployed. */
   #checkGroup(name: string, topic: string, nowMs: number): void {
     if (isOfQueue(name) || isOfQueue(topic)) return validateJobTopic(name, topic)
-    const { records } = this.#groups
-    const group = records.changing.has(name) ? records.coming(name) : this.#context.state.groups.get(name)
-    const topics = group && new GroupTopics(group)
+    const topics = this.#topicsOf(name)
     if (topics !== undefined && topics.levelOf(topic) < 0 && !topics.isAway(topic, nowMs))
       refuse(`the group ${shown(name)} does not read the topic ${shown(topic)}; add the job to one of its topics`)
   }
 
+  /** Undefined: there is no such group. */
+  #topicsOf(name: string): GroupTopics | undefined {
+    const { records } = this.#groups
+    const group = records.changing.has(name) ? records.coming(name) : this.#context.state.groups.get(name)
+    return group && topicsOf(group)
+  }
+
+  /**
+   * The open job that holds a name against a new job of `topic`. A job whose topic the group does not read cannot run.
+   * It holds its name only while the group may still get that topic, and not against another team.
+   */
+  #holderOf(principal: Principal, group: string, name: string, topic: string, nowMs: number): Job | undefined {
+    return this.#context.jobs.withName(group, name).find(({ stage, kind }) => {
+      if (isJobEnd(stage)) return false
+      if (kind.topic === topic || isOfQueue(group)) return true
+      const topics = this.#topicsOf(group)
+      if (topics !== undefined && topics.levelOf(kind.topic) >= 0) return true
+      return (topics?.isAway(kind.topic, nowMs) ?? true) && mayNameJob(principal, kind)
+    })
+  }
+
   /** A job must not count as the duplicate of one with which its user has nothing to do. */
-  #checkName(principal: Principal, group: string, name: string): void {
-    const known = this.#context.jobs.withName(group, name)
-    if (known === undefined || isJobEnd(known.stage)) return
-    if (principal.mayPublish(known.kind.topic) || principal.maySee(known.kind.topic)) return
+  #checkName(principal: Principal, group: string, name: string, topic: string, nowMs: number): void {
+    const holder = this.#holderOf(principal, group, name, topic, nowMs)
+    if (holder === undefined || mayNameJob(principal, holder.kind)) return
     throw new GomqError(
       'NOT_AUTHORIZED',
       `the name ${shown(name)} belongs to an open job on a topic for which you have no right; choose another name`,

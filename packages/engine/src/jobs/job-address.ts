@@ -1,14 +1,20 @@
 import { GomqError } from '@gomq/protocol'
 import { type JobreqPacket, queueOf, shown } from '@gomq/protocol/internal'
+import type { Principal } from '../access/principal.js'
 import type { JobChanges } from '../job-changes.js'
 import type { Job } from '../state/jobs/job.js'
+import { mayNameJob } from './job-access.js'
 
 /** Names a job, as in JOBREQ. */
 export type JobAddress = Pick<JobreqPacket, 'group' | 'id' | 'name'>
 
-/** The job with its pending changes. @throws GomqError NO_SUCH_JOB */
-export function findJob(jobs: JobChanges, { group, id, name }: JobAddress): Job {
-  const job = id !== null ? jobs.withId(id) : jobs.withName(group, name ?? '')
+/**
+ * The job with its pending changes. Names can be guessed, so a name finds no job with which the user has nothing to do.
+ * @throws GomqError NO_SUCH_JOB
+ */
+export function findJob(jobs: JobChanges, principal: Principal, { group, id, name }: JobAddress): Job {
+  const job =
+    id !== null ? jobs.withId(id) : jobs.withName(group, name ?? '').find(({ kind }) => mayNameJob(principal, kind))
   if (job !== undefined && (group === '' || group === job.kind.group)) return job
   const what = id === null ? `the name ${shown(name)}` : `the id ${shown(id)}`
   const queue = queueOf(group)

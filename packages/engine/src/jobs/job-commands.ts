@@ -330,7 +330,7 @@ export class JobCommands implements Timed {
   }
 
   #find(principal: Principal, action: string, address: JobAddress): Job {
-    const job = findJob(this.#context.jobs, address)
+    const job = findJob(this.#context.jobs, principal, address)
     checkChangesJob(principal, job.kind, action)
     return job
   }

@@ -1,4 +1,4 @@
-import { type BatchJobs, isJobEnd, laneOf, publishedTopicOf } from '@gomq/protocol/internal'
+import { type BatchJobs, laneOf, publishedTopicOf } from '@gomq/protocol/internal'
 import type { IdentifiedBatch, IdFilter } from '../dedupe/id-filter.js'
 import { type JobChanges, nameIn } from '../job-changes.js'
 import type { Job } from '../state/jobs/job.js'
@@ -32,6 +32,8 @@ export interface KnownJobs {
   readonly ids: IdFilter
   /** When the client first sent the transaction. */
   readonly sentMs: number
+  /** The open job that holds a name against a new job of this topic. */
+  holderOf(group: string, name: string, topic: string): Job | undefined
   /** Whether the transaction itself may end this job, which frees its name. */
   isEnding?(job: Job): boolean
   /** Whether a worker may have begun this open job. */
@@ -96,8 +98,8 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
       }
       const name = names?.[i] ?? undefined
       if (job.earlier === undefined && name !== undefined) {
-        const named = known.jobs.withName(group, name)
-        const isOpen = named !== undefined && !isJobEnd(named.stage) && !known.isEnding?.(named)
+        const named = known.holderOf(group, name, topic)
+        const isOpen = named !== undefined && !known.isEnding?.(named)
         const isTaken = isOpen && !(isUniqueWhileWaiting && known.mayRun(named))
         job.earlier = isTaken ? named.key : byName.get(nameIn(group, name))
         if (job.earlier === undefined) byName.set(nameIn(group, name), job)

@@ -112,7 +112,10 @@ export class JobQueries {
   idsNamed(principal: Principal, text: string): string[] {
     const { jobs } = this.#context.state
     const keys = new Set([jobs.keyOfId(text)])
-    for (const group of jobs.groupNames) keys.add(jobs.ofGroup(group)!.byName.get(text))
+    for (const group of jobs.groupNames) {
+      const { byName, namesakes } = jobs.ofGroup(group)!
+      for (const key of namesakes.get(text) ?? [byName.get(text)]) keys.add(key)
+    }
     return [...keys].flatMap((key) =>
       key !== undefined && maySeeJob(principal, jobs.get(key)!.kind) ? jobs.idOf(key)! : [],
     )
@@ -229,7 +232,7 @@ export class JobQueries {
     then: (job: Job) => void,
   ): void {
     const { state, jobs, queue, delivery } = this.#context
-    const { key, kind } = findJob(jobs, address)
+    const { key, kind } = findJob(jobs, principal, address)
     checkSeesJob(principal, kind)
     this.#parts.groups.records.flush(delivery.nowMs)
     queue.whenCommitted(() => {

@@ -45,6 +45,12 @@ export const MISSING_CHILD: ListedJob = {
   version: '',
 }
 
+/** Stands for a child that the caller may not see. */
+export const HIDDEN_CHILD: Report = {
+  listed: { ...MISSING_CHILD, error: 'your user may not read its topic', code: 'NOT_AUTHORIZED' },
+  detail: NO_DETAIL,
+}
+
 /** Describes committed jobs for their callers. */
 export class JobReports {
   readonly #context: EngineContext

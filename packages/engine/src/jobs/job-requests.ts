@@ -17,10 +17,10 @@ import type { GroupWork } from '../groups/group-work.js'
 import { READ_BYTES_MAX } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { type Job, needsChildren } from '../state/jobs/job.js'
-import { checkChangesJob, checkSeesJob } from './job-access.js'
+import { checkChangesJob, checkSeesJob, maySeeChild, refusalToSeeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import type { JobCancelling } from './job-cancelling.js'
-import { type JobReports, MISSING_CHILD, type Report } from './job-reports.js'
+import { HIDDEN_CHILD, type JobReports, MISSING_CHILD } from './job-reports.js'
 import type { JobWaiters } from './job-waiters.js'
 
 /** What a caller wants to know of a job, as in JOBREQ. */
@@ -103,14 +103,15 @@ export class JobRequests {
     then: (jobs: (ListedJob | null)[] | GomqError) => void,
   ): void {
     const { action, waitMs, seen, from } = question
-    const found = findJob(this.#context.jobs, question)
+    const found = findJob(this.#context.jobs, principal, question)
     const { key, kind, wait } = found
     checkSeesJob(principal, kind)
     const answer = (job: ListedJob | GomqError) => then(job instanceof GomqError ? job : [job])
+    const refusal = () => refusalToSeeJob(principal, kind)
     const go = (atMs: number) =>
       action === 'children'
-        ? this.#listChildren(found, wait?.after.slice(from, from + LISTED_JOBS_MAX) ?? [], then)
-        : this.#parts.waiters.add({ key, wantsResult: action === 'result', seen, answer }, waitMs, atMs)
+        ? this.#listChildren(principal, found, wait?.after.slice(from, from + LISTED_JOBS_MAX) ?? [], then)
+        : this.#parts.waiters.add({ key, wantsResult: action === 'result', seen, answer, refusal }, waitMs, atMs)
     if (this.#context.state.jobs.get(key) !== undefined) return go(nowMs)
     // Another caller is adding the job right now.
     this.#context.queue.whenCommitted(() => {
@@ -131,7 +132,7 @@ export class JobRequests {
   cancel(principal: Principal, address: JobAddress, reply: Reply<boolean>): void {
     const { jobs, queue, delivery } = this.#context
     const { groups, cancelling } = this.#parts
-    const { key, kind } = findJob(jobs, address)
+    const { key, kind } = findJob(jobs, principal, address)
     checkChangesJob(principal, kind, 'cancel')
     groups.whenReady(kind.group, (work) => {
       const job = jobs.get(key)
@@ -147,18 +148,29 @@ export class JobRequests {
   }
 
   /** Answers with the first of these jobs, and as many more as were read and fit into one packet. */
-  #listChildren(parent: Job, keys: readonly number[], then: (jobs: (ListedJob | null)[] | GomqError) => void): void {
+  #listChildren(
+    principal: Principal,
+    parent: Job,
+    keys: readonly number[],
+    then: (jobs: (ListedJob | null)[] | GomqError) => void,
+  ): void {
     const { reports } = this.#parts
     const missing = needsChildren(parent) ? MISSING_CHILD : null
-    const children = keys.map((key) => this.#context.state.jobs.get(key))
-    const known = children.flatMap((job): Report[] => (job === undefined ? [] : [reports.report(job, true)]))
+    const { jobs, groups } = this.#context.state
+    const group = groups.get(parent.kind.group)
+    const children = keys.map((key) => {
+      const job = jobs.get(key)
+      if (job === undefined) return undefined
+      return maySeeChild(principal, job.kind, parent, group) ? reports.report(job, true) : HIDDEN_CHILD
+    })
+    const known = children.flatMap((child) => child ?? [])
     reports.complete(known, (read) => {
       const page: (ListedJob | null)[] = []
       let [bytes, at] = [0, 0]
       for (const child of children) {
         const job = child === undefined ? missing : read[at++]
         if (job instanceof GomqError && page.length === 0) return then(job)
-        if (job === undefined && page.length === 0) return this.#listChildren(parent, keys.slice(0, 1), then)
+        if (job === undefined && page.length === 0) return this.#listChildren(principal, parent, keys.slice(0, 1), then)
         if (job === undefined || job instanceof GomqError || bytes >= READ_BYTES_MAX) break
         bytes += (job?.result?.byteLength ?? 0) + (job?.topic.length ?? 0)
         page.push(job)

@@ -86,6 +86,11 @@ export class JobService {
     this.commands.work()
   }
 
+  /** Called when permissions have changed. */
+  handleRightsChanged(): void {
+    this.#waiters.handleRightsChanged()
+  }
+
   /** See {@link JobUpkeep.whenReviewed}. */
   whenReviewed(then: () => void): void {
     this.#upkeep.whenReviewed(then)

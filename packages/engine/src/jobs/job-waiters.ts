@@ -13,6 +13,8 @@ export interface JobWaiter {
   readonly wantsResult: boolean
   readonly seen: string | null
   answer(job: ListedJob | GomqError): void
+  /** Why the caller may no longer see the job; undefined if it may. */
+  refusal(): GomqError | undefined
 }
 
 /** Answers callers when their job has ended or changed, or when their time is up. They get only what has committed. */
@@ -56,6 +58,16 @@ export class JobWaiters implements Timed {
     for (const waiter of this.#byKey.get(key) ?? []) this.#look(waiter, false)
   }
 
+  /** Ends the waits of the callers that may no longer see their job. */
+  handleRightsChanged(): void {
+    for (const waiter of this.#unanswered) {
+      const refusal = waiter.refusal()
+      if (refusal === undefined) continue
+      this.#stopWaiting(waiter)
+      this.#answer(waiter, refusal)
+    }
+  }
+
   handleTick(nowMs: number): void {
     for (let waiter = this.#deadlines.takeDue(nowMs); waiter; waiter = this.#deadlines.takeDue(nowMs))
       this.#look(waiter, true)
@@ -94,13 +106,17 @@ export class JobWaiters implements Timed {
     if (job !== undefined && wantsResult && !isLate && !isJobEnd(job.stage)) return false
     const report = job && this.#reports.report(job, wantsResult)
     if (!wantsResult && !isLate && report?.listed.version === seen) return false
-    this.#deadlines.delete(waiter)
-    this.#polled.delete(waiter)
-    const others = this.#byKey.get(key)
-    if (others?.delete(waiter) && others.size === 0) this.#byKey.delete(key)
+    this.#stopWaiting(waiter)
     if (report !== undefined) this.#due.push({ waiter, report })
     else this.#answer(waiter, new GomqError('NO_SUCH_JOB', 'the job is no longer kept'))
     return true
+  }
+
+  #stopWaiting(waiter: JobWaiter): void {
+    this.#deadlines.delete(waiter)
+    this.#polled.delete(waiter)
+    const others = this.#byKey.get(waiter.key)
+    if (others?.delete(waiter) && others.size === 0) this.#byKey.delete(waiter.key)
   }
 
   #answer(waiter: JobWaiter, job: ListedJob | GomqError): void {

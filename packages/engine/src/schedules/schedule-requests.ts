@@ -58,7 +58,7 @@ export class ScheduleRequests {
   /** Runs a request after the runs that precede it, and sends its refusal. */
   #inTurn(
     connection: Connection,
-    { requestId }: SchedulePacket | SchedreqPacket,
+    packet: SchedulePacket | SchedreqPacket,
     nowMs: number,
     run: (atMs: number) => void,
   ): void {
@@ -67,9 +67,10 @@ export class ScheduleRequests {
         run(atMs)
       } catch (error) {
         if (!(error instanceof GomqError)) throw error
+        this.#context.tellEnded(connection, packet, error)
         this.#context.send(connection.id, {
           type: PacketType.ERROR,
-          requestId,
+          requestId: packet.requestId,
           code: error.code,
           message: error.message,
         })

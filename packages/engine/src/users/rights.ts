@@ -52,6 +52,10 @@ export class Rights {
     return this.#takenLevel
   }
 
+  get hasDenials(): boolean {
+    return this.#denied.length > 0
+  }
+
   mayPublish(given: string): boolean {
     const topic = queueOf(given) ?? given
     let answer = this.#published.get(topic)

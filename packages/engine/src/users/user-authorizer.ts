@@ -63,8 +63,12 @@ class KnownIdentity implements Identity {
     return this.#rights
   }
 
+  hasRole(role: string): boolean {
+    return this.rights !== undefined && this.#account!.roles.includes(role)
+  }
+
   get mayMonitor(): boolean {
-    return this.rights !== undefined && (this.#account!.roles.includes(MONITOR_ROLE) || this.rights.mayAdminister('#'))
+    return this.hasRole(MONITOR_ROLE) || (this.rights?.mayAdminister('#') ?? false)
   }
 }
 
@@ -108,6 +112,10 @@ export class UserAuthorizer implements Authorizer {
     return !this.#mayAll(identity) && (this.#rightsOf(identity)?.isDenied(topic) ?? true)
   }
 
+  hasDenials(identity: Identity): boolean {
+    return !this.#mayAll(identity) && (this.#rightsOf(identity)?.hasDenials ?? true)
+  }
+
   maySubscribe(identity: Identity, filter: string): GomqError | undefined {
     if (this.#mayAll(identity)) return undefined
     return this.#rightsOf(identity)?.maySubscribe(filter) ? undefined : refusalOf(identity, 'subscribe to', filter)
@@ -132,6 +140,10 @@ export class UserAuthorizer implements Authorizer {
   mayAdminister(identity: Identity, filter: string): GomqError | undefined {
     if (this.#mayAll(identity)) return undefined
     return this.#rightsOf(identity)?.mayAdminister(filter) ? undefined : refusalOf(identity, 'administer', filter)
+  }
+
+  hasRole(identity: Identity, role: string): boolean {
+    return this.#knownOf(identity).hasRole(role)
   }
 
   /** Checks whether the user may monitor the broker: its metrics, cluster, groups, sessions and subscriptions. */

@@ -38,12 +38,15 @@ export type UserChange =
 export class UserKeeper {
   readonly #context: EngineContext
   readonly #consumerGroups: ConsumerGroups
+  readonly #onChanged: (nowMs: number) => void
   /** The users as they will be when all pending records have committed. Created when it is first needed. */
   #ahead: Users | undefined
   /** Version of the committed users at the last check of the connections. */
   #version: number
 
-  constructor(context: EngineContext, consumerGroups: ConsumerGroups) {
+  /** @param onChanged  called when a change has committed, for the requests that wait */
+  constructor(context: EngineContext, consumerGroups: ConsumerGroups, onChanged: (nowMs: number) => void) {
+    this.#onChanged = onChanged
     this.#context = context
     this.#consumerGroups = consumerGroups
     this.#version = context.state.users.version
@@ -99,6 +102,7 @@ export class UserKeeper {
       if (identity.user !== null && state.users.get(identity.user) === undefined) connection.sessionExpirySec = 0
       disconnect(connection, refusal.code, refusal.message, nowMs)
     }
+    this.#onChanged(nowMs)
   }
 
   #usersAhead(): Users {

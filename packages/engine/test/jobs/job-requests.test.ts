@@ -248,6 +248,7 @@ test('a job is no duplicate of one on a topic for which its user has no right', 
   for (const [i, user] of ['ann', 'bob'].entries()) bench.connectAs(user, i + 1, user)
   const add = (number: number, user: string, from: number) =>
     bench.answerTo(bench.sendAdd([{ number, name: 'n', topic: `jobs/${user}` }], from), from)
+  bench.command(({ groups }, nowMs) => groups.put('g', { filters: ['jobs/#'] }, undefined, nowMs))
   add(1, 'ann', 1)
   expect(textOf(add(2, 'bob', 2))).toBe('NOT_AUTHORIZED')
   expect(add(3, 'ann', 1)).toMatchObject({ knownJobs: [idOf(3), idOf(1)] })

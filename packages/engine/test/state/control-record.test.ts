@@ -1,4 +1,4 @@
-import { Attribute, BatchBuilder, encodeMsgpack, offset, producerId } from '@gomq/protocol'
+import { Attribute, BatchBuilder, completeGroupSettings, encodeMsgpack, offset, producerId } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
 import { type ControlRecord, decodeControlBatch, encodeControlBatch } from '../../src/state/control-record.js'
@@ -36,6 +36,15 @@ describe('control records', () => {
     const record: ControlRecord = { kind: 'jobsChanged', changes }
     golden.expectBytes('control-jobsChanged-cancellers', encodeControlBatch([record], 1_700_000_000_000, crc32))
     expect(decodeControlBatch(new Uint8Array(golden.readBytes('control-jobsChanged-cancellers')))).toEqual([record])
+  })
+
+  test("keep a group's owner, and the settings that a team has given", () => {
+    const settings = completeGroupSettings('billing', { filters: ['orders/+'], owner: 'billing' })
+    const change = { changedAtMs: 1_700_000_000_000, changedBy: 'ann', change: 'made', passedOver: null }
+    const history = { ...change, addedFilters: [], teamSettings: ['filters', 'owner'] as const }
+    const record: ControlRecord = { kind: 'group', name: 'billing', settings, isPaused: false, history }
+    golden.expectBytes('control-group-owner', encodeControlBatch([record], 1_700_000_000_000, crc32))
+    expect(decodeControlBatch(new Uint8Array(golden.readBytes('control-group-owner')))).toEqual([record])
   })
 
   test('are the same after encoding and decoding, also many in one batch', () => {

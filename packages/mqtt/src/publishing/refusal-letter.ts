@@ -1,9 +1,7 @@
 import { DELAYED_PREFIX, validateTopicName } from '@gomq/protocol'
+import { REFUSED_TOPIC } from '@gomq/protocol/internal'
 import type { MqttPublish } from '../codec/mqtt-packet.js'
 import { LETTER_BEGINNING_BYTES, LETTER_TOPIC_LENGTH_MAX } from '../limits.js'
-
-/** A group's name has no `/`, so this is not the default topic of any group's dead letters. */
-const LETTER_TOPIC = 'dead/mqtt/refused'
 
 /** Why a message cannot be stored in its topic, and who has sent it. */
 export interface LetterFacts {
@@ -25,7 +23,7 @@ export function refusalLetter(packet: MqttPublish, facts: LetterFacts): MqttPubl
     ['dead-bytes', String(payloadBytes)],
   ]
   const payload = packet.payload.subarray(0, keptBytes)
-  return { ...packet, topic: LETTER_TOPIC, payload, retain: false, properties: { userProperties } }
+  return { ...packet, topic: REFUSED_TOPIC, payload, retain: false, properties: { userProperties } }
 }
 
 /**

@@ -1,9 +1,9 @@
 import { InvariantError } from '@gomq/protocol'
 import type { RequiredRight } from '@gomq/protocol/api/internal'
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify'
+import { isAudited, logChange } from '../../audited-change.js'
 import type { BrokerLog } from '../../broker-log.js'
 import { HTTP_SILENCE_MS_MAX } from '../../limits.js'
-import { printable } from '../../printable.js'
 import { type AdminParts, adminHandlers } from '../admin/handlers.js'
 import { jobsReviewed } from '../admin/jobs-reviewed.js'
 import type { ServerCertificates } from '../tls/server-certificates.js'
@@ -151,11 +151,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
       const handler = (request: FastifyRequest, reply: FastifyReply) => {
         const checked = (answer: unknown) => {
           if (right !== 'open') requesterOf(request).checkAsked(right)
-          if (route.method !== 'GET' && right !== 'publish' && right !== 'subscribe' && !isDryRun(answer))
-            log.info(
-              { audit: 'changed', ...auditOf(request), name: nameIn(request.body) },
-              'an operator changed something',
-            )
+          if (isAudited(route) && !isDryRun(answer)) logChange(log, auditOf(request), request.body)
           return answer
         }
         const answered = repeated.once(route, request, (memory) => {
@@ -178,13 +174,6 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
 /** Whether the route made a dry run. The answer decides, because some routes ignore `dryRun` in the request. */
 function isDryRun(answer: unknown): boolean {
   return (answer as { readonly dryRun?: unknown } | undefined)?.dryRun === true
-}
-
-/** The name or filter in the body of a change, for the log. Other fields may be secret. */
-function nameIn(body: unknown): string | undefined {
-  const { name, filter } = (body ?? {}) as { readonly name?: unknown; readonly filter?: unknown }
-  const about = name ?? filter
-  return typeof about === 'string' ? printable(about) : undefined
 }
 
 /** Whether a route also answers HEAD. All GET routes with a JSON answer do. */

@@ -1,23 +1,40 @@
-import { encodePlainCredentials, type Packet, PacketType, REPLY_TO_HEADER } from '@gomq/protocol'
+import { PACKET_RIGHTS } from '@gomq/engine/internal'
+import {
+  type EngineRequest,
+  encodePlainCredentials,
+  type Packet,
+  PacketType,
+  REPLY_TO_HEADER,
+  type SchedreqPacket,
+} from '@gomq/protocol'
 import { OPERATIONS, type OperationName, requestOf } from '@gomq/protocol/api/internal'
+import type { JobreqPacket, QueuereqPacket } from '@gomq/protocol/internal'
 import { connectPacket } from '@gomq/protocol/testing'
+import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { operationOf } from '../../../src/clients/packet-operations.js'
 import { startBroker } from '../../harness/broker-process.js'
 import { GroupConsumer } from '../../harness/group-consumer.js'
 import { basic, call, publish, put } from '../../harness/http-client.js'
 import { batchOf } from '../../harness/packets.js'
 import { TcpClient } from '../../harness/tcp-client.js'
 
+// The tests compare more refusals than the log takes in a few seconds.
+vi.mock('../../../src/paced-log.js', () => ({ pacedLog: (log: unknown) => log }))
+
 const USERS = {
   administrator: { publish: ['#'], subscribe: ['#'], administer: ['#'] },
   monitor: { roles: ['monitor'] },
   reader: { subscribe: ['orders/#'] },
   outsider: { publish: ['own/#'], subscribe: ['own/#'], administer: ['own/#'] },
+  team: { publish: ['orders/#', 'reports/#'], subscribe: ['orders/#'], administer: ['orders/#'] },
+  publisher: { publish: ['orders/#', 'reports/#'] },
+  denied: { publish: ['#'], subscribe: ['#'], deny: ['payroll/#'] },
 }
 type User = keyof typeof USERS
 
 /** What a user must not find in an answer, unless the request has it. `over HTTP from` precedes an address. */
-const SECRETS: Record<User, RegExp | null> = {
+const SECRETS = {
   administrator: null,
   monitor: /salary|parcel|nightly|reports/,
   reader: /salary|payroll|worker-7|over HTTP from|nightly|reports/,
@@ -36,12 +53,12 @@ interface Row {
   readonly outcomes: Outcomes
   /** The outcome for the administrator, if the request passes the check of rights and then fails. */
   readonly allowed?: string
-  /** The same request in the native protocol. There, a hidden group is NOT_AUTHORIZED, as in all releases. */
+  /** The same request in the native protocol. */
   readonly packet?: object
 }
 
 /** The rows run in this order, so those that remove something come last. */
-function rowsOf({ order, delayed }: Scene): Record<OperationName, Row> {
+function rowsOf({ order, payroll, delayed }: Scene): Record<OperationName, Row> {
   const jobs = { name: 'jobs' }
   const list = (state: string, group = 'jobs') => ({ type: PacketType.LISTREQ, group, state, from: 0, countMax: 10 })
   const retry = (isCancelled: boolean, group = 'jobs') => ({
@@ -115,14 +132,18 @@ function rowsOf({ order, delayed }: Scene): Record<OperationName, Row> {
     getNextDelayed: { outcomes: ALL },
     deliverDelayed: { ...later, packet: retry(false, '$delayed/orders/1') },
     cancelDelayed: { ...later, packet: retry(true, '$delayed/orders/1') },
-    retryNow: { ...changesGroup, packet: retry(false) },
-    cancelRetries: { ...changesGroup, packet: retry(true) },
+    retryNow: { ...changesGroup, input: { ...jobs, offsets: [order] }, packet: { ...retry(false), offsets: [order] } },
+    cancelRetries: {
+      ...changesGroup,
+      input: { ...jobs, offsets: [payroll] },
+      packet: { ...retry(true), offsets: [payroll] },
+    },
     redrive: changesGroup,
     discard: changesGroup,
     purgeGroup: changesGroup,
     seekGroup: { ...changesGroup, input: { ...jobs, to: 'new' } },
     setGroup: { input: { ...jobs, maxAttempts: 3, tenants: { by: 'key' } }, outcomes: NONE },
-    listTenants: { ...readsGroup, packet: tenants(null) },
+    listTenants: { ...readsGroup, input: { ...jobs, tenant: 'a' }, packet: tenants(null) },
     setTenant: { ...changesGroup, input: { ...jobs, tenant: 'a', inWorkMax: 1 }, packet: tenants({ inWorkMax: 1 }) },
     deleteGroup: { ...changesGroup, allowed: 'SUBSCRIPTION_IN_USE' },
     pauseSchedule: schedule('pause'),
@@ -168,7 +189,8 @@ type Scene = Awaited<ReturnType<typeof scene>>
 
 /** The group `jobs` has lost the topics `payroll/#`. Of each topic, one message is dead, one waits and one is held. */
 async function scene() {
-  const broker = await startBroker()
+  const lines: Record<string, unknown>[] = []
+  const broker = await startBroker([], undefined, pino({}, { write: (line) => void lines.push(JSON.parse(line)) }))
   const { port } = broker.tcp
   const settings = { filters: ['payroll/#', 'orders/#'], retry: { delaysMs: [3_600_000] } }
   const worker = await GroupConsumer.join(port, 'jobs', settings, 'worker-7')
@@ -216,7 +238,13 @@ async function scene() {
       return { ...client.queue.packets.shift() }
     }
   }
-  return { broker, http, connect, loginOf, delayed, payroll: waiting[0]!, order: waiting[1]! }
+  /** The audit lines since the last call, without what differs between two clients. */
+  const takeAudit = () =>
+    lines
+      .splice(0)
+      .filter(({ audit }) => audit === 'changed' || audit === 'refused')
+      .map(({ audit, user, request, name, code, reason, msg }) => ({ audit, user, request, name, code, reason, msg }))
+  return { broker, takeAudit, http, connect, loginOf, delayed, payroll: waiting[0]!, order: waiting[1]! }
 }
 
 test('each operation gives the same outcome over HTTP and in packets, and shows nothing that the user may not see', async () => {
@@ -236,8 +264,181 @@ test('each operation gives the same outcome over HTTP and in packets, and shows 
       }
       const expected = outcomes[i] ?? allowed
       check('HTTP', (await made.http(user, name as OperationName, input)).json, expected)
-      if (packet !== undefined) check('packet', await natives[i]!(packet), expected === GROUP ? NO : expected)
+      if (packet !== undefined) check('packet', await natives[i]!(packet), expected)
     }
+})
+
+/** Packets without an admin operation: they publish, consume, or belong to their connection. */
+const WITHOUT_TWIN = [
+  ...['CONNECT', 'DISCONNECT', 'PINGREQ', 'PINGRESP', 'FENCEREQ', 'PUBLISH', 'PUBID', 'PUBIDS', 'TRANSACT'],
+  ...['SUBSCRIBE', 'UNSUBSCRIBE', 'ACK', 'CREDIT', 'LAGREQ', 'BEGIN', 'SETTLE', 'PROGRESS'],
+]
+
+const QUEUE = '$queues/orders/mail'
+const jobId = (number: number) => String(number).padStart(24, '0')
+
+type Twin = readonly [name: OperationName, input: object, packet: object]
+
+/** Each native request with its operation. The compiler asks for an entry when a packet gets a new action. */
+function twinsOf(made: Scene): Twin[] {
+  const byId = (number: number) => ({ id: jobId(number) })
+  const ofJob = (action: string, address: object) => ({
+    ...{ type: PacketType.JOBREQ, action, group: '', id: null, name: null, waitMs: 0, seen: null, from: 0 },
+    ...address,
+  })
+  const ofQueue = (action: string, more: object = {}) => ({
+    ...{ type: PacketType.QUEUEREQ, action, group: QUEUE, id: null, selection: null, settings: null },
+    ...more,
+  })
+  const selection = { states: ['delayed'], kind: null, tenant: null, isNewestFirst: false, after: null, limit: 10 }
+  const named = { group: QUEUE, name: 'daily' }
+  const jobs: Record<JobreqPacket['action'], Twin[]> = {
+    status: [['getJob', named, ofJob('status', named)]],
+    result: [['getJob', byId(1), ofJob('result', byId(1))]],
+    children: [['getJobChildren', byId(1), ofJob('children', byId(1))]],
+    cancel: [
+      ['cancelJob', named, ofJob('cancel', named)],
+      ['cancelJob', byId(2), ofJob('cancel', byId(2))],
+    ],
+  }
+  const queues: Record<Exclude<QueuereqPacket['action'], 'create'>, Twin[]> = {
+    counts: [['countJobs', { group: QUEUE }, ofQueue('counts')]],
+    list: [['listJobs', { group: QUEUE }, ofQueue('list', { selection: { ...selection, states: [] } })]],
+    get: [['getJob', byId(3), ofQueue('get', byId(3))]],
+    retry: [['retryJob', byId(3), ofQueue('retry', byId(3))]],
+    runNow: [['runJob', byId(3), ofQueue('runNow', byId(3))]],
+    remove: [
+      ['removeJob', byId(3), ofQueue('remove', byId(3))],
+      ['removeJobs', { group: QUEUE, states: ['delayed'] }, ofQueue('remove', { selection })],
+    ],
+    pause: [['setGroup', { name: QUEUE, isPaused: true }, ofQueue('pause')]],
+    resume: [['setGroup', { name: QUEUE, isPaused: false }, ofQueue('resume')]],
+  }
+  const ofSchedule = (name: OperationName, action: string): Twin => [
+    name,
+    { name: 'weekly' },
+    { type: PacketType.SCHEDREQ, action, name: 'weekly' },
+  ]
+  const schedules: Record<Exclude<SchedreqPacket['action'], 'list'>, Twin> = {
+    pause: ofSchedule('pauseSchedule', 'pause'),
+    resume: ofSchedule('resumeSchedule', 'resume'),
+    run: ofSchedule('runSchedule', 'run'),
+    remove: ofSchedule('deleteSchedule', 'remove'),
+  }
+  const ofRows = Object.entries(rowsOf(made)).flatMap(([name, { input = {}, packet }]): Twin[] =>
+    packet === undefined || /(pause|resume|run|delete)Schedule/.test(name)
+      ? []
+      : [[name as OperationName, input, packet]],
+  )
+  return [...ofRows, ...[jobs, queues].flatMap((each) => Object.values(each).flat()), ...Object.values(schedules)]
+}
+
+/** A {@link scene} whose group has tenants, and with four delayed jobs in a queue. */
+async function sceneWithJobs() {
+  const made = await scene()
+  await made.http('administrator', 'setGroup', { name: 'jobs', tenants: { by: 'key' } })
+  const ids = [1, 2, 3, 4].map(jobId)
+  const added = await (await made.connect('administrator'))({
+    ...{ type: PacketType.TRANSACT, acks: [] },
+    batches: [batchOf(`$delayed/${QUEUE}/$0`, ['a', 'b', 'c', 'd'], { delay: 3_600_000 })],
+    jobs: [{ group: QUEUE, keepMs: 60_000, ids, names: ['daily', null, null, null], after: null }],
+  })
+  expect(added).toMatchObject({ type: PacketType.TRANSACTED })
+  return made
+}
+
+/** What an answer says, in a form that both ways have: its code, its count, or the entries of its list. */
+function gistOf(answer: Record<string, unknown>, name: OperationName): unknown {
+  const { code, detail, message, counts, items, children, messages, tenants, schedules, jobs } = answer
+  if (typeof code === 'string') return { code, text: detail ?? message }
+  if (name === 'countJobs') return counts ?? Object.values(answer)
+  if (name === 'cancelJob') return answer['isCancelled']
+  if (name === 'getJob') return ((jobs as { job?: object }[] | undefined) ?? [answer]).map(entryOf)
+  if (OPERATIONS[name].method === 'GET')
+    return ((items ?? children ?? messages ?? tenants ?? schedules ?? jobs) as object[]).map(entryOf)
+  if (name === 'removeJobs') return answer['removed'] ?? (counts as number[])[0]
+  return answer['count'] ?? answer['retried'] ?? answer['cancelled'] ?? OK
+}
+
+function entryOf(entry: { job?: object }): unknown[] {
+  const { id, name, offset, state, error, clientId } = (entry.job ?? entry) as Record<string, unknown>
+  return [id ?? name ?? offset, state, error ?? null, clientId || null]
+}
+
+test('every native request either has a twin in the table of operations, or is known to have none', async () => {
+  const twins = twinsOf(await scene())
+  for (const [name, , packet] of twins) expect(operationOf(packet as EngineRequest)?.[0]).toBe(name)
+  const tested = new Set(twins.map(([, , packet]) => (packet as Packet).type))
+  const others = Object.keys(PACKET_RIGHTS).filter((type) => !tested.has(PacketType[type as keyof typeof PacketType]))
+  // A JOIN has other rights than `setGroup`, and a test of its own.
+  expect(others.sort()).toEqual([...WITHOUT_TWIN, 'JOIN'].sort())
+  for (const type of WITHOUT_TWIN)
+    expect(operationOf({ type: PacketType[type as keyof typeof PacketType] } as EngineRequest)).toBeUndefined()
+})
+
+test.each(Object.keys(USERS) as User[])('the %s gets the same answers and audit lines both ways', async (user) => {
+  const [first, second] = [await sceneWithJobs(), await sceneWithJobs()]
+  const native = await second.connect(user)
+  const packets = twinsOf(second)
+  for (const each of [first, second]) each.takeAudit()
+  for (const [i, [name, input]] of twinsOf(first).entries()) {
+    const overHttp = [gistOf((await first.http(user, name, input)).json, name), first.takeAudit()]
+    expect.soft([gistOf(await native(packets[i]![2]), name), second.takeAudit()], name).toEqual(overHttp)
+  }
+})
+
+test('a consumer that changes its group gets the audit line of that change, and another one gets none', async () => {
+  const { http, connect, takeAudit } = await scene()
+  const join = async (settings: object) => {
+    const packet = { type: PacketType.JOIN, subscriptionId: 1, group: 'jobs', settings, from: { kind: 'new' } }
+    const answer = await (await connect('team'))({ ...packet, creditMessages: 0, creditBytes: 0 })
+    expect(answer['type']).toBe(PacketType.JOINED)
+    return takeAudit()
+  }
+  takeAudit()
+  await http('team', 'setGroup', { name: 'jobs', maxAttempts: 3 })
+  const lines = takeAudit()
+  expect(lines).toMatchObject([{ audit: 'changed', user: 'team', name: 'jobs' }])
+  expect([await join({ maxAttempts: 3 }), await join({ maxAttempts: 4 })]).toEqual([[], lines])
+})
+
+test('no way of reading over HTTP shows the dead letter of a denied message', async () => {
+  const { http, broker, loginOf } = await scene()
+  await http('administrator', 'setGroup', { name: 'watch', filters: ['dead/jobs'], from: 'earliest' })
+  const letters = (await http('administrator', 'readMessages', { topic: 'dead/jobs' })).json['message_list']
+  const [{ offset }] = letters as [{ offset: number }]
+  const shown = async (name: OperationName, input: object) =>
+    JSON.stringify((await http('denied', name, input)).json).match(/salary|parcel|NOT_AUTHORIZED/)?.[0]
+  const hidden = async (name: OperationName, input: object) =>
+    expect(JSON.stringify((await http('denied', name, input)).json), name).not.toContain('salary')
+  expect(await shown('readMessages', { topic: 'dead/jobs' })).toBe('parcel')
+  await hidden('searchMessages', { topic: 'dead/#' })
+  expect(await shown('getMessageHistory', { topic: 'dead/jobs', offset })).toBe(NO)
+  const copy = { topic: 'own/1', fromTopic: 'dead/jobs', fromOffset: offset }
+  expect((await call(broker, 'POST', '/v1/publish/copy', copy, loginOf('denied'))).status).toBe(416)
+  expect(await shown('takeMessages', { name: 'watch', max: 10, waitMs: 20_000 })).toBe('parcel')
+  const dead = async () => (await http('administrator', 'listDeadLetters', { name: 'watch' })).json
+  await expect.poll(dead).toMatchObject({ items: [{ offset, key: 'salary' }] })
+  await hidden('listDeadLetters', { name: 'watch' })
+  await http('administrator', 'redrive', { name: 'watch' })
+  await http('administrator', 'takeMessages', { name: 'watch', waitMs: 20_000 })
+  await hidden('listInProgress', { name: 'watch' })
+})
+
+test('over HTTP a reader takes no job of a queue, and its wait for a group ends when that gets another owner', async () => {
+  const { broker, http } = await scene()
+  expect((await http('reader', 'takeMessages', { queue: 'orders/mail' })).json).toMatchObject({ code: NO })
+  expect(broker.broker.listing.group(QUEUE)).toBeUndefined()
+  for (const change of [
+    () => http('team', 'setGroup', { name: 'empty', owner: 'team' }),
+    () => http('administrator', 'changeUser', { name: 'reader', subscribe: [] }),
+  ]) {
+    await http('team', 'setGroup', { name: 'empty', filters: ['orders/none'], owner: 'reader' })
+    const taking = http('reader', 'takeMessages', { name: 'empty', waitMs: 20_000 })
+    await expect.poll(() => broker.broker.listing.group('empty')!.members.length).toBe(1)
+    await change()
+    expect((await taking).json).toMatchObject({ code: NO })
+  }
 })
 
 test("a reader sees the errors of a group's present topics, and not those of its former topics", async () => {

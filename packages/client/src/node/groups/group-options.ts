@@ -114,10 +114,13 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
   readonly prefetch?: { readonly messages?: number; readonly bytes?: number }
 }
 
-/** Every setting except the filters is an option. This does not compile if {@link GroupOptions} lacks one. */
-type SettingOptions = Pick<GroupOptions, Exclude<keyof GroupSettings, 'filters'>>
+/**
+ * Every setting is an option, except the filters and the owner, which only an operator sets. This does not compile if
+ * {@link GroupOptions} lacks one.
+ */
+type SettingOptions = Pick<GroupOptions, Exclude<keyof GroupSettings, 'filters' | 'owner'>>
 
-const { filters: _, ...SETTING_RULES } = mapGroupSettings(ruleOf)
+const { filters: _, owner: _owner, ...SETTING_RULES } = mapGroupSettings(ruleOf)
 
 /**
  * Rules for {@link GroupOptions}. The broker checks the settings of the group, because only the broker knows its own
@@ -164,6 +167,7 @@ function ruleOf(setting: GroupSetting): OptionRule {
     case 'filters':
     case 'retry':
     case 'topic':
+    case 'owner':
       return unchecked
   }
 }
@@ -191,6 +195,7 @@ function settingsOf(filters: readonly string[], options: SettingOptions): GroupS
   return mapGroupSettings(({ kind }, name) => {
     if (name === 'filters') return filters.length === 0 ? null : filters
     if (name === 'priorities') return options.priorities == null ? null : prioritiesOf(filters, options.priorities)
+    if (name === 'owner') return undefined
     const value = options[name]
     if (value != null && kind === 'retry') validateRetry(value as RetryDelays)
     if (value != null && kind === 'topic') validateTopicName(value as string)

@@ -218,7 +218,7 @@ export class Group {
   /**
    * Lists the messages that consumers are working on, sorted by offset.
    *
-   * @throws GomqError NO_SUCH_GROUP   there is no group with this name
+   * @throws GomqError NO_SUCH_GROUP   there is no group with this name that your user may see
    * @throws GomqError NOT_AUTHORIZED  your user may not subscribe to the topics of the group
    */
   async inWork(options: GroupListOptions = {}): Promise<MessageInWork[]> {
@@ -244,7 +244,7 @@ export class Group {
    * Resolves with the number of affected messages when the broker has stored the change.
    *
    * @param offsets  from {@link waiting}
-   * @throws GomqError NO_SUCH_GROUP   there is no group with this name
+   * @throws GomqError NO_SUCH_GROUP   there is no group with this name that your user may see
    * @throws GomqError NOT_AUTHORIZED  your user may not administer the topics of the group
    */
   retry(offsets: number | readonly number[]): Promise<number> {

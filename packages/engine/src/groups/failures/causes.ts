@@ -16,6 +16,7 @@ export const CAUSES = {
   notSettled: 'its lease ended before the consumer settled or extended it',
   expired: 'its time to live ended before the next attempt',
   notReadable: 'the group has other topics now, and its consumers may not read this one',
+  denied: 'it is the dead letter of a message that is denied to the consumer',
   forgotten: 'the broker restarted before the cause was kept',
 } as const
 

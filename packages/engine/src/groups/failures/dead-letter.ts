@@ -3,12 +3,17 @@ import {
   appendTimeMsOf,
   BatchBuilder,
   baseOffsetOf,
+  Compression,
   type Crc32,
+  compressionOf,
   decodeUtf8,
   type Headers,
+  isHole,
   RECORD_HEADERS_MAX,
+  topicOf,
 } from '@gomq/protocol'
-import { isOfQueue, NO_PRODUCER } from '@gomq/protocol/internal'
+import { isOfQueue, NO_PRODUCER, REFUSED_TOPIC } from '@gomq/protocol/internal'
+import { publisherNumberOf } from '../../state/producers/publisher-names.js'
 import { storedRecord } from '../../stored-record.js'
 import type { Cause } from './causes.js'
 
@@ -37,7 +42,10 @@ export const DEAD_LETTER_HEADERS = {
   stack: 'dead-stack',
 } as const
 
-const LETTER_HEADERS: ReadonlySet<string> = new Set(Object.values(DEAD_LETTER_HEADERS))
+/** Only in the letter of a message that is a dead letter itself: the topic of the first message. */
+const FIRST_TOPIC_HEADER = 'dead-first-topic'
+
+const LETTER_HEADERS: ReadonlySet<string> = new Set([...Object.values(DEAD_LETTER_HEADERS), FIRST_TOPIC_HEADER])
 
 /**
  * Makes dead letters for `messages`, in the same order. A letter has the value, key and headers of its message, and
@@ -88,7 +96,30 @@ export function authorOf(message: DeadMessage): string | undefined {
   return group instanceof Uint8Array ? decodeUtf8(group) : group
 }
 
+/**
+ * Whether a batch may hold dead letters, by its header and topic alone. The broker does not compress them, and only
+ * those of refused MQTT messages name a publisher.
+ */
+export function mayBeLetters(batch: Uint8Array): boolean {
+  return (
+    compressionOf(batch) === Compression.NONE && (publisherNumberOf(batch) === 0 || topicOf(batch) === REFUSED_TOPIC)
+  )
+}
+
+/**
+ * The topics in which the value of a dead letter was before, the first one first. Empty for any other record.
+ * @param batch  one for which {@link mayBeLetters} is true
+ */
+export function originsOf(batch: Uint8Array, index: number): string[] {
+  const headers = isHole(batch, index) ? null : storedRecord(batch, index).headers
+  return [headers?.[FIRST_TOPIC_HEADER], headers?.[DEAD_LETTER_HEADERS.topic]].flatMap((topic) =>
+    // An MQTT client delays a message with a topic such as `$delayed/60/orders`.
+    typeof topic === 'string' ? topic.replace(/^\$delayed\/[^/]*\//, '') : [],
+  )
+}
+
 function originOf(group: string, { batch, topic, index, attempts, cause }: DeadMessage): Headers {
+  const [firstTopic] = mayBeLetters(batch) ? originsOf(batch, index) : []
   return {
     [DEAD_LETTER_HEADERS.group]: group,
     [DEAD_LETTER_HEADERS.cause]: cause,
@@ -96,6 +127,7 @@ function originOf(group: string, { batch, topic, index, attempts, cause }: DeadM
     [DEAD_LETTER_HEADERS.topic]: topic,
     [DEAD_LETTER_HEADERS.offset]: String(baseOffsetOf(batch) + index),
     [DEAD_LETTER_HEADERS.time]: new Date(appendTimeMsOf(batch)).toISOString(),
+    ...(firstTopic !== undefined && { [FIRST_TOPIC_HEADER]: firstTopic }),
   }
 }
 

@@ -16,7 +16,7 @@ import {
   validateGroupName,
 } from '@gomq/protocol'
 import { isOfQueue } from '@gomq/protocol/internal'
-import { checkReadsGroup } from '../../access/group-access.js'
+import { checkKeepsSettings, checkWorksIn } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
 import { clientNameOf } from '../../client-name.js'
 import type { Connection } from '../../connection.js'
@@ -86,14 +86,23 @@ export class Joining {
     return () => answerErrors(this.#context, connection.id, packet.requestId, join)
   }
 
+  /** Like {@link #later}, for a JOIN that has made or changed its group. */
+  #afterChange(connection: Connection, packet: SessionJoinPacket, progress: JoinProgress): () => void {
+    return () => {
+      this.#context.tellEnded(connection, packet)
+      this.#later(connection, packet, progress)()
+    }
+  }
+
   #create(connection: Connection, packet: SessionJoinPacket, nowMs: number, progress: JoinProgress): void {
     const { group: name, requestId, isSubscriber } = packet
     const { delivery, needFeatureLevel } = this.#context
     // A queue has no jobs before it exists.
     const from = isOfQueue(name) ? ({ kind: 'offset', offset: delivery.highWatermark } as const) : packet.from
     const { records } = this.#consumerGroups
-    const settings = completeGroupSettings(name, packet.settings)
+    const settings = completeGroupSettings(name, { ...packet.settings, owner: null })
     this.#checkRights(connection, settings, deadLetterTopicOf(name))
+    checkWorksIn(new Principal(this.#context.authorizer, connection.identity), { name, settings })
     if (from.kind === 'time') {
       this.#consumerGroups.findOffset(from.timeMs, (result) =>
         answerErrors(this.#context, connection.id, requestId, () => {
@@ -119,7 +128,7 @@ export class Joining {
       this.#madeFromEarliest.set(connection, (this.#madeFromEarliest.get(connection) ?? new Set<string>()).add(name))
     const made = { settings, isPaused: false }
     const history = historyOf(undefined, made, { by: clientNameOf(connection), atMs: nowMs }, progress.passedOver)
-    const join = this.#later(connection, packet, progress)
+    const join = this.#afterChange(connection, packet, progress)
     records.change(name, newGroupRecords(name, { ...made, history }, position), nowMs, join)
   }
 
@@ -127,7 +136,7 @@ export class Joining {
     const { group: name, subscriptionId, requestId } = packet
     const { settings } = group
     // Checked first, because later errors name the topics of the group.
-    checkReadsGroup(new Principal(this.#context.authorizer, connection.identity), group)
+    checkWorksIn(new Principal(this.#context.authorizer, connection.identity), group)
     if (packet.isSubscriber) checkAgreement(name, settings, packet.settings)
     else if (!progress.isAdopted && this.#adopt(connection, packet, group, nowMs)) return
     const work = this.#consumerGroups.workOf(name) ?? this.#consumerGroups.begin(group, nowMs)
@@ -183,13 +192,14 @@ export class Joining {
     const history = historyOf(group, { settings: wanted, isPaused }, { by: clientNameOf(connection), atMs: nowMs })
     if (history === undefined) return false
     this.#checkRights(connection, wanted, settings.deadLetterTopic)
+    checkKeepsSettings(new Principal(this.#context.authorizer, connection.identity), group, wanted)
     // Members of an earlier leader may return and still need these topics.
     const losesTopics = packet.claims == null && settings.filters.some((filter) => !wanted.filters.includes(filter))
     const again = this.#later(connection, packet, {})
     if (losesTopics && (work ?? this.#consumerGroups.begin(group, nowMs)).waitsForReturn(nowMs, again)) return true
     const isFirstStart = packet.from.kind === 'earliest' && this.#madeFromEarliest.get(connection)?.has(name)
     const how = { isOperator: false, newFrom: isFirstStart ? this.#context.delivery.logStartOffset : undefined }
-    const join = this.#later(connection, packet, { isAdopted: true, topicsBefore: topicsOf(group) })
+    const join = this.#afterChange(connection, packet, { isAdopted: true, topicsBefore: topicsOf(group) })
     records.changeSettings(name, { settings: wanted, isPaused, history }, how, nowMs, join)
     return true
   }
@@ -203,7 +213,9 @@ export class Joining {
     // Workers over HTTP cannot name topics, so they take all, also between their requests. And while a broker that
     // knows no floors may take the lead, a topic that is dropped might not continue where it was.
     const keepsAll = work?.hasTakers(delivery.nowMs) || level < TOPIC_FLOORS_LEVEL
-    return joinedSettings(group.name, group, said, keepsAll ? [{ filters: undefined }] : [...(work?.members ?? [])])
+    const others = keepsAll ? [{ filters: undefined }] : [...(work?.members ?? [])]
+    // Only an operator sets the owner.
+    return joinedSettings(group.name, group, { ...said, owner: null }, others)
   }
 
   /**

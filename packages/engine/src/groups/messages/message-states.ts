@@ -9,6 +9,7 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import { isOfQueue, type JobTraits, jobTraitsOf } from '@gomq/protocol/internal'
+import type { HiddenRecords } from '../../access/letter-access.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import type { EngineContext } from '../../engine-context.js'
 import { countOf, offsetsOf, pairsOf } from '../../flat-ranges.js'
@@ -393,21 +394,22 @@ export class MessageStates {
   /**
    * Ready -> in work, or parked. Removes the first messages from `source`, to hand them to a member: at least one, and
    * no more than fit into these limits.
+   * @param hidden  the records that the member must not get. The group gives them up, so they can be redriven
    * @returns the messages that the member gets, as half-open ranges of record positions in the batch of the first slice
    */
-  take(source: Source, messagesMax: number, bytesMax: number): number[] {
+  take(source: Source, messagesMax: number, bytesMax: number, hidden?: HiddenRecords): number[] {
     const slice = source.slices[0]!
     if (source instanceof TenantTurn) {
-      const admit = (index: number) => this.#admit(slice, [index, index + 1], source.isNew).length > 0
+      const admit = (index: number) => this.#admit(slice, [index, index + 1], source.isNew, hidden).length > 0
       return this.ready.tenantQueues!.take(source, messagesMax, bytesMax, admit)
     }
     const taken = slice.take(messagesMax, bytesMax)
     source.handleTaken(countOf(taken))
-    return this.#admit(slice, taken, source instanceof PriorityLevel)
+    return this.#admit(slice, taken, source instanceof PriorityLevel, hidden)
   }
 
   /** @returns those of the record positions that can go to a member now */
-  #admit({ batch, topic }: TopicBatch, given: number[], isNew: boolean): number[] {
+  #admit({ batch, topic }: TopicBatch, given: number[], isNew: boolean, hidden?: HiddenRecords): number[] {
     const base = baseOffsetOf(batch)
     const ranges = isNew && this.#hasCancelled(batch) ? this.#withoutAdopted(base, given) : given
     const backlogs = isNew ? this.#keys?.backlogs : undefined
@@ -419,8 +421,18 @@ export class MessageStates {
     }
     const free = this.revoked.withhold(base, taken)
     const left = this.#hasCancelled(batch) ? this.#finishCancelled(base, free) : free
-    const inOrder = this.#keys?.order.admit(batch, left) ?? left
+    const admitted = this.#keys?.order.admit(batch, left) ?? left
+    const inOrder = hidden === undefined ? admitted : this.#giveUpHidden(base, admitted, hidden)
     return this.#hasJobsThatMayWait(batch) ? this.#admitJobs(base, inOrder) : inOrder
+  }
+
+  /** @returns the other record positions */
+  #giveUpHidden(base: number, positions: readonly number[], isHidden: HiddenRecords): number[] {
+    const left = new OffsetRanges()
+    for (const position of offsetsOf(positions))
+      if (isHidden(position)) this.#giveUp(base + position, { cause: CAUSES.denied })
+      else left.add(position, position + 1)
+    return left.toArray()
   }
 
   /** After a seek back the group comes to the messages that it has {@link adopt adopted}. Their members end them. */

@@ -12,7 +12,7 @@ import type { Reply } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { LogReads } from '../../log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
-import { historyOf } from '../../state/groups/group-history.js'
+import { historyOf, withTeamSettings } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
@@ -27,6 +27,8 @@ export interface GroupChange extends GroupSettingsPart {
   readonly isPaused?: boolean | undefined
   /** The author of the change, as text for people. */
   readonly by?: string | undefined
+  /** Whether the author is a team, see `isTeamOf`. */
+  readonly isByTeam?: boolean | undefined
   /** Offset of a stored message that a new group will not get, because the group starts later; null: there is none. */
   readonly passedOver?: number | null
 }
@@ -79,7 +81,8 @@ export class GroupCommands {
     const settings = completeGroupSettings(name, change, known?.settings)
     const isPaused = change.isPaused ?? known?.isPaused ?? false
     const { by = 'an operator' } = change
-    const history = historyOf(known, { settings, isPaused }, { by, atMs: nowMs, isOperator: true }, change.passedOver)
+    const changed = historyOf(known, { settings, isPaused }, { by, atMs: nowMs, isOperator: true }, change.passedOver)
+    const history = (change.isByTeam && withTeamSettings(changed ?? known?.history, change)) || changed
     const group = { settings, isPaused, history }
     needFeatureLevel(GROUPS_LEVEL, 'a consumer group', nowMs)
     const more = change.isPaused === false ? records.endOfPause(name, null, nowMs) : []
@@ -117,7 +120,7 @@ export class GroupCommands {
     if ((records.changing.has(name) ? records.coming(name) : this.#context.state.groups.get(name)) !== undefined) return
     const { deadLetterTopic } = completeGroupSettings(name, settings)
     if (deadLetterTopic !== deadLetterTopicOf(name)) principal?.publishes(deadLetterTopic)
-    this.put(name, { ...settings, by }, undefined, nowMs)
+    this.put(name, { ...settings, owner: null, by }, undefined, nowMs)
   }
 
   /** Pauses or resumes a group. Its consumers stay members. @throws GomqError NO_SUCH_GROUP */

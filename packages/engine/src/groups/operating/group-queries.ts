@@ -1,12 +1,13 @@
 import {
+  baseOffsetOf,
   GomqError,
   type ListedMessage,
   type ListreqPacket,
+  nextOffsetOf,
   type Offset,
   PacketType,
   type RetryreqPacket,
   type TenantInfo,
-  topicOf,
 } from '@gomq/protocol'
 import type { TenantreqPacket } from '@gomq/protocol/internal'
 import {
@@ -14,7 +15,8 @@ import {
   checkReadsGroup,
   maySeeConsumers,
   maySeeMessage,
-  noSuchGroup,
+  maySeeStored,
+  visibleGroup,
 } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
@@ -46,7 +48,7 @@ export class GroupQueries {
   /** Handles LISTREQ. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
   list(connection: Connection, { requestId, group: name, state, from, countMax }: ListreqPacket): void {
     const principal = new Principal(this.#context.authorizer, connection.identity)
-    const group = this.#groupOf(name)
+    const group = this.#groupOf(principal, name)
     checkReadsGroup(principal, group)
     const answer = (messages: ListedMessage[]) =>
       this.#context.send(connection.id, { type: PacketType.LISTRESP, requestId, messages })
@@ -72,14 +74,20 @@ export class GroupQueries {
   ): void {
     const waiting = this.#listing.waitingOf(name, from, countMax)
     // Only the log knows the topic of a message. It is not needed for a client that may see all topics.
-    const unsure = maySeeMessage(principal, undefined) ? [] : waiting.filter(({ error }) => error !== null)
+    const seesAll = maySeeMessage(principal, undefined)
+    const unsure = seesAll ? [] : waiting.filter(({ error }) => error !== null)
     const offsets = unsure.map(({ offset }) => offset)
     this.#reads.readEach(
       offsets,
       () => true,
       Number.POSITIVE_INFINITY,
-      topicOf,
-      ({ kept: topics }) =>
+      (batch) => {
+        const [from, to] = [baseOffsetOf(batch), nextOffsetOf(batch)]
+        return new Set(
+          offsets.filter((offset) => offset >= from && offset < to && maySeeStored(principal, batch, offset)),
+        )
+      },
+      ({ kept }) =>
         answer(
           waiting.map(({ offset, attempts, dueMs, error }) => ({
             offset,
@@ -87,7 +95,7 @@ export class GroupQueries {
             atMs: dueMs,
             clientId: null,
             remote: null,
-            error: maySeeMessage(principal, topics.get(offset)) ? error : null,
+            error: seesAll || kept.get(offset)?.has(offset) ? error : null,
           })),
         ),
     )
@@ -109,7 +117,8 @@ export class GroupQueries {
     nowMs: number,
     reply: Reply<number | GomqError>,
   ): void {
-    checkManagesGroup(new Principal(this.#context.authorizer, connection.identity), this.#groupOf(name))
+    const principal = new Principal(this.#context.authorizer, connection.identity)
+    checkManagesGroup(principal, this.#groupOf(principal, name))
     if (isCancelled && (connection.knowsLevel4 || this.#context.queue.featureLevel >= JOBS_LEVEL)) {
       const handleUnsupported = (error: GomqError) => {
         reply(error)
@@ -128,7 +137,7 @@ export class GroupQueries {
     const principal = new Principal(authorizer, connection.identity)
     const type = PacketType.TENANTRESP
     if (change === null) {
-      checkReadsGroup(principal, this.#groupOf(name))
+      checkReadsGroup(principal, this.#groupOf(principal, name))
       return this.#commands.tenants.list(name, tenant ?? undefined, countMax, (tenants) =>
         send(connection.id, { type, requestId, tenants: connection.knowsLevel5 ? tenants : tenants.map(withoutBurst) }),
       )
@@ -138,17 +147,15 @@ export class GroupQueries {
       packet,
       () => ({ type, requestId, tenants: [] }),
       (reply: Reply<number>) => {
-        checkManagesGroup(principal, this.#groupOf(name))
+        checkManagesGroup(principal, this.#groupOf(principal, name))
         if (tenant === null) throw new GomqError('INVALID_ARGUMENT', 'a change of limits needs the name of a tenant')
         this.#commands.tenants.set(name, tenant, change, nowMs, reply)
       },
     )
   }
 
-  #groupOf(name: string): Group {
-    const group = this.#context.state.groups.get(name)
-    if (group === undefined) throw noSuchGroup(name)
-    return group
+  #groupOf(principal: Principal, name: string): Group {
+    return visibleGroup(principal, name, this.#context.state.groups.get(name))
   }
 }
 

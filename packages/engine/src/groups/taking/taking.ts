@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import { TAKES_WAITING_MAX } from '@gomq/protocol/internal'
-import { checkReadsGroup, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
+import { checkWorksIn, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import { bytesOfResult } from '../../job-changes.js'
@@ -66,7 +66,7 @@ export class Taking {
     const { principal } = request
     const group = state.groups.get(name)
     if (group === undefined || !maySeeGroup(principal, group.settings.filters)) throw missingGroup(name)
-    checkReadsGroup(principal, group)
+    checkWorksIn(principal, group)
     if (this.#waitingCount >= TAKES_WAITING_MAX)
       throw new GomqError(
         'LIMIT_EXCEEDED',
@@ -222,7 +222,7 @@ function holderOf({ principal: { user = '', identity }, remote }: Worker): Holde
 
 function refusalOf(principal: Principal, work: GroupWork): GomqError | undefined {
   try {
-    checkReadsGroup(principal, work)
+    checkWorksIn(principal, work)
     return undefined
   } catch (error) {
     if (error instanceof GomqError) return error

@@ -1,5 +1,5 @@
 import { GomqError, type TenantSettings } from '@gomq/protocol'
-import { checkReadsGroup } from '../../access/group-access.js'
+import { checkWorksIn } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import { Deadlines } from '../../deadlines.js'
 import { TAKE_BUFFER_KEPT_MS, TAKE_GATHER_MS, TAKE_POLL_MS, TAKE_SEARCH_MS } from '../../limits.js'
@@ -118,7 +118,7 @@ export class WaitingTakes {
     }
   }
 
-  /** Ends the requests whose users may not read the topics that the group has now. */
+  /** Ends the requests whose users may no longer work in the group. */
   dismiss(nowMs: number): void {
     for (const waiting of this.#waiting) this.#isRefused(waiting, nowMs)
   }
@@ -146,7 +146,7 @@ export class WaitingTakes {
   /** Ends the request if its user has lost the right to the group while it waited. */
   #isRefused(waiting: Waiting, nowMs: number): boolean {
     try {
-      checkReadsGroup(waiting.request.principal, { name: this.#port.name, settings: this.#port.settings() })
+      checkWorksIn(waiting.request.principal, { name: this.#port.name, settings: this.#port.settings() })
       return false
     } catch (error) {
       if (!(error instanceof GomqError)) throw error

@@ -1,5 +1,5 @@
 import { differingSetting, type GroupSettings, type GroupSettingsPart, toGroupFields } from '@gomq/protocol'
-import { mapGroupSettings, GROUP_STATE_SLOTS as SLOTS } from '@gomq/protocol/internal'
+import { GROUP_SETTING_NAMES, mapGroupSettings, GROUP_STATE_SLOTS as SLOTS } from '@gomq/protocol/internal'
 import type { FormerTopics } from './former-topics.js'
 import { fromStoredPeriods, storedPeriods, type TopicPeriod } from './topic-periods.js'
 
@@ -17,6 +17,8 @@ export interface GroupHistory {
   readonly passedOver: number | null
   /** Topic filters that an operator has added. All members get them, whatever filters their programs set. */
   readonly addedFilters: readonly string[]
+  /** The settings that a team has given, which a consumer that may only read does not change. Missing: none. */
+  readonly teamSettings?: readonly (keyof GroupSettings)[]
 }
 
 /**
@@ -44,6 +46,7 @@ export function storedGroupFields(
     history.change,
     history.passedOver,
     history.addedFilters,
+    ...(history.teamSettings === undefined ? [] : [history.teamSettings]),
   ]
   fields[SLOTS.history] = stored ?? null
   if (hasPlaces) {
@@ -74,11 +77,12 @@ export function storedPeriodsOf(fields: readonly unknown[]): readonly TopicPerio
 export function storedHistoryOf(fields: readonly unknown[]): GroupHistory | undefined {
   const history = fields[SLOTS.history]
   if (!Array.isArray(history)) return undefined
-  const [changedAtMs, changedBy, change, passedOver, addedFilters = []] = history as [
+  const [changedAtMs, changedBy, change, passedOver, addedFilters = [], teamSettings] = history as [
     ...[number, string, string, number | null],
     string[]?,
+    (keyof GroupSettings)[]?,
   ]
-  return { changedAtMs, changedBy, change, passedOver, addedFilters }
+  return { changedAtMs, changedBy, change, passedOver, addedFilters, ...(teamSettings && { teamSettings }) }
 }
 
 /** The parts of a group whose changes are in its history. */
@@ -101,11 +105,28 @@ export function historyOf(
 ): GroupHistory | undefined {
   const change = before === undefined ? 'made' : changeText(before, after)
   if (change === '') return undefined
-  const { passedOver: known = passedOver, addedFilters: added = [] } = before?.history ?? {}
+  const { passedOver: known = passedOver, addedFilters: added = [], teamSettings } = before?.history ?? {}
   const isAdded = (filter: string) =>
     added.includes(filter) || (isOperator && before !== undefined && !before.settings.filters.includes(filter))
   const addedFilters = after.settings.filters.filter(isAdded)
-  return { changedAtMs: atMs, changedBy: by, change, passedOver: known, addedFilters }
+  return {
+    changedAtMs: atMs,
+    changedBy: by,
+    change,
+    passedOver: known,
+    addedFilters,
+    ...(teamSettings && { teamSettings }),
+  }
+}
+
+/** The history after a team has given these settings; undefined if they all were the team's before. */
+export function withTeamSettings(
+  history: GroupHistory | undefined,
+  given: GroupSettingsPart,
+): GroupHistory | undefined {
+  const known = history?.teamSettings ?? []
+  const added = GROUP_SETTING_NAMES.filter((name) => given[name] != null && !known.includes(name))
+  return history === undefined || added.length === 0 ? undefined : { ...history, teamSettings: [...known, ...added] }
 }
 
 /** Largest number of characters of a setting in the text of a change. */

@@ -28,8 +28,10 @@ export interface GroupJobs {
   readonly open: OffsetNumbers
   /** The key of the open job with each name, or else of the newest. */
   readonly byName: Map<string, number>
-  /** All open jobs of each name that has several. Only a redrive leads to that. */
+  /** All open jobs of each name that has several. A redrive leads to that, or a job that holds no name. */
   readonly namesakes: Map<string, Set<number>>
+  /** The newest ended job of each name for which {@link byName} has another, perhaps that of another team. */
+  readonly outlasted: Map<string, number>
   /** A seek has dropped the unfinished messages below this offset. */
   skippedBefore: number
   /** A purge has dropped the delayed and blocked jobs with a lower key. */
@@ -198,7 +200,7 @@ export class Jobs implements Feature {
     this.#forget(key)
     let group = this.#groups.get(kind.group)
     if (group === undefined) {
-      const names = { byName: new Map(), namesakes: new Map() }
+      const names = { byName: new Map(), namesakes: new Map(), outlasted: new Map() }
       const dropped = { skippedBefore: 0, purgedBefore: 0, deletedBefore: 0 }
       const queuedCounts = isOfQueue(kind.group) ? [] : undefined
       group = { count: 0, unpublishedCount: 0, queuedCounts, open: new OffsetNumbers(), ...names, ...dropped }
@@ -225,6 +227,7 @@ export class Jobs implements Feature {
     const group = this.#groups.get(groupName)!
     const name = this.#names.get(key)
     if (name !== undefined && group.byName.get(name) === key) group.byName.delete(name)
+    if (name !== undefined && group.outlasted.get(name) === key) group.outlasted.delete(name)
     this.#leave(row, key)
     this.kept.change(this.rows.kindAt(row), this.#extraBytesOf(key), -1)
     this.#names.delete(key)
@@ -253,7 +256,7 @@ export class Jobs implements Feature {
     if (name !== undefined) this.#enterName(group, name, key, isJobEnd(stage))
   }
 
-  #enterName({ byName, namesakes }: GroupJobs, name: string, key: number, hasEnded: boolean): void {
+  #enterName({ byName, namesakes, outlasted }: GroupJobs, name: string, key: number, hasEnded: boolean): void {
     const other = this.get(byName.get(name) ?? -1)
     if (other === undefined || (hasEnded === isJobEnd(other.stage) ? key > other.key : !hasEnded)) byName.set(name, key)
     const open = namesakes.get(name)
@@ -262,6 +265,7 @@ export class Jobs implements Feature {
       if (open.size === 1) namesakes.delete(name)
     } else if (!hasEnded && other !== undefined && other.key !== key && !isJobEnd(other.stage))
       namesakes.set(name, (open ?? new Set([other.key])).add(key))
+    if (hasEnded && byName.get(name) !== key && key > (outlasted.get(name) ?? -1)) outlasted.set(name, key)
   }
 
   /** The reverse of {@link #enter}, except for the name. */

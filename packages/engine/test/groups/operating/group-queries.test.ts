@@ -61,7 +61,7 @@ test('listing needs the right to subscribe to the topics of the group, and a cha
     })
   })
   expect(refusals).toEqual([
-    ['NOT_AUTHORIZED', 'NOT_AUTHORIZED'],
+    ['NO_SUCH_GROUP', 'NO_SUCH_GROUP'],
     [undefined, 'NOT_AUTHORIZED'],
     [undefined, undefined],
   ])

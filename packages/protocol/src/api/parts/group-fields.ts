@@ -19,7 +19,7 @@ import type { Shapes } from '../shape.js'
 import { parseDuration } from '../units.js'
 import { DURATION_PATTERN } from './amount.js'
 
-/** Some settings of a group. `false` removes `rate`, `tenants` or `keep`. */
+/** Some settings of a group. `false` removes `rate`, `tenants`, `keep` or `owner`. */
 export type SomeGroupSettings = { readonly [K in keyof GroupSettings]?: Exclude<GroupSettingsPart[K], null> }
 
 /** Shapes of the settings of a group. */
@@ -48,7 +48,7 @@ export const GROUP_SETTINGS_FIELDS: Fields<SomeGroupSettings> = mapGroupSettings
 export const RATE_FIELD: Field<Rate | false> = GROUP_SETTINGS_FIELDS.rate as Field<Rate | false>
 
 function isRemovable({ kind }: GroupSetting): boolean {
-  return kind === 'rate' || kind === 'tenants' || kind === 'keep'
+  return kind === 'rate' || kind === 'tenants' || kind === 'keep' || kind === 'owner'
 }
 
 function orFalse({ description, ...schema }: JsonSchema): JsonSchema {
@@ -115,6 +115,7 @@ function schemaOf(setting: GroupSetting, time: JsonSchema = { type: 'integer' })
       }
     }
     case 'topic':
+    case 'owner':
       return { type: 'string', minLength: 1, description }
     case 'rate':
       return { ...rateSchema(time), description }

@@ -33,7 +33,12 @@ export class DeadLetters {
     const own = letter.topic === null ? await this.#batches.at(offset) : undefined
     if (own !== undefined && !this.#broker.listing.isDeleted(topicOf(own), own))
       letter = this.#letterOf(offset, offset, own)
-    const isShown = letter.topic !== null && maySeeMessage(this.#requester, letter.topic)
+    // The message may be the dead letter of a denied one.
+    const [stored, at] = own === undefined ? [batch, letterOffset] : [own, offset]
+    const isShown =
+      letter.topic !== null &&
+      maySeeMessage(this.#requester, letter.topic) &&
+      (this.#requester.mayManage([letter.topic]) || !this.#requester.isDeniedLetter(stored!, at))
     return {
       offset,
       letterOffset,

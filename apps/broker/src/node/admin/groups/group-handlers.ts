@@ -1,4 +1,4 @@
-import { checkManagesGroup, maySeeGroup } from '@gomq/engine/internal'
+import { checkManagesGroup, isTeamOf, maySeeGroup } from '@gomq/engine/internal'
 import { deadLetterTopicOf, type Offset } from '@gomq/protocol'
 import { type GroupInfo, type MissingGroup, refuse } from '@gomq/protocol/api/internal'
 import { isOfQueue, queueTopics } from '@gomq/protocol/internal'
@@ -77,7 +77,8 @@ export function groupHandlers(
       await changeOnce<void>(broker, memory, ({ groups }, nowMs, reply) => {
         // The group and the rights may have changed while the position was searched for.
         checkRights()
-        groups.put(name, { ...change, by, passedOver }, position, nowMs, reply)
+        const isByTeam = isTeamOf(requester, broker.listing.group(name)?.settings.filters ?? filters)
+        groups.put(name, { ...change, by, passedOver, isByTeam }, position, nowMs, reply)
       })
       return groupJson(groupOf(broker, name), new LagCounter(broker), requester)
     },

@@ -1,5 +1,5 @@
 import type { GroupView } from '@gomq/engine'
-import { checkManagesGroup, maySeeGroup, noSuchGroup } from '@gomq/engine/internal'
+import { checkManagesGroup, maySeeGroup, noSuchGroup, visibleGroup } from '@gomq/engine/internal'
 import type { Broker } from '../../../broker.js'
 import type { Requester } from '../requester.js'
 
@@ -10,7 +10,8 @@ import type { Requester } from '../requester.js'
  */
 export function groupOf(broker: Broker, name: string, requester?: Requester): GroupView {
   const view = broker.listing.group(name)
-  if (view !== undefined && (requester === undefined || maySeeGroup(requester, view.settings.filters))) return view
+  if (requester !== undefined) return visibleGroup(requester, name, view)
+  if (view !== undefined) return view
   throw noSuchGroup(name)
 }
 

@@ -1,4 +1,4 @@
-import { checkReadsGroup, maySeeConsumers, maySeeMessage } from '@gomq/engine/internal'
+import { checkReadsGroup, maySeeConsumers, maySeeMessage, maySeeStored } from '@gomq/engine/internal'
 import type { Offset } from '@gomq/protocol'
 import type { CheckedPage, MessagePlace } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
@@ -80,7 +80,7 @@ async function eachOf<Found, Entry>(
 async function placeOf(offset: Offset, stored: StoredBatches, requester: Requester) {
   const batch = await stored.at(offset)
   const records = batch && storedRecords(batch)
-  if (records === undefined || !maySeeMessage(requester, records.topic)) return { offset, topic: null, key: null }
+  if (records === undefined || !maySeeStored(requester, batch!, offset)) return { offset, topic: null, key: null }
   // The record exists: `at` returns no batch for a removed message.
   const { key } = recordAt(batch!, records, offset)!
   return { offset, topic: records.topic, key: key === null ? null : textOrBase64(key) }

@@ -1,5 +1,5 @@
 import type { Commands } from '@gomq/engine'
-import type { ReceiptErrors, Settlement, Taken } from '@gomq/engine/internal'
+import { checkWorksIn, type ReceiptErrors, type Settlement, type Taken } from '@gomq/engine/internal'
 import { DeliveredRecords, GomqError, packValue } from '@gomq/protocol'
 import type { InvalidItem, ReceiptAnswers, SettleItem, TakenItem } from '@gomq/protocol/api/internal'
 import {
@@ -7,6 +7,7 @@ import {
   JOB_HEADER,
   JOB_PROGRESS_BYTES_MAX,
   jobTraitsOf,
+  queueTopics,
   TAKE_BYTES_MAX,
   tenantOf,
 } from '@gomq/protocol/internal'
@@ -29,6 +30,7 @@ export function workerHandlers(
       const name = groupNamedBy({ queue, group }, 'name')
       if (isOfQueue(name) && broker.listing.group(name) === undefined) {
         caller.requester.reads(name)
+        checkWorksIn(caller.requester, { name, settings: queueTopics(name) })
         await broker.command(({ groups }, nowMs) =>
           groups.makeQueue(name, {}, caller.requester, nowMs, 'its first worker'),
         )

@@ -28,7 +28,8 @@ export async function parseCopy(given: unknown, broker: Broker, requester: Reque
   const offset = fromOffset as Offset
   const batch = await new StoredBatches(broker).at(offset)
   const isVisible = batch !== undefined && topicOf(batch) === fromTopic && !broker.listing.isDead(fromTopic, batch)
-  const record = isVisible ? recordAt(batch, storedRecords(batch), offset) : undefined
+  const record =
+    isVisible && !requester.isDeniedLetter(batch, offset) ? recordAt(batch, storedRecords(batch), offset) : undefined
   if (record === undefined)
     throw new GomqError(
       'OFFSET_OUT_OF_RANGE',

@@ -76,9 +76,13 @@ export function jobHandlers(
     },
     getJob: async ({ waitMs = 0, valueLength, ...choice }, { requester, hold, whenGone }) => {
       const asking = ask(broker, requester, choice, { action: 'result', waitMs })
-      const [job] = await (whenGone === undefined ? asking : Promise.race([asking, whenGone()]))
-      // The user may have been removed during the wait.
-      requester.askAgain()
+      let stopChecks = () => {}
+      const revoked = new Promise<never>((_, reject) => (stopChecks = requester.whileKnown(reject)))
+      const [job] = await Promise.race([asking, revoked, ...(whenGone ? [whenGone()] : [])]).finally(() => {
+        stopChecks()
+        // The user may have been removed during the wait.
+        requester.askAgain()
+      })
       const described = await describeJob(broker, requester, job!.id)
       hold((job!.result?.byteLength ?? 0) + (described?.message?.byteLength ?? 0))
       const whole = described && {

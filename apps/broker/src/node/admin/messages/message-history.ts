@@ -80,6 +80,8 @@ async function storedPart(broker: Broker, requester: Requester, topic: string, o
     const hint = requester.maySee(found) ? `, but one of ${JSON.stringify(found)}` : ''
     throw new GomqError('INVALID_ARGUMENT', `no message of ${JSON.stringify(topic)} has offset ${offset}${hint}`)
   }
+  if (requester.isDeniedLetter(batch, offset))
+    throw new GomqError('NOT_AUTHORIZED', `offset ${offset} is the dead letter of a message that is denied to you`)
   const records = storedRecords(batch)
   // The record exists: `storedAt` returns no batch for a removed message.
   const { key, timestampDeltaMs, headers } = recordAt(batch, records, offset)!

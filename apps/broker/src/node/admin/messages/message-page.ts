@@ -2,6 +2,7 @@ import { GomqError, inflatedBatchBytesOf, isExpired, nextOffsetOf, type Offset }
 import type { MessageJson, MessagePage } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
+import type { Requester } from '../requester.js'
 import { messageJson, withShortValue } from './message-json.js'
 import { storedRecords } from './stored-records.js'
 
@@ -17,12 +18,13 @@ const READ_BYTES = 1024 * 1024
 export function messagePage(broker: Broker): Handlers['readMessages'] {
   return ({ topic, from, limit, valueLength }, { requester, hold }) => {
     requester.reads(topic)
-    return readPage({ broker, topic, from, limit, valueLength, hold })
+    return readPage({ broker, requester, topic, from, limit, valueLength, hold })
   }
 }
 
 interface PageRequest {
   readonly broker: Broker
+  readonly requester: Requester
   readonly topic: string
   /** Undefined: the start of the log. */
   readonly from: number | undefined
@@ -36,7 +38,15 @@ interface PageRequest {
   hold(bytes: number): void
 }
 
-async function readPage({ broker, topic, from, limit, valueLength, hold }: PageRequest): Promise<MessagePage> {
+async function readPage({
+  broker,
+  requester,
+  topic,
+  from,
+  limit,
+  valueLength,
+  hold,
+}: PageRequest): Promise<MessagePage> {
   const end = broker.highWatermark
   const messages: MessageJson[] = []
   let at: number = from === undefined ? broker.logStartOffset : broker.passSkipped(from)
@@ -63,7 +73,7 @@ async function readPage({ broker, topic, from, limit, valueLength, hold }: PageR
         const records = storedRecords(batch)
         hold(inflatedBatchBytesOf(batch))
         for (let index = 0; index < records.count; index++) {
-          if (records.offsetAt(index) < begin) continue
+          if (records.offsetAt(index) < begin || requester.isDeniedLetter(batch, records.offsetAt(index))) continue
           if (messages.length === limit) return page(records.offsetAt(index))
           const message = messageJson(batch, records, index)
           messages.push(valueLength === undefined ? message : withShortValue(message, valueLength))

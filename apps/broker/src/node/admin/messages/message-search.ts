@@ -56,6 +56,7 @@ interface SearchRequest {
   readonly timeoutMs: number
   /** Whether messages of this topic may be in the answer. */
   mayRead(topic: string): boolean
+  isDeniedLetter(batch: Uint8Array, offset: number): boolean
 }
 
 /** The result of a search. */
@@ -75,12 +76,13 @@ export function messageSearch(broker: Broker): Handlers['searchMessages'] {
   return async ({ topic = '#', delayed = false, ...query }, { requester, hold }) => {
     hold(query.limit * FOUND_BYTES)
     const mayRead = (name: string) => requester.mayRead(name)
+    const isDeniedLetter = (batch: Uint8Array, at: number) => requester.isDeniedLetter(batch, at)
     const { text, match, before, key, header, offset } = query
     // Another condition may be one that the job itself does not meet.
     const isByText = text !== undefined && !delayed && (key ?? header ?? offset) === undefined
     const isByName = isByText && before === undefined && match !== 'part'
     const named = isByName ? await broker.command(({ jobQueries }) => jobQueries!.idsNamed(requester, text)) : []
-    const { items: found, next } = await search.run({ ...query, topic, isDelayed: delayed, mayRead })
+    const { items: found, next } = await search.run({ ...query, topic, isDelayed: delayed, mayRead, isDeniedLetter })
     const items = await withJobs(broker, requester, found, {
       named,
       mayAdd: (name) => isByText && isSearched(topic, name),
@@ -219,6 +221,7 @@ class LogPart {
       const deliverAt = isWaiting ? listing.delayedUntil(offset) : null
       // Skips a delayed message that no longer waits. If it was delivered, the search finds it at its new offset.
       if (deliverAt === undefined || (this.#request.offset ?? offset) !== offset) continue
+      if (this.#request.isDeniedLetter(batch, offset)) continue
       const record = decoded(() => records.record(index))
       const preview = record && this.#previewOf(record)
       if (preview === undefined) continue

@@ -83,7 +83,7 @@ test('only a user with rights to a queue makes it, by a take or by its settings'
   const all = ['#']
   await send('POST', '/v1/users', { name: 'root', password, publish: all, subscribe: all, administer: all })
   const [root, ann] = [basic('root', password), basic('ann', password)]
-  await send('POST', '/v1/users', { name: 'ann', password, subscribe: ['shop/#'] }, root)
+  await send('POST', '/v1/users', { name: 'ann', password, publish: ['shop/b'], subscribe: ['shop/#'] }, root)
   expect(await send('POST', '/v1/groups/take', { queue: 'other' }, ann)).toMatchObject({ code: 'NOT_AUTHORIZED' })
   expect(await send('PUT', '/v1/groups', { name: '$queues/shop/a' }, ann)).toMatchObject({ code: 'NOT_AUTHORIZED' })
   expect(await send('POST', '/v1/groups/take', { queue: 'shop/b' }, ann)).toEqual({ items: [] })

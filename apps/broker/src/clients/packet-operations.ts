@@ -1,0 +1,68 @@
+import { DELAYED_PREFIX, type EngineRequest, PacketType, topicOfDelayed } from '@gomq/protocol'
+import type { OperationName } from '@gomq/protocol/api/internal'
+
+/** An admin operation, with the fields that say what it is about. */
+export type NamedOperation = readonly [name: OperationName, input: object]
+
+const OF_SCHEDULES = {
+  list: 'listSchedules',
+  pause: 'pauseSchedule',
+  resume: 'resumeSchedule',
+  run: 'runSchedule',
+  remove: 'deleteSchedule',
+} as const
+
+const OF_JOBS = { status: 'getJob', result: 'getJob', cancel: 'cancelJob', children: 'getJobChildren' } as const
+
+const OF_QUEUES = {
+  counts: 'countJobs',
+  list: 'listJobs',
+  get: 'getJob',
+  retry: 'retryJob',
+  runNow: 'runJob',
+  remove: 'removeJob',
+} as const
+
+/**
+ * The admin operation that a request of the native protocol stands for. Undefined: it publishes, consumes, or belongs
+ * to the connection. A JOIN stands for the change that it makes to its group.
+ */
+export function operationOf(packet: EngineRequest): NamedOperation | undefined {
+  switch (packet.type) {
+    case PacketType.JOIN:
+      return ['setGroup', { name: packet.group }]
+    case PacketType.LISTREQ: {
+      const { group: name, state } = packet
+      if (name.startsWith(DELAYED_PREFIX)) return ['listDelayed', { topic: topicOfDelayed(name) }]
+      return [state === 'in work' ? 'listInProgress' : 'listWaiting', { name }]
+    }
+    case PacketType.RETRYREQ: {
+      const { group: name, isCancelled, offsets } = packet
+      if (!name.startsWith(DELAYED_PREFIX)) return [isCancelled ? 'cancelRetries' : 'retryNow', { name }]
+      return [isCancelled ? 'cancelDelayed' : 'deliverDelayed', { topic: topicOfDelayed(name), offset: offsets[0] }]
+    }
+    case PacketType.TENANTREQ:
+      return [
+        packet.change === null ? 'listTenants' : 'setTenant',
+        { name: packet.group, tenant: packet.tenant ?? undefined },
+      ]
+    case PacketType.SCHEDULE:
+      return ['setSchedule', { name: packet.name }]
+    case PacketType.SCHEDREQ:
+      return [OF_SCHEDULES[packet.action], packet.action === 'list' ? {} : { name: packet.name }]
+    case PacketType.JOBREQ: {
+      const { action, group, id, name } = packet
+      return [OF_JOBS[action], id === null ? { group, name } : { id }]
+    }
+    case PacketType.QUEUEREQ: {
+      const { action, group, id } = packet
+      // A program that adds jobs makes its queue, as `addJob` does.
+      if (action === 'create') return undefined
+      if (action === 'pause' || action === 'resume') return ['setGroup', { name: group }]
+      if (id === null) return [action === 'remove' ? 'removeJobs' : OF_QUEUES[action], { group }]
+      return [OF_QUEUES[action], { id }]
+    }
+    default:
+      return undefined
+  }
+}
