@@ -75,6 +75,8 @@ export interface BrokerOptions {
   readonly jobsMax?: number | undefined
   /** The most delayed messages that wait; two million by default. */
   readonly delayedMax?: number | undefined
+  /** The most connections of clients; no limit by default. */
+  readonly connectionsMax?: number | undefined
   /** Memory that the process may use; no limit by default. The defaults above are lower if they do not fit. */
   readonly memoryBytes?: number | undefined
   /** For tests: limits that make small groups behave like large ones. */

@@ -33,6 +33,8 @@ export interface EngineOptions {
     readonly dedupeIdsMax?: number | undefined
     /** The most jobs that are open or kept; a million by default. */
     readonly jobsMax?: number | undefined
+    /** The most connections of clients; no limit by default. */
+    readonly connectionsMax?: number | undefined
     /** The most delayed messages that wait; two million by default. */
     readonly delayedMax?: number | undefined
     /**

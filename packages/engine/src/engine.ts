@@ -674,6 +674,8 @@ export class Engine extends DeprecatedEngineMethods {
 
   #forget(connection: Connection, end: ConnectionEnd, nowMs: number): void {
     if (!this.#context.connections.remove(connection)) return
+    if (connection.state !== 'new' && !connection.isShared)
+      this.#context.budget.connections.add(connection.identity.user, -1)
     this.#fences.handleClosed(connection)
     const isDeposed = this.#role === 'deposed'
     const subscriptions = [...connection.subscriptions.values()]

@@ -266,6 +266,12 @@ export const DELAYED_PASSED_MAX = 50_000
 /** Milliseconds between two searches for delayed messages while one that is due is damaged or is being cancelled. */
 export const DELAYED_LOOK_MS = 100
 
+/** Number of groups without members that begin a read in one turn, to pass what is gone. Each may search the log. */
+export const GROUPS_PASSING_PER_TURN = 8
+
+/** Largest number of connections of clients, by default. */
+export const CONNECTIONS_MAX = 10_000
+
 /** Largest number of groups. Keeps random names from filling the memory. */
 export const GROUPS_MAX = 10_000
 

@@ -151,6 +151,7 @@ export class BrokerProcess {
       dedupeIdsMax: configuration.dedupeIdsMax,
       jobsMax: configuration.jobsMax,
       delayedMax: configuration.delayedMax,
+      connectionsMax: budget.connectionsMax,
       memoryBytes: configuration.memoryBytes,
       dedupeKey: randomBytes(16),
       segmentBytes: configuration.segmentBytes,

@@ -31,12 +31,12 @@ export function memoryLimit(
 
 /** Logs the memory, and the limits that follow from it. */
 export function tellMemory(configuration: Configuration, log: BrokerLog): void {
-  const { memoryBytes, jobsMax, delayedMax, dedupeIdsMax, retainedTopicsMax } = configuration
+  const { memoryBytes, jobsMax, delayedMax, dedupeIdsMax, retainedTopicsMax, connectionsMax } = configuration
   if (memoryBytes === undefined) return
   const { budgetBytes } = memoryPlan(memoryBytes)
   const fixed = Object.entries(TABLES).filter(([, { option }]) => option === undefined)
   const others = Object.fromEntries(fixed.map(([name, table]) => [`${name}Max`, defaultCountMax(table, budgetBytes)]))
-  const limits = { jobsMax, delayedMax, dedupeIdsMax, retainedTopicsMax, ...others }
+  const limits = { jobsMax, delayedMax, dedupeIdsMax, retainedTopicsMax, connectionsMax, ...others }
   log.info({ memoryBytes, budgetBytes, ...limits }, 'the memory limits these tables')
 }
 

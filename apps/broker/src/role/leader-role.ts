@@ -208,8 +208,14 @@ export function makeLeaderRole(
 ): LeaderRole {
   const { brokerId, brokerVersion, crc32, inflate, random, messageBytesMax, retainedTopicsMax, authorizer } = options
   const { scheduler, log: brokerLog, unsyncedBytesMax, cluster, authentication, countedTopics } = options
-  const { subscriptionsPerClientMax, dedupeIdsMax, jobsMax, delayedMax } = options
-  const tables = { dedupeIdsMax, jobsMax, delayedMax, budgetBytes: memoryPlan(options.memoryBytes).budgetBytes }
+  const { subscriptionsPerClientMax, dedupeIdsMax, jobsMax, delayedMax, connectionsMax } = options
+  const tables = {
+    dedupeIdsMax,
+    jobsMax,
+    delayedMax,
+    connectionsMax,
+    budgetBytes: memoryPlan(options.memoryBytes).budgetBytes,
+  }
   const { logStartOffset, logEndOffset, skippedOffsets, lastAppendTimeMs } = log
   const engine: LeaderRoleOptions['engine'] = {
     brokerId,

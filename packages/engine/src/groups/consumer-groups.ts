@@ -23,6 +23,7 @@ import {
   ACKED_CURSOR_OFFSETS,
   GROUP_RETURN_MS,
   GROUPS_BUFFER_BYTES_MAX,
+  GROUPS_PASSING_PER_TURN,
   NOTED_RESULTS_BYTES_MAX,
   READ_BYTES_MAX,
   SPARSE_READ_BYTES_MAX,
@@ -72,6 +73,8 @@ export class ConsumerGroups {
   #nextTurn: (() => void)[] = []
   /** Groups that may have more to hand out after a commit. */
   readonly #filled = new Set<GroupWork>()
+  /** Groups that have yet to move past messages that are not for them or are gone. */
+  readonly #passing = new Set<GroupWork>()
   readonly #trie = new TopicTrie<GroupWork>()
   readonly #matches = new Map<string, readonly GroupWork[]>()
   readonly #deadlines = new Deadlines<GroupWork>()
@@ -433,6 +436,7 @@ export class ConsumerGroups {
 
   /** Called in another turn of the event loop. Continues the work of one group. */
   handleWake(nowMs: number): void {
+    this.#passSome()
     const [work] = this.#turns
     if (work === undefined) return
     this.#turns.delete(work)
@@ -457,11 +461,21 @@ export class ConsumerGroups {
       if (work === undefined && delivery.highWatermark - position > offsetsMax) work = this.begin(group, nowMs)
       if (work === undefined) continue
       // A group without members still moves past messages that are not for it or are gone.
-      if (work.members.size === 0) work.messages.ready.passGone()
+      if (work.members.size === 0) this.#passing.add(work)
       const isFar = Math.min(...work.positions) - position > offsetsMax
       if (isFar || work.messages.openRanges > 0) this.records.dirty.add(work)
     }
+    this.#passSome()
     this.records.flush(nowMs)
+  }
+
+  #passSome(): void {
+    let left = GROUPS_PASSING_PER_TURN
+    for (const work of this.#passing) {
+      if (left-- === 0) return this.#context.turns.wake()
+      this.#passing.delete(work)
+      if (work.members.size === 0 && this.#works.get(work.name) === work) work.messages.ready.passGone()
+    }
   }
 
   /**
@@ -507,6 +521,7 @@ export class ConsumerGroups {
     this.#memberships.clear()
     this.#works.clear()
     this.#turns.clear()
+    this.#passing.clear()
     this.#nextTurn = []
     this.#matches.clear()
   }

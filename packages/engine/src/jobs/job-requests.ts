@@ -111,7 +111,11 @@ export class JobRequests {
     const go = (atMs: number) =>
       action === 'children'
         ? this.#listChildren(principal, found, wait?.after.slice(from, from + LISTED_JOBS_MAX) ?? [], then)
-        : this.#parts.waiters.add({ key, wantsResult: action === 'result', seen, answer, refusal }, waitMs, atMs)
+        : this.#parts.waiters.add(
+            { key, user: principal.user ?? null, wantsResult: action === 'result', seen, answer, refusal },
+            waitMs,
+            atMs,
+          )
     if (this.#context.state.jobs.get(key) !== undefined) return go(nowMs)
     // Another caller is adding the job right now.
     this.#context.queue.whenCommitted(() => {

@@ -2,13 +2,14 @@ import { GomqError } from '@gomq/protocol'
 import { isJobEnd, type ListedJob } from '@gomq/protocol/internal'
 import { Deadlines } from '../deadlines.js'
 import type { EngineContext } from '../engine-context.js'
-import { JOB_LOOK_MS, JOB_WAITERS_MAX } from '../limits.js'
+import { JOB_LOOK_MS } from '../limits.js'
 import type { Timed } from '../timed.js'
 import type { JobReports, Report } from './job-reports.js'
 
 /** A caller that waits for a job. */
 export interface JobWaiter {
   readonly key: number
+  readonly user: string | null
   /** Whether it waits for the end and wants the result. Otherwise it waits for another version than `seen`. */
   readonly wantsResult: boolean
   readonly seen: string | null
@@ -42,8 +43,11 @@ export class JobWaiters implements Timed {
 
   /** @throws GomqError LIMIT_EXCEEDED */
   add(waiter: JobWaiter, waitMs: number, nowMs: number): void {
-    if (this.#unanswered.size >= JOB_WAITERS_MAX)
-      throw new GomqError('LIMIT_EXCEEDED', `${JOB_WAITERS_MAX} callers wait for jobs; use a parent to wait for many`)
+    const { budget } = this.#context
+    const refusal = budget.rooms.waits.refusalOf(waiter.user, { count: 1, extraBytes: 0 })
+    // A question that needs no read and no wait is answered at once, and holds nothing.
+    if (refusal !== undefined && (waitMs > 0 || waiter.wantsResult)) throw refusal
+    budget.waits.add(waiter.user, 1)
     this.#unanswered.add(waiter)
     if (this.#look(waiter, waitMs === 0)) return this.answerDue()
     this.#byKey.set(waiter.key, (this.#byKey.get(waiter.key) ?? new Set<JobWaiter>()).add(waiter))
@@ -120,6 +124,8 @@ export class JobWaiters implements Timed {
   }
 
   #answer(waiter: JobWaiter, job: ListedJob | GomqError): void {
-    if (this.#unanswered.delete(waiter)) waiter.answer(job)
+    if (!this.#unanswered.delete(waiter)) return
+    this.#context.budget.waits.add(waiter.user, -1)
+    waiter.answer(job)
   }
 }

@@ -1,7 +1,7 @@
 import type { EngineOptions } from '../engine-options.js'
 import { BUDGET_RESERVE_SHARE } from '../limits.js'
 import type { CommittedState } from '../state/committed-state.js'
-import type { HeldByUsers, Holding } from '../state/holdings.js'
+import { type HeldByUsers, type Holding, Holdings } from '../state/holdings.js'
 import { Room, type RoomPort } from './room.js'
 import { defaultCountMax, TABLES, type TableName } from './tables.js'
 
@@ -10,6 +10,9 @@ export class MemoryBudget {
   readonly rooms: Readonly<Record<TableName, Room>>
   /** The table of jobs with the ended ones. These take what is free, and are forgotten when another entry needs it. */
   readonly keptJobs: Room
+  /** The open connections and the callers that wait for jobs. The log does not have them. */
+  readonly connections: Holdings = new Holdings()
+  readonly waits: Holdings = new Holdings()
   readonly #all: readonly Room[]
   /** The tables are full when they take this many bytes together. */
   readonly #bytesMax: number
@@ -44,6 +47,8 @@ export class MemoryBudget {
       producers: room('producers', state.producers),
       groups: room('groups', state.groups),
       schedules: room('schedules', state.schedules),
+      connections: room('connections', this.connections, limits.connectionsMax ?? Number.POSITIVE_INFINITY),
+      waits: room('waits', this.waits),
     }
     this.#all = Object.values(this.rooms)
     this.keptJobs = room('jobs', state.jobs.kept, limits.jobsMax, {

@@ -1,7 +1,9 @@
 import {
+  CONNECTIONS_MAX,
   DEDUPE_IDS_MAX,
   DELAYED_MAX,
   GROUPS_MAX,
+  JOB_WAITERS_MAX,
   JOBS_MAX,
   PRODUCERS_LIMIT,
   RETAINED_TOPICS_MAX,
@@ -26,7 +28,17 @@ export interface Table {
 }
 
 /** The name of a table. */
-export type TableName = 'jobs' | 'delays' | 'ids' | 'retained' | 'sessions' | 'producers' | 'groups' | 'schedules'
+export type TableName =
+  | 'jobs'
+  | 'delays'
+  | 'ids'
+  | 'retained'
+  | 'sessions'
+  | 'producers'
+  | 'groups'
+  | 'schedules'
+  | 'connections'
+  | 'waits'
 
 /** The tables that share the budget of memory (docs/decisions/0062). */
 export const TABLES: Readonly<Record<TableName, Table>> = {
@@ -64,6 +76,16 @@ export const TABLES: Readonly<Record<TableName, Table>> = {
     what: 'groups and queues',
     ...{ share: 0.25, entryBytes: 16_000, countMax: GROUPS_MAX },
     advice: 'remove one first',
+  },
+  connections: {
+    what: 'connections',
+    ...{ share: 0.5, entryBytes: 12_000, countMax: CONNECTIONS_MAX, option: '--connections-max' },
+    advice: 'close some, try later',
+  },
+  waits: {
+    what: 'callers that wait for jobs',
+    ...{ share: 0.25, entryBytes: 1_200, countMax: JOB_WAITERS_MAX },
+    advice: 'use a parent to wait for many',
   },
   schedules: {
     what: 'schedules',

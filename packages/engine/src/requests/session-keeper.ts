@@ -150,6 +150,11 @@ export class SessionKeeper {
       connection.asking = packet
       return send(connection.id, { type: PacketType.PINGREQ, requestId: packet.requestId })
     }
+    const { budget } = this.#context
+    if (older === undefined && !connection.isShared) {
+      const refusal = budget.rooms.connections.refusalOf(identity.user, { count: 1, extraBytes: 0 })
+      if (refusal !== undefined) throw refusal
+    }
     if (packet.clientId !== null) this.#checkInstance(clientId, packet, older)
     connection.instance = packet.instance ?? null
     if (older !== undefined) {
@@ -157,6 +162,7 @@ export class SessionKeeper {
       disconnect(older, 'SESSION_TAKEN_OVER', message, nowMs)
     }
     connection.state = 'connecting'
+    if (!connection.isShared) budget.connections.add(identity.user, 1)
     connection.isNamed = packet.clientId !== null
     connections.claim(connection, clientId)
     // Also waits for the records under the client id without a user, because the session may take over that data. See

@@ -187,7 +187,7 @@ describe('with a budget of memory,', () => {
     large.work(1)
     large.leave(1)
     large.fill('jobs', 'shop')
-    const bench = new SharedBench({ budgetBytes: MIB / 16, log: large.log })
+    const bench = new SharedBench({ budgetBytes: (3 * MIB) / 16, log: large.log })
     const later = (count: number) => ({ number: 1000 + count })
     expect(bench.fill('jobs', 'shop', later).count).toBe(0)
     bench.work(1)

@@ -1,5 +1,6 @@
 import type { Offset } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
+import { GROUPS_PASSING_PER_TURN } from '../../src/limits.js'
 import { GroupBench } from '../support/group-bench.js'
 
 /** A bench with a policy that removes finished jobs, and a group with one consumer. */
@@ -206,4 +207,20 @@ test('a policy with keepAckedMs removes only jobs that are both finished and old
   }
   expect([floorOf(bench), floorWith(b!.offset), floorWith(bench.logEnd)]).toEqual([0, b!.offset, c!.offset])
   expect(bench.engine.stats['featureLevel']).toBe(4)
+})
+
+test('a survey reads for a few groups without members in each turn, and for all of them in the end', () => {
+  const bench = new GroupBench()
+  for (let id = 1; id <= 40; id++) {
+    bench.join(id, `g${id}`, { settings: { filters: ['jobs/#'] } })
+    bench.leave(id)
+  }
+  bench.publishFrom('jobs/a', ['x'])
+  const { version } = bench.engine.retentionRules()
+  bench.engine.commands.policies.handleSurvey([], version, bench.nowMs)
+  expect(bench.reads).toHaveLength(GROUPS_PASSING_PER_TURN)
+  bench.wake()
+  expect(bench.reads).toHaveLength(2 * GROUPS_PASSING_PER_TURN)
+  while (bench.wakes > 0) bench.wake()
+  expect(bench.reads).toHaveLength(40)
 })

@@ -114,7 +114,7 @@ export class EngineBench {
   readonly #messageBytesMax: number
   readonly #retainedTopicsMax: number
   readonly #dedupeIdsMax: number | undefined
-  readonly #tableLimits: Pick<EngineOptions['limits'], 'jobsMax' | 'delayedMax' | 'budgetBytes'>
+  readonly #tableLimits: Pick<EngineOptions['limits'], 'jobsMax' | 'delayedMax' | 'connectionsMax' | 'budgetBytes'>
   /** The number of ids in each warning that they are near their limit. */
   readonly idWarnings: number[] = []
 
@@ -134,6 +134,7 @@ export class EngineBench {
       dedupeIdsMax?: number
       jobsMax?: number
       delayedMax?: number
+      connectionsMax?: number
       budgetBytes?: number
       /** Further options of the engine. */
       options?: Partial<EngineOptions>
@@ -149,7 +150,12 @@ export class EngineBench {
     this.#messageBytesMax = init.messageBytesMax ?? 100_000
     this.#retainedTopicsMax = init.retainedTopicsMax ?? 1_000_000
     this.#dedupeIdsMax = init.dedupeIdsMax
-    this.#tableLimits = { jobsMax: init.jobsMax, delayedMax: init.delayedMax, budgetBytes: init.budgetBytes }
+    this.#tableLimits = {
+      jobsMax: init.jobsMax,
+      delayedMax: init.delayedMax,
+      connectionsMax: init.connectionsMax,
+      budgetBytes: init.budgetBytes,
+    }
     this.log.push(...(init.log ?? []))
     this.highWatermark = this.logEnd
     this.engine = this.#boot()

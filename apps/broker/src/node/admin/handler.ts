@@ -22,6 +22,8 @@ export interface Caller {
   readonly memory?: RequestMemory | undefined
   /** Adds the trace of the request to messages. */
   readonly traced?: (publish: PublishRequest) => PublishRequest
+  /** Counts the request among those that wait, until it is answered. @throws GomqError LIMIT_EXCEEDED */
+  readonly willWait?: (kind: 'take' | 'watch') => void
   /** Rejects when the caller has hung up. */
   readonly whenGone?: () => Promise<never>
   /** Calls `run` if the caller hangs up, or has hung up, before the whole answer is written. */

@@ -255,12 +255,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
       'Free space of the disk below which the broker refuses publishes with DISK_FULL. Acknowledgements and the cleaner may use it. auto is two segments and two snapshots, 0 is none.',
     schema: sizeBytesOrAuto(0, 1024 * GIB),
   },
-  connectionsMax: {
-    placeholder: 'count',
-    fallback: '10000',
-    description: 'TCP connections at a time.',
-    schema: integer(1, 1_000_000),
-  },
+  connectionsMax: tableOption('connections', 'Connections of clients at a time.', integer(1, 1_000_000)),
   connectionsPerAddressMax: {
     placeholder: 'count',
     fallback: '200',

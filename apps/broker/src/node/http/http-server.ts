@@ -30,6 +30,7 @@ import { operationRoutes } from './operation-routes.js'
 import { errorHandler, sendProblem } from './problem.js'
 import { describeKeys, RepeatedRequests, withChangeKey } from './repeated-requests.js'
 import type { Route } from './route.js'
+import { WaitingRequests } from './waiting-requests.js'
 
 /** Largest size of a request's headers. */
 const HEADER_BYTES_MAX = 16 * 1024
@@ -196,12 +197,13 @@ export function httpRoutes(
   uncertified: UncertifiedClients = new UncertifiedClients(),
 ): Route[] {
   const { broker, messageBytesMax, certificates, troubles } = options
+  const waiting = new WaitingRequests(options.connectionsMax ?? HTTP_CONNECTIONS_MAX)
   const routes = [
     publishRoute(broker, messageBytesMax),
     publishBatchRoute(broker, messageBytesMax),
     publishCopyRoute(broker, messageBytesMax),
-    subscribeRoute(broker, held),
-    ...operationRoutes(adminHandlers(options), held),
+    subscribeRoute(broker, held, waiting),
+    ...operationRoutes(adminHandlers(options), held, waiting),
     ...healthRoutes(broker, uncertified, troubles),
     metricsRoute(broker, certificates, troubles),
     consoleRoute(),

@@ -13,12 +13,13 @@ import type { HeldBytes } from './fields/held-bytes.js'
 import { parseQuery } from './fields/query.js'
 import { withTrace } from './messages/trace-context.js'
 import type { Route } from './route.js'
+import type { WaitingRequests } from './waiting-requests.js'
 
 /** A body may be too large, or not JSON. */
 const BODY_PROBLEMS: readonly number[] = [413, 415]
 
 /** A route for each admin operation. */
-export function operationRoutes(handlers: Handlers, held: HeldBytes): Route[] {
+export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: WaitingRequests): Route[] {
   return (Object.keys(OPERATIONS) as OperationName[]).map((name) => {
     const operation = OPERATIONS[name]
     const { method, path, formerPath, right, summary, input, example = '{...}', answer, problems = [] } = operation
@@ -52,6 +53,7 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes): Route[] {
             address: clientAddressOf(request),
             isOnThisMachine: isOnThisMachine(request),
             hold: (bytes) => held.hold(request.raw, bytes),
+            willWait: (kind) => waiting.add(kind, requesterOf(request).user ?? null, reply.raw, request.raw.socket),
             traced: (publish) => withTrace(publish, request.headers),
             ifUnanswered: (run) => ifUnanswered(reply.raw, request.raw.socket, run),
             whenGone: () =>

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net'
+import { TABLE_RESERVE_SHARE } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
 import { isLoopback } from '../configuration/loopback.js'
 import { refusalsMax } from './descriptor-budget.js'
@@ -36,7 +37,7 @@ export class OpenConnections {
     this.#sockets.add(socket)
     socket.once('close', () => this.#forget(socket, address))
     if (this.#size > connectionsMax + refusalsMax(connectionsMax)) socket.destroy()
-    if (this.#size > connectionsMax) return this.#full()
+    if (this.#isBeyondReserve) return this.#full()
     if (count > connectionsPerAddressMax && !isLoopback(address)) {
       return new GomqError(
         'LIMIT_EXCEEDED',
@@ -53,7 +54,7 @@ export class OpenConnections {
   addLink(socket: Socket): GomqError | undefined {
     this.#links++
     socket.once('close', () => this.#links--)
-    return this.#size > this.#limits.connectionsMax ? this.#full() : undefined
+    return this.#isBeyondReserve ? this.#full() : undefined
   }
 
   destroy(): void {
@@ -63,6 +64,11 @@ export class OpenConnections {
   /** Number of connections that count towards the limit. */
   get #size(): number {
     return this.#sockets.size + Math.max(0, this.#links - this.#limits.linksMax)
+  }
+
+  /** A client within the reserve gets as far as its login. Then the engine knows its user, and decides. */
+  get #isBeyondReserve(): boolean {
+    return this.#size > this.#limits.connectionsMax * (1 + TABLE_RESERVE_SHARE)
   }
 
   #full(): GomqError {

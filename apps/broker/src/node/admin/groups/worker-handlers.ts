@@ -35,6 +35,7 @@ export function workerHandlers(
           groups.makeQueue(name, {}, caller.requester, nowMs, 'its first worker'),
         )
       }
+      if (waitMs > 0) caller.willWait?.('take')
       const request = { ...workerOf(caller), messagesMax: max, bytesMax: TAKE_BYTES_MAX, waitMs, leaseMs }
       let undo: ((nowMs: number) => void) | undefined
       // If this broker no longer leads, the leases end by their time.

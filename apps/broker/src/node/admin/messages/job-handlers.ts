@@ -74,7 +74,8 @@ export function jobHandlers(
       broker.clientMeasures?.trafficOf(HTTP).handlePublished(batch)
       return answer
     },
-    getJob: async ({ waitMs = 0, valueLength, ...choice }, { requester, hold, whenGone }) => {
+    getJob: async ({ waitMs = 0, valueLength, ...choice }, { requester, hold, whenGone, willWait }) => {
+      if (waitMs > 0) willWait?.('watch')
       const asking = ask(broker, requester, choice, { action: 'result', waitMs })
       let stopChecks = () => {}
       const revoked = new Promise<never>((_, reject) => (stopChecks = requester.whileKnown(reject)))

@@ -1,4 +1,4 @@
-import { FILTERS_PER_SUBSCRIBE_MAX, GomqError, type Offset, type StartPosition } from '@gomq/protocol'
+import { FILTERS_PER_SUBSCRIBE_MAX, type Offset, type StartPosition } from '@gomq/protocol'
 import type { JsonSchema } from '@gomq/protocol/api/internal'
 import {
   type Field,
@@ -15,10 +15,8 @@ import { requesterOf } from '../access/requester.js'
 import type { HeldBytes } from '../fields/held-bytes.js'
 import { parseQuery } from '../fields/query.js'
 import type { Route } from '../route.js'
+import type { WaitingRequests } from '../waiting-requests.js'
 import { EventStream, placeAfter, STREAM_CREDIT } from './event-stream.js'
-
-/** Largest number of open streams. */
-const STREAMS_MAX = 1000
 
 const from: Field<StartPosition> = {
   schema: {
@@ -67,8 +65,7 @@ export const EVENT_DATA_SCHEMA: JsonSchema = {
 }
 
 /** `GET /v1/subscribe?topic=a&topic=b/%23`: messages as server-sent events. */
-export function subscribeRoute(broker: Broker, held: HeldBytes): Route {
-  let streams = 0
+export function subscribeRoute(broker: Broker, held: HeldBytes, waiting: WaitingRequests): Route {
   return {
     method: 'GET',
     paths: [SUBSCRIBE_ENDPOINT.path],
@@ -91,14 +88,8 @@ export function subscribeRoute(broker: Broker, held: HeldBytes): Route {
       for (const filter of query.topic) requester.subscribes(filter)
       const lastEventId = request.headers['last-event-id']
       const start = typeof lastEventId === 'string' ? resumed(lastEventId) : startOf(query)
-      if (streams >= STREAMS_MAX) {
-        throw new GomqError(
-          'LIMIT_EXCEEDED',
-          `${STREAMS_MAX} event streams are open, the limit; close some, or use a native client`,
-        )
-      }
+      waiting.add('watch', requester.user ?? null, reply.raw, request.raw.socket)
       await new Promise<void>((resolve, reject) => {
-        streams++
         const stream = new EventStream({
           broker,
           response: reply.raw,
@@ -109,10 +100,7 @@ export function subscribeRoute(broker: Broker, held: HeldBytes): Route {
             reply.hijack()
             resolve()
           },
-          onOver: () => {
-            streams--
-            stopLooking()
-          },
+          onOver: () => stopLooking(),
         })
         const stopLooking = requester.whileKnown((error) => stream.handleEnded(error))
         const { messages: creditMessages, bytes: creditBytes } = STREAM_CREDIT
