@@ -601,3 +601,6 @@ export const TABLE_FLOOR_SHARE: number = 1 / 16
 
 /** Share of the budget of memory that stays free for these reserves and floors. */
 export const BUDGET_RESERVE_SHARE = 0.3
+
+/** Share of the budget of memory for the retries and backlogs of all groups. */
+export const GROUP_WORK_SHARE = 0.3

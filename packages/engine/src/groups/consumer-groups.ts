@@ -353,6 +353,7 @@ export class ConsumerGroups {
     if (group === undefined) {
       // Only a group without members can be deleted.
       this.#works.delete(name)
+      work.memory.release()
       this.#inherited.delete(name)
       this.#deadlines.delete(work)
       this.records.dirty.delete(work)

@@ -21,6 +21,7 @@ import { Cancellations } from './cancellations.js'
 import { Dispatcher } from './dispatcher.js'
 import { CAUSES, silenceCause } from './failures/causes.js'
 import { DeadLetterWriter } from './failures/dead-letter-writer.js'
+import { GroupMemory } from './group-memory.js'
 import { GroupReads, type GroupReadsPort } from './group-reads.js'
 import { GroupTopics } from './group-topics.js'
 import { AwayMembers } from './members/away-members.js'
@@ -125,6 +126,7 @@ export class GroupWork {
   readonly taken: TakenLeases
   /** The HTTP requests that wait for messages. */
   readonly takes: WaitingTakes
+  readonly memory: GroupMemory
   readonly #port: GroupPort
   #group: Group
   #settings: GroupSettings
@@ -157,6 +159,7 @@ export class GroupWork {
     const { context, readable } = port
     this.#port = port
     this.name = group.name
+    this.memory = new GroupMemory(context.budget.groupWork)
     this.emptySinceMs = nowMs
     this.#group = group
     this.#settings = group.settings
@@ -207,6 +210,7 @@ export class GroupWork {
       pause: (tenant, untilMs) => this.#pause(tenant, untilMs),
       isChanging: () => this.#isHeld || port.isChanging(this),
       isCrowded: () => this.#isCrowded(),
+      backlogsFill: () => this.#backlogsFill(),
       cacheBytesMax: () => port.groupBufferBytesMax,
       topics: () => this.#topics,
       mayRead: (topic) =>
@@ -575,6 +579,9 @@ export class GroupWork {
     // The end of a catch-up is recorded at once, because a broker that knows no floors would repeat it.
     if (this.#topics.isBehind(this.#group.positions) && !this.#topics.isBehind(this.positions))
       this.#port.handleProgress(this)
+    // What the group has finished is free for the others.
+    this.memory.fillOfWaiting(this.#group.waiting.size)
+    this.#backlogsFill()
     this.takes.look(nowMs)
     this.#port.schedule(this, this.#nextDeadlineMs(nowMs))
   }
@@ -675,10 +682,14 @@ export class GroupWork {
     if (tenant !== null) this.handleTenantChanged(tenant)
   }
 
+  #backlogsFill(): number {
+    return this.memory.fillOfBacklogs(this.#messages.ready.backlogs.table, this.#tenantRates)
+  }
+
   #isCrowded(): boolean {
     const { context } = this.#port
     const rangesMin = context.options.limits.groupCrowdedRanges ?? CROWDED_RANGES
-    if (this.#group.open.count + this.#messages.openRanges < rangesMin) return false
+    if (this.#group.open.count + this.#messages.openRanges < rangesMin || this.#backlogsFill() >= 1) return false
     if (context.queue.featureLevel >= TENANTS_LEVEL) return true
     if (![...this.members].some(({ connection }) => connection.knowsLevel4)) return false
     return tryFeatureLevel(context, TENANTS_LEVEL, 'the backlog of a key', context.delivery.nowMs)
@@ -778,7 +789,8 @@ export class GroupWork {
   #checkWindow(): boolean {
     // The log lists messages with a lease as waiting, so those in work are counted apart.
     const ranges = Math.max(this.#group.open.count + this.#messages.openRanges, this.#memberSet.inWorkRanges)
-    if (this.#window.update(ranges, this.#group.waiting.size))
+    const waiting = this.#group.waiting.size
+    if (this.#window.update(ranges, waiting, this.memory.fillOfWaiting(waiting)))
       for (const member of this.members) this.#tellWindow(member)
     return this.#window.isFull
   }

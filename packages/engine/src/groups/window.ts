@@ -17,11 +17,13 @@ export class Window {
   /**
    * @param openRanges  number of separate ranges of unfinished messages
    * @param waiting     number of messages that wait for a retry
+   * @param memoryFill  how far these messages fill the group's part of the memory
    * @returns whether {@link isFull} has changed
    */
-  update(openRanges: number, waiting: number): boolean {
+  update(openRanges: number, waiting: number, memoryFill = 0): boolean {
     const share = this.#isFull ? 1 - FREE_SHARE : 1
-    const isFull = openRanges >= share * GROUP_OPEN_RANGES_MAX || waiting >= share * GROUP_WAITING_MAX
+    const isFull =
+      openRanges >= share * GROUP_OPEN_RANGES_MAX || waiting >= share * GROUP_WAITING_MAX || memoryFill >= share
     const hasChanged = isFull !== this.#isFull
     this.#isFull = isFull
     return hasChanged

@@ -1,7 +1,8 @@
 import type { EngineOptions } from '../engine-options.js'
-import { BUDGET_RESERVE_SHARE } from '../limits.js'
+import { BUDGET_RESERVE_SHARE, GROUP_WORK_SHARE } from '../limits.js'
 import type { CommittedState } from '../state/committed-state.js'
 import { type HeldByUsers, type Holding, Holdings } from '../state/holdings.js'
+import { SharedMemory } from '../state/shared-memory.js'
 import { Room, type RoomPort } from './room.js'
 import { defaultCountMax, TABLES, type TableName } from './tables.js'
 
@@ -13,6 +14,8 @@ export class MemoryBudget {
   /** The open connections and the callers that wait for jobs. The log does not have them. */
   readonly connections: Holdings = new Holdings()
   readonly waits: Holdings = new Holdings()
+  /** For the retries and backlogs of groups. A group that has filled its part reads no further. */
+  readonly groupWork: SharedMemory
   readonly #all: readonly Room[]
   /** The tables are full when they take this many bytes together. */
   readonly #bytesMax: number
@@ -24,6 +27,7 @@ export class MemoryBudget {
   ) {
     const { budgetBytes = Number.POSITIVE_INFINITY } = limits
     this.#bytesMax = (1 - BUDGET_RESERVE_SHARE) * budgetBytes
+    this.groupWork = new SharedMemory(GROUP_WORK_SHARE * budgetBytes)
     const depthWith = (bytes: number) =>
       (this.#usedBytes + bytes - this.#bytesMax) / (BUDGET_RESERVE_SHARE * budgetBytes)
     const port: RoomPort = { ...log, budgetBytes, depthWith }
@@ -69,7 +73,7 @@ export class MemoryBudget {
   }
 
   get #usedBytes(): number {
-    let bytes = 0
+    let { bytes } = this.groupWork
     for (const room of this.#all) bytes += room.bytes
     return bytes
   }

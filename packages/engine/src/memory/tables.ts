@@ -69,7 +69,7 @@ export const TABLES: Readonly<Record<TableName, Table>> = {
   },
   producers: {
     what: 'producers and idempotency keys of the last hour',
-    ...{ share: 0.25, entryBytes: 400, countMax: PRODUCERS_LIMIT },
+    ...{ share: 0.25, entryBytes: 700, countMax: PRODUCERS_LIMIT },
     advice: 'try again later, or publish without a key',
   },
   groups: {

@@ -197,6 +197,45 @@ describe('with a budget of memory,', () => {
     expect(bench.fill('jobs', 'shop', later).count).toBeGreaterThan(50)
   })
 
+  test('a group hands out nothing new while its retries fill its part, and another group goes on', () => {
+    const bench = new JobBench({ budgetBytes: MIB })
+    const failAll = (id: number, topic: string) => {
+      bench.join(id, topic, { settings: { filters: [topic] }, messages: 100 })
+      bench.publishFrom(topic, Array<string>(5000).fill('x'))
+      let count = 0
+      for (let handed = bench.takeHanded(id); handed.length > 0; handed = bench.takeHanded(id)) {
+        count += handed.length
+        bench.settle(id, handed, 'retry', { delayMs: 5000 })
+        bench.credit(id, 100)
+        bench.commitAll()
+      }
+      return count
+    }
+    expect([failAll(1, 'a'), failAll(2, 'b')]).toEqual([1600, 800])
+    bench.pass(5100)
+    const done = new Set<number>()
+    for (let handed = bench.takeHanded(1); handed.length > 0; handed = bench.takeHanded(1)) {
+      for (const { offset } of handed) done.add(offset)
+      bench.settle(1, handed)
+      bench.credit(1, 100)
+      bench.commitAll()
+    }
+    expect(done.size).toBe(5000)
+  })
+
+  test('a group reads ahead only for the tenants that fit, and still hands out the messages of all', () => {
+    const bench = new JobBench({ budgetBytes: MIB })
+    for (let i = 0; i < 1000; i += 10) {
+      const keys = Array.from({ length: 10 }, (_, n) => `tenant ${i + n}`)
+      bench.publishFrom('jobs/a', keys, { keys })
+    }
+    bench.join(1, 'g', { settings: { filters: ['jobs/#'], tenants: { by: 'key' } }, messages: 1 })
+    expect(bench.tenants().length).toBeLessThan(200)
+    bench.credit(1, 1000)
+    bench.commitAll()
+    expect(new Set(bench.takeHanded(1).map(({ text }) => text)).size).toBe(1000)
+  })
+
   test('the errors of one group leave memory for those of the others', () => {
     const state = new CommittedState({ notesBytesMax: 3 * MIB })
     const bench = new JobBench()

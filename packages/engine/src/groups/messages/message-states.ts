@@ -75,6 +75,8 @@ export interface MessageStatesPort {
   isWindowFull(): boolean
   /** Whether so many messages are unfinished that keys should get backlogs, and the log can hold these. */
   isCrowded(): boolean
+  /** How far the backlogs fill the group's part of the memory. */
+  backlogsFill(): number
   /** Whether a change of the group is pending. */
   isChanging(): boolean
   /** Pauses a tenant, or with null the whole group. */
@@ -208,6 +210,7 @@ export class MessageStates {
         pause: port.pause,
         open: (batch) => (compressionOf(batch) === Compression.NONE ? batch : (readable?.of(batch) ?? batch)),
         isChanging: port.isChanging,
+        backlogsFill: port.backlogsFill,
         cacheBytesMax: port.cacheBytesMax,
         waitsForRecord: () => this.#needsRecord(),
         handleKeyFilled: (name) => this.#keys?.backlogs.handleFree(name),

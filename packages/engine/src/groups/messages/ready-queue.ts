@@ -32,6 +32,8 @@ export interface ReadyQueuePort extends Omit<BacklogReaderPort, 'handleBatches' 
   handleKeyFilled(name: string): void
   /** Whether so many messages have gone into backlogs that a record must come before more do. */
   waitsForRecord(): boolean
+  /** How far the backlogs fill the group's part of the memory. */
+  backlogsFill(): number
   isWindowFull(): boolean
   bufferBytes(): number
   /** Only for a queue. */
@@ -305,6 +307,8 @@ export class ReadyQueue {
   #hasManyTenants(isForced: boolean): boolean {
     const share = isForced ? 2 : 1
     const waiting = this.#backlogs.table.sizeOf('tenant')
+    // Members that return must get their messages, so a forced read ignores the memory.
+    if (!isForced && this.#port.backlogsFill() >= 1) return true
     return waiting >= share * GROUP_BACKLOGS_MAX || this.#port.rates.size >= share * TENANT_RATES_MAX
   }
 

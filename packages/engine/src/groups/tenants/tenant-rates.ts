@@ -7,6 +7,7 @@ export class TenantRates {
   readonly #inheritedMs: number
   readonly #limiters = new Map<string, RateLimiter>()
   readonly #rested = new Deadlines<string>()
+  #nameLength = 0
 
   /** @param inheritedMs  until this time an earlier leader may have delivered; minus infinity: there was none */
   constructor(inheritedMs: number) {
@@ -15,6 +16,11 @@ export class TenantRates {
 
   get size(): number {
     return this.#limiters.size
+  }
+
+  /** The characters of all names together. */
+  get nameLength(): number {
+    return this.#nameLength
   }
 
   /** When {@link handleTick} must be called; undefined: no tenant is remembered. */
@@ -35,6 +41,7 @@ export class TenantRates {
     let limiter = this.#limiters.get(tenant)
     const { count, perMs, burst } = rate
     const startMs = burst === undefined ? nowMs : this.#inheritedMs
+    if (limiter === undefined) this.#nameLength += tenant.length
     if (limiter === undefined) this.#limiters.set(tenant, (limiter = new RateLimiter(count, perMs, startMs, burst)))
     limiter.leftAt(nowMs)
     limiter.take(1, nowMs)
@@ -43,6 +50,6 @@ export class TenantRates {
 
   handleTick(nowMs: number): void {
     for (let tenant = this.#rested.takeDue(nowMs); tenant !== undefined; tenant = this.#rested.takeDue(nowMs))
-      this.#limiters.delete(tenant)
+      if (this.#limiters.delete(tenant)) this.#nameLength -= tenant.length
   }
 }

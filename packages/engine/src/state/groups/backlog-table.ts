@@ -30,6 +30,12 @@ export function fromBacklogFields([level, isOfKey, name, from, to, count]: reado
 export class BacklogTable<B extends StoredBacklog = StoredBacklog> {
   readonly #maps: Record<BacklogKind, Map<string, B>[]> = { tenant: [], key: [] }
   readonly #sizes: Record<BacklogKind, number> = { tenant: 0, key: 0 }
+  #nameLength = 0
+
+  /** The characters of all names together. */
+  get nameLength(): number {
+    return this.#nameLength
+  }
 
   get size(): number {
     return this.#sizes.tenant + this.#sizes.key
@@ -46,11 +52,15 @@ export class BacklogTable<B extends StoredBacklog = StoredBacklog> {
   set(backlog: B): void {
     const { level, kind, name } = backlog
     const map = (this.#maps[kind][level] ??= new Map())
-    this.#sizes[kind] -= map.size - map.set(name, backlog).size
+    if (map.size === map.set(name, backlog).size) return
+    this.#sizes[kind]++
+    this.#nameLength += name.length
   }
 
   delete({ level, kind, name }: StoredBacklog): void {
-    if (this.#maps[kind][level]?.delete(name)) this.#sizes[kind]--
+    if (!this.#maps[kind][level]?.delete(name)) return
+    this.#sizes[kind]--
+    this.#nameLength -= name.length
   }
 
   /** Reads the table while it is iterated. */

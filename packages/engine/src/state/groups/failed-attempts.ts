@@ -2,6 +2,7 @@ import type { FailureDetails } from '@gomq/protocol'
 import { BoundedMap } from '@gomq/protocol/internal'
 import { GROUP_ERRORS_MAX } from '../../limits.js'
 import { bytesOfTexts } from '../holdings.js'
+import { MemoryPart, SharedMemory } from '../shared-memory.js'
 
 /** Number of attempts that are remembered for each message. These are the newest ones. */
 const ATTEMPTS_MAX = 20
@@ -29,31 +30,23 @@ export interface FailedDelivery extends FailedAttempt {
   readonly offset: number
 }
 
-/** The memory that the failed attempts of all groups share. */
-export interface ErrorMemory {
-  bytes: number
-  bytesMax: number
-}
-
 /**
  * The failed attempts for the messages of a group, including messages that are already done or dead. Above
  * {@link GROUP_ERRORS_MAX} messages, the one whose last failure is the oldest is forgotten. That also happens when the
- * group takes more of the shared memory than is left, so there is always some for the other groups.
+ * group has filled its part of the memory.
  */
 export class FailedAttempts {
   readonly #byOffset = new BoundedMap<number, readonly FailedAttempt[]>(Number.POSITIVE_INFINITY)
-  readonly #memory: ErrorMemory
-  #bytes = 0
+  readonly #memory: MemoryPart
   #hasForgotten = false
 
-  constructor(memory: ErrorMemory = { bytes: 0, bytesMax: Number.POSITIVE_INFINITY }) {
-    this.#memory = memory
+  constructor(memory: SharedMemory = new SharedMemory()) {
+    this.#memory = new MemoryPart(memory)
   }
 
   /** Whether the failures of some messages may have been forgotten. After a restart only the fill tells. */
   get isFull(): boolean {
-    const { bytes, bytesMax } = this.#memory
-    return this.#hasForgotten || this.#byOffset.size >= GROUP_ERRORS_MAX || this.#bytes > 0.9 * (bytesMax - bytes)
+    return this.#hasForgotten || this.#byOffset.size >= GROUP_ERRORS_MAX || this.#memory.fill > 0.9
   }
 
   /** Failed attempts of a message, the oldest first. */
@@ -76,9 +69,8 @@ export class FailedAttempts {
     if (index >= 0) return
     this.#delete(offset)
     this.#set(offset, [...known.map(asOlder), added].slice(-ATTEMPTS_MAX))
-    const memory = this.#memory
-    while (this.#byOffset.size > (this.#bytes > memory.bytesMax - memory.bytes ? 1 : GROUP_ERRORS_MAX)) {
-      this.#count(-bytesOf(this.#byOffset.takeOldest()))
+    while (this.#byOffset.size > (this.#memory.fill > 1 ? 1 : GROUP_ERRORS_MAX)) {
+      this.#memory.bytes -= bytesOf(this.#byOffset.takeOldest())
       this.#hasForgotten = true
     }
   }
@@ -106,18 +98,13 @@ export class FailedAttempts {
   }
 
   #set(offset: number, attempts: readonly FailedAttempt[]): void {
-    this.#count(bytesOf(attempts) - bytesOf(this.of(offset)))
+    this.#memory.bytes += bytesOf(attempts) - bytesOf(this.of(offset))
     this.#byOffset.set(offset, attempts)
   }
 
   #delete(offset: number): void {
-    this.#count(-bytesOf(this.of(offset)))
+    this.#memory.bytes -= bytesOf(this.of(offset))
     this.#byOffset.delete(offset)
-  }
-
-  #count(bytes: number): void {
-    this.#bytes += bytes
-    this.#memory.bytes += bytes
   }
 }
 

@@ -8,11 +8,11 @@ import { bytesOfTexts } from '../holdings.js'
 import type { OffsetNumbers } from '../offset-numbers.js'
 import type { ErasureRecord } from '../retention/erasures.js'
 import { PinningMap, type Pins } from '../retention/pins.js'
+import { SharedMemory } from '../shared-memory.js'
 import { skippedAfterMove } from '../skipped-ranges.js'
 import { OWN_ELEMENTS_MAX, type Row, type StateRows } from '../state-rows.js'
 import { CancelledRanges } from './cancelled-ranges.js'
 import {
-  type ErrorMemory,
   FailedAttempts,
   type FailedDelivery,
   fromStoredDeliveries,
@@ -128,7 +128,7 @@ export class Groups implements Feature {
       restore: (rows) => (this.#byName.get(rows.text())?.cancelled ?? new CancelledRanges()).restore(rows),
     },
   ]
-  readonly errorMemory: ErrorMemory = { bytes: 0, bytesMax: Number.POSITIVE_INFINITY }
+  readonly errorMemory: SharedMemory = new SharedMemory()
   readonly #pins: Pins
   readonly #isErased: (offset: number) => boolean
   readonly #byName = new Map<string, Group>()

@@ -2,7 +2,7 @@ import { bytesOfTexts, Holdings } from '../holdings.js'
 import type { JobKind } from './job.js'
 
 /** Memory for the entries of a name in the indexes, for a kind, and for the lists and counters of a group. */
-const [NAME_BYTES, KIND_BYTES, GROUP_BYTES] = [100, 200, 4_000]
+const [NAME_BYTES, KIND_BYTES, GROUP_BYTES] = [100, 800, 4_000]
 
 /** Memory that a parent takes for each child, and besides. */
 const [CHILD_BYTES, PARENT_BYTES] = [100, 400]
@@ -13,9 +13,9 @@ export function extraBytesOfJob(name: string | null | undefined, children: numbe
   return children === 0 ? ofName : ofName + PARENT_BYTES + CHILD_BYTES * children
 }
 
-/** The memory of a kind, which its jobs share. */
+/** The memory of a kind, which its jobs share. The leader keeps the tenant and the other parts of the topic, too. */
 export function bytesOfKind({ group, topic }: Pick<JobKind, 'group' | 'topic'>): number {
-  return KIND_BYTES + bytesOfTexts([group, topic])
+  return KIND_BYTES + bytesOfTexts([group, topic, topic])
 }
 
 /** How many of some jobs each user has added, and their memory. What jobs share counts once. */
