@@ -1,4 +1,4 @@
-import { type Client, connect } from '@gomq/client'
+import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { addUser, authorizationOf, ROOT } from '../support/clients/users.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
@@ -10,6 +10,8 @@ const DAY_MS = 86_400_000
 /** Text of a length that takes two bytes for each character in memory. */
 const wide = (start: string, length: number) => `${start}ж`.padEnd(length, 'x')
 const times = <T>(count: number, make: (i: number) => T) => Array.from({ length: count }, (_, i) => make(i))
+
+type Client = Awaited<ReturnType<typeof connect>>
 
 interface Team {
   readonly name: string
