@@ -10,8 +10,8 @@ interface Named {
 }
 
 /**
- * What a group takes of the memory that groups share. Retries and backlogs are two parts: a group that has many backlogs
- * must still hand out their messages.
+ * What a group takes of the memory that groups share. Retries and backlogs are two parts: a group that has many
+ * backlogs must still hand out their messages.
  */
 export class GroupMemory {
   readonly #waiting: MemoryPart
