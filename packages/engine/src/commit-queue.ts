@@ -54,7 +54,8 @@ export class CommitQueue {
   readonly #outbox: Outbox
   readonly #crc32: Crc32
   readonly #epoch: Epoch
-  #pending: PendingBatch[] = []
+  /** The places below {@link #first} are empty, so that they keep no committed batch in memory. */
+  #pending: (PendingBatch | undefined)[] = []
   #first = 0
   #waiters: CommitWaiter[] = []
   /** For each client with pending control records: the end offset of the last one. Sorted by end offset. */
@@ -214,7 +215,7 @@ export class CommitQueue {
   hasRetained(topic: string): boolean {
     const isRetained = ({ batch, topic: its }: PendingBatch) =>
       its === topic && (attributesOf(batch) & Attribute.RETAIN) !== 0
-    return this.#pending.slice(this.#first).some(isRetained)
+    return this.#uncommitted().some(isRetained)
   }
 
   /** Calls `run` when everything below `endOffset` has committed. `endOffset` must be above the high watermark. */
@@ -247,7 +248,7 @@ export class CommitQueue {
   takeCommitted(highWatermark: Offset): PendingBatch | undefined {
     const pending = this.#pending[this.#first]
     if (pending === undefined || nextOffsetOf(pending.batch) > highWatermark) return undefined
-    this.#first++
+    this.#pending[this.#first++] = undefined
     if (this.#first === this.#pending.length || this.#first > 1024) {
       this.#pending = this.#pending.slice(this.#first)
       this.#first = 0
@@ -268,7 +269,7 @@ export class CommitQueue {
 
   /** Drops the batches from `toOffset` on, and all callbacks and expected answers. Earlier batches can still commit. */
   truncate(toOffset: Offset): void {
-    const kept = this.#pending.slice(this.#first).filter((pending) => nextOffsetOf(pending.batch) <= toOffset)
+    const kept = this.#uncommitted().filter((pending) => nextOffsetOf(pending.batch) <= toOffset)
     const forgotten = { connectionId: 0, requestId: 0, onCommitted: undefined, followers: undefined }
     this.#pending = kept.map((pending) => ({ ...pending, ...forgotten }))
     this.#first = 0
@@ -277,6 +278,10 @@ export class CommitQueue {
     this.#comingRetained.clear()
     this.#newestRetained.clear()
     this.#logEndOffset = toOffset
+  }
+
+  #uncommitted(): PendingBatch[] {
+    return this.#pending.slice(this.#first) as PendingBatch[]
   }
 
   #encode(records: readonly ControlRecord[], nowMs: number): Uint8Array {

@@ -11,6 +11,7 @@ import {
   sealHeader,
 } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
+import { countAlive } from '@gomq/test-support/garbage'
 import { describe, expect, test } from 'vitest'
 import { CommitQueue } from '../src/commit-queue.js'
 import { RetainedMessages } from '../src/state/retained/retained-messages.js'
@@ -202,4 +203,13 @@ describe('an atomic unit', () => {
     const large = { topic: 'a', batch: batchOf('a', ['x'.repeat(ATOMIC_UNIT_BYTES_MAX)]) }
     expect(queue.appendAtomic([large], [forget], 1)).toEqual([11])
   })
+})
+
+test('committed batches leave the memory, also if the queue is never empty', async () => {
+  const { queue, log, append } = setup()
+  for (let i = 0; i < 50; i++) append()
+  const refs = log.splice(0).map((batch) => new WeakRef(batch))
+  while (queue.takeCommitted(59 as Offset) !== undefined);
+  expect(await countAlive(refs)).toBeLessThan(5)
+  expect(queue.isEmpty).toBe(false)
 })

@@ -1,6 +1,5 @@
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import { baseOffsetOf, type Offset } from '@gomq/protocol'
+import { countAlive } from '@gomq/test-support/garbage'
 import { describe, expect, test } from 'vitest'
 import { TailCache, unpinned } from '../../src/reading/tail-cache.js'
 import { stampedBatch } from '../support/stamped-batch.js'
@@ -42,8 +41,6 @@ describe('the tail cache', () => {
   })
 
   test('frees the memory of dropped batches', async () => {
-    setFlagsFromString('--expose-gc')
-    const collect = runInNewContext('gc') as () => void
     const cache = new TailCache(1)
     const refs: WeakRef<Uint8Array>[] = []
     for (let base = 0; base < 100; base++) {
@@ -51,9 +48,7 @@ describe('the tail cache', () => {
       refs.push(new WeakRef(batch))
       cache.add(batch)
     }
-    await new Promise((resolve) => setTimeout(resolve, 0))
-    collect()
-    expect(refs.filter((ref) => ref.deref() !== undefined).length).toBeLessThan(10)
+    expect(await countAlive(refs)).toBeLessThan(10)
     expect(cache.startOffset).toBe(99)
   })
 

@@ -42,8 +42,8 @@ export class TcpWire implements Wire {
   readonly certificateName: string | undefined
   readonly #socket: Duplex
   #handler: WireHandler | undefined
-  #queue: Uint8Array[] = []
-  /** Index of the first chunk in the queue that was not yet written to the socket. */
+  #queue: (Uint8Array | undefined)[] = []
+  /** Index of the first chunk that was not yet written to the socket. The places below it are empty. */
   #first = 0
   #pendingBytes = 0
   #isWriting = false
@@ -180,6 +180,7 @@ export class TcpWire implements Wire {
     if (end - this.#first > 1) socket.cork()
     for (; this.#first < end; this.#first++) {
       const chunk = this.#queue[this.#first]!
+      this.#queue[this.#first] = undefined
       if (this.#first === end - 1) socket.write(chunk, done)
       else socket.write(chunk)
     }

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net'
-import { PassThrough } from 'node:stream'
+import { PassThrough, Writable } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { countAlive } from '@gomq/test-support/garbage'
 import { expect, test } from 'vitest'
 import { TcpWire } from '../../../src/node/sockets/tcp-wire.js'
 
@@ -70,4 +71,23 @@ test('a paused wire stays paused when its waiting chunks are handled', async () 
   await nextTurn()
   await catchUp()
   expect(events).toEqual(['before', 'after'])
+})
+
+test('sent chunks leave the memory, also if the client never catches up', async () => {
+  const bytes = 200_000
+  let taken = 0
+  const socket = new Writable({
+    write(_chunk, _encoding, done) {
+      if (++taken < 50) done()
+    },
+  })
+  const wire = new TcpWire(socket as unknown as Socket)
+  const refs = Array.from({ length: 51 }, () => {
+    const chunk = Buffer.alloc(bytes)
+    wire.write([chunk])
+    return new WeakRef(chunk)
+  })
+  await expect.poll(() => taken).toBe(50)
+  expect(await countAlive(refs)).toBeLessThan(10)
+  expect(wire.pendingBytes).toBe(2 * bytes)
 })

@@ -1,7 +1,6 @@
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import { BatchBuilder } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
+import { countAlive } from '@gomq/test-support/garbage'
 import { expect, test } from 'vitest'
 import { BatchQueue } from '../../../src/session/publishing/batch-queue.js'
 import { PublishBatch } from '../../../src/session/publishing/publish-batch.js'
@@ -44,8 +43,6 @@ test('a queue of batches behaves like an array', () => {
 })
 
 test('a queue of batches frees the memory of removed batches', async () => {
-  setFlagsFromString('--expose-gc')
-  const collect = runInNewContext('gc') as () => void
   const queue = new BatchQueue()
   const refs: WeakRef<PublishBatch>[] = []
   for (let i = 0; i < 50; i++) {
@@ -54,8 +51,6 @@ test('a queue of batches frees the memory of removed batches', async () => {
     queue.push(batch)
   }
   for (let i = 0; i < 49; i++) queue.shift()
-  await new Promise((resolve) => setTimeout(resolve, 0))
-  collect()
-  expect(refs.filter((ref) => ref.deref() !== undefined).length).toBeLessThan(5)
+  expect(await countAlive(refs)).toBeLessThan(5)
   expect(queue.first?.timeoutMs).toBe(49)
 })
