@@ -16,10 +16,10 @@ export const ANSWERS_PER_CALLER_MAX = 10_000
 export const PRODUCER_IDLE_MS: number = 7 * 24 * 60 * 60 * 1000
 
 /**
- * Above this number of known producers, the ones that have been idle for longest are forgotten early. Keeps random
- * producer ids from filling the memory within {@link PRODUCER_IDLE_MS}.
+ * When the table of producers is fuller than this share, the longest idle ones are forgotten early. Keeps random
+ * producer ids from filling it within {@link PRODUCER_IDLE_MS}.
  */
-export const PRODUCERS_MAX = 100_000
+export const PRODUCERS_CROWDED_SHARE: number = 1 / 2
 
 /**
  * Idle time for which a producer is always remembered, however many there are: 1 hour. A batch that is sent again in
@@ -28,7 +28,7 @@ export const PRODUCERS_MAX = 100_000
 export const PRODUCER_KEPT_MS: number = 60 * 60 * 1000
 
 /** Number of producers at which new ones are refused. Only reached if that many publish within one hour. */
-export const PRODUCERS_LIMIT: number = 2 * PRODUCERS_MAX
+export const PRODUCERS_LIMIT = 200_000
 
 /** Milliseconds between two searches for producers to forget. A search visits all of them. */
 export const PRODUCERS_LOOK_MS = 60_000

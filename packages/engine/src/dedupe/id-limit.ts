@@ -40,7 +40,7 @@ export class IdLimit implements Timed {
   isFarFrom(coming: number): boolean {
     const count = this.#context.state.dedupeIds.count + coming
     if (count >= DEDUPE_WARNING_SHARE * this.#room.countMax || this.#needsHashes(coming)) return false
-    return this.#room.refusalOf(null, { count: coming, extraBytes: 0 }) === undefined
+    return this.#room.fits({ count: coming, extraBytes: 0 })
   }
 
   /**

@@ -151,6 +151,7 @@ export class ConsumerGroups {
     const work = new GroupWork(this.#port, group, nowMs, this.#inherited.has(group.name) ? inherited : undefined)
     work.emptySinceMs -= this.#context.state.idleGroups.idleMsOf(group.name)
     this.#works.set(group.name, work)
+    work.noteMemory()
     for (const filter of group.settings.filters) this.#trie.add(filter, work)
     this.#matches.clear()
     return work
@@ -333,6 +334,7 @@ export class ConsumerGroups {
 
   /** Called when the progress record of the group has committed. The window may have room for new messages now. */
   handleWritten(work: GroupWork): void {
+    work.noteMemory()
     if (work.isWindowFull) this.#filled.add(work)
   }
 
@@ -361,6 +363,7 @@ export class ConsumerGroups {
       work.away.runWaiting()
     } else {
       work.handleChanged(group, hasMoved)
+      work.noteMemory()
       for (const filter of work.settings.filters) this.#trie.add(filter, work)
       this.#dismiss(work, nowMs)
       work.release(nowMs)

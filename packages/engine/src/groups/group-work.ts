@@ -402,6 +402,7 @@ export class GroupWork {
     if (nowMs >= this.away.returnUntilMs) this.#messages.takeDue(nowMs)
     if (nowMs >= this.away.returnUntilMs) this.taken.lapse(nowMs)
     this.#tenantRates.handleTick(nowMs)
+    this.#backlogsFill()
     this.#messages.ready.tenantQueues?.tenants.handleTick()
     if (nowMs >= this.#keysFreeMs) {
       this.#keysFreeMs = this.#topics.keysFreeMsAfter(nowMs)
@@ -570,6 +571,12 @@ export class GroupWork {
     this.handOut(nowMs)
   }
 
+  /** Tells the other groups what this one takes of their memory. Call it when its committed state has changed. */
+  noteMemory(): void {
+    this.memory.fillOfWaiting(this.#group.waiting.size)
+    this.#backlogsFill()
+  }
+
   /** Hands out as many messages as members have credit for. A second call at once finds nothing more to do. */
   handOut(nowMs: number): void {
     // The window is checked even if no member can take messages now, because its state is shown to people and reported
@@ -579,9 +586,6 @@ export class GroupWork {
     // The end of a catch-up is recorded at once, because a broker that knows no floors would repeat it.
     if (this.#topics.isBehind(this.#group.positions) && !this.#topics.isBehind(this.positions))
       this.#port.handleProgress(this)
-    // What the group has finished is free for the others.
-    this.memory.fillOfWaiting(this.#group.waiting.size)
-    this.#backlogsFill()
     this.takes.look(nowMs)
     this.#port.schedule(this, this.#nextDeadlineMs(nowMs))
   }

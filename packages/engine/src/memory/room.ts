@@ -71,12 +71,16 @@ export class Room {
    * @param unseen  number of entries that the table does not show yet
    */
   refusalOf(user: string | null, added: Holding, unseen = 0): GomqError | undefined {
-    this.#forgetCommitted()
-    const total = sum(sum(this.#held, this.#coming), { count: added.count + unseen, extraBytes: added.extraBytes })
+    const total = this.#totalWith({ count: added.count + unseen, extraBytes: added.extraBytes })
     const depth = this.#depthOf(total)
     if (depth <= 0 || this.#isSmall(user, sum(this.#coming.of(user), added), depth)) return undefined
     const message = this.#messageOf(user, total)
     return this.fillOf(added) > 1 ? new GomqError('LIMIT_EXCEEDED', message) : tableFull(message)
+  }
+
+  /** Whether these entries fit without the reserve, so that no user would be refused. */
+  fits(added: Holding): boolean {
+    return this.#depthOf(this.#totalWith(added)) <= 0
   }
 
   /**
@@ -105,6 +109,11 @@ export class Room {
   /** Whether the table is beyond its limit. */
   get isFull(): boolean {
     return this.#depthOf(sum(this.#held, this.#coming)) > 0
+  }
+
+  #totalWith(added: Holding): Holding {
+    this.#forgetCommitted()
+    return sum(sum(this.#held, this.#coming), added)
   }
 
   /** How far these entries reach into the reserve; up to 0: not at all. A nearly empty table ignores the others. */

@@ -34,10 +34,9 @@ import {
   FOLLOWER_BYTES_MAX,
   FOLLOWERS_MAX,
   PRODUCER_KEPT_MS,
+  PRODUCERS_CROWDED_SHARE,
   PRODUCERS_FORGOTTEN_AT_ONCE,
-  PRODUCERS_LIMIT,
   PRODUCERS_LOOK_MS,
-  PRODUCERS_MAX,
   REFUSAL_INTERVAL_MS,
 } from '../limits.js'
 import { isClearing } from '../state/committed-state.js'
@@ -402,7 +401,7 @@ export class Publishing {
     const { state, queue, delivery, budget } = this.#context
     const { producers } = state
     const room = budget.rooms.producers
-    if (nowMs < this.#nextLookMs || (room.fill <= PRODUCERS_MAX / PRODUCERS_LIMIT && !room.isFull)) return
+    if (nowMs < this.#nextLookMs || (room.fill <= PRODUCERS_CROWDED_SHARE && !room.isFull)) return
     const seenMs = nowMs - PRODUCER_KEPT_MS
     const producerIds = producers.longestIdle(PRODUCERS_FORGOTTEN_AT_ONCE, seenMs, delivery.highWatermark)
     this.#nextLookMs = producerIds.length === 0 ? nowMs + PRODUCERS_LOOK_MS : Number.POSITIVE_INFINITY

@@ -1,8 +1,11 @@
 import { encodeMsgpack, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
-import { PRODUCER_KEPT_MS, PRODUCERS_MAX } from '../../src/limits.js'
+import { PRODUCER_KEPT_MS, PRODUCERS_CROWDED_SHARE, PRODUCERS_LIMIT } from '../../src/limits.js'
 import { type BatchShape, batchOf } from '../support/client-batch.js'
 import { EngineBench } from '../support/engine-bench.js'
+
+/** Number of producers above which idle ones are forgotten early. */
+const CROWDED = PRODUCERS_CROWDED_SHARE * PRODUCERS_LIMIT
 
 const HOUR_MS = 3_600_000
 const DAY_MS = 24 * HOUR_MS
@@ -60,7 +63,7 @@ describe('a batch of a forgotten producer', () => {
     const packedMs = bench.nowMs
     expect(send(bench, 1, { id: 7, packedMs })).toBe('stored')
     bench.pass(PRODUCER_KEPT_MS + 1)
-    for (let id = 100; id < 100 + PRODUCERS_MAX; id++)
+    for (let id = 100; id < 100 + CROWDED; id++)
       bench.engine.restoreEntry(encodeMsgpack([1, id, 0, 1, bench.nowMs, id + 1000, [0, id + 1000, id + 1001]]))
     expect(send(bench, 1, { id: 8, packedMs: bench.nowMs })).toBe('stored')
     const stored = bench.dataBatches().length

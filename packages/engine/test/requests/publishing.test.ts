@@ -5,13 +5,16 @@ import {
   FOLLOWERS_MAX,
   PRODUCER_KEPT_MS,
   PRODUCER_WINDOW_BATCHES,
+  PRODUCERS_CROWDED_SHARE,
   PRODUCERS_FORGOTTEN_AT_ONCE,
   PRODUCERS_LIMIT,
-  PRODUCERS_MAX,
 } from '../../src/limits.js'
 import { KEY_PRODUCER_EPOCH, WILL_PRODUCER_EPOCH } from '../../src/state/producers/producers.js'
 import { batchOf } from '../support/client-batch.js'
 import { EngineBench } from '../support/engine-bench.js'
+
+/** Number of producers above which idle ones are forgotten early. */
+const CROWDED = PRODUCERS_CROWDED_SHARE * PRODUCERS_LIMIT
 
 function withPublisher(log?: readonly Uint8Array[]): EngineBench {
   const bench = new EngineBench(log === undefined ? {} : { log })
@@ -200,19 +203,19 @@ describe('the number of remembered producers', () => {
   const entry = (id: number, offset: number, seenMs = START_MS - PRODUCER_KEPT_MS) =>
     encodeMsgpack([1, id, 0, 1, seenMs, offset, [0, offset, offset + 1]])
 
-  test(`is limited to ${PRODUCERS_MAX}, and the longest idle ones are removed by a record`, () => {
+  test(`is limited to ${CROWDED}, and the longest idle ones are removed by a record`, () => {
     const bench = new EngineBench()
-    for (let id = 1; id <= PRODUCERS_MAX; id++) bench.engine.restoreEntry(entry(id, id - PRODUCERS_MAX - 1))
+    for (let id = 1; id <= CROWDED; id++) bench.engine.restoreEntry(entry(id, id - CROWDED - 1))
     bench.connect(1, 'p')
     bench.publish(1, 'a', ['m'], { id: 5, sequence: 1 })
-    expect(bench.engine.stats['producers']).toBe(PRODUCERS_MAX)
-    for (let i = 1; i <= 3; i++) bench.sendPublish(1, 'a', ['m'], { id: PRODUCERS_MAX + i })
+    expect(bench.engine.stats['producers']).toBe(CROWDED)
+    for (let i = 1; i <= 3; i++) bench.sendPublish(1, 'a', ['m'], { id: CROWDED + i })
     bench.commitAll()
     expect(bench.controlRecords().filter(({ kind }) => kind === 'forgetProducers')).toHaveLength(1)
-    expect(bench.engine.stats['producers']).toBe(PRODUCERS_MAX + 3 - PRODUCERS_FORGOTTEN_AT_ONCE)
+    expect(bench.engine.stats['producers']).toBe(CROWDED + 3 - PRODUCERS_FORGOTTEN_AT_ONCE)
     bench.take(1)
     bench.sendPublish(1, 'a', ['m'], { id: 5, sequence: 2 })
-    bench.publish(1, 'a', ['m'], { id: PRODUCERS_MAX, sequence: 1 })
+    bench.publish(1, 'a', ['m'], { id: CROWDED, sequence: 1 })
     expect(acks(bench), 'those that published lately are known').toHaveLength(2)
     bench.sendPublish(1, 'a', ['m'], { id: 6, sequence: 1 })
     expect(bench.takeRefusal(1)).toBe('OUTCOME_UNKNOWN')
@@ -236,13 +239,13 @@ describe('the number of remembered producers', () => {
 
   test('can fall by the whole excess at once if all are idle, in records of limited size', () => {
     const bench = new EngineBench()
-    for (let id = 1; id <= PRODUCERS_MAX; id++) bench.engine.restoreEntry(entry(id, id - PRODUCERS_MAX - 1))
+    for (let id = 1; id <= CROWDED; id++) bench.engine.restoreEntry(entry(id, id - CROWDED - 1))
     bench.pass(7 * 24 * 3_600_000 + 2 * 3_600_000)
     expect(bench.engine.stats['producers']).toBe(0)
     const sizes = bench
       .controlRecords()
       .flatMap((record) => ('producerIds' in record ? [record.producerIds.length] : []))
-    expect(sizes).toEqual(Array(PRODUCERS_MAX / PRODUCERS_FORGOTTEN_AT_ONCE).fill(PRODUCERS_FORGOTTEN_AT_ONCE))
+    expect(sizes).toEqual(Array(CROWDED / PRODUCERS_FORGOTTEN_AT_ONCE).fill(PRODUCERS_FORGOTTEN_AT_ONCE))
     expect(() => bench.crash()).not.toThrow()
   })
 
