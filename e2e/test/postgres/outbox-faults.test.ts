@@ -51,7 +51,7 @@ test(
     await using toDatabase = await FaultProxy.start(new URL(server.url).host)
     // The writers and the checks reach the primary without the faults of the network.
     await using direct = await FaultProxy.start(toDatabase.target)
-    const pool = quietPool(`postgres://postgres@${direct.address}/postgres`)
+    const pool = quietPool(`postgres://postgres@${direct.address}/postgres`, { options: '-c synchronous_commit=local' })
     const apps: ChildProcess[] = []
     const ends: string[] = []
     const start = (i: number) => {
@@ -164,8 +164,20 @@ test(
       },
       async 'a standby is promoted'() {
         const standby = await newStandby()
+        // An effect whose commit was confirmed must be on the standby. The writers do not wait for it.
+        await pool.query("alter system set synchronous_standby_names = '*'")
+        await pool.query('select pg_reload_conf()')
+        const senders = async () =>
+          (await pool.query("select pid from pg_stat_replication where sync_state = 'sync'")).rows
+        await expect.poll(senders).toHaveLength(1)
         await progress()
-        await server.close()
+        const [{ pid }] = await senders()
+        // The standby falls behind, and never gets the last commits.
+        await lasting(
+          () => process.kill(pid, 'SIGSTOP'),
+          () => Promise.all([server.close(), process.kill(pid, 'SIGKILL')]),
+          1000,
+        )
         const own = quietPool(standby.url)
         await own.query('select pg_promote(true, 600)').finally(() => own.end())
         server = standby
