@@ -44,6 +44,7 @@ import type { EngineReadResult } from './outbox.js'
 import { Acknowledging } from './requests/acknowledging.js'
 import { Erasing } from './requests/erasing.js'
 import { Fences } from './requests/fences.js'
+import { LookingBack } from './requests/looking-back.js'
 import { NamingPublishers } from './requests/naming-publishers.js'
 import { ProducerSweep } from './requests/producer-sweep.js'
 import { Publishing } from './requests/publishing.js'
@@ -196,7 +197,7 @@ export class Engine extends DeprecatedEngineMethods {
       this.#idFilter,
       this.#jobs.adding,
     )
-    this.#fences = new Fences(this.#context)
+    this.#fences = new Fences(this.#context, new LookingBack(this.#context, this.#consumerGroups, this.#reads))
     this.listing = new Listing(this.#context, this.#naming, this.#consumerGroups, (name, principal) =>
       this.#jobs.queries.view(name, principal),
     )

@@ -101,7 +101,6 @@ export class JobChanges {
     return this.get(this.#comingIds.get(id) ?? this.#jobs.keyOfId(id) ?? -1)
   }
 
-  /** The open job of the group with this name, or else the newest. */
   /** The jobs with a name: the newest open one or else the newest, then the other open ones and an ended one. */
   withName(group: string, name: string): Job[] {
     const { byName, namesakes, outlasted } = this.#jobs.ofGroup(group) ?? {}

@@ -584,6 +584,9 @@ export const TAKER_STAYS_MS = 60_000
 /** The most names that one connection may hold by FENCEREQ. It bounds the memory for them. */
 export const FENCES_PER_CONNECTION_MAX = 1000
 
+/** The most FENCEREQ with `agoMs` that wait for the log on one connection. It is the size of a relay's round. */
+export const LOOKS_PER_CONNECTION_MAX = 1000
+
 /**
  * Memory for keys while the dry run of a policy counts what compaction would take, in bytes: about 100,000 keys. A
  * larger table would hold the event loop while it grows.

@@ -9,10 +9,7 @@ import {
   packValue,
   unpackValue,
 } from '@gomq/protocol'
-import { isOfQueue, laneOf } from '@gomq/protocol/internal'
-
-/** The header with the identity of a message, which stays the same if the broker stores the message again. */
-const ID_HEADER = 'gomq-outbox'
+import { isOfQueue, laneOf, OUTBOX_HEADER, outboxIdOf } from '@gomq/protocol/internal'
 
 /**
  * The stored `kind` of a queue's job, and of a job with `uniqueWhile` or `isCancelled`. A relay of release 0.4.0 would
@@ -49,8 +46,6 @@ export type JobCancellation = (
   | { readonly kind: 'cancelNamed'; readonly unique: string }
 ) & {
   readonly group: string
-  /** The time of the call by the program's clock, like the timestamp of a job. Release 0.4.0 writes none. */
-  readonly timestamp?: number | undefined
 }
 
 /** A job of the outbox that was sent. */
@@ -83,6 +78,8 @@ export interface Row {
   readonly createdMs: number
   readonly committedMs: number
   readonly readMs: number
+  /** The time of reading by `performance.now()`. */
+  readonly readAt: number
   /** See {@link nameOfEntry}. */
   readonly name: string | undefined
   /** Whether a broker has stored it and lost it. */
@@ -121,7 +118,15 @@ export function sendingOf(
   if (dedupeId != null && (typeof dedupeId !== 'string' || dedupeId === '' || dedupeId.length > DEDUPE_ID_LENGTH_MAX))
     throw new GomqError('INVALID_ARGUMENT', `a dedupeId is text of 1 to ${DEDUPE_ID_LENGTH_MAX} characters`)
   const id = randomUUID()
-  const request = encoder.encode(topic, value, given, Date.now(), job !== undefined, { ...added, [ID_HEADER]: id }, job)
+  const request = encoder.encode(
+    topic,
+    value,
+    given,
+    Date.now(),
+    job !== undefined,
+    { ...added, [OUTBOX_HEADER]: id },
+    job,
+  )
   const timestamp = request.timestampMs
   const all = {
     ...Object.fromEntries(KEPT.map((name) => [name, given[name]])),
@@ -129,7 +134,7 @@ export function sendingOf(
     ...(job && { unique: job.name, keepMs: job.keepMs || null, after: job.after }),
     ...(job?.isUniqueWhileWaiting && { uniqueWhile: 'waiting' }),
     key: request.key,
-    headers: { ...request.headers, [ID_HEADER]: `${id}@${timestamp}` },
+    headers: { ...request.headers, [OUTBOX_HEADER]: `${id}@${timestamp}` },
     timestamp,
   }
   const kept = Object.fromEntries(Object.entries(all).filter(([, each]) => each !== undefined && each !== null))
@@ -180,12 +185,6 @@ export function asCancelled({ options, ...job }: Sending): Sending {
   return { ...job, value: '', options: { timestamp: timestamp!, ...(keepMs && { keepMs }) }, isCancelled: true }
 }
 
-/** The row without the `unique` name of its job. */
-export function withoutName(row: Row): Row {
-  const { unique, uniqueWhile, ...options } = (row.entry as Sending).options
-  return { ...row, entry: { ...(row.entry as Sending), options } }
-}
-
 /** When the message of a row is due by the clock of the database. Without a delay it is the time of the call. */
 export function dueMsOf({ entry, createdMs }: Row): number {
   const { delayMs = 0, deliverAt } = (entry as Sending).options
@@ -216,16 +215,14 @@ export function unpackEntry(base64: string): Entry {
 }
 
 /**
- * What tells a message from all others. A handler may pass the headers on to new messages, so the header counts only
- * with its own timestamp. Without it, the timestamp tells apart the equal offsets of two logs.
+ * What tells a message from all others. Without an outbox, the timestamp tells apart the equal offsets of two logs.
  *
  * A delayed or scheduled message has a second identity, which outlasts a restore. Release 0.4.0 notes only the first.
  */
 export function identitiesOf(message: Pick<Message, 'headers' | 'offset' | 'timestamp'>): string[] {
   const { headers, offset, timestamp } = message
-  const id = headers?.[ID_HEADER]
-  const isOwn = typeof id === 'string' && /^[\da-f-]{36}@\d+$/.test(id) && id.endsWith(`@${timestamp}`)
-  if (isOwn) return [id]
+  const id = outboxIdOf(headers, timestamp)
+  if (id !== undefined) return [id]
   const origin: unknown = (Object(message).source ?? message).recordOrigin
   const lasting = typeof origin === 'number' ? `${origin}@${timestamp}` : origin && `run ${JSON.stringify(origin)}`
   return [...new Set([`${offset}@${timestamp}`, ...(lasting ? [String(lasting)] : [])])]

@@ -194,7 +194,7 @@ export class Outbox {
   ): Promise<void> {
     const run = runnerInside(transaction)
     const job = jobAt(what)
-    if (job !== undefined) return this.#insert(run, job.group, { ...job, timestamp: Date.now() })
+    if (job !== undefined) return this.#insert(run, job.group, job)
     const { seq } = Object(what)
     if (isSeq(seq) && !('dedupeId' in what)) return cancelRefused(run, this.#tables, String(seq))
     const { topic, dedupeId } = Object(what) as OutboxMessage
@@ -322,7 +322,7 @@ export class Outbox {
         ? sql`${entry.options.after === undefined ? 'row' : 'parent'} || ' ' || txid_current()`
         : sql`${handlesOf(entry)[0]!}`
     const name = nameOfEntry(entry) ?? ''
-    const isTimed = entry.kind === 'send' ? name.startsWith('id:') || 'ttlMs' in entry.options : 'timestamp' in entry
+    const isTimed = entry.kind !== 'send' || name.startsWith('id:') || 'ttlMs' in entry.options
     const facts = [entry.kind === 'send' ? entry.job?.id : '', name, isTimed ? 'timed' : ''].join(' ')
     const notifying = this.#notifies ? sql`, pg_notify(${channel}, '')` : sql``
     await run(sql`insert into ${outbox} (target, entry, cancels)

@@ -27,6 +27,8 @@ export {
   FENCES_FEATURE,
   type FencereqPacket,
   type FencerespPacket,
+  OUTBOX_HEADER,
+  outboxIdOf,
 } from './packets/fence.js'
 export {
   type BatchJobs,

@@ -545,14 +545,25 @@ export const samplePackets: [name: string, packet: Packet][] = [
       ...{ ids: null, jobs: null, results: null, fence: 2 ** 40 },
     },
   ],
-  ['fencereq', { type: PacketType.FENCEREQ, requestId: 44, name: 'outbox', token: 2 ** 40, topics: ['a', 'b'] }],
+  [
+    'fencereq',
+    {
+      type: PacketType.FENCEREQ,
+      requestId: 44,
+      name: 'outbox',
+      token: 2 ** 40,
+      topics: ['a', 'b'],
+      agoMs: 50,
+      offset: 7,
+    },
+  ],
   ['fenceresp', { type: PacketType.FENCERESP, requestId: 44, logEndOffset: 900, skipped: [10, 800], denied: ['b'] }],
   ['progress', { type: PacketType.PROGRESS, subscriptionId: 4, offset: 100, value: Uint8Array.of(50) }],
   [
     'jobreq',
     {
       ...{ type: PacketType.JOBREQ, requestId: 42, action: 'result', group: 'reports', id: JOB_ID, name: null },
-      ...{ waitMs: 20_000, seen: null, from: 0, call: null, fence: null },
+      ...{ waitMs: 20_000, seen: null, from: 0, call: null, fence: null, before: 7 },
     },
   ],
   [

@@ -85,7 +85,7 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
       for (const dedupeId of ids?.ids ?? []) holderOf(dedupeId, -1)
       continue
     }
-    const { group, names, after, isUniqueWhileWaiting } = jobs
+    const { group, names, after, isUniqueWhileWaiting, sharesName } = jobs
     for (const [i, id] of jobs.ids.entries()) {
       const job: NewJob = {
         id,
@@ -101,7 +101,7 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
         const named = known.holderOf(group, name, topic)
         const isOpen = named !== undefined && !known.isEnding?.(named)
         const isTaken = isOpen && !(isUniqueWhileWaiting && known.mayRun(named))
-        job.earlier = isTaken ? named.key : byName.get(nameIn(group, name))
+        if (!sharesName) job.earlier = isTaken ? named.key : byName.get(nameIn(group, name))
         if (job.earlier === undefined) byName.set(nameIn(group, name), job)
       }
       job.isLeftOut = job.earlier !== undefined

@@ -3,6 +3,7 @@ import { FENCE_RANGES_MAX, type FencereqPacket } from '@gomq/protocol/internal'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
 import { FENCES_PER_CONNECTION_MAX } from '../limits.js'
+import type { LookingBack } from './looking-back.js'
 
 /**
  * Handles FENCEREQ: lets one sender at a time act under a name. Nothing is stored, because a token ends with its
@@ -10,28 +11,33 @@ import { FENCES_PER_CONNECTION_MAX } from '../limits.js'
  */
 export class Fences {
   readonly #context: EngineContext
+  readonly #lookingBack: LookingBack
   readonly #holders = new Map<string, { readonly connection: Connection; readonly token: number }>()
 
-  constructor(context: EngineContext) {
+  constructor(context: EngineContext, lookingBack: LookingBack) {
     this.#context = context
+    this.#lookingBack = lookingBack
   }
 
-  /** @throws GomqError LIMIT_EXCEEDED */
-  handle(connection: Connection, { requestId, name, token, topics }: FencereqPacket): void {
+  /** @throws GomqError LIMIT_EXCEEDED, TABLE_FULL */
+  handle(connection: Connection, { requestId, name, token, topics, agoMs, offset }: FencereqPacket): void {
     const { authorizer, options, queue, send } = this.#context
     if (token !== null) this.#take(connection, name, token)
-    send(connection.id, {
-      type: PacketType.FENCERESP,
-      requestId,
-      logEndOffset: queue.logEndOffset,
-      skipped: (options.skippedOffsets ?? []).slice(-FENCE_RANGES_MAX).flatMap(({ from, to }) => [from, to]),
-      denied: topics.filter((topic) => authorizer.mayPublish(connection.identity, topic) !== undefined),
-    })
+    const denied = topics.filter((topic) => authorizer.mayPublish(connection.identity, topic) !== undefined)
+    const answer = (end: number | GomqError) => {
+      if (end instanceof GomqError)
+        return send(connection.id, { type: PacketType.ERROR, requestId, code: end.code, message: end.message })
+      const skipped = (options.skippedOffsets ?? []).slice(-FENCE_RANGES_MAX).flatMap(({ from, to }) => [from, to])
+      send(connection.id, { type: PacketType.FENCERESP, requestId, logEndOffset: end, skipped, denied })
+    }
+    if (agoMs == null) answer(queue.logEndOffset)
+    else this.#lookingBack.ask(connection, { agoMs, offset }, answer)
   }
 
   /** Frees the names of a connection that has ended. */
   handleClosed(connection: Connection): void {
     for (const name of connection.fences?.values() ?? []) this.#holders.delete(name)
+    this.#lookingBack.handleClosed(connection)
   }
 
   #take(connection: Connection, name: string, token: number): void {

@@ -1,6 +1,6 @@
-import { type Packet, PacketType } from '@gomq/protocol'
+import { offset, type Packet, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import { FENCES_PER_CONNECTION_MAX } from '../../src/limits.js'
+import { FENCES_PER_CONNECTION_MAX, LOOKS_PER_CONNECTION_MAX } from '../../src/limits.js'
 import { CALLER, JobBench } from '../support/job-bench.js'
 
 const OTHER = 2
@@ -17,6 +17,17 @@ class FencedBench extends JobBench {
     const requestId = this.requestId()
     this.packet(connectionId, { type: PacketType.FENCEREQ, requestId, name, token, topics: [] })
     return this.answerTo(requestId, connectionId)
+  }
+
+  /** @returns the id of the request */
+  lookBack(agoMs: number): number {
+    const requestId = this.requestId()
+    this.packet(CALLER, { type: PacketType.FENCEREQ, requestId, name: '', token: null, topics: [], agoMs })
+    return requestId
+  }
+
+  answerSearch(found: number): void {
+    this.engine.handleOffset(this.searches.shift()!.token, { offset: offset(found) }, this.nowMs)
   }
 }
 
@@ -66,4 +77,25 @@ test('a connection holds a limited number of names', () => {
   for (let i = 0; i < FENCES_PER_CONNECTION_MAX; i++) bench.fence(OTHER, i, `outbox ${i}`)
   expect(bench.fence(OTHER, 5000, 'one more')).toMatchObject({ code: 'LIMIT_EXCEEDED' })
   expect(bench.fence(OTHER, 5000, 'outbox 0')).toMatchObject({ type: PacketType.FENCERESP })
+})
+
+test('a connection looks back in the log for one question at a time, each from the moment at which it came', () => {
+  const bench = fenced()
+  const askedMs = bench.nowMs
+  const ids = Array.from({ length: LOOKS_PER_CONNECTION_MAX + 1 }, () => bench.lookBack(100))
+  expect(bench.answerTo(ids.at(-1)!)).toMatchObject({ code: 'TABLE_FULL' })
+  bench.pass(1000)
+  bench.answerSearch(3)
+  expect(bench.answerTo(ids[0]!)).toMatchObject({ logEndOffset: 3 })
+  expect(bench.searches).toMatchObject([{ timeMs: askedMs - 99 }])
+  bench.leave(CALLER)
+  bench.answerSearch(3)
+  expect(bench.searches).toEqual([])
+})
+
+test('while the clock is behind the log, all that is stored counts as earlier', () => {
+  const bench = fenced()
+  const { logEndOffset } = bench.fence(CALLER, null) as { logEndOffset: number }
+  bench.nowMs -= 5000
+  expect(bench.answerTo(bench.lookBack(100))).toMatchObject({ logEndOffset })
 })

@@ -29,10 +29,11 @@ export async function readRows(
       from (select seq, created_at, target, entry, ${newer}, coalesce(split_part(cancels, ' ', 2), 'x' || xmin::text) as writer
         from ${source} order by seq limit ${rowsMax}::int) oldest) summed
     where total - length(entry) < ${bytesMax}::int order by seq`)
+  const readAt = performance.now()
   const rows = found.map(({ id, target, writer, created, committed, read, stored, ...row }): Row => {
     const entry = tryUnpack(row.entry)
     const name = entry instanceof Error ? undefined : nameOfEntry(entry)
-    const times = { createdMs: Number(created), committedMs: Number(committed), readMs: Number(read) }
+    const times = { createdMs: Number(created), committedMs: Number(committed), readMs: Number(read), readAt }
     return { seq: id, target, transaction: writer, entry, name, wasStored: stored === 'true', ...times }
   })
   return { rows, hasMore: found.length === rowsMax || Number(found.at(-1)?.total) >= bytesMax }

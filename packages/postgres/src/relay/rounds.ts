@@ -13,7 +13,7 @@ import { nextRound } from './next-round.js'
 import { sendRows } from './sending/send-rows.js'
 import type { Outcomes } from './sending/sender.js'
 import { earlierJobsOf } from './sent-jobs.js'
-import { checkWritable, forgetSent, noteSent, returnLost, stillWaiting, withNamesOfNewest } from './sent-rows.js'
+import { checkWritable, forgetSent, noteSent, returnLost, stillWaiting } from './sent-rows.js'
 import {
   checkSomeAllowed,
   deniedChildren,
@@ -162,7 +162,7 @@ export class Rounds {
 
   /** Applies to the rows what has happened since their commits. */
   async #prepare(store: Store, read: readonly Block[]): Promise<Block[]> {
-    const marked = await markReplaced(store, await markCancelled(store, await withNamesOfNewest(store, read)))
+    const marked = await markReplaced(store, await markCancelled(store, read))
     const living = marked.map((block) => block.map(withTtlLeft))
     return withWindows(store, living, this.#options.dedupeMs)
   }

@@ -1,9 +1,9 @@
 import type { BrokerView, LogPosition } from '@gomq/client/internal'
-import { distinct, msOf, sql, textsOf } from '../database/statement.js'
+import { distinct, msOf, sql } from '../database/statement.js'
 import { CANCELLED } from '../database/tables.js'
-import { type JobCancellation, packEntry, type Row, withoutName } from '../entry.js'
+import { type JobCancellation, packEntry, type Row } from '../entry.js'
 import { cancelSetAside } from './cancelled-rows.js'
-import { type Block, isCancelling, jobOf } from './flow-rows.js'
+import { isCancelling, jobOf } from './flow-rows.js'
 import type { Store } from './store.js'
 
 /** The most rows that one round puts back into the outbox, or forgets. */
@@ -44,7 +44,7 @@ export async function noteSent(store: Store, outcomes: ReadonlyMap<Row, Sent>): 
     duplicate_of: duplicateOf,
     holds_ms: holdsId ? row.holdsUntilMs : undefined,
     ended: endedJob,
-    exact: endedJob && byId(row.entry as JobCancellation, endedJob),
+    exact: endedJob && packEntry({ kind: 'cancelJob', group: (row.entry as JobCancellation).group, id: endedJob }),
   }))
   const kept = sql`, kept as (insert into ${tables.sent} (seq, created_at, committed_at, target, entry, cancels,
       job_id, name, log_run, log_offset, duplicate_of, holds_until)
@@ -58,10 +58,6 @@ export async function noteSent(store: Store, outcomes: ReadonlyMap<Row, Sent>): 
     with gone as (delete from ${tables.outbox} where seq = any(${`{${rows.map(({ seq }) => seq)}}`}::bigint[]) returning *)
     ${isUpgraded ? kept : sql``} select count(*)::text from gone`)
   if (Number(gone!.count) < rows.length) throw new Error('a trigger or policy keeps sent rows in the outbox')
-}
-
-function byId({ group, timestamp }: JobCancellation, id: string): string {
-  return packEntry({ kind: 'cancelJob', group, id, ...(timestamp !== undefined && { timestamp }) })
 }
 
 /** Those of the rows that no other relay has noted. A promoted standby may have given their numbers to other rows. */
@@ -99,18 +95,6 @@ export async function returnLost({ run, tables, isUpgraded }: Store, view: Broke
       select seq, created_at, committed_at, target, entry, cancels, job_id, name, duplicate_of is null from gone)
     select count(*)::text from gone`)
   return Number(moved!.count)
-}
-
-/** A restored broker gets at once jobs that once followed each other under one name. The newest keeps the name. */
-export async function withNamesOfNewest({ run, tables }: Store, blocks: readonly Block[]): Promise<readonly Block[]> {
-  const names = new Set(blocks.flat().flatMap((row) => (row.wasStored && jobOf(row)?.options.unique ? row.name! : [])))
-  if (names.size === 0) return blocks
-  const found = await run<Record<'asked' | 'id', string>>(sql`select asked, seq::text as id
-    from unnest(${textsOf(names)}) asked,
-      lateral (select seq from ${tables.outbox} where name = asked and was_stored order by seq desc limit 1) newest`)
-  const newest = new Map<string | undefined, string>(found.map(({ asked, id }) => [asked, id]))
-  const isOlder = ({ wasStored, name, seq }: Row) => wasStored && (newest.get(name) ?? seq) !== seq
-  return blocks.map((block) => block.map((row) => (isOlder(row) ? withoutName(row) : row)))
 }
 
 /** Removes some of the rows that were sent more than `keepMs` ago. @returns whether more may be left */

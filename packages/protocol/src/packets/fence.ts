@@ -1,10 +1,23 @@
+import type { Headers } from '../batch/record.js'
 import { TOPIC_BYTES_MAX } from '../limits.js'
-import { type Field, integer, list, nullable, text, u32 } from './field.js'
+import { addedLater, type Field, integer, list, nullable, text, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
 /** The feature that a client asks for in CONNECT to learn whether the broker has FENCEREQ. */
 export const FENCES_FEATURE = 'fences'
+
+/** The header with the identity of a message of an outbox, which stays the same if the broker stores it again. */
+export const OUTBOX_HEADER = 'gomq-outbox'
+
+/**
+ * The identity of a message that has come from an outbox. A handler may pass the headers on to new messages, so the
+ * header counts only with its own timestamp.
+ */
+export function outboxIdOf(headers: Headers | null | undefined, timestamp: number): string | undefined {
+  const id = headers?.[OUTBOX_HEADER]
+  return typeof id === 'string' && /^[\da-f-]{36}@\d+$/.test(id) && id.endsWith(`@${timestamp}`) ? id : undefined
+}
 
 /** The most topics in one FENCEREQ. */
 export const FENCE_TOPICS_MAX = 100
@@ -25,6 +38,10 @@ export interface FencereqPacket {
   readonly token: number | null
   /** Topics to which the sender wants to publish. */
   readonly topics: string[]
+  /** Asks for the end that the log had so many ms ago, as `logEndOffset`. */
+  readonly agoMs?: number | null | undefined
+  /** With `agoMs`: if the message at this offset has come from an outbox, the end is after it, however new it is. */
+  readonly offset?: number | null | undefined
 }
 
 /** The answer to FENCEREQ. */
@@ -48,7 +65,14 @@ const topics = list(text(TOPIC_BYTES_MAX), FENCE_TOPICS_MAX)
 /** Fields of FENCEREQ, in their order on the wire. */
 export const FENCEREQ: PacketTable<FencereqPacket> = {
   name: 'FENCEREQ',
-  fields: { requestId: u32, name: text(256), token: nullable(tokenField), topics },
+  fields: {
+    requestId: u32,
+    name: text(256),
+    token: nullable(tokenField),
+    topics,
+    agoMs: addedLater(offset),
+    offset: addedLater(offset),
+  },
 }
 
 /** Fields of FENCERESP, in their order on the wire. */

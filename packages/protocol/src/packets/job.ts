@@ -84,6 +84,8 @@ export interface BatchJobs {
   readonly isUniqueWhileWaiting?: boolean | null | undefined
   /** For a queue: the settings with which it is made if it does not exist. */
   readonly settings?: GroupSettingsPart | null | undefined
+  /** Whether a job is stored also while its name is taken, because an earlier log had it. Both jobs then hold it. */
+  readonly sharesName?: boolean | null | undefined
 }
 
 /** What the handler of a job has returned. */
@@ -131,6 +133,8 @@ export interface JobreqPacket {
   readonly call?: Call | null | undefined
   /** For `cancel`: the token of a FENCEREQ, which must still hold. */
   readonly fence?: number | null | undefined
+  /** Finds only a job that was added below this offset. */
+  readonly before?: number | null | undefined
 }
 
 /** A job as the broker reports it. */
@@ -187,6 +191,7 @@ export const batchJobsField: Field<BatchJobs> = tuple<BatchJobs>({
   after: nullable(list(word, JOB_AFTER_MAX)),
   isUniqueWhileWaiting: addedLater(bool),
   settings: addedLater(groupSettingsField),
+  sharesName: addedLater(bool),
 })
 
 /** Pairs of ids in TRANSACTED. */
@@ -240,6 +245,7 @@ export const JOBREQ: PacketTable<JobreqPacket> = {
     from: u32,
     call: addedLater(callField),
     fence: addedLater(tokenField),
+    before: addedLater(counter),
   },
 }
 

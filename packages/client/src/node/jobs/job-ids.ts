@@ -1,10 +1,8 @@
 const ID_BYTES = 12
 
-/**
- * The key of an id that was chosen before the call, among the options of a job. Every copy of this package has the same
- * symbol.
- */
+/** The keys of what {@link withJobId} puts among the options of a job. Every copy of this package has the same ones. */
 const CHOSEN_ID = Symbol.for('gomq.jobId')
+const SHARES_NAME = Symbol.for('gomq.sharesName')
 
 /** Random bytes for many ids, because asking the system costs more than the rest of adding a job. */
 const pool = Buffer.alloc(256 * ID_BYTES)
@@ -23,9 +21,16 @@ export function newJobId(): string {
 /**
  * Returns options for `add` that give the job an id from {@link newJobId}. If the broker has a job with this id, the
  * new one is a duplicate.
+ *
+ * @param sharesName  the job is no duplicate by its `unique` name
  */
-export function withJobId<Options extends object>(options: Options, id: string): Options {
-  return { ...options, [CHOSEN_ID]: id }
+export function withJobId<Options extends object>(options: Options, id: string, sharesName = false): Options {
+  return { ...options, [CHOSEN_ID]: id, ...(sharesName && { [SHARES_NAME]: true }) }
+}
+
+/** Whether {@link withJobId} has let the job share its name. */
+export function sharesName(options: unknown): boolean {
+  return SHARES_NAME in Object(options)
 }
 
 /** The id that {@link withJobId} has put into the options; undefined if there is none. */

@@ -20,7 +20,7 @@ import {
 } from '../option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options.js'
 import { Job, type JobCommit, noSuchJob } from './job.js'
-import { chosenJobId, newJobId } from './job-ids.js'
+import { chosenJobId, newJobId, sharesName } from './job-ids.js'
 
 /** Options of `group.add` and `transaction.add`: those of `publish`, except `retain` and QoS 0, and four more. */
 export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
@@ -57,6 +57,7 @@ export interface JobRequest {
   /** Null: the job waits for none. */
   readonly after: string[] | null
   readonly isUniqueWhileWaiting?: boolean
+  readonly sharesName?: boolean
   /** Only for a queue: the settings with which it is made. */
   readonly settings?: GroupSettingsPart | null
 }
@@ -108,6 +109,7 @@ export function jobRequest(
   const id = chosenJobId(given) ?? newJobId()
   const after = options.after == null ? null : idsOf(options.after, commit)
   const job = { group, id, name, keepMs: options.keepMs ?? JOB_KEEP_MS_DEFAULT, after }
+  if (name !== null && sharesName(given)) return { job: { ...job, sharesName: true }, options }
   return { job: options.uniqueWhile === 'waiting' ? { ...job, isUniqueWhileWaiting: true } : job, options }
 }
 

@@ -3,6 +3,8 @@ import { FENCE_TOPICS_MAX, FENCES_FEATURE, type FencerespPacket, type JobrespPac
 import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import type { Transaction } from './transaction.js'
 
+const JOB_QUESTION = { type: PacketType.JOBREQ, id: null, name: null, waitMs: 0, seen: null, from: 0 } as const
+
 /** What a fence needs from its client. */
 export interface FencePort {
   /** Of the newest connection. */
@@ -79,17 +81,35 @@ export class Fence {
     return { offset, earlierJobs, duplicateIds }
   }
 
-  /** Finds a delayed message by its id, with a message that expires at once. @returns its offset, or the probe's */
-  async probe(topic: string, dedupeId: string, delayMs: number): Promise<number> {
+  /** Finds a delayed message by its id, with a message that expires at once. Without one, that probe is stored. */
+  async probe(topic: string, dedupeId: string, delayMs: number): Promise<{ offset: number; isProbe: boolean }> {
     const transaction = this.#port.transaction(this.#token, () => {})
     transaction.publish(topic, '', { dedupeId, dedupeMs: 1, delayMs, ttlMs: 1 })
-    return (await transaction.commit()).baseOffsets[0]!
+    const { baseOffsets, duplicateIds } = await transaction.commit()
+    return { offset: baseOffsets[0]!, isProbe: !duplicateIds?.length }
+  }
+
+  /**
+   * The end that the log had so many ms ago. It is after `offset` if the message there has come from an outbox.
+   *
+   * @returns undefined if the broker has no fences
+   */
+  async endAgo(ms: number, offset?: number): Promise<number | undefined> {
+    if (this.#token === undefined) return undefined
+    const question = { name: this.#name, token: null, topics: [], agoMs: Math.max(0, Math.floor(ms)), offset }
+    return ((await this.#port.ask({ type: PacketType.FENCEREQ, ...question })) as FencerespPacket).logEndOffset
+  }
+
+  /** The id of the job, if it was added below `before`. @throws GomqError NOT_AUTHORIZED, NO_SUCH_JOB */
+  async find(group: string, which: { id: string } | { name: string }, before: number | undefined): Promise<string> {
+    const answer = await this.#port.ask({ ...JOB_QUESTION, action: 'status', group, ...which, before })
+    return (answer as JobrespPacket).jobs[0]!.id
   }
 
   /** As `job.cancel`. @throws GomqError PRODUCER_FENCED, NOT_AUTHORIZED, NO_SUCH_JOB */
   async cancel({ group, id }: { readonly group: string; readonly id: string }): Promise<boolean> {
-    const usual = { type: PacketType.JOBREQ, action: 'cancel', name: null, waitMs: 0, seen: null, from: 0 } as const
-    return ((await this.#port.ask({ ...usual, group, id, fence: this.#token })) as JobrespPacket).isCancelled
+    const answer = await this.#port.ask({ ...JOB_QUESTION, action: 'cancel', group, id, fence: this.#token })
+    return (answer as JobrespPacket).isCancelled
   }
 
   async #ask(token: number | null, topics: readonly string[]): Promise<BrokerView | undefined> {

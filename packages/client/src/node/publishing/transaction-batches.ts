@@ -168,14 +168,15 @@ function newBatchJobs({
   after,
   isUniqueWhileWaiting,
   settings,
+  sharesName,
 }: JobRequest): NonNullable<OpenBatch['jobs']> {
   const later = { ...(isUniqueWhileWaiting && { isUniqueWhileWaiting }), ...(settings && { settings }) }
-  return { group, keepMs, after, ids: [], names: null, ...later }
+  return { group, keepMs, after, ids: [], names: null, ...later, ...(sharesName && { sharesName }) }
 }
 
 /** Either all messages of a batch are jobs, or none. A job with `after` needs a batch of its own. */
 function fitsJobs(jobs: BatchJobs | undefined, job: JobRequest | undefined): boolean {
   if (jobs === undefined || job === undefined) return jobs === job
-  if (jobs.isUniqueWhileWaiting !== job.isUniqueWhileWaiting) return false
+  if (jobs.isUniqueWhileWaiting !== job.isUniqueWhileWaiting || jobs.sharesName !== job.sharesName) return false
   return jobs.group === job.group && jobs.keepMs === job.keepMs && jobs.after === null && job.after === null
 }

@@ -1,4 +1,3 @@
-import type { Job } from '@gomq/client'
 import type { Entry, JobCancellation, Row } from '../../entry.js'
 import { endOf, type Sender, unlessMissing, YEAR_MS } from './sender.js'
 
@@ -36,31 +35,28 @@ async function cancel(sender: Sender, row: Row): Promise<string | undefined> {
   const { mq, fence } = sender
   const entry = row.entry as Exclude<Entry, { kind: 'send' }>
   if (entry.kind !== 'cancelDelayed') return cancelJob(sender, row, entry).catch(unlessMissing)
-  await mq.delayed(entry.topic).cancel(await fence.probe(entry.topic, entry.dedupeId, YEAR_MS))
+  const { offset, isProbe } = await fence.probe(entry.topic, entry.dedupeId, YEAR_MS)
+  const end = await fence.endAgo(ageOf(row), offset)
+  // A later message with the id stays. A probe that was stored must go, because it holds the id.
+  if (end === undefined || offset < end || isProbe) await mq.delayed(entry.topic).cancel(offset)
   return undefined
 }
 
-async function cancelJob({ mq, fence, view }: Sender, row: Row, entry: JobCancellation): Promise<string | undefined> {
+async function cancelJob({ mq, fence }: Sender, row: Row, entry: JobCancellation): Promise<string | undefined> {
   const { cancelledJob: sent } = row
   if (sent?.id === '') return undefined
-  const group = mq.group(entry.group)
-  const job = sent
-    ? group.job(sent.id)
-    : entry.kind === 'cancelJob'
-      ? group.job(entry.id)
-      : await group.find(entry.unique)
-  const isFoundByName = sent ? sent.standIn !== null : entry.kind === 'cancelNamed'
-  if (isFoundByName && view !== undefined && (await isAddedLater(job, row, entry))) return undefined
+  const { group } = entry
+  const which = sent ? { id: sent.id } : entry.kind === 'cancelJob' ? { id: entry.id } : { name: entry.unique }
+  // The name may have led to a job that was added directly, and after the commit.
+  const id =
+    'name' in which || sent?.standIn ? await fence.find(group, which, await fence.endAgo(ageOf(row))) : which.id
   // A relay that crashed may have cancelled the job already.
-  const isCancelled = (await fence.cancel(job)) || (await job.status()).state === 'cancelled'
-  return isCancelled ? (sent?.standIn ?? job.id) : undefined
+  const isCancelled =
+    (await fence.cancel({ group, id })) || (await mq.group(group).job(id).status()).state === 'cancelled'
+  return isCancelled ? (sent?.standIn ?? id) : undefined
 }
 
-/** Whether a job from outside of the outbox came after the commit of the cancellation, by the programs' clocks. */
-async function isAddedLater(
-  job: Job,
-  { createdMs, committedMs }: Row,
-  { timestamp }: JobCancellation,
-): Promise<boolean> {
-  return timestamp !== undefined && Number((await job.get()).addedAt) > timestamp + committedMs - createdMs
+/** The milliseconds since the commit of a row. It errs on the short side, so all that came before counts as before. */
+function ageOf({ committedMs, readMs, readAt }: Row): number {
+  return readMs - committedMs + performance.now() - readAt
 }

@@ -1,8 +1,8 @@
 import type { Queue, Transaction } from '@gomq/client'
 import { withJobId } from '@gomq/client/internal'
 import { jobTraitsOf, queueOf } from '@gomq/protocol/internal'
-import { dueMsOf, type Row, type Sending, withoutName } from '../../entry.js'
-import { flowsOf, jobOf } from '../flow-rows.js'
+import { dueMsOf, type Row, type Sending } from '../../entry.js'
+import { jobOf } from '../flow-rows.js'
 import type { Sent } from '../sent-rows.js'
 import { endOf, type Sender, unlessMissing, YEAR_MS } from './sender.js'
 
@@ -12,22 +12,10 @@ const REVISION_MS = 60_000
 /** Stores messages and jobs in one transaction of the broker, and adds them to the outcomes. */
 export async function publish(sender: Sender, rows: readonly Row[]): Promise<void> {
   const { sent, earlierJobs } = sender.outcomes
-  const results = await store(sender, rows)
-  // A restored broker may lack the end of an earlier job with the name. A job that it had once must not be dropped.
-  const isDropped = (row: Row) =>
-    row.wasStored && !row.isCancelled && jobOf(row)?.options.unique && results.get(row)!.duplicateOf
-  const flows = rows.some(isDropped) ? flowsOf(rows) : []
-  const again = new Set(flows.filter((flow) => flow.some(isDropped)).flat())
-  for (const [row, result] of results) {
-    if (again.has(row)) continue
+  for (const [row, result] of await store(sender, rows)) {
     if (result.duplicateOf !== undefined && jobOf(row)) earlierJobs.set(jobOf(row)!.job!.id, result.duplicateOf)
     sent.set(row, result)
   }
-  if (again.size > 0)
-    await publish(
-      sender,
-      [...again].map((row) => (row.wasStored ? withoutName(row) : row)),
-    )
 }
 
 /** @returns what the broker has made of each row */
@@ -88,11 +76,13 @@ function add({ dedupeMs, outcomes }: Sender, transaction: Transaction, row: Row)
     ...(isCancelled && { delayMs: YEAR_MS, deliverAt: undefined, maxWaitMs: undefined }),
   }
   const name = queueOf(topic)
+  // A restored broker may lack the end of an earlier job with the name. A job that it had once must not be dropped.
+  const identified = <T extends object>(all: T) => withJobId(all, job!.id, row.wasStored)
   if (job === null) transaction.publish(topic, value, options)
-  else if (name === undefined) transaction.add(job.group, topic, value, withJobId(options, job.id))
+  else if (name === undefined) transaction.add(job.group, topic, value, identified(options))
   else {
     // A transaction reads only the target of a queue. It has no schema, because the value is checked and encoded.
     const queue = { target: { name, group: job.group, settings } } as unknown as Queue
-    transaction.add(queue, value, withJobId({ ...options, ...jobTraitsOf(topic) }, job.id))
+    transaction.add(queue, value, identified({ ...options, ...jobTraitsOf(topic) }))
   }
 }

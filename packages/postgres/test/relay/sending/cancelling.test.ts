@@ -1,8 +1,13 @@
+import { once } from 'node:events'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { usePostgres } from '../../harness/setting.js'
 
 const setUp = usePostgres()
 const QUEUE = { queue: 'q' }
+const HOUR_MS = 3_600_000
+const REMINDER = { topic: 't/a', dedupeId: 'r' }
+const LATER = { dedupeId: 'r', delayMs: HOUR_MS }
 const NAME = { queue: 'q', unique: 'n' }
 
 test.each(['id', 'name'])('a cancellation by %s that came too late does not hold after a restore', async (by) => {
@@ -64,21 +69,88 @@ test('after a restore the newest job has the name', async () => {
   expect(await queue.add('', { unique: 'n' })).toMatchObject({ id: newest.id, isDuplicate: true })
 })
 
+test('a job that is sent again keeps its name beside an open job of the restored broker', async () => {
+  const { outbox, commit, relayAll, replaceBroker } = await setUp()
+  const { id } = await commit((client) => outbox.add(client, QUEUE, '', { unique: 'n' })).finally(relayAll)
+  let other = ''
+  const restored = await replaceBroker(async (mq) => (other = (await mq.queue('q').add('', { unique: 'n' })).id))
+  const queue = restored.queue('q')
+  expect(await queue.job(other).cancel()).toBe(true)
+  expect(await queue.add('', { unique: 'n' })).toMatchObject({ id, isDuplicate: true })
+})
+
 test.each([
   ['before', false, 'cancelled'],
   ['after', false, 'queued'],
   ['after', true, 'queued'],
 ])(
-  'a late cancellation and a job added directly %s its commit (a row has the name: %s)',
+  'a late cancellation and a job added directly %s its commit, by a wrong clock (a row has the name: %s)',
   async (when, hasRow, state) => {
-    const { outbox, mq, begin, relayAll } = await setUp()
+    const { outbox, mq, begin, relayAll, pass } = await setUp()
     const client = await begin()
     if (hasRow) await outbox.add(client, QUEUE, '', { unique: 'n' })
     await outbox.cancel(client, NAME)
-    await client.query(`select pg_sleep(0.05); ${when === 'after' ? 'commit; select pg_sleep(0.05)' : ''}`)
-    const direct = await mq.queue('q').add('', { unique: 'n' })
-    if (when === 'before') await client.query('select pg_sleep(1); commit')
+    if (when === 'after') await client.query('commit').then(() => pass(600))
+    const timestamp = Date.now() + (when === 'before' ? HOUR_MS : -HOUR_MS)
+    const direct = await mq.queue('q').add('', { unique: 'n', timestamp })
+    if (when === 'before') await client.query('commit')
     await relayAll()
     expect(await direct.status()).toMatchObject({ state })
   },
 )
+
+test('a late cancellation ends the job that had the name, and spares the one that waits behind it', async () => {
+  const { outbox, mq, commit, relayAll } = await setUp()
+  const queue = mq.queue('q')
+  const add = () => queue.add('', { unique: 'n', uniqueWhile: 'waiting' })
+  const running = await add()
+  queue.work((job) => once(job.signal, 'abort'), { concurrency: 1 })
+  await expect.poll(() => running.status()).toMatchObject({ state: 'inWork' })
+  await commit((client) => outbox.cancel(client, NAME))
+  await sleep(1000)
+  const next = await add()
+  await relayAll()
+  expect(await running.status()).toMatchObject({ state: 'cancelled' })
+  expect(await next.cancel()).toBe(true)
+})
+
+test.each([
+  ['before', false, 0],
+  ['after', false, 1],
+  ['after', true, 1],
+])(
+  'a late cancellation and a message published directly %s its commit (a row has the id: %s)',
+  async (when, hasRow, left) => {
+    const { outbox, mq, begin, relayAll, pass } = await setUp()
+    const client = await begin()
+    if (hasRow) await outbox.publish(client, 't/a', 'row', LATER)
+    await outbox.cancel(client, REMINDER)
+    if (when === 'after') await client.query('commit').then(() => pass(600))
+    await mq.publish('t/a', 'direct', LATER)
+    if (when === 'before') await client.query('commit')
+    await relayAll()
+    expect(await mq.delayed('t/a').list()).toHaveLength(left)
+  },
+)
+
+test('a late cancellation ends the messages of the outbox that were stored after its commit, and leaves no probe', async () => {
+  const { outbox, mq, commit, relayAll, pass } = await setUp()
+  await commit(async (client) => {
+    for (const dedupeId of ['other', 'r']) await outbox.publish(client, 't/a', '', { ...LATER, dedupeId })
+    for (const dedupeId of ['r', 'unknown']) await outbox.cancel(client, { topic: 't/a', dedupeId })
+  })
+  await pass(600)
+  await relayAll()
+  expect(await mq.delayed('t/a').list()).toHaveLength(1)
+  for (const dedupeId of ['r', 'unknown'])
+    expect(await mq.publish('t/a', '', { ...LATER, dedupeId })).toMatchObject({ isDuplicate: false })
+})
+
+test('after a restore a cancellation spares a newer message with the id', async () => {
+  const { outbox, mq, commit, relayAll, replaceBroker, pass } = await setUp()
+  await mq.publish('t/a', 'old', LATER)
+  await commit((client) => outbox.cancel(client, REMINDER)).finally(relayAll)
+  await pass(600)
+  const restored = await replaceBroker((other) => other.publish('t/a', 'new', LATER))
+  expect(await restored.delayed('t/a').list()).toHaveLength(1)
+})
