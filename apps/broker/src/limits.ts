@@ -105,3 +105,6 @@ export const ARCHIVE_FINISH_MS = 3_000
  * not read their answer. It is well above the longest time for which a request may ask to wait.
  */
 export const HTTP_SILENCE_MS_MAX: number = Math.max(JOB_WAIT_MS_MAX, TAKE_WAIT_MS_MAX) + 15_000
+
+/** Largest number of HTTP connections, by default. Keeps them from using up the memory and the open files. */
+export const HTTP_CONNECTIONS_MAX = 2_000

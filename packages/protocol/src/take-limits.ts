@@ -6,6 +6,3 @@ export const TAKE_BYTES_MAX: number = 8 * 1024 * 1024
 
 /** The longest wait of one request, in ms. Proxies and load balancers end requests that are silent for longer. */
 export const TAKE_WAIT_MS_MAX = 20_000
-
-/** The most requests that wait for messages, in all groups. The other HTTP connections stay free for settling. */
-export const TAKES_WAITING_MAX = 1_000

@@ -23,6 +23,7 @@ import { tellMemory } from './memory-limit.js'
 import { LoadBalancers } from './origin/load-balancers.js'
 import { ClientIntake } from './sockets/client-intake.js'
 import { ClientListeners, type ClientListenersOptions } from './sockets/client-listeners.js'
+import { HTTP_CONNECTIONS_MAX } from '../limits.js'
 import { type DescriptorBudget, descriptorLimit, shareDescriptors } from './sockets/descriptor-budget.js'
 import { listenOn } from './sockets/listen-on.js'
 import { OpenConnections } from './sockets/open-connections.js'
@@ -373,12 +374,18 @@ async function certificatesOf(configuration: Configuration, log: Logger): Promis
 
 /** The connections that the limit of open files allows. Logs a warning if they are fewer than configured. */
 function connectionsWithin(limit: number | undefined, configuration: Configuration, log: Logger): DescriptorBudget {
-  const { connectionsMax, http, etcd } = configuration
-  const budget = shareDescriptors(limit, { connectionsMax, hasHttp: http !== undefined, isInCluster: etcd.length > 0 })
+  const { connectionsMax, httpConnectionsMax, http, etcd } = configuration
+  const hasHttp = http !== undefined
+  const budget = shareDescriptors(limit, { connectionsMax, httpConnectionsMax, hasHttp, isInCluster: etcd.length > 0 })
   if (budget.connectionsMax < connectionsMax)
     log.warn(
       { openFilesLimit: limit, ...budget, wantedConnectionsMax: connectionsMax },
       'the limit of open files allows fewer connections than --connections-max; raise it with ulimit -n, or LimitNOFILE= of systemd',
+    )
+  else if (hasHttp && httpConnectionsMax !== HTTP_CONNECTIONS_MAX && budget.httpConnectionsMax < httpConnectionsMax)
+    log.warn(
+      { openFilesLimit: limit, ...budget, wantedHttpConnectionsMax: httpConnectionsMax },
+      'the limit of open files allows fewer connections than --http-connections-max; raise it with ulimit -n, or LimitNOFILE= of systemd',
     )
   return budget
 }

@@ -1,7 +1,8 @@
 import { GomqError } from '@gomq/protocol'
 import { tableFull } from '../fenced-request.js'
-import { TABLE_FLOOR_SHARE, TABLE_RESERVE_SHARE } from '../limits.js'
-import { type HeldByUsers, type Holding, Holdings } from '../state/holdings.js'
+import { TABLE_FLOOR_SHARE } from '../limits.js'
+import { type HeldByUsers, type Holding, Holdings, sumOf } from '../state/holdings.js'
+import { reserveDepthOf, TableReserve } from './table-reserve.js'
 import { countWithin, type Table } from './tables.js'
 
 /** What a {@link Room} needs from the budget and the log. */
@@ -22,11 +23,7 @@ interface Coming extends Holding {
 
 /**
  * Decides whether a table takes more entries. It is full at its limit of entries, at its share of the budget, or when
- * all tables together have used up the budget.
- *
- * Beyond that lies a reserve for the users that hold little. At its start a user may hold as much as the largest one,
- * and at its end nothing. So the largest user is refused first, a single user gets the whole limit, and some room is
- * always left.
+ * all tables together have used up the budget. Beyond that lies its {@link TableReserve}.
  */
 export class Room {
   readonly table: Table
@@ -37,15 +34,15 @@ export class Room {
   readonly #port: RoomPort
   readonly #coming = new Holdings()
   #requests: Coming[] = []
-  #largest: string | null = null
-  /** The largest user is searched for again after as many questions as there are users. */
-  #questionsLeft = 0
+  /** Undefined: the table does not know its users. */
+  readonly #reserve: TableReserve | undefined
 
   constructor(table: Table, countMax: number, held: Holding | HeldByUsers, port: RoomPort) {
     this.table = table
     this.countMax = countMax
     this.#held = held
     this.#port = port
+    this.#reserve = 'of' in held ? new TableReserve(held, (holding) => this.fillOf(holding)) : undefined
     const { budgetBytes } = port
     this.bytesMax = countMax > countWithin(table, budgetBytes) ? Number.POSITIVE_INFINITY : table.share * budgetBytes
   }
@@ -73,7 +70,7 @@ export class Room {
   refusalOf(user: string | null, added: Holding, unseen = 0): GomqError | undefined {
     const total = this.#totalWith({ count: added.count + unseen, extraBytes: added.extraBytes })
     const depth = this.#depthOf(total)
-    if (depth <= 0 || this.#isSmall(user, sum(this.#coming.of(user), added), depth)) return undefined
+    if (depth <= 0 || this.#reserve?.admits(user, sumOf(this.#coming.of(user), added), depth)) return undefined
     const message = this.#messageOf(user, total)
     return this.fillOf(added) > 1 ? new GomqError('LIMIT_EXCEEDED', message) : tableFull(message)
   }
@@ -102,43 +99,26 @@ export class Room {
 
   /** Whether the table is full, and the user holds too much of it to use the reserve. */
   isCrowdedBy(user: string | null): boolean {
-    const depth = this.#depthOf(sum(this.#held, this.#coming))
-    return depth > 0 && !this.#isSmall(user, this.#coming.of(user), depth)
+    const depth = this.#depthOf(sumOf(this.#held, this.#coming))
+    return depth > 0 && !this.#reserve?.admits(user, this.#coming.of(user), depth)
   }
 
   /** Whether the table is beyond its limit. */
   get isFull(): boolean {
-    return this.#depthOf(sum(this.#held, this.#coming)) > 0
+    return this.#depthOf(sumOf(this.#held, this.#coming)) > 0
   }
 
   #totalWith(added: Holding): Holding {
     this.#forgetCommitted()
-    return sum(sum(this.#held, this.#coming), added)
+    return sumOf(sumOf(this.#held, this.#coming), added)
   }
 
   /** How far these entries reach into the reserve; up to 0: not at all. A nearly empty table ignores the others. */
   #depthOf(total: Holding): number {
-    const own = (this.fillOf(total) - 1) / TABLE_RESERVE_SHARE
+    const own = reserveDepthOf(this.fillOf(total))
     const bytes = this.#bytesOf(total)
     if (bytes <= TABLE_FLOOR_SHARE * this.bytesMax) return own
     return Math.max(own, this.#port.depthWith(bytes - this.#bytesOf(this.#held)))
-  }
-
-  #isSmall(user: string | null, added: Holding, depth: number): boolean {
-    const held = this.#held
-    if (!('of' in held)) return false
-    return this.fillOf(sum(held.of(user), added)) <= this.fillOf(held.of(this.#largestOf(held))) * (1 - depth)
-  }
-
-  #largestOf(held: HeldByUsers): string | null {
-    if (this.#questionsLeft-- > 0) return this.#largest
-    let highest = 0
-    for (const user of held.users()) {
-      const fill = this.fillOf(held.of(user))
-      if (fill > highest) [this.#largest, highest] = [user, fill]
-      this.#questionsLeft++
-    }
-    return this.#largest
   }
 
   #forgetCommitted(): void {
@@ -171,8 +151,4 @@ export class Room {
     const raise = isOwnLimit ? option && `a higher ${option}` : 'more memory (--memory-bytes)'
     return `the broker would keep ${total.count} ${what}, ${limit}${own}; ${advice}${raise ? `, or start the broker with ${raise}` : ''}`
   }
-}
-
-function sum(one: Holding, other: Holding): Holding {
-  return { count: one.count + other.count, extraBytes: one.extraBytes + other.extraBytes }
 }

@@ -40,6 +40,11 @@ export class Holdings implements HeldByUsers {
   }
 }
 
+/** The entries of both together. */
+export function sumOf(one: Holding, other: Holding): Holding {
+  return { count: one.count + other.count, extraBytes: one.extraBytes + other.extraBytes }
+}
+
 /** Upper bound of the memory for texts: two bytes for each character, and a header and a reference for each text. */
 export function bytesOfTexts(texts: readonly string[]): number {
   let bytes = 0

@@ -47,6 +47,7 @@ export interface Configuration {
   readonly diskReserveBytes: number | undefined
   readonly connectionsMax: number
   readonly connectionsPerAddressMax: number
+  readonly httpConnectionsMax: number
   readonly shutdownTimeoutMs: number
   /** Empty: the broker has no cluster. */
   readonly etcd: readonly string[]

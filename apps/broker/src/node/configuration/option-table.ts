@@ -1,7 +1,7 @@
 import { defaultCountMax, TABLES, type TableName } from '@gomq/engine/internal'
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN, MESSAGE_BYTES_LIMIT } from '@gomq/protocol'
 import { REPLICAS_MAX } from '@gomq/protocol/api/internal'
-import { DEDUPE_IDS_LIMIT, SCRUB_WITHIN_MS_DEFAULT } from '../../limits.js'
+import { DEDUPE_IDS_LIMIT, HTTP_CONNECTIONS_MAX, SCRUB_WITHIN_MS_DEFAULT } from '../../limits.js'
 import { MEMORY_BYTES_MIN, type MemoryPlan } from '../../memory-plan.js'
 import type { Configuration } from './configuration.js'
 import {
@@ -261,6 +261,13 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     fallback: '200',
     description: 'TCP connections at a time from one address; loopback is exempt.',
     schema: integer(1, 1_000_000),
+  },
+  httpConnectionsMax: {
+    placeholder: 'count',
+    fallback: String(HTTP_CONNECTIONS_MAX),
+    description:
+      'HTTP connections at a time. Requests that wait may take 7/8 of them, and event streams and waits for jobs half. Give all brokers of a cluster the same number.',
+    schema: integer(64, 1_000_000),
   },
   shutdownTimeoutMs: {
     placeholder: 'milliseconds',

@@ -1,8 +1,10 @@
-import type { Socket } from 'node:net'
+import type { Server, Socket } from 'node:net'
+import { TLSSocket } from 'node:tls'
 import { GomqError } from '@gomq/protocol'
 import { ADMIN_PREAMBLE } from '@gomq/protocol/internal'
 import { clearInterval, setInterval, sleep } from '@gomq/protocol/node/internal'
 import type { FastifyInstance } from 'fastify'
+import { HTTP_CONNECTIONS_MAX } from '../../limits.js'
 import { TroubleWatch } from '../admin/troubles/trouble-watch.js'
 import type { Endpoint } from '../configuration/values.js'
 import type { LoadBalancers } from '../origin/load-balancers.js'
@@ -10,7 +12,7 @@ import type { ClientIntake } from '../sockets/client-intake.js'
 import type { ServerCertificates } from '../tls/server-certificates.js'
 import { NativePortClients } from './access/native-port-clients.js'
 import { UncertifiedClients } from './access/uncertified-clients.js'
-import { createHttpServer, HTTP_CONNECTIONS_MAX, type HttpServerOptions } from './http-server.js'
+import { createHttpServer, type HttpServerOptions } from './http-server.js'
 import { HttpsListener } from './https-listener.js'
 import { StatsRecorder } from './operating/stats-recorder.js'
 import { WebSocketClients } from './websocket-clients.js'
@@ -58,7 +60,7 @@ export class HttpEndpoints {
         origins,
         uncertified,
         nativePort,
-        clientsMax: connectionsMax / 2,
+        handleUpgraded: (socket) => leaveUncounted(socket, socket instanceof TLSSocket ? this.#https!.server : http),
       }).serve(http)
     loadBalancers.standBefore(http)
     if (certificates === undefined) return
@@ -136,4 +138,10 @@ export class HttpEndpoints {
   closeAllConnections(): void {
     this.#server.server.closeAllConnections()
   }
+}
+
+/** Takes a connection out of the limit of the listener that has accepted it, so that it takes no request's place. */
+function leaveUncounted(socket: Socket, listener: Server): void {
+  listener.maxConnections++
+  socket.once('close', () => listener.maxConnections--)
 }

@@ -3,7 +3,7 @@ import type { RequiredRight } from '@gomq/protocol/api/internal'
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify'
 import { isAudited, logChange } from '../../audited-change.js'
 import type { BrokerLog } from '../../broker-log.js'
-import { HTTP_SILENCE_MS_MAX } from '../../limits.js'
+import { HTTP_CONNECTIONS_MAX, HTTP_SILENCE_MS_MAX } from '../../limits.js'
 import { type AdminParts, adminHandlers } from '../admin/handlers.js'
 import { jobsReviewed } from '../admin/jobs-reviewed.js'
 import type { ServerCertificates } from '../tls/server-certificates.js'
@@ -41,8 +41,6 @@ const HEADER_BYTES_MAX = 16 * 1024
 const HEADERS_TIMEOUT_MS = 10_000
 /** Interval between checks of {@link HEADERS_TIMEOUT_MS}. */
 const TIMEOUT_CHECK_INTERVAL_MS = 5_000
-/** Largest number of HTTP connections, if the limit of open files allows it. */
-export const HTTP_CONNECTIONS_MAX = 2_000
 /** How much larger a body may be than the largest message: for escapes, base64 and the other fields. */
 const BODY_FACTOR = 1.5
 const BODY_OVERHEAD_BYTES: number = 64 * 1024

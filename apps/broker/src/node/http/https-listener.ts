@@ -24,7 +24,7 @@ export interface HttpsListenerOptions {
 
 /** Accepts HTTP over TLS for an HTTP server, which may also listen without TLS. */
 export class HttpsListener {
-  readonly #server: Server
+  readonly server: Server
   readonly #http: HttpServer
 
   constructor({ http, certificates, uncertified, connectionsMax, loadBalancers, log }: HttpsListenerOptions) {
@@ -44,15 +44,15 @@ export class HttpsListener {
       },
       log,
     )
-    this.#server = createServer({ noDelay: true, allowHalfOpen: true }, take)
-    loadBalancers.standBefore(this.#server)
-    this.#server.maxConnections = connectionsMax
-    this.#server.on('drop', () => http.closeIdleConnections())
+    this.server = createServer({ noDelay: true, allowHalfOpen: true }, take)
+    loadBalancers.standBefore(this.server)
+    this.server.maxConnections = connectionsMax
+    this.server.on('drop', () => http.closeIdleConnections())
   }
 
   /** The address that the listener is bound to; undefined while it does not listen. */
   get endpoint(): Endpoint | undefined {
-    const bound = this.#server.address() as AddressInfo | null
+    const bound = this.server.address() as AddressInfo | null
     return bound === null ? undefined : { host: bound.address, port: bound.port }
   }
 
@@ -62,9 +62,9 @@ export class HttpsListener {
    */
   listen(endpoint: Endpoint): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#server.once('error', reject)
-      this.#server.listen(endpoint, () => {
-        this.#server.off('error', reject)
+      this.server.once('error', reject)
+      this.server.listen(endpoint, () => {
+        this.server.off('error', reject)
         // The HTTP server may never listen itself. This event makes it track its connections anyway, which it needs for
         // time limits and to find idle connections.
         this.#http.emit('listening')
@@ -75,6 +75,6 @@ export class HttpsListener {
 
   /** Stops accepting connections. Resolves when the last one has ended; the caller must close idle ones. */
   close(): Promise<void> {
-    return new Promise((resolve) => this.#server.close(() => resolve()))
+    return new Promise((resolve) => this.server.close(() => resolve()))
   }
 }

@@ -1,17 +1,10 @@
 import type { EventEmitter } from 'node:events'
-import { Holdings, Room } from '@gomq/engine/internal'
+import { Holdings, reserveDepthOf, TableReserve } from '@gomq/engine/internal'
+import { GomqError } from '@gomq/protocol'
 
 /** Shares of the HTTP connections for all requests that wait, and for those among them that are no worker's. */
 const WAITING_SHARE: number = 7 / 8
 const WATCHING_SHARE: number = 1 / 2
-
-/** These tables are limited by connections. They take no part in the budget of memory, and store nothing. */
-const ALONE = {
-  budgetBytes: Number.POSITIVE_INFINITY,
-  depthWith: () => 0,
-  logEndOffset: () => 0,
-  highWatermark: () => 0,
-}
 
 /**
  * Counts by user the HTTP requests that wait, because each holds a connection. Waits for jobs and event streams leave
@@ -22,8 +15,8 @@ export class WaitingRequests {
   readonly #watching: CountedWaits
 
   constructor(connectionsMax: number) {
-    this.#all = countedWaits('HTTP requests that wait', WAITING_SHARE * connectionsMax)
-    this.#watching = countedWaits('event streams and HTTP requests that wait for jobs', WATCHING_SHARE * connectionsMax)
+    this.#all = new CountedWaits('HTTP requests that wait', WAITING_SHARE * connectionsMax)
+    this.#watching = new CountedWaits('event streams and HTTP requests that wait for jobs', WATCHING_SHARE * connectionsMax)
   }
 
   /**
@@ -37,10 +30,7 @@ export class WaitingRequests {
     socket: EventEmitter & { readonly destroyed: boolean },
   ): void {
     const tables = kind === 'take' ? [this.#all] : [this.#watching, this.#all]
-    for (const { room } of tables) {
-      const refusal = room.refusalOf(user, { count: 1, extraBytes: 0 })
-      if (refusal !== undefined) throw refusal
-    }
+    for (const table of tables) table.checkRoom(user)
     if (socket.destroyed) return
     for (const { held } of tables) held.add(user, 1)
     let isOver = false
@@ -55,13 +45,26 @@ export class WaitingRequests {
   }
 }
 
-interface CountedWaits {
-  readonly held: Holdings
-  readonly room: Room
-}
+/** A table of waits, which keeps room for other users like the tables of the engine. */
+class CountedWaits {
+  readonly held = new Holdings()
+  readonly #reserve = new TableReserve(this.held, ({ count }) => count)
+  readonly #what: string
+  readonly #countMax: number
 
-function countedWaits(what: string, limit: number): CountedWaits {
-  const [held, countMax] = [new Holdings(), Math.ceil(limit)]
-  const advice = 'ask without waitMs, try again later, or use a native client'
-  return { held, room: new Room({ what, advice, countMax, share: 1, entryBytes: 1 }, countMax, held, ALONE) }
+  constructor(what: string, limit: number) {
+    this.#what = what
+    this.#countMax = Math.ceil(limit)
+  }
+
+  /** @throws GomqError LIMIT_EXCEEDED  the user may not add a wait */
+  checkRoom(user: string | null): void {
+    const count = this.held.count + 1
+    if (this.#reserve.admits(user, { count: 1, extraBytes: 0 }, reserveDepthOf(count / this.#countMax))) return
+    const own = user === null ? '' : `; ${this.held.of(user).count} are of this user`
+    throw new GomqError(
+      'LIMIT_EXCEEDED',
+      `the broker would keep ${count} ${this.#what}, and ${this.#countMax} is the limit${own}; ask without waitMs, try again later, or start the broker with a higher --http-connections-max`,
+    )
+  }
 }

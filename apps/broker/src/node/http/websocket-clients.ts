@@ -35,8 +35,8 @@ export interface WebSocketClientsOptions {
   /** Accepts the clients, like those of the other addresses. */
   readonly intake: ClientIntake
   readonly messageBytesMax: number
-  /** Largest number of WebSocket clients. The rest of the HTTP connection limit is left for requests. */
-  readonly clientsMax: number
+  /** Called when a connection has become a client's. From then on {@link intake} counts it. */
+  handleUpgraded(socket: Socket): void
   readonly httpHosts: readonly string[]
   /** Origins of web pages that may connect, in addition to the broker's own. */
   readonly origins: readonly string[]
@@ -52,7 +52,6 @@ export class WebSocketClients {
   readonly #guard: ReturnType<typeof browserGuard>
   readonly #library = lateModule(() => import('ws'))
   #server: WebSocketServer | undefined
-  #clients = 0
   #partialBytes = 0
 
   constructor(options: WebSocketClientsOptions) {
@@ -74,27 +73,20 @@ export class WebSocketClients {
       this.#open(request, socket, head).catch((error: unknown) => {
         const { code, message } = GomqError.from(error)
         this.#options.log.info({ remote: remoteOf(socket), reason: message }, 'a client was refused')
-        const status = code === 'LIMIT_EXCEEDED' ? 503 : code === 'INVALID_ARGUMENT' ? 400 : 403
+        const status = code === 'INVALID_ARGUMENT' ? 400 : 403
         refuseOn(socket, { status, reason: STATUS_CODES[status]!, detail: message, code })
       })
     })
   }
 
   async #open(request: IncomingMessage, socket: Socket, head: Buffer): Promise<void> {
-    const { clientsMax, uncertified, messageBytesMax } = this.#options
+    const { uncertified, messageBytesMax } = this.#options
     const asked = { raw: request, headers: request.headers, url: PATH }
     const refusal = this.#guard(asked) ?? uncertified.refusalOf(asked)
     if (refusal !== undefined) throw refusal
     const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((name) => name.trim())
     if (!SUBPROTOCOLS.some((name) => offered.includes(name)))
       throw new GomqError('INVALID_ARGUMENT', "WebSocket is for MQTT here; ask for the subprotocol 'mqtt'")
-    if (this.#clients >= clientsMax)
-      throw new GomqError(
-        'LIMIT_EXCEEDED',
-        `${clientsMax} clients are connected over WebSocket, the limit; use MQTT over TCP`,
-      )
-    this.#clients++
-    socket.once('close', () => this.#clients--)
     const { createWebSocketStream, WebSocketServer } = await this.#library()
     this.#server ??= new WebSocketServer({
       noServer: true,
@@ -109,6 +101,7 @@ export class WebSocketClients {
       this.#bound(webSocket, socket)
       const pings = setInterval(() => webSocket.ping(), PING_INTERVAL_MS).unref()
       socket.once('close', () => clearInterval(pings))
+      this.#options.handleUpgraded(socket)
       this.#options.intake.take(socket, stream)
     })
   }

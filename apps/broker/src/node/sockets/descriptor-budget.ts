@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs'
 import { GomqError } from '@gomq/protocol'
-import { HTTP_CONNECTIONS_MAX } from '../http/http-server.js'
 
 /**
  * Descriptors for everything except connections and segments that are being read: Node.js itself, listeners, the active
@@ -33,6 +32,7 @@ export interface DescriptorBudget {
 /** What the broker needs descriptors for. */
 export interface DescriptorDemand {
   readonly connectionsMax: number
+  readonly httpConnectionsMax: number
   readonly hasHttp: boolean
   readonly isInCluster: boolean
 }
@@ -57,7 +57,7 @@ export function shareDescriptors(limit: number | undefined, demand: DescriptorDe
   if (limit === undefined)
     return {
       connectionsMax,
-      httpConnectionsMax: HTTP_CONNECTIONS_MAX,
+      httpConnectionsMax: demand.httpConnectionsMax,
       linksMax: connectionsMax,
       openSegmentsMax: OPEN_SEGMENTS_MAX,
     }
@@ -73,7 +73,7 @@ export function shareDescriptors(limit: number | undefined, demand: DescriptorDe
   const perRequest = isInCluster ? 2 : 1
   const forNative = Math.min(connectionsMax + refusalsMax(connectionsMax), hasHttp ? Math.floor((left * 4) / 5) : left)
   const native = Math.min(connectionsMax, Math.max(CONNECTIONS_MIN, Math.floor((forNative * 8) / 9)))
-  const httpConnectionsMax = Math.min(HTTP_CONNECTIONS_MAX, Math.floor((left - forNative) / perRequest))
+  const httpConnectionsMax = Math.min(demand.httpConnectionsMax, Math.floor((left - forNative) / perRequest))
   return {
     connectionsMax: Math.min(native, forNative - refusalsMax(native)),
     httpConnectionsMax,

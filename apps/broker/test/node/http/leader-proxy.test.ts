@@ -3,38 +3,10 @@ import { createServer } from 'node:http'
 import { type AddressInfo, Socket } from 'node:net'
 import { GomqError } from '@gomq/protocol'
 import { JOB_WAIT_MS_MAX, TAKE_WAIT_MS_MAX } from '@gomq/protocol/internal'
-import { pino } from 'pino'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import type { Broker } from '../../../src/broker.js'
-import { createHttpServer } from '../../../src/node/http/http-server.js'
 import { startBroker } from '../../harness/broker-process.js'
 import { put } from '../../harness/http-client.js'
-
-/** Starts the HTTP server of a member. `leaderHttp()` gives the leader's address. */
-async function startMember(
-  leaderHttp: () => string | undefined,
-  known: object = {},
-  epoch: () => number = () => 1,
-  onMade?: (broker: { state: string }) => void,
-): Promise<string> {
-  const broker = {
-    id: 'member',
-    state: 'following',
-    get leader() {
-      const http = leaderHttp()
-      return http === undefined ? undefined : { id: 'l', epoch: epoch(), addresses: { tcp: '', http, replication: '' } }
-    },
-    cluster: { clusterUuid: '', replicas: 3, epoch: 1, role: 'member', highWatermark: 0, brokers: [] },
-    ...known,
-  } as unknown as Broker
-  onMade?.(broker)
-  const server = createHttpServer({ broker, messageBytesMax: 1024 ** 2, httpHosts: [], log: pino({ level: 'silent' }) })
-  onTestFinished(async () => {
-    server.server.closeAllConnections()
-    await server.close()
-  })
-  return await server.listen({ host: '127.0.0.1', port: 0 })
-}
+import { startMember } from '../../harness/http-member.js'
 
 const hostOf = (url: string) => url.replace('http://', '')
 

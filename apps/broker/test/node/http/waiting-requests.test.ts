@@ -1,6 +1,11 @@
 import { EventEmitter } from 'node:events'
-import { expect, test } from 'vitest'
+import { request } from 'node:http'
+import { OPERATIONS, type OperationName, requestOf } from '@gomq/protocol/api/internal'
+import { expect, onTestFinished, test } from 'vitest'
 import { WaitingRequests } from '../../../src/node/http/waiting-requests.js'
+import { startBroker } from '../../harness/broker-process.js'
+import { basic, call, get } from '../../harness/http-client.js'
+import { startMember } from '../../harness/http-member.js'
 
 test('waits leave room for other users, for workers and for probes, and give it back once', () => {
   const waiting = new WaitingRequests(320)
@@ -21,4 +26,54 @@ test('waits leave room for other users, for workers and for probes, and give it 
   for (let i = 0; i < 119; i++) add('take', 'shop')
   expect(() => add('take', 'shop')).toThrow('280 is the limit')
   add('take', 'hr')
+})
+
+test.each(['the leader', 'a member'])("at %s, one user's waits stop no other user, worker or probe", async (where) => {
+  const leader = await startBroker(['--http-connections-max', '64'])
+  const address = () => `127.0.0.1:${leader.http!.port}`
+  const member = where === 'a member' && (await startMember(address, {}, undefined, undefined, 64))
+  const door = member ? { http: { port: Number(new URL(member).port) } } : leader
+  const logins = new Map<string, Record<string, string>>()
+  const ask = (user: string, name: OperationName, input: object) => {
+    const { method, url, body } = requestOf(OPERATIONS[name], input)
+    return call(door, method, url, body, logins.get(user))
+  }
+  for (const name of ['root', 'shop', 'hr']) {
+    const own = [name === 'root' ? '#' : `${name}/#`]
+    const { json } = await ask('root', 'addUser', { name, publish: own, subscribe: own, administer: own })
+    logins.set(name, basic(name, json['password'] as string))
+  }
+  /** An event stream waits like the others, but says when it has begun, and has no end. */
+  const stream = (user: string) =>
+    new Promise<number | undefined>((resolve, reject) => {
+      const path = `/v1/subscribe?topic=${user}/news`
+      const asked = request({ ...door.http, host: '127.0.0.1', path, agent: false, headers: logins.get(user) })
+      asked.on('response', (answer) => resolve(answer.on('error', reject).resume().statusCode)).on('error', reject)
+      onTestFinished(() => void asked.destroy())
+      asked.end()
+    })
+  const { id } = (await ask('shop', 'addJob', { queue: 'shop/reports', body: 1 })).json
+  for (const user of ['shop', 'hr']) await ask(user, 'takeMessages', { queue: `${user}/idle` })
+  const waitToTake = (user: string) => ask(user, 'takeMessages', { queue: `${user}/idle`, waitMs: 20_000 })
+  const takersOf = (user: string) => leader.broker.listing.group(`$queues/${user}/idle`)!.members.length
+  const refusal = (limit: number) => ({
+    status: 429,
+    json: { detail: expect.stringMatching(`${limit} is the limit; ${limit} are of this user.*--http-connections-max`) },
+  })
+
+  for (let i = 0; i < 32; i++) expect(await stream('shop')).toBe(200)
+  expect(await ask('shop', 'getJob', { id, waitMs: 20_000 })).toMatchObject(refusal(32))
+  for (let i = 0; i < 24; i++) waitToTake('shop').catch(() => undefined)
+  await expect.poll(() => takersOf('shop')).toBe(24)
+  expect(await waitToTake('shop')).toMatchObject(refusal(56))
+
+  expect(await stream('hr')).toBe(200)
+  const taking = waitToTake('hr')
+  await expect.poll(() => takersOf('hr')).toBe(1)
+  expect((await get(door, '/readyz')).status).toBe(200)
+  const [{ receipt }] = (await ask('shop', 'takeMessages', { queue: 'shop/reports' })).json['items'] as [{ receipt: string }]
+  const settled = await ask('shop', 'settleMessages', { items: [{ receipt, outcome: 'done' }] })
+  expect(settled.json).toMatchObject({ items: [{ ok: true }] })
+  await ask('hr', 'addJob', { queue: 'hr/idle', body: 2 })
+  expect((await taking).json).toMatchObject({ items: [{ value: 2 }] })
 })

@@ -1,14 +1,11 @@
 import { once } from 'node:events'
-import { createServer, request } from 'node:http'
-import { type AddressInfo, connect as connectTcp } from 'node:net'
-import { pino } from 'pino'
+import { request } from 'node:http'
+import { connect as connectTcp } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { type ClientOptions, WebSocket } from 'ws'
 import type { BrokerProcess } from '../../../src/node/broker-process.js'
-import { UncertifiedClients } from '../../../src/node/http/access/uncertified-clients.js'
-import { WebSocketClients } from '../../../src/node/http/websocket-clients.js'
-import type { ClientIntake } from '../../../src/node/sockets/client-intake.js'
 import { startBroker } from '../../harness/broker-process.js'
+import { get } from '../../harness/http-client.js'
 import { MqttTestClient } from '../../harness/mqtt-client.js'
 
 const MQTT = ['--mqtt', '127.0.0.1:0']
@@ -121,23 +118,17 @@ test('a connection that breaks during the request leaves nothing behind', async 
   await (await connect(broker)).client.publishAsync('a', 'x', { qos: 1 })
 })
 
-test('a client beyond the limit is refused, and can connect when another one has gone', async () => {
-  const server = createServer()
-  server.listen(0, '127.0.0.1')
-  onTestFinished(() => void server.close())
-  await once(server, 'listening')
-  new WebSocketClients({
-    intake: { take() {} } as unknown as ClientIntake,
-    messageBytesMax: 1000,
-    clientsMax: 1,
-    httpHosts: [],
-    origins: [],
-    uncertified: new UncertifiedClients(),
-    log: pino({ level: 'silent' }),
-  }).serve(server)
-  const http = { host: '127.0.0.1', port: (server.address() as AddressInfo).port }
-  const first = (await open({ http })) as WebSocket
-  expect(await open({ http })).toBe(503)
-  first.terminate()
-  await expect.poll(async () => await open({ http })).toBeInstanceOf(WebSocket)
+test('clients count towards --connections-max, and leave all HTTP connections to requests', async () => {
+  const broker = await startBroker([...MQTT, '--connections-max', '70', '--http-connections-max', '64'])
+  const clients: MqttTestClient[] = []
+  while (clients.length < 70) clients.push(await connect(broker))
+  await expect(connect(broker, { protocolVersion: 5 })).rejects.toThrow('Quota exceeded')
+  expect((await get(broker, '/healthz')).status).toBe(200)
+
+  for (const { client } of clients) client.end(true)
+  await expect.poll(() => broker.broker.stats['connections']).toBe(0)
+  // The port has its own limit again.
+  const silent = Array.from({ length: 65 }, () => connectTcp(broker.http!.port, '127.0.0.1').on('error', () => undefined))
+  await Promise.any(silent.map((socket) => new Promise((resolve) => socket.resume().once('close', resolve))))
+  for (const socket of silent) socket.destroy()
 })

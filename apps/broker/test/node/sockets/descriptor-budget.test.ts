@@ -7,11 +7,12 @@ import {
   shareDescriptors,
 } from '../../../src/node/sockets/descriptor-budget.js'
 
-const alone = { connectionsMax: 10_000, hasHttp: true, isInCluster: false }
+const alone = { connectionsMax: 10_000, httpConnectionsMax: 2_000, hasHttp: true, isInCluster: false }
 
 test('a high or unknown limit changes nothing', () => {
   const asked = { connectionsMax: 10_000, httpConnectionsMax: 2_000, linksMax: 10_000, openSegmentsMax: 64 }
   expect(shareDescriptors(1_048_576, alone)).toEqual(asked)
+  expect(shareDescriptors(1_048_576, { ...alone, httpConnectionsMax: 50_000 }).httpConnectionsMax).toBe(50_000)
   expect(shareDescriptors(undefined, alone)).toEqual(asked)
 })
 
@@ -30,7 +31,7 @@ test('everything that can be open at the same time stays below the limit', () =>
       boolean(),
       boolean(),
       (limit, connectionsMax, hasHttp, isInCluster) => {
-        const budget = shareDescriptors(limit, { connectionsMax, hasHttp, isInCluster })
+        const budget = shareDescriptors(limit, { ...alone, connectionsMax, hasHttp, isInCluster })
         expect(budget.connectionsMax).toBeGreaterThan(0)
         expect(budget.connectionsMax).toBeLessThanOrEqual(connectionsMax)
         const native = budget.connectionsMax + refusalsMax(budget.connectionsMax)

@@ -1,5 +1,4 @@
 import { GomqError } from '@gomq/protocol'
-import { TAKES_WAITING_MAX } from '@gomq/protocol/internal'
 import { checkWorksIn, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -41,7 +40,6 @@ export class Taking {
   readonly #setProgress: ProgressSink
   /** For each request without an answer, the function that ends it with an error. */
   readonly #open = new Set<(error: GomqError) => void>()
-  #waitingCount = 0
   #isStopped = false
 
   constructor(context: EngineContext, groups: ConsumerGroups, setProgress: ProgressSink) {
@@ -51,10 +49,10 @@ export class Taking {
   }
 
   /**
-   * Takes messages of a group.
+   * Takes messages of a group. The caller limits the number of requests that wait, because each holds a connection.
    * @returns a function to call, in a step of the engine, if the answer has not reached the worker or will not. The
    *   messages are then free, and their attempts do not count
-   * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED, UNSUPPORTED_FEATURE
    */
   take(
     name: string,
@@ -67,11 +65,6 @@ export class Taking {
     const group = state.groups.get(name)
     if (group === undefined || !maySeeGroup(principal, group.settings.filters)) throw missingGroup(name)
     checkWorksIn(principal, group)
-    if (this.#waitingCount >= TAKES_WAITING_MAX)
-      throw new GomqError(
-        'LIMIT_EXCEEDED',
-        `${TAKES_WAITING_MAX} requests wait for messages, the limit; take more messages with each request, or try again later`,
-      )
     needFeatureLevel(TAKING_LEVEL, 'taking messages over HTTP', nowMs)
     delivery.nowMs = nowMs
     let [taken, withdraw]: [Taken?, (() => void)?] = []
@@ -85,12 +78,10 @@ export class Taking {
     const end = (answer: Taken | GomqError) => {
       if (!(answer instanceof GomqError)) taken = answer
       if (!this.#open.delete(end)) return giveBack()
-      this.#waitingCount--
       if (answer instanceof GomqError) withdraw?.()
       then(answer)
     }
     this.#open.add(end)
-    this.#waitingCount++
     this.#groups.whenReady(name, (work) => {
       if (!this.#open.has(end)) return
       if (work === undefined) return end(missingGroup(name))

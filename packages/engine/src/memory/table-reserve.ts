@@ -1,0 +1,45 @@
+import { TABLE_RESERVE_SHARE } from '../limits.js'
+import { type HeldByUsers, type Holding, sumOf } from '../state/holdings.js'
+
+/** How far a table reaches into its reserve; up to 0: not at all, 1: to its end. @param fill  1 at the limit */
+export function reserveDepthOf(fill: number): number {
+  return (fill - 1) / TABLE_RESERVE_SHARE
+}
+
+/**
+ * The room beyond the limit of a shared table, for the users that hold little. At its start a user may hold as much as
+ * the largest one, and at its end nothing. So the largest user is refused first, a single user gets the whole limit,
+ * and some room is always left.
+ */
+export class TableReserve {
+  readonly #held: HeldByUsers
+  readonly #sizeOf: (holding: Holding) => number
+  #largest: string | null = null
+  /** The size of the largest user when it was found. */
+  #foundSize = 0
+  /** The largest user is searched for again after as many questions as there are users, or when it has shrunk. */
+  #questionsLeft = 0
+
+  constructor(held: HeldByUsers, sizeOf: (holding: Holding) => number) {
+    this.#held = held
+    this.#sizeOf = sizeOf
+  }
+
+  /** Whether the user may add these entries. @param depth  see {@link reserveDepthOf} */
+  admits(user: string | null, added: Holding, depth: number): boolean {
+    return depth <= 0 || this.#sizeOf(sumOf(this.#held.of(user), added)) <= this.#largestSize() * (1 - depth)
+  }
+
+  #largestSize(): number {
+    const held = this.#held
+    const known = this.#sizeOf(held.of(this.#largest))
+    if (this.#questionsLeft-- > 0 && known > this.#foundSize / 2) return known
+    this.#foundSize = this.#questionsLeft = 0
+    for (const user of held.users()) {
+      const size = this.#sizeOf(held.of(user))
+      if (size > this.#foundSize) [this.#largest, this.#foundSize] = [user, size]
+      this.#questionsLeft++
+    }
+    return this.#foundSize
+  }
+}
