@@ -2,6 +2,7 @@ import type { KeyedAnswers } from './calls/keyed-answers.js'
 import type { Deduplicating } from './dedupe/deduplicating.js'
 import type { DelayedMessages } from './delays/delayed-messages.js'
 import type { GroupCommands } from './groups/operating/group-commands.js'
+import type { GroupQueries } from './groups/operating/group-queries.js'
 import type { Taking } from './groups/taking/taking.js'
 import type { JobCommands } from './jobs/job-commands.js'
 import type { JobQueries } from './jobs/job-queries.js'
@@ -31,6 +32,8 @@ export interface Commands {
   readonly erasing: Pick<Erasing, 'erase' | 'scrub'>
   readonly users: Pick<UserKeeper, 'change'>
   readonly groups: GroupCommands
+  /** @internal Lists of a group. Each method checks the rights of its caller. */
+  readonly groupQueries?: Pick<GroupQueries, 'listMessages' | 'listTenants'>
   /** Workers without a connection. Each method checks the rights of its caller. */
   readonly taking: Pick<Taking, 'take' | 'extend' | 'settle'>
   /** Sessions of disconnected clients. */
@@ -57,6 +60,8 @@ export interface Commands {
   strandedJobs?(nowMs: number): string[] | undefined
   /** Delayed messages that are not due yet. */
   readonly delayed: Pick<DelayedMessages, 'settle'>
+  /** @internal Checks the rights of its caller. */
+  readonly listDelayed?: DelayedMessages['listWaiting']
   /**
    * Raises the log's feature level to at least `level`, before the broker stores something that needs it. This cannot
    * be undone: versions that cannot read the level can no longer use the log.

@@ -236,6 +236,7 @@ export class Engine extends DeprecatedEngineMethods {
       erasing: new Erasing(this.#context, this.#consumerGroups, this.#delayed),
       users: this.#users,
       groups,
+      groupQueries: this.#groupQueries,
       taking: this.#taking,
       sessions: this.#sessions,
       subscriptions: this.#subscribing,
@@ -245,6 +246,7 @@ export class Engine extends DeprecatedEngineMethods {
       answers: new KeyedAnswers(this.#context),
       deduplicating: this.#deduplicating,
       delayed: this.#delayed,
+      listDelayed: (...given) => this.#delayed.listWaiting(...given),
       jobs: {
         add: (...given) => this.#transacting.addJobs(...given),
         ask: (...given) => requests.ask(...given),

@@ -1,8 +1,23 @@
 import { DELAYED_PREFIX, type EngineRequest, PacketType, topicOfDelayed } from '@gomq/protocol'
 import type { OperationName } from '@gomq/protocol/api/internal'
 
+/** The admin operations that the native protocol has, too. */
+export type NativeOperation = Extract<
+  OperationName,
+  | (typeof OF_SCHEDULES)[keyof typeof OF_SCHEDULES]
+  | (typeof OF_JOBS)[keyof typeof OF_JOBS]
+  | (typeof OF_QUEUES)[keyof typeof OF_QUEUES]
+  | `list${'Delayed' | 'InProgress' | 'Waiting' | 'Tenants'}`
+  | `set${'Group' | 'Tenant' | 'Schedule'}`
+  | 'cancelRetries'
+  | 'retryNow'
+  | 'cancelDelayed'
+  | 'deliverDelayed'
+  | 'removeJobs'
+>
+
 /** An admin operation, with the fields that say what it is about. */
-export type NamedOperation = readonly [name: OperationName, input: object]
+export type NamedOperation = readonly [name: NativeOperation, input: object]
 
 const OF_SCHEDULES = {
   list: 'listSchedules',

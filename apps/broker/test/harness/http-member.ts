@@ -23,7 +23,13 @@ export async function startMember(
     ...known,
   } as unknown as Broker
   onMade?.(broker)
-  const server = createHttpServer({ broker, messageBytesMax: 1024 ** 2, httpHosts: [], connectionsMax, log: pino({ level: 'silent' }) })
+  const server = createHttpServer({
+    broker,
+    messageBytesMax: 1024 ** 2,
+    httpHosts: [],
+    connectionsMax,
+    log: pino({ level: 'silent' }),
+  })
   onTestFinished(async () => {
     server.server.closeAllConnections()
     await server.close()

@@ -1,6 +1,7 @@
 import { differingSetting, GomqError, type GroupSettings, topicOf } from '@gomq/protocol'
 import { isOfQueue, queueOf } from '@gomq/protocol/internal'
 import { type GroupHistory, type KnownGroup, withoutFormerFilters } from '../state/groups/group-history.js'
+import type { Group } from '../state/groups/groups.js'
 import type { Reader } from '../state/retention/keepers.js'
 import type { Principal } from './principal.js'
 
@@ -39,6 +40,18 @@ export function maySeeMessage(principal: Principal, topic: string | undefined): 
 export function maySeeStored(principal: Principal, batch: Uint8Array, offset: number): boolean {
   const topic = topicOf(batch)
   return principal.mayManage([topic]) || (principal.mayRead(topic) && !principal.isDeniedLetter(batch, offset))
+}
+
+/**
+ * Whether a user who may read a group may see the name of each tenant. A name is a part of a message, which may have a
+ * former topic of the group, or be a dead letter with the key of a denied message.
+ */
+export function maySeeAllTenants(principal: Principal, { settings, periods, formerTopics }: Group): boolean {
+  if (settings.tenants?.by === 'key' && principal.hasDenials && !principal.mayManage(settings.filters)) return false
+  return (
+    periods.every(({ spans }) => spans.every(([filter]) => principal.maySee(filter))) &&
+    formerTopics.every(([, filters]) => filters.every((filter) => principal.maySee(filter)))
+  )
 }
 
 /** The text of a group's last change, without former topics that the user may not see. */

@@ -60,6 +60,11 @@ export class Principal {
     return this.user === name || (this.#authorizer.hasRole?.(this.#identity, name) ?? false)
   }
 
+  /** Whether any topic {@link isDenied is denied}. */
+  get hasDenials(): boolean {
+    return this.#authorizer.hasDenials?.(this.#identity) ?? false
+  }
+
   /** Whether a rule forbids the topic expressly. */
   isDenied(topic: string): boolean {
     return this.#authorizer.isDenied?.(this.#identity, topic) ?? false

@@ -204,19 +204,37 @@ export class DelayedMessages implements Timed {
    * @throws GomqError NOT_AUTHORIZED
    */
   list(connection: Connection, { requestId, group, from, countMax }: ListreqPacket): void {
-    const topic = this.#topicFor(connection, group)
-    const { state, send } = this.#context
+    const { authorizer, send } = this.#context
+    this.listWaiting(new Principal(authorizer, connection.identity), topicOfDelayed(group), from, countMax, (found) =>
+      send(
+        connection.id,
+        found instanceof GomqError
+          ? { type: PacketType.ERROR, requestId, code: found.code, message: found.message }
+          : { type: PacketType.LISTRESP, requestId, messages: found },
+      ),
+    )
+  }
+
+  /**
+   * Lists the messages that wait to be published to a topic, from offset `from` on, for packets and for HTTP.
+   * @throws GomqError NOT_AUTHORIZED  the user may not publish to the topic
+   */
+  listWaiting(
+    principal: Principal,
+    topic: string,
+    from: number,
+    countMax: number,
+    then: (messages: ListedMessage[] | GomqError) => void,
+  ): void {
+    principal.publishes(topic)
+    const { state } = this.#context
     const messages: ListedMessage[] = []
     const goOn = (at: number): void => {
       const end = state.delays.count === 0 ? at : this.#context.delivery.highWatermark
-      if (at >= end || messages.length === countMax)
-        return send(connection.id, { type: PacketType.LISTRESP, requestId, messages })
-      this.#reads.read(at, READ_BYTES_MAX, [topic], (result) => {
-        if ('error' in result) {
-          if ((result.logStartOffset ?? 0) > at) return goOn(result.logStartOffset!)
-          const { code, message } = GomqError.from(result.error)
-          return send(connection.id, { type: PacketType.ERROR, requestId, code, message })
-        }
+      if (at >= end || messages.length === countMax) return then(messages)
+      this.#reads.read(at, READ_BYTES_MAX, [delayedTopicOf(topic)], (result) => {
+        if ('error' in result)
+          return (result.logStartOffset ?? 0) > at ? goOn(result.logStartOffset!) : then(GomqError.from(result.error))
         for (const batch of result.batches)
           for (let offset = Math.max(at, baseOffsetOf(batch)); offset < nextOffsetOf(batch); offset++) {
             const atMs = state.delays.dueMsOf(offset)
@@ -240,9 +258,11 @@ export class DelayedMessages implements Timed {
       result instanceof GomqError
         ? { type: PacketType.ERROR, requestId, code: result.code, message: result.message }
         : { type: PacketType.RETRYRESP, requestId, count: result }
-    this.#context.calls.once(connection, packet, answerOf, (reply) =>
-      this.settle(topicOfDelayed(this.#topicFor(connection, group)), offsets, isCancelled, reply),
-    )
+    const topic = topicOfDelayed(group)
+    this.#context.calls.once(connection, packet, answerOf, (reply) => {
+      new Principal(this.#context.authorizer, connection.identity).publishes(topic)
+      this.settle(topic, offsets, isCancelled, reply)
+    })
   }
 
   /**
@@ -291,15 +311,6 @@ export class DelayedMessages implements Timed {
         answer(own.length)
       })
     })
-  }
-
-  /**
-   * @throws GomqError NOT_AUTHORIZED  the client may not publish to the topic, so it may not change its delayed
-   *   messages
-   */
-  #topicFor({ identity }: Connection, group: string): string {
-    new Principal(this.#context.authorizer, identity).publishes(topicOfDelayed(group))
-    return group
   }
 
   /** Ends the reservation of messages. Those that still wait can be released, cancelled or rescheduled again. */

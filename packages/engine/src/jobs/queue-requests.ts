@@ -1,5 +1,6 @@
 import { GomqError, type GroupSettingsPart, PacketType, validateGroupName } from '@gomq/protocol'
-import { isOfQueue, jobTopicOf, type QueuereqPacket, type QueuerespPacket } from '@gomq/protocol/internal'
+import { isOfQueue, jobTopicOf, type QueuereqPacket, type QueuerespPacket, queueTopics } from '@gomq/protocol/internal'
+import { checkManagesGroup } from '../access/group-access.js'
 import { Principal } from '../access/principal.js'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
@@ -13,7 +14,7 @@ type Outcome = Partial<Pick<QueuerespPacket, 'counts' | 'jobs' | 'next'>> & { re
 export interface QueueRequestParts {
   readonly queries: JobQueries
   readonly commands: JobCommands
-  readonly groups: Pick<GroupCommands, 'makeQueue' | 'pause'>
+  readonly groups: Pick<GroupCommands, 'makeQueue' | 'put'>
 }
 
 /** Handles QUEUEREQ. */
@@ -73,13 +74,13 @@ export class QueueRequests {
   ): void {
     const { groups } = this.#parts
     if (!isOfQueue(group)) throw new GomqError('INVALID_ARGUMENT', `${action} needs a queue, and this is another group`)
-    const [topic, done] = [jobTopicOf(group, {}), { count: 1, next: null }]
-    if (action === 'create') principal.publishes(topic)
-    else principal.manages(topic)
+    const done = { count: 1, next: null }
+    if (action === 'create') principal.publishes(jobTopicOf(group, {}))
+    else checkManagesGroup(principal, { name: group, settings: queueTopics(group) })
     groups.makeQueue(group, settings, principal, nowMs)
     if (action === 'create') return this.#context.queue.whenCommitted(() => reply(done))
     const answer = Object.assign(() => reply(done), { records: () => reply.records?.(done) ?? [] })
-    groups.pause(group, action === 'pause', nowMs, answer)
+    groups.put(group, { isPaused: action === 'pause', by: reply.by }, undefined, nowMs, answer)
   }
 }
 

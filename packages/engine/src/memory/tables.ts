@@ -84,7 +84,7 @@ export const TABLES: Readonly<Record<TableName, Table>> = {
   },
   waits: {
     what: 'callers that wait for jobs',
-    ...{ share: 0.25, entryBytes: 1_200, countMax: JOB_WAITERS_MAX },
+    ...{ share: 0.25, entryBytes: 1_400, countMax: JOB_WAITERS_MAX },
     advice: 'use a parent to wait for many',
   },
   schedules: {

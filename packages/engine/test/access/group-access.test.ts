@@ -1,6 +1,7 @@
 import { type GroupSettingsPart, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { GroupChange } from '../../src/groups/operating/group-commands.js'
+import { textOf } from '../support/job-bench.js'
 import { team, teamBench } from '../support/team-bench.js'
 
 const [SHOP, READER, WORKER] = [1, 2, 3]
@@ -78,4 +79,15 @@ test('a reader neither makes a queue nor works on it, until it is the owner', ()
   expect([join(SHOP, {}, queue), join(WORKER, {}, queue)]).toEqual([JOINED, REFUSED])
   put({ owner: 'worker' }, queue)
   expect([join(WORKER, {}, queue), join(READER, {}, queue)]).toEqual([JOINED, REFUSED])
+})
+
+test("a reader's own group on the same topics finishes no job of another group or of a queue", () => {
+  const { bench, join, put } = shopBench()
+  put({ filters: ['shop/a'], owner: 'worker' })
+  expect(join(READER, { filters: ['shop/a'] }, 'mine')).toBe(JOINED)
+  bench.answerTo(bench.sendAdd([{ number: 1, topic: 'shop/a' }], SHOP), SHOP)
+  const [copy] = bench.takeHanded(READER)
+  expect(bench.answerTo(bench.sendDone(READER, copy!, 'forged'), READER)?.type).toBe(PacketType.SETTLED)
+  expect(textOf(bench.answerTo(bench.sendAsk(1, 'result', {}, SHOP), SHOP))).toBe('queued')
+  expect(join(READER, { filters: ['$queues/shop/mail/#'] }, 'other')).toBe('INVALID_FILTER')
 })

@@ -12,7 +12,10 @@ export const team = (name: string): Partial<User> => ({
 export const ROOT = 100
 
 /** A {@link JobBench} with users. The first has the connection 1, the second 2, and so on. */
-export function teamBench(users: Readonly<Record<string, Partial<User>>>, init?: ConstructorParameters<typeof JobBench>[0]): JobBench {
+export function teamBench(
+  users: Readonly<Record<string, Partial<User>>>,
+  init?: ConstructorParameters<typeof JobBench>[0],
+): JobBench {
   const bench = new JobBench(init)
   const all: typeof users = { root: { publish: ['#'], subscribe: ['#'], administer: ['#'] }, ...users }
   for (const [i, [name, rights]] of Object.entries(all).entries()) {

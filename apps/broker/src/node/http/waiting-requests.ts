@@ -16,7 +16,10 @@ export class WaitingRequests {
 
   constructor(connectionsMax: number) {
     this.#all = new CountedWaits('HTTP requests that wait', WAITING_SHARE * connectionsMax)
-    this.#watching = new CountedWaits('event streams and HTTP requests that wait for jobs', WATCHING_SHARE * connectionsMax)
+    this.#watching = new CountedWaits(
+      'event streams and HTTP requests that wait for jobs',
+      WATCHING_SHARE * connectionsMax,
+    )
   }
 
   /**

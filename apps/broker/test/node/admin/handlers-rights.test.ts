@@ -12,7 +12,8 @@ import type { JobreqPacket, QueuereqPacket } from '@gomq/protocol/internal'
 import { connectPacket } from '@gomq/protocol/testing'
 import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { operationOf } from '../../../src/clients/packet-operations.js'
+import { isAudited } from '../../../src/audited-change.js'
+import { type NativeOperation, operationOf } from '../../../src/clients/packet-operations.js'
 import { startBroker } from '../../harness/broker-process.js'
 import { GroupConsumer } from '../../harness/group-consumer.js'
 import { basic, call, publish, put } from '../../harness/http-client.js'
@@ -57,8 +58,29 @@ interface Row {
   readonly packet?: object
 }
 
+/**
+ * The compiler asks for a row for each operation, and for its packet if the native protocol has it. A packet for
+ * `setGroup` can only pause and resume a queue: see {@link twinsOf}.
+ */
+type Rows = Record<OperationName, Row> & Record<Exclude<NativeOperation, 'setGroup'>, Pick<Required<Row>, 'packet'>>
+
+const QUEUE = '$queues/orders/mail'
+const jobId = (number: number) => String(number).padStart(24, '0')
+const byId = (number: number) => ({ id: jobId(number) })
+const ofJob = (action: string, address: object) => ({
+  ...{ type: PacketType.JOBREQ, action, group: '', id: null, name: null, waitMs: 0, seen: null, from: 0 },
+  ...address,
+})
+const ofQueue = (action: string, more: object = {}) => ({
+  ...{ type: PacketType.QUEUEREQ, action, group: QUEUE, id: null, selection: null, settings: null },
+  ...more,
+})
+const inStates = (...states: string[]) => ({
+  selection: { states, kind: null, tenant: null, isNewestFirst: false, after: null, limit: 10 },
+})
+
 /** The rows run in this order, so those that remove something come last. */
-function rowsOf({ order, payroll, delayed }: Scene): Record<OperationName, Row> {
+function rowsOf({ order, payroll, delayed }: Scene): Rows {
   const jobs = { name: 'jobs' }
   const list = (state: string, group = 'jobs') => ({ type: PacketType.LISTREQ, group, state, from: 0, countMax: 10 })
   const retry = (isCancelled: boolean, group = 'jobs') => ({
@@ -81,7 +103,9 @@ function rowsOf({ order, payroll, delayed }: Scene): Record<OperationName, Row> 
     outcomes: NONE,
     packet: { type: PacketType.SCHEDREQ, action, name: 'nightly' },
   })
-  const unknownJob = { input: { id: 'a' }, outcomes: [JOB, JOB, JOB], allowed: JOB } as const
+  const absent = { group: QUEUE, ...byId(99) }
+  const unknownJob = (packetOf: (action: string, address: object) => object, action: string) =>
+    ({ input: absent, outcomes: [JOB, JOB, JOB], allowed: JOB, packet: packetOf(action, absent) }) as const
   const later = { input: { topic: 'orders/1', offset: delayed }, outcomes: NONE }
   const session = { clientId: 'absent', user: 'administrator' }
   const token = { input: { name: 't', user: 'administrator' }, outcomes: NONE }
@@ -114,18 +138,22 @@ function rowsOf({ order, payroll, delayed }: Scene): Record<OperationName, Row> 
     listSchedules: { outcomes: ALL, packet: { type: PacketType.SCHEDREQ, action: 'list', name: '' } },
     listDelayed: { input: { topic: 'orders/1' }, outcomes: NONE, packet: list('waiting', '$delayed/orders/1') },
     addJob: { input: { group: 'other', topic: 'orders/1', body: 'a' }, outcomes: NONE },
-    getJob: unknownJob,
-    getJobChildren: unknownJob,
-    cancelJob: unknownJob,
-    retryJob: unknownJob,
-    runJob: unknownJob,
-    removeJob: unknownJob,
+    getJob: unknownJob(ofJob, 'result'),
+    getJobChildren: unknownJob(ofJob, 'children'),
+    cancelJob: unknownJob(ofJob, 'cancel'),
+    retryJob: unknownJob(ofQueue, 'retry'),
+    runJob: unknownJob(ofQueue, 'runNow'),
+    removeJob: unknownJob(ofQueue, 'remove'),
     listQueues: { outcomes: ALL },
-    countJobs: { input: { queue: 'orders/mail' }, outcomes: [OK, OK, NO] },
-    listJobs: { input: { queue: 'orders/mail' }, outcomes: READERS },
+    countJobs: { input: { group: QUEUE }, outcomes: [OK, OK, NO], packet: ofQueue('counts') },
+    listJobs: { input: { group: QUEUE }, outcomes: READERS, packet: ofQueue('list', inStates()) },
     retryJobs: { input: { queue: 'orders/mail' }, outcomes: NONE },
     runJobs: { input: { queue: 'orders/mail' }, outcomes: NONE },
-    removeJobs: { input: { queue: 'orders/mail', states: ['done'] }, outcomes: NONE },
+    removeJobs: {
+      input: { group: QUEUE, states: ['done'] },
+      outcomes: NONE,
+      packet: ofQueue('remove', inStates('done')),
+    },
     takeMessages: readsGroup,
     extendLeases: { input: { receipts: ['a'] }, outcomes: ALL },
     settleMessages: { input: { items: [{ receipt: 'a', outcome: 'done' }] }, outcomes: ALL },
@@ -254,7 +282,7 @@ test('each operation gives the same outcome over HTTP and in packets, and shows 
   expect(Object.keys(rows).sort()).toEqual(Object.keys(OPERATIONS).sort())
   const users = ['monitor', 'reader', 'outsider', 'administrator'] as const
   const natives = await Promise.all(users.map(made.connect))
-  for (const [name, { input = {}, outcomes, allowed = OK, packet }] of Object.entries(rows))
+  for (const [name, { input = {}, outcomes, allowed = OK, packet }] of Object.entries<Row>(rows))
     for (const [i, user] of users.entries()) {
       const check = (way: string, answer: Record<string, unknown>, expected: string) => {
         expect.soft(answer['code'] ?? OK, `${name} of the ${user}, ${way}`).toBe(expected)
@@ -263,7 +291,11 @@ test('each operation gives the same outcome over HTTP and in packets, and shows 
         if (SECRETS[user] !== null) expect.soft(text, `${name} of the ${user}, ${way}`).not.toMatch(SECRETS[user])
       }
       const expected = outcomes[i] ?? allowed
+      made.takeAudit()
       check('HTTP', (await made.http(user, name as OperationName, input)).json, expected)
+      const isChange = expected === OK && isAudited(OPERATIONS[name as OperationName])
+      const lines = expected === NO ? [{ audit: 'refused', user }] : isChange ? [{ audit: 'changed', user }] : []
+      expect.soft(made.takeAudit(), `the audit of ${name} of the ${user}`).toMatchObject(lines)
       if (packet !== undefined) check('packet', await natives[i]!(packet), expected)
     }
 })
@@ -274,23 +306,10 @@ const WITHOUT_TWIN = [
   ...['SUBSCRIBE', 'UNSUBSCRIBE', 'ACK', 'CREDIT', 'LAGREQ', 'BEGIN', 'SETTLE', 'PROGRESS'],
 ]
 
-const QUEUE = '$queues/orders/mail'
-const jobId = (number: number) => String(number).padStart(24, '0')
-
 type Twin = readonly [name: OperationName, input: object, packet: object]
 
 /** Each native request with its operation. The compiler asks for an entry when a packet gets a new action. */
 function twinsOf(made: Scene): Twin[] {
-  const byId = (number: number) => ({ id: jobId(number) })
-  const ofJob = (action: string, address: object) => ({
-    ...{ type: PacketType.JOBREQ, action, group: '', id: null, name: null, waitMs: 0, seen: null, from: 0 },
-    ...address,
-  })
-  const ofQueue = (action: string, more: object = {}) => ({
-    ...{ type: PacketType.QUEUEREQ, action, group: QUEUE, id: null, selection: null, settings: null },
-    ...more,
-  })
-  const selection = { states: ['delayed'], kind: null, tenant: null, isNewestFirst: false, after: null, limit: 10 }
   const named = { group: QUEUE, name: 'daily' }
   const jobs: Record<JobreqPacket['action'], Twin[]> = {
     status: [['getJob', named, ofJob('status', named)]],
@@ -303,13 +322,13 @@ function twinsOf(made: Scene): Twin[] {
   }
   const queues: Record<Exclude<QueuereqPacket['action'], 'create'>, Twin[]> = {
     counts: [['countJobs', { group: QUEUE }, ofQueue('counts')]],
-    list: [['listJobs', { group: QUEUE }, ofQueue('list', { selection: { ...selection, states: [] } })]],
+    list: [['listJobs', { group: QUEUE }, ofQueue('list', inStates())]],
     get: [['getJob', byId(3), ofQueue('get', byId(3))]],
     retry: [['retryJob', byId(3), ofQueue('retry', byId(3))]],
     runNow: [['runJob', byId(3), ofQueue('runNow', byId(3))]],
     remove: [
       ['removeJob', byId(3), ofQueue('remove', byId(3))],
-      ['removeJobs', { group: QUEUE, states: ['delayed'] }, ofQueue('remove', { selection })],
+      ['removeJobs', { group: QUEUE, states: ['delayed'] }, ofQueue('remove', inStates('delayed'))],
     ],
     pause: [['setGroup', { name: QUEUE, isPaused: true }, ofQueue('pause')]],
     resume: [['setGroup', { name: QUEUE, isPaused: false }, ofQueue('resume')]],
@@ -325,7 +344,7 @@ function twinsOf(made: Scene): Twin[] {
     run: ofSchedule('runSchedule', 'run'),
     remove: ofSchedule('deleteSchedule', 'remove'),
   }
-  const ofRows = Object.entries(rowsOf(made)).flatMap(([name, { input = {}, packet }]): Twin[] =>
+  const ofRows = Object.entries<Row>(rowsOf(made)).flatMap(([name, { input = {}, packet }]): Twin[] =>
     packet === undefined || /(pause|resume|run|delete)Schedule/.test(name)
       ? []
       : [[name as OperationName, input, packet]],
@@ -402,6 +421,34 @@ test('a consumer that changes its group gets the audit line of that change, and 
   expect([await join({ maxAttempts: 3 }), await join({ maxAttempts: 4 })]).toEqual([[], lines])
 })
 
+test('a queue shows who has paused it, both ways', async () => {
+  const { http, connect } = await scene()
+  const last = async () => (await http('team', 'listGroups', { name: QUEUE })).json
+  await http('team', 'setGroup', { name: QUEUE })
+  await (await connect('team'))(ofQueue('pause'))
+  expect(await last()).toMatchObject({ items: [{ change: 'paused', changedBy: expect.stringContaining('team') }] })
+  await http('team', 'setGroup', { name: QUEUE, isPaused: false })
+  expect(await last()).toMatchObject({ items: [{ change: 'resumed', changedBy: expect.stringContaining('team') }] })
+})
+
+test.each([
+  ['a former topic', 'jobs', 'reader'],
+  ['a denied dead letter', 'watch', 'denied'],
+] as const)('the list of tenants has no key of %s', async (_, name, user) => {
+  const { http, connect } = await scene()
+  const made = name === 'watch' && { filters: ['dead/jobs'], from: 'earliest' }
+  await http('administrator', 'setGroup', { name, ...made, tenants: { by: 'key' } })
+  const listed = async (asker: User, more: object = {}) => (await http(asker, 'listTenants', { name, ...more })).json
+  if (made) await http('administrator', 'takeMessages', { name, max: 1, waitMs: 20_000 })
+  await expect.poll(() => listed('administrator')).toMatchObject({ items: [{ name: 'parcel' }, { name: 'salary' }] })
+
+  expect(await listed(user)).toMatchObject({ items: [{ name: 'parcel' }], total: 1 })
+  expect(await listed(user, { contains: 'sal' })).toEqual({ items: [], total: 0 })
+  expect(await listed(user, { tenant: 'salary' })).toMatchObject({ items: [{ inWork: 0, queued: 0, oldestAt: null }] })
+  const packet = { type: PacketType.TENANTREQ, group: name, tenant: null, countMax: 10, change: null }
+  expect(await (await connect(user))(packet)).toMatchObject({ tenants: [{ name: 'parcel' }] })
+})
+
 test('no way of reading over HTTP shows the dead letter of a denied message', async () => {
   const { http, broker, loginOf } = await scene()
   await http('administrator', 'setGroup', { name: 'watch', filters: ['dead/jobs'], from: 'earliest' })
@@ -439,6 +486,25 @@ test('over HTTP a reader takes no job of a queue, and its wait for a group ends 
     await change()
     expect((await taking).json).toMatchObject({ code: NO })
   }
+})
+
+test('in a group without an owner a reader may take and settle, until the group gets one', async () => {
+  const { http } = await scene()
+  await http('team', 'setGroup', { name: 'open', filters: ['orders/#'], from: 'earliest' })
+  const take = async (user: User) => (await http(user, 'takeMessages', { name: 'open', max: 2, waitMs: 20_000 })).json
+  const settle = async (user: User, { receipt }: { receipt: string }) =>
+    (await http(user, 'settleMessages', { items: [{ receipt, outcome: 'done' }] })).json['items']
+  const [first, second] = (await take('reader'))['items'] as { receipt: string }[]
+  for (const user of ['publisher', 'outsider', 'monitor'] as const) {
+    expect(await take(user), user).toHaveProperty('code')
+    expect(await settle(user, first!), user).toMatchObject([{ code: NO }])
+  }
+  expect(await settle('reader', first!)).toMatchObject([{ ok: true }])
+  expect((await http('reader', 'setGroup', { name: 'open', owner: 'reader' })).json).toMatchObject({ code: NO })
+
+  await http('team', 'setGroup', { name: 'open', owner: 'team' })
+  expect(await settle('reader', second ?? first!)).toMatchObject([{ code: NO }])
+  expect(await take('reader')).toMatchObject({ code: NO })
 })
 
 test("a reader sees the errors of a group's present topics, and not those of its former topics", async () => {

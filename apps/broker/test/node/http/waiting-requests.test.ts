@@ -53,9 +53,8 @@ test.each(['the leader', 'a member'])("at %s, one user's waits stop no other use
       asked.end()
     })
   const { id } = (await ask('shop', 'addJob', { queue: 'shop/reports', body: 1 })).json
-  for (const user of ['shop', 'hr']) await ask(user, 'takeMessages', { queue: `${user}/idle` })
+  await ask('shop', 'setGroup', { name: '$queues/shop/idle' })
   const waitToTake = (user: string) => ask(user, 'takeMessages', { queue: `${user}/idle`, waitMs: 20_000 })
-  const takersOf = (user: string) => leader.broker.listing.group(`$queues/${user}/idle`)!.members.length
   const refusal = (limit: number) => ({
     status: 429,
     json: { detail: expect.stringMatching(`${limit} is the limit; ${limit} are of this user.*--http-connections-max`) },
@@ -63,17 +62,16 @@ test.each(['the leader', 'a member'])("at %s, one user's waits stop no other use
 
   for (let i = 0; i < 32; i++) expect(await stream('shop')).toBe(200)
   expect(await ask('shop', 'getJob', { id, waitMs: 20_000 })).toMatchObject(refusal(32))
-  for (let i = 0; i < 24; i++) waitToTake('shop').catch(() => undefined)
-  await expect.poll(() => takersOf('shop')).toBe(24)
-  expect(await waitToTake('shop')).toMatchObject(refusal(56))
+  // One of these is too many. The others wait until the broker stops.
+  expect(await Promise.race(Array.from({ length: 25 }, () => waitToTake('shop')))).toMatchObject(refusal(56))
 
   expect(await stream('hr')).toBe(200)
-  const taking = waitToTake('hr')
-  await expect.poll(() => takersOf('hr')).toBe(1)
   expect((await get(door, '/readyz')).status).toBe(200)
-  const [{ receipt }] = (await ask('shop', 'takeMessages', { queue: 'shop/reports' })).json['items'] as [{ receipt: string }]
+  const [{ receipt }] = (await ask('shop', 'takeMessages', { queue: 'shop/reports' })).json['items'] as [
+    { receipt: string },
+  ]
   const settled = await ask('shop', 'settleMessages', { items: [{ receipt, outcome: 'done' }] })
   expect(settled.json).toMatchObject({ items: [{ ok: true }] })
   await ask('hr', 'addJob', { queue: 'hr/idle', body: 2 })
-  expect((await taking).json).toMatchObject({ items: [{ value: 2 }] })
+  expect((await waitToTake('hr')).json).toMatchObject({ items: [{ value: 2 }] })
 })

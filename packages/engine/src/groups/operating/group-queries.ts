@@ -3,7 +3,6 @@ import {
   GomqError,
   type ListedMessage,
   type ListreqPacket,
-  nextOffsetOf,
   type Offset,
   PacketType,
   type RetryreqPacket,
@@ -15,10 +14,10 @@ import {
   checkReadsGroup,
   maySeeConsumers,
   maySeeMessage,
-  maySeeStored,
   visibleGroup,
 } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
+import { readVisible } from '../../access/visible-messages.js'
 import type { Reply } from '../../calls/reply.js'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -28,10 +27,19 @@ import type { Group } from '../../state/groups/groups.js'
 import { JOBS_LEVEL } from '../../state/jobs/job-records.js'
 import type { GroupCommands } from './group-commands.js'
 
-/** Replaces the details of a consumer that the client may not see. A client always sees its own. */
-const HIDDEN = { clientId: '', remote: '' }
+/** A page of the messages of a group, as in LISTREQ. */
+export type MessagesQuery = Pick<ListreqPacket, 'group' | 'state' | 'from' | 'countMax'>
 
-/** Handles client requests about the messages and the tenants of a group. */
+/** Which tenants of a group are wanted. */
+export interface TenantsQuery {
+  readonly group: string
+  /** The one tenant that is wanted. */
+  readonly tenant: string | undefined
+  readonly countMax: number
+  readonly isWanted?: (tenant: Omit<TenantInfo, 'oldestAt'>) => boolean
+}
+
+/** Answers requests about the messages and the tenants of a group, for packets and for HTTP. It checks all rights. */
 export class GroupQueries {
   readonly #context: EngineContext
   readonly #listing: Listing
@@ -46,59 +54,68 @@ export class GroupQueries {
   }
 
   /** Handles LISTREQ. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
-  list(connection: Connection, { requestId, group: name, state, from, countMax }: ListreqPacket): void {
-    const principal = new Principal(this.#context.authorizer, connection.identity)
-    const group = this.#groupOf(principal, name)
-    checkReadsGroup(principal, group)
+  list(connection: Connection, packet: ListreqPacket): void {
+    const { authorizer, send } = this.#context
     const answer = (messages: ListedMessage[]) =>
-      this.#context.send(connection.id, { type: PacketType.LISTRESP, requestId, messages })
-    if (state !== 'in work') return this.#listWaiting(principal, name, from, countMax, answer)
-    const isShown = maySeeConsumers(principal, group)
-    answer(
-      this.#listing.inWorkOf(name, from, countMax).map(({ attempt, sinceMs, ...message }) => ({
-        ...message,
-        ...(!isShown && message.remote !== connection.remote && HIDDEN),
-        attempts: attempt,
-        atMs: sinceMs,
-        error: null,
-      })),
+      send(connection.id, { type: PacketType.LISTRESP, requestId: packet.requestId, messages })
+    // Released clients expect texts for a message in work.
+    const withTexts = (each: ListedMessage) => ({ ...each, clientId: each.clientId ?? '', remote: each.remote ?? '' })
+    this.listMessages(new Principal(authorizer, connection.identity), packet, connection.remote, (messages) =>
+      answer(packet.state === 'in work' ? messages.map(withTexts) : messages),
     )
   }
 
-  #listWaiting(
+  /**
+   * Lists the messages that are in work, or wait for a retry. Consumers and errors that the user may not see are null.
+   * @param remote  the address and port of the caller, which always sees its own consumers
+   * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED
+   */
+  listMessages(
     principal: Principal,
-    name: string,
-    from: number,
-    countMax: number,
-    answer: (messages: ListedMessage[]) => void,
+    { group: name, state, from, countMax }: MessagesQuery,
+    remote: string,
+    then: (messages: ListedMessage[]) => void,
   ): void {
+    const group = this.#groupOf(principal, name)
+    checkReadsGroup(principal, group)
+    const nobody = { clientId: null, remote: null }
+    if (state === 'in work') {
+      const isShown = maySeeConsumers(principal, group)
+      return then(
+        this.#listing.inWorkOf(name, from, countMax).map(({ attempt, sinceMs, ...message }) => ({
+          ...message,
+          ...(!isShown && message.remote !== remote && nobody),
+          ...{ attempts: attempt, atMs: sinceMs, error: null },
+        })),
+      )
+    }
     const waiting = this.#listing.waitingOf(name, from, countMax)
-    // Only the log knows the topic of a message. It is not needed for a client that may see all topics.
     const seesAll = maySeeMessage(principal, undefined)
-    const unsure = seesAll ? [] : waiting.filter(({ error }) => error !== null)
-    const offsets = unsure.map(({ offset }) => offset)
-    this.#reads.readEach(
-      offsets,
-      () => true,
-      Number.POSITIVE_INFINITY,
-      (batch) => {
-        const [from, to] = [baseOffsetOf(batch), nextOffsetOf(batch)]
-        return new Set(
-          offsets.filter((offset) => offset >= from && offset < to && maySeeStored(principal, batch, offset)),
-        )
-      },
-      ({ kept }) =>
-        answer(
-          waiting.map(({ offset, attempts, dueMs, error }) => ({
-            offset,
-            attempts,
-            atMs: dueMs,
-            clientId: null,
-            remote: null,
-            error: seesAll || kept.get(offset)?.has(offset) ? error : null,
-          })),
-        ),
+    const unsure = seesAll ? [] : waiting.flatMap(({ offset, error }) => (error === null ? [] : offset))
+    const offsetAt = (batch: Uint8Array, index: number) => baseOffsetOf(batch) + index
+    readVisible(this.#reads, principal, unsure, offsetAt, (seen) =>
+      then(
+        waiting.map(({ offset, attempts, dueMs, error }) => ({
+          ...{ offset, attempts, atMs: dueMs, ...nobody },
+          error: seesAll || seen.has(offset) ? error : null,
+        })),
+      ),
     )
+  }
+
+  /**
+   * Lists the busiest tenants.
+   * @param then  also gets the number of all wanted tenants
+   * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED, INVALID_ARGUMENT
+   */
+  listTenants(
+    principal: Principal,
+    { group, tenant, countMax, isWanted }: TenantsQuery,
+    then: (tenants: TenantInfo[], total: number) => void,
+  ): void {
+    // The name of a tenant is a part of its messages.
+    checkReadsGroup(principal, this.#groupOf(principal, group))
+    this.#commands.tenants.list(group, tenant, countMax, then, isWanted, principal)
   }
 
   /** Handles RETRYREQ. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
@@ -136,12 +153,10 @@ export class GroupQueries {
     const { authorizer, calls, send } = this.#context
     const principal = new Principal(authorizer, connection.identity)
     const type = PacketType.TENANTRESP
-    if (change === null) {
-      checkReadsGroup(principal, this.#groupOf(principal, name))
-      return this.#commands.tenants.list(name, tenant ?? undefined, countMax, (tenants) =>
+    if (change === null)
+      return this.listTenants(principal, { group: name, tenant: tenant ?? undefined, countMax }, (tenants) =>
         send(connection.id, { type, requestId, tenants: connection.knowsLevel5 ? tenants : tenants.map(withoutBurst) }),
       )
-    }
     calls.once(
       connection,
       packet,

@@ -1,6 +1,8 @@
-import { appendTimeMsOf, GomqError, type TenantChange, type TenantInfo } from '@gomq/protocol'
-import { hasBurst, isOfQueue, QUEUES_LEVEL, shortTenant, validateTenantChange } from '@gomq/protocol/internal'
-import { noSuchGroup } from '../../access/group-access.js'
+import { appendTimeMsOf, GomqError, type TenantChange, type TenantInfo, topicOf } from '@gomq/protocol'
+import { hasBurst, isOfQueue, QUEUES_LEVEL, shortTenant, tenantOf, validateTenantChange } from '@gomq/protocol/internal'
+import { maySeeAllTenants, noSuchGroup } from '../../access/group-access.js'
+import type { Principal } from '../../access/principal.js'
+import { readVisible } from '../../access/visible-messages.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
 import { TENANT_OWN_LIMITS_MAX } from '../../limits.js'
@@ -9,7 +11,7 @@ import { Ranking } from '../../ranking.js'
 import { NO_OWN_LIMITS, type OwnLimits, type TenantRecord } from '../../state/groups/tenant-limits.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupWork } from '../group-work.js'
-import { type QueuedOfTopic, type TenantView, tenantViews } from './tenant-views.js'
+import { type QueuedOfTopic, sampleOffsets, type TenantView, tenantViews, withoutMessages } from './tenant-views.js'
 
 /** Finds the queued jobs of a queue. */
 export type FindQueued = (group: string, then: (queued: readonly QueuedOfTopic[]) => void) => void
@@ -30,8 +32,9 @@ export class TenantCommands {
 
   /**
    * Finds the busiest tenants of a group: those with the most messages that are queued or in work.
-   * @param only  the one tenant that is wanted
-   * @param then  also gets the number of all wanted tenants
+   * @param only       the one tenant that is wanted
+   * @param then       also gets the number of all wanted tenants
+   * @param principal  learns no name from a message that it may not see; undefined: the broker itself
    * @throws GomqError NO_SUCH_GROUP; INVALID_ARGUMENT  the group has no tenants
    */
   list(
@@ -40,13 +43,13 @@ export class TenantCommands {
     countMax: number,
     then: (tenants: TenantInfo[], total: number) => void,
     isWanted: (tenant: Omit<TenantInfo, 'oldestAt'>) => boolean = () => true,
+    principal?: Principal,
   ): void {
     this.#check(name)
-    const list = (work: GroupWork | undefined, jobs?: readonly QueuedOfTopic[]) => {
-      const { state, delivery } = this.#context
+    const rank = (all: Iterable<TenantView>) => {
       const kept = new Ranking<TenantView>()
       let total = 0
-      for (const view of work ? tenantViews(state, work, delivery.nowMs, only && shortTenant(only), jobs) : []) {
+      for (const view of all) {
         if (!isWanted(view)) continue
         total++
         if (kept.count === countMax && loadOf(view) <= kept.lowest!) continue
@@ -55,13 +58,20 @@ export class TenantCommands {
       }
       const views = kept.values.sort((a, b) => loadOf(b) - loadOf(a) || (a.name < b.name ? -1 : 1))
       const offsets = [...new Set(views.flatMap(({ oldestOffset }) => oldestOffset ?? []))]
-      const all = () => true
-      this.#reads.readEach(offsets, all, Number.POSITIVE_INFINITY, appendTimeMsOf, ({ kept: times }) =>
+      const any = () => true
+      this.#reads.readEach(offsets, any, Number.POSITIVE_INFINITY, appendTimeMsOf, ({ kept: times }) =>
         then(
           views.map(({ oldestOffset = -1, ...view }) => ({ ...view, oldestAt: times.get(oldestOffset) ?? null })),
           total,
         ),
       )
+    }
+    const list = (work: GroupWork | undefined, jobs?: readonly QueuedOfTopic[]) => {
+      if (work === undefined) return rank([])
+      const { state, delivery } = this.#context
+      const views = tenantViews(state, work, delivery.nowMs, only && shortTenant(only), jobs)
+      if (principal === undefined || maySeeAllTenants(principal, state.groups.get(name)!)) rank(views)
+      else this.#keepVisible(principal, work, [...views].filter(isWanted), only !== undefined, rank)
     }
     if (isOfQueue(name)) this.#findQueued(name, (jobs) => this.#groups.whenReady(name, (work) => list(work, jobs)))
     else this.#groups.whenReady(name, (work) => list(work))
@@ -92,6 +102,27 @@ export class TenantCommands {
       this.#groups.workOf(name)?.handleTenantChanged(tenant)
       onCommitted?.(1)
     })
+  }
+
+  /**
+   * Keeps the tenants whose names the user can read in one of their messages. Another tenant is shown without messages
+   * if the user has named it, or could change the limits that it has.
+   */
+  #keepVisible(
+    principal: Principal,
+    work: GroupWork,
+    views: readonly TenantView[],
+    isNamed: boolean,
+    then: (views: TenantView[]) => void,
+  ): void {
+    const { tenants, filters } = work.settings
+    const mayChange = principal.mayManage(filters)
+    const isKnown = (view: TenantView) => isNamed || (mayChange && (view.hasOwnLimits || view.isPaused))
+    const nameAt = (batch: Uint8Array, index: number) =>
+      tenantOf(tenants!.by, topicOf(batch), this.#groups.keyAt(batch, index))
+    readVisible(this.#reads, principal, sampleOffsets(work, views), nameAt, (names) =>
+      then(views.flatMap((view) => (names.has(view.name) ? view : isKnown(view) ? withoutMessages(view) : []))),
+    )
   }
 
   /** The limits of a tenant when all pending records have committed. */

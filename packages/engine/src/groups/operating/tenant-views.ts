@@ -86,6 +86,21 @@ export function* tenantViews(
   }
 }
 
+/** Some offsets at which these tenants have messages: the first and the last that wait, and one in work. */
+export function sampleOffsets(work: GroupWork, views: readonly TenantView[]): number[] {
+  const queues = work.messages.ready.tenantQueues
+  const inWork = queues?.inWork.oneOfEach()
+  return views.flatMap(({ name, oldestOffset }) => {
+    const lasts = queues?.tenants.get(name)?.queues.map(({ backlog }) => backlog && backlog.to - 1) ?? []
+    return [oldestOffset, inWork?.get(name), ...lasts].filter((offset) => offset !== undefined)
+  })
+}
+
+/** A tenant as it looks if it has no messages. */
+export function withoutMessages(view: TenantView): TenantView {
+  return { ...view, inWork: 0, queued: 0, oldestOffset: undefined, waitsFor: null, pausedUntil: null }
+}
+
 function add(known: Queued | undefined, count: number, first: number): Queued {
   return { count: count + (known?.count ?? 0), first: Math.min(first, known?.first ?? first) }
 }

@@ -37,6 +37,11 @@ export class TenantsInWork {
     return [...this.#unknown.toArray(), ...[...this.#known.keys()].flatMap((offset) => [offset, offset + 1])]
   }
 
+  /** The offset of one message in work for each tenant that has some, by name. */
+  oneOfEach(): Map<string, number> {
+    return new Map(Array.from(this.#known, ([offset, { name }]) => [name, offset]))
+  }
+
   /** A member gets a message of the tenant. */
   serve(offset: number, tenant: Tenant): void {
     this.#known.set(offset, tenant)

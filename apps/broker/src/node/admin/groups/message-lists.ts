@@ -1,7 +1,8 @@
-import { checkReadsGroup, maySeeConsumers, maySeeMessage, maySeeStored } from '@gomq/engine/internal'
-import type { Offset } from '@gomq/protocol'
+import { checkReadsGroup, maySeeStored } from '@gomq/engine/internal'
+import type { ListedMessage, ListreqPacket, Offset } from '@gomq/protocol'
 import type { CheckedPage, MessagePlace } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
+import { commandAnswer } from '../command-answer.js'
 import type { Caller, Handlers } from '../handler.js'
 import { answerPage, placeOfOffset } from '../listing-page.js'
 import { jobIdAt } from '../messages/job-address.js'
@@ -12,49 +13,51 @@ import type { Requester } from '../requester.js'
 import { DeadLetters } from './dead-messages.js'
 import { groupOf } from './group-lookup.js'
 
+type GroupPage = { readonly name: string } & CheckedPage<number>
+
 /** The lists of a group's messages. The requester must have the right to read all topics of the group. */
 export function messageListHandlers(
   broker: Broker,
 ): Pick<Handlers, 'listInProgress' | 'listWaiting' | 'listDeadLetters'> {
-  const list =
-    <Entry extends MessagePlace>(
-      find: (name: string, from: number, countMax: number, requester: Requester) => Promise<Entry[]>,
-    ) =>
-    ({ name, after = -1, limit }: { readonly name: string } & CheckedPage<number>, { requester, hold }: Caller) => {
-      checkReadsGroup(requester, groupOf(broker, name, requester))
-      return answerPage<Entry>(limit, hold, placeOfOffset, async (countMax) =>
-        (await find(name, after + 1, countMax, requester)).map((entry) => withJobId(broker, name, entry)),
-      )
-    }
-  return {
-    listInProgress: list((name, from, countMax, requester) => {
-      const stored = new StoredBatches(broker)
-      const found = broker.listing.inWorkOf(name, from, countMax)
-      const isShown = maySeeConsumers(requester, groupOf(broker, name))
-      return eachOf(found, async ({ offset, clientId, remote, sinceMs, attempt }) => ({
-        ...(await placeOf(offset, stored, requester)),
-        clientId: isShown ? clientId : null,
-        remote: isShown ? remote : null,
-        since: sinceMs,
-        attempt,
-      }))
-    }),
-    listWaiting: list((name, from, countMax, requester) => {
-      const stored = new StoredBatches(broker)
-      return eachOf(broker.listing.waitingOf(name, from, countMax), async ({ offset, attempts, dueMs, error }) => {
-        const place = await placeOf(offset, stored, requester)
-        return {
-          ...place,
-          attempts,
-          dueAt: dueMs,
-          error: maySeeMessage(requester, place.topic ?? undefined) ? error : null,
-        }
+  const page = <Entry extends MessagePlace>(
+    { name, after = -1, limit }: GroupPage,
+    { hold }: Caller,
+    find: (from: number, countMax: number) => Promise<Entry[]>,
+  ) =>
+    answerPage<Entry>(limit, hold, placeOfOffset, async (countMax) =>
+      (await find(after + 1, countMax)).map((entry) => withJobId(broker, name, entry)),
+    )
+  /** The answer to LISTREQ, with the topic and key of each message. */
+  const listed =
+    <Fields>(state: ListreqPacket['state'], fieldsOf: (message: ListedMessage) => Fields) =>
+    (input: GroupPage, caller: Caller) =>
+      page(input, caller, async (from, countMax) => {
+        const { requester, remote } = caller
+        const found = await broker.whileServing(
+          commandAnswer<ListedMessage[]>(broker, ({ groupQueries }, _, then) =>
+            groupQueries!.listMessages(requester, { group: input.name, state, from, countMax }, remote, then),
+          ),
+        )
+        const stored = new StoredBatches(broker)
+        return eachOf(found, async (each) => ({
+          ...(await placeOf(each.offset, stored, requester)),
+          ...fieldsOf(each),
+        }))
       })
-    }),
-    listDeadLetters: list((name, from, countMax, requester) => {
+  return {
+    listInProgress: listed('in work', ({ clientId, remote, atMs, attempts }) => ({
+      ...{ clientId, remote },
+      ...{ since: atMs, attempt: attempts },
+    })),
+    listWaiting: listed('waiting', ({ attempts, atMs, error }) => ({ attempts, dueAt: atMs, error })),
+    listDeadLetters: (input, caller) => {
+      const { requester } = caller
+      checkReadsGroup(requester, groupOf(broker, input.name, requester))
       const letters = new DeadLetters(broker, requester)
-      return eachOf(broker.listing.deadOf(name, from, countMax), (message) => letters.describe(message))
-    }),
+      return page(input, caller, (from, countMax) =>
+        eachOf(broker.listing.deadOf(input.name, from, countMax), (message) => letters.describe(message)),
+      )
+    },
   }
 }
 

@@ -1,26 +1,23 @@
-import { checkReadsGroup } from '@gomq/engine/internal'
 import type { TenantInfo } from '@gomq/protocol'
 import { refuse } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Handlers } from '../handler.js'
+import type { Requester } from '../requester.js'
 import { changeOnce } from '../stored-change.js'
-import { groupOf, managedGroupOf } from './group-lookup.js'
+import { managedGroupOf } from './group-lookup.js'
 
 /** The operations on the tenants of a group. */
 export function tenantHandlers(broker: Broker): Pick<Handlers, 'listTenants' | 'setTenant'> {
   return {
-    listTenants: async ({ name, tenant, contains = '', paused, limit }, { requester }) => {
-      // The name of a tenant is a part of its messages.
-      checkReadsGroup(requester, groupOf(broker, name, requester))
+    listTenants: ({ name, tenant, contains = '', paused, limit }, { requester }) => {
       const part = contains.toLowerCase()
-      return commandAnswer(broker, ({ groups }, _nowMs, then) =>
-        groups.tenants.list(
-          name,
-          tenant,
-          limit,
-          (items, total) => then({ items, total }),
-          (each) => (!paused || each.isPaused || each.pausedUntil !== null) && each.name.toLowerCase().includes(part),
+      const isWanted = (each: Omit<TenantInfo, 'oldestAt'>) =>
+        (!paused || each.isPaused || each.pausedUntil !== null) && each.name.toLowerCase().includes(part)
+      const query = { group: name, tenant, countMax: limit, isWanted }
+      return broker.whileServing(
+        commandAnswer(broker, ({ groupQueries }, _nowMs, then) =>
+          groupQueries!.listTenants(requester, query, (items, total) => then({ items, total })),
         ),
       )
     },
@@ -31,18 +28,23 @@ export function tenantHandlers(broker: Broker): Pick<Handlers, 'listTenants' | '
         groups.tenants.set(name, tenant, change, nowMs, reply),
       )
       // Another request may have removed the tenants meanwhile.
-      const [now] = await tenantsOf(broker, name, tenant, 1)
+      const now = await tenantNamed(broker, name, tenant, requester)
       return now ?? refuse(`the group ${JSON.stringify(name)} has no tenants any more`)
     },
   }
 }
 
-/** The busiest tenants of a group, or the one with a name. */
-export function tenantsOf(
+/**
+ * One tenant of a group; undefined: the group has no tenants.
+ * @param requester  undefined: the caller has seen a message of the tenant
+ */
+export function tenantNamed(
   broker: Broker,
-  name: string,
-  only: string | undefined,
-  countMax: number,
-): Promise<TenantInfo[]> {
-  return commandAnswer(broker, ({ groups }, _nowMs, then) => groups.tenants.list(name, only, countMax, then))
+  group: string,
+  tenant: string,
+  requester?: Requester,
+): Promise<TenantInfo | undefined> {
+  return commandAnswer(broker, ({ groups }, _nowMs, then) =>
+    groups.tenants.list(group, tenant, 1, ([found]) => then(found), undefined, requester),
+  )
 }

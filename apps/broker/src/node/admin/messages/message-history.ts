@@ -16,7 +16,7 @@ import { tenantOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ownKeys } from '../clients/client-handlers.js'
 import { DeadLetters } from '../groups/dead-messages.js'
-import { tenantsOf } from '../groups/tenant-handlers.js'
+import { tenantNamed } from '../groups/tenant-handlers.js'
 import type { Handlers } from '../handler.js'
 import { smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
@@ -143,7 +143,7 @@ async function groupsOf(
     const details = detailsOf(standing!, letter, isShown, seesErrors)
     const by = view.settings.tenants?.by
     const isQueued = isStored && (standing!.state === 'ahead' || standing!.state === 'returned')
-    const [tenant] = by && isQueued ? await tenantsOf(broker, name, tenantOf(by, topic, key), 1) : []
+    const tenant = by && isQueued && (await tenantNamed(broker, name, tenantOf(by, topic, key)))
     const waits = {
       ...(tenant && { tenant }),
       ...(view.pausedUntilMs !== undefined && { pausedUntil: view.pausedUntilMs }),

@@ -8,7 +8,7 @@ import { Requester } from '../../admin/requester.js'
 import { isLoopback } from '../../configuration/loopback.js'
 import { originOf, placeOf, remoteOf } from '../../origin/client-origin.js'
 import type { PassedCertificates } from './passed-certificates.js'
-import { letIn } from './requester.js'
+import { letIn, noteUser } from './requester.js'
 
 /**
  * Rights that a request with a token never has. With them, the holder of the token could keep access after the token
@@ -71,6 +71,7 @@ export async function admit(
     throw new GomqError('AUTH_FAILED', 'the broker has users, and the request has no credentials')
   const recheck = claim.token === undefined ? undefined : () => authentication?.identify(users, claim)
   const requester = new Requester(authorizer, identity, recheck)
+  noteUser(request, requester)
   if (identity === NOBODY && BEYOND_TOKENS.has(right))
     throw new GomqError(
       'AUTH_FAILED',

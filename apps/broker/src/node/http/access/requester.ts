@@ -6,6 +6,12 @@ import type { Requester } from '../../admin/requester.js'
 import { remoteOf } from '../../origin/client-origin.js'
 
 const REQUESTERS = new WeakMap<IncomingMessage, Requester>()
+const USERS = new WeakMap<IncomingMessage, string>()
+
+/** Records for the log which user has authenticated. The request may still be refused. */
+export function noteUser({ raw }: FastifyRequest, { user }: Requester): void {
+  if (user !== undefined) USERS.set(raw, user)
+}
 
 /** Records who makes the request. */
 export function letIn({ raw }: FastifyRequest, requester: Requester): void {
@@ -34,7 +40,7 @@ export function shownUrl(url: string): string {
 
 /** User, address and URL of a request, for a log line. */
 export function auditOf({ raw, method, url }: FastifyRequest): object {
-  const user = REQUESTERS.get(raw)?.user
+  const user = USERS.get(raw)
   return {
     ...(user !== undefined && { user: printable(user) }),
     remote: remoteOf(raw.socket),
