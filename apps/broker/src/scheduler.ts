@@ -17,6 +17,8 @@ export interface Scheduler {
    * come from a clock that was ahead. If this clock stayed behind such timestamps, messages would expire too late.
    */
   notBefore?(timeMs: number): void
+  /** The last value of `nowMs` at which it ran slow to let the system's clock catch up; 0 if it never did. */
+  slowUntilMs?(): number
   /** Calls `run` once, after at least `delayMs`, and never before this method has returned. */
   schedule(delayMs: number, run: () => void): Timer
 }

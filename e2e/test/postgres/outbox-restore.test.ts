@@ -122,3 +122,21 @@ test('once recognises a delayed message and the run of a schedule that a restore
   await restoreTo(broker, archive, moment)
   expect(await areNew()).toEqual([false, false])
 })
+
+test('a late cancellation holds while the clock of the broker runs slow, because it was set back', async (context) => {
+  const { pool, commit, drained } = await startDatabase(context)
+  const ahead = 'data:text/javascript,const now = Date.now; Date.now = () => now() + 86_400_000'
+  await using broker = await BrokerProcess.start({ nodeArgs: ['--import', ahead] })
+  await broker.restart({ nodeArgs: [] })
+  await using mq = await connect(broker.url)
+  const outbox = createOutbox()
+  await outbox.migrate(pool)
+  const job = await mq.queue('bills').add('', { unique: 'ann' })
+  await commit((client) => outbox.cancel(client, { queue: 'bills', unique: 'ann' }))
+  // In this second the clock of the broker loses a quarter.
+  await pool.query('select pg_sleep(1)')
+  const relay = outbox.relay(pool, mq)
+  context.onTestFinished(() => relay.close())
+  await drained(outbox)
+  expect(await job.status()).toMatchObject({ state: 'cancelled' })
+})

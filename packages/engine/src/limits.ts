@@ -588,6 +588,12 @@ export const FENCES_PER_CONNECTION_MAX = 1000
 export const LOOKS_PER_CONNECTION_MAX = 1000
 
 /**
+ * By how much the clock of an earlier leader may have been ahead, in ms, without the loss of a late cancellation. Such
+ * a cancellation also ends what that leader has stored up to so long after the commit.
+ */
+export const LEADER_CLOCK_AHEAD_MS_MAX = 10_000
+
+/**
  * Memory for keys while the dry run of a policy counts what compaction would take, in bytes: about 100,000 keys. A
  * larger table would hold the event loop while it grows.
  */

@@ -65,6 +65,8 @@ export interface Outbox {
   read(token: number, read: EngineRead): void
   /** Finds the first offset appended at or after `timeMs`. The driver answers with `handleOffset(token, ...)`. */
   findOffset(token: number, timeMs: number): void
+  /** The last time at which the clock ran slow, because it was set back; 0 if never. Earlier times tell no age. */
+  clockSlowUntilMs?(): number
   /**
    * Milliseconds since anything was received from a connection, including parts of a packet; 0 while the driver does
    * not read from it. Called before a silent connection is closed. If this method is missing, only complete packets

@@ -78,8 +78,8 @@ export interface Row {
   readonly createdMs: number
   readonly committedMs: number
   readonly readMs: number
-  /** The time of reading by `performance.now()`. */
-  readonly readAt: number
+  /** The time of the commit by `performance.now()`, too late rather than too early. Undefined: it was not noted. */
+  readonly committedAt: number | undefined
   /** See {@link nameOfEntry}. */
   readonly name: string | undefined
   /** Whether a broker has stored it and lost it. */

@@ -95,6 +95,10 @@ export class EngineOutbox implements Outbox {
     )
   }
 
+  clockSlowUntilMs(): number {
+    return this.#parts.scheduler.slowUntilMs?.() ?? 0
+  }
+
   silentMs(connectionId: number): number {
     return this.#parts.peers.get(connectionId)?.silentMs ?? 0
   }

@@ -3,7 +3,7 @@ import { outboxIdOf } from '@gomq/protocol/internal'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
-import { LOOKS_PER_CONNECTION_MAX } from '../limits.js'
+import { LEADER_CLOCK_AHEAD_MS_MAX, LOOKS_PER_CONNECTION_MAX } from '../limits.js'
 import type { LogReads } from '../log-reads.js'
 
 /** The fields `agoMs` and `offset` of FENCEREQ. */
@@ -41,7 +41,7 @@ export class LookingBack {
       throw new GomqError('TABLE_FULL', `${waiting.length} cancellations wait for the log, the limit; send more later`)
     this.#waiting.set(connection, waiting)
     // Times are whole milliseconds, and a tie counts as earlier.
-    const timeMs = Math.max(0, delivery.nowMs - agoMs + 1)
+    const timeMs = this.#latestTimeAgo(agoMs) + 1
     const answer: Answer = (end) => {
       waiting.shift()
       then(end)
@@ -54,6 +54,14 @@ export class LookingBack {
   handleClosed(connection: Connection): void {
     this.#waiting.get(connection)?.splice(0)
     this.#waiting.delete(connection)
+  }
+
+  /** The latest append time that a batch can have which was stored so many ms ago. */
+  #latestTimeAgo(agoMs: number): number {
+    const { delivery, options } = this.#context
+    const timeMs = delivery.nowMs - agoMs
+    const ofEarlierLeader = Math.min(timeMs + LEADER_CLOCK_AHEAD_MS_MAX, options.lastAppendTimeMs)
+    return Math.max(timeMs, ofEarlierLeader, options.outbox.clockSlowUntilMs?.() ?? 0)
   }
 
   #search(timeMs: number, offset: Question['offset'], then: Answer): void {

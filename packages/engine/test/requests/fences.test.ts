@@ -1,6 +1,6 @@
 import { offset, type Packet, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import { FENCES_PER_CONNECTION_MAX, LOOKS_PER_CONNECTION_MAX } from '../../src/limits.js'
+import { FENCES_PER_CONNECTION_MAX, LEADER_CLOCK_AHEAD_MS_MAX, LOOKS_PER_CONNECTION_MAX } from '../../src/limits.js'
 import { CALLER, JobBench } from '../support/job-bench.js'
 
 const OTHER = 2
@@ -98,4 +98,22 @@ test('while the clock is behind the log, all that is stored counts as earlier', 
   const { logEndOffset } = bench.fence(CALLER, null) as { logEndOffset: number }
   bench.nowMs -= 5000
   expect(bench.answerTo(bench.lookBack(100))).toMatchObject({ logEndOffset })
+})
+
+test('the clock of an earlier leader may have been ahead, by a limited time', () => {
+  const bench = fenced()
+  const storedMs = bench.nowMs
+  bench.crash()
+  bench.pass(60_000)
+  bench.leave(CALLER)
+  bench.connect(CALLER, 'caller')
+  const timeOf = (commitMs: number) => {
+    bench.lookBack(bench.nowMs - commitMs)
+    const { timeMs } = bench.searches[0]!
+    bench.answerSearch(0)
+    return timeMs - 1
+  }
+  expect(timeOf(storedMs + 500)).toBe(storedMs + 500)
+  expect(timeOf(storedMs - LEADER_CLOCK_AHEAD_MS_MAX)).toBe(storedMs)
+  expect(timeOf(storedMs - LEADER_CLOCK_AHEAD_MS_MAX - 1)).toBe(storedMs - 1)
 })

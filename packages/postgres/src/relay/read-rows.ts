@@ -20,11 +20,11 @@ export async function readRows(
 ): Promise<{ rows: Row[]; hasMore: boolean }> {
   const [rowsMax, bytesMax] = [Math.ceil(ROWS_MAX * scale), BYTES_MAX * scale]
   const newer = isUpgraded ? sql`committed_at, was_stored` : sql`null::timestamptz as committed_at, false as was_stored`
-  type Column = 'id' | 'target' | 'entry' | 'total' | 'writer' | 'created' | 'committed' | 'read' | 'stored'
+  type Column = 'id' | 'target' | 'entry' | 'total' | 'writer' | 'created' | 'committed' | 'read' | 'stored' | 'timed'
   const found = await run<Record<Column, string>>(sql`
     select seq::text as id, target, encode(entry, 'base64') as entry, total::text, writer, was_stored::text as stored,
       ${msOf(sql`created_at`)} as created, ${msOf(sql`coalesce(committed_at, created_at)`)} as committed,
-      (select ${msOf(sql`clock_timestamp()`)}) as read
+      (select ${msOf(sql`clock_timestamp()`)}) as read, (committed_at is not null)::text as timed
     from (select *, sum(length(entry)) over (order by seq) as total
       from (select seq, created_at, target, entry, ${newer}, coalesce(split_part(cancels, ' ', 2), 'x' || xmin::text) as writer
         from ${source} order by seq limit ${rowsMax}::int) oldest) summed
@@ -33,8 +33,9 @@ export async function readRows(
   const rows = found.map(({ id, target, writer, created, committed, read, stored, ...row }): Row => {
     const entry = tryUnpack(row.entry)
     const name = entry instanceof Error ? undefined : nameOfEntry(entry)
-    const times = { createdMs: Number(created), committedMs: Number(committed), readMs: Number(read), readAt }
-    return { seq: id, target, transaction: writer, entry, name, wasStored: stored === 'true', ...times }
+    const times = { createdMs: Number(created), committedMs: Number(committed), readMs: Number(read) }
+    const committedAt = row.timed === 'true' ? readAt - (times.readMs - times.committedMs) : undefined
+    return { seq: id, target, transaction: writer, entry, name, wasStored: stored === 'true', committedAt, ...times }
   })
   return { rows, hasMore: found.length === rowsMax || Number(found.at(-1)?.total) >= bytesMax }
 }

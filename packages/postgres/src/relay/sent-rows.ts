@@ -1,6 +1,7 @@
 import type { BrokerView, LogPosition } from '@gomq/client/internal'
 import { distinct, msOf, sql } from '../database/statement.js'
 import { CANCELLED } from '../database/tables.js'
+import { SILENCE_MS_MAX } from '../database/waiting.js'
 import { type JobCancellation, packEntry, type Row } from '../entry.js'
 import { cancelSetAside } from './cancelled-rows.js'
 import { isCancelling, jobOf } from './flow-rows.js'
@@ -97,12 +98,21 @@ export async function returnLost({ run, tables, isUpgraded }: Store, view: Broke
   return Number(moved!.count)
 }
 
-/** Removes some of the rows that were sent more than `keepMs` ago. @returns whether more may be left */
+/**
+ * Removes some of the rows that were sent more than `keepMs` ago. Those that were sent while a row waits stay, because
+ * that row may cancel one of them by its name.
+ *
+ * @returns whether more may be left
+ */
 export async function forgetSent({ run, tables, isUpgraded }: Store, keepMs: number): Promise<boolean> {
   if (!isUpgraded) return false
   const limit = sql`now() - ${keepMs}::float8 * interval '1 millisecond'`
+  // `sent_at` is the beginning of a round, so the broker may have stored the row a little later.
+  const waiting = sql`(select created_at from ${tables.outbox} where error is null order by seq limit 1)
+    - ${SILENCE_MS_MAX}::float8 * interval '1 millisecond'`
   const [gone] = await run<{ count: string }>(sql`with gone as (delete from ${tables.sent} where seq = any(array(
-      select seq from ${tables.sent} where sent_at < ${limit} order by sent_at limit ${ROWS_MAX}::int)) returning 1
+      select seq from ${tables.sent} where sent_at < least(${limit}, ${waiting})
+      order by sent_at limit ${ROWS_MAX}::int)) returning 1
     ), cancelled as (delete from ${tables.outbox} where seq = any(array(select seq from ${tables.outbox}
       where error = ${CANCELLED} and created_at < ${limit} limit ${ROWS_MAX}::int for update skip locked)))
     select count(*)::text from gone`)

@@ -19,6 +19,10 @@ export class NodeScheduler implements Scheduler {
     this.#clock.notBefore(timeMs)
   }
 
+  slowUntilMs(): number {
+    return this.#clock.slowUntilMs
+  }
+
   monotonicMs(): number {
     return performance.now()
   }

@@ -16,6 +16,9 @@ const LEAP_MS_MIN = 1_000
  */
 const BELIEVED_AFTER_MS = 10_000
 
+/** This clock counts as slow once it is ahead of the wall clock by this much. Less may be an error of reading. */
+const AHEAD_MS_MIN = 100
+
 /** Interval between checks whether the machine has slept, while the wall clock is ahead. */
 const LOOK_INTERVAL_MS = 1_000
 
@@ -60,6 +63,8 @@ export class SteadyClock {
   #wallAheadMs: number
   /** Total duration of the machine's sleeps that were noticed. */
   #sleepsMs = 0
+  #isSlow = false
+  #slowUntilMs = 0
 
   constructor(sources: ClockSources = MACHINE) {
     this.#sources = sources
@@ -67,6 +72,11 @@ export class SteadyClock {
     this.#lastMs = sources.wallMs()
     this.#wallAheadMs = this.#lastMs - this.#lastMonotonicMs
     this.#sleptMs = sources.uptimeMs() - this.#lastMonotonicMs
+  }
+
+  /** The last result of {@link nowMs} before which this clock ran slow; 0 if it never did. */
+  get slowUntilMs(): number {
+    return this.#slowUntilMs
   }
 
   /** Milliseconds since 1970, an integer that never decreases. */
@@ -80,6 +90,10 @@ export class SteadyClock {
     const slewMs = Math.max(-SLEW * elapsedMs, Math.min(SLEW * elapsedMs, behindMs))
     this.#lastMonotonicMs = monotonicMs
     this.#lastMs += elapsedMs + Math.max(leapMs, slewMs)
+    if (this.#isSlow || behindMs <= -AHEAD_MS_MIN) {
+      this.#slowUntilMs = Math.floor(this.#lastMs)
+      this.#isSlow = behindMs < slewMs
+    }
     return Math.floor(this.#lastMs)
   }
 

@@ -119,3 +119,21 @@ test('the clock continues from the time of a stored record if the wall clock was
   expect(state.clock.nowMs()).toBe(aheadMs + 3_000)
   expect(state.clock.elapsedMs() - elapsedMs).toBe(4_000)
 })
+
+test('the clock tells until when it has run slow', () => {
+  const state = clocks()
+  const pass = (ms: number) => {
+    state.monotonic += ms
+    state.wall += ms
+    return state.clock.nowMs()
+  }
+  state.wall -= 5
+  pass(1000)
+  expect(state.clock.slowUntilMs).toBe(0)
+  state.wall -= 300
+  pass(1000)
+  const levelMs = pass(200)
+  expect(levelMs).toBe(state.wall)
+  pass(1000)
+  expect(state.clock.slowUntilMs).toBe(levelMs)
+})

@@ -1,8 +1,15 @@
 import { type ConnackPacket, type Offset, PacketType, partingOffset, type TransactedPacket } from '@gomq/protocol'
-import { FENCE_TOPICS_MAX, FENCES_FEATURE, type FencerespPacket, type JobrespPacket } from '@gomq/protocol/internal'
+import {
+  FENCE_TOPICS_MAX,
+  FENCES_FEATURE,
+  type FencerespPacket,
+  type JobrespPacket,
+  OUTBOX_HEADER,
+} from '@gomq/protocol/internal'
 import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import type { Transaction } from './transaction.js'
 
+const PROBE_ID = '00000000-0000-0000-0000-000000000000'
 const JOB_QUESTION = { type: PacketType.JOBREQ, id: null, name: null, waitMs: 0, seen: null, from: 0 } as const
 
 /** What a fence needs from its client. */
@@ -84,7 +91,10 @@ export class Fence {
   /** Finds a delayed message by its id, with a message that expires at once. Without one, that probe is stored. */
   async probe(topic: string, dedupeId: string, delayMs: number): Promise<{ offset: number; isProbe: boolean }> {
     const transaction = this.#port.transaction(this.#token, () => {})
-    transaction.publish(topic, '', { dedupeId, dedupeMs: 1, delayMs, ttlMs: 1 })
+    // With the header of an outbox, the next relay removes a probe that this one leaves behind.
+    const timestamp = Date.now()
+    const headers = { [OUTBOX_HEADER]: `${PROBE_ID}@${timestamp}` }
+    transaction.publish(topic, '', { dedupeId, dedupeMs: 1, delayMs, ttlMs: 1, headers, timestamp })
     const { baseOffsets, duplicateIds } = await transaction.commit()
     return { offset: baseOffsets[0]!, isProbe: !duplicateIds?.length }
   }

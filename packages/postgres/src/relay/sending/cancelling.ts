@@ -34,29 +34,34 @@ export async function cancelAll(
 async function cancel(sender: Sender, row: Row): Promise<string | undefined> {
   const { mq, fence } = sender
   const entry = row.entry as Exclude<Entry, { kind: 'send' }>
-  if (entry.kind !== 'cancelDelayed') return cancelJob(sender, row, entry).catch(unlessMissing)
+  if (entry.kind !== 'cancelDelayed') return cancelJob(sender, row, entry)
   const { offset, isProbe } = await fence.probe(entry.topic, entry.dedupeId, YEAR_MS)
-  const end = await fence.endAgo(ageOf(row), offset)
   // A later message with the id stays. A probe that was stored must go, because it holds the id.
-  if (end === undefined || offset < end || isProbe) await mq.delayed(entry.topic).cancel(offset)
+  const end = isProbe ? undefined : await endAtCommit(sender, row, offset)
+  if (end === undefined || offset < end) await mq.delayed(entry.topic).cancel(offset)
   return undefined
 }
 
-async function cancelJob({ mq, fence }: Sender, row: Row, entry: JobCancellation): Promise<string | undefined> {
-  const { cancelledJob: sent } = row
-  if (sent?.id === '') return undefined
+/** A name stands for the job of the outbox. If that has ended, a job that was added directly may have the name. */
+async function cancelJob(sender: Sender, row: Row, entry: JobCancellation): Promise<string | undefined> {
+  const { mq, fence } = sender
   const { group } = entry
-  const which = sent ? { id: sent.id } : entry.kind === 'cancelJob' ? { id: entry.id } : { name: entry.unique }
-  // The name may have led to a job that was added directly, and after the commit.
-  const id =
-    'name' in which || sent?.standIn ? await fence.find(group, which, await fence.endAgo(ageOf(row))) : which.id
+  const { id: known, standIn } = row.cancelledJob ?? { id: entry.kind === 'cancelJob' ? entry.id : '', standIn: null }
+  const findEarlier = async (which: { id: string } | { name: string }) =>
+    fence.find(group, which, await endAtCommit(sender, row)).catch(unlessMissing)
+  const end = (id: string) => fence.cancel({ group, id }).catch(unlessMissing)
   // A relay that crashed may have cancelled the job already.
-  const isCancelled =
-    (await fence.cancel({ group, id })) || (await mq.group(group).job(id).status()).state === 'cancelled'
-  return isCancelled ? (sent?.standIn ?? id) : undefined
+  const wasCancelled = async (id: string) =>
+    (await mq.group(group).job(id).status().catch(unlessMissing))?.state === 'cancelled'
+
+  const own = standIn === null ? known : await findEarlier({ id: known })
+  if (own && (await end(own))) return standIn ?? own
+  const named = entry.kind === 'cancelNamed' ? await findEarlier({ name: entry.unique }) : undefined
+  if (named && named !== own && ((await end(named)) || (await wasCancelled(named)))) return named
+  return own && (await wasCancelled(own)) ? (standIn ?? own) : undefined
 }
 
-/** The milliseconds since the commit of a row. It errs on the short side, so all that came before counts as before. */
-function ageOf({ committedMs, readMs, readAt }: Row): number {
-  return readMs - committedMs + performance.now() - readAt
+/** The end that the broker's log had at the commit of a row; undefined if it is unknown. See `Fence.endAgo`. */
+async function endAtCommit({ fence }: Sender, { committedAt }: Row, offset?: number): Promise<number | undefined> {
+  return committedAt === undefined ? undefined : fence.endAgo(performance.now() - committedAt, offset)
 }

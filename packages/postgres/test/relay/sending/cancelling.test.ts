@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { fenceOf } from '@gomq/client/internal'
 import { expect, test } from 'vitest'
 import { usePostgres } from '../../harness/setting.js'
 
@@ -153,4 +154,54 @@ test('after a restore a cancellation spares a newer message with the id', async 
   await pass(600)
   const restored = await replaceBroker((other) => other.publish('t/a', 'new', LATER))
   expect(await restored.delayed('t/a').list()).toHaveLength(1)
+})
+
+test('a probe that a crashed relay has left behind does not keep the id', async () => {
+  const { outbox, mq, commit, relayAll, pass } = await setUp()
+  await commit((client) => outbox.cancel(client, REMINDER))
+  await pass(600)
+  await fenceOf(mq, '').probe(REMINDER.topic, REMINDER.dedupeId, HOUR_MS)
+  await relayAll()
+  expect(await mq.publish('t/a', '', LATER)).toMatchObject({ isDuplicate: false })
+})
+
+test('a cancellation by name ends a direct job if the job of the outbox has ended', async () => {
+  const { outbox, mq, commit, relayAll } = await setUp()
+  const queue = mq.queue('q')
+  const { id } = await commit((client) => outbox.add(client, QUEUE, '', { unique: 'n' })).finally(relayAll)
+  await queue.job(id).cancel()
+  const direct = await queue.add('', { unique: 'n' })
+  await commit((client) => outbox.cancel(client, NAME)).finally(relayAll)
+  expect(await direct.status()).toMatchObject({ state: 'cancelled' })
+})
+
+test('a cancellation by name finds its job however short `keepSentMs` is', async () => {
+  const { outbox, mq, commit, relayAll, pass } = await setUp()
+  const { id } = await commit(async (client) => {
+    const job = await outbox.add(client, QUEUE, '', { unique: 'n' })
+    // Each of these needs two rounds.
+    for (let i = 0; i < 5; i++) {
+      await outbox.publish(client, 't/a', '', LATER)
+      await outbox.cancel(client, REMINDER)
+    }
+    await outbox.cancel(client, NAME)
+    return job
+  })
+  await pass(600)
+  await relayAll({ keepSentMs: 1 })
+  expect(await mq.queue('q').job(id).status()).toMatchObject({ state: 'cancelled' })
+})
+
+test('a cancellation without the time of its commit, as with the tables of 0.4.0, spares nothing', async () => {
+  const { outbox, pool, mq, commit, relayAll, pass, table } = await setUp()
+  const direct = await commit(async (client) => {
+    for (const what of [NAME, REMINDER]) await outbox.cancel(client, what)
+    await mq.publish('t/a', '', LATER)
+    return mq.queue('q').add('', { unique: 'n' })
+  })
+  await pool.query(`update ${table('outbox')} set committed_at = null`)
+  await pass(600)
+  await relayAll()
+  expect(await direct.status()).toMatchObject({ state: 'cancelled' })
+  expect(await mq.delayed('t/a').list()).toEqual([])
 })
