@@ -180,8 +180,10 @@ export class Outbox {
     const [value, options = {}] = given as [unknown, QueueJobOptions?]
     const request = queueJobRequest(target, options)
     const checking = target.schema && checkValue(target.name, target.schema, value)
-    if (checking !== undefined) await checking
-    return (await this.#send(run, { ...request, value })).job!
+    if (checking === undefined) return (await this.#send(run, { ...request, value })).job!
+    // The caller may end the transaction during the check, for example after another call has failed.
+    const [[began]] = await Promise.all([run<{ id: string }>(sql`select txid_current()::text as id`), checking])
+    return (await this.#send(run, { ...request, value }, began!.id)).job!
   }
 
   /**
@@ -303,18 +305,19 @@ export class Outbox {
     return { waiting: Number(waiting), oldestMs: Math.ceil(Number(age) * 1000), refused: Number(refused) }
   }
 
-  async #send(run: Run, message: Outgoing): Promise<Sending> {
+  async #send(run: Run, message: Outgoing, transactionId?: string): Promise<Sending> {
     const { topic, options } = message
     const call = new HookedPublish(this.#hooks, { clientId: 'outbox', topic }, options.headers)
     const insert = async () => {
       const sending = sendingOf(this.#encoder, message, call.headers)
-      await this.#insert(run, laneOf(topic), sending)
+      await this.#insert(run, laneOf(topic), sending, transactionId)
       return sending
     }
     return call.settle(insert(), () => ({ count: 1, lastOffset: NO_OFFSET }))
   }
 
-  async #insert(run: Run, target: string, entry: Entry): Promise<void> {
+  /** @param transactionId  the only transaction in which the row may be written */
+  async #insert(run: Run, target: string, entry: Entry, transactionId?: string): Promise<void> {
     const { outbox, channel } = this.#tables
     const packed = packEntry(entry)
     const cancels =
@@ -325,8 +328,15 @@ export class Outbox {
     const isTimed = entry.kind !== 'send' || name.startsWith('id:') || 'ttlMs' in entry.options
     const facts = [entry.kind === 'send' ? entry.job?.id : '', name, isTimed ? 'timed' : ''].join(' ')
     const notifying = this.#notifies ? sql`, pg_notify(${channel}, '')` : sql``
-    await run(sql`insert into ${outbox} (target, entry, cancels)
-      select ${target}, decode(${packed}, 'base64'), ${cancels} from set_config(${ROW_SETTING}, ${facts}, true) ${notifying}`)
+    const guard = transactionId && sql`where txid_current()::text = ${transactionId} returning target`
+    const written = await run(sql`insert into ${outbox} (target, entry, cancels)
+      select ${target}, decode(${packed}, 'base64'), ${cancels} from set_config(${ROW_SETTING}, ${facts}, true) ${notifying}
+      ${guard || sql``}`)
+    if (guard && written.length === 0)
+      throw new GomqError(
+        'INVALID_ARGUMENT',
+        'the transaction has ended while the schema checked the value, so the job is not added; await add before the commit',
+      )
   }
 }
 

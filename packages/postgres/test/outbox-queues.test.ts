@@ -180,3 +180,18 @@ test('once needs no group for a job in a thread, which has only its topic', asyn
   expect(await commit((tx) => outbox.once(tx, job))).toBe(true)
   expect(await commit((tx) => outbox.once(tx, job, { group: '$queues/q' }))).toBe(false)
 })
+
+test('a job is not added if its transaction ends while an asynchronous schema checks the value', async () => {
+  const { outbox, pool, begin } = await setUp()
+  const client = await begin()
+  const add = (check: () => Promise<unknown>) => {
+    const validate = async (value: unknown) => {
+      await Promise.resolve().then(check)
+      return { value }
+    }
+    return outbox.add(client, { queue: 'q', schema: { '~standard': { version: 1, vendor: 'test', validate } } }, '')
+  }
+  await add(() => client.query('select'))
+  await expect(add(() => client.query('commit'))).rejects.toThrow('the transaction has ended')
+  expect(await outbox.status(pool)).toMatchObject({ waiting: 1 })
+})
