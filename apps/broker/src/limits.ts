@@ -19,14 +19,20 @@ export const PENDING_OUTPUT_BYTES_LOW: number = 512 * 1024
 /** A connection above the output limit is closed with SLOW_CONSUMER if no byte could be sent for this long. */
 export const OUTPUT_STALL_MS = 10_000
 
-/** Bytes of incomplete frames of all connections. Keeps many clients that send half a frame from filling the memory. */
-export const PARTIAL_FRAMES_BYTES_MAX: number = 256 * 1024 * 1024
+/**
+ * While the output of all clients is over its limit, this many bytes replace {@link PENDING_OUTPUT_BYTES_MAX}, and are
+ * the size of a read from the log. So clients with small messages are still served.
+ */
+export const CROWDED_OUTPUT_BYTES: number = 16 * 1024
+
+/** And this time replaces {@link OUTPUT_STALL_MS}, because other clients wait for the memory. */
+export const CROWDED_STALL_MS = 2_000
 
 /**
- * Bytes of an incomplete frame that a connection may always have, so that new clients are not refused because of what
- * others send.
+ * Bytes of a full buffer that a connection or request may still take, so that small ones are not refused because of
+ * what others send.
  */
-export const PARTIAL_BYTES_SPARED: number = 64 * 1024
+export const BUFFER_BYTES_SPARED: number = 64 * 1024
 
 /**
  * Interval of the progress reports to a client whose large frame is arriving. A client that works on jobs may

@@ -10,15 +10,31 @@ export const MEMORY_BYTES_MIN: number = 192 * MIB
 export interface MemoryPlan {
   /** For the tables that clients fill: jobs, delayed messages, ids and others. */
   readonly budgetBytes: number
-  /** For what is forgotten when it does not fit: remembered answers, errors and progress. */
+  /** For what is forgotten when it does not fit: remembered answers, errors, progress and names of publishers. */
   readonly notesBytesMax: number
   readonly tailCacheBytes: number
   readonly unsyncedBytesMax: number
+  /** For the indexes of sealed segments. */
+  readonly indexCacheBytes: number
+  /** For the index of the active segment, which grows with its batches and topics. */
+  readonly activeIndexBytesMax: number
+  /** For the keys of one pass of compaction. */
+  readonly compactionKeyBytes: number
+  /** For the new messages that all groups hold ready. */
+  readonly groupsBufferBytesMax: number
+  /** For the incomplete frames of all native and MQTT clients. */
+  readonly partialFramesBytesMax: number
+  /** For the incomplete messages of all WebSocket clients. */
+  readonly webSocketBytesMax: number
+  /** For the bodies and answers of all HTTP requests. */
+  readonly httpBytesMax: number
+  /** For the output that native and MQTT clients have not read yet. */
+  readonly outputBytesMax: number
 }
 
 /**
  * A third of what an idle broker leaves stays free, for garbage and snapshots. Of the rest, tables get two thirds, and
- * notes, caches and buffers one.
+ * notes, caches and buffers one. Their shares add up to more, because they are rarely all full.
  * @param memoryBytes  undefined: there is no limit
  */
 export function memoryPlan(memoryBytes: number = Number.POSITIVE_INFINITY): MemoryPlan {
@@ -29,5 +45,13 @@ export function memoryPlan(memoryBytes: number = Number.POSITIVE_INFINITY): Memo
     notesBytesMax: part(1 / 16),
     tailCacheBytes: part(1 / 24, 32 * MIB),
     unsyncedBytesMax: part(1 / 16, 64 * MIB),
+    indexCacheBytes: part(1 / 32, 64 * MIB),
+    activeIndexBytesMax: part(1 / 12),
+    compactionKeyBytes: part(1 / 16, 64 * MIB),
+    groupsBufferBytesMax: part(1 / 32, 32 * MIB),
+    partialFramesBytesMax: part(1 / 10, 256 * MIB),
+    webSocketBytesMax: part(1 / 20, 64 * MIB),
+    httpBytesMax: part(1 / 10, 256 * MIB),
+    outputBytesMax: part(1 / 10),
   }
 }

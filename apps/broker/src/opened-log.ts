@@ -1,6 +1,7 @@
 import { GomqError } from '@gomq/protocol'
 import { isUnusedBackup, type Log, type LogOptions, openLog } from '@gomq/storage'
 import type { BrokerOptions } from './broker-options.js'
+import { memoryPlan } from './memory-plan.js'
 import { monotonicMsOf } from './scheduler.js'
 
 /** An opened log, and how long opening it took. */
@@ -37,6 +38,7 @@ export async function openBrokerLog(
       'CONFIG_INVALID',
       `${directory} is a backup, and could not be restored again if a broker wrote to it; make a data directory from it: gomqctl log restore ${directory} <new directory>`,
     )
+  const { indexCacheBytes, activeIndexBytesMax } = memoryPlan(options.memoryBytes)
   const startedMs = monotonicMsOf(scheduler)
   let sealedMs = startedMs
   let openedMs = startedMs
@@ -47,6 +49,8 @@ export async function openBrokerLog(
     random,
     segmentBytes,
     tailCacheBytes,
+    indexCacheBytes,
+    activeIndexBytesMax,
     ...(openFilesMax !== undefined && { openFilesMax }),
     gather,
     onRecovered: (part) => {

@@ -1,5 +1,5 @@
 import { connect } from '@gomq/client'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { addUser, authorizationOf, ROOT } from '../support/clients/users.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
@@ -51,8 +51,24 @@ const FILLERS: Record<string, (team: Team, round: number, count: number) => Prom
     ),
 }
 
+/** These come last in both orders. The others have used up the budget by then, so they are full after few rounds. */
+const LAST_FILLERS: typeof FILLERS = {
+  'open subscriptions': ({ name, mq }, round) => mq.subscribe(wide(`${name}/${round}/${'a/'.repeat(190)}`, 30_000)),
+  producers: (team) =>
+    Promise.all(
+      times(10, async () => {
+        await using mq = await team.connect({})
+        await mq.publish(`${team.name}/once`, 'x')
+      }),
+    ),
+  connections: async (team) => {
+    const mq = await team.connect({})
+    onTestFinished(() => mq.close())
+  },
+}
+
 /** The tables that keep room for other users. */
-const SHARED = ['jobs that are open', 'delayed messages', 'ids of messages']
+const SHARED = ['jobs that are open', 'delayed messages', 'ids of messages', ...Object.keys(LAST_FILLERS)]
 
 async function teamOf(broker: BrokerProcess, name: string, password: string): Promise<Team> {
   const connectAs: Team['connect'] = (options) => connect(broker.url, { username: name, password, ...options })
@@ -100,13 +116,14 @@ test.for([
     }
     await runJob(hr)
 
-    for (const table of tables) {
-      const refusal = await refusalOf((round) => FILLERS[table]!(shop, round, 2000))
+    for (const table of [...tables, ...Object.keys(LAST_FILLERS)]) {
+      const fill = FILLERS[table] ?? LAST_FILLERS[table]!
+      const refusal = await refusalOf((round) => fill(shop, round, 2000))
       expect(refusal, broker.stderr.slice(-2000)).toMatchObject({
         code: 'LIMIT_EXCEEDED',
         message: expect.stringContaining(table),
       })
-      if (SHARED.includes(table)) await FILLERS[table]!(hr, 0, 10)
+      if (SHARED.includes(table)) await fill(hr, 0, 10)
       await runJob(hr)
     }
     const metrics = await fetch(`${broker.httpUrl}/metrics`, { headers: { authorization: authorizationOf(ROOT) } })

@@ -42,6 +42,8 @@ export interface EngineOptions {
      * limit above, that default is lower.
      */
     readonly budgetBytes?: number | undefined
+    /** Bytes of new messages that all groups together hold ready for their members; 32 MiB by default. */
+    readonly groupsBufferBytesMax?: number | undefined
     /** Number of messages of a group that are handled in one turn of the event loop; 5,000 by default. */
     readonly groupMessagesPerTurn?: number | undefined
     /** Number of ranges of offsets that a group keeps in memory for one tenant or key; 256 by default. */

@@ -681,9 +681,9 @@ export class Engine extends DeprecatedEngineMethods {
       this.#context.budget.connections.add(connection.identity.user, -1)
     this.#fences.handleClosed(connection)
     const isDeposed = this.#role === 'deposed'
-    const subscriptions = [...connection.subscriptions.values()]
-    if (isDeposed) for (const subscription of subscriptions) this.#context.delivery.detach(subscription)
-    else this.#subscribing.detach(connection, subscriptions, nowMs)
+    if (isDeposed)
+      for (const subscription of connection.subscriptions.values()) this.#context.delivery.detach(subscription)
+    else this.#subscribing.handleClosed(connection, nowMs)
     if (!isDeposed) this.#consumerGroups.handleClosed(connection, end, nowMs)
     if (end !== 'stopped') this.#sessions.handleEnded(connection, end === 'left', nowMs)
   }

@@ -228,7 +228,7 @@ export const RECORDS_PER_BATCH = 1000
 export const PRODUCER_SWEEP_MS: number = 60 * 60 * 1000
 
 /**
- * Approximate limit for the bytes of new messages that all groups together hold ready for their members. Each group
+ * Default of the limit for the bytes of new messages that all groups together hold ready for their members. Each group
  * gets an equal part, up to {@link READ_BYTES_MAX}. Limits the memory of many groups with slow consumers.
  */
 export const GROUPS_BUFFER_BYTES_MAX: number = 32 * 1024 * 1024
@@ -611,5 +611,5 @@ export const TABLE_FLOOR_SHARE: number = 1 / 16
 /** Share of the budget of memory that stays free for these reserves and floors. */
 export const BUDGET_RESERVE_SHARE = 0.3
 
-/** Share of the budget of memory for the retries and backlogs of all groups. */
+/** Share of the budget of memory for the unfinished messages and backlogs of all groups. */
 export const GROUP_WORK_SHARE = 0.3

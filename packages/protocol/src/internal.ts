@@ -90,3 +90,4 @@ export {
   validateTenantChange,
   validateTenants,
 } from './tenants.js'
+export { TopicCache } from './topic-cache.js'

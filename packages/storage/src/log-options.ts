@@ -26,6 +26,8 @@ export interface LogOptions {
   readonly tailCacheBytes?: number
   /** Bytes of indexes of sealed segments kept in memory, 0 or more; 64 MiB by default. */
   readonly indexCacheBytes?: number
+  /** The active segment is sealed early when its index takes more bytes of memory than this; no limit by default. */
+  readonly activeIndexBytesMax?: number
   /** Segment files kept open for readers, 0 or more; 64 by default. */
   readonly openFilesMax?: number
   /**
@@ -91,6 +93,7 @@ export interface LogContext {
   readonly segmentBytes: number
   readonly tailCacheBytes: number
   readonly indexCacheBytes: number
+  readonly activeIndexBytesMax: number
   readonly openFilesMax: number
   readonly zeroAheadBytes: number
   readonly gather: () => Promise<void>
@@ -119,6 +122,7 @@ export function contextOf(options: LogOptions, storeId: string, runs: readonly L
     segmentBytes,
     tailCacheBytes: options.tailCacheBytes ?? TAIL_CACHE_BYTES_DEFAULT,
     indexCacheBytes: options.indexCacheBytes ?? INDEX_CACHE_BYTES_DEFAULT,
+    activeIndexBytesMax: options.activeIndexBytesMax ?? Number.POSITIVE_INFINITY,
     openFilesMax: options.openFilesMax ?? OPEN_FILES_MAX,
     zeroAheadBytes: options.zeroAheadBytes ?? ZERO_AHEAD_BYTES_DEFAULT,
     gather: options.gather ?? (() => Promise.resolve()),

@@ -1,21 +1,24 @@
 import { type EngineAnswer, type EngineRequest, type ErrorCode, GomqError, PacketType } from '@gomq/protocol'
 import {
-  PARTIAL_BYTES_SPARED,
-  PARTIAL_FRAMES_BYTES_MAX,
+  CROWDED_OUTPUT_BYTES,
   PENDING_OUTPUT_BYTES_LOW,
   PENDING_OUTPUT_BYTES_MAX,
   RECEIVING_INTERVAL_MS,
 } from '../limits.js'
 import type { Traffic } from '../measuring/traffic.js'
 import type { Translator } from '../protocols/protocol.js'
+import { takesTooMuch } from '../shared-buffer.js'
 import { type LeaderAddress, leaderFor } from './leader-address.js'
 import { PauseReason, type Peer } from './peer.js'
+import type { PendingOutput } from './pending-output.js'
 import type { Wire, WireHandler } from './wire.js'
 
 /** What a connection needs from the broker. Methods named `handle*` report events of the connection to the broker. */
 export interface ConnectionHost {
   /** Bytes of incomplete frames of all connections. Each connection keeps its own part of the sum up to date. */
   partialFrameBytes: number
+  readonly partialFramesBytesMax: number
+  readonly output: PendingOutput
   nowMs(): number
   /** Clock for durations: see `Scheduler`. */
   monotonicMs(): number
@@ -68,6 +71,8 @@ export class ClientConnection implements Peer, WireHandler {
   #isHeld = false
   /** How many of the bytes in the host's `partialFrameBytes` belong to this connection. */
   #partialBytes = 0
+  /** How many of the bytes in the host's `output` belong to this connection. */
+  #outputBytes = 0
   /** When output was last sent, or when the unsent output last exceeded the limit. */
   #progressMs = 0
   /** When the client last sent something, or reading from it was last resumed. */
@@ -144,9 +149,10 @@ export class ClientConnection implements Peer, WireHandler {
   }
 
   handleProgress(): void {
+    this.#countOutput()
     if (!this.#isBlocked) return
     this.#progressMs = this.#host.monotonicMs()
-    if (this.#wire.pendingBytes > PENDING_OUTPUT_BYTES_LOW) return
+    if (this.#wire.pendingBytes > (this.#host.output.isCrowded ? 0 : PENDING_OUTPUT_BYTES_LOW)) return
     this.#isBlocked = false
     this.resume(PauseReason.OUTPUT)
     if (this.#isOpen) this.#host.step(() => this.#host.handleWritable(this))
@@ -155,6 +161,7 @@ export class ClientConnection implements Peer, WireHandler {
   handleClosed(): void {
     this.#isBlocked = false
     this.#isGone = true
+    this.#countOutput()
     this.resume(PauseReason.SUBSCRIBER)
     if (this.#isOpen && this.#isEstablished) this.#host.handleGone()
     if (this.#isOpen) this.#host.step(() => this.#finish(null, 'the client is gone'))
@@ -183,17 +190,29 @@ export class ClientConnection implements Peer, WireHandler {
 
   flush(): void {
     const chunks = this.#translator.take()
+    // Even a quick client has not read the new chunks yet.
+    const isBehind = this.#outputBytes > CROWDED_OUTPUT_BYTES && this.#host.output.isCrowded
     if (chunks.length > 0) this.#wire.write(chunks)
+    this.#countOutput()
     for (const chunk of chunks) this.traffic.sentBytes += chunk.byteLength
     this.#tellRefusal()
     if (!this.#isOpen) this.#wire.end()
-    else if (!this.#isBlocked && this.#wire.pendingBytes > PENDING_OUTPUT_BYTES_MAX) {
-      this.#isBlocked = true
-      this.#progressMs = this.#host.monotonicMs()
-      this.pause(PauseReason.OUTPUT)
-      this.#host.handleBlocked(this)
-    }
+    else if (isBehind || this.#outputBytes > PENDING_OUTPUT_BYTES_MAX) this.block()
     if (this.#translator.hasRequests) this.#host.step(() => this.#takeRequests(false))
+  }
+
+  /** Stops deliveries and reading until the client has read its output, if it has any. Called within a step. */
+  block(): void {
+    if (this.#isBlocked || !this.#isOpen || this.#outputBytes === 0) return
+    this.#isBlocked = true
+    this.#progressMs = this.#host.monotonicMs()
+    this.pause(PauseReason.OUTPUT)
+    this.#host.handleBlocked(this)
+  }
+
+  /** Closes the wire at once, and drops the output that the client has not read. */
+  destroy(): void {
+    this.#wire.destroy()
   }
 
   pause(reason: number): void {
@@ -279,14 +298,20 @@ export class ClientConnection implements Peer, WireHandler {
     this.#host.handleDirty(this)
   }
 
+  #countOutput(): void {
+    const before = this.#outputBytes
+    this.#outputBytes = this.#isGone ? 0 : this.#wire.pendingBytes
+    this.#host.output.add(this.#outputBytes - before)
+  }
+
   #countPartial(bytes: number): void {
     const host = this.#host
     host.partialFrameBytes += bytes - this.#partialBytes
     this.#partialBytes = bytes
-    if (host.partialFrameBytes > PARTIAL_FRAMES_BYTES_MAX && bytes > PARTIAL_BYTES_SPARED) {
+    if (takesTooMuch(bytes, host.partialFrameBytes, host.partialFramesBytesMax)) {
       throw new GomqError(
         'LIMIT_EXCEEDED',
-        `incomplete frames of all clients take ${host.partialFrameBytes} bytes; the limit is ${PARTIAL_FRAMES_BYTES_MAX}; connect again later`,
+        `incomplete frames of all clients take ${host.partialFrameBytes} bytes; the limit is ${host.partialFramesBytesMax}; connect again later, or start the broker with more memory (--memory-bytes)`,
       )
     }
   }

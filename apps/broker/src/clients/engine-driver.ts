@@ -15,6 +15,7 @@ import type { Log } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
 import { ClientMeasures, HTTP } from '../measuring/client-measures.js'
 import type { Traffic } from '../measuring/traffic.js'
+import type { MemoryPlan } from '../memory-plan.js'
 import { pacedLog } from '../paced-log.js'
 import { printable } from '../printable.js'
 import type { Protocol } from '../protocols/protocol.js'
@@ -32,6 +33,7 @@ import type { LocalClientHost } from './local-client.js'
 import { LocalPublisher } from './local-publisher.js'
 import { LocalSubscriber, type LocalSubscription, type SubscriptionReader } from './local-subscriber.js'
 import { PauseReason, type Peer } from './peer.js'
+import { PendingOutput } from './pending-output.js'
 import { StepLoop } from './step-loop.js'
 import { UnsyncedBytes } from './unsynced-bytes.js'
 import type { Wire, WireHandler } from './wire.js'
@@ -58,6 +60,7 @@ export interface EngineDriverOptions {
   readonly countedTopics?: readonly string[] | undefined
   /** When more bytes than this are appended but not yet committed, the broker stops reading from publishers. */
   readonly unsyncedBytesMax: number
+  readonly memory: Pick<MemoryPlan, 'partialFramesBytesMax' | 'outputBytesMax'>
   /** Called after each append to the log. */
   onAppended(bytes: number): void
   /**
@@ -81,6 +84,8 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
   readonly measures: ClientMeasures
   readonly localTraffic: Traffic
   partialFrameBytes = 0
+  readonly partialFramesBytesMax: number
+  readonly output: PendingOutput
   readonly #scheduler: Scheduler
   readonly #pacedLog: BrokerLog
   readonly #mayAcknowledge: () => boolean
@@ -115,12 +120,15 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     this.#audit = new ClientAudit(options.brokerLog, this.#pacedLog)
     this.#identification = new Identification(this, options.authentication, this.#audit)
     this.#unsynced = new UnsyncedBytes(options.unsyncedBytesMax)
+    this.partialFramesBytesMax = options.memory.partialFramesBytesMax
+    this.output = new PendingOutput(options.memory.outputBytesMax)
     this.#deadlines = new EngineDeadlines(this, options.scheduler)
     this.#mayAcknowledge = () => options.mayAcknowledge()
     this.#steps = new StepLoop({
       afterStep: () => {
         this.measures.publishTimes.handleStepOver()
         this.#deadlines.handleStepOver()
+        if (this.output.isCrowded) this.#armSweep()
       },
       onError: (error) => {
         // The log reports its own failure, after it has prepared the next start.
@@ -140,6 +148,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
       peers: this.#peers,
       steps: this.#steps,
       unsynced: this.#unsynced,
+      output: this.output,
       deadlines: this.#deadlines,
       onAppended: (bytes) => options.onAppended(bytes),
     })
@@ -380,7 +389,12 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
   #armSweep(): void {
     this.#sweepTimer ??= this.#scheduler.schedule(SWEEP_INTERVAL_MS, () => {
       this.#sweepTimer = undefined
-      this.step(() => this.#sweep.sweep(this.monotonicMs()))
+      this.step(() => {
+        const { isCrowded } = this.output
+        // Many connections may have stopped reading below their own limit.
+        if (isCrowded) for (const connection of this.#wires) connection.block()
+        this.#sweep.sweep(this.monotonicMs(), isCrowded)
+      })
       if (this.#sweep.isWatching) this.#armSweep()
     })
   }

@@ -1,7 +1,8 @@
-import type { DiedMessages, EngineRead, GroupHistory, LostConsumer, Outbox } from '@gomq/engine'
+import type { DiedMessages, Engine, EngineRead, GroupHistory, LostConsumer, Outbox } from '@gomq/engine'
 import { type EngineAnswer, GomqError, isControl, nextOffsetOf, type Offset, PacketType } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
+import { CROWDED_OUTPUT_BYTES } from '../limits.js'
 import type { ClientMeasures } from '../measuring/client-measures.js'
 import type { JobMeasures } from '../measuring/job-measures.js'
 import { printable } from '../printable.js'
@@ -10,6 +11,7 @@ import type { ClientAudit } from './client-audit.js'
 import type { EngineDeadlines } from './engine-deadlines.js'
 import type { EngineHost } from './engine-host.js'
 import { PauseReason, type Peer } from './peer.js'
+import type { PendingOutput } from './pending-output.js'
 import { ShortTurns } from './short-turns.js'
 import type { StepLoop } from './step-loop.js'
 import type { UnsyncedBytes } from './unsynced-bytes.js'
@@ -27,6 +29,7 @@ export interface EngineOutboxParts {
   readonly peers: ReadonlyMap<number, Peer>
   readonly steps: Pick<StepLoop, 'markDirty'>
   readonly unsynced: UnsyncedBytes
+  readonly output: PendingOutput
   readonly deadlines: EngineDeadlines
   /** Called after each append to the log. */
   onAppended(bytes: number): void
@@ -75,15 +78,25 @@ export class EngineOutbox implements Outbox {
     onAppended(batch.byteLength)
   }
 
+  /**
+   * Reads the log. The result becomes output, so reads are short while the output is crowded. A read returns at least
+   * one batch: if that is large, it is dropped, and read again when there is room.
+   */
   read(token: number, request: EngineRead): void {
-    const { host, log } = this.#parts
-    log.read(request).then(
-      (result) => this.#readTurns.run(() => host.step(() => host.engine.handleRead(token, result, host.nowMs()))),
-      (error: unknown) =>
-        host.step(() => {
-          const { logStartOffset } = log
-          host.engine.handleRead(token, { error, logStartOffset }, host.nowMs())
+    const { host, log, output } = this.#parts
+    const answer = (result: Parameters<Engine['handleRead']>[1]) => {
+      host.step(() => host.engine.handleRead(token, result, host.nowMs()))
+      output.admitNext()
+    }
+    const again = () => this.read(token, request)
+    const bytesMax = output.isCrowded ? Math.min(request.bytesMax, CROWDED_OUTPUT_BYTES) : request.bytesMax
+    log.read({ ...request, bytesMax }).then(
+      (result) =>
+        this.#readTurns.run(() => {
+          if (output.isCrowded && isLarge(result.batches)) output.wait(again)
+          else answer(result)
         }),
+      (error: unknown) => answer({ error, logStartOffset: log.logStartOffset }),
     )
   }
 
@@ -201,8 +214,14 @@ export class EngineOutbox implements Outbox {
   /** Cancels the timers, and drops the results of reads. */
   stop(): void {
     this.#readTurns.stop()
+    this.#parts.output.stop()
     for (const timer of this.#held.values()) timer.cancel()
   }
+}
+
+/** Whether these batches are more than a short read returns of small batches. */
+function isLarge(batches: readonly Uint8Array[]): boolean {
+  return batches.reduce((bytes, batch) => bytes + batch.byteLength, 0) > 2 * CROWDED_OUTPUT_BYTES
 }
 
 /**

@@ -9,6 +9,7 @@ import type { Logger } from 'pino'
 import { Broker } from '../broker.js'
 import type { BrokerOptions } from '../broker-options.js'
 import { HTTP_CONNECTIONS_MAX } from '../limits.js'
+import { memoryPlan } from '../memory-plan.js'
 import { mqttProtocol } from '../protocols/mqtt/mqtt-protocol.js'
 import { nativeProtocol } from '../protocols/native/native-protocol.js'
 import type { Scheduler } from '../scheduler.js'
@@ -159,7 +160,7 @@ export class BrokerProcess {
       tailCacheBytes: configuration.tailCacheBytes,
       openFilesMax: budget.openSegmentsMax,
       snapshotIntervalBytes: configuration.snapshotIntervalBytes,
-      cleaner: cleanerFor(parts.fs, configuration.segmentBytes, fileMode),
+      cleaner: cleanerFor(parts.fs, configuration, fileMode),
       cleanIntervalMs: configuration.cleanIntervalMs,
       scrubWithinMs: configuration.scrubWithinMs,
       archive,
@@ -186,6 +187,7 @@ export class BrokerProcess {
       certificates && ((protocol) => withTls(certificates, protocol, log))
     const loadBalancers = new LoadBalancers(configuration.proxyFrom, log)
     const shared = { connections, loadBalancers, log, ...(secure && { secure }), accept }
+    const memory = memoryPlan(configuration.memoryBytes)
     const httpOptions: HttpEndpointsOptions = {
       broker,
       authentication,
@@ -193,6 +195,8 @@ export class BrokerProcess {
       hasPlain: httpPlain !== undefined,
       loadBalancers,
       webSocketIntake: mqtt && new ClientIntake({ protocol: mqttClients, isPlain: true, connections, accept }),
+      webSocketBytesMax: memory.webSocketBytesMax,
+      heldBytesMax: memory.httpBytesMax,
       webSocketOrigins: configuration.websocketOrigins,
       messageBytesMax,
       // Other brokers of the cluster forward requests to the advertised host name, so it must be allowed.
@@ -421,12 +425,13 @@ function tellShortage(log: Logger, error: GomqError | undefined): void {
 /** Creates the cleaner: in a worker thread for the real disk, in this thread for an injected file system. */
 function cleanerFor(
   fs: FileSystem | undefined,
-  segmentBytes: number,
+  { segmentBytes, memoryBytes }: Configuration,
   fileMode: number,
 ): NonNullable<BrokerOptions['cleaner']> {
+  const keyBytesMax = memoryPlan(memoryBytes).compactionKeyBytes
   return fs === undefined
-    ? createWorkerCleaner({ segmentBytes, fileMode })
-    : createCleaner({ fs, crc32, inflate, deflate, segmentBytes })
+    ? createWorkerCleaner({ segmentBytes, keyBytesMax, fileMode })
+    : createCleaner({ fs, crc32, inflate, deflate, segmentBytes, keyBytesMax })
 }
 
 /** Opens the broker. Adds advice to errors of the operating system. */

@@ -209,12 +209,14 @@ export function makeLeaderRole(
   const { brokerId, brokerVersion, crc32, inflate, random, messageBytesMax, retainedTopicsMax, authorizer } = options
   const { scheduler, log: brokerLog, unsyncedBytesMax, cluster, authentication, countedTopics } = options
   const { subscriptionsPerClientMax, dedupeIdsMax, jobsMax, delayedMax, connectionsMax } = options
+  const memory = memoryPlan(options.memoryBytes)
   const tables = {
     dedupeIdsMax,
     jobsMax,
     delayedMax,
     connectionsMax,
-    budgetBytes: memoryPlan(options.memoryBytes).budgetBytes,
+    budgetBytes: memory.budgetBytes,
+    groupsBufferBytesMax: memory.groupsBufferBytesMax,
   }
   const { logStartOffset, logEndOffset, skippedOffsets, lastAppendTimeMs } = log
   const engine: LeaderRoleOptions['engine'] = {
@@ -240,6 +242,6 @@ export function makeLeaderRole(
   }
   return new LeaderRole({
     ...events,
-    ...{ engine, log, scheduler, brokerLog, authentication, unsyncedBytesMax, countedTopics },
+    ...{ engine, log, scheduler, brokerLog, authentication, unsyncedBytesMax, memory, countedTopics },
   })
 }

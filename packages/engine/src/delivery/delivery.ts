@@ -19,6 +19,7 @@ import {
   recordsWithin,
   topicOf,
 } from '@gomq/protocol'
+import { TopicCache } from '@gomq/protocol/internal'
 import { type HiddenRecords, hiddenLetters } from '../access/letter-access.js'
 import type { Authorizer } from '../authorizer.js'
 import { offsetsOf } from '../flat-ranges.js'
@@ -62,7 +63,7 @@ export class Delivery {
   readonly #trie = new TopicTrie<Subscription>()
   /** Subscriptions that have ended, but are still in the trie. They get nothing, because they are not tailing. */
   readonly #ended: Subscription[] = []
-  readonly #matches = new Map<string, readonly Subscription[]>()
+  readonly #matches = new TopicCache<readonly Subscription[]>(MATCH_CACHE_TOPICS_MAX)
   #matchEntries = 0
   /** The last retained status message of each topic of the broker. */
   readonly #status = new Map<string, Uint8Array>()
@@ -468,8 +469,7 @@ export class Delivery {
   }
 
   #forgetMatches(): void {
-    // `clear` allocates a new table, even for an empty map.
-    if (this.#matches.size > 0) this.#matches.clear()
+    this.#matches.clear()
     this.#matchEntries = 0
   }
 
@@ -482,11 +482,11 @@ export class Delivery {
         (subscription) => subscription.readable.denied.length === 0 || subscription.wants(topic),
       )
       this.#matchEntries += matching.length
-      if (this.#matches.size >= MATCH_CACHE_TOPICS_MAX || this.#matchEntries > MATCH_CACHE_ENTRIES_MAX) {
+      if (this.#matchEntries > MATCH_CACHE_ENTRIES_MAX) {
         this.#forgetMatches()
         this.#matchEntries = matching.length
       }
-      this.#matches.set(topic, matching)
+      this.#matches.add(topic, matching)
     }
     return matching
   }

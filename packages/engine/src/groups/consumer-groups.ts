@@ -9,6 +9,7 @@ import {
   type SettlePacket,
   type UnsubscribePacket,
 } from '@gomq/protocol'
+import { TopicCache } from '@gomq/protocol/internal'
 import { mayWorkIn } from '../access/group-access.js'
 import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
@@ -76,7 +77,7 @@ export class ConsumerGroups {
   /** Groups that have yet to move past messages that are not for them or are gone. */
   readonly #passing = new Set<GroupWork>()
   readonly #trie = new TopicTrie<GroupWork>()
-  readonly #matches = new Map<string, readonly GroupWork[]>()
+  readonly #matches = new TopicCache<readonly GroupWork[]>(MATCHES_MAX)
   readonly #deadlines = new Deadlines<GroupWork>()
   /**
    * Groups that existed under an earlier leader. Their members may return and claim their messages until
@@ -98,7 +99,8 @@ export class ConsumerGroups {
     this.idling = new Idling(context, this)
     // A read for a deleted group may finish after a new group with the same name was created.
     const isThere = (work: GroupWork) => this.#works.get(work.name) === work
-    const shareOfBuffer = () => GROUPS_BUFFER_BYTES_MAX / this.#works.size
+    const { groupsBufferBytesMax = GROUPS_BUFFER_BYTES_MAX } = context.options.limits
+    const shareOfBuffer = () => groupsBufferBytesMax / this.#works.size
     this.#port = {
       context,
       readable: inflate && new ReadableBatches(inflate, crc32),
@@ -571,8 +573,7 @@ export class ConsumerGroups {
     let works = this.#matches.get(topic)
     if (works === undefined) {
       works = [...this.#trie.match(topic)].filter((work) => work.wants(topic))
-      if (this.#matches.size >= MATCHES_MAX) this.#matches.clear()
-      this.#matches.set(topic, works)
+      this.#matches.add(topic, works)
     }
     return works
   }

@@ -1,7 +1,7 @@
 import { MemoryPart, type SharedMemory } from '../state/shared-memory.js'
 
-/** Memory on the leader for a message that waits for a retry, for a backlog, and for the rate of a tenant. */
-const [WAITING_BYTES, BACKLOG_BYTES, RATE_BYTES] = [100, 900, 400]
+/** Memory on the leader for a retry or a range of unfinished messages, for a backlog, and for a tenant's rate. */
+const [UNFINISHED_BYTES, BACKLOG_BYTES, RATE_BYTES] = [100, 900, 400]
 
 /** Entries by the names of tenants or keys. */
 interface Named {
@@ -10,22 +10,27 @@ interface Named {
 }
 
 /**
- * What a group takes of the memory that groups share. Retries and backlogs are two parts: a group that has many
- * backlogs must still hand out their messages.
+ * What a group takes of the memory that groups share. Unfinished messages and backlogs are two parts: a group that has
+ * many backlogs must still hand out their messages.
  */
 export class GroupMemory {
-  readonly #waiting: MemoryPart
+  readonly #unfinished: MemoryPart
   readonly #backlogs: MemoryPart
 
   constructor(memory: SharedMemory) {
-    this.#waiting = new MemoryPart(memory)
+    this.#unfinished = new MemoryPart(memory)
     this.#backlogs = new MemoryPart(memory)
   }
 
-  /** Notes the number of messages that wait for a retry. @returns from 1 on, the group must hand out no new ones */
-  fillOfWaiting(count: number): number {
-    this.#waiting.bytes = count * WAITING_BYTES
-    return this.#waiting.fill
+  /**
+   * Notes the unfinished messages.
+   * @param ranges   number of their separate ranges
+   * @param waiting  number of those that wait for a retry; the memory of one includes its range
+   * @returns from 1 on, the group must hand out no new ones
+   */
+  fillOfUnfinished(ranges: number, waiting: number): number {
+    this.#unfinished.bytes = Math.max(ranges, waiting) * UNFINISHED_BYTES
+    return this.#unfinished.fill
   }
 
   /** Notes the backlogs and rates. @returns from 1 on, the group must begin no further backlog */
@@ -38,7 +43,7 @@ export class GroupMemory {
 
   /** Called when the group is deleted. */
   release(): void {
-    this.#waiting.bytes = 0
+    this.#unfinished.bytes = 0
     this.#backlogs.bytes = 0
   }
 }

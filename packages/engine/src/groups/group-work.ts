@@ -501,7 +501,10 @@ export class GroupWork {
     if (this.members.size === 0 && this.#settings.tenants === undefined) return level.fallBehind(batch)
     const bytesMax = this.#port.groupBufferBytesMax
     if (level.isFull(bytesMax)) this.handOut(nowMs)
-    level.handleCommitted(batch, topic, bytesMax)
+    // A batch beyond the group's share is read when a member can take it. Tenants are sorted without a member.
+    const isTooLarge = batch.byteLength > bytesMax && this.#settings.tenants === undefined
+    if (isTooLarge && this.#memberSet.next === undefined) level.fallBehind(batch)
+    else level.handleCommitted(batch, topic, bytesMax)
   }
 
   /**
@@ -573,7 +576,7 @@ export class GroupWork {
 
   /** Tells the other groups what this one takes of their memory. Call it when its committed state has changed. */
   noteMemory(): void {
-    this.memory.fillOfWaiting(this.#group.waiting.size)
+    this.memory.fillOfUnfinished(this.#group.open.count, this.#group.waiting.size)
     this.#backlogsFill()
   }
 
@@ -794,7 +797,7 @@ export class GroupWork {
     // The log lists messages with a lease as waiting, so those in work are counted apart.
     const ranges = Math.max(this.#group.open.count + this.#messages.openRanges, this.#memberSet.inWorkRanges)
     const waiting = this.#group.waiting.size
-    if (this.#window.update(ranges, waiting, this.memory.fillOfWaiting(waiting)))
+    if (this.#window.update(ranges, waiting, this.memory.fillOfUnfinished(ranges, waiting)))
       for (const member of this.members) this.#tellWindow(member)
     return this.#window.isFull
   }

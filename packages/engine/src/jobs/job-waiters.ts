@@ -2,7 +2,7 @@ import { GomqError } from '@gomq/protocol'
 import { isJobEnd, type ListedJob } from '@gomq/protocol/internal'
 import { Deadlines } from '../deadlines.js'
 import type { EngineContext } from '../engine-context.js'
-import { JOB_LOOK_MS } from '../limits.js'
+import { JOB_LOOK_MS, READ_BYTES_MAX } from '../limits.js'
 import type { Timed } from '../timed.js'
 import type { JobReports, Report } from './job-reports.js'
 
@@ -89,9 +89,15 @@ export class JobWaiters implements Timed {
     this.#reports.complete(
       due.map(({ report }) => report),
       (jobs) => {
-        for (const [i, job] of jobs.entries())
-          if (job === undefined) this.#due.push(due[i]!)
-          else this.#answer(due[i]!.waiter, job)
+        // Each answer has a copy of its result. Many callers of one job get a large one in several turns.
+        let bytes = 0
+        for (const [i, job] of jobs.entries()) {
+          if (job === undefined || bytes >= READ_BYTES_MAX) this.#due.push(due[i]!)
+          else {
+            if (!(job instanceof GomqError)) bytes += job.result?.byteLength ?? 0
+            this.#answer(due[i]!.waiter, job)
+          }
+        }
         this.answerDue()
       },
     )

@@ -11,10 +11,11 @@ export class MemoryBudget {
   readonly rooms: Readonly<Record<TableName, Room>>
   /** The table of jobs with the ended ones. These take what is free, and are forgotten when another entry needs it. */
   readonly keptJobs: Room
-  /** The open connections and the callers that wait for jobs. The log does not have them. */
+  /** The open connections and subscriptions, and the callers that wait for jobs. The log does not have them. */
   readonly connections: Holdings = new Holdings()
+  readonly subscriptions: Holdings = new Holdings()
   readonly waits: Holdings = new Holdings()
-  /** For the retries and backlogs of groups. A group that has filled its part reads no further. */
+  /** For the unfinished messages and backlogs of groups. A group that has filled its part reads no further. */
   readonly groupWork: SharedMemory
   readonly #all: readonly Room[]
   /** The tables are full when they take this many bytes together. */
@@ -48,10 +49,11 @@ export class MemoryBudget {
       ids: room('ids', state.dedupeIds.holders, limits.dedupeIdsMax),
       retained: room('retained', state.retained, limits.retainedTopicsMax),
       sessions: room('sessions', withDurables),
-      producers: room('producers', state.producers),
+      producers: room('producers', producersByUser(state)),
       groups: room('groups', state.groups),
       schedules: room('schedules', state.schedules),
       connections: room('connections', this.connections, limits.connectionsMax ?? Number.POSITIVE_INFINITY),
+      subscriptions: room('subscriptions', this.subscriptions),
       waits: room('waits', this.waits),
     }
     this.#all = Object.values(this.rooms)
@@ -76,5 +78,19 @@ export class MemoryBudget {
     let { bytes } = this.groupWork
     for (const room of this.#all) bytes += room.bytes
     return bytes
+  }
+}
+
+/** The producers by their owners. Those without one, such as idempotency keys of HTTP, count as those of one user. */
+function producersByUser({ producers, producerOwners: { holdings } }: CommittedState): HeldByUsers {
+  return {
+    get count() {
+      return producers.count
+    },
+    get extraBytes() {
+      return producers.extraBytes
+    },
+    of: (user) => (user === null ? { count: producers.count - holdings.count, extraBytes: 0 } : holdings.of(user)),
+    users: () => [null, ...holdings.users()],
   }
 }

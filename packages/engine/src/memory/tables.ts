@@ -38,6 +38,7 @@ export type TableName =
   | 'groups'
   | 'schedules'
   | 'connections'
+  | 'subscriptions'
   | 'waits'
 
 /** The tables that share the budget of memory (docs/decisions/0062). */
@@ -81,6 +82,11 @@ export const TABLES: Readonly<Record<TableName, Table>> = {
     what: 'connections',
     ...{ share: 0.5, entryBytes: 12_000, countMax: CONNECTIONS_MAX, option: '--connections-max' },
     advice: 'close some, try later',
+  },
+  subscriptions: {
+    what: 'open subscriptions',
+    ...{ share: 0.5, entryBytes: 1_400, countMax: Number.POSITIVE_INFINITY },
+    advice: 'end some, or subscribe with wildcards',
   },
   waits: {
     what: 'callers that wait for jobs',

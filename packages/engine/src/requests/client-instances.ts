@@ -1,6 +1,9 @@
 import { BoundedMap } from '@gomq/protocol/internal'
 import { CLIENT_IDS_REMEMBERED_MAX, INSTANCES_PER_CLIENT_MAX } from '../limits.js'
 
+/** Memory for a client id with one process, and the most that all may take, as a share of the budget. */
+const [CLIENT_BYTES, CLIENT_IDS_SHARE] = [400, 1 / 16]
+
 /** The fields of CONNECT that identify the client's process. Both are null if the client does not send them. */
 export interface Attempt {
   readonly instance?: number | null | undefined
@@ -27,7 +30,13 @@ export type Admission = 'admitted' | 'late' | 'replaced'
  */
 export class ClientInstances {
   /** The processes of each client id, the oldest first. The map is ordered by the time of the last CONNECT. */
-  readonly #byClient: Map<string, Instance[]> = new BoundedMap(CLIENT_IDS_REMEMBERED_MAX)
+  readonly #byClient: Map<string, Instance[]>
+
+  /** @param budgetBytes  memory for the tables that clients fill; with little, fewer client ids are remembered */
+  constructor(budgetBytes: number = Number.POSITIVE_INFINITY) {
+    const fitting = Math.ceil((CLIENT_IDS_SHARE * budgetBytes) / CLIENT_BYTES)
+    this.#byClient = new BoundedMap(Math.min(fitting, CLIENT_IDS_REMEMBERED_MAX))
+  }
 
   /**
    * Checks a CONNECT, and remembers it if it is admitted.

@@ -162,7 +162,7 @@ export class Publishing {
       return
     }
     this.#doubt(connection, batch, nowMs)
-    const noProducer = state.producers.isUnknown(batch) ? this.#refusalOfProducer(nowMs) : undefined
+    const noProducer = state.producers.isUnknown(batch) ? this.#refusalOfProducer(connection, nowMs) : undefined
     if (noProducer !== undefined) throw noProducer
     // These checks come last: a batch that was already stored is still acknowledged, and a refused one must not change
     // the state of its producer.
@@ -385,9 +385,9 @@ export class Publishing {
     queue.appendControl([{ kind: 'producerOwner', producerId, user }], nowMs)
   }
 
-  #refusalOfProducer(nowMs: number): GomqError | undefined {
+  #refusalOfProducer({ identity }: Connection, nowMs: number): GomqError | undefined {
     this.#forgetProducers(nowMs)
-    return this.#context.budget.rooms.producers.refusalOf(null, { count: 1, extraBytes: 0 })
+    return this.#context.budget.rooms.producers.refusalOf(identity.user, { count: 1, extraBytes: 0 })
   }
 
   /** Records an appended batch in the state of its producer. */

@@ -87,13 +87,14 @@ export class SessionKeeper {
   readonly #expiry: SessionExpiry
   /** Client ids of sessions without a connection, by the time when the will is due or the session expires. */
   readonly #deadlines = new Deadlines<string>()
-  readonly #instances = new ClientInstances()
+  readonly #instances: ClientInstances
   readonly #openings = new Openings()
   /** Earliest time for the wills of clients that were connected to the previous leader. */
   #graceEndsMs = 0
 
   constructor(context: EngineContext, publishing: Publishing, expiry: SessionExpiry) {
     this.#expiry = expiry
+    this.#instances = new ClientInstances(context.options.limits.budgetBytes)
     this.#context = context
     this.#publishing = publishing
   }

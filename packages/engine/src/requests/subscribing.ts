@@ -19,6 +19,7 @@ import {
   RETAINED_PER_DURABLE_MAX,
   SUBSCRIPTIONS_PER_CLIENT_MAX,
 } from '../limits.js'
+import { bytesOfFilters } from '../state/holdings.js'
 import type { DurableSubscription } from '../state/sessions/durable-subscriptions.js'
 import { bytesOfDurable } from '../state/sessions/durable-subscriptions.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
@@ -148,6 +149,17 @@ export class Subscribing {
     if (kept.length > 0) this.#acknowledging.keep(kept, nowMs)
   }
 
+  /** Ends the subscriptions of a connection that has closed. */
+  handleClosed(connection: Connection, nowMs: number): void {
+    for (const { asked } of connection.refused.values()) this.#count(connection, asked, -1)
+    this.detach(connection, [...connection.subscriptions.values()], nowMs)
+  }
+
+  /** Counts a subscription in the budget, or with -1 takes it back. A refused one counts while it is remembered. */
+  #count({ identity }: Connection, filters: readonly string[], by: 1 | -1): void {
+    this.#context.budget.subscriptions.add(identity.user, by, by * bytesOfFilters(filters))
+  }
+
   #subscribe(connection: Connection, packet: SessionSubscribePacket, nowMs: number): void {
     const readable = this.#check(connection, packet)
     if (packet.name === null) this.#open(connection, packet, readable, undefined, nowMs)
@@ -158,6 +170,7 @@ export class Subscribing {
     const { name } = subscription
     connection.subscriptions.delete(subscription.id)
     connection.filterCount -= subscription.asked.length
+    this.#count(connection, subscription.asked, -1)
     this.#context.delivery.detach(subscription, isOneOfMany)
     if (name !== null) this.#attached.delete(keyOf(connection.clientId, name))
   }
@@ -168,16 +181,23 @@ export class Subscribing {
    * @throws GomqError  the subscription is refused
    */
   #check(connection: Connection, packet: SessionSubscribePacket): Readable {
-    const { state, options } = this.#context
+    const { state, options, budget } = this.#context
     const { filters, name, subscriptionId, isPartial = false } = packet
     const filtersMax = options.limits.subscriptionsPerClientMax ?? SUBSCRIPTIONS_PER_CLIENT_MAX
     if (filters.length === 0) throw new GomqError('INVALID_FILTER', 'a subscription needs at least one topic filter')
     for (const filter of filters) validateTopicFilter(filter)
     const readable = this.#readableOf(connection, filters, isPartial)
+    const added = { count: 1, extraBytes: bytesOfFilters(filters) }
+    const noRoom = budget.rooms.subscriptions.refusalOf(connection.identity.user, added)
     if (readable instanceof GomqError) {
       const isKept = name !== null && state.durables.get(connection.clientId, name) !== undefined
-      if ((isKept || isPartial) && connection.refused.size < filtersMax)
-        connection.refused.set(name ?? filters.join('\0'), { asked: filters, isPartial, readable: undefined })
+      if ((isKept || isPartial) && connection.refused.size < filtersMax && noRoom === undefined) {
+        const key = name ?? filters.join('\0')
+        const before = connection.refused.get(key)
+        if (before !== undefined) this.#count(connection, before.asked, -1)
+        connection.refused.set(key, { asked: filters, isPartial, readable: undefined })
+        this.#count(connection, filters, 1)
+      }
       throw readable
     }
     if (connection.subscriptions.has(subscriptionId))
@@ -190,6 +210,7 @@ export class Subscribing {
         'LIMIT_EXCEEDED',
         `the client would have more than ${filtersMax} topic filters, the limit; raise --subscriptions-per-client-max or subscribe with wildcards`,
       )
+    if (noRoom !== undefined) throw noRoom
     if (name === null) return readable
     if (!connection.isNamed)
       throw new GomqError('INVALID_ARGUMENT', 'a durable subscription belongs to a client id; connect with one')
@@ -269,6 +290,7 @@ export class Subscribing {
     })
     connection.subscriptions.set(subscription.id, subscription)
     connection.filterCount += subscription.asked.length
+    this.#count(connection, subscription.asked, 1)
     if (name !== null) this.#attached.set(keyOf(connection.clientId, name), subscription)
     const { requestId, options = 0 } = packet
     const expiredAt = name === null ? undefined : this.#context.state.expired.offsetOf(connection.clientId, name)

@@ -90,6 +90,7 @@ export class CommittedState extends Features {
       this.answers.limitTo(notesBytesMax / 2)
       this.groups.errorMemory.bytesMax = notesBytesMax / 3
       this.jobs.runs.limitTo(notesBytesMax / 6)
+      this.publisherNames.bytesMax = notesBytesMax / 3
     }
     if (wake !== undefined) this.pins.useTurns({ perTurn, wake: () => wake.call(options) })
   }

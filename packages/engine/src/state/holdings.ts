@@ -51,3 +51,13 @@ export function bytesOfTexts(texts: readonly string[]): number {
   for (const text of texts) bytes += 32 + 2 * text.length
   return bytes
 }
+
+/** Memory for a level of a topic filter in a trie, if no other filter shares it. */
+const LEVEL_BYTES = 260
+
+/** Upper bound of the memory for topic filters and their places in a trie. */
+export function bytesOfFilters(filters: readonly string[]): number {
+  let bytes = bytesOfTexts(filters)
+  for (const filter of filters) bytes += LEVEL_BYTES * filter.split('/').length
+  return bytes
+}

@@ -1,5 +1,5 @@
 import { commonFilter, sharedParts } from '@gomq/protocol'
-import { isOfQueue, queueOf } from '@gomq/protocol/internal'
+import { isOfQueue, queueOf, TopicCache } from '@gomq/protocol/internal'
 import type { Readable } from '../authorizer.js'
 import { TopicTrie } from '../delivery/topic-trie.js'
 import type { Permissions } from '../state/users/user.js'
@@ -23,7 +23,7 @@ export class Rights {
   /** The filters of {@link #subscribe} and {@link #deny}. */
   readonly #readable: readonly string[]
   readonly #denied: readonly string[]
-  readonly #published = new Map<string, boolean>()
+  readonly #published = new TopicCache<boolean>(REMEMBERED_MAX)
   #dependsOnOthers = false
   #takenLevel: string | undefined
 
@@ -61,8 +61,7 @@ export class Rights {
     let answer = this.#published.get(topic)
     if (answer === undefined) {
       answer = this.#publish.covers(topic) && !this.#deny.covers(topic)
-      if (this.#published.size >= REMEMBERED_MAX) this.#published.clear()
-      this.#published.set(topic, answer)
+      this.#published.add(topic, answer)
     }
     return answer
   }

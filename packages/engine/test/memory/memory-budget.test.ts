@@ -191,9 +191,12 @@ describe('with a budget of memory,', () => {
     const later = (count: number) => ({ number: 1000 + count })
     expect(bench.fill('jobs', 'shop', later).count).toBe(0)
     bench.work(1)
-    const handed = bench.takeHanded(1)
-    expect(handed).toHaveLength(500)
-    bench.settle(1, handed)
+    let done = 0
+    for (let handed = bench.takeHanded(1); handed.length > 0; handed = bench.takeHanded(1)) {
+      done += handed.length
+      bench.settle(1, handed)
+    }
+    expect(done).toBe(500)
     expect(bench.fill('jobs', 'shop', later).count).toBeGreaterThan(50)
   })
 
@@ -221,6 +224,58 @@ describe('with a budget of memory,', () => {
       bench.commitAll()
     }
     expect(done.size).toBe(5000)
+  })
+
+  test('a group hands out nothing new while the ranges of its unfinished messages fill its part', () => {
+    const bench = new JobBench({ budgetBytes: MIB })
+    bench.join(1, 'a', { settings: { filters: ['a'] }, messages: 100 })
+    bench.publishFrom('a', Array<string>(5000).fill('x'))
+    let count = 0
+    for (let handed = bench.takeHanded(1); handed.length > 0; handed = bench.takeHanded(1)) {
+      count += handed.length
+      bench.settle(
+        1,
+        handed.filter((_, i) => i % 2 === 0),
+      )
+      bench.credit(1, 100)
+      bench.commitAll()
+    }
+    expect(count).toBe(3200)
+  })
+
+  test('subscriptions count with the levels of their filters, keep room for another user, and leave with their client', () => {
+    const bench = new SharedBench({ budgetBytes: MIB })
+    let id = 0
+    const refusalOf = (team: Team, levels: number) =>
+      refusalIn(bench.answerTo(bench.subscribe(TEAMS[team], ++id, [`${id}${'/a'.repeat(levels)}`]), TEAMS[team]))
+    for (let i = 0; i < 9; i++) expect(refusalOf('shop', 199)).toBeUndefined()
+    expect(refusalOf('shop', 199)).toMatch(/^LIMIT_EXCEEDED .*10 open subscriptions.*9 are of this user/)
+    expect(refusalOf('hr', 199)).toBeUndefined()
+    bench.lose(TEAMS.shop)
+    for (let i = 0; i < 200; i++) expect(refusalOf('ops', 2)).toBeUndefined()
+  })
+
+  test('the user with most producers is refused, and a new client of another user still publishes', () => {
+    const bench = new SharedBench({ budgetBytes: MIB })
+    // The first job raises the feature level, from which the log names the owners of producers.
+    bench.answerTo(bench.send('jobs', 'ops'), TEAMS.ops)
+    let id = 1000
+    const refusalOf = (team: Team) =>
+      refusalIn(bench.answerTo(bench.sendPublish(TEAMS[team], 'a', ['x'], { id: ++id }), TEAMS[team]))
+    while (refusalOf('shop') === undefined);
+    expect(refusalOf('shop')).toMatch(/^LIMIT_EXCEEDED .*producers.* \d{3} are of this user/)
+    expect(refusalOf('hr')).toBeUndefined()
+  })
+
+  test('the oldest names of publishers are forgotten when they fill their memory', () => {
+    const { publisherNames } = new CommittedState({ notesBytesMax: 30_000 })
+    const numbers = Array.from({ length: 100 }, (_, i) => i + 1)
+    publisherNames.apply({
+      kind: 'namePublishers',
+      numbers,
+      keys: numbers.map((number) => `${number}`.padEnd(204, 'x')),
+    })
+    expect(numbers.filter((number) => publisherNames.of(number) !== undefined)).toEqual(numbers.slice(80))
   })
 
   test('a group reads ahead only for the tenants that fit, and still hands out the messages of all', () => {

@@ -1,4 +1,5 @@
 import type { Offset } from '@gomq/protocol'
+import { TopicCache } from '@gomq/protocol/internal'
 import type { Qos } from '../codec/mqtt-packet.js'
 import type { Requests } from '../requests.js'
 import type { ClientSubscription } from './client-subscription.js'
@@ -16,7 +17,7 @@ export class ClientSubscriptions {
   readonly #byName = new Map<string, readonly ClientSubscription[]>()
   readonly #withWildcards = new Set<ClientSubscription>()
   /** Cache of the matching subscriptions for recent topics. */
-  readonly #byTopic = new Map<string, readonly ClientSubscription[]>()
+  readonly #byTopic = new TopicCache<readonly ClientSubscription[]>(TOPICS_REMEMBERED_MAX)
   /** Subscriptions with acknowledgements or credit that may have to be sent to the engine. */
   readonly #touched = new Set<ClientSubscription>()
 
@@ -145,8 +146,7 @@ export class ClientSubscriptions {
     if (matching === undefined) {
       const candidates = [...(this.#byName.get(topic) ?? NONE), ...this.#withWildcards]
       matching = candidates.filter((subscription) => subscription.matches(topic)).sort((a, b) => a.id - b.id)
-      if (this.#byTopic.size >= TOPICS_REMEMBERED_MAX) this.#byTopic.clear()
-      this.#byTopic.set(topic, matching)
+      this.#byTopic.add(topic, matching)
     }
     return matching
   }

@@ -335,8 +335,8 @@ export class LogWriter {
   /** Takes the next round from the queue. Returns undefined if its first unit belongs into a new segment. */
   #takeRound(): Round | undefined {
     const index = this.#state.active.index!
-    const { segmentBytes } = this.#context
-    if (this.#mustRoll && index.bytes > 0) return undefined
+    const { segmentBytes, activeIndexBytesMax } = this.#context
+    if ((this.#mustRoll || index.memoryBytes > activeIndexBytesMax) && index.bytes > 0) return undefined
     return this.#queue.take(this.#full.roundBytesMax, (last, first, before, after) => {
       const isFirst = index.bytes + before === 0
       return (isFirst || index.bytes + after <= segmentBytes) && index.fits(last, first)

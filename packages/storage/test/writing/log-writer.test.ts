@@ -307,3 +307,16 @@ test('very many batches are synced at once and reported in several turns, never 
   expect([reported, disk.syncs - before]).toEqual([[2 * 2499, 5000], 1])
   expect(await contentsOf(log)).toEqual(batches.map(described))
 })
+
+test('a new segment begins when the index of the active one has filled its memory', async () => {
+  const segmentsWith = async (activeIndexBytesMax: number) => {
+    const own = simDisk()
+    const { log } = await openSimLog(own, { segmentBytes: 10_000_000, activeIndexBytesMax })
+    for (let i = 0; i < 20; i++) {
+      appendBatches(log, 1, { topic: `${i}`.padEnd(20_000, 'x') })
+      await settle()
+    }
+    return (await logFiles(own, '.log')).length
+  }
+  expect([await segmentsWith(10_000_000), await segmentsWith(190_000)]).toEqual([1, 4])
+})

@@ -29,6 +29,8 @@ export interface HttpEndpointsOptions extends HttpServerOptions {
   readonly webSocketIntake: ClientIntake | undefined
   /** Origins of web pages that may connect over WebSocket, in addition to the broker's own. */
   readonly webSocketOrigins: readonly string[]
+  /** Limit for the incomplete messages of all WebSocket clients. */
+  readonly webSocketBytesMax: number
 }
 
 /** Interval at which idle connections are closed while the server closes. */
@@ -58,6 +60,7 @@ export class HttpEndpoints {
         ...options,
         intake,
         origins,
+        partialBytesMax: options.webSocketBytesMax,
         uncertified,
         nativePort,
         handleUpgraded: (socket) => leaveUncounted(socket, socket instanceof TLSSocket ? this.#https!.server : http),

@@ -44,8 +44,6 @@ const TIMEOUT_CHECK_INTERVAL_MS = 5_000
 /** How much larger a body may be than the largest message: for escapes, base64 and the other fields. */
 const BODY_FACTOR = 1.5
 const BODY_OVERHEAD_BYTES: number = 64 * 1024
-/** Largest number of bytes that the bodies and answers of all requests may use together. */
-const HELD_BYTES_MAX: number = 256 * 1024 * 1024
 
 /** Options of the HTTP server. */
 export interface HttpServerOptions extends AdminParts {
@@ -70,7 +68,7 @@ export interface HttpServerOptions extends AdminParts {
 
 /** The HTTP server. It speaks only JSON, refuses web pages of other origins, and limits the size of every answer. */
 export function createHttpServer(options: HttpServerOptions): FastifyInstance {
-  const { broker, messageBytesMax, httpHosts, log, heldBytesMax = HELD_BYTES_MAX } = options
+  const { broker, messageBytesMax, httpHosts, log, heldBytesMax } = options
   const uncertified = options.uncertified ?? new UncertifiedClients()
   const nativePort = options.nativePort ?? new NativePortClients()
   const bodyBytesMax = Math.floor(messageBytesMax * BODY_FACTOR) + BODY_OVERHEAD_BYTES
@@ -191,7 +189,7 @@ function noSchemas(): never {
 /** All HTTP routes. */
 export function httpRoutes(
   options: HttpServerOptions,
-  held: HeldBytes = new HeldBytes(HELD_BYTES_MAX),
+  held: HeldBytes = new HeldBytes(),
   uncertified: UncertifiedClients = new UncertifiedClients(),
 ): Route[] {
   const { broker, messageBytesMax, certificates, troubles } = options

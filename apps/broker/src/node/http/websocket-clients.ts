@@ -5,6 +5,7 @@ import { CONNECT_FRAME_BYTES_MAX, GomqError } from '@gomq/protocol'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { WebSocket, WebSocketServer } from 'ws'
 import type { BrokerLog } from '../../broker-log.js'
+import { takesTooMuch } from '../../shared-buffer.js'
 import { remoteOf } from '../origin/client-origin.js'
 import type { ClientIntake } from '../sockets/client-intake.js'
 import { browserGuard } from './access/guard.js'
@@ -23,18 +24,17 @@ const SUBPROTOCOLS = ['mqtt', 'mqttv3.1']
 const OVERHEAD_BYTES: number = 128 * 1024
 /** Interval between pings. Proxies close a connection that was silent for a minute. */
 const PING_INTERVAL_MS = 25_000
-/**
- * Limit of the bytes of incomplete WebSocket messages of all clients together. One client may use all of it, because a
- * browser may send all its waiting packets in one message. Keeps many clients that send half a message from filling the
- * memory.
- */
-const PARTIAL_BYTES_MAX: number = 64 * 1024 * 1024
 
 /** Options and dependencies of MQTT over WebSocket. */
 export interface WebSocketClientsOptions {
   /** Accepts the clients, like those of the other addresses. */
   readonly intake: ClientIntake
   readonly messageBytesMax: number
+  /**
+   * Limit of the bytes of incomplete WebSocket messages of all clients together. One client may use all of it, because
+   * a browser may send all its waiting packets in one message.
+   */
+  readonly partialBytesMax: number
   /** Called when a connection has become a client's. From then on {@link intake} counts it. */
   handleUpgraded(socket: Socket): void
   readonly httpHosts: readonly string[]
@@ -80,7 +80,7 @@ export class WebSocketClients {
   }
 
   async #open(request: IncomingMessage, socket: Socket, head: Buffer): Promise<void> {
-    const { uncertified, messageBytesMax } = this.#options
+    const { uncertified, messageBytesMax, partialBytesMax } = this.#options
     const asked = { raw: request, headers: request.headers, url: PATH }
     const refusal = this.#guard(asked) ?? uncertified.refusalOf(asked)
     if (refusal !== undefined) throw refusal
@@ -93,7 +93,7 @@ export class WebSocketClients {
       clientTracking: false,
       // Without compression, a message uses no more memory than it had bytes on the wire.
       perMessageDeflate: false,
-      maxPayload: Math.max(PARTIAL_BYTES_MAX, messageBytesMax + OVERHEAD_BYTES),
+      maxPayload: Math.max(partialBytesMax, messageBytesMax + OVERHEAD_BYTES),
       handleProtocols: (names) => SUBPROTOCOLS.find((name) => names.has(name)) ?? false,
     })
     this.#server.handleUpgrade(request, socket, head, (webSocket) => {
@@ -120,8 +120,8 @@ export class WebSocketClients {
     // This listener must run before the library's. If the chunk completes a message, the count must end at 0.
     socket.prependListener('data', (chunk: Buffer) => {
       count(partialBytes + chunk.byteLength)
-      const isTooMuch = isFirst || this.#partialBytes > PARTIAL_BYTES_MAX
-      if (isTooMuch && partialBytes > CONNECT_FRAME_BYTES_MAX) webSocket.terminate()
+      const isTooMuch = takesTooMuch(partialBytes, this.#partialBytes, this.#options.partialBytesMax)
+      if (isTooMuch || (isFirst && partialBytes > CONNECT_FRAME_BYTES_MAX)) webSocket.terminate()
     })
     socket.once('close', () => count(0))
     webSocket.on('message', () => {

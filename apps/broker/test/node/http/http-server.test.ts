@@ -183,12 +183,8 @@ describe('HTTP', () => {
     const target = { http: { host: '127.0.0.1', port } }
     const large = { topic: 'A', body: 'x'.repeat(4000) }
     for (let i = 0; i < 3; i++) expect(await publish(target, large)).toMatchObject({ status: 200 })
-    expect(await publish(target, { topic: 'A', body: 'x'.repeat(7000) })).toMatchObject({
-      status: 429,
-      json: { code: 'LIMIT_EXCEEDED' },
-    })
-    expect(await get(target, '/messages?topic=A')).toMatchObject({ status: 429 })
-    for (let i = 0; i < 3; i++) expect(await get(target, '/messages?topic=A&limit=1')).toMatchObject({ status: 200 })
+    expect(await publish(target, { topic: 'A', body: 'x'.repeat(7000) })).toMatchObject({ status: 200 })
+    expect(await get(target, '/messages?topic=A')).toMatchObject({ status: 200 })
 
     // The server holds an incomplete body until its connection closes.
     const half = connect(port, '127.0.0.1')
@@ -197,6 +193,8 @@ describe('HTTP', () => {
     )
     half.write(' '.repeat(5000))
     await expect.poll(async () => (await publish(target, large)).status).toBe(429)
+    expect(await get(target, '/messages?topic=A')).toMatchObject({ status: 429, json: { code: 'LIMIT_EXCEEDED' } })
+    expect(await publish(target, { topic: 'A', body: 'small' })).toMatchObject({ status: 200 })
     half.destroy()
     await expect.poll(async () => (await publish(target, large)).status).toBe(200)
   })

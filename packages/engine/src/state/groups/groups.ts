@@ -4,7 +4,7 @@ import { countOf, offsetsOf } from '../../flat-ranges.js'
 import { GROUP_MESSAGES_PER_TURN } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
-import { bytesOfTexts } from '../holdings.js'
+import { bytesOfFilters, bytesOfTexts } from '../holdings.js'
 import type { OffsetNumbers } from '../offset-numbers.js'
 import type { ErasureRecord } from '../retention/erasures.js'
 import { PinningMap, type Pins } from '../retention/pins.js'
@@ -88,7 +88,9 @@ export function unfinished({ open, waiting }: Group): number {
 
 /** The memory for the topics of a group, which its history and the leader's index repeat; 0 for no group. */
 export function extraBytesOfGroup(settings: GroupSettings | undefined): number {
-  return settings === undefined ? 0 : 6 * bytesOfTexts(settings.filters) + bytesOfTexts([settings.deadLetterTopic])
+  if (settings === undefined) return 0
+  const { filters, deadLetterTopic } = settings
+  return bytesOfFilters(filters) + 5 * bytesOfTexts(filters) + bytesOfTexts([deadLetterTopic])
 }
 
 /**

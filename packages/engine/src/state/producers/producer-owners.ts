@@ -1,4 +1,5 @@
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import { Holdings } from '../holdings.js'
 import type { StateRows } from '../state-rows.js'
 import type { ForgetProducers } from './producers.js'
 
@@ -30,6 +31,8 @@ export class ProducerOwners implements Feature {
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 36, entries: () => this.entries(), restore: (rows) => this.restore(rows) },
   ]
+  /** Number of the producers of each user. */
+  readonly holdings: Holdings = new Holdings()
   readonly #users = new Map<number, string>()
 
   /** The user of a producer; undefined: no particular user. */
@@ -38,8 +41,8 @@ export class ProducerOwners implements Feature {
   }
 
   apply(record: ProducerOwner | ForgetProducers): void {
-    if (record.kind === 'producerOwner') this.#users.set(record.producerId, record.user)
-    else if (record.kind === 'forgetProducers') for (const id of record.producerIds) this.#users.delete(id)
+    if (record.kind === 'producerOwner') this.#set(record.producerId, record.user)
+    else if (record.kind === 'forgetProducers') for (const id of record.producerIds) this.#delete(id)
   }
 
   /** All owners as rows for a snapshot. Reads the state while it is iterated. */
@@ -50,6 +53,19 @@ export class ProducerOwners implements Feature {
   /** Restores the next row of {@link entries}. */
   restore(rows: StateRows): void {
     const producerId = rows.number()
-    this.#users.set(producerId, rows.text())
+    this.#set(producerId, rows.text())
+  }
+
+  #set(producerId: number, user: string): void {
+    this.#delete(producerId)
+    this.#users.set(producerId, user)
+    this.holdings.add(user, 1)
+  }
+
+  #delete(producerId: number): void {
+    const user = this.#users.get(producerId)
+    if (user === undefined) return
+    this.#users.delete(producerId)
+    this.holdings.add(user, -1)
   }
 }

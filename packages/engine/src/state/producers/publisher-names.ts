@@ -2,6 +2,10 @@ import { firstSequenceOf, producerEpochOf, producerIdOf } from '@gomq/protocol'
 import { BoundedMap } from '@gomq/protocol/internal'
 import { PUBLISHER_NAMES_MAX } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import { bytesOfTexts } from '../holdings.js'
+
+/** Memory for an entry besides its name. */
+const ENTRY_BYTES = 60
 
 /** Control record that maps publisher numbers to clients. Versions that do not know it can ignore it. */
 export interface NamePublishers {
@@ -37,7 +41,10 @@ export class PublisherNames implements Feature {
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 47, level: 3, entries: () => this.#keys, restore: (rows) => this.#add(rows.number(), rows.text()) },
   ]
-  readonly #keys: Map<number, string> = new BoundedMap(PUBLISHER_NAMES_MAX)
+  /** Memory for all names. */
+  bytesMax: number = Number.POSITIVE_INFINITY
+  readonly #keys = new BoundedMap<number, string>(Number.POSITIVE_INFINITY)
+  #bytes = 0
 
   /** The session key of a publisher; undefined: not known. */
   of(number: number): string | undefined {
@@ -50,6 +57,13 @@ export class PublisherNames implements Feature {
   }
 
   #add(number: number, key: string): void {
+    this.#bytes += bytesOfName(key) - bytesOfName(this.#keys.get(number))
     this.#keys.set(number, key)
+    while (this.#keys.size > PUBLISHER_NAMES_MAX || this.#bytes > this.bytesMax)
+      this.#bytes -= bytesOfName(this.#keys.takeOldest())
   }
+}
+
+function bytesOfName(key: string | undefined): number {
+  return key === undefined ? 0 : ENTRY_BYTES + bytesOfTexts([key])
 }

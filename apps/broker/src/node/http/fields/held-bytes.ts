@@ -1,4 +1,6 @@
 import { GomqError } from '@gomq/protocol'
+import { memoryPlan } from '../../../memory-plan.js'
+import { takesTooMuch } from '../../../shared-buffer.js'
 
 /**
  * Counts the bytes that HTTP requests use: bodies that are being read or stored, and answers that the client has not
@@ -9,7 +11,7 @@ export class HeldBytes {
   #bytes = 0
   readonly #byRequest = new Map<object, number>()
 
-  constructor(bytesMax: number) {
+  constructor(bytesMax: number = memoryPlan().httpBytesMax) {
     this.#bytesMax = bytesMax
   }
 
@@ -22,14 +24,15 @@ export class HeldBytes {
    * @throws GomqError LIMIT_EXCEEDED  all requests together would use too much; nothing is counted
    */
   hold(request: object, bytes: number): void {
-    if (this.#bytes + bytes > this.#bytesMax) {
+    const own = (this.#byRequest.get(request) ?? 0) + bytes
+    if (takesTooMuch(own, this.#bytes + bytes, this.#bytesMax)) {
       throw new GomqError(
         'LIMIT_EXCEEDED',
-        `bodies and answers of all HTTP requests take ${this.#bytes} bytes; the limit is ${this.#bytesMax}; try again later`,
+        `bodies and answers of all HTTP requests take ${this.#bytes} bytes; the limit is ${this.#bytesMax}; try again later, or start the broker with more memory (--memory-bytes)`,
       )
     }
     this.#bytes += bytes
-    this.#byRequest.set(request, (this.#byRequest.get(request) ?? 0) + bytes)
+    this.#byRequest.set(request, own)
   }
 
   /** Releases the bytes of a request, if it has any. */

@@ -122,19 +122,21 @@ describe('GET /v1/subscribe', () => {
     const started = await startBroker()
     const options = { broker: started.broker, messageBytesMax: 1e6, httpHosts: [], log: pino({ level: 'silent' }) }
     // `heldBytesMax` limits the bytes that the server has written and the client has not read. It is only a little
-    // above the credit, so a stream that ignored its credit would be ended.
-    const server = createHttpServer({ ...options, heldBytesMax: STREAM_CREDIT.bytes + 500_000 })
+    // above the credit of two streams, so one of them would be ended if they ignored their credit.
+    const server = createHttpServer({ ...options, heldBytesMax: 2 * (STREAM_CREDIT.bytes + 500_000) })
     onTestFinished(() => server.close())
     await server.listen({ host: '127.0.0.1', port: 0 })
     const { port } = server.server.address() as { port: number }
-    const source = await open({ http: { port } }, 'topic=big')
-    source.pause()
+    const sources = [await open({ http: { port } }, 'topic=big'), await open({ http: { port } }, 'topic=big')]
+    for (const source of sources) source.pause()
     const body = 'x'.repeat(100_000)
     const count = 200
     for (let i = 0; i < count; i++) await publish(started, { topic: 'big', body: `${i}:${body}` })
-    source.resume()
-    await expect.poll(() => source.messages.length).toBe(count)
-    expect(source.values.map((value) => Number.parseInt(value as string, 10))).toEqual([...Array(count).keys()])
+    for (const source of sources) {
+      source.resume()
+      await expect.poll(() => source.messages.length).toBe(count)
+      expect(source.values.map((value) => Number.parseInt(value as string, 10))).toEqual([...Array(count).keys()])
+    }
   })
 
   test('answers with a problem document if the stream cannot begin', async () => {

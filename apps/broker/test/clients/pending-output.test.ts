@@ -1,0 +1,63 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { PacketType } from '@gomq/protocol'
+import { expect, test } from 'vitest'
+import { memoryPlan } from '../../src/memory-plan.js'
+import { ManualScheduler } from '../harness/manual-scheduler.js'
+import { openBroker } from '../harness/memory-broker.js'
+import { MemoryClient } from '../harness/memory-client.js'
+import { batchOf, subscribePacket } from '../harness/packets.js'
+
+const MEMORY_BYTES = 192 * 1024 * 1024
+const { outputBytesMax } = memoryPlan(MEMORY_BYTES)
+const LARGE_BYTES = 600_000
+
+/** A small broker with a large and a small message, and with 30 clients that have stopped reading the large one. */
+async function crowdedBroker() {
+  const scheduler = new ManualScheduler()
+  const broker = await openBroker({ scheduler, memoryBytes: MEMORY_BYTES })
+  const publisher = await MemoryClient.connect(broker)
+  await publisher.publish(1, batchOf('large', ['x'.repeat(LARGE_BYTES)]))
+  await publisher.publish(2, batchOf('small', ['x']))
+  const subscribe = async (topic: string, isStuck = false) => {
+    const client = await MemoryClient.connect(broker)
+    client.isStuck = isStuck
+    client.send(subscribePacket({ filters: [topic] }))
+    await nextTurn()
+    return client
+  }
+  const stuck: MemoryClient[] = []
+  for (let i = 0; i < 30; i++) stuck.push(await subscribe('large', true))
+  return { scheduler, publisher, subscribe, stuck }
+}
+
+const sumOf = (clients: MemoryClient[]) => clients.reduce((bytes, { pendingBytes }) => bytes + pendingBytes, 0)
+
+test('the output of all clients stays within its limit, and each gets its messages when the others have read', async () => {
+  const { stuck } = await crowdedBroker()
+  expect(sumOf(stuck)).toBeGreaterThan(outputBytesMax)
+  expect(sumOf(stuck)).toBeLessThan(outputBytesMax + 2 * LARGE_BYTES)
+  for (const client of stuck) client.drain()
+  for (const client of stuck) expect((await client.queue.messages(1))[0]!.value).toHaveLength(LARGE_BYTES)
+})
+
+test('while the output is crowded, small messages are read at once, and large ones when stalled clients were closed', async () => {
+  const { scheduler, subscribe, stuck } = await crowdedBroker()
+  expect(await (await subscribe('small')).queue.messages(1)).toMatchObject([{ value: 'x' }])
+  const holders = stuck.filter(({ pendingBytes }) => pendingBytes > LARGE_BYTES)
+  for (const client of stuck) if (!holders.includes(client)) client.drain()
+  const late = await subscribe('large')
+  for (let second = 0; second < 3; second++) scheduler.advance(1_000)
+  expect(stuck.filter(({ isEnded }) => isEnded)).toEqual(holders)
+  expect((await late.queue.messages(1))[0]!.value).toHaveLength(LARGE_BYTES)
+})
+
+test('while the output is crowded, a client that has fallen behind gets no new messages', async () => {
+  const { publisher, subscribe } = await crowdedBroker()
+  const behind = await subscribe('live')
+  await behind.queue.take(PacketType.SUBACK)
+  behind.isStuck = true
+  for (let i = 0; i < 20; i++) await publisher.publish(3 + i, batchOf('live', ['x'.repeat(10_000)]))
+  expect(behind.pendingBytes).toBeLessThan(50_000)
+  behind.drain()
+  expect(await behind.queue.messages(20)).toHaveLength(20)
+})
