@@ -205,3 +205,24 @@ test('a cancellation without the time of its commit, as with the tables of 0.4.0
   expect(await direct.status()).toMatchObject({ state: 'cancelled' })
   expect(await mq.delayed('t/a').list()).toEqual([])
 })
+
+test('a late cancellation recognises each message in a batch of the outbox', async () => {
+  const { outbox, mq, commit, relayAll, pass } = await setUp()
+  await commit(async (client) => {
+    const ids = ['a', 'b', 'c']
+    for (const [i, dedupeId] of ids.entries())
+      await outbox.publish(client, 't/a', '', { ...LATER, dedupeId, dedupeMs: 1, timestamp: 1000 + i })
+    for (const dedupeId of ids) await outbox.cancel(client, { topic: 't/a', dedupeId })
+  })
+  await pass(600)
+  await relayAll()
+  expect(await mq.delayed('t/a').list()).toEqual([])
+})
+
+test('a new job is a duplicate of one that is sent again in the same round', async () => {
+  const { outbox, commit, relayAll, replaceBroker } = await setUp()
+  const add = () => commit((client) => outbox.add(client, QUEUE, '', { unique: 'n' }))
+  await add().finally(relayAll)
+  await add()
+  expect(await (await replaceBroker()).queue('q').counts()).toMatchObject({ queued: 1 })
+})
