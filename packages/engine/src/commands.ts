@@ -60,6 +60,8 @@ export interface Commands {
   strandedJobs?(nowMs: number): string[] | undefined
   /** Delayed messages that are not due yet. */
   readonly delayed: Pick<DelayedMessages, 'settle'>
+  /** @internal */
+  readonly checkSettlesDelayed?: DelayedMessages['checkSettles']
   /** @internal Checks the rights of its caller. */
   readonly listDelayed?: DelayedMessages['listWaiting']
   /**

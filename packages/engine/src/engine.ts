@@ -246,6 +246,7 @@ export class Engine extends DeprecatedEngineMethods {
       answers: new KeyedAnswers(this.#context),
       deduplicating: this.#deduplicating,
       delayed: this.#delayed,
+      checkSettlesDelayed: (...asked) => this.#delayed.checkSettles(...asked),
       listDelayed: (...given) => this.#delayed.listWaiting(...given),
       jobs: {
         add: (...given) => this.#transacting.addJobs(...given),

@@ -154,6 +154,20 @@ export function checkManagesGroup(principal: Principal, group: GuardedGroup): vo
   for (const filter of group.settings.filters) principal.manages(filter)
 }
 
+/**
+ * Checks the right to make a queue with a topic for its dead letters. That topic gets the jobs of all users, so a user
+ * who may only add jobs must not choose it.
+ * @throws GomqError NOT_AUTHORIZED
+ */
+export function checkCopiesJobs(principal: Principal, group: string, deadLetterTopic: string): void {
+  principal.publishes(deadLetterTopic)
+  if (principal.maySee(group)) return
+  throw new GomqError(
+    'NOT_AUTHORIZED',
+    `to make the queue ${JSON.stringify(queueOf(group))} with a deadLetterTopic, a user must be allowed to subscribe to it; leave the setting out here, and give it to the queue's worker`,
+  )
+}
+
 /** The error for a group that does not exist. */
 export function noSuchGroup(name: string): GomqError {
   return new GomqError('NO_SUCH_GROUP', `no group has the name ${JSON.stringify(name.slice(0, 80))}`)

@@ -16,11 +16,13 @@ import {
   topicOf,
   topicOfDelayed,
 } from '@gomq/protocol'
+import { isOfQueue } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
 import { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
+import { checkChangesJob } from '../jobs/job-access.js'
 import {
   DELAYED_AHEAD_MAX,
   DELAYED_AHEAD_MS,
@@ -260,9 +262,22 @@ export class DelayedMessages implements Timed {
         : { type: PacketType.RETRYRESP, requestId, count: result }
     const topic = topicOfDelayed(group)
     this.#context.calls.once(connection, packet, answerOf, (reply) => {
-      new Principal(this.#context.authorizer, connection.identity).publishes(topic)
+      this.checkSettles(new Principal(this.#context.authorizer, connection.identity), topic, offsets, isCancelled)
       this.settle(topic, offsets, isCancelled, reply)
     })
+  }
+
+  /**
+   * Checks the right to {@link settle} messages. In a queue, the right to publish covers only the user's own jobs.
+   * @throws GomqError NOT_AUTHORIZED
+   */
+  checkSettles(principal: Principal, topic: string, offsets: readonly number[], isCancelled: boolean): void {
+    principal.publishes(topic)
+    if (!isOfQueue(topic)) return
+    for (const offset of offsets) {
+      const kind = this.#context.jobs.at(offset)?.kind
+      if (kind?.topic === topic) checkChangesJob(principal, kind, isCancelled ? 'cancel' : 'run')
+    }
   }
 
   /**

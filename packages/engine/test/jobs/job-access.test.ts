@@ -1,4 +1,5 @@
-import { PacketType } from '@gomq/protocol'
+import { type Packet, PacketType } from '@gomq/protocol'
+import { jobTopicOf } from '@gomq/protocol/internal'
 import { describe, expect, test } from 'vitest'
 import { idOf, type NewJob, textOf } from '../support/job-bench.js'
 import { ROOT, team, teamBench } from '../support/team-bench.js'
@@ -74,5 +75,44 @@ describe('a unique name', () => {
     join(ROOT, 'g', 'hr/#', 'shop/#')
     add(SHOP, daily(1, 'shop/a'))
     expect(add(HR, daily(2, 'hr/a'))).toBe('NOT_AUTHORIZED')
+  })
+})
+
+describe('a user who may only add jobs to a queue', () => {
+  const [group, ADDER] = ['$queues/shop/mail', 2]
+  const topic = jobTopicOf(group, {})
+  const queueBench = () =>
+    teamBench({ shop: team('shop'), adder: { ...team('adder'), publish: ['shop/#', 'adder/#'] } })
+
+  test("does not have the queue's dead jobs copied to a topic", () => {
+    const bench = queueBench()
+    const create = (by: number, deadLetterTopic: string) => {
+      const requestId = bench.requestId()
+      const settings = { deadLetterTopic }
+      bench.packet(by, { type: PacketType.QUEUEREQ, requestId, action: 'create', group, settings } as Packet)
+      const answer = bench.answerTo(requestId, by)
+      return answer?.type === PacketType.ERROR
+        ? answer.code
+        : bench.engine.listing.group(group)?.settings.deadLetterTopic
+    }
+    expect([create(ADDER, 'adder/dead'), create(SHOP, 'adder/dead')]).toEqual(['NOT_AUTHORIZED', 'NOT_AUTHORIZED'])
+    expect([create(SHOP, 'shop/dead'), create(ADDER, 'adder/dead')]).toEqual(['shop/dead', 'shop/dead'])
+  })
+
+  test.each([true, false])('changes only its own jobs as delayed messages; cancelled: %s', (isCancelled) => {
+    const bench = queueBench()
+    const offsetOfJob = (by: number) => {
+      const answer = bench.answerTo(bench.sendAdd([{ number: by, group, topic, delay: 60_000 }], by), by)
+      return answer?.type === PacketType.TRANSACTED ? answer.baseOffsets[0]! : -1
+    }
+    const settle = (by: number, offset: number) => {
+      const requestId = bench.requestId()
+      const asked = { requestId, group: `$delayed/${topic}`, isCancelled, offsets: [offset] }
+      bench.packet(by, { type: PacketType.RETRYREQ, ...asked })
+      const answer = bench.answerTo(requestId, by)
+      return answer?.type === PacketType.RETRYRESP ? answer.count : textOf(answer)
+    }
+    const [others, own] = [offsetOfJob(SHOP), offsetOfJob(ADDER)]
+    expect([settle(ADDER, others), settle(ADDER, own), settle(SHOP, others)]).toEqual(['NOT_AUTHORIZED', 1, 1])
   })
 })

@@ -16,10 +16,10 @@ import type { ClientSubscriptions } from './client-subscriptions.js'
 import { SharedSubscription } from './shared-subscription.js'
 
 /**
- * After these errors the next {@link Attempt} is tried, because the group does not fit: it does not exist, it has other
- * topics or settings, or the client may not read its topics.
+ * After these errors the next {@link Attempt} is tried, because the group does not fit: it does not exist, or it has
+ * other topics or settings.
  */
-const IS_OTHER: ReadonlySet<string> = new Set(['NO_SUCH_GROUP', 'INVALID_ARGUMENT', 'NOT_AUTHORIZED'])
+const IS_OTHER: ReadonlySet<string> = new Set(['NO_SUCH_GROUP', 'INVALID_ARGUMENT'])
 
 /** The name of a group, and the settings that the client asks for. */
 interface Attempt {
@@ -130,7 +130,9 @@ export class GroupJoining {
       }),
       (answer) => {
         if (answer.type !== PacketType.ERROR) return onJoined()
-        if (IS_OTHER.has(answer.code) && others.length > 0) this.#try(member, others, onJoined)
+        // A client that is refused by the group of its filter gets no second group, which would do all work twice.
+        const mayBeOther = answer.code === 'NOT_AUTHORIZED' && attempt!.settings.filters === undefined
+        if ((IS_OTHER.has(answer.code) || mayBeOther) && others.length > 0) this.#try(member, others, onJoined)
         else onJoined(answer)
       },
     )

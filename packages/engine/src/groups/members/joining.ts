@@ -135,6 +135,9 @@ export class Joining {
   #enter(connection: Connection, packet: SessionJoinPacket, group: Group, nowMs: number, progress: JoinProgress): void {
     const { group: name, subscriptionId, requestId } = packet
     const { settings } = group
+    // An MQTT client then tries another name, so it must be able to tell other topics from a missing right.
+    if (packet.isSubscriber && differingSetting(settings, { filters: packet.settings.filters ?? null }))
+      throw new GomqError('INVALID_ARGUMENT', `the group ${JSON.stringify(name)} has other topics; choose another name`)
     // Checked first, because later errors name the topics of the group.
     checkWorksIn(new Principal(this.#context.authorizer, connection.identity), group)
     if (packet.isSubscriber) checkAgreement(name, settings, packet.settings)

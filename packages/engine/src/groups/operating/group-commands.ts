@@ -7,6 +7,7 @@ import {
   validateGroupName,
 } from '@gomq/protocol'
 import { isOfQueue, queueOf, shown } from '@gomq/protocol/internal'
+import { checkCopiesJobs } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -119,7 +120,8 @@ export class GroupCommands {
     const { records } = this.#consumerGroups
     if ((records.changing.has(name) ? records.coming(name) : this.#context.state.groups.get(name)) !== undefined) return
     const { deadLetterTopic } = completeGroupSettings(name, settings)
-    if (deadLetterTopic !== deadLetterTopicOf(name)) principal?.publishes(deadLetterTopic)
+    if (principal !== undefined && deadLetterTopic !== deadLetterTopicOf(name))
+      checkCopiesJobs(principal, name, deadLetterTopic)
     this.put(name, { ...settings, owner: null, by }, undefined, nowMs)
   }
 

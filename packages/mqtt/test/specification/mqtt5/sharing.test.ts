@@ -53,6 +53,15 @@ test('two users can use the same group name for different topics, and both get t
   expect(await bob.subscribe('$share/g/b', { qos: 1 })).toBe('suback 1: 1')
 })
 
+test('a group with another owner refuses a client of its filter, and leaves the name free for other filters', async () => {
+  const mayAdminister = () => new GomqError('NOT_AUTHORIZED', 'no')
+  const bench = new MqttBench({ authorizer: { ...allowAll, mayAdminister } })
+  await bench.command(({ groups }, nowMs) => groups.put('g', { filters: ['a'], owner: 'ann' }, undefined, nowMs))
+  const bob = await bench.connected5('b')
+  expect(await bob.subscribe('$share/g/a', { qos: 1 })).toMatch(/^suback 1: (135|0x87)/)
+  expect(await bob.subscribe('$share/g/b', { qos: 1 })).toMatch(/^suback \d+: 1$/)
+})
+
 test('name and filter together identify a group, and other subscriptions of its clients also get their messages', async () => {
   const bench = new MqttBench()
   const clients: MqttWire[] = []

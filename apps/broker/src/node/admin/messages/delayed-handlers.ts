@@ -18,7 +18,10 @@ export function delayedHandlers(broker: Broker): Pick<Handlers, 'listDelayed' | 
         broker,
         memory,
         (count: number) => ({ answer: { count } }),
-        ({ delayed }, nowMs, reply) => delayed.settle(topic, [offset], isCancelled, givenBy(caller, reply), nowMs),
+        ({ delayed, checkSettlesDelayed }, nowMs, reply) => {
+          checkSettlesDelayed!(requester, topic, [offset], isCancelled)
+          delayed.settle(topic, [offset], isCancelled, givenBy(caller, reply), nowMs)
+        },
       )
       return answer
     }

@@ -274,6 +274,21 @@ test('a user counts no job of a denied topic, and changes only the jobs that it 
   expect(await read('/v1/jobs/list?queue=shop/q', root)).toMatchObject({ items: [{ id: others }] })
 })
 
+test("a user who may only publish does not cancel or deliver another's job as a delayed message", async () => {
+  const { send, read, add } = await scene()
+  const { topic, offset } = await read(`/v1/jobs?id=${await add({ delayMs: '1h' })}`)
+  const [password, all] = ['a long password', ['#']]
+  await send('POST', '/v1/users', { name: 'root', password, publish: all, subscribe: all, administer: all })
+  const [root, bob] = [basic('root', password), basic('bob', password)]
+  await send('POST', '/v1/users', { name: 'bob', password, publish: ['q'] }, root)
+  const query = `topic=${topic}&offset=${offset}`
+  const cancel = (user: object) => send('DELETE', `/v1/delayed?${query}`, undefined, user)
+  const refused = { code: 'NOT_AUTHORIZED', detail: expect.stringContaining('the job of another user') }
+  expect(await cancel(bob)).toMatchObject(refused)
+  expect(await send('PUT', `/v1/delayed/deliver?${query}`, {}, bob)).toMatchObject(refused)
+  expect(await cancel(root)).toEqual({ count: 1 })
+})
+
 test('a change of the jobs of a misspelt queue is refused', async () => {
   const { send, add } = await scene()
   await add()
