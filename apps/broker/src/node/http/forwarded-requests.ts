@@ -31,6 +31,10 @@ export class ForwardedRequests {
     this.#broker = broker
   }
 
+  get size(): number {
+    return this.#requests.size
+  }
+
   /** Watches a request until it is closed. */
   add(upstream: ClientRequest, epoch: Epoch, endsAtStop: boolean): void {
     const request = { upstream, epoch, endsAtStop, isOutdated: false }

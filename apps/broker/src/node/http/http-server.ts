@@ -112,7 +112,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   })
   const anonymous = new AnonymousRequests(log)
   const ofClients = new PassedCertificates(options.clusterSecret ?? [])
-  server.addHook('onRequest', leaderProxy(broker, ofClients, options.certificates))
+  server.addHook('onRequest', leaderProxy(broker, ofClients, server.server.maxConnections, options.certificates))
   server.addHook('onRequest', async (request) => {
     // A URL without a route has no right of its own. The 404 answer lists all routes, so only users get it.
     const { right = 'user' } = request.routeOptions.config as { readonly right?: RequiredRight }

@@ -28,6 +28,11 @@ const HOPS_HEADER = 'gomq-hops'
  * which then forwards it to the new one. The limit stops forwarding loops.
  */
 const HOPS_MAX = 2
+/**
+ * Share of the HTTP connections for forwarded requests. A leader that hangs refuses no wait, so without this limit the
+ * waits would leave no connection for the probes of this broker.
+ */
+const FORWARDED_SHARE: number = 31 / 32
 /** Time to connect to the leader. */
 const CONNECT_TIMEOUT_MS = 2_000
 /** Time after which the client is told that the leader does not answer. Its own connection is still open then. */
@@ -61,6 +66,7 @@ function isOwn(url: string): boolean {
 export function leaderProxy(
   broker: Broker,
   ofClients: PassedCertificates,
+  connectionsMax: number,
   certificates?: ServerCertificates,
 ): onRequestHookHandler {
   // Uses a new connection for each request. The leader could close a keep-alive connection just as the next request is
@@ -70,6 +76,7 @@ export function leaderProxy(
       ? new Agent({ keepAlive: false })
       : new TlsAgent(() => certificates.towardsBrokers, CONNECT_TIMEOUT_MS)
   const requests = new ForwardedRequests(broker)
+  const forwardedMax = Math.ceil(FORWARDED_SHARE * connectionsMax)
   return (request, reply, next) => {
     const { leader } = broker
     if (leader === undefined || leader.addresses.http === '' || broker.state === 'serving' || isOwn(request.url))
@@ -79,6 +86,16 @@ export function leaderProxy(
     if (!(hops < HOPS_MAX)) {
       if (answersAlone) return next()
       return next(new GomqError('NO_LEADER', 'no broker leads at the moment; try again in a moment'))
+    }
+    if (requests.size >= forwardedMax) {
+      reply.header('connection', 'close')
+      if (answersAlone) return next()
+      return next(
+        new GomqError(
+          'LIMIT_EXCEEDED',
+          `${forwardedMax} requests at this broker wait for the leader, and that is the limit; try again later, or start the broker with a higher --http-connections-max`,
+        ),
+      )
     }
     const forwarded = forward(request, leader.addresses.http, agent, {
       ...ofClients.headersFor(request, isPassedOn(request)),

@@ -18,6 +18,8 @@ export interface ConnectionLimits {
 export class OpenConnections {
   readonly #limits: ConnectionLimits
   readonly #sockets = new Set<Socket>()
+  /** Number of the sockets that are being refused. They take no place of the reserve. */
+  #refused = 0
   #links = 0
   readonly #perAddress = new Map<string, number>()
 
@@ -31,20 +33,18 @@ export class OpenConnections {
    * @returns why the client must be refused; undefined if it is accepted
    */
   add(socket: Socket, address: string): GomqError | undefined {
-    const { connectionsMax, connectionsPerAddressMax } = this.#limits
+    const { connectionsMax } = this.#limits
     const count = (this.#perAddress.get(address) ?? 0) + 1
     this.#perAddress.set(address, count)
     this.#sockets.add(socket)
     socket.once('close', () => this.#forget(socket, address))
-    if (this.#size > connectionsMax + refusalsMax(connectionsMax)) socket.destroy()
-    if (this.#isBeyondReserve) return this.#full()
-    if (count > connectionsPerAddressMax && !isLoopback(address)) {
-      return new GomqError(
-        'LIMIT_EXCEEDED',
-        `${connectionsPerAddressMax} connections from one address are the limit; raise --connections-per-address-max or close some`,
-      )
-    }
-    return undefined
+    const refusal = this.#isBeyondReserve ? this.#full() : this.#refusalOf(address, count)
+    if (refusal === undefined) return undefined
+    this.#refused++
+    socket.once('close', () => this.#refused--)
+    // The reserve and the refused clients share the descriptors beyond the limit.
+    if (this.#refused > refusalsMax(connectionsMax) - Math.floor(TABLE_RESERVE_SHARE * connectionsMax)) socket.destroy()
+    return refusal
   }
 
   /**
@@ -68,7 +68,16 @@ export class OpenConnections {
 
   /** A client within the reserve gets as far as its login. Then the engine knows its user, and decides. */
   get #isBeyondReserve(): boolean {
-    return this.#size > this.#limits.connectionsMax * (1 + TABLE_RESERVE_SHARE)
+    return this.#size - this.#refused > this.#limits.connectionsMax * (1 + TABLE_RESERVE_SHARE)
+  }
+
+  #refusalOf(address: string, count: number): GomqError | undefined {
+    const { connectionsPerAddressMax } = this.#limits
+    if (count <= connectionsPerAddressMax || isLoopback(address)) return undefined
+    return new GomqError(
+      'LIMIT_EXCEEDED',
+      `${connectionsPerAddressMax} connections from one address are the limit; raise --connections-per-address-max or close some`,
+    )
   }
 
   #full(): GomqError {

@@ -113,7 +113,8 @@ export class TcpWire implements Wire {
         this.#queue.push(chunk.byteLength <= WRITE_BYTES_MAX ? chunk : chunk.subarray(at, at + WRITE_BYTES_MAX))
       }
     }
-    if (this.#isWriting) return
+    // A write of no bytes would never finish, and `end` would wait for it.
+    if (this.#isWriting || this.#pendingBytes === 0) return
     this.#isWriting = this.#isWaiting = true
     WRITES.run(() => this.#begin())
   }

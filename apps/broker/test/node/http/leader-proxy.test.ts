@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { createServer } from 'node:http'
+import { createServer, type ServerResponse } from 'node:http'
 import { type AddressInfo, Socket } from 'node:net'
 import { GomqError } from '@gomq/protocol'
 import { JOB_WAIT_MS_MAX, TAKE_WAIT_MS_MAX } from '@gomq/protocol/internal'
@@ -27,6 +27,24 @@ describe('HTTP at a broker that does not lead', () => {
     expect(await (await fetch(`${member}/v1/cluster`)).json()).toMatchObject({ id: leader.broker.id })
     expect(await (await fetch(`${member}/v1/cluster?local=true`)).json()).toMatchObject({ id: 'member' })
     expect((await fetch(`${member}/readyz`)).status).toBe(200)
+  })
+
+  test('leaves connections for its probes while the leader hangs', async () => {
+    const held: ServerResponse[] = []
+    const leader = createServer((_, response) => void held.push(response)).listen(0, '127.0.0.1')
+    onTestFinished(() => void leader.close().closeAllConnections())
+    await once(leader, 'listening')
+    const address = `127.0.0.1:${(leader.address() as AddressInfo).port}`
+    const member = await startMember(() => address, {}, undefined, undefined, 64)
+    const wait = () => fetch(`${member}/v1/jobs?id=1&waitMs=60000`)
+    const waits = Array.from({ length: 62 }, wait)
+    await expect.poll(() => held.length).toBe(62)
+    const refused = await wait()
+    expect([refused.status, refused.headers.get('connection')]).toEqual([429, 'close'])
+    expect(await refused.json()).toMatchObject({ detail: expect.stringMatching(/^62 .*--http-connections-max/) })
+    expect((await fetch(`${member}/readyz`)).status).toBe(200)
+    for (const response of held) response.end()
+    expect(new Set((await Promise.all(waits)).map(({ status }) => status))).toEqual(new Set([200]))
   })
 
   test('keeps all three connections of a request open for longer than the request may ask to wait', async () => {

@@ -91,3 +91,10 @@ test('sent chunks leave the memory, also if the client never catches up', async 
   expect(await countAlive(refs)).toBeLessThan(10)
   expect(wire.pendingBytes).toBe(2 * bytes)
 })
+
+test('a wire that has nothing to say ends at once', () => {
+  const { socket, wire } = busyWire()
+  wire.write([])
+  wire.end()
+  expect(socket.writableEnded).toBe(true)
+})
