@@ -25,8 +25,11 @@ export const OUTPUT_STALL_MS = 10_000
  */
 export const CROWDED_OUTPUT_BYTES: number = 16 * 1024
 
-/** And this time replaces {@link OUTPUT_STALL_MS}, because other clients wait for the memory. */
-export const CROWDED_STALL_MS = 2_000
+/**
+ * Time in which a sender must complete a frame that does not fit into the buffer, while other senders wait. Keeps a
+ * client that sends half a frame from stopping all large messages.
+ */
+export const FRAME_TURN_MS = 10_000
 
 /**
  * Bytes of a full buffer that a connection or request may still take, so that small ones are not refused because of

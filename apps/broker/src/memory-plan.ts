@@ -30,6 +30,8 @@ export interface MemoryPlan {
   readonly httpBytesMax: number
   /** For the output that native and MQTT clients have not read yet. */
   readonly outputBytesMax: number
+  /** For the topics whose matching subscriptions are cached, of all MQTT clients. */
+  readonly topicCacheBytes: number
 }
 
 /**
@@ -53,5 +55,6 @@ export function memoryPlan(memoryBytes: number = Number.POSITIVE_INFINITY): Memo
     webSocketBytesMax: part(1 / 20, 64 * MIB),
     httpBytesMax: part(1 / 10, 256 * MIB),
     outputBytesMax: part(1 / 10),
+    topicCacheBytes: part(1 / 32),
   }
 }

@@ -13,7 +13,7 @@ import {
   randomInteger,
   SessionPacketType,
 } from '@gomq/protocol'
-import { BoundedMap } from '@gomq/protocol/internal'
+import { BoundedMap, TopicCaches } from '@gomq/protocol/internal'
 import { MqttError } from './codec/mqtt-error.js'
 import type { MqttAnswer, MqttConnect, MqttDisconnect, MqttPublish, MqttRequest } from './codec/mqtt-packet.js'
 import { PacketSplitter } from './codec/packet-splitter.js'
@@ -21,6 +21,7 @@ import { PacketWriter } from './codec/packet-writer.js'
 import { ReasonCode, reasonCodeOf } from './codec/reason-code.js'
 import { decodeRequest, isConnect, versionOf } from './codec/request-decoder.js'
 import { clientIdOf, connectRequestOf, LASTING_REFUSALS, returnCodeOf } from './connecting.js'
+import type { ClientSubscription } from './delivery/client-subscription.js'
 import { ClientSubscriptions } from './delivery/client-subscriptions.js'
 import { DeliveredBatches } from './delivery/delivered-batch.js'
 import { Deliveries, PACKET_ID_MAX, type PacketIdsByOffset } from './delivery/deliveries.js'
@@ -41,6 +42,9 @@ const REASON_LENGTH_MAX = 256
 /** Number of sessions whose packet ids the broker remembers after their connection has ended. */
 const CLIENTS_REMEMBERED_MAX = 10_000
 
+/** Number of topics for which the matching subscriptions of one client are cached. */
+const TOPICS_REMEMBERED_MAX = 1000
+
 function offsetOf({ header, payload }: DeliverPacket): number {
   return baseOffsetOf(header ?? payload)
 }
@@ -50,6 +54,8 @@ export class MqttClients {
   readonly parts: MqttParts
   /** The newest batch, decoded once for all clients. */
   readonly batches: DeliveredBatches
+  /** The subscriptions of each client that match its recent topics. */
+  readonly matches: TopicCaches<readonly ClientSubscription[]>
   /**
    * Packet ids in flight by session key, the oldest connection first. A client that reconnects gets its messages again
    * with the same packet ids.
@@ -61,6 +67,7 @@ export class MqttClients {
   constructor(parts: MqttParts) {
     this.parts = parts
     this.batches = new DeliveredBatches(parts.crc32, parts.inflate)
+    this.matches = new TopicCaches(TOPICS_REMEMBERED_MAX, parts.topicCacheBytes ?? Number.POSITIVE_INFINITY)
   }
 
   /** Creates the translator for a client that has just connected. */
@@ -94,7 +101,7 @@ export class MqttTranslator {
   readonly #splitter = new PacketSplitter(CONNECT_FRAME_BYTES_MAX)
   readonly #requests = new Requests()
   readonly #packetIds: PacketIdLog
-  readonly #subscriptions = new ClientSubscriptions()
+  readonly #subscriptions: ClientSubscriptions
   readonly #publishing: Publishing
   readonly #groups: GroupJoining
   readonly #subscribing: Subscribing
@@ -126,6 +133,7 @@ export class MqttTranslator {
 
   constructor(clients: MqttClients) {
     this.#clients = clients
+    this.#subscriptions = new ClientSubscriptions(clients.matches)
     const { batches, parts } = clients
     const send = (packet: MqttAnswer) => this.#send(packet)
     const onRefused = (refusal: Refusal) => {

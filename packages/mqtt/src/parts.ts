@@ -8,4 +8,6 @@ export interface MqttParts {
   readonly random: Random
   /** The time, ms since 1970. Used only for the expiry of messages to MQTT 5 clients. */
   nowMs(): number
+  /** Memory for the topics whose matching subscriptions are cached, of all clients. By default there is no limit. */
+  readonly topicCacheBytes?: number
 }

@@ -90,4 +90,4 @@ export {
   validateTenantChange,
   validateTenants,
 } from './tenants.js'
-export { TopicCache } from './topic-cache.js'
+export { TopicCache, TopicCaches } from './topic-cache.js'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { TopicCache } from '../src/topic-cache.js'
+import { TopicCache, TopicCaches } from '../src/topic-cache.js'
 
 test.each([
   [20, 100],
@@ -9,4 +9,15 @@ test.each([
   const topics = Array.from({ length: 2 * fitting }, (_, i) => `${i}/`.padEnd(length, 'x'))
   for (const [i, topic] of topics.entries()) cache.add(topic, i)
   expect(topics.map((topic) => cache.get(topic))).toEqual(topics.map((_, i) => (i < fitting ? undefined : i)))
+})
+
+test('the caches of many clients are apart, and share one limit', () => {
+  const caches = new TopicCaches<number>(100, 100_000)
+  const clients = Array.from({ length: 52 }, () => ({}))
+  const topics = Array.from({ length: 10 }, (_, i) => `topic/${i}`)
+  for (const [i, client] of clients.entries()) for (const topic of topics) caches.add(client, topic, i)
+  const kept = () => clients.flatMap((client) => caches.get(client, 'topic/3') ?? [])
+  expect(kept()).toEqual([50, 51])
+  caches.clear(clients[50]!)
+  expect(kept()).toEqual([51])
 })

@@ -7,17 +7,16 @@ import {
 } from '../limits.js'
 import type { Traffic } from '../measuring/traffic.js'
 import type { Translator } from '../protocols/protocol.js'
-import { takesTooMuch } from '../shared-buffer.js'
 import { type LeaderAddress, leaderFor } from './leader-address.js'
+import type { PartialFrames } from './partial-frames.js'
 import { PauseReason, type Peer } from './peer.js'
 import type { PendingOutput } from './pending-output.js'
 import type { Wire, WireHandler } from './wire.js'
+import { WireOutput } from './wire-output.js'
 
 /** What a connection needs from the broker. Methods named `handle*` report events of the connection to the broker. */
 export interface ConnectionHost {
-  /** Bytes of incomplete frames of all connections. Each connection keeps its own part of the sum up to date. */
-  partialFrameBytes: number
-  readonly partialFramesBytesMax: number
+  readonly partialFrames: PartialFrames
   readonly output: PendingOutput
   nowMs(): number
   /** Clock for durations: see `Scheduler`. */
@@ -60,19 +59,17 @@ export class ClientConnection implements Peer, WireHandler {
   readonly #wire: Wire
   readonly #host: ConnectionHost
   readonly #translator: Translator
+  readonly #output: WireOutput
   #isOpen = true
   #isEstablished = false
   #clientId = ''
   #isBlocked = false
+  #isOverLimit = false
   #pauseReasons = 0
   /** Whether the wire has closed. */
   #isGone = false
   /** Whether the translator may still contain requests that must wait because subscribers are behind. */
   #isHeld = false
-  /** How many of the bytes in the host's `partialFrameBytes` belong to this connection. */
-  #partialBytes = 0
-  /** How many of the bytes in the host's `output` belong to this connection. */
-  #outputBytes = 0
   /** When output was last sent, or when the unsent output last exceeded the limit. */
   #progressMs = 0
   /** When the client last sent something, or reading from it was last resumed. */
@@ -86,6 +83,7 @@ export class ClientConnection implements Peer, WireHandler {
     this.#wire = wire
     this.#translator = translator
     this.#host = host
+    this.#output = new WireOutput(host.output)
     this.#heardMs = host.monotonicMs()
     this.startedMs = this.#heardMs - (wire.waitedMs ?? 0)
   }
@@ -124,6 +122,11 @@ export class ClientConnection implements Peer, WireHandler {
     return this.#progressMs
   }
 
+  /** Whether the connection is blocked by its own limit, and not only because the output of all is crowded. */
+  get isOverLimit(): boolean {
+    return this.#isOverLimit
+  }
+
   /** Bytes that were written to the wire and not sent yet. Their number grows if the client does not read. */
   get pendingBytes(): number {
     return this.#wire.pendingBytes
@@ -149,19 +152,17 @@ export class ClientConnection implements Peer, WireHandler {
   }
 
   handleProgress(): void {
-    this.#countOutput()
+    this.#output.handleSent(this.#wire.pendingBytes)
     if (!this.#isBlocked) return
     this.#progressMs = this.#host.monotonicMs()
-    if (this.#wire.pendingBytes > (this.#host.output.isCrowded ? 0 : PENDING_OUTPUT_BYTES_LOW)) return
-    this.#isBlocked = false
-    this.resume(PauseReason.OUTPUT)
-    if (this.#isOpen) this.#host.step(() => this.#host.handleWritable(this))
+    if (this.#wire.pendingBytes <= PENDING_OUTPUT_BYTES_LOW) this.#isOverLimit = false
+    this.unblockIfRoom()
   }
 
   handleClosed(): void {
     this.#isBlocked = false
     this.#isGone = true
-    this.#countOutput()
+    this.#output.handleSent(0)
     this.resume(PauseReason.SUBSCRIBER)
     if (this.#isOpen && this.#isEstablished) this.#host.handleGone()
     if (this.#isOpen) this.#host.step(() => this.#finish(null, 'the client is gone'))
@@ -191,28 +192,52 @@ export class ClientConnection implements Peer, WireHandler {
   flush(): void {
     const chunks = this.#translator.take()
     // Even a quick client has not read the new chunks yet.
-    const isBehind = this.#outputBytes > CROWDED_OUTPUT_BYTES && this.#host.output.isCrowded
+    const isBehind = this.#output.bytes > CROWDED_OUTPUT_BYTES && this.#host.output.isCrowded
     if (chunks.length > 0) this.#wire.write(chunks)
-    this.#countOutput()
+    this.#output.handleWritten(chunks, this.#isGone ? 0 : this.#wire.pendingBytes)
     for (const chunk of chunks) this.traffic.sentBytes += chunk.byteLength
     this.#tellRefusal()
     if (!this.#isOpen) this.#wire.end()
-    else if (isBehind || this.#outputBytes > PENDING_OUTPUT_BYTES_MAX) this.block()
+    else if (!this.#isOverLimit && this.#wire.pendingBytes > PENDING_OUTPUT_BYTES_MAX) {
+      this.#isOverLimit = true
+      this.#progressMs = this.#host.monotonicMs()
+      this.block()
+    } else if (isBehind) this.block()
     if (this.#translator.hasRequests) this.#host.step(() => this.#takeRequests(false))
   }
 
   /** Stops deliveries and reading until the client has read its output, if it has any. Called within a step. */
   block(): void {
-    if (this.#isBlocked || !this.#isOpen || this.#outputBytes === 0) return
+    if (this.#isBlocked || !this.#isOpen || this.#output.bytes === 0) return
     this.#isBlocked = true
     this.#progressMs = this.#host.monotonicMs()
     this.pause(PauseReason.OUTPUT)
     this.#host.handleBlocked(this)
   }
 
+  /** Ends a block whose reason has passed. */
+  unblockIfRoom(): void {
+    if (!this.#isBlocked || this.#isOverLimit || (this.#host.output.isCrowded && this.#output.bytes > 0)) return
+    this.#isBlocked = false
+    this.resume(PauseReason.OUTPUT)
+    if (this.#isOpen) this.#host.step(() => this.#host.handleWritable(this))
+  }
+
+  /**
+   * Reports to the client that its large request is arriving. The client's other requests wait behind the large one and
+   * get no answer. Without the report, the client could not know that the broker is alive. Called within a step.
+   */
+  tellReceiving(): void {
+    if (!this.#isEstablished) return
+    this.#toldMs = this.#host.monotonicMs()
+    this.#translator.addReceiving()
+    this.#host.handleDirty(this)
+  }
+
   /** Closes the wire at once, and drops the output that the client has not read. */
   destroy(): void {
     this.#wire.destroy()
+    this.#output.handleSent(0)
   }
 
   pause(reason: number): void {
@@ -272,7 +297,7 @@ export class ClientConnection implements Peer, WireHandler {
       }
       if (translator.hasOutput) this.#host.handleDirty(this)
       this.#tellRefusal()
-      this.#countPartial(translator.bufferedBytes)
+      this.#host.partialFrames.count(this, translator.bufferedBytes)
       if (translator.takeGrowth()) this.#handleGrowth()
     } catch (error) {
       if (!(error instanceof GomqError)) throw error
@@ -285,41 +310,15 @@ export class ClientConnection implements Peer, WireHandler {
     if (refusal !== undefined) this.#host.handleRefusal(this, refusal)
   }
 
-  /**
-   * Must be called when more of a large request has arrived, and reports the progress to the client. The client's other
-   * requests wait behind the large one and get no answer. Without the report, the client could not know that its bytes
-   * still arrive.
-   */
+  /** Must be called when more of a large request has arrived. */
   #handleGrowth(): void {
     this.#heardMs = this.#host.monotonicMs()
-    if (!this.#isEstablished || this.#heardMs - this.#toldMs < RECEIVING_INTERVAL_MS) return
-    this.#toldMs = this.#heardMs
-    this.#translator.addReceiving()
-    this.#host.handleDirty(this)
-  }
-
-  #countOutput(): void {
-    const before = this.#outputBytes
-    this.#outputBytes = this.#isGone ? 0 : this.#wire.pendingBytes
-    this.#host.output.add(this.#outputBytes - before)
-  }
-
-  #countPartial(bytes: number): void {
-    const host = this.#host
-    host.partialFrameBytes += bytes - this.#partialBytes
-    this.#partialBytes = bytes
-    if (takesTooMuch(bytes, host.partialFrameBytes, host.partialFramesBytesMax)) {
-      throw new GomqError(
-        'LIMIT_EXCEEDED',
-        `incomplete frames of all clients take ${host.partialFrameBytes} bytes; the limit is ${host.partialFramesBytesMax}; connect again later, or start the broker with more memory (--memory-bytes)`,
-      )
-    }
+    if (this.#heardMs - this.#toldMs >= RECEIVING_INTERVAL_MS) this.tellReceiving()
   }
 
   #finish(reason: ErrorCode | null, message: string): void {
     this.#isOpen = false
-    this.#host.partialFrameBytes -= this.#partialBytes
-    this.#partialBytes = 0
+    this.#host.partialFrames.count(this, 0)
     // Continue to read, and drop everything: if a socket is closed with unread bytes, the client may not get the
     // reason.
     this.resume(ALL_REASONS)

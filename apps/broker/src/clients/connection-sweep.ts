@@ -1,5 +1,6 @@
-import { CONNECT_TIMEOUT_MS, CROWDED_STALL_MS, OUTPUT_STALL_MS } from '../limits.js'
+import { CONNECT_TIMEOUT_MS, OUTPUT_STALL_MS } from '../limits.js'
 import type { ClientConnection } from './client-connection.js'
+import type { PendingOutput } from './pending-output.js'
 
 /**
  * Checks two connection deadlines that the engine does not check: the CONNECT must be complete in time, and the client
@@ -37,9 +38,8 @@ export class ConnectionSweep {
   /**
    * Closes the connections whose deadline has passed.
    * @param nowMs  on the monotonic clock, like the times of the connections
-   * @param isCrowded  see `PendingOutput`
    */
-  sweep(nowMs: number, isCrowded: boolean): void {
+  sweep(nowMs: number, output: PendingOutput): void {
     for (const connection of [...this.#unestablished]) {
       if (nowMs < connection.startedMs + CONNECT_TIMEOUT_MS || connection.hasUnhandled) continue
       connection.refuse(
@@ -47,14 +47,16 @@ export class ConnectionSweep {
         `no complete CONNECT within ${CONNECT_TIMEOUT_MS / 1000} s; send it as soon as the connection is open`,
       )
     }
-    const stallMs = isCrowded ? CROWDED_STALL_MS : OUTPUT_STALL_MS
     for (const connection of [...this.#blocked]) {
-      if (nowMs < connection.progressMs + stallMs) continue
+      connection.unblockIfRoom()
+      if (nowMs < connection.progressMs + OUTPUT_STALL_MS) continue
+      // Below its own limit, a client is closed only if another client needs the memory.
+      if (!connection.isOverLimit && !output.isInTheWay) continue
       connection.refuse(
         'SLOW_CONSUMER',
-        `${connection.pendingBytes} bytes were not read and none moved for ${stallMs / 1000} s; read faster, or ask for less credit`,
+        `${connection.pendingBytes} bytes were not read and none moved for ${OUTPUT_STALL_MS / 1000} s; read faster, or ask for less credit`,
       )
-      if (isCrowded) connection.destroy()
+      if (output.isCrowded) connection.destroy()
     }
   }
 }

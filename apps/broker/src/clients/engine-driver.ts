@@ -32,6 +32,7 @@ import type { LeaderAddress } from './leader-address.js'
 import type { LocalClientHost } from './local-client.js'
 import { LocalPublisher } from './local-publisher.js'
 import { LocalSubscriber, type LocalSubscription, type SubscriptionReader } from './local-subscriber.js'
+import { PartialFrames } from './partial-frames.js'
 import { PauseReason, type Peer } from './peer.js'
 import { PendingOutput } from './pending-output.js'
 import { StepLoop } from './step-loop.js'
@@ -83,8 +84,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
   readonly engine: Engine
   readonly measures: ClientMeasures
   readonly localTraffic: Traffic
-  partialFrameBytes = 0
-  readonly partialFramesBytesMax: number
+  readonly partialFrames: PartialFrames
   readonly output: PendingOutput
   readonly #scheduler: Scheduler
   readonly #pacedLog: BrokerLog
@@ -120,7 +120,9 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     this.#audit = new ClientAudit(options.brokerLog, this.#pacedLog)
     this.#identification = new Identification(this, options.authentication, this.#audit)
     this.#unsynced = new UnsyncedBytes(options.unsyncedBytesMax)
-    this.partialFramesBytesMax = options.memory.partialFramesBytesMax
+    this.partialFrames = new PartialFrames(options.memory.partialFramesBytesMax, this.#scheduler, (run) =>
+      this.step(run),
+    )
     this.output = new PendingOutput(options.memory.outputBytesMax)
     this.#deadlines = new EngineDeadlines(this, options.scheduler)
     this.#mayAcknowledge = () => options.mayAcknowledge()
@@ -255,6 +257,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     this.#steps.stop()
     this.#outbox.stop()
     this.#deadlines.stop()
+    this.partialFrames.stop()
     this.#sweepTimer?.cancel()
     this.#suspendedTimer?.cancel()
   }
@@ -390,10 +393,9 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     this.#sweepTimer ??= this.#scheduler.schedule(SWEEP_INTERVAL_MS, () => {
       this.#sweepTimer = undefined
       this.step(() => {
-        const { isCrowded } = this.output
         // Many connections may have stopped reading below their own limit.
-        if (isCrowded) for (const connection of this.#wires) connection.block()
-        this.#sweep.sweep(this.monotonicMs(), isCrowded)
+        if (this.output.isCrowded) for (const connection of this.#wires) connection.block()
+        this.#sweep.sweep(this.monotonicMs(), this.output)
       })
       if (this.#sweep.isWatching) this.#armSweep()
     })

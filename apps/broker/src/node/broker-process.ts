@@ -179,7 +179,9 @@ export class BrokerProcess {
     const { mqtt, connectionsPerAddressMax } = configuration
     const connections = new OpenConnections({ ...budget, connectionsPerAddressMax })
     const nativeClients = nativeProtocol(joinBytes)
-    const mqttClients = mqttProtocol({ crc32, inflate, random: systemRandom, nowMs: Date.now })
+    const memory = memoryPlan(configuration.memoryBytes)
+    const { topicCacheBytes } = memory
+    const mqttClients = mqttProtocol({ crc32, inflate, random: systemRandom, nowMs: Date.now, topicCacheBytes })
     const accept: ClientListenersOptions['accept'] =
       cluster?.forwardClients({ broker, connections, protocol: mqttClients, log }) ??
       ((wire, protocol) => broker.accept(wire, protocol))
@@ -187,7 +189,6 @@ export class BrokerProcess {
       certificates && ((protocol) => withTls(certificates, protocol, log))
     const loadBalancers = new LoadBalancers(configuration.proxyFrom, log)
     const shared = { connections, loadBalancers, log, ...(secure && { secure }), accept }
-    const memory = memoryPlan(configuration.memoryBytes)
     const httpOptions: HttpEndpointsOptions = {
       broker,
       authentication,

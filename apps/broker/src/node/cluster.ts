@@ -6,6 +6,7 @@ import { type FileSystem, replicaLog, replicaRecordStore, snapshotStore } from '
 import type { Broker } from '../broker.js'
 import type { BrokerLog } from '../broker-log.js'
 import type { ClusterMembership } from '../broker-options.js'
+import { memoryPlan } from '../memory-plan.js'
 import type { Protocol } from '../protocols/protocol.js'
 import { NodeScheduler } from './clock/node-scheduler.js'
 import type { Configuration } from './configuration/configuration.js'
@@ -136,7 +137,14 @@ export async function joinCluster(
     membership,
     forwardClients: ({ broker, connections, protocol, log }) => {
       const links = new ClientLinks(shared)
-      const forwarder = new ClientForwarder({ broker, open: (addressNow) => links.open(addressNow), connections, log })
+      const { outputBytesMax } = memoryPlan(configuration.memoryBytes)
+      const forwarder = new ClientForwarder({
+        broker,
+        open: (addressNow) => links.open(addressNow),
+        connections,
+        outputBytesMax,
+        log,
+      })
       const accept: ClientIntakeOptions['accept'] = (wire, spoken) => forwarder.accept(wire, spoken, true)
       // A forwarded client needs no TLS of its own: if the brokers use TLS, the link between them is encrypted.
       const intake = new ClientIntake({ protocol, isPlain: true, connections, accept })

@@ -179,28 +179,4 @@ describe('a connection', () => {
     expect(client.isPaused).toBe(true)
     expect(client.pendingBytes).toBeLessThan(1024 * 1024 + 20_000)
   })
-
-  test.each([
-    [undefined, 64],
-    [256 * 1024 * 1024, 2],
-  ])(
-    'whose incomplete frame takes too much of %s bytes of memory, together with those of others, is closed, and the others are not',
-    async (memoryBytes, fitting) => {
-      const broker = await openBroker({ memoryBytes })
-      const half = new Uint8Array(4 * 1024 * 1024)
-      half.set([0x00, 0x00, 0x41, 0x00])
-      const clients: MemoryClient[] = []
-      for (let i = 0; i <= fitting; i++) {
-        const client = await MemoryClient.connect(broker)
-        client.sendBytes(half)
-        clients.push(client)
-      }
-      expect(clients.map(({ isEnded }) => isEnded)).toEqual([...Array(fitting).fill(false), true])
-      expect((await clients[fitting]!.queue.take(PacketType.DISCONNECT)).code).toBe('LIMIT_EXCEEDED')
-      clients[0]!.disconnect()
-      const next = await MemoryClient.connect(broker)
-      next.sendBytes(half)
-      expect(next.isEnded).toBe(false)
-    },
-  )
 })

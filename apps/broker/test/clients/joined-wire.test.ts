@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { JoinedWire } from '../../src/clients/joined-wire.js'
+import { joinWires } from '../../src/clients/joined-wire.js'
+import { PendingOutput } from '../../src/clients/pending-output.js'
 import type { Wire } from '../../src/clients/wire.js'
 import { PENDING_OUTPUT_BYTES_LOW, PENDING_OUTPUT_BYTES_MAX } from '../../src/limits.js'
 
@@ -29,7 +30,7 @@ class SlowWire implements Wire {
 
 test('data of one wire is read exactly as fast as the remote end of the other wire reads it', () => {
   const [client, leader] = [new SlowWire(), new SlowWire()]
-  const [ofClient, ofLeader] = [new JoinedWire(client, leader), new JoinedWire(leader, client)]
+  const [ofClient, ofLeader] = joinWires(client, leader, new PendingOutput(Number.POSITIVE_INFINITY))
   ofClient.handleBytes(new Uint8Array(PENDING_OUTPUT_BYTES_MAX))
   expect(client.isPaused).toBe(false)
   ofClient.handleBytes(new Uint8Array(1))
@@ -42,4 +43,24 @@ test('data of one wire is read exactly as fast as the remote end of the other wi
   expect(client.isPaused).toBe(false)
   ofClient.handleClosed()
   expect([client.isEnded, leader.isEnded]).toEqual([false, true])
+})
+
+test('many clients that do not read share one limit, which is free again when they have closed', () => {
+  const [all, chunkBytes] = [new PendingOutput(2_000_000), 64_000]
+  const pairs = Array.from({ length: 20 }, () => {
+    const [client, leader] = [new SlowWire(), new SlowWire()]
+    const [ofClient, ofLeader] = joinWires(client, leader, all)
+    while (!leader.isPaused) ofLeader.handleBytes(new Uint8Array(chunkBytes))
+    return { client, leader, ofClient, ofLeader }
+  })
+  expect(pairs.slice(2).map(({ client }) => client.pendingBytes)).toEqual(Array(18).fill(chunkBytes))
+  const quick = pairs.at(-1)!
+  quick.client.pendingBytes = 0
+  quick.ofClient.handleProgress()
+  expect([quick.leader.isPaused, all.isCrowded]).toEqual([false, true])
+  for (const { ofClient, ofLeader } of pairs) {
+    ofClient.handleClosed()
+    ofLeader.handleBytes(new Uint8Array(chunkBytes))
+  }
+  expect(all.isCrowded).toBe(false)
 })

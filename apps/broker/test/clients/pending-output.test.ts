@@ -11,12 +11,13 @@ const MEMORY_BYTES = 192 * 1024 * 1024
 const { outputBytesMax } = memoryPlan(MEMORY_BYTES)
 const LARGE_BYTES = 600_000
 
-/** A small broker with a large and a small message, and with 30 clients that have stopped reading the large one. */
-async function crowdedBroker() {
+/** A small broker, and 30 clients that have stopped reading a large message. Each has its own, unless it is shared. */
+async function crowdedBroker(isShared = false) {
   const scheduler = new ManualScheduler()
   const broker = await openBroker({ scheduler, memoryBytes: MEMORY_BYTES })
   const publisher = await MemoryClient.connect(broker)
-  await publisher.publish(1, batchOf('large', ['x'.repeat(LARGE_BYTES)]))
+  const publishLarge = (topic: string) => publisher.publish(1, batchOf(topic, ['x'.repeat(LARGE_BYTES)]))
+  await publishLarge('large')
   await publisher.publish(2, batchOf('small', ['x']))
   const subscribe = async (topic: string, isStuck = false) => {
     const client = await MemoryClient.connect(broker)
@@ -26,8 +27,14 @@ async function crowdedBroker() {
     return client
   }
   const stuck: MemoryClient[] = []
-  for (let i = 0; i < 30; i++) stuck.push(await subscribe('large', true))
-  return { scheduler, publisher, subscribe, stuck }
+  for (let i = 0; i < 30; i++) {
+    if (!isShared) await publishLarge(`large/${i}`)
+    stuck.push(await subscribe(isShared ? 'large' : `large/${i}`, true))
+  }
+  const pass = (seconds: number) => {
+    for (let second = 0; second < seconds; second++) scheduler.advance(1_000)
+  }
+  return { pass, publisher, subscribe, stuck }
 }
 
 const sumOf = (clients: MemoryClient[]) => clients.reduce((bytes, { pendingBytes }) => bytes + pendingBytes, 0)
@@ -40,15 +47,27 @@ test('the output of all clients stays within its limit, and each gets its messag
   for (const client of stuck) expect((await client.queue.messages(1))[0]!.value).toHaveLength(LARGE_BYTES)
 })
 
+test('a message that many subscribers have not read counts once, so none of them waits or is closed', async () => {
+  const { pass, subscribe, stuck } = await crowdedBroker(true)
+  expect(sumOf(stuck)).toBeGreaterThan(30 * LARGE_BYTES)
+  expect(await (await subscribe('large')).queue.messages(1)).toHaveLength(1)
+  pass(12)
+  expect(stuck.filter(({ isEnded, isPaused }) => isEnded || isPaused)).toEqual([])
+})
+
 test('while the output is crowded, small messages are read at once, and large ones when stalled clients were closed', async () => {
-  const { scheduler, subscribe, stuck } = await crowdedBroker()
+  const { pass, subscribe, stuck } = await crowdedBroker()
   expect(await (await subscribe('small')).queue.messages(1)).toMatchObject([{ value: 'x' }])
   const holders = stuck.filter(({ pendingBytes }) => pendingBytes > LARGE_BYTES)
   for (const client of stuck) if (!holders.includes(client)) client.drain()
   const late = await subscribe('large')
-  for (let second = 0; second < 3; second++) scheduler.advance(1_000)
-  expect(stuck.filter(({ isEnded }) => isEnded)).toEqual(holders)
+  pass(10)
+  expect(stuck.filter(({ isEnded }) => isEnded)).toEqual([])
+  pass(1)
+  expect(stuck.filter(({ isEnded }) => isEnded)).toEqual([holders[0]])
   expect((await late.queue.messages(1))[0]!.value).toHaveLength(LARGE_BYTES)
+  pass(12)
+  expect(holders.slice(1).filter(({ isEnded, isPaused }) => isEnded || isPaused)).toEqual([])
 })
 
 test('while the output is crowded, a client that has fallen behind gets no new messages', async () => {

@@ -81,7 +81,7 @@ export class MemoryBudget {
   }
 }
 
-/** The producers by their owners. Those without one, such as idempotency keys of HTTP, count as those of one user. */
+/** The producers by their owners. Those without one count as those of one user. */
 function producersByUser({ producers, producerOwners: { holdings } }: CommittedState): HeldByUsers {
   return {
     get count() {

@@ -43,7 +43,7 @@ import { isClearing } from '../state/committed-state.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { DELAYS_LEVEL } from '../state/delays/delays.js'
 import { holderRecords } from '../state/message-holders.js'
-import { hasReservedEpoch, isOfKey, WILL_PRODUCER_EPOCH } from '../state/producers/producers.js'
+import { hasReservedEpoch, isOfKey, producerOf, WILL_PRODUCER_EPOCH } from '../state/producers/producers.js'
 import { extraBytesOfRetained } from '../state/retained/retained-messages.js'
 import { USERS_FEATURE_LEVEL } from '../state/users/user-records.js'
 import { isBridgeState } from './bridge-state.js'
@@ -162,7 +162,7 @@ export class Publishing {
       return
     }
     this.#doubt(connection, batch, nowMs)
-    const noProducer = state.producers.isUnknown(batch) ? this.#refusalOfProducer(connection, nowMs) : undefined
+    const noProducer = state.producers.isUnknown(batch) ? this.#refusalOfProducer(user, nowMs) : undefined
     if (noProducer !== undefined) throw noProducer
     // These checks come last: a batch that was already stored is still acknowledged, and a refused one must not change
     // the state of its producer.
@@ -182,7 +182,7 @@ export class Publishing {
     }
     // If the producer was forgotten, its owner must be recorded again.
     if (state.producers.isUnknown(batch)) connection.ownedProducerId = 0
-    this.#keepOwner(connection, producerId, nowMs)
+    this.#keepOwner(connection, user, producerOf(batch), nowMs)
     this.#naming.handleBatch(connection, batch, nowMs)
     if (storing !== undefined) return this.#remember(storing.append(topic), nowMs)
     if (records.length === 0 && !(attributes & Attribute.DELAYED))
@@ -374,20 +374,22 @@ export class Publishing {
       throw new GomqError('NOT_AUTHORIZED', `producer ${producerId} belongs to another user; choose another number`)
   }
 
-  /** Records the user of a producer, before its first message shows the producer id to other users. */
-  #keepOwner(connection: Connection, producerId: number, nowMs: number): void {
+  /**
+   * Records the user of a producer or idempotency key, before its first message shows the producer id to other users.
+   * It takes room of that user.
+   */
+  #keepOwner(connection: Connection, user: string | null, producerId: number, nowMs: number): void {
     if (connection.ownedProducerId === producerId || producerId === 0) return
     connection.ownedProducerId = producerId
     const { state, queue } = this.#context
-    const { user } = connection.identity
     if (user === null || state.producerOwners.of(producerId) === user || queue.featureLevel < USERS_FEATURE_LEVEL)
       return
     queue.appendControl([{ kind: 'producerOwner', producerId, user }], nowMs)
   }
 
-  #refusalOfProducer({ identity }: Connection, nowMs: number): GomqError | undefined {
+  #refusalOfProducer(user: string | null, nowMs: number): GomqError | undefined {
     this.#forgetProducers(nowMs)
-    return this.#context.budget.rooms.producers.refusalOf(identity.user, { count: 1, extraBytes: 0 })
+    return this.#context.budget.rooms.producers.refusalOf(user, { count: 1, extraBytes: 0 })
   }
 
   /** Records an appended batch in the state of its producer. */

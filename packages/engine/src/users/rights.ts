@@ -1,11 +1,16 @@
 import { commonFilter, sharedParts } from '@gomq/protocol'
-import { isOfQueue, queueOf, TopicCache } from '@gomq/protocol/internal'
+import { isOfQueue, queueOf, TopicCaches } from '@gomq/protocol/internal'
 import type { Readable } from '../authorizer.js'
 import { TopicTrie } from '../delivery/topic-trie.js'
 import type { Permissions } from '../state/users/user.js'
 
 /** Number of topics for which the answer is cached. Keeps a client with many topics from filling the memory. */
 const REMEMBERED_MAX = 256
+
+/** Memory for the cached answers of all clients. Keeps many such clients from filling the memory. */
+const REMEMBERED_BYTES_MAX = 4 * 1024 * 1024
+
+const PUBLISHED = new TopicCaches<boolean>(REMEMBERED_MAX, REMEMBERED_BYTES_MAX)
 
 /** The values for the placeholders in permissions. */
 export interface PermissionHolder {
@@ -23,7 +28,6 @@ export class Rights {
   /** The filters of {@link #subscribe} and {@link #deny}. */
   readonly #readable: readonly string[]
   readonly #denied: readonly string[]
-  readonly #published = new TopicCache<boolean>(REMEMBERED_MAX)
   #dependsOnOthers = false
   #takenLevel: string | undefined
 
@@ -58,10 +62,10 @@ export class Rights {
 
   mayPublish(given: string): boolean {
     const topic = queueOf(given) ?? given
-    let answer = this.#published.get(topic)
+    let answer = PUBLISHED.get(this, topic)
     if (answer === undefined) {
       answer = this.#publish.covers(topic) && !this.#deny.covers(topic)
-      this.#published.add(topic, answer)
+      PUBLISHED.add(this, topic, answer)
     }
     return answer
   }

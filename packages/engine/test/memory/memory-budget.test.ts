@@ -1,7 +1,9 @@
-import { type Packet, PacketType } from '@gomq/protocol'
+import { type Packet, PacketType, type SessionPublishPacket } from '@gomq/protocol'
+import { connectPacket } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import type { Authorizer } from '../../src/authorizer.js'
 import { CommittedState } from '../../src/state/committed-state.js'
+import { KEY_PRODUCER_EPOCH } from '../../src/state/producers/producers.js'
 import { batchOf } from '../support/client-batch.js'
 import { restoredFrom } from '../support/engine-bench.js'
 import { idOf, JobBench, type NewJob } from '../support/job-bench.js'
@@ -265,6 +267,32 @@ describe('with a budget of memory,', () => {
     while (refusalOf('shop') === undefined);
     expect(refusalOf('shop')).toMatch(/^LIMIT_EXCEEDED .*producers.* \d{3} are of this user/)
     expect(refusalOf('hr')).toBeUndefined()
+  })
+
+  test('the idempotency keys of one user leave room for those of another, also after a crash', () => {
+    const bench = new SharedBench({ budgetBytes: MIB })
+    bench.answerTo(bench.send('jobs', 'ops'), TEAMS.ops)
+    const http = 99
+    const openHttp = () => {
+      bench.engine.handleOpen(http, { remote: 'http', isOwn: true, isShared: true }, bench.nowMs)
+      bench.packet(http, connectPacket())
+    }
+    let id = 1000
+    const refusalOf = (user: Team) => {
+      const [requestId, batch] = [bench.requestId(), batchOf('a', ['x'], { id: ++id, epoch: KEY_PRODUCER_EPOCH })]
+      const packet: SessionPublishPacket = { type: PacketType.PUBLISH, requestId, batch, user }
+      bench.packet(http, packet)
+      return refusalIn(bench.answerTo(requestId, http))
+    }
+    openHttp()
+    while (refusalOf('shop') === undefined);
+    expect(refusalOf('hr')).toBeUndefined()
+    bench.crash()
+    openHttp()
+    expect(refusalOf('shop')).toMatch(/^LIMIT_EXCEEDED .*idempotency keys.* \d{3} are of this user/)
+    expect(refusalOf('hr')).toBeUndefined()
+    const { producerOwners } = restoredFrom(bench.state.entries(bench.highWatermark))
+    expect(producerOwners.holdings.of('hr').count).toBe(2)
   })
 
   test('the oldest names of publishers are forgotten when they fill their memory', () => {

@@ -1,11 +1,8 @@
 import type { Offset } from '@gomq/protocol'
-import { TopicCache } from '@gomq/protocol/internal'
+import type { TopicCaches } from '@gomq/protocol/internal'
 import type { Qos } from '../codec/mqtt-packet.js'
 import type { Requests } from '../requests.js'
 import type { ClientSubscription } from './client-subscription.js'
-
-/** Number of topics for which the matching subscriptions are cached. */
-const TOPICS_REMEMBERED_MAX = 1000
 
 const NONE: readonly ClientSubscription[] = []
 
@@ -17,9 +14,13 @@ export class ClientSubscriptions {
   readonly #byName = new Map<string, readonly ClientSubscription[]>()
   readonly #withWildcards = new Set<ClientSubscription>()
   /** Cache of the matching subscriptions for recent topics. */
-  readonly #byTopic = new TopicCache<readonly ClientSubscription[]>(TOPICS_REMEMBERED_MAX)
+  readonly #byTopic: TopicCaches<readonly ClientSubscription[]>
   /** Subscriptions with acknowledgements or credit that may have to be sent to the engine. */
   readonly #touched = new Set<ClientSubscription>()
+
+  constructor(byTopic: TopicCaches<readonly ClientSubscription[]>) {
+    this.#byTopic = byTopic
+  }
 
   get count(): number {
     return this.#byId.size
@@ -39,7 +40,7 @@ export class ClientSubscriptions {
     const { topicFilter } = subscription
     if (/[+#]/.test(topicFilter)) this.#withWildcards.add(subscription)
     else this.#byName.set(topicFilter, [...(this.#byName.get(topicFilter) ?? NONE), subscription])
-    this.#byTopic.clear()
+    this.#byTopic.clear(this)
   }
 
   /** Adds the client's membership in a group. Only {@link get} finds it, not the lookups by filter or topic. */
@@ -63,7 +64,7 @@ export class ClientSubscriptions {
     const others = (this.#byName.get(topicFilter) ?? NONE).filter((other) => other !== subscription)
     if (others.length > 0) this.#byName.set(topicFilter, others)
     else this.#byName.delete(topicFilter)
-    this.#byTopic.clear()
+    this.#byTopic.clear(this)
     this.#touched.delete(subscription)
   }
 
@@ -142,11 +143,11 @@ export class ClientSubscriptions {
   }
 
   #matching(topic: string): readonly ClientSubscription[] {
-    let matching = this.#byTopic.get(topic)
+    let matching = this.#byTopic.get(this, topic)
     if (matching === undefined) {
       const candidates = [...(this.#byName.get(topic) ?? NONE), ...this.#withWildcards]
       matching = candidates.filter((subscription) => subscription.matches(topic)).sort((a, b) => a.id - b.id)
-      this.#byTopic.add(topic, matching)
+      this.#byTopic.add(this, topic, matching)
     }
     return matching
   }

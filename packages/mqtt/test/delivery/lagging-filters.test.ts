@@ -1,4 +1,5 @@
 import type { Offset } from '@gomq/protocol'
+import { TopicCaches } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { ClientSubscription, unpackOptions } from '../../src/delivery/client-subscription.js'
 import { ClientSubscriptions } from '../../src/delivery/client-subscriptions.js'
@@ -7,7 +8,7 @@ import { LAGGING_WAITS_MAX } from '../../src/limits.js'
 
 /** Resumed subscriptions that match `a/b`. Their messages below `startOffset` are redeliveries. */
 function resumed(startOffset: number) {
-  const subscriptions = new ClientSubscriptions()
+  const subscriptions = new ClientSubscriptions(new TopicCaches(100, 100_000))
   const all = ['a/b', 'a/+', '+/b', '#'].map((filter, id) => {
     const subscription = new ClientSubscription(id, { filter, qos: 2, options: unpackOptions(0) }, filter, 1)
     subscription.handleStarted(startOffset as Offset, true)

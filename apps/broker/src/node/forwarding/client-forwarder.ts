@@ -5,7 +5,8 @@ import { errorMessage } from '@gomq/protocol/internal'
 import { clearInterval, setInterval, sleep } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../broker.js'
 import type { BrokerLog } from '../../broker-log.js'
-import { JoinedWire } from '../../clients/joined-wire.js'
+import { joinWires } from '../../clients/joined-wire.js'
+import { PendingOutput } from '../../clients/pending-output.js'
 import type { Wire, WireHandler } from '../../clients/wire.js'
 import type { Protocol } from '../../protocols/protocol.js'
 import { encodeProxyHeader } from '../origin/proxy-header.js'
@@ -31,6 +32,8 @@ export interface ClientForwarderOptions {
   open(addressNow: () => string): Promise<Socket>
   /** Counts the connections to the leader. */
   readonly connections: OpenConnections
+  /** Limit of the forwarded bytes that clients and the leader have not read yet, all together. */
+  readonly outputBytesMax: number
   readonly log: BrokerLog
   /** Time that a client waits for a leader; {@link LEADER_TIMEOUT_MS} by default. */
   readonly leaderTimeoutMs?: number
@@ -49,6 +52,7 @@ interface ForwardedClient {
  */
 export class ClientForwarder {
   readonly #options: ClientForwarderOptions
+  readonly #output: PendingOutput
   readonly #clients = new Set<ForwardedClient>()
   #timer: NodeJS.Timeout | undefined
   /** The next check, for which all waiting clients wait together. */
@@ -56,6 +60,7 @@ export class ClientForwarder {
 
   constructor(options: ClientForwarderOptions) {
     this.#options = options
+    this.#output = new PendingOutput(options.outputBytesMax)
   }
 
   /**
@@ -131,9 +136,10 @@ export class ClientForwarder {
     this.#clients.add(client)
     this.#timer ??= setInterval(() => this.#look(), LOOK_INTERVAL_MS).unref()
     socket.once('close', () => this.#clients.delete(client))
-    link.start(new JoinedWire(link, wire))
+    const [ofLink, ofClient] = joinWires(link, wire, this.#output)
+    link.start(ofLink)
     link.resume()
-    return new JoinedWire(wire, link)
+    return ofClient
   }
 
   /**

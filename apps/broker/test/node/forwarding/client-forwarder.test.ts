@@ -53,7 +53,14 @@ async function startPair({ isProved = true, secret = 's' } = {}) {
   const links = new ClientLinks({ cluster: 'c', secrets: [secret] })
   const connections = new OpenConnections({ ...limits, connectionsPerAddressMax: 100 })
   const open: ClientLinks['open'] = (addressNow) => links.open(addressNow)
-  const forwarder = new ClientForwarder({ broker: member, open, connections, log, leaderTimeoutMs: 2_000 })
+  const forwarder = new ClientForwarder({
+    broker: member,
+    open,
+    connections,
+    outputBytesMax: 1e6,
+    log,
+    leaderTimeoutMs: 2_000,
+  })
   const door = new ClientIntake({ protocol, connections, accept: (wire) => forwarder.accept(wire, protocol) })
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     tellOrigin(socket, { address: '192.0.2.7', port: socket.remotePort!, certificateName: 'd7' })
@@ -154,6 +161,7 @@ test.each([
     broker: member,
     open,
     connections: new OpenConnections(limits),
+    outputBytesMax: 1e6,
     log,
     leaderTimeoutMs,
   })

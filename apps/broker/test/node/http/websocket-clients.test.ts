@@ -97,6 +97,28 @@ test('[MQTT-6.0.0-1] anything but MQTT is refused: another subprotocol, text, a 
   await once(endless, 'close')
 })
 
+test('a client whose incomplete message takes too much memory, together with those of others, is closed', async () => {
+  const broker = await startBroker([...MQTT, '--memory-bytes', '192MiB'])
+  const connected = async () => {
+    const socket = (await open(broker)) as WebSocket
+    socket.send(CONNECT)
+    await once(socket, 'message')
+    return socket
+  }
+  // The limit is 3 MiB. The answer to the ping shows that the broker has read the bytes before it.
+  const isKept = (socket: WebSocket) => {
+    socket.send(Buffer.alloc(2_000_000), { fin: false })
+    socket.ping()
+    return new Promise((resolve) => socket.once('pong', () => resolve(true)).once('close', () => resolve(false)))
+  }
+  const [first, second, small] = [await connected(), await connected(), await connected()]
+  expect([await isKept(first), await isKept(second)]).toEqual([true, false])
+  small.send(Buffer.of(0xc0, 0))
+  expect(await once(small, 'message')).toEqual([Buffer.of(0xd0, 0), true])
+  first.terminate()
+  await expect.poll(async () => isKept(await connected())).toBe(true)
+})
+
 test('a request for another protocol is answered in HTTP/1.1, with its body', async () => {
   const broker = await startBroker(MQTT)
   const headers = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': 'AAMAAABk' }

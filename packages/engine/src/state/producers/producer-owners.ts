@@ -6,6 +6,7 @@ import type { ForgetProducers } from './producers.js'
 /** Records that the producer belongs to the user, and that nobody else may publish as it. */
 export interface ProducerOwner {
   readonly kind: 'producerOwner'
+  /** Negative for an idempotency key, as in the table of producers. */
   readonly producerId: number
   readonly user: string
 }

@@ -41,7 +41,7 @@ function isOfWill(batch: Uint8Array): boolean {
 }
 
 /** The number under which the producer of a batch is stored; negative for an idempotency key. 0: there is none. */
-function producerOf(batch: Uint8Array): number {
+export function producerOf(batch: Uint8Array): number {
   return isOfKey(batch) ? -producerIdOf(batch) : producerIdOf(batch)
 }
 
