@@ -58,6 +58,14 @@ describe('a group with an owner', () => {
     expect(join(4)).toBe(JOINED)
   })
 
+  test('disconnects its owner when it gets topics that the owner may not read', () => {
+    const { bench, join, put } = shopBench()
+    put({ filters: ['shop/#'], owner: 'worker' })
+    expect(join(WORKER)).toBe(JOINED)
+    put({ filters: ['shop/#', 'hr/#'] })
+    expect(bench.takeRefusal(WORKER)).toBe('CONNECTION_LOST')
+  })
+
   test('may belong to a role, and disconnects a user who loses it', () => {
     const { bench, join, put } = shopBench()
     bench.changeUsers(

@@ -61,3 +61,11 @@ test.each(['hr/a', '$delayed/60/hr/a'])('the letter of a refused MQTT message to
   bench.publish(ROOT, 'dead/mqtt/refused', ['salary'], { headers: { 'dead-topic': topic }, id: 7 })
   expect([bench.takeTexts(DENIED), bench.takeTexts(READER)]).toEqual([[], ['salary']])
 })
+
+test("a message's own headers do not replace the origin in its letter", () => {
+  const { bench } = lettersBench()
+  for (const id of [DENIED, READER]) bench.subscribe(id, 1, ['dead/#'])
+  bench.publish(ROOT, 'hr/a', ['salary'], { headers: { 'dead-topic': 'shop/a', 'dead-first-topic': 'shop/a' }, id: 7 })
+  bench.settle(ROOT, bench.takeHanded(ROOT), 'dead')
+  expect([bench.takeTexts(DENIED), bench.takeTexts(READER)]).toEqual([[], ['salary']])
+})

@@ -122,9 +122,11 @@ function check(
     const { schema, auto } = OPTIONS[key]
     const text = typeof value === 'string' ? optionText(value) : value
     try {
-      // The options that follow from the memory come after `memoryBytes`.
+      // The options that follow from the memory come after `memoryBytes` and `tlsCert`.
       checked[key] =
-        auto && text === 'auto' ? auto(memoryPlan(checked.memoryBytes as number | undefined)) : schema(text, value)
+        auto && text === 'auto'
+          ? auto(memoryPlan(checked.memoryBytes as number | undefined), checked.tlsCert !== undefined)
+          : schema(text, value)
       if (key === 'memoryBytes') checked[key] ??= memoryBytes
     } catch (error) {
       if (!(error instanceof RefusedValue)) throw error

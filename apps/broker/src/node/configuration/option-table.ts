@@ -45,12 +45,16 @@ export interface Option<T> {
   readonly description: string
   readonly schema: Schema<T>
   /** What the value `auto` stands for, if it follows from the memory. */
-  readonly auto?: (plan: MemoryPlan) => number
+  readonly auto?: (plan: MemoryPlan, hasTls: boolean) => number
 }
 
 const KIB = 1024
 const MIB: number = 1024 * KIB
 const GIB: number = 1024 * MIB
+
+/** With TLS a connection takes about twice the memory, most of it outside the heap. */
+const TLS_CONNECTIONS = { ...TABLES.connections, entryBytes: 2 * TABLES.connections.entryBytes }
+const HTTPS_CONNECTIONS = { ...TABLES.connections, entryBytes: 44_000, countMax: HTTP_CONNECTIONS_MAX }
 
 /** The limit of entries for one of the broker's tables. */
 function tableOption(name: TableName, what: string, schema: Schema<number>): Option<number> {
@@ -255,7 +259,10 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
       'Free space of the disk below which the broker refuses publishes with DISK_FULL. Acknowledgements and the cleaner may use it. auto is two segments and two snapshots, 0 is none.',
     schema: sizeBytesOrAuto(0, 1024 * GIB),
   },
-  connectionsMax: tableOption('connections', 'Connections of clients at a time.', integer(1, 1_000_000)),
+  connectionsMax: {
+    ...tableOption('connections', 'Connections of clients at a time.', integer(1, 1_000_000)),
+    auto: ({ budgetBytes }, hasTls) => defaultCountMax(hasTls ? TLS_CONNECTIONS : TABLES.connections, budgetBytes),
+  },
   connectionsPerAddressMax: {
     placeholder: 'count',
     fallback: '200',
@@ -263,11 +270,12 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     schema: integer(1, 1_000_000),
   },
   httpConnectionsMax: {
-    placeholder: 'count',
-    fallback: String(HTTP_CONNECTIONS_MAX),
-    description:
-      'HTTP connections at a time. Requests that wait may take 7/8 of them, and event streams and waits for jobs half. Give all brokers of a cluster the same number.',
+    placeholder: 'count|auto',
+    fallback: 'auto',
+    description: `HTTP connections at a time. auto is ${HTTP_CONNECTIONS_MAX}, or with TLS what fits into the memory. Requests that wait may take 7/8 of them, and event streams and waits for jobs half. Give all brokers of a cluster the same number.`,
     schema: integer(64, 1_000_000),
+    auto: ({ budgetBytes }, hasTls) =>
+      hasTls ? defaultCountMax(HTTPS_CONNECTIONS, budgetBytes) : HTTP_CONNECTIONS_MAX,
   },
   shutdownTimeoutMs: {
     placeholder: 'milliseconds',

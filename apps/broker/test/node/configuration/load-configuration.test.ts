@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { decodeFileText, FEATURE_LEVEL_MAX, GomqError } from '@gomq/protocol'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -316,4 +316,16 @@ describe('configuration', () => {
     const message = refusal({ args: ['--cluster-secret', '@/nowhere/secret'] })
     expect(message).toContain('cluster-secret = ... (command line) cannot be read')
   })
+})
+
+test('with TLS fewer connections fit into the memory, as the page on sizing says, unless an option allows more', () => {
+  const page = readFileSync(new URL('../../../../../docs/operating/sizing.md', import.meta.url), 'utf8')
+  const withMemory = (mib: number, ...more: string[]) => load({ args: ['--memory-bytes', `${mib * 2 ** 20}`, ...more] })
+  const tls = ['--tls-cert', 'cert.pem', '--tls-key', 'key.pem']
+  for (const key of ['connectionsMax', 'httpConnectionsMax'] as const) {
+    const counts = [256, 512, 2048].map((mib) => withMemory(mib, ...tls)[key])
+    expect(page).toContain(`--${flagOf(key)}\` | ${counts.map((count) => count.toLocaleString('en-US')).join(' | ')} |`)
+    expect(counts[0]).toBeLessThan(withMemory(256)[key])
+    expect(withMemory(256, ...tls, `--${flagOf(key)}`, '5000')[key]).toBe(5000)
+  }
 })

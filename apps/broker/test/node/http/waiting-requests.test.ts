@@ -28,10 +28,19 @@ test('waits leave room for other users, for workers and for probes, and give it 
   add('take', 'hr')
 })
 
+test('a request whose caller has hung up before it waits takes no room', () => {
+  const waiting = new WaitingRequests(2)
+  const add = (destroyed: boolean) =>
+    waiting.add('watch', 'shop', new EventEmitter(), Object.assign(new EventEmitter(), { destroyed }))
+  add(true)
+  add(false)
+  expect(() => add(false)).toThrow('1 is the limit')
+})
+
 test.each(['the leader', 'a member'])("at %s, one user's waits stop no other user, worker or probe", async (where) => {
   const leader = await startBroker(['--http-connections-max', '64'])
-  const address = () => `127.0.0.1:${leader.http!.port}`
-  const member = where === 'a member' && (await startMember(address, {}, undefined, undefined, 64))
+  const address = `127.0.0.1:${leader.http!.port}`
+  const member = where === 'a member' && (await startMember(() => address, {}, undefined, undefined, 64))
   const door = member ? { http: { port: Number(new URL(member).port) } } : leader
   const logins = new Map<string, Record<string, string>>()
   const ask = (user: string, name: OperationName, input: object) => {

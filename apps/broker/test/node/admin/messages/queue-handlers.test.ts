@@ -289,6 +289,19 @@ test("a user who may only publish does not cancel or deliver another's job as a 
   expect(await cancel(root)).toEqual({ count: 1 })
 })
 
+test("a worker's receipt is of no use to a user who may only read the queue", async () => {
+  const { send, add, take } = await scene()
+  await add()
+  const { receipt } = await take()
+  const [password, all] = ['a long password', ['#']]
+  await send('POST', '/v1/users', { name: 'root', password, publish: all, subscribe: all, administer: all })
+  const [root, ann] = [basic('root', password), basic('ann', password)]
+  await send('POST', '/v1/users', { name: 'ann', password, subscribe: ['q'] }, root)
+  const refused = { items: [{ ok: false, code: 'NOT_AUTHORIZED' }] }
+  expect(await send('POST', '/v1/groups/extend', { receipts: [receipt] }, ann)).toMatchObject(refused)
+  expect(await send('POST', '/v1/groups/settle', { items: [{ receipt, outcome: 'done' }] }, ann)).toMatchObject(refused)
+})
+
 test('a change of the jobs of a misspelt queue is refused', async () => {
   const { send, add } = await scene()
   await add()
