@@ -80,3 +80,17 @@ test('while the output is crowded, a client that has fallen behind gets no new m
   behind.drain()
   expect(await behind.queue.messages(20)).toHaveLength(20)
 })
+
+test('subscribers with less credit than a new message needs share one copy of it', async () => {
+  const broker = await openBroker({ scheduler: new ManualScheduler(), memoryBytes: MEMORY_BYTES })
+  const subscribe = async () => {
+    const client = await MemoryClient.connect(broker)
+    client.send(subscribePacket({ filters: ['large'], creditBytes: 1_000 }))
+    await client.queue.take(PacketType.SUBACK)
+    return client
+  }
+  for (let i = 0; i < 15; i++) (await subscribe()).isStuck = true
+  await (await MemoryClient.connect(broker)).publish(1, batchOf('large', ['x'.repeat(LARGE_BYTES)]))
+  // With a copy for each, the output would be crowded, and this read would wait.
+  expect(await (await subscribe()).queue.messages(1)).toHaveLength(1)
+})

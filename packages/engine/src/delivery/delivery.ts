@@ -64,6 +64,7 @@ export class Delivery {
   /** Subscriptions that have ended, but are still in the trie. They get nothing, because they are not tailing. */
   readonly #ended: Subscription[] = []
   readonly #matches = new TopicCache<readonly Subscription[]>(MATCH_CACHE_TOPICS_MAX)
+  #lastPart: { readonly batch: Uint8Array; readonly part: ReturnType<typeof partOfBatch> } | undefined
   #matchEntries = 0
   /** The last retained status message of each topic of the broker. */
   readonly #status = new Map<string, Uint8Array>()
@@ -340,10 +341,18 @@ export class Delivery {
     subscription.passEarlyAcks()
     if (ranges.length > 0 && isCompressed) this.#send(subscription, null, ranges, batch)
     else if (ranges.length > 0) {
-      const part = partOfBatch(batch, ranges)
+      const part = this.#partOf(batch, ranges)
       this.#send(subscription, part.header, part.ranges, part.payload)
     }
     return isComplete
+  }
+
+  /** The subscribers of a topic often need the same part of a batch, one after another. They share one copy. */
+  #partOf(batch: Uint8Array, ranges: number[]): ReturnType<typeof partOfBatch> {
+    const last = this.#lastPart?.batch === batch ? this.#lastPart.part : undefined
+    if (last?.ranges.length === ranges.length && ranges.every((at, i) => at === last.ranges[i])) return last
+    this.#lastPart = { batch, part: partOfBatch(batch, ranges) }
+    return this.#lastPart.part
   }
 
   /** The batch in a form that the client can read. It is not decompressed if nothing can be sent now. */
