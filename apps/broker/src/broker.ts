@@ -363,7 +363,7 @@ export class Broker extends ReleasedCommands {
   }
 
   /** @internal Undefined if the log is not archived. */
-  get archive(): Pick<Archiver, 'progress' | 'readCleaned'> | undefined {
+  get archive(): Pick<Archiver, 'progress' | 'search' | 'purgeNow'> | undefined {
     return this.#hosted.archiver
   }
 

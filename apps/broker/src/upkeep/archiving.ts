@@ -1,4 +1,5 @@
 import type { Replication } from '@gomq/cluster'
+import { redactedBatch } from '@gomq/engine/internal'
 import { type Log, snapshotStore } from '@gomq/storage'
 // Import only types: the archive is loaded on demand.
 import type { Archiver } from '@gomq/storage/archive/internal'
@@ -15,6 +16,7 @@ export function archiverOf(
   const { archive, brokerId, crc32, inflate, random, scheduler, cluster, log: notes } = options
   return archive?.({
     ...{ log, brokerId, crc32, inflate, random, notes },
+    redact: redactedBatch,
     snapshots: snapshotStore(options),
     nowMs: () => scheduler.nowMs(),
     schedule: (delayMs, run) => scheduler.schedule(delayMs, run),

@@ -12,6 +12,9 @@ import { type GlobalOptions, parseEach, parseFilter, parseQueueName } from '../p
 /** Milliseconds between two questions while `--wait` waits. */
 const LOOK_MS = 250
 
+/** Milliseconds for which an erasure may take. It reads the archive, which may be large. */
+const ERASURE_MS_MAX = 86_400_000
+
 /** Adds `topics erase`. */
 export function addErase(topics: Command): void {
   addAdminCommand(topics, 'erase', {
@@ -30,7 +33,7 @@ No reader gets the messages from then on. They leave the files of all brokers wi
 once with 'gomqctl cluster scrub --wait'. Backups keep them.
 `,
     action: async (
-      { call, report, globals },
+      { report, globals },
       topics: string | undefined,
       given: number[] | undefined,
       { queue, key, dryRun }: { queue?: string; key?: string; dryRun?: boolean },
@@ -44,7 +47,7 @@ once with 'gomqctl cluster scrub --wait'. Backups keep them.
       const offsets = isOfJob || given?.length ? [...first, ...(given ?? [])] : undefined
       if ((offsets === undefined) === (key === undefined))
         throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by --key')
-      const answer = await call({ filter, offsets, key, dryRun })
+      const answer = await ask(globals, 'eraseMessages', { filter, offsets, key, dryRun }, ERASURE_MS_MAX)
       const { messages, copies, missing } = answer
       const what = `${messages} ${messages === 1 ? 'message' : 'messages'} and ${copies} ${copies === 1 ? 'copy' : 'copies'}`
       const hint = 'A delayed message has another offset once it is due: erase that one, or its key'

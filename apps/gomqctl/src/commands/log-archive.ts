@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs'
-import { erasesIn, lateErasureBatches } from '@gomq/engine/internal'
+import { erasesIn, lateErasureBatches, redactedBatch } from '@gomq/engine/internal'
 import { appendTimeMsOf, DELAYED_PREFIX, topicMatches } from '@gomq/protocol'
 import { RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { crc32, inflate, systemRandom } from '@gomq/protocol/node'
@@ -87,6 +87,7 @@ export async function restoreFromArchive(
   const { timeMs, ...restored } = await withProgress((showBar) =>
     restoreArchive({
       ...{ log, to, directory, fs: nodeFileSystem(), crc32, inflate, random: systemRandom, nowMs },
+      redact: redactedBatch,
       recordErasures: async (ranges) =>
         lateErasureBatches((await loadState(directory, () => true)).state, ranges, nowMs, crc32),
       onWarning: (text) => notes.warn(text),

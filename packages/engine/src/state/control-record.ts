@@ -1,5 +1,6 @@
 import {
   Attribute,
+  appendTimeMsOf,
   BatchBuilder,
   type Crc32,
   decodeMsgpack,
@@ -62,10 +63,11 @@ export function levelOf(record: ControlRecord): number {
 
 /** Encodes a control batch. The leader must still set its base offset, epoch and append time. */
 export function encodeControlBatch(records: readonly ControlRecord[], nowMs: number, crc32: Crc32): Uint8Array {
-  const builder = new BatchBuilder('', Attribute.CONTROL)
-  for (const record of records)
-    builder.append({ timestampDeltaMs: 0, key: null, value: encodeMsgpack(toArray(record)), headers: null })
-  return builder.finish({ baseTimestampMs: nowMs, ...NO_PRODUCER }, crc32)
+  return batchOf(
+    records.map((record) => encodeMsgpack(toArray(record))),
+    nowMs,
+    crc32,
+  )
 }
 
 /**
@@ -84,6 +86,35 @@ export function decodeControlBatch(batch: Uint8Array): ControlRecord[] {
     from = to
   }
   return records
+}
+
+/**
+ * Encodes a stored control batch again with some records changed. All records keep their offsets.
+ * @param change  returns the record itself to keep it
+ * @returns undefined if nothing is changed; else a batch without a place in the log
+ */
+export function changedControlBatch(
+  batch: Uint8Array,
+  change: (record: ControlRecord) => ControlRecord,
+  crc32: Crc32,
+): Uint8Array | undefined {
+  const [table, start] = [tableStartOf(batch), recordsStartOf(batch)]
+  const values: Uint8Array[] = []
+  let isChanged = false
+  for (let i = 0, from = 0; i < recordCountOf(batch); from = readU32(batch, table + 4 * i++)) {
+    const { value } = decodeRecord(batch, start + from, start + readU32(batch, table + 4 * i))
+    const record = fromArray(decodeMsgpack(value, OWN_ELEMENTS_MAX))
+    const changed = record && change(record)
+    isChanged ||= changed !== record
+    values.push(changed === record ? value : encodeMsgpack(toArray(changed!)))
+  }
+  return isChanged ? batchOf(values, appendTimeMsOf(batch), crc32) : undefined
+}
+
+function batchOf(values: readonly Uint8Array[], nowMs: number, crc32: Crc32): Uint8Array {
+  const builder = new BatchBuilder('', Attribute.CONTROL)
+  for (const value of values) builder.append({ timestampDeltaMs: 0, key: null, value, headers: null })
+  return builder.finish({ baseTimestampMs: nowMs, ...NO_PRODUCER }, crc32)
 }
 
 function toArray(record: ControlRecord): unknown[] {

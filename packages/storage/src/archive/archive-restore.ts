@@ -18,7 +18,7 @@ import { type ArchiveBase, type BaseSegment, readBase, readSnapshotPart } from '
 import { type ArchivedObject, type ChainLink, type ListedBase, listBases, listObjects } from './archive-listing.js'
 import { fetchAhead, missingText, orDamage, readChain } from './archive-reading.js'
 import type { ArchivedLog } from './archive-record.js'
-import { type ArchivedErasures, readErasures, withoutErased } from './archived-erasures.js'
+import { type ArchivedErasures, type ErasureCodecs, readErasures, withoutErased } from './archived-erasures.js'
 import { readBatches } from './batches-object.js'
 import { EMPTY_BASE, firstBase, isBefore, lastMoment, linksTo, type Moment } from './restore-plan.js'
 import { checkIsFree, RestoredLog, type RestoreProgress, type RestoreTarget, readProgress } from './restored-log.js'
@@ -29,6 +29,7 @@ export interface ArchiveRestoreOptions extends RestoreTarget {
   /** The log ends before the atomic unit that reaches this moment. */
   readonly to: Moment
   readonly inflate: Inflate
+  readonly redact?: ErasureCodecs['redact']
   readonly random: Random
   readonly nowMs: number
   /**

@@ -1,4 +1,4 @@
-import { baseOffsetOf, type Crc32, type Inflate, nextOffsetOf, OffsetRanges } from '@gomq/protocol'
+import { baseOffsetOf, type Crc32, type Inflate, isControl, nextOffsetOf, OffsetRanges } from '@gomq/protocol'
 import { keepOnly } from '@gomq/protocol/internal'
 import { folderPrefix, numbersName, numbersOf } from './archive-keys.js'
 import { type ArchivedLog, badObject, getRecord, putRecord } from './archive-record.js'
@@ -44,18 +44,28 @@ export async function readErasures(log: ArchivedLog): Promise<ArchivedErasures> 
   throw badObject(log.store, key, 'missing')
 }
 
+/** What it takes to remove erased messages from batches. */
+export interface ErasureCodecs {
+  readonly crc32: Crc32
+  readonly inflate?: Inflate | undefined
+  /** Replaces a batch that quotes erased messages, or whose absence would change the state; else returns it. */
+  readonly redact?: ((batch: Uint8Array, isErased: (offset: number) => boolean, crc32: Crc32) => Uint8Array) | undefined
+}
+
 /**
  * The batches without the erased messages. A batch gets holes for them, and is decompressed for that; a batch without
  * other messages is left out. So the result fits only into a cleaned segment.
  */
 export function withoutErased(
   batches: readonly Uint8Array[],
-  { offsets }: ArchivedErasures,
-  codecs: { readonly crc32: Crc32; readonly inflate?: Inflate | undefined },
+  { offsets, erasedAt }: ArchivedErasures,
+  codecs: ErasureCodecs,
 ): readonly Uint8Array[] {
   if (offsets.isEmpty) return batches
-  return batches.flatMap((batch) => {
-    if (offsets.within(baseOffsetOf(batch), nextOffsetOf(batch)).length === 0) return [batch]
+  const isErased = (offset: number) => offsets.has(offset)
+  return batches.flatMap((stored) => {
+    const batch = (baseOffsetOf(stored) < erasedAt && codecs.redact?.(stored, isErased, codecs.crc32)) || stored
+    if (isControl(batch) || offsets.within(baseOffsetOf(batch), nextOffsetOf(batch)).length === 0) return [batch]
     const kept = keepOnly(batch, (offset) => !offsets.has(offset), codecs)
     return kept === undefined ? [] : [kept]
   })

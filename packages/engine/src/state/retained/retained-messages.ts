@@ -68,7 +68,8 @@ export class RetainedMessages implements Feature {
 
   apply(record: ErasureRecord): void {
     if (record.kind !== 'erasure') return
-    for (const [topic, offset] of record.retained) if (this.offsetOf(topic) === offset) this.clear(topic)
+    // A restored log lacks the erased message, so the one that it had replaced may still be here.
+    for (const [topic, offset] of record.retained) if ((this.offsetOf(topic) ?? offset) <= offset) this.clear(topic)
   }
 
   /** Removes the retained message of the topic [MQTT-3.3.1-10]. Does nothing if there is none. */

@@ -1,6 +1,7 @@
 import type { Crc32, Inflate, Offset, Random } from '@gomq/protocol'
 import type { Log } from '../../log.js'
 import type { SnapshotTransfer } from '../../replication/snapshot-store.js'
+import type { ErasureCodecs } from '../archived-erasures.js'
 import type { ObjectStore } from '../object-store.js'
 
 /** Sizes and periods of the archive. Tests make them small. */
@@ -42,6 +43,7 @@ export interface ArchiveSource {
   readonly brokerId: string
   readonly crc32: Crc32
   readonly inflate?: Inflate | undefined
+  readonly redact?: ErasureCodecs['redact']
   readonly random: Random
   /** Milliseconds for which history stays in the archive; undefined: for ever. */
   readonly keepMs: number | undefined

@@ -1,15 +1,17 @@
 import { baseOffsetOf, GomqError, type Offset } from '@gomq/protocol'
 import { type ArchiveBase, type BaseSegment, putBase, readBase } from '../archive-base.js'
-import { batchesKey, folderPrefix, logPrefix, numbersOf } from '../archive-keys.js'
+import { batchesKey, folderPrefix, numbersOf } from '../archive-keys.js'
 import { type ArchivedObject, type ListedBase, listBases, listObjects, replayableOffsets } from '../archive-listing.js'
-import { getRecord, putRecord } from '../archive-record.js'
-import { type ArchivedErasures, erasuresOf, listErasures, withoutErased } from '../archived-erasures.js'
+import { orDamage } from '../archive-reading.js'
+import { putErasures, readErasures } from '../archived-erasures.js'
 import { readBatches } from '../batches-object.js'
 import type { ListedObject } from '../object-store.js'
 import { putSignOfLife } from '../sign-of-life.js'
 import { type ArchiveSource, wholeFrom } from './archive-source.js'
 import { BaseUpload } from './base-upload.js'
+import { earlierLogs } from './earlier-logs.js'
 import type { LogCopy } from './log-copy.js'
+import { purgeLog } from './log-purge.js'
 import { coveredObjects, expired, joinedRuns } from './upkeep-plan.js'
 
 /**
@@ -26,6 +28,8 @@ export class ArchiveUpkeep {
   /** End of the archive when it was last left with nothing to do. */
   #tidiedTo: Offset | undefined
   #partsBytes = 0
+  /** The erasures below this offset are out of all objects. */
+  #purgedAt = 0
   /** Whether there may be parts that no base needs. */
   #hasLooseParts = true
 
@@ -81,6 +85,42 @@ export class ArchiveUpkeep {
     this.#source.notes.info({ logId: copy.archived.logId, endOffset }, 'the archive has a new base')
   }
 
+  /**
+   * Gets the erased messages out of the objects, also out of those of earlier logs. Not beside {@link run}.
+   * @returns a text for each place that it could not reach
+   */
+  async purge(): Promise<string[]> {
+    const [source, copy] = [this.#source, this.#copy]
+    // An unfinished base has parts that no manifest names yet.
+    if (this.#upload !== undefined) await this.makeBase()
+    if (this.#hasLooseParts && this.#upload === undefined) await this.#removeLooseParts(await listBases(copy.archived))
+    const { archived, erasures } = copy
+    const { erasedAt } = erasures
+    if (erasedAt <= this.#purgedAt) return []
+    const checkGoesOn = () => copy.checkGoesOn()
+    const problems = await purgeLog(source, archived, erasures, checkGoesOn)
+    const earlier = await earlierLogs(source, archived)
+    problems.push(...earlier.problems)
+    for (const log of earlier.logs) {
+      const known = await orDamage(readErasures(log))
+      if (known instanceof GomqError) {
+        problems.push(known.message)
+        continue
+      }
+      const ranges = erasures.offsets.toArray()
+      for (let i = 0; i < ranges.length; i += 2) known.offsets.add(ranges[i]!, ranges[i + 1]!)
+      const all = { erasedAt: Math.max(erasedAt, known.erasedAt), offsets: known.offsets }
+      await putErasures(log, all)
+      problems.push(...(await purgeLog(source, log, all, checkGoesOn)))
+    }
+    if (problems.length > 0) source.notes.warn({ problems }, 'erased messages may still be in the archive')
+    else {
+      this.#purgedAt = erasedAt
+      source.notes.info({ erasedAt }, 'all erased messages are out of the archive')
+    }
+    return problems
+  }
+
   #isBaseDue(): boolean {
     const { log, limits, nowMs } = this.#source
     const { base, bytesSinceBase } = this.#copy
@@ -116,7 +156,7 @@ export class ArchiveUpkeep {
     // An unfinished base has parts that no manifest names yet.
     if (this.#upload === undefined) {
       if (this.#hasLooseParts || old.bases.length > 0) await this.#removeLooseParts(keptBases)
-      if (erasures.erasedAt > 0) await this.#purge(kept, keptBases, erasures)
+      if (erasures.erasedAt > this.#purgedAt) await this.purge()
     }
     const runs = joinedRuns(kept, limits.joinedBytes)
     for (const run of runs) await this.#join(run)
@@ -136,40 +176,6 @@ export class ArchiveUpkeep {
     }
     const { to, lastTimeMs } = run.at(-1)!
     await this.#copy.put(batchesKey(this.#copy.archived.logId, { ...run[0]!, to, lastTimeMs }), batches)
-  }
-
-  /**
-   * Writes the objects again that have messages which were erased since the last time.
-   * @param erasures  as they were before the objects were listed, so that no later object has their messages
-   */
-  async #purge(
-    objects: readonly ArchivedObject[],
-    bases: readonly ListedBase[],
-    erasures: ArchivedErasures,
-  ): Promise<void> {
-    const { archived } = this.#copy
-    const purgedKey = `${logPrefix(archived.logId)}purged`
-    const [ranges = []] = ((await this.#unlessDamaged(getRecord(archived, purgedKey))) ?? []) as [number[]?]
-    const { offsets: fresh } = erasuresOf(0, erasures.offsets.toArray())
-    for (let i = 0; i < ranges.length; i += 2) fresh.remove(ranges[i]!, ranges[i + 1]!)
-    if (fresh.isEmpty) return
-    const isTouched = ({ from, to }: { from: Offset; to: Offset }) => fresh.within(from, to).length > 0
-    const keys = new Set(objects.filter(isTouched).map(({ key }) => key))
-    for (const listed of bases)
-      for (const { parts } of (await this.#readBase(listed))?.segments ?? [])
-        for (const { key } of parts.filter(isTouched)) keys.add(key)
-    let isDone = true
-    for (const key of keys) {
-      const batches = await this.#read({ key })
-      isDone &&= batches !== undefined
-      if (batches === undefined) continue
-      const kept = withoutErased(batches, erasures, this.#source)
-      if (batches.some((batch, i) => batch !== kept[i])) await this.#copy.put(key, kept)
-    }
-    await this.#delete((await listErasures(archived)).slice(0, -1).map((key) => ({ key })))
-    if (!isDone) return
-    await putRecord(archived, purgedKey, [erasures.offsets.toArray()])
-    this.#source.notes.info({ erasedAt: erasures.erasedAt }, 'all erased messages are out of the archive')
   }
 
   async #removeLooseParts(bases: readonly ListedBase[]): Promise<void> {

@@ -1,10 +1,11 @@
 import { GomqError, type Offset } from '@gomq/protocol'
 import { errorMessage } from '@gomq/protocol/internal'
 import { Turns } from '../../writing/turns.js'
-import { chainOf, listObjects } from '../archive-listing.js'
-import { readBlocks } from '../batches-object.js'
+import { listObjects } from '../archive-listing.js'
+import { type ArchiveSearch, searchLog } from '../archive-search.js'
 import { ARCHIVE_LIMITS, type ArchiveLimits, type ArchiveSource, wholeFrom } from './archive-source.js'
 import { ArchiveUpkeep } from './archive-upkeep.js'
+import { earlierLogs } from './earlier-logs.js'
 import { LogCopy } from './log-copy.js'
 import { newestLog } from './log-identity.js'
 import { RepeatedWork, type Schedule } from './repeated-work.js'
@@ -121,22 +122,26 @@ export class Archiver {
   }
 
   /**
-   * Reads the archived batches of some topics from the part of the log that was cleaned, for an erasure. Makes no
-   * request if nothing was cleaned.
-   * @param wantsTopic  also gets all topics of the object. Control batches have the empty topic
-   * @param wantsRange  selects objects by their half-open range of offsets
-   * @throws the errors of the store; CORRUPT_LOG
+   * Copies the log, and gets the bytes of all erased messages out of the archive.
+   * @returns a text for each place that it could not reach
+   * @throws the errors of the store
    */
-  async *readCleaned(
-    wantsTopic: (topic: string, all: readonly { readonly topic: string }[]) => boolean,
-    wantsRange: (from: number, to: number) => boolean,
-  ): AsyncGenerator<Uint8Array, void> {
+  async purgeNow(): Promise<string[]> {
+    const term = await this.#levelTerm()
+    return this.#upkeepTurns.take(() => term.upkeep!.purge())
+  }
+
+  /**
+   * Reads archived batches for an erasure: from the part of the log that was cleaned, and from earlier logs.
+   * @throws the errors of the store
+   */
+  async *search(search: ArchiveSearch): AsyncGenerator<Uint8Array, void> {
+    const { archived } = (await this.#levelTerm()).copy!
     const cleanedTo = wholeFrom(this.#source.log)
-    if (!wantsRange(0, cleanedTo) || cleanedTo === 0) return
-    const archived = this.#term?.copy?.archived ?? (await newestLog(this.#source))
-    for (const { from, to, object } of chainOf(await listObjects(archived), 0 as Offset))
-      if (object !== undefined && from < cleanedTo && wantsRange(from, to))
-        yield* await readBlocks(archived, object, ({ topic }, _, all) => wantsTopic(topic, all))
+    if (cleanedTo > 0 && search.wantsRange(0, cleanedTo)) yield* searchLog(archived, cleanedTo, search)
+    const { logs, problems } = await earlierLogs(this.#source, archived)
+    for (const problem of problems) search.onProblem(problem)
+    for (const log of logs) yield* searchLog(log, Number.POSITIVE_INFINITY, search)
   }
 
   /**
@@ -182,6 +187,18 @@ export class Archiver {
     this.#upkeep.stop()
     this.#endTerm()
     this.#source.store.close()
+  }
+
+  /** The current term, when all that has committed is copied. */
+  async #levelTerm(): Promise<Term> {
+    const { leadingEpoch, committed, nowMs } = this.#options
+    const [epoch, offset] = [leadingEpoch(), committed()?.offset]
+    if (epoch === undefined || offset === undefined || this.#isStopped)
+      throw new GomqError('NO_LEADER', 'this broker no longer writes the archive')
+    if (this.#term?.epoch !== epoch) this.#endTerm()
+    const term = (this.#term ??= { epoch, beganAtMs: nowMs(), turns: new Turns() })
+    await this.#copyTo(term, offset)
+    return term
   }
 
   async #copy(): Promise<number> {

@@ -1,11 +1,15 @@
 import { GomqError } from '@gomq/protocol'
 import type { ErasureResult, ScrubStatus } from '@gomq/protocol/api/internal'
+import { errorMessage } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ERASED_PER_STEP } from '../../../limits.js'
 import { printable } from '../../../printable.js'
 import type { Handlers } from '../handler.js'
 import { type RequestMemory, storedChange } from '../stored-change.js'
 import { type ErasureProgress, ErasureSearch } from './erasure-search.js'
+
+/** Number of places that an erasure names if it could not reach them. */
+const NAMED_MAX = 20
 
 /** The operations that erase messages, and that get them out of the files. */
 export function erasureHandlers(broker: Broker): Pick<Handlers, 'eraseMessages' | 'startScrub' | 'getScrub'> {
@@ -17,12 +21,18 @@ export function erasureHandlers(broker: Broker): Pick<Handlers, 'eraseMessages' 
         throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by a key')
       const search = new ErasureSearch(broker, query, requester, memory?.progress as ErasureProgress | undefined)
       await search.begin()
-      if (dryRun) return { ...resultOf(search, 'nothing is changed'), dryRun }
+      // The log first: the archive may be slow or away.
+      if (!dryRun) await erase(broker, search, memory)
+      await search.searchArchive()
+      if (dryRun) return { ...resultOf(search, [], 'nothing is changed'), dryRun }
       await erase(broker, search, memory)
+      const unpurged = await broker.archive
+        ?.purgeNow()
+        .catch((error: unknown) => [`the archive could not be written (${errorMessage(error)})`])
       const { messages, copies } = search.result
       const by = { user: printable(requester.user ?? ''), filter: printable(filter) }
       broker.brokerLog.info({ ...by, offsets, isByKey: key !== undefined, messages, copies }, 'messages were erased')
-      return resultOf(search, 'the messages in the log are erased')
+      return resultOf(search, unpurged ?? [], 'the messages that were found are erased')
     },
 
     startScrub: async () => {
@@ -34,12 +44,14 @@ export function erasureHandlers(broker: Broker): Pick<Handlers, 'eraseMessages' 
   }
 }
 
-/** @throws GomqError UNAVAILABLE  the archive may hold more messages than were found */
-function resultOf({ result, archiveError }: ErasureSearch, done: string): ErasureResult {
-  if (archiveError === undefined) return result
+/** @throws GomqError UNAVAILABLE  the archive may still hold some of the messages; the message says where */
+function resultOf(search: ErasureSearch, unpurged: readonly string[], done: string): ErasureResult {
+  const problems = [...new Set([...search.problems, ...unpurged])]
+  if (problems.length === 0) return search.result
+  const more = problems.length > NAMED_MAX ? `; and ${problems.length - NAMED_MAX} more` : ''
   throw new GomqError(
     'UNAVAILABLE',
-    `${done}, but the archive could not be searched for older ones (${archiveError.message}); ask again when it works`,
+    `${done}, but ${problems.slice(0, NAMED_MAX).join('; ')}${more}; ask again when that is mended or removed`,
   )
 }
 

@@ -10,7 +10,9 @@ import {
   isControl,
   isDelayed,
   type Offset,
+  PolicyTable,
   producerIdOf,
+  type RetentionPolicy,
   topicMatches,
   topicOf,
   topicOfDelayed,
@@ -31,6 +33,9 @@ interface Found {
   readonly topic: string
   readonly isCopy: boolean
 }
+
+/** Visits the batches of some topics. */
+type Read = (wants: (topic: string) => boolean, visit: (batch: Uint8Array) => void) => Promise<void>
 
 /** What identifies the message that a delayed message becomes. */
 interface DelayedMessage {
@@ -72,6 +77,9 @@ export class ErasureSearch {
   readonly #delayedAtMs = new Set<number>()
   /** The offsets of the messages whose dead letters were found. */
   readonly #died = new Set<number>()
+  /** By compacted topic and key, the newest message that is erased by its offset. */
+  readonly #replaced = new Map<string, Map<string, number>>()
+  readonly #policies: PolicyTable<RetentionPolicy>
   #searchedTo = 0
   readonly #reader: HistoryReader
   readonly #earlier: ErasureProgress | undefined
@@ -91,13 +99,14 @@ export class ErasureSearch {
     this.#requester = requester
     this.#broker = broker
     this.#query = query
+    this.#policies = new PolicyTable(broker.retentionRules().rules.map(({ policy }) => policy))
     this.#reader = new HistoryReader(broker, this.#work)
     this.#asked = new Set(query.offsets?.toSorted((a, b) => a - b))
   }
 
-  /** Why the archive could not be searched; undefined if it could. */
-  get archiveError(): Error | undefined {
-    return this.#reader.archiveError
+  /** A text for each place of the archive that could not be searched. */
+  get problems(): readonly string[] {
+    return [...this.#reader.problems]
   }
 
   get result(): ErasureResult {
@@ -128,13 +137,20 @@ export class ErasureSearch {
    */
   async begin(): Promise<void> {
     await this.#findAsked()
-    await this.#findInArchive()
-    if (this.#released.size > 0) await this.#findDelayed()
-    const [first = 0] = this.#asked
     if (this.#earlier !== undefined) await this.#findDueSince(this.#earlier)
-    await this.#findArchivedCopies(first)
-    await this.#search(first)
-    for (const { offset } of [...this.#found]) this.#addResult(this.#broker.listing.resultOf(offset))
+    await this.#findRelated(false)
+    await this.#findCopies()
+  }
+
+  /** Finds the messages that have left the disk, and their copies. Call it after {@link begin}. */
+  async searchArchive(): Promise<void> {
+    if (this.#broker.archive !== undefined) {
+      const known = this.#seen.size
+      await this.#findInArchive()
+      await this.#findRelated(true)
+      await this.#findArchivedCopies(this.#first)
+      if (this.#seen.size > known) await this.#findCopies()
+    }
     await this.#findErrors([...this.#missing, ...this.#died] as Offset[])
   }
 
@@ -149,6 +165,51 @@ export class ErasureSearch {
     const found = this.#found.sort((a, b) => a.offset - b.offset)
     this.#found = []
     return found
+  }
+
+  /** No copy of a message to erase is below this offset. */
+  get #first(): number {
+    const [first = 0] = this.#asked
+    return this.#replaced.size > 0 ? 0 : first
+  }
+
+  async #findCopies(): Promise<void> {
+    await this.#search(this.#first)
+    for (const { offset } of [...this.#found]) this.#addResult(this.#broker.listing.resultOf(offset))
+  }
+
+  /** Finds the earlier messages that go with those at the given offsets. */
+  async #findRelated(isInArchive: boolean): Promise<void> {
+    const read: Read = async (wants, visit) => {
+      if (isInArchive) await this.#reader.readArchive(wants, () => true, visit)
+      await this.#reader.read(0, this.#broker.highWatermark, wants, visit)
+    }
+    if (this.#replaced.size > 0) await this.#findOlderValues(read)
+    if (this.#released.size > 0) await this.#findDelayed(read)
+  }
+
+  /** In a compacted topic, an older value of the key would become the current one. */
+  #findOlderValues(read: Read): Promise<void> {
+    return read(
+      (topic) => this.#replaced.has(topic),
+      (batch) => {
+        const newest = this.#replaced.get(topicOf(batch))!
+        for (const { offset, record } of messagesOf(batch)) {
+          const isOlder = record.key !== null && offset < (newest.get(bytesOfKey(record.key)) ?? 0)
+          if (isOlder && !this.#broker.isErased(offset)) this.#add(batch, offset, false)
+        }
+      },
+    )
+  }
+
+  /** Notes the key of a message that is erased by its offset, if its topic is compacted. */
+  #noteKey(batch: Uint8Array, offset: Offset): void {
+    const topic = topicOf(batch)
+    if (!this.#policies.for(topic)?.isCompacted) return
+    const key = messagesOf(batch).find((one) => one.offset === offset)?.record.key ?? null
+    if (key === null) return
+    const newest = this.#replaced.get(topic) ?? new Map<string, number>()
+    this.#replaced.set(topic, newest.set(bytesOfKey(key), Math.max(offset, newest.get(bytesOfKey(key)) ?? 0)))
   }
 
   async #findAsked(): Promise<void> {
@@ -171,6 +232,7 @@ export class ErasureSearch {
 
   async #addAsked(batch: Uint8Array, offset: Offset): Promise<void> {
     this.#add(batch, offset, false)
+    this.#noteKey(batch, offset)
     if (isDelayed(batch)) this.#delayed.set(offset, batch)
     if (isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
       await this.#findReleased(batch, offset)
@@ -285,13 +347,15 @@ export class ErasureSearch {
   async #findReleased(delayed: Uint8Array, offset: Offset): Promise<void> {
     const copyOffset = (await delayOutcomeOf(this.#broker, delayed, offset)).deliveredOffset as Offset | null
     const copy = copyOffset === null ? undefined : await new StoredBatches(this.#broker).storedAt(copyOffset)
-    if (copy !== undefined) this.#add(copy, copyOffset!, true)
+    if (copy === undefined) return
+    this.#add(copy, copyOffset!, true)
+    this.#noteKey(copy, copyOffset!)
   }
 
   /**
    * Finds the delayed messages by their content. A twin may be found too, but it no longer waits, so it is not needed.
    */
-  async #findDelayed(): Promise<void> {
+  async #findDelayed(read: Read): Promise<void> {
     const released = this.#released
     const wants = (topic: string) => released.has(topic)
     const visit = (batch: Uint8Array) => {
@@ -305,8 +369,7 @@ export class ErasureSearch {
           this.#add(batch, offset, true)
       }
     }
-    await this.#reader.readArchive(wants, () => true, visit)
-    await this.#reader.read(0, this.#broker.highWatermark, wants, visit)
+    await read(wants, visit)
   }
 
   async #search(from: number): Promise<void> {
@@ -367,6 +430,11 @@ function covers(filter: string, topic: string): boolean {
 /** Whether the broker may have made the batch. */
 function isOwn(batch: Uint8Array): boolean {
   return producerIdOf(batch) === NO_PRODUCER.producerId
+}
+
+/** A text and its bytes are the same key. */
+function bytesOfKey(key: string | Uint8Array): string {
+  return Buffer.from(key).toString('latin1')
 }
 
 function asBuffer({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {

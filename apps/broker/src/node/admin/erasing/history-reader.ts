@@ -7,6 +7,7 @@ import {
   type Offset,
   topicOf,
 } from '@gomq/protocol'
+import { errorMessage } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { LongWork } from '../long-work.js'
 import { storedRecords } from '../messages/stored-records.js'
@@ -22,8 +23,9 @@ export interface StoredMessage {
 
 /** Reads the batches of the log and of the archive, with pauses for other work. */
 export class HistoryReader {
-  /** Why the archive could not be read; undefined if it could. */
-  archiveError: Error | undefined
+  /** A text for each place of the archive that could not be read. */
+  readonly problems: Set<string> = new Set()
+  #isArchiveAway = false
   readonly #broker: Broker
   readonly #work: LongWork
 
@@ -32,21 +34,23 @@ export class HistoryReader {
     this.#work = work
   }
 
-  /** Reads from the part of the log that was cleaned. A failure of the archive is noted, and ends no search. */
+  /** Reads what has left the disk. A failure of the archive is noted, and ends no search. */
   async readArchive(
     wantsTopic: (topic: string, all: readonly { readonly topic: string }[]) => boolean,
     wantsRange: (from: number, to: number) => boolean,
     visit: (batch: Uint8Array) => void | Promise<void>,
   ): Promise<void> {
-    if (this.archiveError !== undefined) return
+    if (this.#isArchiveAway) return
+    const onProblem = (text: string) => void this.problems.add(text)
     try {
-      for await (const batch of this.#broker.archive?.readCleaned(wantsTopic, wantsRange) ?? []) {
+      for await (const batch of this.#broker.archive?.search({ wantsTopic, wantsRange, onProblem }) ?? []) {
         if (this.#work.isPauseDue) await this.#work.pause()
         if (wantsRange(baseOffsetOf(batch), nextOffsetOf(batch))) await visit(batch)
       }
     } catch (error) {
       if (error instanceof GomqError && error.code === 'LIMIT_EXCEEDED') throw error
-      this.archiveError = error as Error
+      this.#isArchiveAway = true
+      onProblem(`the archive could not be searched for older messages (${errorMessage(error)})`)
     }
   }
 

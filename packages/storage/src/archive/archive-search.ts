@@ -1,0 +1,46 @@
+import { GomqError, type Offset } from '@gomq/protocol'
+import { readBase } from './archive-base.js'
+import { chainOf, listBases, listObjects, replayableOffsets } from './archive-listing.js'
+import { orDamage } from './archive-reading.js'
+import type { ArchivedLog } from './archive-record.js'
+import { readBlocks } from './batches-object.js'
+import type { ListedObject } from './object-store.js'
+
+/** What an erasure looks for in the archive. */
+export interface ArchiveSearch {
+  /** Also gets all topics of the object. Control batches have the empty topic. */
+  wantsTopic(topic: string, all: readonly { readonly topic: string }[]): boolean
+  /** Selects objects by their half-open range of offsets. */
+  wantsRange(from: number, to: number): boolean
+  /** Gets a text for each place that cannot be searched. The search goes on. */
+  onProblem(text: string): void
+}
+
+/**
+ * Reads the wanted batches that a restore or an export can get, also those that only a base has. A batch may come twice.
+ * @param end  only objects that begin below this offset are read
+ */
+export async function* searchLog(
+  log: ArchivedLog,
+  end: number,
+  search: ArchiveSearch,
+): AsyncGenerator<Uint8Array, void> {
+  const isWanted = ({ from, to }: { from: number; to: number }) => from < end && search.wantsRange(from, to)
+  const objects = await listObjects(log)
+  const whole = replayableOffsets(objects)
+  const wanted = new Map<string, ListedObject>()
+  for (const { key } of await listBases(log)) {
+    const base = await orDamage(readBase(log, key))
+    if (base instanceof GomqError) search.onProblem(base.message)
+    else
+      for (const part of base.segments.flatMap(({ parts }) => parts))
+        if (isWanted(part) && whole.gaps(part.from, part.to).length > 0) wanted.set(part.key, part)
+  }
+  for (const link of chainOf(objects, 0 as Offset))
+    if (link.object !== undefined && isWanted(link)) wanted.set(link.object.key, link.object)
+  for (const object of wanted.values()) {
+    const batches = await orDamage(readBlocks(log, object, ({ topic }, _, all) => search.wantsTopic(topic, all)))
+    if (batches instanceof GomqError) search.onProblem(batches.message)
+    else yield* batches
+  }
+}
