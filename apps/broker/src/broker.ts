@@ -2,6 +2,7 @@
 // code into this file's chunk, and the dynamic import would deadlock.
 import type { ClusterStatus, Outage, Replication } from '@gomq/cluster'
 import { type Commands, type Listing, type RetentionRules, retentionRulesOf, type Users } from '@gomq/engine'
+import type { StoredErasure } from '@gomq/engine/internal'
 import { GomqError, type Offset } from '@gomq/protocol'
 import type { CountedRecords, Log, ReadRequest, ReadResult } from '@gomq/storage'
 import type { Archiver } from '@gomq/storage/archive/internal'
@@ -339,6 +340,11 @@ export class Broker extends ReleasedCommands {
     const before = this.#roles.committedState
     const result = await this.#log.read(request)
     return (this.#roles.committedState ?? before)?.erasures.hiddenIn(result, this.#options) ?? result
+  }
+
+  /** @internal The erasures that are under way, and the last ones that have ended. */
+  get storedErasures(): readonly StoredErasure[] {
+    return this.#roles.committedState?.erasureTasks.all ?? []
   }
 
   /** Whether the message at this offset was erased. */

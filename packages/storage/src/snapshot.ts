@@ -204,7 +204,10 @@ export function inspectSnapshot(
   return { reason: misfit(snapshot, name, log), isDamaged: false, endOffset: snapshot.endOffset }
 }
 
-async function writeEntries(file: FileHandle, source: SnapshotLocation & SnapshotSource): Promise<void> {
+async function writeEntries(
+  file: Pick<FileHandle, 'writev'>,
+  source: Pick<SnapshotLocation, 'crc32'> & SnapshotSource,
+): Promise<void> {
   const { crc32, beginOffset, nowMs } = source
   const pause = source.pause ?? (() => Promise.resolve())
   let position = 0
@@ -286,4 +289,26 @@ export function snapshotName(beginOffset: Offset, isSpare: boolean = false): str
 /** Whether a file name in the snapshots folder is the name of a snapshot. */
 export function isSnapshotName(name: string): boolean {
   return /^\d{20}(\.copy)?\.snapshot$/.test(name)
+}
+
+/**
+ * The bytes of a snapshot with some entries changed.
+ * @param change  returns the entry itself to keep it
+ * @returns `bytes` itself if no entry is changed; undefined if the snapshot is damaged
+ */
+export async function changedSnapshot(
+  bytes: Uint8Array,
+  change: (entry: Uint8Array) => Promise<Uint8Array>,
+  crc32: Crc32,
+): Promise<Uint8Array | undefined> {
+  const snapshot = decodeSnapshot(bytes, crc32)
+  if (snapshot === undefined) return undefined
+  const { beginOffset, endOffset } = snapshot
+  const entries: Uint8Array[] = []
+  for (const entry of snapshot.entries) entries.push(await change(entry))
+  if (entries.every((entry, i) => entry === snapshot.entries[i])) return bytes
+  const chunks: Uint8Array[] = []
+  const writev = async (written: readonly Uint8Array[]) => void chunks.push(...written)
+  await writeEntries({ writev }, { crc32, beginOffset, endOffset: () => endOffset, entries })
+  return concatBytes(chunks)
 }

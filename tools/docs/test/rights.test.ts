@@ -69,6 +69,7 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   'topics tree': { line: 'topics tree', before: published, shown: '' },
   'topics delete': { line: 'topics delete a', before: published },
   'topics erase': { line: 'topics erase a --key k' },
+  'topics erasures': { line: 'topics erasures' },
   disk: { line: 'disk', before: published, shown: '' },
   archive: { line: 'archive' },
   sessions: { line: 'sessions', shown: '' },

@@ -16,6 +16,7 @@ import type { Scheduler } from '../scheduler.js'
 import { nextRun } from './calendar/next-run.js'
 import { readCron } from './calendar/read-cron.js'
 import { NodeScheduler } from './clock/node-scheduler.js'
+import { ErasureRuns } from './admin/erasing/erasure-runs.js'
 import type { Configuration } from './configuration/configuration.js'
 import { isLoopback } from './configuration/loopback.js'
 import { type Endpoint, formatEndpoint } from './configuration/values.js'
@@ -205,6 +206,8 @@ export class BrokerProcess {
       dryRun: broker.policyDryRun,
       clusterSecret: configuration.clusterSecret,
       connectionsMax: budget.httpConnectionsMax,
+      // Not with the endpoints, which may open only for the first request: a stored erasure goes on without one.
+      erasures: new ErasureRuns(broker),
       log,
     }
     const http = httpModule && new (await httpModule).HttpEndpoints(httpOptions)

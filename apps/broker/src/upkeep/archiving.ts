@@ -1,5 +1,5 @@
 import type { Replication } from '@gomq/cluster'
-import { redactedBatch } from '@gomq/engine/internal'
+import { redactedBatch, redactedEntry } from '@gomq/engine/internal'
 import { type Log, snapshotStore } from '@gomq/storage'
 // Import only types: the archive is loaded on demand.
 import type { Archiver } from '@gomq/storage/archive/internal'
@@ -17,6 +17,7 @@ export function archiverOf(
   return archive?.({
     ...{ log, brokerId, crc32, inflate, random, notes },
     redact: redactedBatch,
+    redactEntry: redactedEntry,
     snapshots: snapshotStore(options),
     nowMs: () => scheduler.nowMs(),
     schedule: (delayMs, run) => scheduler.schedule(delayMs, run),

@@ -1,10 +1,13 @@
 import { GomqError } from '@gomq/protocol'
-import type { ScrubStatus } from '@gomq/protocol/api/internal'
+import type { Erasure, ScrubStatus } from '@gomq/protocol/api/internal'
 import { groupOfQueue, JOB_ID_PATTERN } from '@gomq/protocol/internal'
-import { sleep } from '@gomq/protocol/node/internal'
+import { clearInterval, setInterval, sleep } from '@gomq/protocol/node/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'
 import { usageError } from '../output/exit.js'
+import { printable, timeText } from '../output/format.js'
+import { print } from '../output/output.js'
+import { rowsText } from '../output/table.js'
 import { addAdminCommand } from '../program/command.js'
 import { parseOffsetOrJob, withOffsets } from '../program/job-ids.js'
 import { type GlobalOptions, parseEach, parseFilter, parseQueueName } from '../program/options.js'
@@ -15,7 +18,16 @@ const LOOK_MS = 250
 /** Milliseconds for which an erasure may take. It reads the archive, which may be large. */
 const ERASURE_MS_MAX = 86_400_000
 
-/** Adds `topics erase`. */
+/** Milliseconds between two questions about the progress of an erasure. */
+const PROGRESS_MS = 2_000
+
+const STAGE_TEXTS: Partial<Record<Erasure['stage'], string>> = {
+  log: 'erasing in the log',
+  archive: 'the log is done; searching the archive',
+  objects: 'the log is done; writing the objects of the archive again',
+}
+
+/** Adds `topics erase` and `topics erasures`. */
 export function addErase(topics: Command): void {
   addAdminCommand(topics, 'erase', {
     operation: 'eraseMessages',
@@ -31,9 +43,12 @@ Examples:
 
 No reader gets the messages from then on. They leave the files of all brokers within a day, or at
 once with 'gomqctl cluster scrub --wait'. Backups keep them.
+
+The command ends when the archive no longer has them, and fails if it could not reach a part of it.
+The erasure goes on without the command; 'gomqctl topics erasures' says how far it is.
 `,
     action: async (
-      { report, globals },
+      { report, globals, notes },
       topics: string | undefined,
       given: number[] | undefined,
       { queue, key, dryRun }: { queue?: string; key?: string; dryRun?: boolean },
@@ -47,7 +62,9 @@ once with 'gomqctl cluster scrub --wait'. Backups keep them.
       const offsets = isOfJob || given?.length ? [...first, ...(given ?? [])] : undefined
       if ((offsets === undefined) === (key === undefined))
         throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by --key')
-      const answer = await ask(globals, 'eraseMessages', { filter, offsets, key, dryRun }, ERASURE_MS_MAX)
+      const erasing = ask(globals, 'eraseMessages', { filter, offsets, key, dryRun }, ERASURE_MS_MAX)
+      const stop = dryRun ? undefined : followErasure(globals, filter, (text) => notes.report(text))
+      const answer = await erasing.finally(stop)
       const { messages, copies, missing } = answer
       const what = `${messages} ${messages === 1 ? 'message' : 'messages'} and ${copies} ${copies === 1 ? 'copy' : 'copies'}`
       const hint = 'A delayed message has another offset once it is due: erase that one, or its key'
@@ -60,6 +77,54 @@ once with 'gomqctl cluster scrub --wait'. Backups keep them.
     .option('--queue <name>', 'in place of a filter: the jobs of this queue', parseQueueName)
     .option('--key <key>', 'erase all messages with this key; bytes in base64')
     .option('--dry-run', 'count the messages, and change nothing')
+
+  addAdminCommand(topics, 'erasures', {
+    operation: 'listErasures',
+    summary: 'how far erasures are',
+    description: 'print the erasures that are under way, and the last 100 that have ended',
+    help: `
+Examples:
+  gomqctl topics erasures                                      the newest first
+
+An erasure goes through the stages log, archive and objects, and ends as done or incomplete.
+`,
+    action: async ({ call, globals }) => {
+      const { items } = await call({})
+      if (globals.json) return print(items.map((item) => `${JSON.stringify(item)}\n`).join(''))
+      const rows = items.map(({ askedAt, filter, stage, messages, copies, unreached }) => [
+        timeText(askedAt),
+        printable(filter),
+        stage,
+        messages,
+        copies,
+        printable(unreached.join('; ')),
+      ])
+      const head = ['ASKED', 'FILTER', 'STAGE', 'MESSAGES', 'COPIES', 'NOT REACHED']
+      if (rows.length > 0) await print(`${rowsText(head, rows, process.stdout.isTTY)}\n`)
+    },
+  })
+}
+
+/** Tells how far the newest open erasure of the filter is, if the user may know. Returns a function that ends that. */
+function followErasure(globals: GlobalOptions, filter: string, tell: (text: string) => void): () => void {
+  let [told, isOver] = ['', false]
+  const look = async () => {
+    const { items } = await ask(globals, 'listErasures', {}, PROGRESS_MS)
+    const erasure = items.find((one) => one.filter === filter && one.stage in STAGE_TEXTS)
+    const text = erasure && `${STAGE_TEXTS[erasure.stage]}; ${erasure.messages + erasure.copies} erased so far`
+    if (text !== undefined && text !== told && !isOver) tell((told = text))
+  }
+  const timer = setInterval(
+    () =>
+      look().catch((error: unknown) => {
+        if (GomqError.from(error).code === 'NOT_AUTHORIZED') clearInterval(timer)
+      }),
+    PROGRESS_MS,
+  )
+  return () => {
+    isOver = true
+    clearInterval(timer)
+  }
 }
 
 /** Adds `cluster scrub`. */

@@ -5,6 +5,7 @@ import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { endOfWait } from '../state/delays/delays.js'
+import type { StoredErasure } from '../state/retention/erasure-tasks.js'
 import { ERASURES_LEVEL } from '../state/retention/erasures.js'
 
 /** A committed message that is to be erased. */
@@ -30,9 +31,10 @@ export class Erasing {
    * Erases exactly these messages, a few thousand at most. From the commit on no reader gets them, and the broker makes
    * no copies of them. Until then it may still append a dead letter, a due message or an error. So the caller looks for
    * such copies afterwards, and ends with a call without messages: a scrub removes the errors below the last call.
+   * @param task  how far the erasure is with this step
    * @throws GomqError UNSUPPORTED_FEATURE
    */
-  erase(messages: readonly ErasedMessage[], nowMs: number, onCommitted?: Reply<undefined>): void {
+  erase(messages: readonly ErasedMessage[], nowMs: number, onCommitted?: Reply<undefined>, task?: StoredErasure): void {
     const { state, queue, needFeatureLevel } = this.#context
     needFeatureLevel(ERASURES_LEVEL, 'erasing messages', nowMs)
     const offsets = messages.map(({ offset }) => offset).sort((a, b) => a - b)
@@ -42,6 +44,7 @@ export class Erasing {
       .filter(({ topic, offset }) => state.retained.offsetOf(topic) === offset)
       .map(({ topic, offset }) => [topic, offset] as const)
     const records: ControlRecord[] = [{ kind: 'erasure', ranges: ranges.toArray(), retained }]
+    if (task !== undefined) records.push(task)
     const delayed = offsets.filter(
       (offset) => state.delays.dueMsOf(offset) !== undefined && !this.#delayed.isLeaving(offset),
     )

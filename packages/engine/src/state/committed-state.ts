@@ -28,7 +28,7 @@ import { elementsOf, packedRows, type Row, StateRows } from './state-rows.js'
  * An entry of a skippable part is wrapped as [kind, level, release, entry], because older versions ignore what follows
  * the release.
  */
-const FEATURE_LEVEL_KIND = 16
+export const FEATURE_LEVEL_KIND = 16
 
 /**
  * Number of state entries in one snapshot entry. A state entry is one item, such as a session. Reading them in blocks

@@ -16,6 +16,7 @@ import { ProducerOwners } from './producers/producer-owners.js'
 import { Producers } from './producers/producers.js'
 import { PublisherNames } from './producers/publisher-names.js'
 import { RetainedMessages } from './retained/retained-messages.js'
+import { ErasureTasks } from './retention/erasure-tasks.js'
 import { Erasures } from './retention/erasures.js'
 import { Pins } from './retention/pins.js'
 import { Policies } from './retention/policies.js'
@@ -51,6 +52,7 @@ export class Features {
   readonly idleGroups: IdleGroups = new IdleGroups()
   readonly expired: ExpiredSubscriptions = new ExpiredSubscriptions()
   readonly erasures: Erasures = new Erasures()
+  readonly erasureTasks: ErasureTasks = new ErasureTasks()
   readonly jobs: Jobs = new Jobs((group, offset) => this.cancelled.add(group, [offset]))
   // After the jobs, so that a snapshot has the cancellation of a job that is forgotten while it is written.
   readonly cancelled: CancelledMessages = new CancelledMessages(this.groups)

@@ -61,7 +61,7 @@ export function withoutErased(
   { offsets, erasedAt }: ArchivedErasures,
   codecs: ErasureCodecs,
 ): readonly Uint8Array[] {
-  if (offsets.isEmpty) return batches
+  if (erasedAt === 0) return batches
   const isErased = (offset: number) => offsets.has(offset)
   return batches.flatMap((stored) => {
     const batch = (baseOffsetOf(stored) < erasedAt && codecs.redact?.(stored, isErased, codecs.crc32)) || stored

@@ -6,6 +6,7 @@ import { archiveStatus } from './archive-status.js'
 import { brokerHandlers } from './broker-handlers.js'
 import { clientHandlers } from './clients/client-handlers.js'
 import { erasureHandlers } from './erasing/erasure-handlers.js'
+import type { ErasureRuns } from './erasing/erasure-runs.js'
 import { deadCauses } from './groups/dead-causes.js'
 import { groupHandlers } from './groups/group-handlers.js'
 import { messageChangeHandlers } from './groups/message-changes.js'
@@ -43,6 +44,8 @@ export interface AdminParts {
   readonly history?: StatsHistory
   /** Finds the troubles. Without it, health and metrics count none. */
   readonly troubles?: TroubleWatch
+  /** Carries out erasures. Without it the handlers begin to do that. */
+  readonly erasures?: ErasureRuns
 }
 
 /** The handlers of all admin operations. */
@@ -53,6 +56,7 @@ export function adminHandlers({
   dryRun,
   history,
   troubles,
+  erasures,
 }: AdminParts): Handlers {
   const censuses = new Censuses(broker)
   return {
@@ -67,7 +71,7 @@ export function adminHandlers({
     getDiskUsage: diskUsage(broker, censuses),
     ...topicListHandlers(broker, censuses),
     ...policyHandlers(broker, dryRun),
-    ...erasureHandlers(broker),
+    ...erasureHandlers(broker, erasures),
     ...scheduleHandlers(broker, messageBytesMax),
     ...delayedHandlers(broker),
     ...jobHandlers(broker, messageBytesMax),

@@ -200,6 +200,7 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
     eraseMessages: { input: { filter: 'orders/#', key: 'k' }, outcomes: NONE },
     startScrub: { outcomes: NONE },
     getArchive: { outcomes: MONITORS },
+    listErasures: { outcomes: MONITORS },
     getScrub: { outcomes: MONITORS },
     deleteSession: { input: session, outcomes: NONE, allowed: 'NO_SUCH_SUBSCRIPTION' },
     deleteSubscription: { input: { ...session, name: 's' }, outcomes: NONE, allowed: 'NO_SUCH_SUBSCRIPTION' },

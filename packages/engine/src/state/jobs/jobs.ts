@@ -69,7 +69,7 @@ export class Jobs implements Feature {
   readonly #waits = new Map<number, JobWait>()
   /** The keys of jobs that were delayed or blocked, by the offset at which they were published. */
   readonly #moved = new OffsetNumbers()
-  /** The offset of each job's message, by that of its result. */
+  /** The offsets of the results. The values are not used. */
   readonly #results = new OffsetNumbers()
   readonly #kinds = new Map<string, JobKind>()
   readonly #onCancelled: (group: string, offset: number) => void
@@ -162,7 +162,7 @@ export class Jobs implements Feature {
   }
 
   get pinnedCount(): number {
-    return this.#openCount + this.#countOfQueues + 2 * this.#results.size
+    return this.#openCount + this.#countOfQueues + this.#results.size
   }
 
   /** The messages of open jobs and of queues, and the kept results. Reads the state while it is iterated. */
@@ -172,8 +172,7 @@ export class Jobs implements Feature {
     if (this.#countOfQueues > 0)
       for (const row of this.rows.rows())
         if (isOfQueue(this.rows.kindAt(row).group)) yield this.rows.offsetAt(row) as Offset
-    // Only its message has the key by which an erasure finds a result.
-    for (const result of this.#results.keys()) yield* [result, this.#results.get(result) ?? result] as Offset[]
+    yield* this.#results.keys() as Iterable<Offset>
   }
 
   apply(record: JobRecord): void {
@@ -248,7 +247,7 @@ export class Jobs implements Feature {
     if (stage === 'delayed' || stage === 'blocked') group.unpublishedCount++
     if (stage === 'cancelled') this.#onCancelled(groupName, offset)
     if (offset !== key) this.#moved.set(offset, key)
-    if (stage === 'done' && detail !== NO_DETAIL) this.#results.set(detail, offset)
+    if (stage === 'done' && detail !== NO_DETAIL) this.#results.set(detail, 0)
     if (!isJobEnd(stage)) {
       group.open.set(offset, key)
       this.#openCount++

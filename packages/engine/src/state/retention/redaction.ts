@@ -61,6 +61,8 @@ function redactedRecord(record: ControlRecord, isErased: (offset: number) => boo
       const failed = record.failed?.filter(({ offset }) => !isErased(offset))
       return failed !== undefined && failed.length < record.failed!.length ? { ...record, failed } : record
     }
+    case 'erasureTask':
+      return record.keyHash === '' ? record : { ...record, keyHash: '' }
     default:
       return record
   }

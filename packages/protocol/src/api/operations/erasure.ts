@@ -57,7 +57,7 @@ export const eraseMessages: Operation<ErasureQuery & DryRunInput, ErasureResult>
   path: '/v1/messages/erase',
   right: 'manage',
   summary:
-    'Erases messages with their dead letters, delayed copies and recorded errors. Answers when no reader gets them.',
+    'Erases messages with their dead letters, delayed copies and recorded errors. Answers when no reader gets them, and the archive no longer has them.',
   input: {
     filter: required(FILTER),
     offsets: OFFSETS,
@@ -75,6 +75,46 @@ export const eraseMessages: Operation<ErasureQuery & DryRunInput, ErasureResult>
     }),
   },
   problems: [507],
+}
+
+/** An erasure that is under way, or has ended. */
+export interface Erasure extends Omit<ErasureResult, 'dryRun'> {
+  readonly id: string
+  readonly filter: string
+  /** Ms since 1970. */
+  readonly askedAt: number
+  /** It erases in the `log`, searches the `archive`, and writes its `objects` again. It ends as `done` or `incomplete`. */
+  readonly stage: 'log' | 'archive' | 'objects' | 'done' | 'incomplete'
+  /** The places that it could not reach, as text for people. */
+  readonly unreached: readonly string[]
+}
+
+export const listErasures: Operation<NoInput, { readonly items: readonly Erasure[] }> = {
+  method: 'GET',
+  path: '/v1/erasures',
+  right: 'monitor',
+  summary: 'The erasures that are under way, and the last 100 that have ended.',
+  input: {},
+  answer: {
+    description: 'The newest first.',
+    shape: object<{ readonly items: readonly Erasure[] }>({
+      items: list(
+        object<Erasure>({
+          id: string(),
+          filter: string('The topics of the messages.'),
+          askedAt: count('When it was asked for, ms since 1970.'),
+          stage: literal(
+            ['log', 'archive', 'objects', 'done', 'incomplete'],
+            'It erases in the `log`, searches the `archive`, and writes its `objects` again. It ends as `done` or `incomplete`.',
+          ),
+          messages: count('Messages that are erased so far.'),
+          copies: count('Their copies that are erased so far.'),
+          missing: list(count('A given offset at which no message is stored.')),
+          unreached: list(string('A place that it could not reach, as text for people.')),
+        }),
+      ),
+    }),
+  },
 }
 
 /** How far the brokers are with the last request for a scrub. */

@@ -3,6 +3,7 @@ import type { Log } from '../../log.js'
 import type { SnapshotTransfer } from '../../replication/snapshot-store.js'
 import type { ErasureCodecs } from '../archived-erasures.js'
 import type { ObjectStore } from '../object-store.js'
+import type { Schedule } from './repeated-work.js'
 
 /** Sizes and periods of the archive. Tests make them small. */
 export interface ArchiveLimits {
@@ -44,6 +45,9 @@ export interface ArchiveSource {
   readonly crc32: Crc32
   readonly inflate?: Inflate | undefined
   readonly redact?: ErasureCodecs['redact']
+  /** Returns an entry of a snapshot without what it quotes of erased messages; the entry itself if nothing. */
+  readonly redactEntry?: ((entry: Uint8Array, isErased: (offset: number) => boolean) => Uint8Array) | undefined
+  readonly schedule: Schedule
   readonly random: Random
   /** Milliseconds for which history stays in the archive; undefined: for ever. */
   readonly keepMs: number | undefined

@@ -8,7 +8,7 @@ import { ArchiveUpkeep } from './archive-upkeep.js'
 import { earlierLogs } from './earlier-logs.js'
 import { LogCopy } from './log-copy.js'
 import { newestLog } from './log-identity.js'
-import { RepeatedWork, type Schedule } from './repeated-work.js'
+import { RepeatedWork } from './repeated-work.js'
 
 /** A member asks how far the archive is once in so many intervals. */
 const MEMBER_INTERVALS = 12
@@ -18,7 +18,6 @@ export interface ArchiverOptions extends Omit<ArchiveSource, 'limits'> {
   /** Milliseconds from the start of one upload to the start of the next, unless half an object is waiting. */
   readonly intervalMs: number
   readonly limits?: Partial<ArchiveLimits> | undefined
-  readonly schedule: Schedule
   /** The epoch in which this broker leads; undefined if it does not, or is not sure. */
   leadingEpoch(): number | undefined
 }

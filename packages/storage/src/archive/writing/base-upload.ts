@@ -5,6 +5,7 @@ import { folderPrefix, numbersName } from '../archive-keys.js'
 import { type ArchiveSource, wholeFrom } from './archive-source.js'
 import type { LogCopy } from './log-copy.js'
 import { readPiece } from './log-piece.js'
+import { redactedSnapshot } from './snapshot-purge.js'
 
 /** Stores the parts of one base. After a failure it continues with the segment that it was copying. */
 export class BaseUpload {
@@ -80,8 +81,14 @@ export class BaseUpload {
     if (file === undefined) return undefined
     try {
       const parts: BaseSnapshot['parts'][0][] = []
-      for (let at = 0; at < file.bytes; at += limits.objectBytes) {
-        const [key, bytes] = [this.#nextKey(), await file.read(at, limits.objectBytes)]
+      const { erasures } = this.#copy
+      // The snapshot on the disk may be older than an erasure.
+      const redacted =
+        erasures.erasedAt > 0 ? await redactedSnapshot(this.#source, await file.read(0, file.bytes), erasures) : null
+      if (redacted === undefined) return undefined
+      for (let at = 0; at < (redacted?.byteLength ?? file.bytes); at += limits.objectBytes) {
+        const key = this.#nextKey()
+        const bytes = redacted?.subarray(at, at + limits.objectBytes) ?? (await file.read(at, limits.objectBytes))
         this.#copy.checkGoesOn()
         await store.put(key, bytes)
         parts.push({ key, bytes: bytes.byteLength, crc: crc32(bytes) })

@@ -7,6 +7,7 @@ import { type ArchivedLog, getRecord, putRecord } from '../archive-record.js'
 import { type ArchivedErasures, erasuresOf, listErasures, withoutErased } from '../archived-erasures.js'
 import { encodeBatches, readBatches } from '../batches-object.js'
 import type { ArchiveSource } from './archive-source.js'
+import { purgeSnapshot } from './snapshot-purge.js'
 
 /**
  * Writes the objects of a log again that have, or may quote, messages which were erased since the last time. A purge
@@ -36,10 +37,15 @@ export async function purgeLog(
   for (const { key, from } of await listObjects(log, first)) if (from < erasedAt) touched.add(key)
   for (const { key } of await listBases(log)) {
     const base = await orDamage(readBase(log, key))
-    if (base instanceof GomqError) problems.push(base.message)
-    else
-      for (const { key, from, to } of base.segments.flatMap(({ parts }) => parts))
-        if (from < erasedAt && to > first) touched.add(key)
+    if (base instanceof GomqError) {
+      problems.push(base.message)
+      continue
+    }
+    for (const { key, from, to } of base.segments.flatMap(({ parts }) => parts))
+      if (from < erasedAt && to > first) touched.add(key)
+    checkGoesOn()
+    const damage = base.endOffset > first && (await orDamage(purgeSnapshot(source, log, base, erasures)))
+    if (damage instanceof GomqError) problems.push(damage.message)
   }
   for (const key of touched) {
     const batches = await orDamage(readBatches(log, key))

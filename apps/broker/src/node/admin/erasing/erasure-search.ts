@@ -17,7 +17,7 @@ import {
   topicOf,
   topicOfDelayed,
 } from '@gomq/protocol'
-import type { ErasureQuery, ErasureResult } from '@gomq/protocol/api/internal'
+import type { ErasureResult } from '@gomq/protocol/api/internal'
 import { isOfQueue, laneOf, NO_PRODUCER, publishedTopicOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ERASED_AT_ONCE_MAX } from '../../../limits.js'
@@ -25,8 +25,17 @@ import { LongWork } from '../long-work.js'
 import { delayOutcomeOf } from '../messages/delay-outcome.js'
 import { textOrBase64 } from '../messages/message-json.js'
 import { StoredBatches } from '../messages/stored-batches.js'
-import type { Requester } from '../requester.js'
 import { HistoryReader, messagesOf, type StoredMessage } from './history-reader.js'
+
+/** The messages to erase. */
+export interface Wanted {
+  readonly filter: string
+  readonly offsets: readonly number[] | undefined
+  /** Gets a key as text, or its bytes in base64. Undefined: the messages are named by offset. */
+  readonly isKey: ((key: string) => boolean) | undefined
+  /** Whether the errors of a group with these filters may be erased without their message. */
+  mayManage(filters: readonly string[]): boolean
+}
 
 interface Found {
   readonly offset: number
@@ -44,7 +53,7 @@ interface DelayedMessage {
   readonly publishedAtMs: number | undefined
 }
 
-/** What an erasure has erased so far. It is stored with each step, so that a resent request goes on from there. */
+/** What an erasure has erased so far. It is stored with each step, so that the next leader goes on from there. */
 export interface ErasureProgress extends ErasureResult {
   /** The log's end when the request first searched it. From there on only the broker's own copies are erased. */
   readonly end: number
@@ -61,8 +70,7 @@ export interface ErasureProgress extends ErasureResult {
  */
 export class ErasureSearch {
   readonly #broker: Broker
-  readonly #query: ErasureQuery
-  readonly #requester: Requester
+  readonly #query: Wanted
   readonly #asked: ReadonlySet<number>
   readonly #work = new LongWork()
   readonly #seen = new Set<number>()
@@ -86,7 +94,7 @@ export class ErasureSearch {
   #progress: ErasureProgress
 
   /** @param earlier  how far an interrupted run of the same request has come */
-  constructor(broker: Broker, query: ErasureQuery, requester: Requester, earlier?: ErasureProgress) {
+  constructor(broker: Broker, query: Wanted, earlier?: ErasureProgress) {
     this.#earlier = earlier
     this.#progress = earlier ?? {
       messages: 0,
@@ -96,7 +104,6 @@ export class ErasureSearch {
       end: broker.highWatermark,
       atMs: broker.nowMs(),
     }
-    this.#requester = requester
     this.#broker = broker
     this.#query = query
     this.#policies = new PolicyTable(broker.retentionRules().rules.map(({ policy }) => policy))
@@ -107,6 +114,11 @@ export class ErasureSearch {
   /** A text for each place of the archive that could not be searched. */
   get problems(): readonly string[] {
     return [...this.#reader.problems]
+  }
+
+  /** Whether the store has failed, so that a later search may find more. */
+  get isArchiveAway(): boolean {
+    return this.#reader.isArchiveAway
   }
 
   get result(): ErasureResult {
@@ -140,18 +152,17 @@ export class ErasureSearch {
     if (this.#earlier !== undefined) await this.#findDueSince(this.#earlier)
     await this.#findRelated(false)
     await this.#findCopies()
+    await this.#findErrors([...this.#missing, ...this.#died] as Offset[])
   }
 
   /** Finds the messages that have left the disk, and their copies. Call it after {@link begin}. */
   async searchArchive(): Promise<void> {
-    if (this.#broker.archive !== undefined) {
-      const known = this.#seen.size
-      await this.#findInArchive()
-      await this.#findRelated(true)
-      await this.#findArchivedCopies(this.#first)
-      if (this.#seen.size > known) await this.#findCopies()
-    }
-    await this.#findErrors([...this.#missing, ...this.#died] as Offset[])
+    if (this.#broker.archive === undefined) return
+    const known = this.#seen.size
+    await this.#findInArchive()
+    await this.#findRelated(true)
+    await this.#findArchivedCopies(this.#first)
+    if (this.#seen.size > known) await this.#findCopies()
   }
 
   /** Searches what has committed since the last search. Messages that were published meanwhile are left alone. */
@@ -244,16 +255,16 @@ export class ErasureSearch {
 
   /** Finds the messages of the filter that have left the log, and that an export from the archive would still get. */
   async #findInArchive(): Promise<void> {
-    const { filter, key } = this.#query
+    const { filter, isKey } = this.#query
     const wantsTopic = (topic: string) =>
       topic !== '' && covers(filter, topic.startsWith(DELAYED_PREFIX) ? topicOfDelayed(topic) : topic)
     const wantsRange = (from: number, to: number) =>
-      key !== undefined || this.#missing.some((offset) => from <= offset && offset < to)
+      isKey === undefined ? this.#missing.some((offset) => from <= offset && offset < to) : from < this.#progress.end
     await this.#reader.readArchive(wantsTopic, wantsRange, async (batch) => {
       for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
-        if (this.#broker.isErased(offset) || this.#seen.has(offset)) continue
+        // Also if it is erased already: its copies and older values may not be.
         if (this.#asked.has(offset)) await this.#addAsked(batch, offset)
-        if (key === undefined || !this.#hasKey(record)) continue
+        if (!this.#hasKey(record)) continue
         if (isDelayed(batch)) this.#delayedAtMs.add(publishedAtMs)
         this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
       }
@@ -326,7 +337,7 @@ export class ErasureSearch {
   }
 
   #hasKey({ key }: DecodedRecord): boolean {
-    return key !== null && textOrBase64(key) === this.#query.key
+    return key !== null && this.#query.isKey?.(textOrBase64(key)) === true
   }
 
   /**
@@ -336,7 +347,7 @@ export class ErasureSearch {
   async #findErrors(offsets: readonly Offset[]): Promise<void> {
     const stored = new StoredBatches(this.#broker)
     const isMeant = (filters: readonly string[]) =>
-      filters.some((own) => filtersOverlap(laneOf(own), this.#query.filter)) && this.#requester.mayManage(filters)
+      filters.some((own) => filtersOverlap(laneOf(own), this.#query.filter)) && this.#query.mayManage(filters)
     for (const offset of offsets) {
       if (this.#work.isPauseDue) await this.#work.pause()
       if (this.#seen.has(offset) || !this.#broker.listing.failedIn(offset).some(isMeant)) continue
@@ -373,12 +384,12 @@ export class ErasureSearch {
   }
 
   async #search(from: number): Promise<void> {
-    const { filter, key } = this.#query
+    const { filter, isKey } = this.#query
     this.#searchedTo = this.#broker.highWatermark
     await this.#reader.read(from, this.#searchedTo, undefined, (batch) => {
       const isLate = baseOffsetOf(batch) >= this.#progress.end
       if (isControl(batch)) return this.#findResults(batch)
-      const mayHaveKey = key !== undefined && covers(filter, publishedTopicOf(batch))
+      const mayHaveKey = isKey !== undefined && covers(filter, publishedTopicOf(batch))
       const mayHaveLetters = isOwn(batch) && asBuffer(batch).includes(DEAD_LETTER_HEADERS.offset)
       if (!mayHaveKey && !mayHaveLetters) return
       for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
@@ -410,7 +421,7 @@ export class ErasureSearch {
   }
 
   #add(batch: Uint8Array | undefined, offset: Offset, isCopy: boolean): void {
-    if (this.#seen.has(offset) || (this.#earlier !== undefined && this.#broker.isErased(offset))) return
+    if (this.#seen.has(offset) || this.#broker.isErased(offset)) return
     if (this.#seen.size === ERASED_AT_ONCE_MAX)
       throw new GomqError(
         'LIMIT_EXCEEDED',

@@ -25,7 +25,8 @@ export interface StoredMessage {
 export class HistoryReader {
   /** A text for each place of the archive that could not be read. */
   readonly problems: Set<string> = new Set()
-  #isArchiveAway = false
+  /** Whether the store has failed, so that a later search may find more. */
+  isArchiveAway = false
   readonly #broker: Broker
   readonly #work: LongWork
 
@@ -40,7 +41,7 @@ export class HistoryReader {
     wantsRange: (from: number, to: number) => boolean,
     visit: (batch: Uint8Array) => void | Promise<void>,
   ): Promise<void> {
-    if (this.#isArchiveAway) return
+    if (this.isArchiveAway) return
     const onProblem = (text: string) => void this.problems.add(text)
     try {
       for await (const batch of this.#broker.archive?.search({ wantsTopic, wantsRange, onProblem }) ?? []) {
@@ -49,7 +50,7 @@ export class HistoryReader {
       }
     } catch (error) {
       if (error instanceof GomqError && error.code === 'LIMIT_EXCEEDED') throw error
-      this.#isArchiveAway = true
+      this.isArchiveAway = true
       onProblem(`the archive could not be searched for older messages (${errorMessage(error)})`)
     }
   }

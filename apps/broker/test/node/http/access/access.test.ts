@@ -103,6 +103,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'POST /v1/messages/erase': { body: { filter: 'a', key: 'k' } },
   'PUT /v1/scrub': { body: {} },
   'GET /v1/scrub': {},
+  'GET /v1/erasures': {},
   'GET /v1/archive': {},
   'GET /v1/troubles': {},
   'GET /v1/cluster': {},

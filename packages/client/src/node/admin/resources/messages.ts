@@ -1,4 +1,5 @@
 import type {
+  Erasure,
   ErasureQuery,
   ErasureResult,
   FoundMessage,
@@ -59,5 +60,10 @@ export class MessagesAdmin {
    */
   erase(query: ErasureQuery & DryRunOptions): Promise<ErasureResult> {
     return this.#calls.call<'eraseMessages', ErasureQuery & DryRunOptions>('eraseMessages', {}, query)
+  }
+
+  /** The erasures that are under way, and the last 100 that have ended; the newest first. */
+  async erasures(options?: CallOptions): Promise<readonly Erasure[]> {
+    return (await this.#calls.call('listErasures', {}, options)).items
   }
 }

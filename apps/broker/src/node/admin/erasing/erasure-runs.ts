@@ -1,0 +1,228 @@
+import { createHash, randomBytes } from 'node:crypto'
+import type { StoredErasure } from '@gomq/engine/internal'
+import { GomqError } from '@gomq/protocol'
+import type { Erasure, ErasureQuery } from '@gomq/protocol/api/internal'
+import { errorMessage } from '@gomq/protocol/internal'
+import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+import type { Broker } from '../../../broker.js'
+import { ERASED_PER_STEP } from '../../../limits.js'
+import { printable } from '../../../printable.js'
+import type { Requester } from '../requester.js'
+import { type RequestMemory, storedChange } from '../stored-change.js'
+import { type ErasureProgress, ErasureSearch, type Wanted } from './erasure-search.js'
+
+/** How often the broker looks for erasures that nobody works on, and how long it waits after a failure. */
+const LOOK_MS = 1_000
+const RETRY_MS = 30_000
+
+/** Number of erasures that may be under way. Each is kept in memory and in every snapshot. */
+const OPEN_MAX = 1_000
+
+/** Number of places that an erasure names if it could not reach them. */
+const NAMED_MAX = 20
+
+/** What is stored of an erasure. */
+interface Details extends Pick<Erasure, 'filter' | 'stage' | 'unreached'> {
+  readonly offsets?: readonly number[] | undefined
+  readonly user: string | null
+  readonly progress: ErasureProgress
+}
+
+/** An erasure at work. */
+interface Run extends Omit<Details, 'progress'> {
+  readonly id: string
+  readonly keyHash: string
+  readonly search: ErasureSearch
+  readonly memory: RequestMemory | undefined
+}
+
+/**
+ * Carries out erasures. Each step stores how far its erasure is, so whichever broker leads goes on with it:
+ *
+ *     log: search and erase -> archive: search and erase -> objects: write them again -> done
+ */
+export class ErasureRuns {
+  readonly #broker: Broker
+  readonly #running = new Map<string, Promise<Erasure>>()
+  /** When each erasure was last left unfinished, since this broker began to lead. */
+  readonly #leftAtMs = new Map<string, number>()
+
+  constructor(broker: Broker) {
+    this.#broker = broker
+    const timer = setInterval(() => {
+      if (broker.state === 'stopped' || broker.state === 'failed') clearInterval(timer)
+      else this.#look()
+    }, LOOK_MS).unref()
+  }
+
+  /** The newest first. */
+  get all(): Erasure[] {
+    return this.#broker.storedErasures.map(described).sort((a, b) => b.askedAt - a.askedAt)
+  }
+
+  /** Finds what an erasure would take, and changes nothing. */
+  async preview(query: ErasureQuery, requester: Requester): Promise<ErasureSearch> {
+    const search = new ErasureSearch(this.#broker, wantedBy(query, requester))
+    await search.begin()
+    await search.searchArchive()
+    return search
+  }
+
+  /**
+   * Begins an erasure, or joins the one that an earlier run of the request has begun. Settles at its end, or when the
+   * archive is away. It then goes on by itself.
+   * @throws GomqError LIMIT_EXCEEDED, and the errors of {@link ErasureSearch.begin}
+   */
+  async erase(query: ErasureQuery, requester: Requester, memory: RequestMemory | undefined): Promise<Erasure> {
+    const all = this.#broker.storedErasures
+    const begun = all.find(({ id }) => id === memory?.progress)
+    if (begun !== undefined) return begun.isOpen ? this.#resume(begun, wantedBy(query, requester)) : described(begun)
+    if (all.filter(({ isOpen }) => isOpen).length >= OPEN_MAX)
+      throw new GomqError(
+        'LIMIT_EXCEEDED',
+        `${OPEN_MAX} erasures are under way, the limit; 'gomqctl topics erasures' says what they wait for`,
+      )
+    const { filter, offsets, key } = query
+    const id = randomBytes(12).toString('hex')
+    const search = new ErasureSearch(this.#broker, wantedBy(query, requester))
+    const keyHash = key === undefined ? '' : hashOf(id, key)
+    return this.#start({
+      id,
+      keyHash,
+      filter,
+      offsets,
+      user: requester.user ?? null,
+      stage: 'log',
+      unreached: [],
+      search,
+      memory,
+    })
+  }
+
+  /** Goes on with the oldest erasure that an earlier leader or a failure has left. */
+  #look(): void {
+    if (this.#broker.state !== 'serving') return this.#leftAtMs.clear()
+    if (this.#running.size > 0) return
+    const isDue = (id: string) => Math.abs(this.#broker.nowMs() - (this.#leftAtMs.get(id) ?? 0)) >= RETRY_MS
+    const stored = this.#broker.storedErasures.find(({ id, isOpen }) => isOpen && isDue(id))
+    if (stored === undefined) return
+    const { id, keyHash } = stored
+    const { filter, offsets } = detailsOf(stored)
+    const isKey = offsets === undefined ? (key: string) => hashOf(id, key) === keyHash : undefined
+    // What needs the rights of the user was erased with the first step.
+    this.#resume(stored, { filter, offsets, isKey, mayManage: () => false }).catch((error: unknown) =>
+      this.#broker.brokerLog.warn({ id, reason: errorMessage(error) }, 'an erasure is interrupted; it is tried again'),
+    )
+  }
+
+  async #resume(stored: StoredErasure, wanted: Wanted): Promise<Erasure> {
+    const { id, keyHash } = stored
+    const { progress, ...details } = detailsOf(stored)
+    const search = new ErasureSearch(this.#broker, wanted, progress)
+    return this.#running.get(id) ?? this.#start({ ...details, id, keyHash, search, memory: undefined })
+  }
+
+  #start(run: Run): Promise<Erasure> {
+    const running = this.#run(run).finally(() => {
+      this.#running.delete(run.id)
+      if (this.#broker.storedErasures.some(({ id, isOpen }) => id === run.id && isOpen))
+        this.#leftAtMs.set(run.id, this.#broker.nowMs())
+      else this.#leftAtMs.delete(run.id)
+    })
+    this.#running.set(run.id, running)
+    return running
+  }
+
+  async #run(run: Run): Promise<Erasure> {
+    const { search, filter, offsets, user } = run
+    const { archive, brokerLog } = this.#broker
+    if (offsets === undefined && run.keyHash === '')
+      return this.#step(
+        { ...run, stage: 'incomplete', unreached: ['the broker was restored before the end of this erasure'] },
+        [],
+      )
+    await search.begin()
+    await this.#eraseFound(run)
+    let [unreached, isAway]: [readonly string[], boolean] = [[], false]
+    if (archive !== undefined) {
+      if (run.stage === 'log') await this.#step({ ...run, stage: 'archive' }, [])
+      await search.searchArchive()
+      await this.#eraseFound({ ...run, stage: 'archive' })
+      isAway = search.isArchiveAway
+      unreached = search.problems
+    }
+    if (archive !== undefined && !isAway) {
+      await this.#step({ ...run, stage: 'objects', unreached: namedOf(unreached) }, [])
+      const unpurged = await archive.purgeNow().catch((error: unknown) => {
+        isAway = true
+        return [`the archive could not be written (${errorMessage(error)})`]
+      })
+      unreached = [...unreached, ...unpurged]
+    }
+    const stage = isAway ? 'archive' : unreached.length > 0 ? 'incomplete' : 'done'
+    const erasure = await this.#step({ ...run, stage, unreached: namedOf(unreached) }, [])
+    const { messages, copies } = erasure
+    const by = { user: printable(user ?? ''), filter: printable(filter) }
+    if (!isAway)
+      brokerLog.info(
+        { ...by, offsets, isByKey: offsets === undefined, messages, copies, stage },
+        'messages were erased',
+      )
+    return erasure
+  }
+
+  /** Erases what was found, and then the copies that the broker has made of it in the meantime. */
+  async #eraseFound(run: Run): Promise<void> {
+    const { search } = run
+    for (let found = search.takeFound(); found.length > 0; found = search.takeFound()) {
+      // The newest go first, because copies are found through their originals: after a crash, the next run finds the rest.
+      for (let end = found.length; end > 0; end -= ERASED_PER_STEP)
+        await this.#step(run, found.slice(Math.max(0, end - ERASED_PER_STEP), end))
+      // When this has committed, so has every copy and error that was appended while the erasure was pending.
+      await this.#broker.command(({ erasing }, nowMs) => erasing.erase([], nowMs))
+      await search.findLateCopies()
+    }
+  }
+
+  /** Erases some messages, and stores how far the erasure is with that. */
+  async #step(
+    { id, keyHash, search, memory, ...rest }: Run,
+    found: ReturnType<ErasureSearch['takeFound']>,
+  ): Promise<Erasure> {
+    const isOpen = rest.stage !== 'done' && rest.stage !== 'incomplete'
+    const details = JSON.stringify({ ...rest, progress: search.progressAfter(found) } satisfies Details)
+    const task: StoredErasure = { kind: 'erasureTask', id, isOpen, keyHash: isOpen ? keyHash : '', details }
+    await storedChange(
+      this.#broker,
+      memory,
+      (_: undefined) => ({ progress: id }),
+      ({ erasing }, nowMs, reply) => erasing.erase(found, nowMs, reply, task),
+    )
+    return described(task)
+  }
+}
+
+/** The first places, each once, and how many more there are. */
+export function namedOf(places: readonly string[]): string[] {
+  const all = [...new Set(places)]
+  return all.length > NAMED_MAX ? [...all.slice(0, NAMED_MAX), `${all.length - NAMED_MAX} more places`] : all
+}
+
+function wantedBy({ filter, offsets, key }: ErasureQuery, requester: Requester): Wanted {
+  const isKey = key === undefined ? undefined : (other: string) => other === key
+  return { filter, offsets, isKey, mayManage: (filters) => requester.mayManage(filters) }
+}
+
+function hashOf(salt: string, key: string): string {
+  return createHash('sha256').update(salt).update(key).digest('base64')
+}
+
+function detailsOf({ details }: StoredErasure): Details {
+  return JSON.parse(details) as Details
+}
+
+function described(stored: StoredErasure): Erasure {
+  const { filter, stage, unreached, progress } = detailsOf(stored)
+  const { atMs: askedAt, messages, copies, missing } = progress
+  return { id: stored.id, filter, askedAt, stage, messages, copies, missing, unreached }
+}
