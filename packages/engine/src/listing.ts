@@ -269,6 +269,15 @@ export class Listing {
     return job && resultOffsetOf(job)
   }
 
+  /** The jobs outside queues whose message key has one of these hashes, and undefined for each other. @internal */
+  *jobsWithKey(hashes: readonly number[]): Generator<{ key: number; offset: number; topic: string } | undefined> {
+    const { jobs } = this.#context.state
+    for (const [key, hash] of jobs.messageKeys.entries()) {
+      const job = hashes.includes(hash) ? jobs.get(key) : undefined
+      yield job && { key, offset: job.offset, topic: job.kind.topic }
+    }
+  }
+
   /** The job whose message is, or was, at `offset`; undefined if there is none. It checks no rights. @internal */
   jobAt(offset: number): JobPlace | undefined {
     const { jobs } = this.#context.state

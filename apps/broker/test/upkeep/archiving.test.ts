@@ -1,9 +1,9 @@
-import { renameSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { isControl, offset } from '@gomq/protocol'
-import type { ArchiveStatus } from '@gomq/protocol/api/internal'
+import type { ArchiveStatus, Erasure } from '@gomq/protocol/api/internal'
 import { crc32 } from '@gomq/protocol/node'
-import { chainOf, listLogs, listObjects, readBatches } from '@gomq/storage/archive/internal'
+import { chainOf, listLogs, listObjects, readBatches, verifyArchive } from '@gomq/storage/archive/internal'
 import { openStore } from '@gomq/storage/node/internal'
 import { pino } from 'pino'
 import { expect, test } from 'vitest'
@@ -219,3 +219,71 @@ function blockFolder(path: string): void {
     }
   }
 }
+
+const erasuresOf = async (broker: HttpTarget) => (await get(broker, '/v1/erasures')).json['items'] as Erasure[]
+
+test('an erasure that the archive has held up goes on after a restart, and leaves later messages', async () => {
+  const [directory, parent] = [await temporaryDirectory(), join(await temporaryDirectory(), 'parent')]
+  const args = ['--archive', `${parent}/archive`, '--archive-interval-ms', '10']
+  const broker = await startBroker(args, directory)
+  await archived(broker, await store(broker, { topic: 'a', key: 'ann-secret', body: 'text-secret' }))
+  await call(broker, 'DELETE', '/v1/topics?topic=a', '{}')
+  await scrub(broker)
+  await store(broker, { topic: 'a', key: 'ann-secret', body: 'text-secret' })
+  await expect.poll(() => statusOf(broker)).toMatchObject({ lagSec: 0 })
+  blockFolder(parent)
+  await call(broker, 'POST', '/v1/messages/erase', { filter: 'a', key: 'ann-secret' })
+  expect(await erasuresOf(broker)).toMatchObject([{ stage: 'archive', messages: 1, unreached: [expect.any(String)] }])
+  await store(broker, { topic: 'a', key: 'ann-secret', body: 'text-later' })
+  await broker.stop()
+  rmSync(parent)
+  renameSync(`${parent}.0`, parent)
+  const next = await startBroker(args, directory)
+  await expect.poll(() => erasuresOf(next)).toMatchObject([{ stage: 'done', messages: 2, unreached: [] }])
+  expect(filesWith(parent, 'text-secret')).toEqual([])
+  expect(filesWith(parent, 'text-later')).not.toEqual([])
+})
+
+test('an erasure goes on past a damaged object, and names it', async () => {
+  const { broker, folder } = await archivedBroker(true, async (broker) => {
+    await archived(broker, await store(broker, { topic: 'a', key: 'bob', body: 'text-damaged' }))
+    await store(broker, { topic: 'a', key: 'ann', body: 'text-secret' })
+  })
+  const intact = filesWith(folder, 'text-secret')
+  const damaged = filesWith(folder, 'text-damaged').filter((name) => !intact.includes(name))
+  for (const name of damaged) truncateSync(resolve(folder, name), 20)
+  const { json } = await call(broker, 'POST', '/v1/messages/erase', { filter: 'a', key: 'ann' })
+  // The archive may have joined the two objects.
+  if (damaged.length > 0)
+    expect(json).toMatchObject({ code: 'ERASURE_INCOMPLETE', detail: expect.stringContaining('is damaged') })
+  expect(await erasuresOf(broker)).toMatchObject([{ messages: 1 }])
+  expect(filesWith(folder, 'text-secret')).toEqual([])
+})
+
+test('an erasure takes names and errors out of the snapshot of a base, which stays intact', async () => {
+  const [directory, folder] = [await temporaryDirectory(), await temporaryDirectory()]
+  const first = await startBroker([], directory)
+  await put(first, '/v1/groups', { name: 'g', filters: ['a'] })
+  for (const [key, text] of [
+    ['ann', 'secret'],
+    ['bob', 'kept'],
+  ]) {
+    await call(first, 'POST', '/v1/jobs', { group: 'g', topic: 'a', key, body: 1, unique: `name-${text}` })
+    const { receipt } = await takeOne(first)
+    await call(first, 'POST', '/v1/groups/settle', { items: [{ receipt, outcome: 'dead', error: `error-${text}` }] })
+  }
+  await store(first, { topic: 'gone', body: 'x' })
+  await call(first, 'DELETE', '/v1/topics?topic=gone', '{}')
+  await scrub(first)
+  await first.stop()
+  // The log is cleaned, so its archive begins with a base.
+  const broker = await startBroker(['--archive', folder, '--archive-interval-ms', '10'], directory)
+  await archived(broker, 0)
+  expect(filesWith(folder, 'name-secret')).not.toEqual([])
+  expect((await call(broker, 'POST', '/v1/messages/erase', { filter: 'a', key: 'ann' })).status).toBe(200)
+  expect(filesWith(folder, 'secret')).toEqual([])
+  for (const text of ['name-kept', 'error-kept']) expect(filesWith(folder, text)).not.toEqual([])
+  const archive = await openStore(folder)
+  const log = { store: archive, logId: (await listLogs(archive))[0]!, crc32 }
+  expect(await verifyArchive(log, () => false)).toMatchObject({ isDamaged: false, bases: 1 })
+})

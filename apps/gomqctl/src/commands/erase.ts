@@ -15,9 +15,6 @@ import { type GlobalOptions, parseEach, parseFilter, parseQueueName } from '../p
 /** Milliseconds between two questions while `--wait` waits. */
 const LOOK_MS = 250
 
-/** Milliseconds for which an erasure may take. It reads the archive, which may be large. */
-const ERASURE_MS_MAX = 86_400_000
-
 /** Milliseconds between two questions about the progress of an erasure. */
 const PROGRESS_MS = 2_000
 
@@ -48,7 +45,7 @@ The command ends when the archive no longer has them, and fails if it could not 
 The erasure goes on without the command; 'gomqctl topics erasures' says how far it is.
 `,
     action: async (
-      { report, globals, notes },
+      { call, report, globals, notes },
       topics: string | undefined,
       given: number[] | undefined,
       { queue, key, dryRun }: { queue?: string; key?: string; dryRun?: boolean },
@@ -62,7 +59,7 @@ The erasure goes on without the command; 'gomqctl topics erasures' says how far 
       const offsets = isOfJob || given?.length ? [...first, ...(given ?? [])] : undefined
       if ((offsets === undefined) === (key === undefined))
         throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by --key')
-      const erasing = ask(globals, 'eraseMessages', { filter, offsets, key, dryRun }, ERASURE_MS_MAX)
+      const erasing = call({ filter, offsets, key, dryRun })
       const stop = dryRun ? undefined : followErasure(globals, filter, (text) => notes.report(text))
       const answer = await erasing.finally(stop)
       const { messages, copies, missing } = answer

@@ -9,6 +9,7 @@ import {
   NO_OFFSET,
   type Offset,
   OffsetRanges,
+  readableBatch,
   recordCountOf,
   topicOf,
   ttlMsOf,
@@ -41,6 +42,8 @@ import type { ControlRecord } from '../state/control-record.js'
 import type { Job } from '../state/jobs/job.js'
 import { bytesOfKind, extraBytesOfJob } from '../state/jobs/job-holdings.js'
 import { JOBS_LEVEL, type JobsAddedRecord } from '../state/jobs/job-records.js'
+import { hashOfMessageKey, NO_KEY_HASH } from '../state/jobs/message-keys.js'
+import { storedRecord } from '../stored-record.js'
 import { checkSeesJob, mayNameJob } from './job-access.js'
 import { findDuplicates, type JobBatch, type KnownJobs, type NewJob } from './job-duplicates.js'
 import type { JobParents } from './job-parents.js'
@@ -244,6 +247,8 @@ export class JobAdding {
         names: names && stored.map((i) => names[i] ?? null),
       }
       adding.records.push(record)
+      if (attributesOf(batch) & Attribute.KEYED && !isOfQueue(group))
+        adding.records.push({ kind: 'messageKeys', offset: baseOffset, hashes: this.#keyHashes(batch, stored) })
       adding.onCommitted.push(changes.expect(record))
       if (wait !== undefined) {
         adding.records.push({ kind: 'delays', due: [baseOffset, baseOffset + 1, BLOCKED_DUE_MS] })
@@ -254,6 +259,15 @@ export class JobAdding {
       adding.knownJobs.push(ids[i]!, changes.get(key)?.kind.group === group ? changes.idOf(key)! : '')
     // The answer has no form for "no earlier message".
     return repeated.flatMap(([i, offset]) => [i, 1, Math.max(0, offset)])
+  }
+
+  #keyHashes(batch: Uint8Array, indexes: readonly number[]): number[] {
+    const { inflate, crc32 } = this.#context.options
+    const readable = inflate === undefined ? batch : readableBatch(batch, inflate, crc32)
+    return indexes.map((index) => {
+      const { key } = storedRecord(readable, index)
+      return key === null ? NO_KEY_HASH : hashOfMessageKey(key)
+    })
   }
 
   /** A topic that has left the group may be back in a moment: its workers are being deployed. */

@@ -141,6 +141,7 @@ export const RECORDS: ControlRecord[] = [
   },
   { kind: 'erasure', ranges: [812, 815, 5_000_000_000, 5_000_000_001], retained: [['lamp', 813]] },
   { kind: 'scrub' },
+  { kind: 'messageKeys', offset: 812, hashes: [4_000_000_000_000_001, 0] },
   { kind: 'erasureTask', id: '5f0c9e2b', isOpen: true, keyHash: 'q83v', details: '{}' },
   { kind: 'groupIdle', name: 'billing', idleMs: 86_400_000 },
   {

@@ -31,6 +31,9 @@ const PATIENCE_MS = 5_000
 const PAUSE_MS_MIN = 50
 const PAUSE_MS_MAX = 500
 
+/** An erasure reads the archive, so by default only its failures have the usual limit, and not its work. */
+const ERASURE_MS_MAX = 86_400_000
+
 const ADVICE: AddressAdvice = { http: "as in admin('http://host:8000')", native: "as in admin('gomq://host:9000')" }
 
 /** Options of an {@link AdminTransport}. */
@@ -113,7 +116,8 @@ export class AdminTransport {
     const headers = { ...this.#headers, ...(body !== undefined && { 'content-type': 'application/json' }) }
     // The time for which the broker is asked to wait is no silence.
     const waitMs = ('waitMs' in input && Number(input.waitMs)) || 0
-    const limit = limited(signal, this.#timeoutMs + waitMs)
+    const isLong = name === 'eraseMessages' && this.#options.timeoutMs === undefined
+    const limit = limited(signal, isLong ? ERASURE_MS_MAX : this.#timeoutMs + waitMs)
     const call: Call = {
       operation,
       request: { method, url, headers, body },
@@ -157,6 +161,7 @@ export class AdminTransport {
   /** Tries the addresses in turn, round after round. */
   async #persist(call: Call): Promise<unknown> {
     let last: GomqError | undefined
+    let pausedMs = 0
     for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
       const addresses = this.#options.addresses()
       const first = Math.max(0, addresses.indexOf(this.#preferred!))
@@ -178,7 +183,8 @@ export class AdminTransport {
       const lasting = failures.find((failure) => !isPassing(failure))
       const isReached = this.#options.isReached === true || this.#preferred !== undefined
       last = lasting ?? passing
-      if (passing === undefined || !isReached) throw last
+      if (passing === undefined || !isReached || pausedMs > this.#timeoutMs + call.waitMs) throw last
+      pausedMs += pauseMs
       await pause(pauseMs, call.signal)
     }
   }

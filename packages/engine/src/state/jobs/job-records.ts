@@ -1,6 +1,7 @@
 import { isOfQueue, QUEUES_LEVEL } from '@gomq/protocol/internal'
 import type { RecordFormats } from '../feature.js'
 import { type JobKind, type JobRun, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'
+import { MESSAGE_KEYS_TYPE, type MessageKeysRecord } from './message-keys.js'
 
 /** Feature level of a log that may hold jobs, and cancellations of messages that their group has not reached. */
 export const JOBS_LEVEL = 4
@@ -34,6 +35,7 @@ export interface JobRunsRecord {
 export type JobRecord =
   | JobsAddedRecord
   | JobRunsRecord
+  | MessageKeysRecord
   | { readonly kind: 'jobsChanged'; readonly changes: readonly JobChange[] }
   | { readonly kind: 'jobsForgotten'; readonly keys: readonly number[] }
   /**
@@ -113,6 +115,11 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
       })),
       progress,
     }),
+  },
+  messageKeys: {
+    type: MESSAGE_KEYS_TYPE,
+    toBody: ({ offset, hashes }) => [offset, hashes],
+    fromBody: ([offset, hashes]) => ({ kind: 'messageKeys', offset, hashes }),
   },
   jobsForgotten: {
     type: 64,

@@ -9,6 +9,7 @@ import { extraBytesOfJob, JobHoldings } from './job-holdings.js'
 import { JOB_RECORDS, JOBS_LEVEL, type JobRecord, type JobsAddedRecord } from './job-records.js'
 import { JobRows } from './job-rows.js'
 import { JobRuns } from './job-runs.js'
+import { MessageKeys } from './message-keys.js'
 
 /** Number of recent kinds that later jobs can share. */
 const KINDS_MAX = 1_024
@@ -45,6 +46,7 @@ export class Jobs implements Feature {
   readonly records: RecordFormats<JobRecord> = JOB_RECORDS
   readonly rows: JobRows = new JobRows()
   readonly runs: JobRuns = new JobRuns(this.rows)
+  readonly messageKeys: MessageKeys = new MessageKeys((key) => this.rows.rowOfKey(key) !== NO_ROW)
   /** All jobs, open or ended. */
   readonly kept: JobHoldings = new JobHoldings()
   /** The jobs that are never forgotten to make room: the open ones, and the dead ones of queues. */
@@ -55,6 +57,7 @@ export class Jobs implements Feature {
     { kind: 153, isSkippable: true, entries: () => this.#purgeRows(), restore: (rows) => this.#restorePurge(rows) },
     { kind: 154, isSkippable: true, entries: () => this.#doneRows(), restore: (rows) => this.#restoreDone(rows) },
     this.runs.snapshot,
+    this.messageKeys.snapshot,
     {
       kind: 159,
       isSkippable: true,
@@ -178,6 +181,7 @@ export class Jobs implements Feature {
   apply(record: JobRecord): void {
     if (record.kind === 'jobsAdded') this.#addAll(record)
     else if (record.kind === 'jobRuns') this.runs.apply(record)
+    else if (record.kind === 'messageKeys') this.messageKeys.apply(record)
     else if (record.kind === 'jobsChanged') for (const change of record.changes) this.#change(change.key, change)
     else if (record.kind === 'jobsForgotten') for (const key of record.keys) this.#forget(key)
     else if (record.kind === 'jobsDropped') {
@@ -233,6 +237,7 @@ export class Jobs implements Feature {
     this.#names.delete(key)
     this.#waits.delete(key)
     this.runs.forget(key)
+    this.messageKeys.forget(key)
     this.rows.remove(row)
     if (--group.count === 0) this.#groups.delete(groupName)
   }

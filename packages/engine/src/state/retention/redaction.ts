@@ -15,6 +15,7 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import { type ControlRecord, changedControlBatch, encodeControlBatch } from '../control-record.js'
+import { NO_KEY_HASH } from '../jobs/message-keys.js'
 
 /**
  * What takes the place of a stored batch in a history from which messages are erased. A control batch loses the ids,
@@ -52,6 +53,10 @@ function redactedRecord(record: ControlRecord, isErased: (offset: number) => boo
     case 'jobsAdded': {
       const names = record.names?.map((name, i) => (isErased(record.offset + i) ? null : name))
       return names?.some((name, i) => name !== record.names![i]) ? { ...record, names } : record
+    }
+    case 'messageKeys': {
+      const hashes = record.hashes.map((hash, i) => (isErased(record.offset + i) ? NO_KEY_HASH : hash))
+      return hashes.some((hash, i) => hash !== record.hashes[i]) ? { ...record, hashes } : record
     }
     case 'jobRuns': {
       const progress = record.progress.filter(([key]) => !isErased(key))

@@ -1,6 +1,7 @@
 import { decodeMsgpack, encodeMsgpack } from '@gomq/protocol'
 import { FEATURE_LEVEL_KIND } from '../committed-state.js'
 import { fromStoredDeliveries, type StoredDeliveries, storedDeliveries } from '../groups/failed-attempts.js'
+import { MESSAGE_KEYS_TYPE, NO_KEY_HASH } from '../jobs/message-keys.js'
 import { elementsOf, OWN_ELEMENTS_MAX, packedRows, type Row, StateRows } from '../state-rows.js'
 import { ERASURE_TASK_TYPE } from './erasure-tasks.js'
 
@@ -36,6 +37,12 @@ const ofRun: Redaction = (rows, isErased) => {
   return [[key, ...run, isChanged ? null : progress], isChanged]
 }
 
+const ofMessageKey: Redaction = (rows, isErased) => {
+  const [key, hash] = [rows.number(), rows.number()]
+  const kept = isErased(key) ? NO_KEY_HASH : hash
+  return [[key, kept], kept !== hash]
+}
+
 const ofTask: Redaction = (rows) => {
   const [id, isOpen, keyHash, details] = [rows.text(), rows.number(), rows.text(), rows.text()]
   return [[id, isOpen, '', details], keyHash !== '']
@@ -48,6 +55,7 @@ const REDACTIONS: ReadonlyMap<unknown, Redaction> = new Map([
   [62, ofJob],
   [155, ofRun],
   [ERASURE_TASK_TYPE, ofTask],
+  [MESSAGE_KEYS_TYPE, ofMessageKey],
 ])
 
 /**

@@ -74,7 +74,7 @@ export const eraseMessages: Operation<ErasureQuery & DryRunInput, ErasureResult>
       dryRun: optional(literal([true])),
     }),
   },
-  problems: [507],
+  problems: [409, 507],
 }
 
 /** An erasure that is under way, or has ended. */

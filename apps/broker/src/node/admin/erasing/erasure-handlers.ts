@@ -15,16 +15,23 @@ export function erasureHandlers(
       if ((query.offsets === undefined) === (query.key === undefined))
         throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by a key')
       if (dryRun) {
-        const { problems, result } = await runs.preview(query, requester)
+        const { problems, result, isArchiveAway } = await runs.preview(query, requester)
+        const code = isArchiveAway ? 'UNAVAILABLE' : 'ERASURE_INCOMPLETE'
         if (problems.length > 0)
-          throw unreachedError('nothing is changed', namedOf(problems), 'there may be more to erase')
+          throw unreachedError(code, 'nothing is changed', namedOf(problems), 'there may be more to erase')
         return { ...result, dryRun }
       }
       const { stage, unreached, messages, copies, missing } = await runs.erase(query, requester, memory)
       if (stage === 'done') return { messages, copies, missing }
       if (stage === 'incomplete')
-        throw unreachedError('all that could be reached is erased', unreached, 'mend or remove that, and erase again')
+        throw unreachedError(
+          'ERASURE_INCOMPLETE',
+          'all that could be reached is erased',
+          unreached,
+          'mend or remove that, and erase again',
+        )
       throw unreachedError(
+        'UNAVAILABLE',
         'the messages in the log are erased',
         unreached,
         "the broker keeps trying, and 'gomqctl topics erasures' says when it is done",
@@ -42,8 +49,8 @@ export function erasureHandlers(
   }
 }
 
-function unreachedError(done: string, places: readonly string[], advice: string): GomqError {
-  return new GomqError('UNAVAILABLE', `${done}, but ${places.join('; ')}; ${advice}`)
+function unreachedError(code: GomqError['code'], done: string, places: readonly string[], advice: string): GomqError {
+  return new GomqError(code, `${done}, but ${places.join('; ')}; ${advice}`)
 }
 
 function scrubStatus(broker: Broker): ScrubStatus {

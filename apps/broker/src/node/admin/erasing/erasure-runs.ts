@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto'
-import type { StoredErasure } from '@gomq/engine/internal'
+import { hashOfMessageKey, type StoredErasure } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
 import type { Erasure, ErasureQuery } from '@gomq/protocol/api/internal'
 import { errorMessage } from '@gomq/protocol/internal'
@@ -85,7 +85,7 @@ export class ErasureRuns {
     const { filter, offsets, key } = query
     const id = randomBytes(12).toString('hex')
     const search = new ErasureSearch(this.#broker, wantedBy(query, requester))
-    const keyHash = key === undefined ? '' : hashOf(id, key)
+    const keyHash = key === undefined ? '' : [hashOf(id, key), ...jobHashesOf(key)].join(' ')
     return this.#start({
       id,
       keyHash,
@@ -106,12 +106,17 @@ export class ErasureRuns {
     const isDue = (id: string) => Math.abs(this.#broker.nowMs() - (this.#leftAtMs.get(id) ?? 0)) >= RETRY_MS
     const stored = this.#broker.storedErasures.find(({ id, isOpen }) => isOpen && isDue(id))
     if (stored === undefined) return
-    const { id, keyHash } = stored
+    const { id } = stored
+    const [keyHash, ...jobHashes] = stored.keyHash.split(' ')
     const { filter, offsets } = detailsOf(stored)
     const isKey = offsets === undefined ? (key: string) => hashOf(id, key) === keyHash : undefined
     // What needs the rights of the user was erased with the first step.
-    this.#resume(stored, { filter, offsets, isKey, mayManage: () => false }).catch((error: unknown) =>
-      this.#broker.brokerLog.warn({ id, reason: errorMessage(error) }, 'an erasure is interrupted; it is tried again'),
+    this.#resume(stored, { filter, offsets, isKey, jobHashes: jobHashes.map(Number), mayManage: () => false }).catch(
+      (error: unknown) =>
+        this.#broker.brokerLog.warn(
+          { id, reason: errorMessage(error) },
+          'an erasure is interrupted; it is tried again',
+        ),
     )
   }
 
@@ -192,6 +197,8 @@ export class ErasureRuns {
     const isOpen = rest.stage !== 'done' && rest.stage !== 'incomplete'
     const details = JSON.stringify({ ...rest, progress: search.progressAfter(found) } satisfies Details)
     const task: StoredErasure = { kind: 'erasureTask', id, isOpen, keyHash: isOpen ? keyHash : '', details }
+    if (found.length === 0 && this.#broker.storedErasures.some((known) => known.id === id && known.details === details))
+      return described(task)
     await storedChange(
       this.#broker,
       memory,
@@ -210,7 +217,19 @@ export function namedOf(places: readonly string[]): string[] {
 
 function wantedBy({ filter, offsets, key }: ErasureQuery, requester: Requester): Wanted {
   const isKey = key === undefined ? undefined : (other: string) => other === key
-  return { filter, offsets, isKey, mayManage: (filters) => requester.mayManage(filters) }
+  return {
+    filter,
+    offsets,
+    isKey,
+    jobHashes: key === undefined ? [] : jobHashesOf(key),
+    mayManage: (filters) => requester.mayManage(filters),
+  }
+}
+
+/** A key is given as its text, or as its bytes in base64. */
+function jobHashesOf(key: string): number[] {
+  const bytes = Buffer.from(key, 'base64')
+  return (bytes.toString('base64') === key ? [key, bytes] : [key]).map(hashOfMessageKey)
 }
 
 function hashOf(salt: string, key: string): string {

@@ -33,6 +33,8 @@ export interface Wanted {
   readonly offsets: readonly number[] | undefined
   /** Gets a key as text, or its bytes in base64. Undefined: the messages are named by offset. */
   readonly isKey: ((key: string) => boolean) | undefined
+  /** The hashes that a job with the key may have. */
+  readonly jobHashes: readonly number[]
   /** Whether the errors of a group with these filters may be erased without their message. */
   mayManage(filters: readonly string[]): boolean
 }
@@ -186,7 +188,20 @@ export class ErasureSearch {
 
   async #findCopies(): Promise<void> {
     await this.#search(this.#first)
+    await this.#findJobs()
     for (const { offset } of [...this.#found]) this.#addResult(this.#broker.listing.resultOf(offset))
+  }
+
+  /** Finds the jobs with the key whose message is gone. They still have a name, errors and a result. */
+  async #findJobs(): Promise<void> {
+    const { filter, jobHashes } = this.#query
+    if (jobHashes.length === 0) return
+    for (const job of this.#broker.listing.jobsWithKey(jobHashes)) {
+      if (this.#work.isPauseDue) await this.#work.pause()
+      if (job === undefined || job.key >= this.#progress.end || !covers(filter, job.topic)) continue
+      this.#add(undefined, job.offset as Offset, false)
+      this.#add(undefined, job.key as Offset, true)
+    }
   }
 
   /** Finds the earlier messages that go with those at the given offsets. */

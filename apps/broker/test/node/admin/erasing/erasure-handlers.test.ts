@@ -133,6 +133,42 @@ describe('an erasure', () => {
     expect(await itemsOf(broker, '/v1/groups/dead?name=g')).toEqual([])
   })
 
+  test('by offset takes the older values of the key along in a compacted topic, and only there', async () => {
+    const { broker } = await start()
+    await put(broker, '/v1/policies', { filter: 'a/compacted', isCompacted: true })
+    const [offsets, kept]: [number[], number[]] = [[], []]
+    await store(broker, { topic: 'a/compacted', key: 'ann', body: 'text' })
+    kept.push(await store(broker, { topic: 'a/compacted', key: 'bob', body: 'text' }))
+    kept.push(await store(broker, { topic: 'a/plain', key: 'ann', body: 'text' }))
+    for (const topic of ['a/compacted', 'a/plain'])
+      offsets.push(await store(broker, { topic, key: 'ann', body: 'text' }))
+    await erase(broker, { filter: 'a/#', offsets })
+    expect(await found(broker, 'text')).toEqual(kept)
+  })
+
+  test('by key takes the name and the result of a job whose message is gone, also after a restart', async () => {
+    const { broker, directory } = await start()
+    await put(broker, '/v1/groups', { name: 'g', filters: ['a'] })
+    for (const [key, text] of [
+      ['ann', 'secret'],
+      ['bob', 'kept'],
+    ]) {
+      await call(broker, 'POST', '/v1/jobs', { group: 'g', topic: 'a', key, body: 1, unique: text })
+      const { json } = await call(broker, 'POST', '/v1/groups/take', { name: 'g', waitMs: 20_000 })
+      const [{ receipt }] = json['items'] as [{ receipt: string }]
+      await call(broker, 'POST', '/v1/groups/settle', { items: [{ receipt, outcome: 'done', result: text }] })
+    }
+    await call(broker, 'DELETE', '/v1/topics?topic=a', '{}')
+    await scrub(broker)
+    await broker.stop()
+    const again = await startBroker([], directory)
+    expect((await erase(again, { filter: 'b', key: 'ann' })).json).toMatchObject({ messages: 0, copies: 0 })
+    expect((await erase(again, { filter: 'a', key: 'ann' })).json).toMatchObject({ messages: 1, copies: 1 })
+    await scrub(again)
+    expect(filesWith(directory, 'secret')).toEqual([])
+    expect(again.broker.stats['jobs']).toBe(1)
+  })
+
   test('is not missed by a group when a limit passes it', async () => {
     const { broker } = await start(['--clean-interval-ms', '20'])
     await put(broker, '/v1/groups', { name: 'g', filters: ['jobs'] })
