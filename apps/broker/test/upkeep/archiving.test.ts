@@ -240,23 +240,21 @@ test('an erasure that the archive has held up goes on after a restart, and leave
   renameSync(`${parent}.0`, parent)
   const next = await startBroker(args, directory)
   await expect.poll(() => erasuresOf(next)).toMatchObject([{ stage: 'done', messages: 2, unreached: [] }])
-  expect(filesWith(parent, 'text-secret')).toEqual([])
+  // Moving the folder may have cut an upload short.
+  expect(filesWith(parent, 'text-secret').filter((name) => !name.endsWith('.tmp'))).toEqual([])
   expect(filesWith(parent, 'text-later')).not.toEqual([])
 })
 
 test('an erasure goes on past a damaged object, and names it', async () => {
-  const { broker, folder } = await archivedBroker(true, async (broker) => {
-    await archived(broker, await store(broker, { topic: 'a', key: 'bob', body: 'text-damaged' }))
-    await store(broker, { topic: 'a', key: 'ann', body: 'text-secret' })
-  })
+  const fill = (broker: HttpTarget) => store(broker, { topic: 'a', key: 'ann', body: 'text-secret' })
+  const { broker, folder } = await archivedBroker(true, fill)
+  await archived(broker, await store(broker, { topic: 'a', key: 'bob', body: 'text-damaged' }))
   const intact = filesWith(folder, 'text-secret')
-  const damaged = filesWith(folder, 'text-damaged').filter((name) => !intact.includes(name))
-  for (const name of damaged) truncateSync(resolve(folder, name), 20)
+  for (const name of filesWith(folder, 'text-damaged'))
+    if (!intact.includes(name) && !name.endsWith('.tmp')) truncateSync(resolve(folder, name), 20)
   const { json } = await call(broker, 'POST', '/v1/messages/erase', { filter: 'a', key: 'ann' })
-  // The archive may have joined the two objects.
-  if (damaged.length > 0)
-    expect(json).toMatchObject({ code: 'ERASURE_INCOMPLETE', detail: expect.stringContaining('is damaged') })
-  expect(await erasuresOf(broker)).toMatchObject([{ messages: 1 }])
+  expect(json).toMatchObject({ code: 'ERASURE_INCOMPLETE', detail: expect.stringContaining('is damaged') })
+  expect(await erasuresOf(broker)).toMatchObject([{ stage: 'incomplete', messages: 1 }])
   expect(filesWith(folder, 'text-secret')).toEqual([])
 })
 
@@ -270,7 +268,7 @@ test('an erasure takes names and errors out of the snapshot of a base, which sta
   ]) {
     await call(first, 'POST', '/v1/jobs', { group: 'g', topic: 'a', key, body: 1, unique: `name-${text}` })
     const { receipt } = await takeOne(first)
-    await call(first, 'POST', '/v1/groups/settle', { items: [{ receipt, outcome: 'dead', error: `error-${text}` }] })
+    await call(first, 'POST', '/v1/groups/settle', { items: [{ receipt, outcome: 'dead', reason: `error-${text}` }] })
   }
   await store(first, { topic: 'gone', body: 'x' })
   await call(first, 'DELETE', '/v1/topics?topic=gone', '{}')

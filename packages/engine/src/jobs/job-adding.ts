@@ -247,8 +247,11 @@ export class JobAdding {
         names: names && stored.map((i) => names[i] ?? null),
       }
       adding.records.push(record)
-      if (attributesOf(batch) & Attribute.KEYED && !isOfQueue(group))
-        adding.records.push({ kind: 'messageKeys', offset: baseOffset, hashes: this.#keyHashes(batch, stored) })
+      // A job that comes over HTTP is alone in its batch, which does not say whether it has a key.
+      const mayHaveKeys = !isOfQueue(group) && (ids.length === 1 || (attributesOf(batch) & Attribute.KEYED) !== 0)
+      const hashes = mayHaveKeys ? this.#keyHashes(batch, stored) : []
+      if (hashes.some((hash) => hash !== NO_KEY_HASH))
+        adding.records.push({ kind: 'messageKeys', offset: baseOffset, hashes })
       adding.onCommitted.push(changes.expect(record))
       if (wait !== undefined) {
         adding.records.push({ kind: 'delays', due: [baseOffset, baseOffset + 1, BLOCKED_DUE_MS] })

@@ -17,7 +17,7 @@ export interface ArchiveSearch {
 }
 
 /**
- * Reads the wanted batches that a restore or an export can get, also those that only a base has. A batch may come twice.
+ * Reads the wanted batches that a restore or an export can get, also if only a base has them. Some may come twice.
  * @param end  only objects that begin below this offset are read
  */
 export async function* searchLog(

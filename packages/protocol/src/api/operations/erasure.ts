@@ -83,7 +83,7 @@ export interface Erasure extends Omit<ErasureResult, 'dryRun'> {
   readonly filter: string
   /** Ms since 1970. */
   readonly askedAt: number
-  /** It erases in the `log`, searches the `archive`, and writes its `objects` again. It ends as `done` or `incomplete`. */
+  /** It erases in the `log`, searches the `archive`, writes its `objects` again, and is `done` or `incomplete`. */
   readonly stage: 'log' | 'archive' | 'objects' | 'done' | 'incomplete'
   /** The places that it could not reach, as text for people. */
   readonly unreached: readonly string[]

@@ -180,7 +180,7 @@ export class ErasureRuns {
   async #eraseFound(run: Run): Promise<void> {
     const { search } = run
     for (let found = search.takeFound(); found.length > 0; found = search.takeFound()) {
-      // The newest go first, because copies are found through their originals: after a crash, the next run finds the rest.
+      // The newest go first, because copies are found through their originals: the next run finds the rest.
       for (let end = found.length; end > 0; end -= ERASED_PER_STEP)
         await this.#step(run, found.slice(Math.max(0, end - ERASED_PER_STEP), end))
       // When this has committed, so has every copy and error that was appended while the erasure was pending.
