@@ -42,7 +42,7 @@ No reader gets the messages from then on. They leave the files of all brokers wi
 once with 'gomqctl cluster scrub --wait'. Backups keep them.
 
 The command ends when the archive no longer has them, and fails if it could not reach a part of it.
-The erasure goes on without the command; 'gomqctl topics erasures' says how far it is.
+A terminal shows its progress. It goes on without the command: see 'gomqctl topics erasures'.
 `,
     action: async (
       { call, report, globals, notes },
@@ -60,7 +60,8 @@ The erasure goes on without the command; 'gomqctl topics erasures' says how far 
       if ((offsets === undefined) === (key === undefined))
         throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by --key')
       const erasing = call({ filter, offsets, key, dryRun })
-      const stop = dryRun ? undefined : followErasure(globals, filter, (text) => notes.report(text))
+      const stop =
+        dryRun || !process.stderr.isTTY ? undefined : followErasure(globals, filter, (text) => notes.report(text))
       const answer = await erasing.finally(stop)
       const { messages, copies, missing } = answer
       const what = `${messages} ${messages === 1 ? 'message' : 'messages'} and ${copies} ${copies === 1 ? 'copy' : 'copies'}`
