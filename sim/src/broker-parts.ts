@@ -8,7 +8,7 @@ import type { World } from './world.js'
 
 type BrokerOptions = Parameters<typeof Broker.open>[0]
 
-const ARCHIVE_LIMITS = { objectBytes: 8 * 1024, joinedBytes: 32 * 1024, upkeepMs: 700, baseMs: 2_000 }
+const ARCHIVE_LIMITS = { objectBytes: 8 * 1024, joinedBytes: 32 * 1024, upkeepMs: 700, checkMs: 300, baseMs: 2_000 }
 
 /** Options of every simulated broker. Segments and snapshots are small, so that a run has many of them. */
 export function brokerParts(

@@ -63,7 +63,20 @@ test('a restore to an earlier moment has the state of then, without what was era
   for (const id of [first, second]) expect(asked.stderr).toContain(`--log ${id} `)
   expect(await run(broker, `log verify ${archive}`)).toBe('')
   expect(valuesOf(await run(broker, `log export ${archive} --log ${second}`))).toEqual(['first', 'second', 'fourth'])
-  await run(broker, `log restore ${archive} ${folder}/again --log ${second}`)
+  // Both logs have skipped or not reached these offsets.
+  for (const [id, unixTime] of [
+    [first, Math.floor(Date.now() / 1000)],
+    [second, Date.now()],
+  ]) {
+    const refused = await gomqctl(
+      broker,
+      `log restore ${archive} ${folder}/again --log ${id} --to ${unixTime}`.split(' '),
+    )
+    expect([refused.code, refused.stderr]).toEqual([64, expect.stringMatching(/Unix time, write --to 20\d\d-/)])
+  }
+  const beyond = await gomqctl(broker, `log restore ${archive} ${folder}/all --log ${first} --to 5000`.split(' '))
+  expect([beyond.code, beyond.stderr]).toEqual([0, expect.stringContaining('beyond the end of the archive')])
+  await run(broker, `log restore ${archive} ${folder}/again --log latest`)
   await using again = await BrokerProcess.start({ dataDirectory: `${folder}/again` })
   expect(await readAll(again.url, 'orders/#')).toEqual(['first', 'second', 'fourth'])
 })

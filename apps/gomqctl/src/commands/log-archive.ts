@@ -9,6 +9,7 @@ import {
   listLogs,
   listObjects,
   restoreArchive,
+  SKIPPED_OFFSETS_MIN,
   verifyArchive,
 } from '@gomq/storage/archive/internal'
 import { nodeFileSystem } from '@gomq/storage/node'
@@ -26,6 +27,9 @@ import { findingsTable } from './log-verify.js'
 
 /** Without a terminal, a restore reports its progress in a line this often. */
 const PROGRESS_LINE_MS = 10_000
+
+/** A number may be meant as a Unix time if that is so close to today: 20 years. */
+const UNIX_TIME_WITHIN_MS = 20 * 365 * 86_400_000
 
 /** The logs at one address; at least one. */
 type Logs = readonly ArchivedLog[]
@@ -50,9 +54,11 @@ export async function onArchiveOr(
     const ids = isUrl(address) || mayBeArchive(address) ? await listLogs(store) : []
     if (ids.length === 0 && !isUrl(address) && wanted === undefined) return await onDirectory()
     if (ids.length === 0) throw usageError(`there is no archive at ${address}; name the address of gomq --archive`)
-    if (wanted !== undefined && !ids.includes(wanted))
-      throw usageError(`${address} has no log ${wanted}; it has ${ids.join(', ')}`)
-    await onArchive((wanted === undefined ? ids : [wanted]).map((logId) => ({ store, logId, crc32 })))
+    const logs = ids.map((logId) => ({ store, logId, crc32 }))
+    const chosen =
+      wanted === 'latest' ? [await latestOf(logs)] : logs.filter(({ logId }) => logId === (wanted ?? logId))
+    if (chosen.length === 0) throw usageError(`${address} has no log ${wanted}; it has ${ids.join(', ')}`)
+    await onArchive(chosen)
   } finally {
     store.close()
   }
@@ -62,16 +68,40 @@ function mayBeArchive(path: string): boolean {
   return existsSync(path) && statSync(path).isDirectory() && !existsSync(`${path}/log`)
 }
 
+/** The times of the first and the last batch of a log. */
+async function timesOf(log: ArchivedLog): Promise<[firstMs: number, lastMs: number]> {
+  const times = (await listObjects(log))
+    .flatMap(({ firstTimeMs, lastTimeMs }) => [firstTimeMs, lastTimeMs])
+    .filter(Boolean)
+  return [times[0] ?? 0, times.at(-1) ?? 0]
+}
+
+/** The log that was written last. */
+async function latestOf(logs: Logs): Promise<ArchivedLog> {
+  const ends: number[] = []
+  for (const log of logs) ends.push((await timesOf(log))[1])
+  return logs[ends.indexOf(Math.max(...ends))]!
+}
+
 /** @throws GomqError INVALID_ARGUMENT  there are several logs; the message describes them */
 async function onlyLog(logs: Logs): Promise<ArchivedLog> {
   if (logs.length === 1) return logs[0]!
-  let text = `${logs[0]!.store.address} has ${logs.length} logs; choose one:`
-  for (const log of logs) {
-    const objects = await listObjects(log)
-    const times = objects.flatMap(({ firstTimeMs, lastTimeMs }) => [firstTimeMs, lastTimeMs]).filter(Boolean)
-    text += `\n  --log ${log.logId}   ${timeText(times[0] ?? 0)} to ${timeText(times.at(-1) ?? 0)}`
-  }
+  let text = `${logs[0]!.store.address} has ${logs.length} logs; choose one, or --log latest:`
+  for (const log of logs)
+    text += `\n  --log ${log.logId}   ${(await timesOf(log)).map((ms) => timeText(ms)).join(' to ')}`
   throw usageError(text)
+}
+
+/** @throws GomqError INVALID_ARGUMENT  the number is a Unix time, in seconds or ms, and no offset of the log */
+async function refuseUnixTime(log: ArchivedLog, flag: string, { offset = 0 }: LogPlace): Promise<void> {
+  const timeMs = [1000 * offset, offset].find((ms) => Math.abs(ms - Date.now()) < UNIX_TIME_WITHIN_MS)
+  if (timeMs === undefined) return
+  // A restored log has skipped the offsets of its longest object.
+  const objects = (await listObjects(log)).filter(({ from, to }) => to - from < SKIPPED_OFFSETS_MIN)
+  if (objects.some(({ from, to }) => from <= offset && offset <= to)) return
+  throw usageError(
+    `${flag} ${offset} is read as an offset, which the log does not have; if it is a Unix time, write ${flag} ${timeText(timeMs)}`,
+  )
 }
 
 /** Creates a data directory from an archive. */
@@ -82,6 +112,7 @@ export async function restoreFromArchive(
   notes: Notes,
 ): Promise<void> {
   const log = await onlyLog(logs)
+  await refuseUnixTime(log, '--to', to)
   const nowMs = Date.now()
   let lineMs = nowMs
   const { timeMs, ...restored } = await withProgress((showBar) =>
@@ -114,6 +145,8 @@ export async function exportFromArchive(
   notes: Notes,
 ): Promise<void> {
   const log = await onlyLog(logs)
+  await refuseUnixTime(log, '--from', from)
+  await refuseUnixTime(log, '--to', to)
   const writer = new ExportWriter(notes)
   let thinned = 0
   // A delayed message is in the log again when it is due.

@@ -18,7 +18,10 @@ import { verify } from './log-verify.js'
 /** Advice for a directory that a broker uses. */
 const READ_BESIDE = 'add --live to read beside it, or stop it'
 const STOP_FIRST = 'stop it first'
-const WHICH_LOG = ['--log <id>', 'which log of an archive, if it has several'] as const
+const WHICH_LOG = [
+  '--log <id>',
+  "which log of an archive, if it has several; 'latest' is the one written last",
+] as const
 
 /** Adds `log`. Its commands work on a data directory; only `import` needs a broker. */
 export function addLog(program: Command): void {

@@ -51,6 +51,13 @@ export async function listBases({ store, logId }: ArchivedLog): Promise<ListedBa
   return bases
 }
 
+/** The parts of all bases of a log. */
+export async function listParts({ store, logId }: ArchivedLog): Promise<ListedObject[]> {
+  const parts: ListedObject[] = []
+  for await (const part of store.list(folderPrefix(logId, 'parts'))) parts.push(part)
+  return parts
+}
+
 /** One step through the archive: take the batches of `object` that begin in `[from, to)`. No object: a gap. */
 export interface ChainLink {
   readonly from: Offset

@@ -39,7 +39,7 @@ export interface ArchiveRestoreOptions extends RestoreTarget {
    */
   readonly recordErasures: (ranges: readonly number[]) => Promise<readonly Uint8Array[]>
   readonly onProgress?: OnProgress
-  /** Called when an older base is tried, with the problem of the newer one. */
+  /** Called when the archive ends before the moment, and when an older base is tried. */
   readonly onWarning?: (text: string) => void
 }
 
@@ -79,12 +79,23 @@ export async function restoreArchive(options: ArchiveRestoreOptions): Promise<Re
   const objects = await listObjects(log)
   const restore = new Restore(options, bases, objects, await readErasures(log))
   const candidates = restore.usableBases()
+  warnOfEarlyEnd(options, objects)
   const lock = await fs.lock(directory)
   try {
     return await restore.run(candidates)
   } finally {
     await lock.release()
   }
+}
+
+/** It is no error: the broker may have been idle since, and then the restore has all that it had at the moment. */
+function warnOfEarlyEnd({ to, onWarning }: ArchiveRestoreOptions, objects: readonly ArchivedObject[]): void {
+  const endOffset = objects.at(-1)?.to ?? 0
+  const timeMs = objects.findLast(({ lastTimeMs }) => lastTimeMs > 0)?.lastTimeMs ?? 0
+  if ((to.offset ?? 0) > endOffset || (to.timeMs ?? 0) > timeMs + 1)
+    onWarning?.(
+      `--to is beyond the end of the archive, which is offset ${endOffset} at ${new Date(timeMs).toISOString()}; everything is restored`,
+    )
 }
 
 class Restore {

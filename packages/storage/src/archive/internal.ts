@@ -1,5 +1,6 @@
 // The archive, for the other packages of GoMQ. Unstable: any release may change it.
 
+export { SKIPPED_OFFSETS_MIN } from '../limits.js'
 export { type ArchiveBase, type BaseSegment, readBase, readSnapshotPart } from './archive-base.js'
 export { dumpArchive } from './archive-dump.js'
 export {

@@ -46,6 +46,17 @@ async function addBase(log: TestArchive): Promise<void> {
   })
 }
 
+test.each([
+  [{ offset: 40 }, 0],
+  [{ offset: 41 }, 1],
+  [{ timeMs: 1040 }, 0],
+  [{ timeMs: 1041 }, 1],
+])('a restore to %o warns %i times that the archive ends earlier', async (to, count) => {
+  const warnings: string[] = []
+  await restorer(new TestArchive(40)).restore({ to, onWarning: (text) => warnings.push(text) })
+  expect(warnings).toEqual(Array(count).fill(expect.stringContaining('offset 40')))
+})
+
 test('overlapping objects give each batch once, and the log continues above all used offsets', async () => {
   const log = new TestArchive(40)
   log.add(5, 23)

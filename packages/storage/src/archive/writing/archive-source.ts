@@ -13,6 +13,8 @@ export interface ArchiveLimits {
   readonly joinedBytes: number
   /** Time between two rounds of joining and removing, and between two signs of life. */
   readonly upkeepMs: number
+  /** Time between two checks that the store still has what a restore needs, while the log grows. */
+  readonly checkMs: number
   /** Time after which a log that has changed gets a new base. */
   readonly baseMs: number
   /** It gets one earlier when this much was copied since the last, and more than twice the log on the disk. */
@@ -24,6 +26,7 @@ export const ARCHIVE_LIMITS: ArchiveLimits = {
   objectBytes: 8 * 1024 * 1024,
   joinedBytes: 16 * 1024 * 1024,
   upkeepMs: 3_600_000,
+  checkMs: 20_000,
   baseMs: 86_400_000,
   baseBytes: 1024 * 1024 * 1024,
 }

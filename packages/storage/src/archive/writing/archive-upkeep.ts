@@ -1,7 +1,7 @@
 import { baseOffsetOf, GomqError, type Offset } from '@gomq/protocol'
 import { type ArchiveBase, type BaseSegment, putBase, readBase } from '../archive-base.js'
-import { batchesKey, folderPrefix, numbersOf } from '../archive-keys.js'
-import { type ArchivedObject, type ListedBase, listBases, listObjects, replayableOffsets } from '../archive-listing.js'
+import { batchesKey, numbersOf } from '../archive-keys.js'
+import { type ArchivedObject, type ListedBase, listBases, listParts } from '../archive-listing.js'
 import { orDamage } from '../archive-reading.js'
 import { putErasures, readErasures } from '../archived-erasures.js'
 import { readBatches } from '../batches-object.js'
@@ -13,6 +13,9 @@ import { earlierLogs } from './earlier-logs.js'
 import type { LogCopy } from './log-copy.js'
 import { purgeLog } from './log-purge.js'
 import { coveredObjects, expired, joinedRuns } from './upkeep-plan.js'
+
+/** The keys in one answer of S3 to a listing. */
+const KEYS_PER_PAGE = 1000
 
 /**
  * The work on an archive that can wait: bases, joining, and removing what is old or erased. Each step leaves an archive
@@ -27,6 +30,8 @@ export class ArchiveUpkeep {
   #tidiedAtMs = Number.NEGATIVE_INFINITY
   /** End of the archive when it was last left with nothing to do. */
   #tidiedTo: Offset | undefined
+  /** The last check for lost objects: its time, the end of the archive then, and when the next one may list them. */
+  #checked: { readonly atMs: number; readonly to: number; readonly listsAtMs: number }
   #partsBytes = 0
   /** The erasures below this offset are out of all objects. */
   #purgedAt = 0
@@ -38,6 +43,7 @@ export class ArchiveUpkeep {
     this.#source = source
     this.#copy = copy
     this.#copyTo = copyTo
+    this.#checked = { atMs: source.nowMs(), to: copy.endOffset, listsAtMs: 0 }
   }
 
   /** Whether a restore cannot reach the end of the archive, although the log has nothing that would fill the gap. */
@@ -54,6 +60,7 @@ export class ArchiveUpkeep {
   /** Does what is due. One call at a time. */
   async run(): Promise<void> {
     const { brokerId, limits, nowMs } = this.#source
+    await this.#check()
     if (this.#upload !== undefined || this.lacksBase || this.#isBaseDue()) await this.makeBase()
     const atMs = nowMs()
     if (atMs - this.#ranAtMs < limits.upkeepMs) return
@@ -121,6 +128,23 @@ export class ArchiveUpkeep {
     return problems
   }
 
+  /**
+   * Looks whether the store still has what the newest restore needs. An emptied one is noticed by each check. A listing
+   * of many pages is made more rarely, so that the cost stays the same as the archive grows.
+   */
+  async #check(): Promise<void> {
+    const copy = this.#copy
+    const [atMs, to, { checkMs }] = [this.#source.nowMs(), copy.endOffset, this.#source.limits]
+    let { listsAtMs } = this.#checked
+    if (to === this.#checked.to || atMs - this.#checked.atMs < checkMs) return
+    if (atMs >= listsAtMs || !(await copy.hasBase())) {
+      const { keyCount } = await copy.survey(copy.base?.batchesFrom ?? 0)
+      listsAtMs = atMs + Math.floor(keyCount / KEYS_PER_PAGE + 1) * checkMs
+      await this.#copyTo(to)
+    }
+    this.#checked = { atMs, to, listsAtMs }
+  }
+
   #isBaseDue(): boolean {
     const { log, limits, nowMs } = this.#source
     const { base, bytesSinceBase } = this.#copy
@@ -135,7 +159,7 @@ export class ArchiveUpkeep {
     const listed = (await listBases(this.#copy.archived)).at(-1)
     const base = listed && (await this.#readBase(listed))
     if (base?.storeId !== this.#source.log.storeId) return []
-    const stored = new Set((await this.#listParts()).map(({ key }) => key))
+    const stored = new Set((await listParts(this.#copy.archived)).map(({ key }) => key))
     return base.segments.filter(({ parts }) => parts.every(({ key }) => stored.has(key)))
   }
 
@@ -143,11 +167,7 @@ export class ArchiveUpkeep {
     const copy = this.#copy
     const { keepMs = Number.POSITIVE_INFINITY, limits, nowMs } = this.#source
     const { endOffset, erasures, storedBytes } = copy
-    const objects = await listObjects(copy.archived)
-    const bases = await listBases(copy.archived)
-    const lost = replayableOffsets(objects).gaps(0, endOffset)
-    for (let i = 0; i < lost.length; i += 2) copy.handleLost(lost[i]!, lost[i + 1]!)
-    copy.base = bases.at(-1)
+    const { objects, bases } = await copy.survey(0)
     const old = expired(bases, objects, nowMs() - keepMs)
     // Joined objects are removed only now, one round later, because a restore may have listed them.
     const removed = new Set([...old.objects, ...coveredObjects(objects)])
@@ -179,7 +199,7 @@ export class ArchiveUpkeep {
   }
 
   async #removeLooseParts(bases: readonly ListedBase[]): Promise<void> {
-    const loose = new Map((await this.#listParts()).map((part) => [part.key, part]))
+    const loose = new Map((await listParts(this.#copy.archived)).map((part) => [part.key, part]))
     const allBytes = bytesOf([...loose.values()])
     let newestMs = 0
     for (const listed of bases) {
@@ -195,13 +215,6 @@ export class ArchiveUpkeep {
     await this.#delete(removed)
     this.#partsBytes = allBytes - bytesOf(removed)
     this.#hasLooseParts = false
-  }
-
-  async #listParts(): Promise<ListedObject[]> {
-    const { store, logId } = this.#copy.archived
-    const parts: ListedObject[] = []
-    for await (const part of store.list(folderPrefix(logId, 'parts'))) parts.push(part)
-    return parts
   }
 
   async #delete(objects: readonly { readonly key: string }[]): Promise<void> {

@@ -50,7 +50,7 @@ interface Term {
   upkeep?: ArchiveUpkeep
   /** The last moment up to which all batches are copied, and the last of these that a restore reaches. */
   copied?: { readonly offset: Offset; readonly atMs: number }
-  archivedAtMs?: number
+  archived?: { readonly offset: Offset; readonly atMs: number }
   hasGap?: boolean
 }
 
@@ -95,12 +95,14 @@ export class Archiver {
     const { store, log, nowMs } = this.#source
     const term = this.#term
     const archivedTo = term?.copy?.restorableTo
+    // A restore no longer gets so far if objects were lost.
+    const archivedAtMs = term?.archived && (archivedTo ?? -1) >= term.archived.offset ? term.archived.atMs : undefined
     const behindSinceMs =
-      archivedTo === undefined ? term?.beganAtMs : Math.max(log.timeBefore(archivedTo), term?.archivedAtMs ?? 0)
+      archivedTo === undefined ? term?.beganAtMs : Math.max(log.timeBefore(archivedTo), archivedAtMs ?? 0)
     const isLevel = archivedTo !== undefined && archivedTo >= log.highWatermark
     return {
       ...{ address: store.address, logId: term?.copy?.archived.logId, archivedTo },
-      archivedAtMs: archivedTo === undefined ? undefined : term?.archivedAtMs,
+      archivedAtMs,
       lagMs: behindSinceMs === undefined ? undefined : isLevel ? 0 : Math.max(0, nowMs() - behindSinceMs),
       baseAtMs: term?.copy?.base?.timeMs,
       bytes: term?.copy?.storedBytes,
@@ -243,7 +245,7 @@ export class Archiver {
   /** Notes how far a restore gets now. */
   #settle(term: Term): void {
     const { copy, upkeep, copied } = term as Required<Term>
-    if ((copy.restorableTo ?? -1) >= copied.offset) term.archivedAtMs = copied.atMs
+    if ((copy.restorableTo ?? -1) >= copied.offset) term.archived = copied
     const hasGap = copy.base !== undefined && upkeep.lacksBase
     if (hasGap && term.hasGap !== true) {
       this.#gaps++

@@ -1,8 +1,17 @@
 import { GomqError, type Offset, type OffsetRanges } from '@gomq/protocol'
-import { type BaseName, batchesKey } from '../archive-keys.js'
-import { type ArchivedObject, listBases, replayableOffsets } from '../archive-listing.js'
+import { readBase } from '../archive-base.js'
+import { type BaseName, baseKey, batchesKey, numbersOf } from '../archive-keys.js'
+import {
+  type ArchivedObject,
+  type ListedBase,
+  listBases,
+  listObjects,
+  listParts,
+  replayableOffsets,
+} from '../archive-listing.js'
+import { orDamage } from '../archive-reading.js'
 import type { ArchivedLog } from '../archive-record.js'
-import { type ArchivedErasures, erasuresOf, putErasures, withoutErased } from '../archived-erasures.js'
+import { type ArchivedErasures, erasuresOf, listErasures, putErasures, withoutErased } from '../archived-erasures.js'
 import { encodeBatches } from '../batches-object.js'
 import { type ArchiveSource, wholeFrom } from './archive-source.js'
 import { continuedLog } from './log-identity.js'
@@ -22,7 +31,7 @@ export class LogCopy {
   #isOver = false
   /** The erasures that the archive has. No upload that begins now has their messages. */
   erasures: ArchivedErasures = erasuresOf(0, [])
-  /** The newest base. */
+  /** The newest base; undefined if there is none, or a restore cannot read it. */
   base: BaseName | undefined
   /** Bytes of batches that were copied after that base. */
   bytesSinceBase = 0
@@ -40,7 +49,7 @@ export class LogCopy {
   static async open(source: ArchiveSource): Promise<LogCopy> {
     const [archived, objects] = await continuedLog(source)
     const copy = new LogCopy(source, archived, objects)
-    copy.base = (await listBases(archived)).at(-1)
+    await copy.#checkBase(await listBases(archived))
     for (const { to, bytes } of objects) {
       copy.storedBytes += bytes
       if (to > (copy.base?.endOffset ?? 0)) copy.bytesSinceBase += bytes
@@ -69,6 +78,35 @@ export class LogCopy {
   /** How far a restore can replay the objects from an offset on. */
   replayableTo(from: Offset): Offset {
     return this.#replayable.gaps(from, Number.MAX_SAFE_INTEGER)[0] as Offset
+  }
+
+  /**
+   * Lists the store, and notes what it has lost from an offset on, so that this is stored again. Not while a base is
+   * stored or changed.
+   *
+   * @returns the listings, and the number of keys that it took
+   */
+  async survey(from: number): Promise<{ objects: ArchivedObject[]; bases: ListedBase[]; keyCount: number }> {
+    const { archived, endOffset, erasures, restorableTo = -1 } = this
+    const objects = await listObjects(archived, from)
+    const gaps = replayableOffsets(objects).gaps(from, endOffset)
+    for (let i = 0; i < gaps.length; i += 2) this.handleLost(gaps[i]!, gaps[i + 1]!)
+    const bases = await listBases(archived)
+    const partCount = await this.#checkBase(bases)
+    // Objects that were stored before an erasure must not be restored without its list.
+    if (erasures.erasedAt > 0 && erasures.erasedAt > (numbersOf((await listErasures(archived)).at(-1) ?? '')[0] ?? 0)) {
+      this.checkGoesOn()
+      await putErasures(archived, erasures)
+    }
+    if ((this.restorableTo ?? -1) < restorableTo)
+      this.#source.notes.warn({}, 'the archive has lost objects; what the disk still has is stored again')
+    return { objects, bases, keyCount: objects.length + bases.length + partCount }
+  }
+
+  /** Whether the store has the manifest of the newest base. It takes one small request. */
+  async hasBase(): Promise<boolean> {
+    const { store, logId } = this.archived
+    return this.base !== undefined && (await store.get(baseKey(logId, this.base), [0, 1])) !== undefined
   }
 
   /** Called with offsets whose object is missing or damaged. They are copied again if the log still has them. */
@@ -112,6 +150,21 @@ export class LogCopy {
     if (!piece.isThinned) this.#replayable.add(from, piece.to)
     this.#endOffset = Math.max(this.#endOffset, piece.to) as Offset
     return true
+  }
+
+  /** Sets {@link base}. @returns the number of listed parts */
+  async #checkBase(bases: readonly ListedBase[]): Promise<number> {
+    const newest = bases.at(-1)
+    const base = newest && (await orDamage(readBase(this.archived, newest.key)))
+    const isRead = base !== undefined && !(base instanceof GomqError)
+    const needed = isRead
+      ? [...base.segments, ...(base.snapshot ? [base.snapshot] : [])].flatMap(({ parts }) =>
+          parts.map(({ key }) => key),
+        )
+      : []
+    const stored = new Set(needed.length === 0 ? [] : (await listParts(this.archived)).map(({ key }) => key))
+    this.base = isRead && needed.every((key) => stored.has(key)) ? newest : undefined
+    return stored.size
   }
 
   async #copyErasures(): Promise<void> {

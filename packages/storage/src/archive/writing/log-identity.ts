@@ -1,5 +1,6 @@
 import { appendTimeMsOf, baseOffsetOf, GomqError, nextOffsetOf, type Offset } from '@gomq/protocol'
-import { type ArchivedObject, listObjects } from '../archive-listing.js'
+import { SKIPPED_OFFSETS_MIN } from '../../limits.js'
+import { type ArchivedObject, listLogs, listObjects } from '../archive-listing.js'
 import type { ArchivedLog } from '../archive-record.js'
 import type { ArchiveSource } from './archive-source.js'
 
@@ -21,6 +22,7 @@ export async function newestLog(source: ArchiveSource): Promise<ArchivedLog> {
 export async function continuedLog(source: ArchiveSource): Promise<[ArchivedLog, ArchivedObject[]]> {
   const archived = await newestLog(source)
   const objects = await listObjects(archived)
+  if (objects.length === 0) await warnOfOtherLogs(source)
   if (objects.length === 0 || (await continues(source, objects.at(-1)!))) return [archived, objects]
   const [id, number = 1] = archived.logId.split('.')
   const logId = `${id}.${Number(number) + 1}`
@@ -29,6 +31,16 @@ export async function continuedLog(source: ArchiveSource): Promise<[ArchivedLog,
     'the archive has messages that this log has lost; they stay there, and this log is archived under a new id',
   )
   return [{ ...archived, logId }, []]
+}
+
+/** A broker that has lost its disk looks like a new one. A restored log has skipped offsets, and is meant to be new. */
+async function warnOfOtherLogs({ log, store, notes }: ArchiveSource): Promise<void> {
+  const logs = log.highWatermark < SKIPPED_OFFSETS_MIN ? await listLogs(store) : []
+  if (logs.length > 0)
+    notes.warn(
+      { address: store.address, logs },
+      "the archive already has a log, and this broker begins another one without its messages; if the disk was lost, stop the broker, empty its data directory, and run 'gomqctl log restore' with one of these logs",
+    )
 }
 
 async function continues(source: ArchiveSource, { to, lastTimeMs, isThinned }: ArchivedObject): Promise<boolean> {

@@ -120,6 +120,12 @@ export class S3Store implements ObjectStore {
     return { Bucket: this.#bucket, Key: this.#prefix + key }
   }
 
+  /** Keys from a file have no expiry, so the library would keep them for ever. @returns whether there are any */
+  #renewCredentials(): Promise<boolean> {
+    const read = this.#client.config.credentials as (options: { forceRefresh: boolean }) => Promise<unknown>
+    return read({ forceRefresh: true }).then(Boolean, () => false)
+  }
+
   /** Runs a call until it ends, the store is closed, or `onData` has not been called for too long. */
   async #call<T>(
     action: string,
@@ -134,7 +140,14 @@ export class S3Store implements ObjectStore {
       // The library ignores the signal while it looks for credentials.
       return await new Promise<T>((resolve, reject) => {
         call.signal.addEventListener('abort', () => reject(call.signal.reason))
-        work(call.signal, () => timer.refresh()).then(resolve, reject)
+        const attempt = () => work(call.signal, () => timer.refresh())
+        attempt()
+          .catch(async (error) => {
+            const isRefused = explainS3Error(error, this.address, action).code === 'NOT_AUTHORIZED'
+            if (isRefused && (await this.#renewCredentials())) return attempt()
+            throw error
+          })
+          .then(resolve, reject)
       })
     } catch (error) {
       throw explainS3Error(error, this.address, action)
@@ -162,6 +175,8 @@ function createClient(): S3Client {
     responseChecksumValidation: 'WHEN_REQUIRED',
     // With this header each large upload would open its own connection.
     expectContinueHeader: false,
+    // The library passes this on to its search for credentials, which then reads the files anew.
+    ...{ ignoreCache: true },
   })
 }
 

@@ -1,11 +1,15 @@
 import { baseOffsetOf, offset } from '@gomq/protocol'
-import { crc32 } from '@gomq/protocol/node'
+import { crc32, inflate } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { readBase } from '../../../src/archive/archive-base.js'
+import { batchesKey } from '../../../src/archive/archive-keys.js'
 import { chainOf, listBases, listLogs, listObjects } from '../../../src/archive/archive-listing.js'
+import { restoreArchive } from '../../../src/archive/archive-restore.js'
+import { readErasures } from '../../../src/archive/archived-erasures.js'
 import { readBatches } from '../../../src/archive/batches-object.js'
 import { MemoryStore } from '../../../src/archive/memory-store.js'
+import type { Committed } from '../../../src/archive/writing/archive-source.js'
 import { Archiver, type ArchiverOptions } from '../../../src/archive/writing/archiver.js'
 import { snapshotStore } from '../../../src/replication/snapshot-store.js'
 import { writeSnapshot } from '../../../src/snapshot.js'
@@ -113,6 +117,75 @@ test('an object that is lost is copied again while the log has it', async () => 
   await store.delete((await listObjects(archived))[0]!.key)
   await pass(HOUR_MS)
   expect(await ranges()).toEqual(['0-2', '2-4'])
+})
+
+test.each([
+  ['everything', /./],
+  ['its batches', /batches/],
+  ['its bases', /bases/],
+  ['the parts of its bases', /parts/],
+  ['its list of erasures', /erasures/],
+])('a store that has lost %s has it again within a minute of a message', async (_, lost) => {
+  const erasures = { erasedAt: 1, ranges: [] }
+  const committed = (): Committed => ({ offset: log.highWatermark, erasures })
+  const { append, pass, clean, log, store, archiver, archived } = await start(undefined, {
+    intervalMs: 5000,
+    committed,
+  })
+  await append(60).then(clean)
+  await pass(60_000)
+  const keys = [...store.objects.keys()].filter((key) => lost.test(key))
+  expect(keys).not.toEqual([])
+  for (const key of keys) await store.delete(key)
+  await append(1).then(() => pass(60_000))
+  expect(archiver.progress).toMatchObject({ archivedTo: 61, error: undefined })
+  expect(await readErasures(archived)).toMatchObject({ erasedAt: 1 })
+  const target = { ...locationOf(simDisk()), random: new SeededRandom(1), nowMs: 0, inflate }
+  const restored = await restoreArchive({ ...target, log: archived, to: {}, recordErasures: async () => [] })
+  expect(restored.logEndOffset).toBe(61)
+})
+
+test('while a lost object cannot be stored again, the status promises no time', async () => {
+  const { append, pass, store, archiver, archived, warnings } = await start(undefined, { intervalMs: 5000 })
+  for (let i = 0; i < 2; i++) await append(2).then(() => pass(60_000))
+  const { key } = (await listObjects(archived))[1]!
+  await store.delete(key)
+  const put = store.put.bind(store)
+  store.put = (each, bytes) => (each === key ? Promise.reject(new Error('full')) : put(each, bytes))
+  await append(1).then(() => pass(60_000))
+  expect(archiver.progress).toMatchObject({ archivedTo: 2, archivedAtMs: undefined, error: 'full' })
+  expect(warnings[0]).toContain('has lost objects')
+})
+
+test('a large archive is listed more rarely, and still noticed when it is emptied', async () => {
+  const { append, pass, store, archived } = await start(undefined, { intervalMs: 1000 })
+  await append(1).then(() => pass(1000))
+  for (let i = 0; i < 20_000; i++)
+    store.objects.set(
+      batchesKey(archived.logId, {
+        from: offset(0),
+        to: offset(1),
+        firstTimeMs: i,
+        lastTimeMs: DAY_MS,
+        isThinned: true,
+      }),
+      new Uint8Array(),
+    )
+  await append(1).then(() => pass(30_000))
+  const { list } = store.counts
+  for (let i = 0; i < 4; i++) await append(1).then(() => pass(30_000))
+  expect(store.counts.list).toBe(list)
+  store.objects.clear()
+  await append(1).then(() => pass(30_000))
+  expect([(await listObjects(archived))[0]!.from, await listBases(archived)]).toMatchObject([0, { length: 1 }])
+})
+
+test('a new log at an address that has one begins with a warning', async () => {
+  const first = await start(undefined, { clusterId: () => 'a' })
+  await first.append(1).then(() => first.pass(1))
+  const second = await start(first.store, { clusterId: () => 'b' })
+  await second.pass(1)
+  expect([first.warnings, second.warnings]).toEqual([[], [expect.stringContaining('already has a log')]])
 })
 
 test('history goes after the time to keep it, but never what the newest base needs', async () => {

@@ -1,6 +1,9 @@
 import { createHash } from 'node:crypto'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { s3Environment } from '@gomq/test-support/s3'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -38,6 +41,27 @@ test.each([
   const error = await store.get('a').catch((error) => error)
   expect(error.message).toMatch(text)
   expect(inspect(error, { depth: 9 })).not.toMatch(/hunter2|gomq-test|a-secret/)
+})
+
+test('renewed keys of a profile are used at once', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'gomq-profile-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  let valid = ''
+  const renew = (key: string) => {
+    valid = key
+    writeFileSync(`${folder}/credentials`, `[default]\naws_access_key_id=${key}\naws_secret_access_key=s\n`)
+  }
+  const store = await storeOf(({ headers }, response) => {
+    if (headers.authorization!.includes(valid)) response.end('a')
+    else response.writeHead(400).end('<Error><Code>ExpiredToken</Code></Error>')
+  })
+  vi.stubEnv('AWS_PROFILE', 'default')
+  vi.stubEnv('AWS_SHARED_CREDENTIALS_FILE', `${folder}/credentials`)
+  for (const name of ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY']) vi.stubEnv(name, undefined)
+  for (const key of ['FIRSTKEY', 'SECONDKEY', 'THIRDKEY']) {
+    renew(key)
+    expect(await store.get('a')).toHaveLength(1)
+  }
 })
 
 test('an upload has a signed checksum, and counts only if the store confirms it', async () => {
