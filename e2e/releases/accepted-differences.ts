@@ -29,6 +29,13 @@ const OTHER_WORDS = 'Texts for people may have other words: what `gomqctl` write
  */
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
+    ground: 'wrong',
+    reason: 'An erasure reported success while a broker or the archive still had the bytes.',
+    line: 'An erasure answers only when the files of all brokers and the archive are clean',
+    releases: ['0.4.0'],
+    shownBy: [],
+  },
+  {
     ground: 'unsafe',
     reason: 'A user read messages and results that were denied to it.',
     line: 'A user with `--deny` no longer gets the dead letters and the child jobs of the denied topics',

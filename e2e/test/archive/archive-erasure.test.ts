@@ -67,7 +67,6 @@ test('an erasure whose leader is killed leaves no mark on a disk or in the bucke
   await expect.poll(() => admin(mq).messages.erasures()).toMatchObject([{ stage: 'done', messages: 4, copies: 2 }])
   expect((await gomqctlProcess(await cluster.leader(), ['topics', 'erasures'])).stdout).toContain('shop/#\tdone\t4\t2')
   expect(await marksInBucket()).toEqual([])
-  expect(await gomqctlProcess(await cluster.leader(), ['cluster', 'scrub', '--wait'])).toMatchObject({ code: 0 })
   for (const { dataDirectory } of cluster.brokers)
     expect(spawnSync('grep', ['-rlaF', 'MARKED', dataDirectory], { encoding: 'utf8' }).stdout).toBe('')
 

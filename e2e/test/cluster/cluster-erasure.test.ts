@@ -93,10 +93,11 @@ test('an erased marker leaves all files of three brokers, of which one was away 
   await admin(mq).cluster.scrub()
   await away!.kill()
   const erased = await gomqctl(leader, ['topics', 'erase', 'shop/#', '--key', KEY, '--json'])
-  expect(JSON.parse(erased.stdout)).toEqual({ messages: 5, copies: 1, missing: [] })
+  expect(erased.code).not.toBe(0)
+  expect(erased.stderr).toContain(`the files of b${cluster.brokers.indexOf(away!)} may have them`)
+  expect(await admin(mq).messages.erasures()).toMatchObject([{ stage: 'disks', messages: 5, copies: 1 }])
   await expectOnlyKept(cluster)
 
-  await admin(mq).cluster.scrub()
   const doneOf = async () => (await admin(mq).cluster.scrubStatus()).brokers.filter(({ isDone }) => isDone)
   await until('two brokers are done', async () => (await doneOf()).length === 2)
   expect(await admin(mq).cluster.scrubStatus()).toMatchObject({ isDone: false })
@@ -108,6 +109,7 @@ test('an erased marker leaves all files of three brokers, of which one was away 
   await rebuilt!.restart()
   expect(await gomqctl(leader, ['cluster', 'scrub', '--status', '--wait'])).toMatchObject({ code: 0 })
   expectNoMarker(cluster)
+  await expect.poll(() => admin(mq).messages.erasures()).toMatchObject([{ stage: 'done', unreached: [] }])
 
   await cluster.settled()
   await leader.kill()

@@ -405,6 +405,13 @@ export class Listing {
       .map(({ settings }) => settings.filters)
   }
 
+  /** The messages with recorded errors in the groups whose filters are meant, except jobs and dead ones. @internal */
+  *failedMessages(isMeant: (filters: readonly string[]) => boolean): Generator<number> {
+    for (const { settings, failed, dead } of [...this.#context.state.groups.values()])
+      for (const { offset, isCancelled } of isMeant(settings.filters) ? failed.values() : [])
+        if (!isCancelled && !dead.has(offset) && this.#context.jobs.at(offset) === undefined) yield offset
+  }
+
   /** Those of `offsets` that are failed messages of the group which no consumer holds. */
   waitingAmong(name: string, offsets: readonly Offset[]): Offset[] {
     const waiting = this.#context.state.groups.get(name)?.waiting

@@ -9,6 +9,7 @@ import { pino } from 'pino'
 import { expect, test } from 'vitest'
 import { startBroker, temporaryDirectory } from '../harness/broker-process.js'
 import { filesWith } from '../harness/files-with.js'
+import { GroupConsumer } from '../harness/group-consumer.js'
 import { call, get, type HttpTarget, publish, put } from '../harness/http-client.js'
 
 const statusOf = async (broker: HttpTarget) => (await get(broker, '/v1/archive')).json as unknown as ArchiveStatus
@@ -99,6 +100,25 @@ test('an erasure also finds the messages that only the archive still has', async
   await scrub(broker)
   await expect.poll(() => filesWith(folder, 'text-secret')).toEqual([])
   expect(filesWith(folder, 'text-kept')).not.toEqual([])
+})
+
+test('an erasure takes dead letters that only the archive has, and what an interrupted upload has left', async () => {
+  const folder = await temporaryDirectory()
+  const broker = await startBroker(['--archive', folder, '--archive-interval-ms', '10'])
+  const consumer = await GroupConsumer.join(broker.tcp.port, 'g', { filters: ['a'], deadLetterTopic: 'letters' })
+  await store(broker, { topic: 'a', key: 'ann', body: 'text-secret' })
+  await consumer.settle(await consumer.take(1), 'dead', 'error')
+  await expect.poll(() => textsIn(folder).catch(() => [])).toEqual(['text-secret', 'text-secret'])
+  consumer.close()
+  for (const path of ['groups?name=g', 'topics?topic=letters'])
+    expect((await call(broker, 'DELETE', `/v1/${path}`, '{}')).status).toBeLessThan(300)
+  await scrub(broker)
+  writeFileSync(`${folder}/${(await statusOf(broker)).logId}/0/batches/.1.a.tmp`, 'text-secret')
+  expect((await call(broker, 'POST', '/v1/messages/erase', { filter: 'a', key: 'ann' })).json).toMatchObject({
+    messages: 1,
+    copies: 1,
+  })
+  expect(filesWith(folder, 'text-secret')).toEqual([])
 })
 
 test('a scrub leaves no gap in the archive, and gets erased messages out of it', async () => {

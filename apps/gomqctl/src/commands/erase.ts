@@ -22,6 +22,7 @@ const STAGE_TEXTS: Partial<Record<Erasure['stage'], string>> = {
   log: 'erasing in the log',
   archive: 'the log is done; searching the archive',
   objects: 'the log is done; writing the objects of the archive again',
+  disks: 'getting the bytes out of the files of all brokers',
 }
 
 /** Adds `topics erase` and `topics erasures`. */
@@ -38,10 +39,8 @@ Examples:
   gomqctl topics erase --queue emails --key customer-7         jobs, with their results
   gomqctl topics erase --queue emails 5f0c9e2b7a41d38c6e90b1a4  one job, by its id
 
-No reader gets the messages from then on. They leave the files of all brokers within a day, or at
-once with 'gomqctl cluster scrub --wait'. Backups keep them.
-
-The command ends when the archive no longer has them, and fails if it could not reach a part of it.
+No reader gets the messages from its first step on. The command ends when the files of all brokers
+and the archive no longer have them, and fails if it could not reach one of these. Backups keep them.
 A terminal shows its progress. It goes on without the command: see 'gomqctl topics erasures'.
 `,
     action: async (
@@ -84,7 +83,7 @@ A terminal shows its progress. It goes on without the command: see 'gomqctl topi
 Examples:
   gomqctl topics erasures                                      the newest first
 
-An erasure goes through the stages log, archive and objects, and ends as done or incomplete.
+An erasure goes through the stages log, archive, objects and disks, and ends as done or incomplete.
 `,
     action: async ({ call, globals }) => {
       const { items } = await call({})

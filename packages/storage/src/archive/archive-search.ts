@@ -8,8 +8,8 @@ import type { ListedObject } from './object-store.js'
 
 /** What an erasure looks for in the archive. */
 export interface ArchiveSearch {
-  /** Also gets all topics of the object. Control batches have the empty topic. */
-  wantsTopic(topic: string, all: readonly { readonly topic: string }[]): boolean
+  /** Control batches have the empty topic. */
+  wantsTopic(topic: string): boolean
   /** Selects objects by their half-open range of offsets. */
   wantsRange(from: number, to: number): boolean
   /** Gets a text for each place that cannot be searched. The search goes on. */
@@ -39,7 +39,7 @@ export async function* searchLog(
   for (const link of chainOf(objects, 0 as Offset))
     if (link.object !== undefined && isWanted(link)) wanted.set(link.object.key, link.object)
   for (const object of wanted.values()) {
-    const batches = await orDamage(readBlocks(log, object, ({ topic }, _, all) => search.wantsTopic(topic, all)))
+    const batches = await orDamage(readBlocks(log, object, ({ topic }) => search.wantsTopic(topic)))
     if (batches instanceof GomqError) search.onProblem(batches.message)
     else yield* batches
   }

@@ -73,7 +73,7 @@ export async function readBatches(log: ArchivedLog, key: string): Promise<Uint8A
 }
 
 /** Gets a block, its index, and all blocks of its object. */
-type WantsBlock = (block: TopicBlock, index: number, blocks: readonly TopicBlock[]) => boolean
+type WantsBlock = (block: TopicBlock) => boolean
 
 /**
  * Like {@link readBatches}, but fetches only the directory and the wanted blocks.

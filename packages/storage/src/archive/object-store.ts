@@ -23,6 +23,8 @@ export interface ObjectStore {
   list(prefix: string, options?: ListOptions): AsyncIterable<ListedObject>
   /** Removes an object; does nothing if there is none. */
   delete(key: string): Promise<void>
+  /** Removes what interrupted uploads of other processes have left below a folder. Only some stores keep such. */
+  removeUnfinished?(prefix: string): Promise<void>
   /** Closes connections, which fails the running calls. The store cannot be used afterwards. */
   close(): void
 }

@@ -57,7 +57,7 @@ export const eraseMessages: Operation<ErasureQuery & DryRunInput, ErasureResult>
   path: '/v1/messages/erase',
   right: 'manage',
   summary:
-    'Erases messages with their dead letters, delayed copies and recorded errors. Answers when no reader gets them, and the archive no longer has them.',
+    'Erases messages with their dead letters, delayed copies and recorded errors. Answers when no file of a broker and no archive has them.',
   input: {
     filter: required(FILTER),
     offsets: OFFSETS,
@@ -83,8 +83,8 @@ export interface Erasure extends Omit<ErasureResult, 'dryRun'> {
   readonly filter: string
   /** Ms since 1970. */
   readonly askedAt: number
-  /** It erases in the `log`, searches the `archive`, writes its `objects` again, and is `done` or `incomplete`. */
-  readonly stage: 'log' | 'archive' | 'objects' | 'done' | 'incomplete'
+  /** It erases in the `log`, searches the `archive`, writes its `objects` again, and scrubs the `disks`. */
+  readonly stage: 'log' | 'archive' | 'objects' | 'disks' | 'done' | 'incomplete'
   /** The places that it could not reach, as text for people. */
   readonly unreached: readonly string[]
 }
@@ -104,8 +104,8 @@ export const listErasures: Operation<NoInput, { readonly items: readonly Erasure
           filter: string('The topics of the messages.'),
           askedAt: count('When it was asked for, ms since 1970.'),
           stage: literal(
-            ['log', 'archive', 'objects', 'done', 'incomplete'],
-            'It erases in the `log`, searches the `archive`, and writes its `objects` again. It ends as `done` or `incomplete`.',
+            ['log', 'archive', 'objects', 'disks', 'done', 'incomplete'],
+            'It erases in the `log`, searches the `archive`, writes its `objects` again, and scrubs the `disks`. It ends as `done` or `incomplete`.',
           ),
           messages: count('Messages that are erased so far.'),
           copies: count('Their copies that are erased so far.'),

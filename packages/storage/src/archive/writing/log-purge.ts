@@ -58,6 +58,7 @@ export async function purgeLog(
     if (batches.some((batch, i) => batch !== kept[i])) await log.store.put(key, encodeBatches(key, kept, log.crc32))
   }
   checkGoesOn()
+  await log.store.removeUnfinished?.(logPrefix(log.logId))
   for (const key of (await listErasures(log)).slice(0, -1)) await log.store.delete(key)
   if (problems.length === 0) await putRecord(log, purgedKey, [offsets.toArray(), erasedAt])
   return problems

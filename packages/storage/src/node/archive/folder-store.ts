@@ -16,6 +16,9 @@ const NAME = /^[\w-][\w.-]*$/
 export class FolderStore implements ObjectStore {
   readonly address: string
   readonly #fs = nodeFileSystem()
+  /** Is in the names of this store's temporary files. */
+  readonly #writer = randomUUID()
+  #putCount = 0
 
   /** @param folder  is created by the first `put` */
   constructor(folder: string) {
@@ -25,7 +28,7 @@ export class FolderStore implements ObjectStore {
   async put(key: string, bytes: Uint8Array): Promise<void> {
     const path = `${this.address}/${key}`
     const folder = dirname(path)
-    const temporary = `${folder}/.${basename(path)}.${randomUUID()}.tmp`
+    const temporary = `${folder}/.${basename(path)}.${this.#writer}-${this.#putCount++}.tmp`
     await this.#fs.makeDirectory(folder)
     try {
       await withFile(this.#fs, temporary, 'create', async (file) => {
@@ -55,6 +58,13 @@ export class FolderStore implements ObjectStore {
 
   delete(key: string): Promise<void> {
     return this.#fs.remove(`${this.address}/${key}`)
+  }
+
+  /** An upload that another process still makes then fails. */
+  async removeUnfinished(prefix: string): Promise<void> {
+    const folder = `${this.address}/${prefix}`
+    for (const path of (await unlessGone(() => readdir(folder, { recursive: true }))) ?? [])
+      if (/^\..*\.tmp$/.test(basename(path)) && !path.includes(this.#writer)) await this.#fs.remove(`${folder}${path}`)
   }
 
   close(): void {}

@@ -1,8 +1,8 @@
 import { GomqError } from '@gomq/protocol'
-import type { ScrubStatus } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { ErasureRuns, namedOf } from './erasure-runs.js'
+import { scrubStatus } from './scrub-status.js'
 
 /** The operations that erase messages, and that get them out of the files. */
 export function erasureHandlers(
@@ -51,15 +51,4 @@ export function erasureHandlers(
 
 function unreachedError(code: GomqError['code'], done: string, places: readonly string[], advice: string): GomqError {
   return new GomqError(code, `${done}, but ${places.join('; ')}; ${advice}`)
-}
-
-function scrubStatus(broker: Broker): ScrubStatus {
-  const { requestAt, scrubbedTo: own } = broker.scrubs
-  const { brokers: known, replicas } = broker.cluster
-  const isRequested = requestAt > 0
-  const brokers = known.map(({ id, role, scrubbedTo = 0 }) => ({
-    id,
-    isDone: isRequested && (id === broker.id && role !== 'gone' ? own : scrubbedTo) >= requestAt,
-  }))
-  return { isRequested, isDone: brokers.length >= replicas && brokers.every(({ isDone }) => isDone), brokers }
 }

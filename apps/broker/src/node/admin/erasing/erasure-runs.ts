@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { hashOfMessageKey, type StoredErasure } from '@gomq/engine/internal'
-import { GomqError } from '@gomq/protocol'
+import { commonFilter, GomqError } from '@gomq/protocol'
 import type { Erasure, ErasureQuery } from '@gomq/protocol/api/internal'
 import { errorMessage } from '@gomq/protocol/internal'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
@@ -10,6 +10,7 @@ import { printable } from '../../../printable.js'
 import type { Requester } from '../requester.js'
 import { type RequestMemory, storedChange } from '../stored-change.js'
 import { type ErasureProgress, ErasureSearch, type Wanted } from './erasure-search.js'
+import { awaitScrub } from './scrub-status.js'
 
 /** How often the broker looks for erasures that nobody works on, and how long it waits after a failure. */
 const LOOK_MS = 1_000
@@ -26,6 +27,9 @@ interface Details extends Pick<Erasure, 'filter' | 'stage' | 'unreached'> {
   readonly offsets?: readonly number[] | undefined
   readonly user: string | null
   readonly progress: ErasureProgress
+  /** In the stage `disks`: its request for a scrub, and the brokers that have not carried it out in time. */
+  readonly scrubAt?: number
+  readonly unscrubbed?: readonly string[]
 }
 
 /** An erasure at work. */
@@ -39,7 +43,7 @@ interface Run extends Omit<Details, 'progress'> {
 /**
  * Carries out erasures. Each step stores how far its erasure is, so whichever broker leads goes on with it:
  *
- *     log: search and erase -> archive: search and erase -> objects: write them again -> done
+ *     log: search and erase -> archive: search and erase -> objects: write them again -> disks: scrub -> done
  */
 export class ErasureRuns {
   readonly #broker: Broker
@@ -70,7 +74,7 @@ export class ErasureRuns {
 
   /**
    * Begins an erasure, or joins the one that an earlier run of the request has begun. Settles at its end, or when the
-   * archive is away. It then goes on by itself.
+   * archive or a broker is away. It then goes on by itself.
    * @throws GomqError LIMIT_EXCEEDED, and the errors of {@link ErasureSearch.begin}
    */
   async erase(query: ErasureQuery, requester: Requester, memory: RequestMemory | undefined): Promise<Erasure> {
@@ -110,8 +114,9 @@ export class ErasureRuns {
     const [keyHash, ...jobHashes] = stored.keyHash.split(' ')
     const { filter, offsets } = detailsOf(stored)
     const isKey = offsets === undefined ? (key: string) => hashOf(id, key) === keyHash : undefined
-    // What needs the rights of the user was erased with the first step.
-    this.#resume(stored, { filter, offsets, isKey, jobHashes: jobHashes.map(Number), mayManage: () => false }).catch(
+    // The user may manage the filter. What needs further rights was erased with the first step.
+    const mayManage = (filters: readonly string[]) => filters.every((own) => commonFilter(filter, own) === own)
+    this.#resume(stored, { filter, offsets, isKey, jobHashes: jobHashes.map(Number), mayManage }).catch(
       (error: unknown) =>
         this.#broker.brokerLog.warn(
           { id, reason: errorMessage(error) },
@@ -139,9 +144,10 @@ export class ErasureRuns {
   }
 
   async #run(run: Run): Promise<Erasure> {
-    const { search, filter, offsets, user } = run
-    const { archive, brokerLog } = this.#broker
-    if (offsets === undefined && run.keyHash === '')
+    const { search } = run
+    const { archive } = this.#broker
+    if (run.stage === 'disks') return this.#scrub(run)
+    if (run.offsets === undefined && run.keyHash === '')
       return this.#step(
         { ...run, stage: 'incomplete', unreached: ['the broker was restored before the end of this erasure'] },
         [],
@@ -164,15 +170,27 @@ export class ErasureRuns {
       })
       unreached = [...unreached, ...unpurged]
     }
-    const stage = isAway ? 'archive' : unreached.length > 0 ? 'incomplete' : 'done'
-    const erasure = await this.#step({ ...run, stage, unreached: namedOf(unreached) }, [])
-    const { messages, copies } = erasure
+    // A scrub would not wait for an archive that is away, and leave a gap in it.
+    if (isAway) return this.#step({ ...run, stage: 'archive', unreached: namedOf(unreached) }, [])
+    const last: Run = { ...run, stage: 'disks', keyHash: '', unreached: namedOf(unreached) }
+    await this.#step(last, [])
+    return this.#scrub(last)
+  }
+
+  /** Gets the erased bytes out of the files of all brokers, and ends the erasure. */
+  async #scrub(run: Run): Promise<Erasure> {
+    const { filter, offsets, user, unreached } = run
+    if (run.scrubAt === undefined) await this.#broker.scrub()
+    const scrubAt = run.scrubAt ?? this.#broker.scrubs.requestAt
+    const unscrubbed = await awaitScrub(this.#broker, scrubAt)
+    if (unscrubbed.length > 0) return this.#step({ ...run, scrubAt, unscrubbed }, [])
+    const erasure = await this.#step({ ...run, stage: unreached.length > 0 ? 'incomplete' : 'done', unscrubbed }, [])
+    const { messages, copies, stage } = erasure
     const by = { user: printable(user ?? ''), filter: printable(filter) }
-    if (!isAway)
-      brokerLog.info(
-        { ...by, offsets, isByKey: offsets === undefined, messages, copies, stage },
-        'messages were erased',
-      )
+    this.#broker.brokerLog.info(
+      { ...by, offsets, isByKey: offsets === undefined, messages, copies, stage },
+      'messages were erased',
+    )
     return erasure
   }
 
@@ -241,7 +259,7 @@ function detailsOf({ details }: StoredErasure): Details {
 }
 
 function described(stored: StoredErasure): Erasure {
-  const { filter, stage, unreached, progress } = detailsOf(stored)
+  const { filter, stage, unreached, unscrubbed = [], progress } = detailsOf(stored)
   const { atMs: askedAt, messages, copies, missing } = progress
-  return { id: stored.id, filter, askedAt, stage, messages, copies, missing, unreached }
+  return { id: stored.id, filter, askedAt, stage, messages, copies, missing, unreached: [...unreached, ...unscrubbed] }
 }

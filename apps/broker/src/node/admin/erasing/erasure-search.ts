@@ -9,6 +9,8 @@ import {
   GomqError,
   isControl,
   isDelayed,
+  isHole,
+  nextOffsetOf,
   type Offset,
   PolicyTable,
   producerIdOf,
@@ -18,7 +20,7 @@ import {
   topicOfDelayed,
 } from '@gomq/protocol'
 import type { ErasureResult } from '@gomq/protocol/api/internal'
-import { isOfQueue, laneOf, NO_PRODUCER, publishedTopicOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { isOfQueue, laneOf, NO_PRODUCER, publishedTopicOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ERASED_AT_ONCE_MAX } from '../../../limits.js'
 import { LongWork } from '../long-work.js'
@@ -87,6 +89,8 @@ export class ErasureSearch {
   readonly #delayedAtMs = new Set<number>()
   /** The offsets of the messages whose dead letters were found. */
   readonly #died = new Set<number>()
+  /** For an erasure by key: the messages with recorded errors that were not seen in the log or the archive so far. */
+  readonly #unseen = new Set<number>()
   /** By compacted topic and key, the newest message that is erased by its offset. */
   readonly #replaced = new Map<string, Map<string, number>>()
   readonly #policies: PolicyTable<RetentionPolicy>
@@ -153,8 +157,10 @@ export class ErasureSearch {
     await this.#findAsked()
     if (this.#earlier !== undefined) await this.#findDueSince(this.#earlier)
     await this.#findRelated(false)
+    await this.#noteFailed()
     await this.#findCopies()
     await this.#findErrors([...this.#missing, ...this.#died] as Offset[])
+    if (this.#broker.archive === undefined) this.#addUnseen()
   }
 
   /** Finds the messages that have left the disk, and their copies. Call it after {@link begin}. */
@@ -165,6 +171,7 @@ export class ErasureSearch {
     await this.#findRelated(true)
     await this.#findArchivedCopies(this.#first)
     if (this.#seen.size > known) await this.#findCopies()
+    if (this.problems.length === 0) this.#addUnseen()
   }
 
   /** Searches what has committed since the last search. Messages that were published meanwhile are left alone. */
@@ -288,21 +295,23 @@ export class ErasureSearch {
   }
 
   /**
-   * Finds the results of jobs, and what delayed messages became. Only control records say that, and the cleaner has
-   * removed those from the disk.
+   * Finds the dead letters, which may be in any topic, the results of jobs, and what delayed messages became. Only
+   * control records say the latter, and the cleaner has removed those from the disk.
    */
   async #findArchivedCopies(first: number): Promise<void> {
     const delayed = this.#delayedMessages()
-    const dueTopics = new Set(delayed.map(({ topic }) => topic))
-    const isOfCopies = ({ topic }: { topic: string }) => topic.startsWith(RESULTS_PREFIX) || dueTopics.has(topic)
     /** The batches of the current atomic unit. */
     let unit: Uint8Array[] = []
     await this.#reader.readArchive(
-      (topic, all) => (topic === '' ? all.some(isOfCopies) : dueTopics.has(topic)),
+      () => true,
       (_from, to) => to > first,
       (batch) => {
-        if (!isControl(batch)) unit.push(batch)
-        else {
+        if (!isControl(batch)) {
+          unit.push(batch)
+          this.#noteSeen(batch)
+          for (const { offset, record } of mayHaveLetters(batch) ? messagesOf(batch) : [])
+            if (this.#isLetter(record, offset >= this.#progress.end)) this.#add(batch, offset, true)
+        } else {
           if (unit.length > 0) this.#findDue(delayed, batch, unit)
           this.#findResults(batch)
         }
@@ -361,13 +370,33 @@ export class ErasureSearch {
    */
   async #findErrors(offsets: readonly Offset[]): Promise<void> {
     const stored = new StoredBatches(this.#broker)
-    const isMeant = (filters: readonly string[]) =>
-      filters.some((own) => filtersOverlap(laneOf(own), this.#query.filter)) && this.#query.mayManage(filters)
     for (const offset of offsets) {
       if (this.#work.isPauseDue) await this.#work.pause()
-      if (this.#seen.has(offset) || !this.#broker.listing.failedIn(offset).some(isMeant)) continue
+      if (this.#seen.has(offset) || !this.#broker.listing.failedIn(offset).some(this.#isGroupMeant)) continue
       if ((await stored.storedAt(offset)) === undefined) this.#add(undefined, offset, true)
     }
+  }
+
+  readonly #isGroupMeant = (filters: readonly string[]): boolean =>
+    filters.some((own) => filtersOverlap(laneOf(own), this.#query.filter)) && this.#query.mayManage(filters)
+
+  async #noteFailed(): Promise<void> {
+    if (this.#query.isKey === undefined) return
+    for (const offset of this.#broker.listing.failedMessages(this.#isGroupMeant)) {
+      if (this.#work.isPauseDue) await this.#work.pause()
+      if (offset < this.#progress.end) this.#unseen.add(offset)
+    }
+  }
+
+  #noteSeen(batch: Uint8Array): void {
+    const [base, end] = [baseOffsetOf(batch), nextOffsetOf(batch)]
+    for (let offset = base; this.#unseen.size > 0 && offset < end; offset++)
+      if (this.#unseen.has(offset) && !isHole(batch, offset - base)) this.#unseen.delete(offset)
+  }
+
+  /** Nothing tells the key of a message that is gone for good, so its errors go with every key. */
+  #addUnseen(): void {
+    for (const offset of this.#unseen) this.#add(undefined, offset as Offset, true)
   }
 
   async #findReleased(delayed: Uint8Array, offset: Offset): Promise<void> {
@@ -404,17 +433,18 @@ export class ErasureSearch {
     await this.#reader.read(from, this.#searchedTo, undefined, (batch) => {
       const isLate = baseOffsetOf(batch) >= this.#progress.end
       if (isControl(batch)) return this.#findResults(batch)
+      this.#noteSeen(batch)
       const mayHaveKey = isKey !== undefined && covers(filter, publishedTopicOf(batch))
-      const mayHaveLetters = isOwn(batch) && asBuffer(batch).includes(DEAD_LETTER_HEADERS.offset)
-      if (!mayHaveKey && !mayHaveLetters) return
+      const hasLetters = mayHaveLetters(batch)
+      if (!mayHaveKey && !hasLetters) return
       for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
         const isNamed = mayHaveKey && this.#hasKey(record)
         if (isNamed && !isLate && isDelayed(batch)) this.#delayedAtMs.add(publishedAtMs)
         if (isNamed && !isLate)
           this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
         else if (isNamed && isOwn(batch) && this.#wasDelayed(publishedAtMs)) this.#add(batch, offset, true)
-        else if (mayHaveLetters && this.#isLetter(record, isLate)) this.#add(batch, offset, true)
-        const died = mayHaveLetters && this.#seen.has(offset) ? record.headers?.[DEAD_LETTER_HEADERS.offset] : null
+        else if (hasLetters && this.#isLetter(record, isLate)) this.#add(batch, offset, true)
+        const died = hasLetters && this.#seen.has(offset) ? record.headers?.[DEAD_LETTER_HEADERS.offset] : null
         if (typeof died === 'string') this.#died.add(Number(died))
       }
     })
@@ -456,6 +486,10 @@ function covers(filter: string, topic: string): boolean {
 /** Whether the broker may have made the batch. */
 function isOwn(batch: Uint8Array): boolean {
   return producerIdOf(batch) === NO_PRODUCER.producerId
+}
+
+function mayHaveLetters(batch: Uint8Array): boolean {
+  return isOwn(batch) && asBuffer(batch).includes(DEAD_LETTER_HEADERS.offset)
 }
 
 /** A text and its bytes are the same key. */

@@ -37,7 +37,7 @@ export class HistoryReader {
 
   /** Reads what has left the disk. A failure of the archive is noted, and ends no search. */
   async readArchive(
-    wantsTopic: (topic: string, all: readonly { readonly topic: string }[]) => boolean,
+    wantsTopic: (topic: string) => boolean,
     wantsRange: (from: number, to: number) => boolean,
     visit: (batch: Uint8Array) => void | Promise<void>,
   ): Promise<void> {

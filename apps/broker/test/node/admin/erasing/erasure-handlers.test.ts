@@ -50,8 +50,10 @@ describe('an erasure', () => {
     expect((await erase(broker, query, '?dryRun=true')).json).toEqual({ ...answer, dryRun: true })
     expect(await found(broker, 'text')).toHaveLength(5)
 
+    expect(filesWith(directory, 'secret')).not.toEqual([])
     const resend = () => erase(broker, query, '', { 'idempotency-key': 'one' })
     expect([(await resend()).json, (await resend()).json]).toEqual([answer, answer])
+    expect(filesWith(directory, 'secret')).toEqual([])
     expect(await found(broker, 'text')).toEqual([first, first + 2])
     await broker.stop()
     const again = await startBroker([], directory)
@@ -60,10 +62,6 @@ describe('an erasure', () => {
     expect(again.broker.stats['retainedMessages']).toBe(0)
     expect(await history(again, 'orders/eu', first + 1)).toMatchObject({ gone: 'erased', key: null, groups: [] })
 
-    expect(filesWith(directory, 'secret')).not.toEqual([])
-    await scrub(again)
-    expect(filesWith(directory, 'secret')).toEqual([])
-    expect(await found(again, 'text')).toEqual([first, first + 2])
     expect(lines.join()).toContain('messages were erased')
     expect(lines.join()).not.toContain('secret')
   })
@@ -133,6 +131,25 @@ describe('an erasure', () => {
     expect(await itemsOf(broker, '/v1/groups/dead?name=g')).toEqual([])
   })
 
+  test('by key takes the errors of a finished message that is gone, and leaves those of other keys', async () => {
+    const { broker, directory } = await start()
+    const consumer = await GroupConsumer.join(broker.tcp.port, 'g', { filters: ['jobs/#'], retry: { delaysMs: [1] } })
+    for (const [topic, key, error] of [
+      ['jobs/a', 'ann', 'secret error'],
+      ['jobs/b', 'bob', 'kept error'],
+    ]) {
+      await store(broker, { topic, key, body: 'text' })
+      await consumer.settle(await consumer.take(1), 'retry', error)
+      await consumer.settle(await consumer.take(1), 'done')
+    }
+    await call(broker, 'DELETE', '/v1/topics?topic=jobs/a', '{}')
+    await scrub(broker)
+    expect(filesWith(directory, 'secret')).not.toEqual([])
+    expect((await erase(broker, { filter: 'jobs/#', key: 'ann' })).json).toMatchObject({ messages: 0, copies: 1 })
+    expect(filesWith(directory, 'secret')).toEqual([])
+    expect(filesWith(directory, 'kept error')).not.toEqual([])
+  })
+
   test('by offset takes the older values of the key along in a compacted topic, and only there', async () => {
     const { broker } = await start()
     await put(broker, '/v1/policies', { filter: 'a/compacted', isCompacted: true })
@@ -196,6 +213,8 @@ describe('an erasure', () => {
     const first = await together(broker, 'jobs', [{ body: 'a' }, { body: 'b' }])
     for (const left of [1, 0]) {
       await erase(broker, { filter: 'jobs', offsets: [first + left] })
+      // The scrub has replaced the segment, which is counted exactly only while its index is loaded.
+      await broker.broker.read({ from: broker.broker.logStartOffset, bytesMax: 1e6, wants: () => true })
       expect(await itemsOf(broker, '/v1/groups')).toMatchObject([{ lag: left, isLagExact: true }])
       expect(await itemsOf(broker, '/v1/topics/tree?numbers=true')).toMatchObject([{ own: { messages: left } }])
     }
