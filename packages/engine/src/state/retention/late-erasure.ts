@@ -30,6 +30,11 @@ export function lateErasureBatches(
   for (const some of slicesOf(ranges)) records.push({ kind: 'erasure', ranges: some, retained: [] })
   for (const some of slicesOf(retained)) records.push({ kind: 'erasure', ranges: [], retained: some })
   for (const some of slicesOf(delayed)) records.push(endOfWait(some), ...state.dedupeIds.freeing(some, nowMs))
+  for (const { name, positions, dead, waiting } of state.groups.values())
+    for (const some of slicesOf([...dead.keys(), ...waiting.keys()].filter((offset) => erased.has(offset)))) {
+      const done = some.sort((a, b) => a - b).flatMap((offset) => [offset, offset + 1])
+      records.push({ kind: 'groupProgress', name, positions, opened: [], done, retries: [], dead: [] })
+    }
   return records.map((record) => encodeControlBatch([record], nowMs, crc32))
 }
 
